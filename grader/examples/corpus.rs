@@ -88,10 +88,12 @@ fn result(out: &Path, name: &str) -> Value {
     serde_json::from_str(&text).unwrap_or(Value::Null)
 }
 
-/// Writes a file of points that gives less CPU time to endless compilers and runs.
+/// Writes a file of points that gives less CPU time to endless compilers and runs, and lets every
+/// submission run under both clocks.
 fn points(root: &Path, folder: &Path) -> PathBuf {
     let mut text = std::fs::read_to_string(root.join("tests/grading.toml")).expect("the points");
     for (from, to) in [
+        ("virtual_passes = true", "virtual_passes = false"),
         ("\ncpu_s = 300", "\ncpu_s = 60"),
         ("virtual_cpu_s = 40", "virtual_cpu_s = 10"),
         ("real_cpu_s = 120", "real_cpu_s = 20"),

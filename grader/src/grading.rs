@@ -24,6 +24,9 @@ pub(crate) struct Grading {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct File {
+    /// Whether a failure under the virtual clock cancels the runs under the real one.
+    #[serde(default)]
+    pub(crate) real_only_if_virtual_passes: bool,
     /// How many runs each test has if no flag says otherwise.
     pub(crate) runs: PerClock<NonZeroU32>,
     /// How much of a test's points each clock decides, in percent.

@@ -74,7 +74,8 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let mut progress = Progress::start(planned);
     let again = |run: &Run| workshop.make_alone(&battery, run, Purpose::Verdict);
     let ended = in_parallel(
-        [(width, runs)],
+        width,
+        runs,
         |run| workshop.make(&battery, &run, Purpose::Verdict),
         |finished| {
             progress.tell("", &finished.report);

@@ -1,8 +1,7 @@
 //! Grades the working tree, or all submissions of a folder in parallel, whatever a submission does.
 //!
-//! First the grader builds everything, because a compiler would delay the runs under the real clock.
-//! These spend most of their time asleep, so the runs under the virtual clock happen at the same
-//! time, and give way to them. Undecided runs are repeated when there is less to do.
+//! The grader builds everything, does the runs under the virtual clock, and then those under the
+//! real clock. So nothing else needs the machine while time limits are real.
 
 pub(crate) mod runs;
 pub(crate) mod submission;
@@ -193,7 +192,7 @@ fn build(
         (!interrupted()).then(|| (index, framework.build_checked(&sources, &home, workshop)))
     };
     let width = plan.widths.of_virtual;
-    in_parallel([(width, tasks.into_iter())], build, |(index, result)| {
+    in_parallel(width, tasks.into_iter(), build, |(index, result)| {
         let submission = &mut submissions[index];
         submission.built(result);
         let name = &submission.report.submission;

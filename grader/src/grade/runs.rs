@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Mutex;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use lab_record::Clock;
 use rand::seq::IndexedRandom;
@@ -12,6 +12,7 @@ use rand::seq::IndexedRandom;
 use super::submission::Submission;
 use crate::error::GradeError;
 use crate::interrupt::interrupted;
+use crate::print::remark;
 use crate::run::pool::{in_parallel, run_all};
 use crate::run::report::RunReport;
 use crate::run::resources::lock;
@@ -21,7 +22,6 @@ use crate::source::plan::{Plan, Run};
 use crate::view::number;
 use crate::view::progress::Progress;
 
-#[derive(Clone, Debug)]
 struct Task {
     submission: usize,
     run: Run,
@@ -36,96 +36,113 @@ pub(crate) fn make_runs(
 ) -> Result<(), GradeError> {
     let batteries: Vec<_> =
         submissions.iter_mut().map(|submission| submission.battery.take()).collect();
-    // The tests of each submission that get no more runs under the virtual clock.
-    let given_up = Mutex::new(BTreeSet::new());
-    let is_open = |task: &Task| {
-        let test = (task.submission, task.run.test.clone());
-        task.run.clock == Clock::Real || !lock(&given_up).contains(&test)
-    };
-    let lanes = [Clock::Virtual, Clock::Real].map(|clock| {
-        let (width, tasks) = lane(submissions, clock, plan);
-        (width, tasks.into_iter().filter(is_open))
+    let open_count = submissions.iter().map(|submission| submission.open.len() as u64).sum();
+    let mut progress = Progress::start(Some(open_count));
+    let ended = [Clock::Virtual, Clock::Real].into_iter().try_for_each(|clock| {
+        run_under(clock, submissions, &batteries, plan, workshop, &mut progress)
     });
-    // Runs under the virtual clock take as long as the earlier ones. For those under the real
-    // clock, the file of points has their duration. Several run at once.
-    let real_time = |run: &Run| {
-        let test = plan.grading.test(&run.test).filter(|_| run.clock == Clock::Real);
-        test.map_or(Duration::ZERO, |test| test.real_time) / plan.widths.of_real as u32
-    };
-    let open = || submissions.iter().flat_map(|submission| &submission.open);
-    let mut real_left: Duration = open().map(real_time).sum();
-    let mut virtual_count = open().filter(|run| run.clock == Clock::Virtual).count() as u32;
-    let (began, mut virtual_finished) = (Instant::now(), 0);
-    let mut progress = Progress::start(Some(open().count() as u64));
-    let ended = run_all(
-        lanes,
-        |task| workshop.make(batteries[task.submission].as_deref()?, &task.run, task.purpose),
-        |task, finished| {
-            let submission = &mut submissions[task.submission];
-            let name = submission.report.submission.clone();
-            if task.purpose == Purpose::Control {
-                if finished.report.verdict == Verdict::Pass {
-                    submission.expose(&finished.report);
-                    progress.line(&format!("{name:30} {}", submission.report.message));
-                }
-                return;
-            }
-            if finished.report.attempts == 1 && !submission.open.contains(&task.run) {
-                return; // the test was given up after this run had begun
-            }
-            real_left = real_left.saturating_sub(real_time(&task.run));
-            virtual_finished += u32::from(task.run.clock == Clock::Virtual);
-            let virtual_left = virtual_count.saturating_sub(virtual_finished);
-            let virtual_left = began.elapsed() / virtual_finished.max(1) * virtual_left;
-            progress.expect(virtual_left.max(real_left));
-            let of = if submission.is_controlled { name.as_str() } else { "" };
-            progress.tell(of, &finished.report);
-            let others = submission.open.len().saturating_sub(1);
-            submission.add(finished.report);
-            if submission.open.len() < others {
-                lock(&given_up).insert((task.submission, task.run.test.clone()));
-                let dropped = others - submission.open.len();
-                virtual_count -= dropped as u32;
-                progress.drop_planned(dropped as u64);
-            }
-            if submission.open.is_empty() && submission.is_controlled {
-                let score = submission.report.score;
-                let points = number(score.points);
-                progress.line(&format!("{name:30} {points} of {} points", score.points_max));
-            }
-        },
-    );
     progress.end();
     submissions.iter_mut().for_each(|submission| submission.report.finish(interrupted()));
     ended?;
     draw_pictures(submissions, &batteries, plan.widths.of(Clock::Virtual), workshop)
 }
 
-/// Under the virtual clock, one submission comes after another. Under the real clock, one test
-/// comes after another, each for all submissions, so that no submission waits for the end of
-/// another one.
-fn lane(submissions: &[Submission], clock: Clock, plan: &Plan) -> (usize, Vec<Task>) {
+fn run_under(
+    clock: Clock,
+    submissions: &mut [Submission],
+    batteries: &[Option<PathBuf>],
+    plan: &Plan,
+    workshop: &Workshop,
+    progress: &mut Progress,
+) -> Result<(), GradeError> {
+    let mut work_left = WorkLeft::default();
+    submissions.iter().flat_map(|it| &it.open).for_each(|run| work_left.add(run, plan));
+    let left_out = Mutex::new(BTreeSet::new());
+    let is_needed = |task: &Task| {
+        task.purpose == Purpose::Control
+            || !lock(&left_out).contains(&(task.submission, task.run.clone()))
+    };
+    run_all(
+        plan.widths.of(clock),
+        tasks(submissions, clock),
+        is_needed,
+        |task| workshop.make(batteries[task.submission].as_deref()?, &task.run, task.purpose),
+        |task, finished, attempts| {
+            let mut result = finished.report;
+            result.attempts = attempts;
+            let is_decided = result.verdict.counts();
+            let submission = &mut submissions[task.submission];
+            let name = submission.report.submission.clone();
+            if task.purpose == Purpose::Control {
+                if result.verdict == Verdict::Pass {
+                    submission.expose(&result);
+                    progress.line(&format!("{name:30} {}", submission.report.message));
+                }
+                return is_decided;
+            }
+            if attempts == 1 && !submission.open.contains(&task.run) {
+                return true; // it was left out after it had begun
+            }
+            work_left.remove(&task.run, plan);
+            progress.expect(work_left.virtual_count, work_left.real_time);
+            progress.tell(if submission.is_controlled { &name } else { "" }, &result);
+            for run in submission.add(result) {
+                work_left.remove(&run, plan);
+                progress.drop_planned();
+                lock(&left_out).insert((task.submission, run));
+            }
+            let so_far = match submission.open.first() {
+                None => "",
+                Some(next) if next.clock != clock => " under the virtual clock",
+                _ => return is_decided,
+            };
+            submission.write();
+            let score = submission.report.score;
+            let points = number(score.points);
+            progress.line(&format!("{name:30} {points} of {} points{so_far}", score.points_max));
+            is_decided
+        },
+    )
+}
+
+/// The open runs, for an estimate of their duration.
+#[derive(Default)]
+struct WorkLeft {
+    virtual_count: u32,
+    real_time: Duration,
+}
+
+impl WorkLeft {
+    fn add(&mut self, run: &Run, plan: &Plan) {
+        self.virtual_count += u32::from(run.clock == Clock::Virtual);
+        self.real_time += plan.real_time(run);
+    }
+
+    fn remove(&mut self, run: &Run, plan: &Plan) {
+        self.virtual_count =
+            self.virtual_count.saturating_sub(u32::from(run.clock == Clock::Virtual));
+        self.real_time = self.real_time.saturating_sub(plan.real_time(run));
+    }
+}
+
+/// The open runs under `clock`, one submission after another. So the tests that need much CPU time
+/// do not all run at the same time.
+fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
     let mut tasks = Vec::new();
     for (index, submission) in submissions.iter().enumerate() {
-        let runs = || submission.open.iter().filter(|run| run.clock == clock);
+        let runs: Vec<&Run> = submission.open.iter().filter(|run| run.clock == clock).collect();
         let task = |run: &Run, purpose| Task { submission: index, run: run.clone(), purpose };
         // Controls come first. If the grading stops early, the log then has no pass that was not
         // checked.
         if submission.is_controlled {
-            let runs: Vec<&Run> = runs().collect();
             let count = if clock == Clock::Real { 1 } else { 2 };
             // They are random, so that nobody can predict them.
             let controls = runs.sample(&mut rand::rng(), count);
-            tasks.extend(controls.map(|run| (0, task(run, Purpose::Control))));
+            tasks.extend(controls.map(|run| task(run, Purpose::Control)));
         }
-        tasks.extend(
-            runs().enumerate().map(|(place, run)| (1 + place, task(run, Purpose::Verdict))),
-        );
+        tasks.extend(runs.iter().map(|run| task(run, Purpose::Verdict)));
     }
-    if clock == Clock::Real {
-        tasks.sort_by_key(|(place, _)| *place);
-    }
-    (plan.widths.of(clock), tasks.into_iter().map(|(_, task)| task).collect())
+    tasks
 }
 
 /// Repeats each failed run, `width` at the same time, and gives the pictures to their submissions.
@@ -144,11 +161,14 @@ fn draw_pictures(
         let failed = failed.filter(|run| run.verdict.counts());
         tasks.extend(failed.map(|run| (index, run.clone())));
     }
+    if 1 < submissions.len() && !tasks.is_empty() {
+        remark!("draw    the pictures of {} failed tests, about ten a second", tasks.len());
+    }
     let draw = |(index, run): (usize, RunReport)| {
         let picture = batteries[index].as_ref().map(|battery| workshop.picture(battery, &run));
         Some((index, run.test, picture))
     };
-    in_parallel([(width, tasks.into_iter())], draw, |(index, test, picture)| {
+    in_parallel(width, tasks.into_iter(), draw, |(index, test, picture)| {
         submissions[index].keep_picture(&test, picture);
         true
     })

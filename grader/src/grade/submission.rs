@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lab_picture::{Picture, View};
-use lab_record::Clock;
 
 use crate::battery::workspace::NotBuilt;
 use crate::error::GradeError;
@@ -198,8 +197,8 @@ impl Submission {
         }
     }
 
-    /// Adds a result, and writes the files after the last one. The log has every result at once.
-    pub(crate) fn add(&mut self, result: RunReport) {
+    /// Adds a result, and writes it to the log. Returns the open runs that are no longer needed.
+    pub(crate) fn add(&mut self, result: RunReport) -> Vec<Run> {
         let run = result.run();
         if let Some(results) = &mut self.results {
             let logged = LoggedRun { test: run.test.clone(), kept: None, run: result.clone() };
@@ -208,17 +207,13 @@ impl Submission {
         }
         self.report.add(result);
         self.open.retain(|open| *open != run);
-        self.give_up(&run.test);
-        if self.open.is_empty() {
-            self.write();
-        }
+        self.give_up(&run.test)
     }
 
-    /// Leaves out the other runs of `test` if its first ones have failed.
-    fn give_up(&mut self, test: &str) {
-        if 0 < self.report.leave_out(test, &self.planned) {
-            self.open.retain(|open| open.test != test || open.clock == Clock::Real);
-        }
+    /// Closes the open runs that failures of `test` have made needless, and returns them.
+    fn give_up(&mut self, test: &str) -> Vec<Run> {
+        let left_out = self.report.leave_out(test, &self.planned);
+        self.open.extract_if(.., |open| left_out.contains(&&*open)).collect()
     }
 
     /// Writes the page for a failure of `test`, and names it in the report. Without a picture, it

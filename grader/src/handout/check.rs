@@ -67,7 +67,8 @@ fn report_wrong_runs(report: &Report, is_wrong: impl Fn(&&RunReport) -> bool) ->
 /// and the project would then have a battery with the skeletons.
 fn run_all(folder: &Path, target: &Path, clocks: ClockChoice) -> Result<Report, GradeError> {
     let battery = build(folder, false, Some(target))?;
-    let grading = Grading::of_project(folder)?;
+    let mut grading = Grading::of_project(folder)?;
+    grading.file.real_only_if_virtual_passes = false;
     let plan = Plan {
         tests: grading.test_names().collect(),
         grading,

@@ -45,6 +45,10 @@ pub(crate) struct Report {
     #[serde(flatten)]
     pub(crate) score: Score,
     weights: PerClock<u32>,
+    #[serde(default)]
+    real_only_if_virtual_passes: bool,
+    #[serde(skip)]
+    is_real_left_out: bool,
     pub(crate) parts: Vec<PartReport>,
     /// The columns of the roster for this submission.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -205,6 +209,7 @@ impl Report {
             exit_code: exit_code::FRAMEWORK_ERROR,
             runs_planned: runs.len(),
             weights: *grading.file.weights.get_ref(),
+            real_only_if_virtual_passes: grading.file.real_only_if_virtual_passes,
             parts: parts.collect(),
             ..Report::default()
         }
@@ -246,23 +251,37 @@ impl Report {
         }
     }
 
-    /// If the first runs of `test` under the virtual clock have all failed, its others do not count,
-    /// even if they were made in the meantime. So the report does not depend on the order in which
-    /// runs end. Returns how many of the `planned` runs this leaves out.
-    pub(crate) fn leave_out(&mut self, test: &str, planned: &[Run]) -> usize {
-        let is_of_test = |run: &&Run| run.test == test && run.clock == Clock::Virtual;
-        let of_test: Vec<&Run> = planned.iter().filter(is_of_test).collect();
-        let (Some(first), Some(TestReport { runs, .. })) =
-            (of_test.get(..HOPELESS), self.test(test))
-        else {
-            return 0;
-        };
-        let is_first = |run: &RunReport| first.contains(&&run.run());
-        if runs.iter().filter(|run| is_first(run) && run.verdict.is_failure()).count() < HOPELESS {
-            return 0;
+    /// Returns the `planned` runs that failures of `test` under the virtual clock make needless.
+    /// These do not count, even if they were done in the meantime. So the report does not depend on
+    /// the order in which runs end.
+    pub(crate) fn leave_out<'a>(&mut self, test: &str, planned: &'a [Run]) -> Vec<&'a Run> {
+        let runs = self.test(test).into_iter().flat_map(|test| &test.runs);
+        let failed = runs.filter(|run| run.clock == Clock::Virtual && run.verdict.is_failure());
+        let failed: Vec<Run> = failed.map(RunReport::run).collect();
+        let mut left_out = Vec::new();
+        if failed.is_empty() {
+            return left_out;
         }
-        runs.retain(|run| run.clock == Clock::Real || is_first(run));
-        of_test.len() - HOPELESS
+        if self.real_only_if_virtual_passes {
+            left_out.extend(planned.iter().filter(|run| run.clock == Clock::Real));
+            self.is_real_left_out = !left_out.is_empty();
+        }
+        let mut of_test =
+            planned.iter().filter(|run| run.test == test && run.clock == Clock::Virtual);
+        if of_test.by_ref().take(HOPELESS).all(|run| failed.contains(run)) {
+            left_out.extend(of_test);
+        }
+        for test in self.parts.iter_mut().flat_map(|part| &mut part.tests) {
+            test.runs.retain(|run| !left_out.contains(&&run.run()));
+        }
+        left_out
+    }
+
+    /// The reason why the report has no runs under the real clock, if they were left out.
+    pub(crate) fn why_no_real_runs(&self) -> Option<&'static str> {
+        self.is_real_left_out.then_some(
+            "A run under the virtual clock did not pass, so no test ran under the real clock.",
+        )
     }
 
     /// Adds the picture of the first failure of `test`.

@@ -59,8 +59,9 @@ pub(crate) fn report(folder: &Path) -> Result<Report, GradeError> {
     let planned: BTreeSet<&Run> = head.planned.iter().collect();
     runs.into_iter().filter(|run| planned.contains(&run.run())).for_each(|run| report.add(run));
     let tests: BTreeSet<&str> = head.planned.iter().map(|run| run.test.as_str()).collect();
-    let left_out: usize = tests.iter().map(|test| report.leave_out(test, &head.planned)).sum();
-    let is_whole = planned.len() <= report.runs().count() + left_out;
+    let left_out: BTreeSet<&Run> =
+        tests.iter().flat_map(|test| report.leave_out(test, &head.planned)).collect();
+    let is_whole = planned.len() <= report.runs().count() + left_out.len();
     report.set_complete(is_whole);
     report.finish(report.status.is_of_runs() && !is_whole);
     Ok(report)

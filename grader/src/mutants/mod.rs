@@ -54,7 +54,7 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     };
     let mut trouble = None;
     let width = options.jobs.map_or(default_widths().of_virtual, usize::from);
-    in_parallel([(width, candidates.iter())], measure, |row| {
+    in_parallel(width, candidates.iter(), measure, |row| {
         trouble = row.map(|row| matrix.add(row)).err().or(trouble.take());
         trouble.is_none()
     })?;

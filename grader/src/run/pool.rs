@@ -1,6 +1,5 @@
 //! The pool of workers that does all runs, and repeats undecided ones.
 
-use std::iter;
 use std::sync::Mutex;
 use std::sync::mpsc::sync_channel;
 
@@ -8,103 +7,93 @@ use crate::error::GradeError;
 use crate::interrupt::interrupted;
 use crate::run::resources::lock;
 use crate::run::supervise::again_while_refused;
-use crate::run::workshop::FinishedRun;
 use crate::source::plan::default_widths;
 
-/// How often an undecided run is repeated.
-const REPEATS_MAX: u32 = 3;
-
-/// Does all runs, and calls `tell` with each result, in the order in which they end. If a run was
-/// undecided, it is repeated, and `tell` gets the new result too. The first time, this happens when
-/// a lane has nothing else to do; later, when all other runs are over; and the last time, alone.
-/// Returns early if the user interrupts. A lane is how many tasks run at once, and which. Both lanes
-/// run at the same time, and a lane asks for its next task when a worker is free.
+/// Does all runs, `width` at once, and calls `tell` with each result and the number of its attempt.
+/// `tell` returns whether the run is decided. The others are repeated when all runs are over: a few
+/// at once, and the last time alone.
 ///
 /// `make` returns `None` if the user interrupted it. An error means that no thread can be started.
-pub(crate) fn run_all<T: Clone + Send + Sync>(
-    lanes: [(usize, impl Iterator<Item = T> + Send); 2],
-    make: impl Fn(&T) -> Option<FinishedRun> + Sync,
-    mut tell: impl FnMut(&T, FinishedRun),
+pub(crate) fn run_all<T: Send, R: Send>(
+    width: usize,
+    mut tasks: Vec<T>,
+    is_needed: impl Fn(&T) -> bool + Sync,
+    make: impl Fn(&T) -> Option<R> + Sync,
+    mut tell: impl FnMut(&T, R, u32) -> bool,
 ) -> Result<(), GradeError> {
-    let few = lanes[0].0.max(lanes[1].0).min(default_widths().of_real);
-    let (again, mut undecided) = (Mutex::new(Vec::new()), Vec::new());
-    let lanes = lanes.map(|(width, tasks)| {
-        let repeats = iter::from_fn(|| lock(&again).pop());
-        (width, tasks.map(|task| (task, 1)).chain(repeats))
-    });
-    let work = |(task, attempt): (T, u32)| {
-        let mut finished = make(&task)?;
-        finished.report.attempts = attempt;
-        Some((task, finished))
-    };
-    in_parallel(lanes, work, |(task, finished)| {
-        let attempt = finished.report.attempts;
-        match finished.report.verdict.counts() {
-            true => {}
-            false if attempt == 1 => lock(&again).push((task.clone(), 2)),
-            false => undecided.push((task.clone(), attempt + 1)),
-        }
-        tell(&task, finished);
-        true
-    })?;
-    undecided.append(&mut lock(&again));
-    for attempt in 2..=REPEATS_MAX + 1 {
-        // These runs mostly sleep. One at a time, they would take many minutes.
-        let width = if attempt <= REPEATS_MAX { few } else { 1 };
-        let due: Vec<_> = undecided.extract_if(.., |(_, next)| *next == attempt).collect();
-        in_parallel([(width, due.into_iter())], work, |(task, finished)| {
-            if !finished.report.verdict.counts() {
-                undecided.push((task.clone(), attempt + 1));
+    // Undecided runs mostly sleep. One at a time, they would take many minutes.
+    let few = width.min(default_widths().of_real);
+    for (attempt, width) in (1..).zip([width, few, few, 1]) {
+        let due = std::mem::take(&mut tasks);
+        let work = |task| Some((make(&task)?, task));
+        let width = width.min(due.len());
+        in_parallel(width, due.into_iter().filter(&is_needed), work, |(result, task)| {
+            if !tell(&task, result, attempt) {
+                tasks.push(task);
             }
-            tell(&task, finished);
             true
         })?;
     }
     Ok(())
 }
 
-/// Lets the workers of each lane do its tasks, and calls `take` with each result. `take` returns
-/// whether to continue. A worker stops if `work` returns `None`. An error means that a lane has not
-/// even one worker.
-pub(crate) fn in_parallel<const N: usize, T: Send, R: Send>(
-    lanes: [(usize, impl Iterator<Item = T> + Send); N],
+/// Lets `width` workers do the tasks, and calls `take` with each result. `take` returns whether to
+/// continue. A worker stops if `work` returns `None`, or if the user interrupts. An error means
+/// that there is not even one worker.
+pub(crate) fn in_parallel<T: Send, R: Send>(
+    width: usize,
+    tasks: impl Iterator<Item = T> + Send,
     work: impl Fn(T) -> Option<R> + Sync,
     mut take: impl FnMut(R) -> bool,
 ) -> Result<(), GradeError> {
-    let lanes = lanes.map(|(width, tasks)| (width, Mutex::new(Some(tasks))));
-    let next = |tasks: &Mutex<Option<_>>| {
-        lock(tasks).as_mut().filter(|_| !interrupted()).and_then(Iterator::next)
-    };
-    let stop = || lanes.iter().for_each(|(_, tasks)| *lock(tasks) = None);
+    let tasks = Mutex::new(Some(tasks));
+    let next = || lock(&tasks).as_mut().filter(|_| !interrupted()).and_then(Iterator::next);
     // A worker waits until somebody takes its result. So it stops soon after the last one that is
     // taken.
     let (results, inbox) = sync_channel(0);
     std::thread::scope(|scope| {
-        for (width, tasks) in &lanes {
-            for number in 0..*width {
-                let start = || {
-                    let (work, results) = (&work, results.clone());
-                    std::thread::Builder::new().spawn_scoped(scope, move || {
-                        let tell = |result| results.send(result).is_ok();
-                        while next(tasks).and_then(work).is_some_and(tell) {}
-                    })
-                };
-                match if number == 0 { again_while_refused(start) } else { start() } {
-                    Ok(_) => {}
-                    Err(refusal) if number == 0 => {
-                        stop();
-                        return Err(GradeError::NoProcess(refusal));
-                    }
-                    Err(_) => break, // fewer workers do the same work
-                }
+        for number in 0..width {
+            let start = || {
+                let (work, results) = (&work, results.clone());
+                std::thread::Builder::new().spawn_scoped(scope, move || {
+                    let tell = |result| results.send(result).is_ok();
+                    while next().and_then(work).is_some_and(tell) {}
+                })
+            };
+            if number == 0 {
+                again_while_refused(start).map_err(GradeError::NoProcess)?;
+            } else if start().is_err() {
+                break; // fewer workers do the same work
             }
         }
         drop(results);
         for result in inbox {
             if !take(result) {
-                stop();
+                *lock(&tasks) = None;
             }
         }
         Ok(())
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::HashSet;
+    use std::thread;
+
+    use super::*;
+
+    #[test]
+    fn an_undecided_run_is_repeated_three_times_and_the_last_time_alone() {
+        let mut workers = [const { Vec::new() }; 4];
+        let make = |_: &u32| Some(thread::current().id());
+        // A task is the number of the attempt that decides it.
+        let tell = |task: &u32, worker, attempt| {
+            workers[attempt as usize - 1].push(worker);
+            *task == attempt
+        };
+        run_all(8, [1, 2, 3, 4, 5].repeat(100), |_| true, make, tell).expect("threads");
+        assert_eq!(workers.each_ref().map(Vec::len), [500, 400, 300, 200]);
+        assert_eq!(workers[3].iter().collect::<HashSet<_>>().len(), 1, "one worker did them all");
+    }
 }

@@ -1,6 +1,7 @@
 //! The plan for each submission: which runs it gets, and how many run at once.
 
 use std::num::NonZeroU32;
+use std::time::Duration;
 
 use clap::ValueEnum;
 use lab_record::Clock;
@@ -84,6 +85,12 @@ impl Plan {
             })
         });
         runs.collect()
+    }
+
+    /// The time that `run` adds to a grading, if it is under the real clock. Several run at once.
+    pub(crate) fn real_time(&self, run: &Run) -> Duration {
+        let test = self.grading.test(&run.test).filter(|_| run.clock == Clock::Real);
+        test.map_or(Duration::ZERO, |test| test.real_time) / self.widths.of_real as u32
     }
 
     fn count(&self, test: &str, clock: Clock) -> u64 {

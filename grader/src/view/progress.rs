@@ -87,16 +87,16 @@ impl Progress {
         )
     }
 
-    /// Sets the time that the planned runs still need.
-    pub(crate) fn expect(&mut self, left: Duration) {
-        self.left = Some(left);
+    /// Sets the time that is left: for `count` runs like the earlier ones, and `more`.
+    pub(crate) fn expect(&mut self, count: u32, more: Duration) {
+        self.left = Some(self.began.elapsed() / (self.finished as u32 + 1) * count + more);
     }
 
-    /// Lowers the number of planned runs by `count`.
-    pub(crate) fn drop_planned(&mut self, count: u64) {
-        self.planned = self.planned.map(|planned| planned.saturating_sub(count));
+    /// Lowers the number of planned runs by one.
+    pub(crate) fn drop_planned(&mut self) {
+        self.planned = self.planned.map(|planned| planned.saturating_sub(1));
         if let Some(bar) = &self.bar {
-            bar.dec_length(count);
+            bar.dec_length(1);
         }
     }
 

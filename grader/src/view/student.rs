@@ -16,6 +16,9 @@ pub(crate) fn markdown(report: &Report) -> String {
         // The text can contain names of files, and anybody can choose those.
         let _ = write!(text, "\n{}", block(&remarks.join("\n")));
     }
+    if let Some(why) = report.why_no_real_runs() {
+        let _ = writeln!(text, "\n{why}");
+    }
     for part in &report.parts {
         let _ = writeln!(text, "\n## {}  {}\n", part.part, part.title);
         let _ = writeln!(text, "| test | points | virtual clock | real clock |\n|---|---|---|---|");

@@ -90,6 +90,9 @@ fn notes(report: &Report, text: &mut String) {
             "note    {test}, {clock} clock, seed {seed}: {verdict} in each of {tries} tries; left out"
         );
     }
+    if let Some(why) = report.why_no_real_runs() {
+        let _ = writeln!(text, "note    {why}");
+    }
     // Each note appears once, even if many runs have it.
     let mut seen: Vec<(&str, &str, usize)> = Vec::new();
     for run in report.runs() {

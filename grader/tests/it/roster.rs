@@ -24,7 +24,7 @@ fn class() -> Lab {
 #[test]
 fn every_file_shows_the_points_that_a_late_submission_loses() {
     let lab = class();
-    lab.write("points.toml", format!("{POLICY}{POINTS}"));
+    lab.write("points.toml", format!("{POINTS}{POLICY}"));
     let said = lab.grade(&[]);
     assert!(said.err.contains("roster: there is no submission of dan"), "{}", said.err);
     let scores = lab.read("scores.csv");
@@ -51,7 +51,7 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
 #[test]
 fn the_grader_reports_a_policy_without_a_roster() {
     let lab = class();
-    lab.write("points.toml", format!("{POLICY}{POINTS}"));
+    lab.write("points.toml", format!("{POINTS}{POLICY}"));
     lab.write("submissions/roster.csv", "file,student_id\nann,007\n");
     let said = lab.grade(&[]);
     assert!(said.err.contains("roster: no roster says how late"), "{}", said.err);
@@ -60,7 +60,7 @@ fn the_grader_reports_a_policy_without_a_roster() {
 #[test]
 fn classroom_50_gets_whole_points() {
     let lab = class();
-    lab.write("points.toml", format!("{POLICY}{POINTS}"));
+    lab.write("points.toml", format!("{POINTS}{POLICY}"));
     let mut command = lab.command("submissions/bob", "results", &[]);
     command.env("CLASSROOM", "os").env("SUBMISSION_TAG", "submit/1").env("COMMIT_URL", "url");
     run(command);
@@ -88,7 +88,7 @@ fn without_a_policy_nobody_loses_points() {
 #[test]
 fn a_policy_of_more_than_100_percent_is_refused() {
     let lab = class();
-    lab.write("points.toml", format!("{}{POINTS}", POLICY.replace("25", "250")));
+    lab.write("points.toml", format!("{POINTS}{}", POLICY.replace("25", "250")));
     let said = lab.grade(&[]);
     assert_eq!(said.code, 3, "{}", said.err);
     assert!(said.err.contains("points.toml:1  250 percent are more than all"), "{}", said.err);

@@ -14,6 +14,7 @@ pub(crate) struct Lab {
 }
 
 pub(crate) const POINTS: &str = "
+real_only_if_virtual_passes = true
 [runs]
 virtual = 2
 real = 1
@@ -91,7 +92,7 @@ impl Lab {
             .env("LAB_WORKSPACE", "lab")
             .env_remove("CARGO_TARGET_DIR")
             .args([submissions, "--out", out, "--grading", "points.toml"])
-            .args(["--clock", "virtual"])
+            .args(if args.contains(&"--clock") { &[][..] } else { &["--clock", "virtual"] })
             .args(args);
         command
     }

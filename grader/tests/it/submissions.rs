@@ -337,7 +337,7 @@ fn every_format_has_the_same_result() {
     let lab = Lab::new();
     lab.submit("ann", GOOD);
     lab.write("submissions/roster.csv", "file,student_id,days_late\nann,7,1\n");
-    lab.write("points.toml", format!("[late]\npercent_off = [10]\n{POINTS}"));
+    lab.write("points.toml", format!("{POINTS}[late]\npercent_off = [10]\n"));
     let said = lab.grade(&["--autolab"]);
     // Its runs send no record.
     assert_eq!(said.code, 1, "{}", said.err);

@@ -236,3 +236,24 @@ fn a_test_whose_first_runs_all_fail_gets_no_more() {
         assert_eq!(said.counts(), "17 runs: 6 passed, 11 failed", "{jobs} at once\n{}", said.out);
     }
 }
+
+fn real_after_virtual(tests: &[&str]) -> Fixture {
+    Fixture::new(tests).changed("[runs]", "real_only_if_virtual_passes = true\n[runs]")
+}
+
+#[test]
+fn the_real_clock_judges_code_that_passes_under_the_virtual_one() {
+    let said = real_after_virtual(&["fails_under_the_real_clock", "passes"]).run(&[]);
+    assert!(said.err.contains("20 of 20 points under the virtual clock"), "{}", said.err);
+    assert!(said.out.contains("total 18 of 20 points; 6 runs"), "{}", said.out);
+    assert!(!said.out.contains("no test ran under the real clock"), "{}", said.out);
+}
+
+#[test]
+fn the_points_of_code_with_a_known_mistake_do_not_depend_on_the_real_clock() {
+    let fixture = real_after_virtual(&["fails_under_the_real_clock", "fails_on_odd_seeds"]);
+    let said = fixture.run(&[]);
+    assert!(said.out.contains("total 12.5 of 20 points; 4 runs"), "{}", said.out);
+    assert!(said.out.contains("no test ran under the real clock"), "{}", said.out);
+    assert_eq!(fixture.run(&["--clock", "real"]).counts(), "2 runs: 0 passed, 2 failed");
+}
