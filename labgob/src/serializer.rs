@@ -66,9 +66,8 @@ impl<'a> Writer<'a> {
     /// Writes `marker`, and then `number` with `WIDTH` bytes.
     #[inline(always)]
     fn number<const WIDTH: usize>(&mut self, marker: u8, number: u64) {
-        let mut bytes = [marker; 9];
-        bytes[1..].copy_from_slice(&(number << (64 - 8 * WIDTH)).to_be_bytes());
-        self.bytes.extend_from_slice(&bytes[..=WIDTH]);
+        self.bytes.push(marker);
+        self.bytes.extend_from_slice(&number.to_be_bytes()[8 - WIDTH..]);
     }
 
     /// Writes how many bytes or parts follow.
@@ -264,8 +263,11 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
         if matches!(type_name::<I::Item>(), "u8" | "&u8") && Some(count.0) == count.1 {
             self.count(count.0, BYTES);
             let mut nothing = Vec::new();
-            let mut dry = Writer { bytes: &mut nothing, is_dry: true };
-            let byte = move |item: I::Item| item.serialize(&mut dry).unwrap_or_default();
+            // With a new writer for each byte, the compiler knows that it is dry.
+            let byte = |item: I::Item| {
+                let mut dry = Writer { bytes: &mut nothing, is_dry: true };
+                item.serialize(&mut dry).unwrap_or_default()
+            };
             self.bytes.extend(items.map(byte));
             return Ok(0);
         }

@@ -95,7 +95,8 @@ impl<'a> Request<'a> {
     pub(crate) fn read(method: &'a str, bytes: &'a [u8]) -> Self {
         let message = Value::new(bytes);
         let Some(all) = message.fields() else { return Self::Other(method) };
-        let fields = Fields { message, all: all.collect() };
+        let mut fields = Fields { message, all: SmallVec::new() };
+        all.for_each(|field| fields.all.push(field));
         fields
             .vote(method)
             .or_else(|| fields.append())
