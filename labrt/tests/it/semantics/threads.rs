@@ -63,14 +63,13 @@ both_clocks! {
 
     fn a_thread_can_start_threads_and_end_before_them() {
         let (sender, receiver) = unbounded();
+        let (to_child, of_child) = unbounded();
         let parent = thread::spawn(move || {
-            drop(thread::spawn(move || {
-                thread::sleep(SHORT);
-                sender.send(6)
-            }));
+            drop(thread::spawn(move || sender.send(of_child.recv().expect("a number"))));
         });
         parent.join().expect("the parent returns");
-        assert_eq!(receiver.try_recv(), Err(TryRecvError::Empty), "the child is still asleep");
+        assert_eq!(receiver.try_recv(), Err(TryRecvError::Empty), "the child still waits");
+        to_child.send(6).expect("the child is alive");
         assert_eq!(receiver.recv(), Ok(6), "the child goes on after its parent");
     }
 
