@@ -40,13 +40,15 @@ fn run_here(args: &Args, submission: Submission, replay: Replay) -> ExitCode {
         println!("Test ({}): {} ...", test.part, test.title);
         let run = run_test(test, submission, &config);
         print!("{}", run.text);
-        if run.verdict != Outcome::Pass {
+        if run.verdict != Outcome::Pass || args.rust.show_output {
             // With another framework or another hash, a replay is not the same run.
             let hash = match replay.clock {
                 Clock::Virtual => format!(", event hash {:016x}", run.event_hash),
                 Clock::Real => String::new(),
             };
             println!("version framework {}{hash}", env!("CARGO_PKG_VERSION"));
+        }
+        if run.verdict != Outcome::Pass {
             let place = picture::write(test, submission, &config, &run);
             println!("picture {place}");
             exit_code = NOT_PASSED;
