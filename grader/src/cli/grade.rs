@@ -1,6 +1,6 @@
 //! The flags of a grading.
 
-use std::num::{NonZeroU32, NonZeroUsize};
+use std::num::{NonZeroU32, NonZeroU64, NonZeroUsize};
 use std::path::PathBuf;
 
 use clap::Args;
@@ -62,9 +62,13 @@ pub(crate) struct GradeArgs {
     pub(crate) roster: Option<PathBuf>,
 
     /// Grade one share of the submissions: `3/8` is the third of eight. `./grade.sh merge` combines
-    /// the results
-    #[arg(long, value_name = "I/N", requires = "out")]
+    /// the results [default: read from the variables of job arrays and CI]
+    #[arg(long, value_name = "I/N", requires = "out", conflicts_with = "shards")]
     pub(crate) shard: Option<Shard>,
+
+    /// The number of shares, if a variable only gives the index
+    #[arg(long, value_name = "N", requires = "out")]
+    pub(crate) shards: Option<NonZeroU64>,
 
     /// End stdout with the line of JSON that Autolab reads; with --out, only for a single
     /// submission

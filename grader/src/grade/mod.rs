@@ -25,6 +25,7 @@ use crate::run::workshop::Workshop;
 use crate::sandbox::Sandbox;
 use crate::source::plan::Plan;
 use crate::source::seeds::{Seeds, digest};
+use crate::source::shard::{self, Shard};
 use crate::view::progress::until;
 use crate::view::{autolab, class, files, terminal};
 use runs::make_runs;
@@ -70,7 +71,7 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
         return Err(usage(why, "./grade.sh SUBMISSIONS --out DIR"));
     };
     let plan = args.plan(words, seeds(args.secret.as_deref())?)?;
-    let entries = entries(args, Path::new(folder), out)?;
+    let (entries, shard) = entries(args, Path::new(folder), out)?;
     if args.autolab && entries.len() != 1 {
         let why = format!("--autolab is for one submission, and there are {}", entries.len());
         let instead = "the same command without it; DIR/NAME/autolab.json has each one's line";
@@ -98,7 +99,7 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     let mut submissions = Vec::new();
     for entry in &entries {
         let folder = out.join(&entry.name);
-        submissions.push(Submission::take(entry, folder, &plan, sandbox, &depends_on, args.shard)?);
+        submissions.push(Submission::take(entry, folder, &plan, sandbox, &depends_on, shard)?);
     }
     let has_late_policy = plan.grading.percent_off(0).is_some();
     if has_late_policy && submissions.iter().all(|submission| submission.report.late.is_none()) {
@@ -145,7 +146,12 @@ fn cpu_text(workshop: &Workshop, built_count: usize) -> Option<String> {
     })
 }
 
-fn entries(args: &GradeArgs, folder: &Path, out: &Path) -> Result<Vec<intake::Entry>, GradeError> {
+/// The submissions to grade, and their share if they are not the whole class.
+fn entries(
+    args: &GradeArgs,
+    folder: &Path,
+    out: &Path,
+) -> Result<(Vec<intake::Entry>, Option<Shard>), GradeError> {
     let mut entries = intake::list(folder, |name| out.join(name).join(log::FILE).exists())
         .map_err(|error| GradeError::NotRead { path: folder.to_owned(), why: error.to_string() })?;
     if let Some(path) = args.roster.clone().or_else(|| roster::find(&entries)) {
@@ -155,16 +161,21 @@ fn entries(args: &GradeArgs, folder: &Path, out: &Path) -> Result<Vec<intake::En
             remark!("roster: there is no submission of {}", unknown.join(", "));
         }
     }
+    // A job that names a single submission has already chosen its work.
+    let variable = |name: &str| std::env::var(name).ok().filter(|_| 1 < entries.len());
+    let (shard, source) = shard::find(args.shard, args.shards, variable)?;
+    if let Some(source) = source {
+        remark!("share   {shard} ({source}); `--shard 1/1` grades all submissions");
+    }
     let mut numbers = 0..;
-    entries.retain(|_| {
-        numbers.next().is_none_or(|number| args.shard.is_none_or(|shard| shard.takes(number)))
-    });
+    entries.retain(|_| numbers.next().is_some_and(|number| shard.takes(number)));
+    let shard = (shard != Shard::ALL).then_some(shard);
     if entries.is_empty() {
-        let share = args.shard.map_or(String::new(), |shard| format!(" for share {shard}"));
+        let share = shard.map_or(String::new(), |shard| format!(" for share {shard}"));
         let why = format!("there is no submission in `{}`{share}", folder.display());
         return Err(GradeError::Nothing { why });
     }
-    Ok(entries)
+    Ok((entries, shard))
 }
 
 /// Builds all submissions that have open runs, and returns their number.
@@ -185,6 +196,7 @@ fn build(
     }
     let count = tasks.len();
     let home = |name: String| workshop.scratch().join(name);
+    remark!("build   the reference, then {count} more, about ten seconds each");
     check_builder(framework, &home("reference".to_owned()), workshop)?;
     let (began, mut built_count) = (Instant::now(), 0);
     let build = |(index, sources): (usize, Arc<Sources>)| {

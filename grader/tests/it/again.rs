@@ -94,3 +94,17 @@ fn a_merge_names_what_is_missing_and_can_write_into_a_share() {
     let marked: Vec<_> = scores.lines().skip(1).map(|line| line.contains("incomplete")).collect();
     assert_eq!(marked, [true, false], "{scores}");
 }
+
+#[test]
+fn a_job_of_an_array_grades_its_share_or_the_submission_that_it_names() {
+    let lab = Lab::new();
+    ["ann", "bob"].iter().for_each(|name| lab.submit(name, GOOD));
+    for (submissions, graded) in
+        [("submissions", [false, true]), ("submissions/ann", [true, false])]
+    {
+        let mut job = lab.command(submissions, "results", &[]);
+        job.env("CI_NODE_INDEX", "2").env("CI_NODE_TOTAL", "2");
+        let said = run(job);
+        assert_eq!(["ann", "bob"].map(|name| said.out.contains(name)), graded, "{}", said.err);
+    }
+}
