@@ -91,5 +91,7 @@ fn a_policy_of_more_than_100_percent_is_refused() {
     lab.write("points.toml", format!("{POINTS}{}", POLICY.replace("25", "250")));
     let said = lab.grade(&[]);
     assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("points.toml:1  250 percent are more than all"), "{}", said.err);
+    let line = POINTS.lines().count() + 1;
+    let error = format!("points.toml:{line}  250 percent are more than all");
+    assert!(said.err.contains(&error), "{}", said.err);
 }
