@@ -8,7 +8,7 @@ use crate::STUDENT_CRATES;
 use crate::error::GradeError;
 use crate::files::copy;
 
-const SKELETONS: &str = "handout";
+const SKELETONS: &str = "grader/handout";
 
 /// Files and folders of the framework, unchanged. `tests/mutants/src` applies mutants, and the
 /// grader needs it. The catalogue of mutants is not in the list.
@@ -45,8 +45,8 @@ const FRAMEWORK: [&str; 34] = [
     "tests/record",
     "tests/src",
     "tests/tests/battery.rs",
-    "handout/.vscode",
-    "handout/README.md",
+    "grader/handout/.vscode",
+    "grader/handout/README.md",
 ];
 
 /// Writes the hand-out of `project` to `folder`, which must be empty. Returns the number of files.
@@ -67,7 +67,7 @@ pub(super) fn write(project: &Path, folder: &Path) -> Result<usize, GradeError> 
         });
     }
     let mut file_count = 0;
-    let to = |path: &str| path.trim_start_matches("handout/").to_owned();
+    let to = |path: &str| path.trim_start_matches("grader/handout/").to_owned();
     let framework = FRAMEWORK.map(|path| (path.to_owned(), to(path)));
     let skeletons =
         STUDENT_CRATES.map(|name| (format!("{SKELETONS}/{name}/src"), format!("{name}/src")));
