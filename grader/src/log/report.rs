@@ -255,14 +255,16 @@ impl Report {
     /// These do not count, even if they were done in the meantime. So the report does not depend on
     /// the order in which runs end.
     pub(crate) fn leave_out<'a>(&mut self, test: &str, planned: &'a [Run]) -> Vec<&'a Run> {
-        let runs = self.test(test).into_iter().flat_map(|test| &test.runs);
-        let failed = runs.filter(|run| run.clock == Clock::Virtual && run.verdict.is_failure());
+        let Some(TestReport { runs, score, .. }) = self.test(test) else { return Vec::new() };
+        let has_points = 0 < score.points_max;
+        let failed =
+            runs.iter().filter(|run| run.clock == Clock::Virtual && run.verdict.is_failure());
         let failed: Vec<Run> = failed.map(RunReport::run).collect();
         let mut left_out = Vec::new();
         if failed.is_empty() {
             return left_out;
         }
-        if self.real_only_if_virtual_passes {
+        if self.real_only_if_virtual_passes && has_points {
             left_out.extend(planned.iter().filter(|run| run.clock == Clock::Real));
             self.is_real_left_out = !left_out.is_empty();
         }

@@ -67,7 +67,7 @@ pub(crate) fn summary(report: &Report) -> String {
     if !report.message.is_empty() {
         let _ = write!(text, "\n\n{}", report.message.trim_end());
     }
-    for remark in report.all_remarks() {
+    for remark in report.all_remarks().chain(report.why_no_real_runs().map(str::to_owned)) {
         let _ = write!(text, "\n* {remark}");
     }
     text

@@ -257,3 +257,9 @@ fn the_points_of_code_with_a_known_mistake_do_not_depend_on_the_real_clock() {
     assert!(said.out.contains("no test ran under the real clock"), "{}", said.out);
     assert_eq!(fixture.run(&["--clock", "real"]).counts(), "2 runs: 0 passed, 2 failed");
 }
+
+#[test]
+fn a_failure_that_costs_no_points_cancels_no_run() {
+    let fixture = real_after_virtual(&["fails", "passes"]).changed("points = 20", "points = 0");
+    assert_eq!(fixture.run(&[]).counts(), "6 runs: 3 passed, 3 failed");
+}
