@@ -55,8 +55,9 @@ fn run_under(
     workshop: &Workshop,
     progress: &mut Progress,
 ) -> Result<(), GradeError> {
-    let mut work_left = WorkLeft::default();
-    submissions.iter().flat_map(|it| &it.open).for_each(|run| work_left.add(run, plan));
+    let open = || submissions.iter().flat_map(|submission| &submission.open);
+    let mut virtual_count = open().filter(|run| run.clock == Clock::Virtual).count() as u32;
+    let mut real_time: Duration = open().map(|run| plan.real_time(run)).sum();
     let left_out = Mutex::new(BTreeSet::new());
     let is_needed = |task: &Task| {
         task.purpose == Purpose::Control
@@ -73,21 +74,28 @@ fn run_under(
             let is_decided = result.verdict.counts();
             let submission = &mut submissions[task.submission];
             let name = submission.report.submission.clone();
-            if task.purpose == Purpose::Control {
-                if result.verdict == Verdict::Pass {
+            let needless = match task.purpose {
+                Purpose::Control if result.verdict == Verdict::Pass => {
+                    let open = submission.open.clone();
                     submission.expose(&result);
                     progress.line(&format!("{name:30} {}", submission.report.message));
+                    open
                 }
-                return is_decided;
+                Purpose::Control => return is_decided,
+                // It was left out after it had begun.
+                Purpose::Verdict if !is_needed(task) => return true,
+                Purpose::Verdict => {
+                    progress.tell(if submission.is_controlled { &name } else { "" }, &result);
+                    submission.add(result)
+                }
+            };
+            let is_planned = task.purpose == Purpose::Verdict && attempts == 1;
+            for run in needless.iter().chain(is_planned.then_some(&task.run)) {
+                virtual_count = virtual_count.saturating_sub((run.clock == Clock::Virtual).into());
+                real_time = real_time.saturating_sub(plan.real_time(run));
             }
-            if attempts == 1 && !submission.open.contains(&task.run) {
-                return true; // it was left out after it had begun
-            }
-            work_left.remove(&task.run, plan);
-            progress.expect(work_left.virtual_count, work_left.real_time);
-            progress.tell(if submission.is_controlled { &name } else { "" }, &result);
-            for run in submission.add(result) {
-                work_left.remove(&run, plan);
+            progress.expect(virtual_count, real_time);
+            for run in needless {
                 progress.drop_planned();
                 lock(&left_out).insert((task.submission, run));
             }
@@ -103,26 +111,6 @@ fn run_under(
             is_decided
         },
     )
-}
-
-/// The open runs, for an estimate of their duration.
-#[derive(Default)]
-struct WorkLeft {
-    virtual_count: u32,
-    real_time: Duration,
-}
-
-impl WorkLeft {
-    fn add(&mut self, run: &Run, plan: &Plan) {
-        self.virtual_count += u32::from(run.clock == Clock::Virtual);
-        self.real_time += plan.real_time(run);
-    }
-
-    fn remove(&mut self, run: &Run, plan: &Plan) {
-        self.virtual_count =
-            self.virtual_count.saturating_sub(u32::from(run.clock == Clock::Virtual));
-        self.real_time = self.real_time.saturating_sub(plan.real_time(run));
-    }
 }
 
 /// The open runs under `clock`, one submission after another. So the tests that need much CPU time
