@@ -178,7 +178,7 @@ fn entries(
     Ok((entries, shard))
 }
 
-/// Builds all submissions that have open runs, and returns their number.
+/// Builds all submissions that need a battery, and returns their number.
 fn build(
     submissions: &mut [Submission],
     framework: &Framework,
@@ -188,7 +188,7 @@ fn build(
     let tasks: Vec<_> = submissions
         .iter_mut()
         .enumerate()
-        .filter(|(_, submission)| !submission.open.is_empty())
+        .filter(|(_, submission)| submission.needs_battery())
         .filter_map(|(index, submission)| Some((index, submission.sources.clone()?)))
         .collect();
     if tasks.is_empty() {

@@ -44,7 +44,9 @@ pub(crate) fn make_runs(
     progress.end();
     submissions.iter_mut().for_each(|submission| submission.report.finish(interrupted()));
     ended?;
-    draw_pictures(submissions, &batteries, plan.widths.of(Clock::Virtual), workshop)
+    draw_pictures(submissions, &batteries, plan.widths.of(Clock::Virtual), workshop)?;
+    submissions.iter().filter(|_| !interrupted()).for_each(Submission::pictures_drawn);
+    Ok(())
 }
 
 fn run_under(
@@ -149,8 +151,9 @@ fn draw_pictures(
         let failed = failed.filter(|run| run.verdict.counts());
         tasks.extend(failed.map(|run| (index, run.clone())));
     }
-    if 1 < submissions.len() && !tasks.is_empty() {
-        remark!("draw    the pictures of {} failed tests, about ten a second", tasks.len());
+    let count = tasks.iter().filter(|(index, _)| batteries[*index].is_some()).count();
+    if 1 < submissions.len() && 0 < count && !interrupted() {
+        remark!("draw    the pictures of {count} failed tests, about ten a second");
     }
     let draw = |(index, run): (usize, RunReport)| {
         let picture = batteries[index].as_ref().map(|battery| workshop.picture(battery, &run));

@@ -24,6 +24,9 @@ use crate::view::files;
 /// The folder for the pages, in the folder of results.
 const PICTURES: &str = "pictures";
 
+/// This file is in the folder of results from the build until the pictures are drawn.
+const PICTURES_DUE: &str = ".pictures-due";
+
 /// The folder for the sources that were graded, in the folder of results.
 const SOURCES: &str = "sources";
 
@@ -45,7 +48,7 @@ pub(crate) struct Submission {
     /// `None` if it was refused, or if the battery already existed.
     pub(crate) sources: Option<Arc<Sources>>,
     pub(crate) battery: Option<PathBuf>,
-    /// All its runs, and those that have no result yet.
+    /// All its runs, and those that are still to do.
     planned: Vec<Run>,
     pub(crate) open: Vec<Run>,
     /// Whether another person wrote it. Then some of its runs happen a second time, as controls.
@@ -154,10 +157,28 @@ impl Submission {
         Ok(submission)
     }
 
+    /// Whether it has open runs, or failures whose pictures an interrupted grading did not draw.
+    pub(crate) fn needs_battery(&self) -> bool {
+        let has_failed = self.report.runs().any(|run| run.verdict.is_failure());
+        !self.open.is_empty() || has_failed && self.pictures_due().is_some_and(|file| file.exists())
+    }
+
+    pub(crate) fn pictures_drawn(&self) {
+        // If the file stays, the next grading only draws them again.
+        let _ = self.pictures_due().map(std::fs::remove_file);
+    }
+
+    fn pictures_due(&self) -> Option<PathBuf> {
+        Some(self.results.as_ref()?.folder.join(PICTURES_DUE))
+    }
+
     /// Handles the result of building it.
     pub(crate) fn built(&mut self, result: Result<PathBuf, NotBuilt>) {
         match result {
-            Ok(path) => self.battery = Some(path),
+            Ok(path) => {
+                self.battery = Some(path);
+                self.note(self.pictures_due().map_or(Ok(()), |file| files::write_text("", &file)));
+            }
             Err(NotBuilt::DoesNotCompile(why)) => {
                 if let Some(results) = &self.results {
                     let written = files::write_text(&why.full, &results.folder.join("build.txt"));

@@ -1,6 +1,9 @@
 //! The picture of a submission's failure. The grader writes it from the data that the battery's
 //! process sends.
 
+use std::io::{BufRead, BufReader};
+use std::process::Stdio;
+
 use crate::small_lab::Lab;
 
 /// A battery whose runs fail. Its record has the text from `raft::make` as the picture.
@@ -63,4 +66,23 @@ fn the_report_has_a_link_to_the_page_of_the_grader() {
     let again = lab.grade(&["--secret", "secret"]);
     assert!(!again.err.contains("built"), "nothing is left to run\n{}", again.err);
     assert_eq!(lab.json("ann/results.json")["tests"][0], *case, "the picture is still there");
+}
+
+#[test]
+fn a_grading_that_was_killed_after_its_last_run_still_gets_its_pictures() {
+    let lab = Lab::new();
+    let slowly = "{ std::thread::sleep(std::time::Duration::from_millis(500)); make() }";
+    lab.write("lab/tests/src/lib.rs", DRAWING.replace("{ make() }", slowly));
+    lab.write("lab/raft/src/lib.rs", with(""));
+    let picture = r#"{"format":1,"failure":"","servers":3,"others":"","events":[]}"#;
+    lab.submit("ann", &with(picture));
+    let mut command = lab.command("submissions", "results", &[]);
+    let mut grader = command.stderr(Stdio::piped()).spawn().expect("the grader starts");
+    let said = BufReader::new(grader.stderr.take().expect("a pipe"));
+    let has_score = said.lines().map_while(Result::ok).any(|line| line.ends_with("0 of 10 points"));
+    grader.kill().and_then(|()| grader.wait()).expect("the grader ends");
+    assert!(has_score, "all runs were over");
+
+    lab.grade(&[]);
+    assert!(lab.read("ann/pictures/2A-passes.html").contains("2A::passes FAIL"));
 }
