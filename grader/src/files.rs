@@ -1,6 +1,5 @@
-//! Finds, copies and writes files and folders.
+//! Finds and copies files and folders.
 
-use std::ffi::OsString;
 use std::fs;
 use std::io;
 use std::os::unix::fs::PermissionsExt;
@@ -41,21 +40,6 @@ pub(crate) fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
     fs::copy(from, to)?;
     let time = fs::metadata(from)?.modified()?;
     fs::File::options().write(true).open(to)?.set_modified(time)
-}
-
-/// Writes a file. Other programs see the old file or the whole new one.
-pub(crate) fn write(text: &str, path: &Path) -> io::Result<()> {
-    // A pipe or a terminal cannot be replaced.
-    if fs::metadata(path).is_ok_and(|about| !about.is_file()) {
-        return fs::write(path, text);
-    }
-    // If the process is killed here, the next one writes the same file again.
-    let mut name = OsString::from(".");
-    name.push(path.file_name().unwrap_or_default());
-    name.push(".new");
-    let new = path.with_file_name(name);
-    fs::write(&new, text)?;
-    fs::rename(new, path)
 }
 
 pub(crate) fn set_mode(path: &Path, mode: u32) -> io::Result<()> {

@@ -1,5 +1,6 @@
 //! Writes the files of a grading. Each file is written completely or not at all.
 
+use std::fs;
 use std::path::Path;
 
 use lab_picture::Picture;
@@ -32,7 +33,7 @@ pub(crate) fn write_class(reports: &[Report], out: &Path) -> Result<(), GradeErr
 /// Writes the page of a failure. The folder need not exist yet.
 pub(crate) fn write_page(picture: &Picture, path: &Path) -> Result<(), GradeError> {
     if let Some(folder) = path.parent() {
-        std::fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
+        fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     }
     write_text(&lab_picture::page(picture), path)
 }
@@ -44,5 +45,14 @@ pub(crate) fn write_json(what: &impl Serialize, path: &Path) -> Result<(), Grade
 
 /// Writes a file. A reader sees the old text or the new one, and never a part.
 pub(crate) fn write_text(text: &str, path: &Path) -> Result<(), GradeError> {
-    crate::files::write(text, path).map_err(GradeError::not_written(path))
+    // A pipe or a terminal cannot be replaced.
+    if fs::metadata(path).is_ok_and(|about| !about.is_file()) {
+        return fs::write(path, text).map_err(GradeError::not_written(path));
+    }
+    // If the process is killed here, the next one writes the same file again.
+    let new =
+        path.with_file_name(format!(".{}.new", path.file_name().unwrap_or_default().display()));
+    fs::write(&new, text)
+        .and_then(|()| fs::rename(new, path))
+        .map_err(GradeError::not_written(path))
 }
