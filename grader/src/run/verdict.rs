@@ -215,8 +215,10 @@ pub(crate) fn clean(text: &str) -> String {
         symbol if symbol.is_control() || is_invisible(symbol) => '\u{fffd}',
         symbol => symbol,
     };
-    let home = std::env::home_dir().unwrap_or_default();
-    without_folders(&text.chars().map(shown).collect::<String>(), &home.to_string_lossy())
+    // In a container, the toolchain is often outside the home folder.
+    let homes =
+        ["HOME", "CARGO_HOME", "RUSTUP_HOME"].map(|name| std::env::var(name).unwrap_or_default());
+    homes.iter().fold(text.chars().map(shown).collect(), |text, home| without_folders(&text, home))
 }
 
 /// A submission is compiled in a copy of the framework, in a scratch folder. Its paths become
