@@ -24,6 +24,8 @@ use crate::sandbox::{AllowedPaths, Job, Limits};
 use crate::scratch::Scratch;
 use crate::source::seeds::digest;
 
+const PROFILE: &str = "grade";
+
 /// Smaller files are copied, because cargo may change them in place.
 const LINKED_BYTES_MIN: u64 = 64 << 10;
 
@@ -31,7 +33,8 @@ const LINKED_BYTES_MIN: u64 = 64 << 10;
 #[derive(Debug)]
 pub(crate) struct Framework {
     root: PathBuf,
-    profile: &'static str,
+    /// The optimisation level for the students' crates, if it is not that of the profile.
+    pub(crate) opt_level: Option<u8>,
     limits: Limits,
     pieces: Vec<PathBuf>,
     toolchain: Toolchain,
@@ -89,20 +92,15 @@ pub(crate) fn sources_in(workspace: &Path) -> io::Result<Sources> {
 }
 
 impl Framework {
-    /// Finds the toolchain, and builds the shared parts with this cargo profile. The limits are
-    /// those of each later build.
-    pub(crate) fn prepare(
-        workspace: &Path,
-        profile: &'static str,
-        limits: BuildLimits,
-    ) -> Result<Self, GradeError> {
+    /// Finds the toolchain, and builds the shared parts. The limits are those of each later build.
+    pub(crate) fn prepare(workspace: &Path, limits: BuildLimits) -> Result<Self, GradeError> {
         let root = fs::canonicalize(workspace).map_err(no_files)?;
         let toolchain = Toolchain::find(&root)?;
         let pieces = pieces(&root).map_err(no_files)?;
-        let battery = build_shared(&root, &toolchain, profile)?;
+        let battery = build_shared(&root, &toolchain)?;
         let copies = Scratch::new_in(&shared_folder(&root)).map_err(no_files)?;
         let limits = limits.limits();
-        Ok(Framework { root, profile, limits, pieces, toolchain, copies, battery })
+        Ok(Framework { root, opt_level: None, limits, pieces, toolchain, copies, battery })
     }
 
     /// The sources of the reference, in the form of a submission.
@@ -112,7 +110,7 @@ impl Framework {
 
     /// The folder of the compiled crates of the workspace in `folder`.
     pub(crate) fn libraries(&self, folder: &Path) -> PathBuf {
-        folder.join("target").join(self.profile).join("deps")
+        folder.join("target").join(PROFILE).join("deps")
     }
 
     /// A digest of all files that a run depends on, except for the submission. The folder of the
@@ -153,8 +151,8 @@ impl Framework {
         }
         sources.write(folder)?;
         seed_target(
-            &shared_folder(&self.root).join(self.profile),
-            &folder.join("target").join(self.profile),
+            &shared_folder(&self.root).join(PROFILE),
+            &folder.join("target").join(PROFILE),
         )?;
         Ok(own)
     }
@@ -163,7 +161,7 @@ impl Framework {
     pub(crate) fn build(&self, folder: &Path, workshop: &Workshop) -> Result<Battery, NotBuilt> {
         let temporary = folder.join("target").join("tmp");
         fs::create_dir_all(&temporary)?;
-        let job = self.toolchain.job(folder, &temporary, self.profile, self.limits);
+        let job = self.toolchain.job(folder, &temporary, self.opt_level, self.limits);
         let ended = workshop.supervise(&job, None)?;
         let mut built = CargoReport::default();
         String::from_utf8_lossy(&ended.record).lines().for_each(|line| built.add_line(line));
@@ -200,13 +198,13 @@ fn shared_folder(root: &Path) -> PathBuf {
     root.join("target").join("grading")
 }
 
-fn build_shared(root: &Path, toolchain: &Toolchain, profile: &str) -> Result<PathBuf, GradeError> {
+fn build_shared(root: &Path, toolchain: &Toolchain) -> Result<PathBuf, GradeError> {
     let mut cargo = Command::new(&toolchain.cargo);
     cargo
         .current_dir(root)
         .arg("build")
         .args(BATTERY)
-        .args(["--profile", profile])
+        .args(["--profile", PROFILE])
         .args(["--target-dir", &shared_folder(root).to_string_lossy()])
         .stdin(Stdio::null());
     // Settings of this shell only would make cargo build everything again in the copies. The copies
@@ -221,7 +219,7 @@ fn build_shared(root: &Path, toolchain: &Toolchain, profile: &str) -> Result<Pat
             cargo.env_remove(name);
         }
     }
-    let is_known = shared_folder(root).join(profile).join("deps").exists();
+    let is_known = shared_folder(root).join(PROFILE).join("deps").exists();
     let what = if is_known { "the framework" } else { "the framework, once: about 2 minutes" };
     crate::battery::compile::run(cargo, what)
 }
@@ -256,7 +254,7 @@ impl Toolchain {
     }
 
     /// A job in which cargo builds the battery of the workspace in `folder`.
-    fn job(&self, folder: &Path, temporary: &Path, profile: &str, limits: Limits) -> Job {
+    fn job(&self, folder: &Path, temporary: &Path, opt_level: Option<u8>, limits: Limits) -> Job {
         let text = |path: &Path| path.to_string_lossy().into_owned();
         let programs = [self.sysroot.join("bin"), "/usr/local/bin".into(), "/usr/bin".into()];
         let path: Vec<String> = programs.iter().map(|path| text(path)).collect();
@@ -271,8 +269,12 @@ impl Toolchain {
             ("CARGO_BUILD_JOBS", "2".to_owned()),
             ("TMPDIR", text(temporary)),
         ];
-        let args = ["rustc", "--offline", "--profile", profile]
+        let levels = STUDENT_CRATES.map(|krate| {
+            Some(format!("--config=profile.{PROFILE}.package.{krate}.opt-level={}", opt_level?))
+        });
+        let args = ["rustc", "--offline", "--profile", PROFILE]
             .into_iter()
+            .chain(levels.iter().filter_map(Option::as_deref))
             .chain(BATTERY)
             .chain(LEAVE_OBJECT);
         let system = ["/usr", "/bin", "/opt", "/nix/store"].map(PathBuf::from);

@@ -79,8 +79,7 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     }
     let (sandbox, words) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
     remark!("sandbox: {words}");
-    let framework =
-        Framework::prepare(&args.battery.place.workspace, "grade", plan.grading.file.build)?;
+    let framework = Framework::prepare(&args.battery.place.workspace, plan.grading.file.build)?;
     plan.grading.check_against(&battery::tests(&framework.battery)?)?;
     let workshop = Workshop::open(plan.grading.file.limits, sandbox)?;
 

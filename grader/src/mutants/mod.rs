@@ -45,7 +45,9 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         return Ok(exit_code::ALL_PASSED);
     }
 
-    let framework = Framework::prepare(workspace, "mutants", grading.file.build)?;
+    let mut framework = Framework::prepare(workspace, grading.file.build)?;
+    // A few short runs take less time than optimising the code for them.
+    framework.opt_level = Some(u8::from(options.variants || 30 < options.seeds.get()));
     let tests = battery::tests(&framework.battery)?;
     let workshop = Workshop::open(grading.file.limits, Sandbox::PLAIN)?;
     let mut matrix = Matrix::new(options);
