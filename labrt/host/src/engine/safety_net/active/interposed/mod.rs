@@ -86,7 +86,9 @@ fn record(engine: &Engine, call: &'static str, instead: &'static str) -> bool {
         places.looks += 1;
         let key = (call, backtraces::addresses_here(DEPTH_MAX));
         let place = places.known.entry(key).or_insert_with_key(|(_, addresses)| {
-            backtraces::lab_caller(addresses).map(|frame| frame.place)
+            let caller = backtraces::lab_caller(addresses);
+            engine.heartbeat.beat(); // reading the line tables is slow, and no fault of the thread
+            caller.map(|frame| frame.place)
         });
         let Some(place) = place.clone() else { return false };
         let kind = FindingKind::ForeignCall { call, instead, place };
