@@ -49,17 +49,6 @@ impl<'a> Columns<'a> {
         }
         Columns { parts, roster: roster_columns(reports) }
     }
-
-    /// The passed runs of a submission, for each test.
-    fn passes(&self, report: &Report) -> Vec<Passes> {
-        let of_test = |part: &str, name: &str| {
-            let test = report.part(part)?.tests.iter().find(|test| test.test == name)?;
-            Some(Passes::sum([test.virtual_clock, test.real_clock].into_iter()))
-        };
-        let parts = self.parts.iter();
-        let tests = parts.flat_map(|(part, (_, tests))| tests.iter().map(move |test| (part, test)));
-        tests.map(|(part, test)| of_test(part, test).unwrap_or_default()).collect()
-    }
 }
 
 fn class(reports: &[Report]) -> Value {
@@ -77,6 +66,13 @@ fn class(reports: &[Report]) -> Value {
 }
 
 fn submission(report: &Report, columns: &Columns<'_>) -> Value {
+    let of_test = |part: &str, name: &str| {
+        let test = report.part(part)?.tests.iter().find(|test| test.test == name)?;
+        Some(Passes::sum([test.virtual_clock, test.real_clock].into_iter()))
+    };
+    let parts = columns.parts.iter();
+    let tests = parts.flat_map(|(part, (_, tests))| tests.iter().map(move |test| (part, test)));
+    let passes = tests.map(|(part, test)| of_test(part, test).unwrap_or_default());
     let roster = columns.roster.iter().map(|column| report.enrolled(column));
     json!({
         "name": report.submission,
@@ -86,7 +82,7 @@ fn submission(report: &Report, columns: &Columns<'_>) -> Value {
         "points": report.after_lateness(report.score.points),
         "lateness": lateness(report),
         "points_undecided": report.score.points_undecided,
-        "tests": columns.passes(report),
+        "tests": passes.collect::<Vec<_>>(),
         "rules": failures_by_rule(report).into_keys().collect::<Vec<_>>(),
     })
 }

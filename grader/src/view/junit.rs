@@ -34,7 +34,11 @@ fn suite(report: &Report, part: &PartReport) -> String {
             "    <testcase name=\"{name}\" classname=\"{class}\" time=\"{seconds:.3}\">"
         );
         if let Some(element) = element {
-            let (message, details) = words(report, test);
+            let (message, summary) = match report.status {
+                Status::Graded => (format!("{} runs passed", tallies(test)), String::new()),
+                status => (format!("the submission: {}", status.name()), student::summary(report)),
+            };
+            let details = student::of_test(test).unwrap_or(summary);
             let (message, details) = (escaped(&message), escaped(&details));
             let _ = write!(text, "<{element} message=\"{message}\">{details}</{element}>");
         }
@@ -56,18 +60,6 @@ fn element(report: &Report, test: &TestReport) -> Option<&'static str> {
         Some("error")
     } else {
         (has(Verdict::Inconclusive) || test.runs.is_empty()).then_some("skipped")
-    }
-}
-
-/// The message for a test that did not pass, and its details.
-fn words(report: &Report, test: &TestReport) -> (String, String) {
-    let details = student::of_test(test);
-    match report.status {
-        Status::Graded => (format!("{} runs passed", tallies(test)), details.unwrap_or_default()),
-        status => (
-            format!("the submission: {}", status.name()),
-            details.unwrap_or_else(|| student::summary(report)),
-        ),
     }
 }
 
