@@ -19,10 +19,11 @@ const SCRIPTS: [&str; 3] = [
 pub fn page(picture: &Picture) -> String {
     let data = picture.to_json();
     let title = picture.failure.lines().next().unwrap_or_default();
+    let escaped_title = title.replace('&', "&amp;").replace('<', "&lt;").replace('{', "&#123;");
     let nonce =
         format!("{:016x}{:016x}", RandomState::new().hash_one(0), RandomState::new().hash_one(1));
     let parts = [
-        ("{{title}}", escaped(title)),
+        ("{{title}}", escaped_title),
         ("{{style}}", STYLE.to_owned()),
         ("{{script}}", SCRIPTS.concat()),
         ("{{nonce}}", nonce),
@@ -38,8 +39,4 @@ impl Picture {
         let (_, data) = page.split_once("<script type=\"application/json\" id=\"picture\">")?;
         Self::parse(data.split_once("</script>")?.0).ok()
     }
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('{', "&#123;")
 }

@@ -43,14 +43,6 @@ struct Lane {
 }
 
 impl Lane {
-    fn after(self, event: &Event) -> Self {
-        Self {
-            role: event.now.role.unwrap_or(self.role),
-            term: event.now.term.unwrap_or(self.term),
-            standing: event.now.standing.unwrap_or(self.standing),
-        }
-    }
-
     fn mark(self) -> &'static str {
         match (self.standing, self.role) {
             (Standing::Crashed, _) => " ",
@@ -111,7 +103,10 @@ fn lines<'a>(picture: &'a Picture, view: &View) -> Vec<Line<'a>> {
     let (mut lines, mut first): (Vec<Line<'a>>, usize) = (Vec::new(), 0);
     let (mut free, mut line_of) = (vec![0; lanes.len()], HashMap::new());
     for (place, event) in picture.events.iter().enumerate() {
-        lanes[event.lane] = lanes[event.lane].after(event);
+        let lane = &mut lanes[event.lane];
+        lane.role = event.now.role.unwrap_or(lane.role);
+        lane.term = event.now.term.unwrap_or(lane.term);
+        lane.standing = event.now.standing.unwrap_or(lane.standing);
         if !view.shows(event, lanes[event.lane]) {
             continue;
         }
