@@ -5,7 +5,8 @@
 
 /// The first line of `source` with one of the holes, from 1, and a description.
 pub(crate) fn find(source: &str) -> Option<(usize, &'static str)> {
-    let code = without_comments(source);
+    let without_comments = source.lines().map(|line| line.split("//").next().unwrap_or_default());
+    let code: String = without_comments.flat_map(|line| [line, "\n"]).collect();
     let found = |at: Option<usize>, what| Some((code[..at?].matches('\n').count() + 1, what));
     found(lifetimes(&code), "a reference to a reference of another named lifetime").or_else(|| {
         found(projection(&code), "an associated type for every type, `?Sized` included")
@@ -46,11 +47,6 @@ fn projection(code: &str) -> Option<usize> {
         });
         is_any && body.trim_start().starts_with("type ")
     })
-}
-
-/// The same lines, without their comments.
-fn without_comments(source: &str) -> String {
-    source.lines().flat_map(|line| [line.split("//").next().unwrap_or_default(), "\n"]).collect()
 }
 
 #[cfg(test)]

@@ -4,8 +4,7 @@ use std::io;
 
 use serde::{Deserialize, Serialize};
 
-use crate::record::PICTURE_BYTES_MAX;
-use crate::{RECORD_BYTES_MAX, VERSION};
+use crate::VERSION;
 
 /// The clock of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -72,11 +71,6 @@ impl Order {
     /// An order for one run. `nonce` must be new for each run, and impossible to guess.
     pub fn new(nonce: String, test: String, clock: Clock, seed: u64) -> Self {
         Order { version: VERSION, nonce, test, clock, seed, picture: false, is_control: false }
-    }
-
-    /// The longest record, in bytes.
-    pub fn record_bytes_max(&self) -> usize {
-        if self.picture { RECORD_BYTES_MAX + PICTURE_BYTES_MAX } else { RECORD_BYTES_MAX }
     }
 
     /// The text for the battery's stdin: the order, and the nonce.

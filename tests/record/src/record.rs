@@ -10,7 +10,7 @@ use crate::Order;
 /// The longest record without a picture. The battery shortens a longer message.
 pub const RECORD_BYTES_MAX: usize = 256 * 1024;
 /// A picture may add this many bytes.
-pub(crate) const PICTURE_BYTES_MAX: usize = 4 << 20;
+const PICTURE_BYTES_MAX: usize = 4 << 20;
 /// The longest message. JSON needs at most six bytes for a byte of text, and other fields need
 /// room.
 const MESSAGE_BYTES_MAX: usize = RECORD_BYTES_MAX / 8;
@@ -178,7 +178,8 @@ impl Record {
         if bytes.is_empty() {
             return Err(RecordError::Unfinished("no completion record came".to_owned()));
         }
-        if order.record_bytes_max() < bytes.len() {
+        let picture_bytes_max = if order.picture { PICTURE_BYTES_MAX } else { 0 };
+        if RECORD_BYTES_MAX + picture_bytes_max < bytes.len() {
             return Err(RecordError::Forged(
                 "the process wrote more than a record can have".to_owned(),
             ));
