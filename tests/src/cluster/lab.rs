@@ -35,19 +35,6 @@ enum AnyCluster {
     Kv(KvCluster),
 }
 
-impl AnyCluster {
-    /// No call to a server and no operation of a client may hang.
-    fn check_answers(&self) {
-        match self {
-            Self::Rafts(cluster) => cluster.check_all_answer(),
-            Self::Kv(cluster) => {
-                cluster.check_all_answer();
-                cluster.check_none_hangs();
-            }
-        }
-    }
-}
-
 impl Lab {
     pub(crate) fn new(submission: Submission, referee: Arc<Referee>) -> Self {
         Self { submission, referee, started: Arc::default() }
@@ -99,8 +86,14 @@ impl Lab {
         thread::spawn(move || {
             for _ in 0..LOOKS {
                 thread::sleep(TEST_LIMIT / LOOKS);
-                if let Some((cluster, _)) = started.get() {
-                    cluster.check_answers();
+                // No call to a server and no operation of a client may hang.
+                let Some((cluster, _)) = started.get() else { continue };
+                match cluster {
+                    AnyCluster::Rafts(cluster) => cluster.check_all_answer(),
+                    AnyCluster::Kv(cluster) => {
+                        cluster.check_all_answer();
+                        cluster.check_none_hangs();
+                    }
                 }
             }
             let too_long = Violation::new(

@@ -41,23 +41,19 @@ pub(super) fn threads(failure: &Failure) -> Vec<Thread> {
         }
     }
     shown.truncate(THREADS_MAX);
-    let needed_by = |report: &ThreadReport| {
-        let places = shown.iter().enumerate().filter(|(_, (other, _))| needs(report, other));
-        places.map(|(place, _)| place).collect()
+    let thread = |&(report, more): &(&ThreadReport, usize)| {
+        let needed = shown.iter().enumerate().filter(|(_, (other, _))| needs(report, other));
+        let machine = report.machine.as_deref().unwrap_or("the test");
+        Thread {
+            name: format!("{} of {machine}", report.name),
+            more,
+            holds: report.holds.iter().map(|taken_at| place(taken_at)).collect(),
+            waits: report.waits.as_ref().map_or("can run", |wait| wait.operation.verb()).to_owned(),
+            waits_at: report.waits.as_ref().map(|wait| place(wait.place)),
+            needs: needed.map(|(place, _)| place).collect(),
+        }
     };
-    shown.iter().map(|(report, more)| thread(report, *more, needed_by(report))).collect()
-}
-
-fn thread(report: &ThreadReport, more: usize, needs: Vec<usize>) -> Thread {
-    let machine = report.machine.as_deref().unwrap_or("the test");
-    Thread {
-        name: format!("{} of {machine}", report.name),
-        more,
-        holds: report.holds.iter().map(|taken_at| place(taken_at)).collect(),
-        waits: report.waits.as_ref().map_or("can run", |wait| wait.operation.verb()).to_owned(),
-        waits_at: report.waits.as_ref().map(|wait| place(wait.place)),
-        needs,
-    }
+    shown.iter().map(thread).collect()
 }
 
 fn place(place: &Location<'_>) -> Place {

@@ -195,7 +195,9 @@ impl LockCell {
                 if let Some(position) = lock.readers.iter().position(|it| *it == s.running) {
                     lock.readers.swap_remove(position);
                 }
-                let locked_at = s.forget_held(address)?;
+                let held = &mut s.tasks.get_mut(s.running as usize)?.held;
+                let position = held.iter().rposition(|held| held.address == address)?;
+                let locked_at = held.remove(position).place;
                 // If `attention` is set, the caller may be unwinding.
                 (!s.attention).then_some(Release { locked_at, nanos: s.now })
             });
@@ -216,15 +218,5 @@ impl LockState {
             self.waiting.wake_one();
             self.waiting_to_read.wake_all();
         }
-    }
-}
-
-impl State {
-    /// Notes that the running task no longer holds the lock at `address`. Returns where the task
-    /// had taken it, if it had.
-    fn forget_held(&mut self, address: usize) -> Option<Place> {
-        let held = &mut self.tasks.get_mut(self.running as usize)?.held;
-        let position = held.iter().rposition(|held| held.address == address)?;
-        Some(held.remove(position).place)
     }
 }

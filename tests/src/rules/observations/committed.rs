@@ -172,9 +172,8 @@ impl CommittedLog {
     ) -> Option<(u64, Vec<usize>)> {
         let mut earlier =
             self.leaders.range(..term).rev().filter(|(term, _)| led(**term) == Some(leader));
-        earlier.find_map(|(term, log)| {
-            let acknowledged = log.acknowledged.iter().filter(|(_, up_to)| index <= **up_to);
-            let servers: Vec<usize> = acknowledged.map(|(server, _)| *server).collect();
+        earlier.find_map(|(term, _)| {
+            let servers: Vec<usize> = self.followers(*term, index).collect();
             (!servers.is_empty()).then_some((*term, servers))
         })
     }

@@ -46,7 +46,11 @@ impl Observations {
                 self.granted(who, call, *last)
             }
             Content::Vote { last } => {
-                self.refused_vote(server, call, *last, term);
+                let held = call.arrival.log_end.last();
+                let is_older = held.is_some_and(|held| last.is_behind(held.entry));
+                if is_older && term == call.term && !self.elections.has_voted(term, server) {
+                    self.servers[server].refused_log_at = Some(self.at);
+                }
                 Ok(())
             }
             Content::PreVote => Ok(()),
@@ -74,14 +78,6 @@ impl Observations {
         self.check_one_vote(call.term, who, call.from)?;
         self.check_vote_saved(who.server, call)?;
         self.check_vote_for_log(who.server, call, last)
-    }
-
-    fn refused_vote(&mut self, server: usize, call: &Call, last: EntryId, term: u64) {
-        let held = call.arrival.log_end.last();
-        let is_older = held.is_some_and(|held| last.is_behind(held.entry));
-        if is_older && term == call.term && !self.elections.has_voted(term, server) {
-            self.servers[server].refused_log_at = Some(self.at);
-        }
     }
 
     fn accepted(&mut self, server: usize, call: &Call, prev: EntryId) -> Check {
