@@ -153,7 +153,7 @@ fn draw_pictures(
     }
     let count = tasks.iter().filter(|(index, _)| batteries[*index].is_some()).count();
     if 1 < submissions.len() && 0 < count && !interrupted() {
-        remark!("draw    the pictures of {count} failed tests, about ten a second");
+        remark!("draw    the pictures of {count} failed tests, about 20 a second");
     }
     let draw = |(index, run): (usize, RunReport)| {
         let picture = batteries[index].as_ref().map(|battery| workshop.picture(battery, &run));

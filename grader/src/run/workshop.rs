@@ -146,7 +146,7 @@ impl Workshop {
             folder: folder.to_owned(),
             limits: self.limits.of(clock),
             is_run: true,
-            // How long such a run takes does not matter. A run under the real clock must not wait.
+            // How long such a run takes does not matter. Another grader may use the real clock.
             gives_way: clock == Clock::Virtual,
             ..Job::default()
         }
