@@ -143,12 +143,6 @@ impl Framework {
         for piece in &self.pieces {
             copy(&self.root.join(piece), &folder.join(piece))?;
         }
-        for krate in STUDENT_CRATES.into_iter().filter(|krate| sources.has_crate(krate)) {
-            match fs::remove_dir_all(folder.join(krate).join("src")) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-                _ => {}
-            }
-        }
         sources.write(folder)?;
         seed_target(
             &shared_folder(&self.root).join(PROFILE),

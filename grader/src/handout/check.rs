@@ -34,7 +34,7 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, 
 
     if !interrupt::interrupted() {
         say!("check   with the reference in its place, every test passes");
-        files::drop_reference_in(project, folder)?;
+        files::replace_sources(project, folder)?;
         let written = run_all(folder, target, ClockChoice::Virtual)?;
         mistakes += report_wrong_runs(&written, |result| result.verdict != Verdict::Pass);
     }

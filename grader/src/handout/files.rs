@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::STUDENT_CRATES;
+use crate::battery::workspace::sources_in;
 use crate::error::GradeError;
 use crate::files::copy;
 
@@ -66,14 +66,10 @@ pub(super) fn write(project: &Path, folder: &Path) -> Result<usize, GradeError> 
                 .to_owned(),
         });
     }
-    let mut file_count = 0;
-    let to = |path: &str| path.trim_start_matches("grader/handout/").to_owned();
-    let framework = FRAMEWORK.map(|path| (path.to_owned(), to(path)));
-    let skeletons =
-        STUDENT_CRATES.map(|name| (format!("{SKELETONS}/{name}/src"), format!("{name}/src")));
-    for (from, to) in framework.into_iter().chain(skeletons) {
-        let to = folder.join(to);
-        file_count += copy(&project.join(from), &to).map_err(GradeError::not_written(to))?;
+    let mut file_count = replace_sources(&project.join(SKELETONS), folder)?;
+    for path in FRAMEWORK {
+        let to = folder.join(path.trim_start_matches("grader/handout/"));
+        file_count += copy(&project.join(path), &to).map_err(GradeError::not_written(to))?;
     }
     // Only the members of the workspace differ from the project's.
     let write_manifest = || {
@@ -86,12 +82,9 @@ pub(super) fn write(project: &Path, folder: &Path) -> Result<usize, GradeError> 
     Ok(file_count + 1)
 }
 
-/// Replaces the skeletons with the reference.
-pub(super) fn drop_reference_in(project: &Path, folder: &Path) -> Result<(), GradeError> {
-    for name in STUDENT_CRATES {
-        let to = folder.join(name).join("src");
-        fs::remove_dir_all(&to).map_err(GradeError::not_written(&to))?;
-        copy(&project.join(name).join("src"), &to).map_err(GradeError::not_written(to))?;
-    }
-    Ok(())
+/// Gives the students' crates in `folder` the sources of those in `from`, and returns the number of
+/// files. It writes new files: with the times of the originals, cargo would keep its last build.
+pub(super) fn replace_sources(from: &Path, folder: &Path) -> Result<usize, GradeError> {
+    let written = sources_in(from).and_then(|it| it.write(folder).map(|()| it.files.len()));
+    written.map_err(GradeError::not_written(folder))
 }

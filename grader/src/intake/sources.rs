@@ -25,8 +25,14 @@ impl Sources {
         self.files.keys().any(|path| path.split('/').next() == Some(name))
     }
 
-    /// Writes the files below `folder`.
+    /// Writes the files below `folder`. They replace all earlier sources of their crates.
     pub(crate) fn write(&self, folder: &Path) -> std::io::Result<()> {
+        for krate in crate::STUDENT_CRATES.into_iter().filter(|krate| self.has_crate(krate)) {
+            match std::fs::remove_dir_all(folder.join(krate).join("src")) {
+                Err(error) if error.kind() != std::io::ErrorKind::NotFound => return Err(error),
+                _ => {}
+            }
+        }
         for (name, text) in &self.files {
             let path = folder.join(name);
             std::fs::create_dir_all(path.parent().unwrap_or(folder))?;

@@ -164,10 +164,9 @@ fn a_hand_out_has_no_hand_outs() {
     assert!(said.err.contains("a hand-out has no hand-outs"), "{}", said.err);
 }
 
-/// Cargo distinguishes the crates of the hand-out and of the project only by their folder in the
-/// workspace, and that is the same. In a shared target folder cargo would confuse them.
-#[test]
-fn a_check_builds_in_a_target_folder_of_its_own() {
+/// Runs `handout --check` with a shell script in place of cargo. Returns the folder of the project,
+/// and what the script wrote to the file `$SEEN`.
+fn check_with_cargo(script: &str) -> (PathBuf, String) {
     let workspace = tempfile::tempdir().expect("a folder");
     for entry in fs::read_dir(project()).expect("the project").flatten() {
         if entry.file_name() != "target" {
@@ -176,20 +175,37 @@ fn a_check_builds_in_a_target_folder_of_its_own() {
         }
     }
     let cargo = workspace.path().join("cargo");
-    fs::write(&cargo, "#!/bin/sh\necho \"$PWD $CARGO_TARGET_DIR\" > \"$SEEN\"\nexit 1\n")
-        .expect("a script");
+    fs::write(&cargo, format!("#!/bin/sh\n{script}\n")).expect("a script");
     fs::set_permissions(&cargo, PermissionsExt::from_mode(0o755)).expect("its mode can be changed");
 
     let seen = workspace.path().join("seen");
     let mut command = common::grader();
     command.env("LAB_WORKSPACE", workspace.path()).env("CARGO", &cargo).env("SEEN", &seen);
-    let said = run({
-        command.args(["handout", "--check"]);
-        command
-    });
-    let seen = fs::read_to_string(seen).expect(&said.err);
+    command.args(["handout", "--check"]);
+    let said = run(command);
+    (workspace.path().to_owned(), fs::read_to_string(seen).expect(&said.err))
+}
+
+/// Cargo distinguishes the crates of the hand-out and of the project only by their folder in the
+/// workspace, and that is the same. In a shared target folder cargo would confuse them.
+#[test]
+fn a_check_builds_in_a_target_folder_of_its_own() {
+    let (project, seen) = check_with_cargo(r#"echo "$PWD $CARGO_TARGET_DIR" > "$SEEN"; exit 1"#);
     let (built, target) = seen.trim().split_once(' ').expect("two folders");
-    let of_project = workspace.path().join("target");
-    assert_eq!(Path::new(built), of_project.join("handout/lab"));
-    assert_eq!(Path::new(target), of_project.join("handout/target"));
+    assert_eq!(Path::new(built), project.join("target/handout/lab"));
+    assert_eq!(Path::new(target), project.join("target/handout/target"));
+}
+
+/// Cargo compiles a crate again only if a source is newer than the last build. The skeletons and
+/// the reference replace each other in every check.
+#[test]
+fn a_check_gives_cargo_new_sources_for_both_builds() {
+    let (_, seen) = check_with_cargo(
+        r#"for file in raft/src/lib.rs kvraft/src/lib.rs; do
+               if [ $file -ot "$0" ]; then echo old; else echo new; fi >> "$SEEN"
+           done
+           echo '{"reason": "compiler-artifact", "target": {"name": "battery"},' \
+                '"executable": "/usr/bin/false", "filenames": []}'"#,
+    );
+    assert_eq!(seen.lines().collect::<Vec<_>>(), ["new"; 4]);
 }
