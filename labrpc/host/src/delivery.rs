@@ -94,7 +94,7 @@ impl Shared {
                  it offers {}\n\
                  means   a server must register every service that others call",
                 packet.method,
-                packet.called,
+                packet.names.called,
                 server.offer(),
             ));
         }
@@ -276,6 +276,9 @@ impl Shared {
     /// Returns the call if no hold keeps its message.
     fn unless_held(&self, call: Call) -> Option<Call> {
         // The list stays locked, so that the hold cannot end before it has the message.
+        if !self.has_held.load(Relaxed) {
+            return Some(call);
+        }
         let filters = self.filters.read();
         let filter = filters.iter().find(|it| (it.predicate)(&call.packet.message()));
         let Some(filter) = filter else { return Some(call) };

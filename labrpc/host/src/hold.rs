@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -41,6 +42,7 @@ impl Hold {
     pub(crate) fn new(shared: &Arc<Shared>, predicate: Box<Predicate>) -> Self {
         let filter = Arc::new(HoldFilter { predicate, held: Mutex::default() });
         shared.filters.write().push(Arc::clone(&filter));
+        shared.has_held.store(true, Relaxed);
         Self { shared: Arc::downgrade(shared), filter }
     }
 

@@ -1,11 +1,12 @@
 //! A travelling message, with its content by field name.
 
 use std::borrow::Cow;
+use std::sync::Arc;
 
 use labgob::Value;
 use labrpc::MethodName;
 
-use crate::registry::{EndId, MachineId, Name, PartyId};
+use crate::registry::{EndId, MachineId, Names, PartyId};
 
 /// The number of a call in its network, from 1, in the order in which the calls were made. A
 /// request, its duplicate and its reply have the same number.
@@ -33,8 +34,7 @@ pub(crate) struct Packet {
     pub(crate) machine: Option<MachineId>,
     /// The machine of the server that the request has reached.
     pub(crate) reached: Option<MachineId>,
-    pub(crate) caller: Name,
-    pub(crate) called: Name,
+    pub(crate) names: Arc<Names>,
     pub(crate) request: Vec<u8>,
     pub(crate) reply: Option<Vec<u8>>,
 }
@@ -83,12 +83,12 @@ impl Message<'_> {
 
     /// The source of the end through which the call was made.
     pub fn caller(&self) -> &str {
-        &self.0.caller
+        &self.0.names.caller
     }
 
     /// The name of the server that was called.
     pub fn called(&self) -> &str {
-        &self.0.called
+        &self.0.names.called
     }
 
     /// The message's bytes, as labgob wrote them.

@@ -179,7 +179,7 @@ impl Network {
     ///
     /// A tap must not wait, must not use labrt, and must not use the network.
     pub fn tap(&self, tap: impl Fn(&Event<'_>) + Send + Sync + 'static) {
-        self.shared.taps.write().push(Box::new(tap));
+        self.shared.taps.push(Box::new(tap));
     }
 
     /// From now on, holds back every message for which `predicate` returns true. The predicate does

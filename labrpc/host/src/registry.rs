@@ -10,8 +10,11 @@ use crate::server::Server;
 /// The number of a [`labrt_host::Machine`].
 pub(crate) type MachineId = u32;
 
-/// A name, shared.
-pub(crate) type Name = Arc<str>;
+/// The names of the source and the destination of an end. All its messages share them.
+pub(crate) struct Names {
+    pub(crate) caller: String,
+    pub(crate) called: String,
+}
 
 /// A sender or receiver of messages: a server, or the source of an end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,13 +24,13 @@ pub(crate) struct PartyId(u32);
 pub(crate) struct EndId(u32);
 
 struct Party {
-    name: Name,
     server: Option<Arc<Server>>,
     /// Until this time, a call from here waits in a long delay. See `State::no_answer_after`.
     waits_until: Duration,
 }
 
 pub(crate) struct End {
+    pub(crate) names: Arc<Names>,
     pub(crate) source: PartyId,
     pub(crate) destination: PartyId,
     pub(crate) enabled: bool,
@@ -39,9 +42,9 @@ pub(crate) struct End {
 #[derive(Default)]
 pub(crate) struct Registry {
     parties: Vec<Party>,
-    party_by_name: BTreeMap<Name, PartyId>,
+    party_by_name: BTreeMap<String, PartyId>,
     ends: Vec<End>,
-    end_by_name: BTreeMap<Name, EndId>,
+    end_by_name: BTreeMap<String, EndId>,
     /// Servers that have lost their name. They stay here while a request may still use them: a
     /// timer event must not drop the last handle, because that can run a `Drop` in student code.
     retired: Vec<Arc<Server>>,
@@ -61,8 +64,9 @@ impl Registry {
             "an end named `{name}` exists already: each life of a server needs fresh names"
         );
         let id = EndId(self.ends.len() as u32);
+        let names = Arc::new(Names { caller: source.to_owned(), called: destination.to_owned() });
         let (source, destination) = (self.intern(source), self.intern(destination));
-        self.ends.push(End { source, destination, enabled: false, machine, revoked: false });
+        self.ends.push(End { names, source, destination, enabled: false, machine, revoked: false });
         self.end_by_name.insert(name.into(), id);
         id
     }
@@ -87,19 +91,14 @@ impl Registry {
             return id;
         }
         let id = PartyId(self.parties.len() as u32);
-        let name: Name = name.into();
-        self.parties.push(Party { name: name.clone(), server: None, waits_until: Duration::ZERO });
-        self.party_by_name.insert(name, id);
+        self.parties.push(Party { server: None, waits_until: Duration::ZERO });
+        self.party_by_name.insert(name.into(), id);
         id
     }
 
     pub(crate) fn party(&self, name: &str) -> PartyId {
         let id = self.party_by_name.get(name);
         *id.unwrap_or_else(|| panic!("the network knows no end and no server named `{name}`"))
-    }
-
-    pub(crate) fn name(&self, id: PartyId) -> &Name {
-        &self.parties[id.0 as usize].name
     }
 
     /// Until this time, a call from there waits in a long delay.

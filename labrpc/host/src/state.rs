@@ -1,6 +1,7 @@
 //! The state that all handles of one network share.
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use labrpc::MethodName;
 use labrt_host::event;
@@ -12,14 +13,16 @@ use crate::hold::HoldFilter;
 use crate::in_flight::{Entry, first_look_after};
 use crate::message::{CallId, Packet};
 use crate::registry::{EndId, Registry};
-use crate::tap::{Event, Stage, Tap};
+use crate::tap::{Event, Stage, Taps};
 
 #[derive(Default)]
 pub(crate) struct Shared {
     pub(crate) state: Mutex<State>,
-    pub(crate) taps: RwLock<Vec<Box<Tap>>>,
+    pub(crate) taps: Taps,
     /// The network's part of its holds, in order of creation.
     pub(crate) filters: RwLock<Vec<Arc<HoldFilter>>>,
+    /// Whether it has ever had a hold. Most have none, and their messages need no lock for them.
+    pub(crate) has_held: AtomicBool,
 }
 
 /// The state of the network. One lock guards it, so all decisions are made in the order of the
@@ -54,7 +57,6 @@ impl State {
         self.calls += 1;
         self.bytes += request.len() as u64;
         let from = self.registry.get_end(end);
-        let name = |party| self.registry.name(party).clone();
         Packet {
             id: CallId(self.calls),
             end,
@@ -63,8 +65,7 @@ impl State {
             destination: from.destination,
             machine: from.machine,
             reached: None,
-            caller: name(from.source),
-            called: name(from.destination),
+            names: Arc::clone(&from.names),
             request,
             reply: None,
         }
@@ -89,10 +90,6 @@ impl Shared {
 
     /// Shows a message to all taps.
     pub(crate) fn show(&self, stage: Stage, packet: &Packet) {
-        let taps = self.taps.read();
-        if !taps.is_empty() {
-            let event = Event { stage, message: packet.message(), at: labrt_host::now() };
-            taps.iter().for_each(|tap| tap(&event));
-        }
+        self.taps.show(&Event { stage, message: packet.message(), at: labrt_host::now() });
     }
 }

@@ -1,11 +1,12 @@
 //! Shows every message of a network.
 
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use crate::message::Message;
 
 /// See [`Network::tap`](crate::Network::tap).
-pub(crate) type Tap = dyn Fn(&Event<'_>) + Send + Sync;
+type Tap = dyn Fn(&Event<'_>) + Send + Sync;
 
 /// One stage of one message.
 pub struct Event<'a> {
@@ -48,4 +49,23 @@ pub enum Cause {
     Crashed,
     /// It is the reply to a duplicate, and nobody waits for it.
     Duplicate,
+}
+
+/// The taps of a network, as a linked list. It only grows, so messages pass it without a lock.
+#[derive(Default)]
+pub(crate) struct Taps(OnceLock<(Box<Tap>, Box<Taps>)>);
+
+impl Taps {
+    pub(crate) fn push(&self, tap: Box<Tap>) {
+        if let Err((tap, _)) = self.0.set((tap, Box::default())) {
+            self.0.wait().1.push(tap);
+        }
+    }
+
+    pub(crate) fn show(&self, event: &Event<'_>) {
+        if let Some((tap, later)) = self.0.get() {
+            tap(event);
+            later.show(event);
+        }
+    }
 }
