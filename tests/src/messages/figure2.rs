@@ -3,7 +3,6 @@
 use std::fmt;
 
 use labgob::Value;
-use smallvec::SmallVec;
 
 /// An index of the log (the first is 1), and the term of the entry there.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -93,10 +92,11 @@ impl<'a> Request<'a> {
     /// Reads a request by the names of its fields. The method's name only says whether the request
     /// is a pre-vote, which can look like a vote request.
     pub(crate) fn read(method: &'a str, bytes: &'a [u8]) -> Self {
-        let message = Value::new(bytes);
-        let Some(all) = message.fields() else { return Self::Other(method) };
-        let mut fields = Fields { message, all: SmallVec::new() };
-        all.for_each(|field| fields.all.push(field));
+        let Some(all) = Value::new(bytes).fields() else { return Self::Other(method) };
+        let mut fields = Fields::default();
+        for (name, value) in all {
+            fields.add(name, value);
+        }
         fields
             .vote(method)
             .or_else(|| fields.append())
@@ -108,76 +108,85 @@ impl<'a> Request<'a> {
     }
 }
 
-/// The names of all fields of requests in the paper, except for those of a piece of a snapshot.
-const PAPER: [&[u8]; 12] = [
-    b"term",
-    b"leader_id",
-    b"prev_log_index",
-    b"prev_log_term",
-    b"entries",
-    b"leader_commit",
-    b"candidate_id",
-    b"last_log_index",
-    b"last_log_term",
-    b"last_included_index",
-    b"last_included_term",
-    b"data",
-];
-
 /// Whether a request has only fields of the paper. Other fields may have any meaning. For example,
 /// a vote request with other fields may be a pre-vote, which changes nothing.
 pub(crate) fn is_plain(request: Value<'_>) -> bool {
-    request.fields().is_some_and(|mut fields| fields.all(|(name, _)| PAPER.contains(&name)))
+    let Some(all) = request.fields() else { return false };
+    let mut fields = Fields::default();
+    all.for_each(|(name, value)| fields.add(name, value));
+    !fields.has_others
 }
 
+/// The fields of a request that have a name from the paper.
+#[derive(Default)]
 struct Fields<'a> {
-    message: Value<'a>,
-    /// Most requests have at most eight. Reading them is frequent, so it does not allocate.
-    all: SmallVec<[(&'a [u8], Value<'a>); 8]>,
+    term: Option<u64>,
+    prev_log_index: Option<u64>,
+    prev_log_term: Option<u64>,
+    entries: Option<Value<'a>>,
+    leader_commit: Option<u64>,
+    has_candidate_id: bool,
+    last_log_index: Option<u64>,
+    last_log_term: Option<u64>,
+    last_included_index: Option<u64>,
+    last_included_term: Option<u64>,
+    data: Option<&'a [u8]>,
+    /// Figure 13: a snapshot can be sent in pieces. The first has `offset` 0, and the last is `done`.
+    is_first_piece: bool,
+    is_last_piece: bool,
+    /// Whether it has the fields of a piece, or fields that are not in the paper.
+    has_others: bool,
+    count: usize,
 }
 
 impl<'a> Fields<'a> {
-    #[inline(always)] // A name of known length is compared without a call.
-    fn get(&self, name: &str) -> Option<Value<'a>> {
-        self.all.iter().find(|(known, _)| *known == name.as_bytes()).map(|(_, value)| *value)
-    }
-
-    #[inline(always)]
-    fn number(&self, name: &str) -> Option<u64> {
-        self.get(name)?.as_u64()
-    }
-
-    #[inline(always)]
-    fn entry(&self, index: &str, term: &str) -> Option<EntryId> {
-        Some(EntryId { index: self.number(index)?, term: self.number(term)? })
+    #[inline]
+    fn add(&mut self, name: &[u8], value: Value<'a>) {
+        self.count += 1;
+        match name {
+            b"term" => self.term = value.as_u64(),
+            b"leader_id" => {}
+            b"prev_log_index" => self.prev_log_index = value.as_u64(),
+            b"prev_log_term" => self.prev_log_term = value.as_u64(),
+            b"entries" => self.entries = Some(value),
+            b"leader_commit" => self.leader_commit = value.as_u64(),
+            b"candidate_id" => self.has_candidate_id = true,
+            b"last_log_index" => self.last_log_index = value.as_u64(),
+            b"last_log_term" => self.last_log_term = value.as_u64(),
+            b"last_included_index" => self.last_included_index = value.as_u64(),
+            b"last_included_term" => self.last_included_term = value.as_u64(),
+            b"data" => self.data = value.as_bytes(),
+            _ => {
+                self.has_others = true;
+                self.is_first_piece |= name == b"offset" && value.as_u64() == Some(0);
+                self.is_last_piece |= name == b"done" && value.as_bool() == Some(true);
+            }
+        }
     }
 
     fn vote(&self, method: &'a str) -> Option<Request<'a>> {
-        self.get("candidate_id")?;
-        let (term, last) = (self.number("term")?, self.entry("last_log_index", "last_log_term")?);
-        let is_vote = is_plain(self.message) && !is_pre_vote(method);
+        let term = self.term.filter(|_| self.has_candidate_id)?;
+        let last = EntryId { index: self.last_log_index?, term: self.last_log_term? };
+        let is_vote = !self.has_others && !is_pre_vote(method);
         Some(if is_vote { Request::Vote { term, last } } else { Request::PreVote(method) })
     }
 
     fn append(&self) -> Option<Request<'a>> {
         Some(Request::Append(AppendArgs {
-            term: self.number("term")?,
-            prev: self.entry("prev_log_index", "prev_log_term")?,
-            leader_commit: self.number("leader_commit")?,
-            has_more: 6 < self.all.len(),
-            entries: self.get("entries")?.elements()?.map(Entry::read).collect(),
+            term: self.term?,
+            prev: EntryId { index: self.prev_log_index?, term: self.prev_log_term? },
+            leader_commit: self.leader_commit?,
+            has_more: 6 < self.count,
+            entries: self.entries?.elements()?.map(Entry::read).collect(),
         }))
     }
 
-    /// Figure 13: a snapshot can be sent in pieces. Each has its `offset`, and the last one is
-    /// `done`.
     fn snapshot(&self) -> Option<Request<'a>> {
-        let is_last = self.get("done").and_then(Value::as_bool) == Some(true);
-        let is_whole = is_plain(self.message) || self.number("offset") == Some(0) && is_last;
+        let is_whole = !self.has_others || self.is_first_piece && self.is_last_piece;
         Some(Request::Snapshot(SnapshotArgs {
-            term: self.number("term")?,
-            last: self.entry("last_included_index", "last_included_term")?,
-            data: self.get("data").and_then(Value::as_bytes).filter(|_| is_whole),
+            term: self.term?,
+            last: EntryId { index: self.last_included_index?, term: self.last_included_term? },
+            data: self.data.filter(|_| is_whole),
         }))
     }
 }

@@ -130,8 +130,9 @@ impl Observations {
         known.sighting.refuse(prev.index);
         let is_short = !self.entries.has_reached_index(prev.index, server);
         self.refuses_entries[usize::from(!is_short)] |= !call.is_heartbeat();
-        let end = || self.entries.tail(0, server).map_or(0, |last| last.index);
-        known.short_log = is_short.then(|| ShortLog { leader_term: term, end: end() });
+        let end = &mut known.reached_min;
+        *end = self.entries.tail(*end, server).map_or(*end, |last| last.index);
+        known.short_log = is_short.then_some(ShortLog { leader_term: term, end: *end });
         if self.coverage.has_more_fields { Ok(()) } else { self.check_refusal(server, call, prev) }
     }
 

@@ -42,6 +42,8 @@ pub(crate) struct Server {
     pub(crate) late_vote: Option<LateReply>,
     /// Its log, if it was too short for the last request that it refused.
     pub(super) short_log: Option<ShortLog>,
+    /// It has sent or received entries for all indexes up to this one, so a search can begin here.
+    pub(super) reached_min: u64,
     /// The server refused entries, because its log ended before them. Then the leader sent entries
     /// that begin before this end. These are the last index of the log, and the index after which
     /// the leader's entries begin.
