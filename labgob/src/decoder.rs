@@ -4,9 +4,10 @@ use std::any::type_name;
 
 use serde::Deserialize;
 
-use crate::deserializer::Reader;
 use crate::error::{DecodeError, is_same_type, short_name};
-use crate::value::Item;
+use crate::value::{Item, Value};
+
+const DAMAGED: &str = "the bytes are damaged or cut short";
 
 /// Reads the values of a buffer, in the order in which [`Encoder`](crate::Encoder) wrote them.
 ///
@@ -88,10 +89,9 @@ pub fn from_bytes<'de, T: Deserialize<'de>>(bytes: &'de [u8]) -> Result<T, Decod
 }
 
 fn read<'de, T: Deserialize<'de>>(rest: &mut &'de [u8]) -> Result<T, DecodeError> {
-    let mut reader = Reader::new(rest);
-    let value = T::deserialize(&mut reader).map_err(unreadable::<T>)?;
-    *rest = reader.rest;
-    Ok(value)
+    // This checks the lengths and the depth first. `rmp-serde` follows nested enums without a limit.
+    let value = Value::next(rest).ok_or_else(|| unreadable::<T>(DAMAGED))?;
+    rmp_serde::from_slice(value.bytes()).map_err(unreadable::<T>)
 }
 
 #[cold]

@@ -37,8 +37,7 @@
 //! # What labgob promises
 //!
 //! * A decoded value is equal to the encoded one, with these exceptions. `Some(None)` and
-//!   `Some(())` become `None`, integers of 128 bits cannot be encoded, and a field with
-//!   `#[serde(skip)]` becomes its default.
+//!   `Some(())` become `None`, and a field with `#[serde(skip)]` becomes its default.
 //! * labgob cannot notice two values of the same type in swapped order. Put values that belong
 //!   together into one struct.
 //! * Equal values give equal bytes, except that a `HashMap` or a `HashSet` has no fixed order.
@@ -50,7 +49,6 @@
 #![forbid(unsafe_code)]
 
 mod decoder;
-mod deserializer;
 mod encoder;
 mod error;
 mod serializer;

@@ -1,9 +1,13 @@
-//! Writes the bytes for serde.
+//! Writes MessagePack for `rmp-serde` to read, and copies a `Vec<u8>` at once.
+//!
+//! `rmp-serde` writes commands byte by byte, which is too slow for servers that save their whole log
+//! after each change. So this serializer walks through the containers, and `rmp` writes the rest.
 
 use std::any::type_name;
 
+use rmp::{Marker, encode};
+use rmp_serde::encode::Error;
 use serde::Serialize;
-use serde::de::value::Error;
 use serde::ser::{self, Serializer};
 
 type Result<T> = std::result::Result<T, Error>;
@@ -15,11 +19,11 @@ pub(crate) struct Writer<'a> {
     is_dry: bool,
 }
 
-macro_rules! small_numbers {
-    ($($method:ident($small:ty), $large:ident;)*) => {
-        $(#[inline(always)]
-        fn $method(self, value: $small) -> Result<u8> {
-            self.$large(value.into())
+macro_rules! by_rmp_serde {
+    ($($method:ident($($arg:ident: $type:ty),*);)*) => {
+        $(#[inline]
+        fn $method(self, $($arg: $type),*) -> Result<u8> {
+            rmp_serde::Serializer::new(&mut *self.bytes).$method($($arg),*).map(|()| 0)
         })*
     };
 }
@@ -36,7 +40,7 @@ macro_rules! parts {
                 $($name: &'static str,)?
                 value: &T,
             ) -> Result<()> {
-                $(self.writer.serialize_str($name)?;)?
+                $(self.writer.name($name)?;)?
                 self.part(value)
             }
 
@@ -48,56 +52,36 @@ macro_rules! parts {
     };
 }
 
-/// The first of the markers that contain a small number, and the number that is too large for them.
-/// Then the markers for a number of one, two and four bytes.
-type Markers = (u8, usize, [u8; 3]);
-
-const STR: Markers = (0xa0, 32, [0xd9, 0xda, 0xdb]);
-const BYTES: Markers = (0, 0, [0xc4, 0xc5, 0xc6]);
-// Sequences and maps have no marker for one byte.
-const SEQ: Markers = (0x90, 16, [0, 0xdc, 0xdd]);
-const MAP: Markers = (0x80, 16, [0, 0xde, 0xdf]);
-
 impl<'a> Writer<'a> {
     pub(crate) fn new(bytes: &'a mut Vec<u8>) -> Self {
         Self { bytes, is_dry: false }
     }
 
-    /// Writes `marker`, and then `number` with `WIDTH` bytes.
+    /// Begins a sequence or a map. An unknown number of parts gets four bytes, to be filled later.
     #[inline(always)]
-    fn number<const WIDTH: usize>(&mut self, marker: u8, number: u64) {
-        self.bytes.push(marker);
-        self.bytes.extend_from_slice(&number.to_be_bytes()[8 - WIDTH..]);
-    }
-
-    /// Writes how many bytes or parts follow.
-    #[inline(always)]
-    fn count(&mut self, count: usize, (small, too_large, markers): Markers) {
-        match count {
-            _ if count < too_large => self.bytes.push(small | count as u8),
-            0..=0xff if markers[0] != 0 => self.number::<1>(markers[0], count as u64),
-            0..=0xffff => self.number::<2>(markers[1], count as u64),
-            _ => self.number::<4>(markers[2], count as u64),
-        }
-    }
-
-    /// If the number of parts is not known, it is written at the end.
-    #[inline(always)]
-    fn parts(&mut self, count: Option<usize>, markers: Markers) -> Result<Parts<'_, 'a>> {
-        match count {
-            Some(count) => self.count(count, markers),
-            None => self.number::<4>(markers.2[2], 0),
-        }
+    fn parts(&mut self, count: Option<usize>, is_map: bool) -> Result<Parts<'_, 'a>> {
+        let write = if is_map { encode::write_map_len } else { encode::write_array_len };
+        write(self.bytes, count.map_or(u32::MAX, |count| count as u32))?;
         let count_ends = if count.is_none() { self.bytes.len() } else { 0 };
         Ok(Parts { writer: self, count_ends, count: 0 })
     }
 
-    /// A variant with data is a map from its name to the data.
+    /// Writes the name of a field or a variant. Its length is a constant, so this needs no call.
     #[inline(always)]
-    fn variant(&mut self, name: &str) -> &mut Self {
-        self.count(1, MAP);
-        let _ = self.serialize_str(name);
-        self
+    fn name(&mut self, name: &str) -> Result<()> {
+        match name.len() {
+            length @ ..32 => self.bytes.push(Marker::FixStr(length as u8).to_u8()),
+            length => _ = encode::write_str_len(self.bytes, length as u32)?,
+        }
+        self.bytes.extend_from_slice(name.as_bytes());
+        Ok(())
+    }
+
+    /// A variant with data is a map from its name to the data.
+    fn variant(&mut self, name: &str) -> Result<&mut Self> {
+        self.bytes.push(Marker::FixMap(1).to_u8());
+        self.name(name)?;
+        Ok(self)
     }
 }
 
@@ -117,9 +101,26 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
         false
     }
 
-    fn serialize_bool(self, value: bool) -> Result<u8> {
-        self.bytes.push(0xc2 | u8::from(value));
-        Ok(0)
+    by_rmp_serde! {
+        serialize_bool(value: bool);
+        serialize_u16(value: u16);
+        serialize_u32(value: u32);
+        serialize_u64(value: u64);
+        serialize_u128(value: u128);
+        serialize_i8(value: i8);
+        serialize_i16(value: i16);
+        serialize_i32(value: i32);
+        serialize_i64(value: i64);
+        serialize_i128(value: i128);
+        serialize_f32(value: f32);
+        serialize_f64(value: f64);
+        serialize_char(value: char);
+        serialize_str(value: &str);
+        serialize_bytes(value: &[u8]);
+        serialize_none();
+        serialize_unit();
+        serialize_unit_struct(name: &'static str);
+        serialize_unit_variant(name: &'static str, index: u32, variant: &'static str);
     }
 
     #[inline(always)]
@@ -130,72 +131,8 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
         Ok(value)
     }
 
-    #[inline(always)]
-    fn serialize_u64(self, value: u64) -> Result<u8> {
-        match value {
-            0..=0x7f => self.bytes.push(value as u8),
-            0x80..=0xff => self.number::<1>(0xcc, value),
-            0x100..=0xffff => self.number::<2>(0xcd, value),
-            0x1_0000..=0xffff_ffff => self.number::<4>(0xce, value),
-            _ => self.number::<8>(0xcf, value),
-        }
-        Ok(0)
-    }
-
-    fn serialize_i64(self, value: i64) -> Result<u8> {
-        if 0 <= value {
-            return self.serialize_u64(value as u64);
-        }
-        self.number::<8>(0xd3, value as u64);
-        Ok(0)
-    }
-
-    fn serialize_f64(self, value: f64) -> Result<u8> {
-        self.number::<8>(0xcb, value.to_bits());
-        Ok(0)
-    }
-
-    fn serialize_char(self, value: char) -> Result<u8> {
-        self.serialize_str(value.encode_utf8(&mut [0; 4]))
-    }
-
-    #[inline(always)]
-    fn serialize_str(self, value: &str) -> Result<u8> {
-        self.count(value.len(), STR);
-        self.bytes.extend_from_slice(value.as_bytes());
-        Ok(0)
-    }
-
-    #[inline(always)]
-    fn serialize_bytes(self, value: &[u8]) -> Result<u8> {
-        self.count(value.len(), BYTES);
-        self.bytes.extend_from_slice(value);
-        Ok(0)
-    }
-
-    #[inline(always)]
-    fn serialize_none(self) -> Result<u8> {
-        self.serialize_unit()
-    }
-
-    #[inline(always)]
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<u8> {
         value.serialize(self)
-    }
-
-    #[inline(always)]
-    fn serialize_unit(self) -> Result<u8> {
-        self.bytes.push(0xc0);
-        Ok(0)
-    }
-
-    fn serialize_unit_struct(self, _: &str) -> Result<u8> {
-        self.count(0, SEQ);
-        Ok(0)
-    }
-
-    fn serialize_unit_variant(self, _: &str, _: u32, name: &str) -> Result<u8> {
-        self.serialize_str(name)
     }
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &str, value: &T) -> Result<u8> {
@@ -209,20 +146,19 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
         name: &str,
         value: &T,
     ) -> Result<u8> {
-        value.serialize(self.variant(name))
+        value.serialize(self.variant(name)?)
     }
 
-    #[inline(always)]
     fn serialize_seq(self, count: Option<usize>) -> Result<Parts<'w, 'a>> {
-        self.parts(count, SEQ)
+        self.parts(count, false)
     }
 
     fn serialize_tuple(self, count: usize) -> Result<Parts<'w, 'a>> {
-        self.parts(Some(count), SEQ)
+        self.serialize_seq(Some(count))
     }
 
     fn serialize_tuple_struct(self, _: &str, count: usize) -> Result<Parts<'w, 'a>> {
-        self.parts(Some(count), SEQ)
+        self.serialize_seq(Some(count))
     }
 
     fn serialize_tuple_variant(
@@ -232,17 +168,15 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
         name: &str,
         count: usize,
     ) -> Result<Parts<'w, 'a>> {
-        self.variant(name).parts(Some(count), SEQ)
+        self.variant(name)?.serialize_seq(Some(count))
     }
 
-    #[inline(always)]
     fn serialize_map(self, count: Option<usize>) -> Result<Parts<'w, 'a>> {
-        self.parts(count, MAP)
+        self.parts(count, true)
     }
 
-    #[inline(always)]
     fn serialize_struct(self, _: &str, count: usize) -> Result<Parts<'w, 'a>> {
-        self.parts(Some(count), MAP)
+        self.serialize_map(Some(count))
     }
 
     fn serialize_struct_variant(
@@ -252,7 +186,7 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
         name: &str,
         count: usize,
     ) -> Result<Parts<'w, 'a>> {
-        self.variant(name).parts(Some(count), MAP)
+        self.variant(name)?.serialize_map(Some(count))
     }
 
     /// Writes a sequence of `u8` as bytes. Commands are such sequences.
@@ -261,7 +195,7 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
         let items = items.into_iter();
         let count = items.size_hint();
         if matches!(type_name::<I::Item>(), "u8" | "&u8") && Some(count.0) == count.1 {
-            self.count(count.0, BYTES);
+            encode::write_bin_len(self.bytes, count.0 as u32)?;
             let mut nothing = Vec::new();
             // With a new writer for each byte, the compiler knows that it is dry.
             let byte = |item: I::Item| {
@@ -276,15 +210,6 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
             parts.part(&item)?;
         }
         parts.finish()
-    }
-
-    small_numbers! {
-        serialize_i8(i8), serialize_i64;
-        serialize_i16(i16), serialize_i64;
-        serialize_i32(i32), serialize_i64;
-        serialize_u16(u16), serialize_u64;
-        serialize_u32(u32), serialize_u64;
-        serialize_f32(f32), serialize_f64;
     }
 }
 

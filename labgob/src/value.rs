@@ -4,7 +4,7 @@ use std::fmt;
 
 /// How deeply sequences, maps and structs may nest. The limit protects the stack from damaged
 /// bytes.
-pub(crate) const MAX_DEPTH: usize = 128;
+const MAX_DEPTH: usize = 128;
 
 /// An encoded value, which you read by the names of its fields, without knowing its type.
 ///
@@ -116,12 +116,13 @@ impl<'a> Value<'a> {
 
     /// Takes the first value of `rest`, if it is complete.
     #[inline(always)]
-    fn next(rest: &mut &'a [u8]) -> Option<Self> {
+    pub(crate) fn next(rest: &mut &'a [u8]) -> Option<Self> {
         let bytes = *rest;
         skip(rest, MAX_DEPTH)?;
         Some(Self { bytes: &bytes[..bytes.len() - rest.len()] })
     }
 
+    #[inline(always)]
     fn item(self) -> Option<Item<'a>> {
         Item::read(&mut { self.bytes })
     }
@@ -172,21 +173,29 @@ impl<'a> Item<'a> {
     #[inline(always)]
     pub(crate) fn read(rest: &mut &'a [u8]) -> Option<Self> {
         let marker = *rest.split_off_first()?;
+        // Most items are names and small numbers. Two tests are faster than the table of a `match`.
+        if let 0xa0..=0xbf = marker {
+            return Some(Self::Str(rest.split_off(..usize::from(marker & 0x1f))?));
+        } else if marker < 0x80 {
+            return Some(Self::Unsigned(marker.into()));
+        }
         Some(match marker {
-            0x00..=0x7f => Self::Unsigned(marker.into()),
             0x80..=0x8f => Self::Map((marker & 0x0f).into()),
             0x90..=0x9f => Self::Seq((marker & 0x0f).into()),
-            0xa0..=0xbf => Self::Str(rest.split_off(..usize::from(marker & 0x1f))?),
             0xc0 => Self::Nil,
             0xc2 | 0xc3 => Self::Bool(marker == 0xc3),
             0xc4 => Self::Bytes(with_length::<1>(rest)?),
             0xc5 => Self::Bytes(with_length::<2>(rest)?),
             0xc6 => Self::Bytes(with_length::<4>(rest)?),
+            0xca => Self::Float(f32::from_bits(number::<4>(rest)? as u32).into()),
             0xcb => Self::Float(f64::from_bits(number::<8>(rest)?)),
             0xcc => Self::Unsigned(number::<1>(rest)?),
             0xcd => Self::Unsigned(number::<2>(rest)?),
             0xce => Self::Unsigned(number::<4>(rest)?),
             0xcf => Self::Unsigned(number::<8>(rest)?),
+            0xd0 => Self::Negative((number::<1>(rest)? as i8).into()),
+            0xd1 => Self::Negative((number::<2>(rest)? as i16).into()),
+            0xd2 => Self::Negative((number::<4>(rest)? as i32).into()),
             0xd3 => Self::Negative(number::<8>(rest)? as i64),
             0xd9 => Self::Str(with_length::<1>(rest)?),
             0xda => Self::Str(with_length::<2>(rest)?),
@@ -195,6 +204,7 @@ impl<'a> Item<'a> {
             0xdd => Self::Seq(number::<4>(rest)? as usize),
             0xde => Self::Map(number::<2>(rest)? as usize),
             0xdf => Self::Map(number::<4>(rest)? as usize),
+            0xe0..=0xff => Self::Negative((marker as i8).into()),
             _ => return None, // labgob writes no others
         })
     }

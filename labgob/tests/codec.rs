@@ -95,6 +95,28 @@ proptest! {
     }
 }
 
+/// A clerk may choose a random `u128` as its ID.
+#[test]
+fn numbers_of_every_width_come_back() {
+    let wide = (u128::MAX, 7_u128, i128::MIN);
+    assert_eq!(from_bytes(&to_bytes(&wide).expect("numbers")), Ok(wide));
+    for number in [-1, -32, -33, -129, -32_769, i64::MIN] {
+        let bytes = to_bytes(&number).expect("a number");
+        assert_eq!(from_bytes(&bytes), Ok(number));
+        assert_eq!(Value::new(&bytes).to_string(), number.to_string());
+    }
+}
+
+#[test]
+fn a_field_can_have_a_long_name() {
+    #[derive(Serialize)]
+    struct Reply {
+        first_index_of_conflicting_terms: u64,
+    }
+    let bytes = to_bytes(&Reply { first_index_of_conflicting_terms: 3 }).expect("a reply");
+    assert_eq!(Value::new(&bytes).to_string(), "{first_index_of_conflicting_terms: 3}");
+}
+
 /// TestGOB from the classic lab: one buffer with values of several types.
 #[test]
 fn saved_values_come_back_in_order() {
@@ -256,9 +278,9 @@ fn a_wrong_length_allocates_nothing() {
             Err(A::Error::custom(format_args!("{:?}", elements.size_hint())))
         }
     }
-    let error = from_bytes::<Hint>(&[0xdd, 0xff, 0xff, 0xff, 0xff, 1, 2]).expect_err("it lies");
+    let error = from_bytes::<Hint>(&[0xdd, 0, 0, 0, 2, 1, 2]).expect_err("it reports its hint");
     assert_eq!(error.to_string(), "no `Hint` can be read from these bytes: Some(2)");
-    for marker in [0xc6, 0xdb] {
+    for marker in [0xc6, 0xdb, 0xdd, 0xdf] {
         let error =
             from_bytes::<Hint>(&[marker, 0xff, 0xff, 0xff, 0xff, 1, 2]).expect_err("it lies");
         assert!(error.to_string().ends_with(": the bytes are damaged or cut short"), "{error}");
