@@ -303,7 +303,7 @@ impl Report {
 
     /// Says in the message whether runs are missing, so that nobody takes the points for final.
     pub(crate) fn set_complete(&mut self, is_complete: bool) {
-        if self.status == Status::Graded {
+        if self.status.is_of_runs() {
             let message = "incomplete: some runs are missing, so these points can still change";
             self.message = if is_complete { String::new() } else { message.to_owned() };
         }
