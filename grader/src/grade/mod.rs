@@ -102,9 +102,7 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     }
     let has_late_policy = plan.grading.percent_off(0).is_some();
     if has_late_policy && submissions.iter().all(|submission| submission.report.late.is_none()) {
-        remark!(
-            "roster: no roster says how late a submission is, so no submission loses points for that"
-        );
+        remark!("roster: no roster says how late these submissions are, so they lose no points");
     }
     let built_count = build(&mut submissions, &framework, &plan, &workshop)?;
     make_runs(&mut submissions, &plan, &workshop)?;
@@ -158,6 +156,11 @@ fn entries(
         // With a single submission, the others need not be there.
         if 1 < entries.len() && !unknown.is_empty() {
             remark!("roster: there is no submission of {}", unknown.join(", "));
+        }
+        let unlisted = entries.iter().filter(|entry| entry.roster.is_empty());
+        let names = unlisted.map(|entry| entry.name.as_str()).collect::<Vec<_>>().join(", ");
+        if !names.is_empty() {
+            remark!("roster: it has no line for {names}; without one, nobody counts as late");
         }
     }
     // A job that names a single submission has already chosen its work.

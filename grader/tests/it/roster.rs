@@ -27,6 +27,7 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
     lab.write("points.toml", format!("{POINTS}{POLICY}"));
     let said = lab.grade(&[]);
     assert!(said.err.contains("roster: there is no submission of dan"), "{}", said.err);
+    assert!(said.err.contains("roster: it has no line for cleo;"), "{}", said.err);
     let scores = lab.read("scores.csv");
     let expected = "\
         submission,status,2A,total,of,undecided,message,student_id,days_late,percent_off,final\r\n\
