@@ -27,10 +27,10 @@ pub(crate) enum GradeError {
     Usage { why: String, instead: String },
     #[error(
         "error[selection]: nothing to grade: {why}\n\
-         run     ./grade.sh        without a part, to grade all parts\n\
+         run     {instead}\n\
          means   nothing was graded; exit code 4"
     )]
-    Nothing { why: String },
+    Nothing { why: String, instead: &'static str },
     #[error(
         "error[selection]: {id} has no mutant: {reason}\nmeans   nothing was built; exit code 4"
     )]

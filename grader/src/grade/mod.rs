@@ -175,7 +175,11 @@ fn entries(
     if entries.is_empty() {
         let share = shard.map_or(String::new(), |shard| format!(" for share {shard}"));
         let why = format!("there is no submission in `{}`{share}", folder.display());
-        return Err(GradeError::Nothing { why });
+        let instead = match shard {
+            Some(_) => "the same command with fewer shares",
+            None => "the same command with another folder",
+        };
+        return Err(GradeError::Nothing { why, instead });
     }
     Ok((entries, shard))
 }

@@ -66,7 +66,8 @@ impl MutantsArgs {
         };
         let selected: Vec<_> = all.into_iter().filter(is_selected).collect();
         if selected.is_empty() {
-            Err(GradeError::Nothing { why: "the catalogue is empty".to_owned() })
+            let instead = "the same command in the project itself; a hand-out has no mutants";
+            Err(GradeError::Nothing { why: "the catalogue is empty".to_owned(), instead })
         } else {
             Ok(selected)
         }

@@ -20,14 +20,15 @@ pub(crate) fn select(words: &[String], grading: &Grading) -> Result<Vec<String>,
     let is_selected =
         |name: &String| words.is_empty() || words.iter().any(|word| means(word, name));
     let selected: Vec<String> = all.into_iter().filter(is_selected).collect();
-    match selected.is_empty() {
-        false => Ok(selected),
-        true if words.is_empty() => Err(GradeError::Nothing { why: "there are no tests".into() }),
-        true => {
-            let why = format!("part {} has no tests", words.join(" and part "));
-            Err(GradeError::Nothing { why })
-        }
-    }
+    let why = match words {
+        _ if !selected.is_empty() => return Ok(selected),
+        [] => "there are no tests".to_owned(),
+        _ => format!("part {} has no tests", words.join(" and part ")),
+    };
+    Err(GradeError::Nothing {
+        why,
+        instead: "./grade.sh        without a part, to grade all parts",
+    })
 }
 
 fn known(grading: &Grading, word: &str) -> Indented {

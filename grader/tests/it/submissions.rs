@@ -417,7 +417,9 @@ fn a_crate_that_is_not_submitted_has_no_runs_and_no_points() {
 #[test]
 fn empty_and_missing_folders_are_errors() {
     let lab = Lab::new();
-    assert_eq!(lab.grade(&[]).code, 4, "there are no submissions");
+    let said = lab.grade(&[]);
+    assert_eq!(said.code, 4, "there are no submissions");
+    assert!(said.err.contains("run     the same command with another folder"), "{}", said.err);
     let mut unnamed = grader();
     unnamed.current_dir(&lab.folder).args(["--out", "results"]);
     let said = run(unnamed);
