@@ -12,7 +12,7 @@ use super::score::{Passes, test_share};
 use crate::exit_code;
 use crate::grading::{Curve, Grading, PerClock, part_of};
 use crate::intake::Cell;
-use crate::run::report::{RunReport, seconds};
+use crate::run::report::{RunReport, seconds, wall_s};
 use crate::run::verdict::{Verdict, clean};
 use crate::sandbox::{Level, Sandbox};
 use crate::source::plan::Run;
@@ -314,7 +314,7 @@ impl Report {
         self.interrupted = interrupted;
         self.wall_s = match self.began {
             Some(began) => seconds(began.elapsed()),
-            None => self.runs().map(|run| run.wall_s).sum(),
+            None => wall_s(self.runs()),
         };
         for part in &mut self.parts {
             for test in &mut part.tests {

@@ -53,6 +53,11 @@ pub(crate) fn seconds(time: Duration) -> f64 {
     (time.as_secs_f64() * 1e6).round() / 1e6
 }
 
+/// The time of all these runs. Without runs, `sum` would give -0.0.
+pub(crate) fn wall_s<'a>(runs: impl IntoIterator<Item = &'a RunReport>) -> f64 {
+    runs.into_iter().fold(0.0, |sum, run| sum + run.wall_s)
+}
+
 impl RunReport {
     pub(crate) fn new(run: &Run, judgement: Judgement, ended: &EndedRun) -> Self {
         let Judgement { verdict, text, record } = judgement;

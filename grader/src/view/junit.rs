@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use super::{student, tallies};
 use crate::log::{PartReport, Report, Status, TestReport};
+use crate::run::report::wall_s;
 use crate::run::verdict::{Verdict, clean};
 
 pub(crate) fn document(report: &Report) -> String {
@@ -27,7 +28,7 @@ fn suite(report: &Report, part: &PartReport) -> String {
         count("skipped"),
     );
     for (test, element) in part.tests.iter().zip(elements) {
-        let seconds: f64 = test.runs.iter().map(|run| run.wall_s).sum();
+        let seconds: f64 = wall_s(&test.runs);
         let (name, class) = (escaped(&test.test), escaped(&part.part));
         let _ = write!(
             text,

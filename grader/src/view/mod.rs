@@ -60,9 +60,12 @@ pub(crate) fn tally(Passes { passed, counted, left_out }: Passes) -> String {
     }
 }
 
-/// The tally for both clocks together.
+/// The tally for both clocks together, in front of "runs passed".
 pub(crate) fn tallies(test: &TestReport) -> String {
-    tally(Passes::sum([test.virtual_clock, test.real_clock].into_iter()))
+    match test.runs.is_empty() {
+        true => "no".to_owned(),
+        false => tally(Passes::sum([test.virtual_clock, test.real_clock].into_iter())),
+    }
 }
 
 /// `10,000`.

@@ -7,6 +7,7 @@ use colored::Colorize;
 use super::{number, tally};
 use crate::log::{PartReport, Passes, PictureLink, Report, Score, TestReport};
 use crate::print;
+use crate::run::report::wall_s;
 use crate::run::verdict::Verdict;
 
 pub(crate) fn text(report: &Report) -> String {
@@ -46,10 +47,10 @@ pub(crate) fn paint(verdict: Verdict, text: &str) -> String {
 
 fn table(part: &PartReport) -> String {
     let mut rows = vec![["test", "points", "virtual", "real", "time"].map(str::to_owned).to_vec()];
-    let mut wall_s = 0.0;
+    let mut of_part = 0.0;
     for test in &part.tests {
-        let of_test = test.runs.iter().map(|run| run.wall_s).sum();
-        wall_s += of_test;
+        let of_test = wall_s(&test.runs);
+        of_part += of_test;
         rows.push(vec![
             test.test.clone(),
             points(test.score),
@@ -64,7 +65,7 @@ fn table(part: &PartReport) -> String {
         points(part.score),
         under(|test| test.virtual_clock),
         under(|test| test.real_clock),
-        time(wall_s),
+        time(of_part),
     ]);
     print::table(&rows, 1)
 }
