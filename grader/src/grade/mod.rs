@@ -169,8 +169,9 @@ fn entries(
     if let Some(source) = source {
         remark!("share   {shard} ({source}); `--shard 1/1` grades all submissions");
     }
+    let is_named = folder.canonicalize().is_ok_and(|it| entries.iter().any(|one| one.path == it));
     let mut numbers = 0..;
-    entries.retain(|_| numbers.next().is_some_and(|number| shard.takes(number)));
+    entries.retain(|_| is_named || numbers.next().is_some_and(|number| shard.takes(number)));
     let shard = (shard != Shard::ALL).then_some(shard);
     if entries.is_empty() {
         let share = shard.map_or(String::new(), |shard| format!(" for share {shard}"));
