@@ -89,11 +89,11 @@ pub(crate) enum GradeError {
 
     #[error(
         "error[results]: `{}` and `{}` do not belong together\n{differences}\n\
-         run     the runs again with one battery, given to all by --battery FILE\n\
+         run     {instead}\n\
          means   nothing was counted and no result was changed; exit code 3",
         one.display(), other.display()
     )]
-    Mixed { one: PathBuf, other: PathBuf, differences: Indented },
+    Mixed { one: PathBuf, other: PathBuf, differences: Indented, instead: &'static str },
     #[error(
         "error[results]: `{}` cannot be read: {why}\n\
          run     the same command with another file or folder\n\

@@ -109,10 +109,20 @@ impl Head {
     pub(crate) fn check(&self, one: &Path, head: &Head, other: &Path) -> Result<(), GradeError> {
         let name = |head: &Head| head.report.as_ref().map(|report| report.submission.clone());
         let is_same_submission = name(self) == name(head);
+        let (build, instead) = match self.report {
+            None => (
+                "build of the battery",
+                "the runs again under one clock, with one --battery FILE for all",
+            ),
+            Some(_) => (
+                "hash of the framework, secret, sandbox and limits",
+                "the same command after you have deleted the outdated one, or graded it again",
+            ),
+        };
         let facts = |head: &Head| {
             [
                 ("framework version", head.framework_version.clone()),
-                ("build of the battery", head.build.clone()),
+                (build, head.build.clone()),
                 ("platform", head.platform.clone()),
                 ("clock", head.clock.map_or("both".to_owned(), |clock| clock.to_string())),
                 (
@@ -129,7 +139,12 @@ impl Head {
             return Ok(());
         }
         let differences = Indented(differences.join("; "));
-        Err(GradeError::Mixed { one: one.to_owned(), other: other.to_owned(), differences })
+        Err(GradeError::Mixed {
+            one: one.to_owned(),
+            other: other.to_owned(),
+            differences,
+            instead,
+        })
     }
 }
 
