@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::cli::MergeArgs;
 use crate::error::GradeError;
 use crate::files::copy;
+use crate::grade::submission::remove_files_of_old_code;
 use crate::grading::Grading;
 use crate::log::{self, Entry, FILE, Head, Log, Report, Tally};
 use crate::source::shard::Shard;
@@ -71,9 +72,12 @@ fn copy_kept(entry: &Entry, from: &Path, out: &Path) -> Result<(), GradeError> {
     copy(&from.join(kept), &to).map(drop).map_err(GradeError::not_written(to))
 }
 
+/// The folder, the head of the log and the report of each submission, by its name.
+type Submissions = BTreeMap<String, (PathBuf, Head, Report)>;
+
 /// Each submission counts once; if several machines graded it, the last results count.
 fn merge_class(args: &MergeArgs) -> Result<u8, GradeError> {
-    let mut submissions: BTreeMap<String, (PathBuf, Head, Report)> = BTreeMap::new();
+    let mut submissions: Submissions = BTreeMap::new();
     for folder in &args.results {
         for report in log::reports(folder)? {
             let own = folder.join(&report.submission);
@@ -91,12 +95,16 @@ fn merge_class(args: &MergeArgs) -> Result<u8, GradeError> {
     for shard in (0..count).map(|index| Shard { index, count }).filter(|it| !shards.contains(it)) {
         print::remark!("note    these results have no submission of share {shard}");
     }
+    if let Some(out) = &args.out {
+        keep_results_in(out, &mut submissions)?;
+    }
     let reports: Vec<_> = submissions.values().map(|(.., report)| report.clone()).collect();
     if let Some(out) = &args.out {
         for (name, (own, ..)) in &submissions {
             let to = out.join(name);
             // A file that is copied onto itself becomes empty.
             if own.canonicalize().ok() != to.canonicalize().ok() {
+                remove_files_of_old_code(&to);
                 copy(own, &to).map_err(GradeError::not_written(to))?;
             }
         }
@@ -104,4 +112,29 @@ fn merge_class(args: &MergeArgs) -> Result<u8, GradeError> {
     }
     print::out(class::text(&reports));
     Ok(log::worst_code(&reports))
+}
+
+/// Adds the submissions that only `out` has, and prefers those that were graded again there. So a
+/// second merge loses no results.
+fn keep_results_in(out: &Path, submissions: &mut Submissions) -> Result<(), GradeError> {
+    let log_in = |folder: &Path| std::fs::read(folder.join(FILE)).unwrap_or_default();
+    for report in log::with_earlier(out, Vec::new()) {
+        let own = out.join(&report.submission);
+        let head = log::read(&own, drop)?;
+        if let Some((other, ..)) = submissions.get(&report.submission) {
+            if head.shard.is_some() || log_in(other).starts_with(&log_in(&own)) {
+                continue; // an earlier merge has copied it
+            }
+            let (own, other) = (own.display(), other.display());
+            print::remark!(
+                "note    `{own}` was graded separately and stays; delete it to get `{other}`"
+            );
+        }
+        let mut others = submissions.values().filter(|(.., it)| it.submission != report.submission);
+        if let Some((one, known, _)) = others.next() {
+            known.check(one, &head, &own)?;
+        }
+        submissions.insert(report.submission.clone(), (own, head, report));
+    }
+    Ok(())
 }

@@ -130,14 +130,10 @@ impl Submission {
             ..Head::new(depends_on.to_owned()).of_share(shard)
         };
         let (log, earlier) = open_log(&folder, &head)?;
-        let pictures = folder.join(PICTURES);
         if earlier.is_empty() {
-            // The pages and the compiler's messages may belong to other code.
-            let _ = std::fs::remove_file(folder.join("build.txt"));
-            let _ = std::fs::remove_dir_all(&pictures);
+            remove_files_of_old_code(&folder);
         }
-        let copy = folder.join(SOURCES);
-        let _ = std::fs::remove_dir_all(&copy); // it may have an earlier version
+        let (pictures, copy) = (folder.join(PICTURES), folder.join(SOURCES));
         let copied = sources.as_ref().map_or(Ok(()), |sources| sources.write(&copy));
         copied.map_err(GradeError::not_written(copy))?;
         submission.sources = sources;
@@ -285,6 +281,14 @@ impl Submission {
     fn note(&mut self, done: Result<(), GradeError>) {
         self.trouble = self.trouble.take().or(done.err());
     }
+}
+
+/// Removes the files of a submission's results that the results of other code may not replace.
+pub(crate) fn remove_files_of_old_code(folder: &Path) {
+    // Any of them may be missing.
+    let _ = std::fs::remove_file(folder.join("build.txt"));
+    let _ = std::fs::remove_dir_all(folder.join(PICTURES));
+    let _ = std::fs::remove_dir_all(folder.join(SOURCES));
 }
 
 /// Opens the log in `folder`, and returns the runs in it.

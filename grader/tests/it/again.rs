@@ -29,6 +29,8 @@ fn a_student_who_is_graded_again_changes_no_other_line() {
 
     let changed: Vec<usize> = (0..4).filter(|line| lines()[*line] != lines_before[*line]).collect();
     assert_eq!((lines().len(), changed), (4, vec![2]), "{}", lab.read("scores.csv"));
+    assert!(!lab.read("bob/junit.xml").contains("-0.0"), "no runs take no time");
+    assert!(!lab.read("bob/results.json").contains("-0.0"), "no runs take no time");
     assert!(lines()[2].starts_with("bob,does not compile,0,"), "{}", lines()[2]);
     let changed: Vec<usize> =
         (0..3).filter(|index| summary()[*index] != summary_before[*index]).collect();
@@ -107,4 +109,37 @@ fn a_job_of_an_array_grades_its_share_or_the_submission_that_it_names() {
         let said = run(job);
         assert_eq!(["ann", "bob"].map(|name| said.out.contains(name)), graded, "{}", said.err);
     }
+}
+
+#[test]
+fn a_second_merge_keeps_what_was_graded_in_its_folder() {
+    let lab = Lab::new();
+    ["ann", "bob"].iter().for_each(|name| lab.submit(name, "pub fn make() {"));
+    lab.grade_to("first", &["--shard", "1/2"]);
+    lab.grade_to("second", &["--shard", "2/2"]);
+    let merge = || {
+        let mut merge = grader();
+        merge.current_dir(&lab.folder).args(["merge", "first", "second", "--out", "results"]);
+        run(merge).err
+    };
+    assert_eq!(merge(), "");
+
+    // Ann is graded again in the merged folder, and Bob in his share. Cleo is in no share.
+    ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, GOOD));
+    run(lab.command("submissions/ann", "results", &[]));
+    run(lab.command("submissions/bob", "second", &["--shard", "2/2"]));
+    run(lab.command("submissions/cleo", "results", &[]));
+    let said = merge();
+    assert_eq!(lab.read("scores.csv").matches(",graded,").count(), 3, "{}", lab.read("scores.csv"));
+    assert!(
+        said.contains("`results/ann` was graded separately") && !said.contains("bob"),
+        "{said}"
+    );
+    assert!(!lab.folder.path().join("results/bob/build.txt").exists(), "it compiles now");
+
+    lab.write("secret", "more than sixteen bytes");
+    run(lab.command("submissions/bob", "second", &["--secret", "secret"]));
+    let said = merge();
+    assert!(said.contains("hash of the framework, secret, sandbox and limits"), "{said}");
+    assert!(!said.contains("--battery"), "a grading has no use for it\n{said}");
 }
