@@ -12,7 +12,7 @@ use super::BatteryArgs;
 /// If the run fails, the story has a column for each server, and ends with the failure. Each term
 /// has its own colour.
 ///
-/// Exit codes: 0 the result is as expected, or the run passed; 1 the run did not pass; 2 it is
+/// Exit codes: 0 the run passed; 1 it did not pass, even if that was expected; 2 it is
 /// inconclusive; 6 it did not reproduce, because of another build or platform.
 #[derive(Debug, Args)]
 pub(crate) struct ReplayArgs {
