@@ -1,6 +1,8 @@
 //! The lab's key/value service, as the search sees it: a single copy that does one operation at a
 //! time.
 
+use std::collections::HashSet;
+
 use super::history::{KvInput, Operation};
 
 impl KvInput {
@@ -66,6 +68,20 @@ pub(super) fn prepare(operations: &[&Operation]) -> Vec<Step> {
         KvInput::Append { value, .. } => Step::Append(value.clone()),
     });
     steps.collect()
+}
+
+/// The states of all beginnings of the values that gets have read. After any other state, no get
+/// fits until the next put.
+pub(super) fn readable_states(operations: &[&Operation]) -> HashSet<KvState> {
+    let mut states = HashSet::from([KvState::default()]);
+    for value in operations.iter().filter_map(|operation| operation.read()) {
+        let mut state = KvState::default();
+        for symbol in value.chars() {
+            state = state.followed_by(symbol.encode_utf8(&mut [0; 4]));
+            states.insert(state);
+        }
+    }
+    states
 }
 
 impl Step {

@@ -1,9 +1,11 @@
 //! The search for an order of one key's operations. It is the algorithm of Wing and Gong, with
 //! Lowe's memory of visited states.
 
+use std::collections::HashSet;
+
 use super::events::{Entry, Event, Events};
 use super::history::Operation;
-use super::kv::{KvState, Step, prepare};
+use super::kv::{KvState, Step, prepare, readable_states};
 use super::visited::{Visited, fingerprint};
 
 /// The result of one part of the search.
@@ -42,6 +44,10 @@ pub(super) struct Search<'h> {
     path: Vec<Done>,
     cursor: Cursor,
     visited: Visited,
+    /// See [`readable_states`]. They cost about a step for each byte that was read. So the search
+    /// computes them only after it has made that many steps, which is rare.
+    readable: Option<HashSet<KvState>>,
+    bytes_read: u64,
     /// The furthest return that no order could reach so far.
     furthest: Option<Entry>,
     collect: Option<Collect>,
@@ -89,6 +95,8 @@ impl<'h> Search<'h> {
         let mut awaited: Vec<usize> = (0..operations.len()).filter(has_read).collect();
         awaited.sort_unstable_by_key(|number| events.returned(*number));
         Self {
+            readable: None,
+            bytes_read: operations.iter().filter_map(|it| Some(it.read()?.len() as u64)).sum(),
             awaited,
             next_awaited: 0,
             starter: None,
@@ -170,10 +178,7 @@ impl<'h> Search<'h> {
             // This operation never returned and changes nothing here, but it may change something
             // later.
             let wasted = limit.is_some() && after == self.state;
-            if wasted
-                || self.leads_nowhere(number)
-                || !self.visited.is_new(done ^ fingerprint(&after), room)
-            {
+            if wasted || self.leads_nowhere(number) || !self.visit(done, after, room) {
                 return;
             }
         }
@@ -186,6 +191,24 @@ impl<'h> Search<'h> {
             self.next_awaited += 1;
         }
         self.cursor = Cursor { entry: self.events.first(), limit: None };
+    }
+
+    /// Returns whether the configuration is new. All states that no get can read count as one, so
+    /// the order of overwritten appends does not matter.
+    fn visit(&mut self, done: u128, state: KvState, room: &mut usize) -> bool {
+        if self.readable.is_none() && self.bytes_read < self.steps_made {
+            self.readable = Some(readable_states(&self.operations));
+        }
+        let matters =
+            self.readable.as_ref().is_none_or(|it| it.contains(&state) || self.is_explaining());
+        self.visited.is_new(if matters { done ^ fingerprint(&state) } else { done }, room)
+    }
+
+    /// Whether the next read is the one to explain. An explanation shows the real values, not those
+    /// that the read needs.
+    fn is_explaining(&self) -> bool {
+        let returned = || self.events.returned(self.awaited()?);
+        self.collect.as_ref().is_some_and(|collect| Some(collect.at) == returned())
     }
 
     /// Takes back the last operation and the reads after it. A possible read never has to come
@@ -215,11 +238,7 @@ impl<'h> Search<'h> {
     fn leads_nowhere(&mut self, number: usize) -> bool {
         let Some(awaited) = self.awaited() else { return false };
         let Some(answer) = self.operations[awaited].read() else { return false };
-        let explaining = self.collect.as_ref().map(|collect| collect.at);
-        if explaining.is_some() && explaining == self.events.returned(awaited) {
-            return false; // an explanation shows the real values, not those that the read needs
-        }
-        if self.operations[number].input.keeps_to(self.state, answer) {
+        if self.is_explaining() || self.operations[number].input.keeps_to(self.state, answer) {
             return false;
         }
         let known = self.starter.filter(|(of, other)| *of == awaited && !self.is_done[*other]);

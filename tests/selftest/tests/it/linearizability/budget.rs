@@ -111,3 +111,27 @@ fn the_same_history_costs_the_same_steps() {
     let second = check(&hard(10), Budget::default());
     assert_eq!(first, second, "steps, rounds, memory and evidence are the same");
 }
+
+/// A partition lets many appends wait. They take effect, a put replaces them, and no client sees
+/// which of their half a billion orders it was.
+#[test]
+fn the_order_of_overwritten_appends_costs_few_steps() {
+    let operation = |call, returned, input, output: Option<&str>| Operation {
+        client: 0,
+        call: Duration::from_millis(call),
+        returned: Some(Duration::from_millis(returned)),
+        input,
+        output: output.map(str::to_owned),
+    };
+    for (read, is_linearizable) in [("put, late", true), ("put, never", false)] {
+        // The search tries this append first, although it took effect last.
+        let mut history = vec![operation(0, 500, KvInput::append("k", ", late"), None)];
+        let append = |number| KvInput::append("k", format!("<{number}>"));
+        history.extend((1..=12).map(|number| operation(number, 100, append(number), None)));
+        history.push(operation(200, 201, KvInput::put("k", "put"), None));
+        history.push(operation(600, 601, KvInput::get("k"), Some(read)));
+        let verdict = check(&history, Budget { steps: 100_000, ..Budget::default() }).0;
+        assert!(!matches!(verdict, Conclusion::GaveUp(_)), "{verdict:?}");
+        assert_eq!(verdict == Conclusion::Linearizable, is_linearizable, "{verdict:?}");
+    }
+}
