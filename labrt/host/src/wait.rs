@@ -296,6 +296,13 @@ pub fn is_alive() -> bool {
     }
 }
 
+/// Tells the watchdog that a long computation of the harness goes on. This is no scheduling point.
+pub fn report_progress() {
+    if let Current::Virtual(engine) = current() {
+        engine.heartbeat.beat();
+    }
+}
+
 /// A scheduling point: another thread may run here, and a machine may crash. Returns whether the
 /// caller is alive. If not, its operation must have no effect.
 pub fn point(place: Place) -> bool {

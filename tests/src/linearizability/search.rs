@@ -133,6 +133,7 @@ impl<'h> Search<'h> {
                         return Progress::Open;
                     }
                     self.steps_made += 1;
+                    labrt_host::wait::report_progress();
                     self.attempt(number, room);
                 }
                 (Event::Return, None) => {

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use lab_tests::linearizability::{Budget, Conclusion, KvInput, Operation, check};
+use labrt_host::{Limits, RunConfig};
 
 /// Concurrent puts, then a get of a value that no client wrote. Each put writes the beginning of that
 /// value, so the search must try every order.
@@ -134,4 +135,15 @@ fn the_order_of_overwritten_appends_costs_few_steps() {
         assert!(!matches!(verdict, Conclusion::GaveUp(_)), "{verdict:?}");
         assert_eq!(verdict == Conclusion::Linearizable, is_linearizable, "{verdict:?}");
     }
+}
+
+/// The watchdog ends a run whose thread computes for too long. A hard history is not the fault of
+/// the submission.
+#[test]
+fn a_long_check_does_not_count_as_a_stuck_thread() {
+    let limits = Limits { stuck: Duration::from_millis(300), ..Limits::default() };
+    let config = RunConfig { limits, ..RunConfig::virtual_time(1) };
+    let budget = Budget { states: 0, ..Budget::default() };
+    let outcome = labrt_host::run(&config, move || check(&hard(20), budget).1);
+    assert_eq!(outcome.result.ok(), Some(budget.steps));
 }
