@@ -4,8 +4,6 @@
 //! `DIFFERENT_COMMANDS`, and `cluster/agreement.rs` reports `COMMITTED_BY_MINORITY` and
 //! `HELD_AND_NOT_COMMITTED`.
 
-use std::collections::BTreeSet;
-
 use lab_picture::Role;
 
 use super::breach::{Rule, breaches, r};
@@ -99,7 +97,7 @@ impl Observations {
         }
         let led = |term| self.elections.leader(term);
         if let Some((before, old)) = self.committed.holders_before(server, term, index, led) {
-            let counted = holders.iter().chain(&old).collect::<BTreeSet<_>>().len();
+            let counted = (0..all).filter(|it| holders.contains(it) || old.contains(it)).count();
             if all < 2 * counted {
                 let old = servers(&old);
                 let old = format!(

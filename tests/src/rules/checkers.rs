@@ -1,12 +1,13 @@
 //! Attaches the checks to a cluster. All events of the cluster come in here.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use labapi::{Persister, SaveObserver};
 use labrpc_host::{Cause, Event, Network, Stage};
 use labrt_host::{Machine, now};
+use litemap::LiteMap;
 use parking_lot::Mutex;
 
 use super::observations::{Observations, ServerLife, ShownState, SnapshotSource};
@@ -27,9 +28,9 @@ struct Shared {
 struct WatchedCluster {
     observations: Observations,
     /// The server that runs on each machine.
-    machines: BTreeMap<u32, ServerLife>,
+    machines: LiteMap<u32, ServerLife>,
     /// The servers that [`Checkers::crash_at_new_snapshot`] will crash, with their machines.
-    crash_at_snapshot: BTreeMap<usize, Machine>,
+    crash_at_snapshot: LiteMap<usize, Machine>,
     /// Servers whose service has made a snapshot, and that have not saved since.
     handed_in: BTreeSet<usize>,
     /// Whether checking has ended, because of a violation or because the test is over. The text of a
@@ -48,8 +49,8 @@ impl Checkers {
     ) -> Self {
         let cluster = Mutex::new(WatchedCluster {
             observations: Observations::new(servers, snapshots),
-            machines: BTreeMap::new(),
-            crash_at_snapshot: BTreeMap::new(),
+            machines: LiteMap::new(),
+            crash_at_snapshot: LiteMap::new(),
             handed_in: BTreeSet::new(),
             is_closed: false,
         });

@@ -1,8 +1,9 @@
 //! Part 3X: operations that wait at a server that is not the leader any more.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+
+use litemap::LiteMap;
 
 use super::*;
 
@@ -163,7 +164,7 @@ pub(crate) fn remembered_leader(lab: &Lab) {
     let cluster = lab.kv_cluster(KvSetup::BASIC);
     let (count, leads) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicUsize::new(0)));
     let (counted, known) = (count.clone(), leads.clone());
-    let last_called = parking_lot::Mutex::new(BTreeMap::new());
+    let last_called = parking_lot::Mutex::new(LiteMap::new_vec());
     cluster.watch(move |message| {
         // A client may stay with a follower that forwards its requests (thesis, section 6.2).
         let last = last_called.lock().insert(message.caller().to_owned(), called(message));

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use litemap::LiteMap;
 use smallvec::SmallVec;
 
 use super::calls::Call;
@@ -32,7 +33,7 @@ pub(crate) struct CommittedLog {
 struct LeaderLog {
     first_own: Option<u64>,
     /// The index up to which each follower has acknowledged the log.
-    acknowledged: BTreeMap<usize, u64>,
+    acknowledged: LiteMap<usize, u64>,
     committed: u64,
 }
 

@@ -1,13 +1,15 @@
 //! Votes and leaders, by term.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
+
+use litemap::LiteMap;
 
 use super::server::ServerLife;
 
 #[derive(Default)]
 pub(crate) struct Elections {
-    by_term: BTreeMap<u64, Election>,
+    by_term: LiteMap<u64, Election>,
     /// The last leader that was checked, and its term.
     pub(crate) last_leader: Option<(u64, ServerLife)>,
     /// Whether a message about votes was read, and whether one could not be read. Then the votes of
@@ -19,15 +21,15 @@ pub(crate) struct Elections {
 #[derive(Default)]
 pub(crate) struct Election {
     /// The vote of each server that has voted.
-    pub(crate) votes: BTreeMap<usize, Vote>,
+    pub(crate) votes: LiteMap<usize, Vote>,
     /// The life in which each candidate has asked for votes.
-    pub(crate) candidacies: BTreeMap<usize, u32>,
+    pub(crate) candidacies: LiteMap<usize, u32>,
     /// How many vote requests each candidate has sent.
-    requests: BTreeMap<usize, usize>,
+    requests: LiteMap<usize, usize>,
     /// The votes that have reached their candidates: voter and candidate.
     pub(crate) received: BTreeSet<(usize, usize)>,
     /// The number of a voter's saves when the candidate first asked it.
-    asked: BTreeMap<(usize, usize), u64>,
+    asked: LiteMap<(usize, usize), u64>,
     pub(crate) leader: Option<Leader>,
 }
 
@@ -105,8 +107,10 @@ impl Elections {
 impl Election {
     /// The candidates that have reached another server.
     pub(crate) fn candidates(&self) -> Vec<usize> {
-        let candidates: BTreeSet<usize> = self.asked.keys().map(|(_, by)| *by).collect();
-        candidates.into_iter().collect()
+        let mut candidates: Vec<usize> = self.asked.keys().map(|(_, by)| *by).collect();
+        candidates.sort_unstable();
+        candidates.dedup();
+        candidates
     }
 
     /// A candidate that has not asked all others in a cluster of `servers` servers, and how many it
