@@ -5,6 +5,7 @@ use std::sync::Arc;
 use labgob::Value;
 use parking_lot::Mutex;
 use serde::Serialize;
+use smallvec::SmallVec;
 
 use crate::rules::{Breach, Check, Deed, ServerLife, Violation, shown};
 
@@ -35,7 +36,7 @@ struct Progress {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Committed {
-    pub(crate) servers: Vec<usize>,
+    pub(crate) servers: SmallVec<[usize; 8]>,
     pub(crate) command: Option<Command>,
 }
 
@@ -157,7 +158,7 @@ impl AppliedLog {
     pub(crate) fn committed(&self, index: u64) -> Committed {
         let records = self.0.lock();
         let has_it = |server: &usize| index <= records.servers[*server].reached;
-        let servers: Vec<_> = (0..records.servers.len()).filter(has_it).collect();
+        let servers: SmallVec<_> = (0..records.servers.len()).filter(has_it).collect();
         let command = records.at(index).filter(|_| !servers.is_empty());
         Committed { command: command.map(|(command, _)| command.clone()), servers }
     }
@@ -216,7 +217,7 @@ mod tests {
     fn commands_of_an_earlier_life_still_count() {
         let applied = two_applied();
         applied.begin_life(SECOND, &[]).expect("an empty snapshot means no snapshot");
-        assert_eq!(applied.committed(2).servers, [0]);
+        assert_eq!(applied.committed(2).servers[..], [0]);
     }
 
     #[test]

@@ -27,8 +27,8 @@ struct Shared {
 
 struct WatchedCluster {
     observations: Observations,
-    /// The server that runs on each machine.
-    machines: LiteMap<u32, ServerLife>,
+    /// The server that runs on each machine, by the number of the machine.
+    machines: Vec<Option<ServerLife>>,
     /// The servers that [`Checkers::crash_at_new_snapshot`] will crash, with their machines.
     crash_at_snapshot: LiteMap<usize, Machine>,
     /// Servers whose service has made a snapshot, and that have not saved since.
@@ -49,7 +49,7 @@ impl Checkers {
     ) -> Self {
         let cluster = Mutex::new(WatchedCluster {
             observations: Observations::new(servers, snapshots),
-            machines: LiteMap::new(),
+            machines: Vec::new(),
             crash_at_snapshot: LiteMap::new(),
             handed_in: BTreeSet::new(),
             is_closed: false,
@@ -72,7 +72,9 @@ impl Checkers {
             let mut cluster = self.shared.cluster.lock();
             let who = cluster.observations.begin_life(server);
             cluster.crash_at_snapshot.remove(&server);
-            cluster.machines.insert(machine.id(), who);
+            let (machines, number) = (&mut cluster.machines, machine.id() as usize);
+            machines.resize(machines.len().max(number + 1), None);
+            machines[number] = Some(who);
         }
         persister.observed_by(Arc::new(Saves { checkers: self.clone(), server }))
     }
@@ -145,7 +147,7 @@ impl WatchedCluster {
     fn see(&mut self, event: &Event<'_>) -> Check {
         let (message, number) = (&event.message, event.message.call().0);
         let request = || Request::read(message.method().method, message.bytes());
-        let runs_on = |machine: Option<u32>| self.machines.get(&machine?).copied();
+        let runs_on = |machine: Option<u32>| *self.machines.get(machine? as usize)?;
         let (from, to) = (runs_on(message.caller_machine()), runs_on(message.called_machine()));
         let known = &mut self.observations;
         known.at = event.at;

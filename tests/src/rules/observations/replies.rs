@@ -196,7 +196,9 @@ impl Observations {
     pub(crate) fn over(&mut self, number: u64) {
         if let Some(call) = self.calls.get_mut(&number) {
             call.is_over = true;
-            self.settle(number);
+            if call.running == 0 {
+                self.calls.remove(&number);
+            }
         }
     }
 
