@@ -7,10 +7,13 @@ use serde::{Deserialize, Serialize};
 use crate::VERSION;
 
 /// The clock of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum Clock {
     /// One OS thread, one seed, simulated time.
+    #[default]
     Virtual,
     /// OS threads and the wall clock.
     Real,

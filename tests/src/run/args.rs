@@ -1,106 +1,131 @@
 //! The command line of the battery binary: the flags of Rust's own test harness, and the clock and
 //! seed of the runs.
 
-use clap::builder::FalseyValueParser;
-use clap::{CommandFactory, FromArgMatches, Parser};
+use std::ffi::OsString;
+use std::io::IsTerminal;
+use std::num::NonZeroUsize;
+
 use lab_record::Clock;
-use libtest_mimic::FormatSetting;
+use lexopt::{Arg, Error, Parser, ValueExt};
 
-use crate::battery::TESTS;
+/// The text of `--help`. It explains each field of [`Args`].
+pub(crate) const HELP: &str = include_str!("help.txt");
 
-/// Tests a submission.
-#[derive(Clone, Debug, Parser)]
-#[command(
-    name = "battery",
-    disable_version_flag = true,
-    after_help = "Each test runs in its own process. Names begin with the part: `2B` runs one part."
-)]
-pub(crate) struct Args {
-    /// The flags of Rust's own test harness.
-    #[command(flatten)]
-    pub(crate) rust: libtest_mimic::Arguments,
+/// Environment variables, each with the flag that it replaces.
+const VARIABLES: [(&str, &str); 3] =
+    [("LAB_CLOCK", "--clock"), ("LAB_SEED", "--seed"), ("RUST_TEST_THREADS", "--test-threads")];
 
-    /// More filters: a test runs if its name contains any of them.
-    #[arg(value_name = "FILTER")]
-    more_filters: Vec<String>,
-
-    /// The clock: simulated time (virtual), or the clock on the wall (real).
-    #[arg(long, value_name = "CLOCK", env = "LAB_CLOCK", default_value = "virtual")]
-    pub(crate) clock: Clock,
-
-    /// Decides every random choice; under the virtual clock it decides the whole run. Drawn and
-    /// printed if not given.
-    #[arg(long, value_name = "N", env = "LAB_SEED")]
-    pub(crate) seed: Option<u64>,
-
-    /// Run the tests in this process, one after the other: for debuggers.
-    #[arg(long)]
-    pub(crate) in_process: bool,
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Format {
+    #[default]
+    Pretty,
+    Terse,
+    Json,
 }
 
-fn threads(text: &str) -> Result<usize, String> {
-    let threads = text.parse().ok().filter(|threads| 0 < *threads);
-    threads.ok_or_else(|| "it takes a number of threads, 1 or more".to_owned())
+#[derive(Debug, Default)]
+pub(crate) struct Args {
+    filters: Vec<String>,
+    skipped: Vec<String>,
+    is_exact: bool,
+    /// Whether only ignored tests or benchmarks are wanted. The battery has neither.
+    selects_nothing: bool,
+    pub(crate) clock: Clock,
+    pub(crate) seed: Option<u64>,
+    pub(crate) in_process: bool,
+    pub(crate) list: bool,
+    pub(crate) help: bool,
+    pub(crate) no_capture: bool,
+    pub(crate) show_output: bool,
+    pub(crate) threads: Option<NonZeroUsize>,
+    pub(crate) format: Format,
+    pub(crate) is_colored: bool,
 }
 
 impl Args {
-    /// The command line. Some flags of libtest-mimic have no effect there, but do have one here.
-    pub(crate) fn command_line() -> clap::Command {
-        Self::command()
-            .mut_arg("nocapture", |flag| {
-                flag.alias("no-capture")
-                    .help("Show the output of tests while they run")
-                    .env("RUST_TEST_NOCAPTURE")
-                    .hide_env(true)
-                    .value_parser(FalseyValueParser::new())
-            })
-            .mut_arg("show_output", |flag| flag.help("Show the output of passed tests"))
-            .mut_arg("test_threads", |flag| {
-                flag.env("RUST_TEST_THREADS").hide_env(true).value_parser(threads)
-            })
+    /// The arguments of this process. A flag wins over its variable.
+    pub(crate) fn of_process() -> Result<Self, Error> {
+        let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
+        let mut words = Vec::new();
+        for (name, flag) in VARIABLES {
+            words.extend(variable(name).map(|value| format!("{flag}={value}").into()));
+        }
+        if variable("RUST_TEST_NOCAPTURE").is_some_and(|value| value != "0") {
+            words.push("--no-capture".into());
+        }
+        if variable("NO_COLOR").is_some() {
+            words.push("--color=never".into());
+        }
+        words.extend(std::env::args_os().skip(1));
+        Self::parse(words)
     }
 
-    /// The arguments of this process. If they are wrong, the process ends with a message.
-    pub(crate) fn of_process() -> Self {
-        let matches = Self::command_line().get_matches();
-        Self::from_arg_matches(&matches).unwrap_or_else(|error| error.exit())
+    fn parse(words: Vec<OsString>) -> Result<Self, Error> {
+        let is_terminal = std::io::stdout().is_terminal();
+        let mut args = Self { is_colored: is_terminal, ..Self::default() };
+        let mut words = Parser::from_args(words);
+        while let Some(word) = words.next()? {
+            match word {
+                Arg::Value(filter) => args.filters.push(filter.string()?),
+                Arg::Long("clock") => args.clock = words.value()?.string()?.parse()?,
+                Arg::Long("seed") => args.seed = Some(words.value()?.parse()?),
+                Arg::Long("in-process") => args.in_process = true,
+                Arg::Long("exact") => args.is_exact = true,
+                Arg::Long("skip") => args.skipped.push(words.value()?.string()?),
+                Arg::Long("list") => args.list = true,
+                Arg::Long("no-capture" | "nocapture") => args.no_capture = true,
+                Arg::Long("show-output") => args.show_output = true,
+                Arg::Long("test-threads") => {
+                    let threads = words.value()?.parse();
+                    args.threads = Some(threads.or(Err("the number of threads is 1 or more"))?);
+                }
+                Arg::Long("format") => {
+                    args.format = match words.value()?.to_str() {
+                        Some("pretty") => Format::Pretty,
+                        Some("terse") => Format::Terse,
+                        Some("json") => Format::Json,
+                        _ => return Err("the format is `pretty`, `terse` or `json`".into()),
+                    }
+                }
+                Arg::Short('q') | Arg::Long("quiet") => args.format = Format::Terse,
+                Arg::Long("color") => {
+                    args.is_colored = match words.value()?.to_str() {
+                        Some("auto") => is_terminal,
+                        Some("always") => true,
+                        Some("never") => false,
+                        _ => return Err("--color takes `auto`, `always` or `never`".into()),
+                    }
+                }
+                Arg::Short('h') | Arg::Long("help") => args.help = true,
+                // Cargo and editors pass the remaining flags to every test binary.
+                Arg::Long("ignored" | "bench") => args.selects_nothing = true,
+                Arg::Long("include-ignored" | "test") => {}
+                Arg::Short('Z') => drop(words.value()?),
+                _ => return Err(word.unexpected()),
+            }
+        }
+        Ok(args)
     }
 
     /// Whether the test with this name is selected.
     pub(crate) fn selects(&self, name: &str) -> bool {
-        let matches = |filter: &String| match self.rust.exact {
+        let matches = |filter: &String| match self.is_exact {
             true => name == filter,
             false => name.contains(filter.as_str()),
         };
-        let mut filters = self.rust.filter.iter().chain(&self.more_filters);
-        (self.rust.filter.is_none() || filters.any(matches))
-            && !self.rust.skip.iter().any(matches)
-            && !self.rust.ignored
-            && !self.rust.bench
-    }
-
-    /// Whether people read the results, and not a tool.
-    pub(crate) fn is_for_people(&self) -> bool {
-        let is_pretty = self.rust.format.is_none_or(|format| format == FormatSetting::Pretty);
-        is_pretty && !self.rust.quiet && !self.rust.list && self.rust.logfile.is_none()
-    }
-
-    /// The arguments for libtest-mimic. It only supports one filter, so this skips the other tests
-    /// by their names.
-    pub(crate) fn for_mimic(&self) -> libtest_mimic::Arguments {
-        let names = TESTS.iter().map(|test| test.name.to_owned());
-        let skip = names.filter(|name| !self.selects(name)).collect();
-        libtest_mimic::Arguments { filter: None, exact: true, skip, ..self.rust.clone() }
+        (self.filters.is_empty() || self.filters.iter().any(matches))
+            && !self.skipped.iter().any(matches)
+            && !self.selects_nothing
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::battery::TESTS;
 
     fn parse(args: &[&str]) -> Args {
-        let matches = Args::command_line().try_get_matches_from([&["battery"], args].concat());
-        Args::from_arg_matches(&matches.expect("known flags")).expect("arguments as meant")
+        Args::parse(args.iter().map(OsString::from).collect()).expect("known flags")
     }
 
     #[track_caller]
@@ -110,8 +135,20 @@ mod tests {
     }
 
     #[test]
-    fn the_flags_do_not_contradict_each_other() {
-        Args::command_line().debug_assert();
+    fn every_flag_of_the_help_is_known() {
+        let flags = HELP.split_whitespace().filter(|word| word.starts_with("--"));
+        let flags: Vec<&str> = flags.collect();
+        assert!(flags.contains(&"--seed"), "the test finds the flags: {flags:?}");
+        for flag in flags {
+            let error = Args::parse(vec![flag.into()]).err();
+            assert!(!matches!(error, Some(Error::UnexpectedOption(_))), "{flag} is unknown");
+        }
+    }
+
+    #[test]
+    fn the_flags_of_editors_are_known() {
+        let args = parse(&["--format=json", "-Z", "unstable-options", "--include-ignored"]);
+        assert_eq!((args.format, args.filters.len()), (Format::Json, 0));
     }
 
     #[test]
@@ -162,7 +199,7 @@ mod tests {
     #[test]
     fn both_spellings_of_no_capture_are_known() {
         for spelling in ["--no-capture", "--nocapture"] {
-            assert!(parse(&[spelling]).rust.nocapture, "{spelling} shows what tests print");
+            assert!(parse(&[spelling]).no_capture, "{spelling} shows what tests print");
         }
     }
 }

@@ -2,19 +2,19 @@
 
 use std::path::Path;
 use std::process::ExitCode;
-use std::sync::{Arc, Mutex};
 
 use lab_record::{Clock, Outcome, find_forbidden};
-use libtest_mimic::{Failed, Trial};
 
+use super::args::{Args, Format, HELP};
 use super::one::{config, run_test};
 use super::ordered::answer;
-use super::picture;
 use super::process::{NOT_PASSED, PASSED, run_in_process};
+use super::{Replay, picture, suite};
 use crate::battery::{TESTS, Test};
 use crate::cluster::Submission;
-use crate::run::Replay;
-use crate::run::args::Args;
+
+/// The exit code for a mistake in the arguments.
+const USAGE: u8 = 2;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
 pub fn main(submission: Submission) -> ExitCode {
@@ -22,25 +22,44 @@ pub fn main(submission: Submission) -> ExitCode {
     if let Some(answered) = answer(submission) {
         return answered;
     }
-    let args = Args::of_process();
+    let args = match Args::of_process() {
+        Ok(args) => args,
+        Err(error) => {
+            eprintln!("error[usage]: {error}\nrun     cargo test --test battery -- --help");
+            return ExitCode::from(USAGE);
+        }
+    };
+    let tests: Vec<&Test> = TESTS.iter().filter(|test| args.selects(test.name)).collect();
     // A drawn seed is small, because people copy it.
     let seed = args.seed.unwrap_or_else(|| labrt_host::random::unseeded() % 1_000_000_000);
     let replay = Replay { clock: args.clock, seed };
-    if args.in_process && !args.rust.list {
-        return run_here(&args, submission, replay);
-    }
-    run_in_processes(&args, replay)
+    let has_passed = if args.help {
+        print!("{HELP}");
+        true
+    } else if args.list {
+        tests.iter().for_each(|test| println!("{}: test", test.name));
+        true
+    } else if args.in_process {
+        run_here(&tests, &args, submission, replay)
+    } else {
+        if args.format == Format::Pretty {
+            println!("\nbattery: {} clock, seed {seed}", args.clock);
+            warn_of_forbidden();
+        }
+        suite::run_all(&tests, &args, &|test| run_in_process(test, replay, args.no_capture))
+    };
+    ExitCode::from(if has_passed { PASSED } else { NOT_PASSED })
 }
 
-/// Runs the selected tests in this process, in the order of the table.
-fn run_here(args: &Args, submission: Submission, replay: Replay) -> ExitCode {
+/// Runs the tests in this process, one after the other. Returns whether all passed.
+fn run_here(tests: &[&Test], args: &Args, submission: Submission, replay: Replay) -> bool {
     let config = config(replay.clock, replay.seed);
-    let mut exit_code = PASSED;
-    for test in TESTS.iter().filter(|test| args.selects(test.name)) {
+    let mut has_passed = true;
+    for test in tests {
         println!("Test ({}): {} ...", test.part, test.title);
         let run = run_test(test, submission, &config);
         print!("{}", run.text);
-        if run.verdict != Outcome::Pass || args.rust.show_output {
+        if run.verdict != Outcome::Pass || args.show_output {
             // With another framework or another hash, a replay is not the same run.
             let hash = match replay.clock {
                 Clock::Virtual => format!(", event hash {:016x}", run.event_hash),
@@ -51,28 +70,10 @@ fn run_here(args: &Args, submission: Submission, replay: Replay) -> ExitCode {
         if run.verdict != Outcome::Pass {
             let place = picture::write(test, submission, &config, &run);
             println!("picture {place}");
-            exit_code = NOT_PASSED;
+            has_passed = false;
         }
     }
-    ExitCode::from(u8::try_from(exit_code).expect("exit codes are small"))
-}
-
-/// The output of the passed tests, in the order in which they ended.
-type Passed = Arc<Mutex<Vec<(&'static str, String)>>>;
-
-/// Runs the selected tests, each in its own process.
-fn run_in_processes(args: &Args, replay: Replay) -> ExitCode {
-    if args.is_for_people() {
-        println!("\nbattery: {} clock, seed {}", replay.clock, replay.seed);
-        warn_of_forbidden();
-    }
-    let passed = Passed::default();
-    let trials = TESTS.iter().map(|test| trial(test, replay, args.rust.nocapture, passed.clone()));
-    let conclusion = libtest_mimic::run(&args.for_mimic(), trials.collect());
-    if args.is_for_people() {
-        print_passed(&passed.lock().expect("no trial panics"), args.rust.show_output);
-    }
-    conclusion.exit_code()
+    has_passed
 }
 
 /// Warns of things in the sources of the working tree that a grading refuses.
@@ -81,36 +82,6 @@ fn warn_of_forbidden() {
     for krate in ["raft", "kvraft"] {
         for line in find_forbidden(&root.join(krate).join("src")).unwrap_or_default() {
             println!("warning {line}; ./grade.sh refuses the submission");
-        }
-    }
-}
-
-fn trial(test: &'static Test, replay: Replay, is_shown: bool, passed: Passed) -> Trial {
-    Trial::test(test.name, move || {
-        let ended = run_in_process(test, replay, is_shown)
-            .map_err(|error| Failed::from(format!("the test's process cannot be run: {error}")))?;
-        if let Some(failure) = ended.failure(test, replay, is_shown) {
-            return Err(failure.into());
-        }
-        if !is_shown {
-            passed.lock().expect("no trial panics").push((test.name, ended.printed));
-        }
-        Ok(())
-    })
-}
-
-/// Prints the last lines of the passed tests in the order of the table. With `everything`, prints
-/// their whole output.
-fn print_passed(passed: &[(&'static str, String)], everything: bool) {
-    let width = TESTS.iter().map(|test| test.name.len()).max().unwrap_or_default();
-    for test in TESTS {
-        let Some((name, printed)) = passed.iter().find(|(name, _)| *name == test.name) else {
-            continue;
-        };
-        if everything {
-            println!("---- {name} ----\n{printed}");
-        } else if let Some(line) = printed.lines().last().filter(|line| !line.is_empty()) {
-            println!("{name:width$}{line}");
         }
     }
 }

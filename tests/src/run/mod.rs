@@ -7,6 +7,7 @@ mod one;
 mod ordered;
 mod picture;
 mod process;
+mod suite;
 
 pub use command::main;
 pub(crate) use failure::{Replay, Report};

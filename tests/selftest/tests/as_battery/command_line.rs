@@ -55,6 +55,9 @@ pub(crate) fn trials() -> Vec<Trial> {
         a_failure_names_the_command_that_repeats_it,
         a_failure_has_a_picture,
         a_servers_prints_are_in_its_column,
+        tools_get_the_results_as_json,
+        failures_are_in_the_order_of_the_table,
+        an_unknown_flag_is_refused_with_the_command_for_help,
         a_submission_that_exits_does_not_pass,
         a_submission_that_aborts_is_contained,
     ]
@@ -298,6 +301,30 @@ fn a_servers_prints_are_in_its_column() {
     };
     let in_columns: usize = (0..3).map(in_column).sum();
     assert_eq!(in_columns, printed, "each line is in its server's column, once: {page}");
+}
+
+fn tools_get_the_results_as_json() {
+    for (submission, event, code) in [("reference", "ok", 0), ("idle", "failed", 101)] {
+        let ran = battery(submission, &["initial", "--format=json", "-Zunstable-options"]).run();
+        let read = |line| serde_json::from_str(line).unwrap_or_else(|_| panic!("no JSON: {line}"));
+        let lines: Vec<serde_json::Value> = ran.ends_with(code).out.lines().map(read).collect();
+        let events: Vec<_> = lines.iter().map(|line| &line["event"]).collect();
+        assert_eq!(events, ["started", "started", event, event], "{}", ran.out);
+        let text = lines[2]["stdout"].as_str().expect("the output of the test");
+        assert_eq!(text.contains("FAIL  rule E9"), event == "failed", "{text}");
+        assert_eq!(lines[3]["filtered_out"], TESTS.len() - 1);
+    }
+}
+
+fn failures_are_in_the_order_of_the_table() {
+    let ran = battery("idle", &["2A", "--test-threads=3"]).run();
+    ran.says("failures:\n    2A::initial_election\n    2A::re_election\n    2A::many_elections\n");
+}
+
+fn an_unknown_flag_is_refused_with_the_command_for_help() {
+    let ran = battery("reference", &["--sed", "7"]).run();
+    ran.refuses("'--sed'\nrun     cargo test --test battery -- --help");
+    battery("reference", &["--help"]).run().ends_with(0).says("--seed <N>");
 }
 
 fn a_submission_that_exits_does_not_pass() {
