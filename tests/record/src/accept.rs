@@ -48,8 +48,7 @@ pub fn accept() -> io::Result<Option<Ordered>> {
     };
     // SAFETY: this is the only thread, so no other thread reads the environment at the same time.
     unsafe { std::env::remove_var(VARIABLE) };
-    let mut way_in = take_stdin()?;
-    let way_back = take_stdout()?;
+    let (mut way_in, way_back) = take_pipes()?;
     close_own_memory();
     if is_series {
         #[cfg(unix)]
@@ -74,10 +73,9 @@ fn read_line(way_in: &mut File) -> io::Result<String> {
 /// no sandbox hides `/proc`. This has no effect for root, and none outside Linux.
 fn close_own_memory() {
     #[cfg(target_os = "linux")]
-    {
-        use rustix::process::{DumpableBehavior, set_dumpable_behavior};
-        // If the system refuses this, the sandbox is the only protection.
-        let _ = set_dumpable_behavior(DumpableBehavior::NotDumpable);
+    // SAFETY: the call only sets a flag. If the system refuses, the sandbox is the only protection.
+    unsafe {
+        libc::prctl(libc::PR_SET_DUMPABLE, 0 as libc::c_ulong);
     }
 }
 
@@ -142,24 +140,19 @@ fn close_here(file: &File) {
     let _ = file;
 }
 
+/// Returns the pipes that were stdin and stdout.
 #[cfg(unix)]
-fn take_stdout() -> io::Result<File> {
-    let way_back = rustix::io::fcntl_dupfd_cloexec(rustix::stdio::stdout(), 3)?;
-    rustix::stdio::dup2_stdout(rustix::stdio::stderr())?;
-    Ok(File::from(way_back))
-}
+fn take_pipes() -> io::Result<(File, File)> {
+    use std::os::fd::AsFd;
 
-#[cfg(unix)]
-fn take_stdin() -> io::Result<File> {
-    let way_in = rustix::io::fcntl_dupfd_cloexec(rustix::stdio::stdin(), 3)?;
-    rustix::stdio::dup2_stdin(File::open("/dev/null")?)?;
-    Ok(File::from(way_in))
+    let way_in = io::stdin().as_fd().try_clone_to_owned()?;
+    let way_back = io::stdout().as_fd().try_clone_to_owned()?;
+    crate::system::redirect(io::stdin(), File::open("/dev/null")?)?;
+    crate::system::redirect(io::stdout(), io::stderr())?;
+    Ok((way_in.into(), way_back.into()))
 }
 
 #[cfg(not(unix))]
-fn take_stdin() -> io::Result<File> {
+fn take_pipes() -> io::Result<(File, File)> {
     Err(io::Error::other("grading needs a Unix: this platform cannot hand back a record"))
 }
-
-#[cfg(not(unix))]
-use take_stdin as take_stdout;

@@ -34,6 +34,8 @@ mod order;
 mod record;
 #[cfg(unix)]
 mod series;
+#[cfg(unix)]
+pub mod system;
 
 pub use accept::{Ordered, VARIABLE, accept};
 pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden, find_hole};

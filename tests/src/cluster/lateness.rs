@@ -7,6 +7,8 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+#[cfg(unix)]
+pub(crate) use lab_record::system::cpu_time;
 use labrt_host::{Clock, RunReport, clock, event, now};
 use parking_lot::Mutex;
 
@@ -220,14 +222,9 @@ impl Load {
     }
 }
 
-/// The CPU time of this process; zero if the system does not say.
+/// Only a Unix tells the CPU time.
+#[cfg(not(unix))]
 pub(crate) fn cpu_time() -> Duration {
-    #[cfg(unix)]
-    {
-        let time = rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime);
-        Duration::try_from(time).unwrap_or_default()
-    }
-    #[cfg(not(unix))]
     Duration::ZERO
 }
 

@@ -3,6 +3,9 @@
 use std::fs::File;
 use std::io::{self, Write};
 
+#[cfg(unix)]
+use lab_record::system::{nameless_file, redirect};
+
 const LINE_CHARS_MAX: usize = 400;
 const BUFFER_BYTES: usize = 16 * 1024;
 
@@ -20,14 +23,16 @@ pub(super) struct Prints {
 impl Prints {
     #[cfg(unix)]
     pub(super) fn catch() -> io::Result<Self> {
-        use rustix::io::fcntl_dupfd_cloexec;
-        use rustix::stdio::{dup2_stderr, dup2_stdout, stderr, stdout};
+        use std::os::fd::AsFd;
 
         io::stdout().flush()?;
         let file = nameless_file()?;
-        let original = [fcntl_dupfd_cloexec(stdout(), 3)?, fcntl_dupfd_cloexec(stderr(), 3)?];
-        dup2_stdout(&file)?;
-        dup2_stderr(&file)?;
+        let original = [
+            io::stdout().as_fd().try_clone_to_owned()?,
+            io::stderr().as_fd().try_clone_to_owned()?,
+        ];
+        redirect(io::stdout(), &file)?;
+        redirect(io::stderr(), &file)?;
         Ok(Self { file, read_bytes: 0, unfinished: Vec::new(), original })
     }
 
@@ -60,8 +65,8 @@ impl Drop for Prints {
         #[cfg(unix)]
         {
             let [stdout, stderr] = &self.original;
-            let _ = rustix::stdio::dup2_stdout(stdout);
-            let _ = rustix::stdio::dup2_stderr(stderr);
+            let _ = redirect(io::stdout(), stdout);
+            let _ = redirect(io::stderr(), stderr);
         }
     }
 }
@@ -74,18 +79,4 @@ fn read_at(file: &File, piece: &mut [u8], at: u64) -> io::Result<usize> {
 #[cfg(not(unix))]
 fn read_at(_file: &File, _piece: &mut [u8], _at: u64) -> io::Result<usize> {
     Ok(0)
-}
-
-/// A file in memory. In a sandbox, there may be no other place to write to.
-#[cfg(target_os = "linux")]
-fn nameless_file() -> io::Result<File> {
-    Ok(File::from(rustix::fs::memfd_create("prints", rustix::fs::MemfdFlags::CLOEXEC)?))
-}
-
-#[cfg(all(unix, not(target_os = "linux")))]
-fn nameless_file() -> io::Result<File> {
-    let path = std::env::temp_dir().join(format!("lab-prints-{}", std::process::id()));
-    let file = File::options().read(true).write(true).create_new(true).open(&path)?;
-    std::fs::remove_file(path)?;
-    Ok(file)
 }
