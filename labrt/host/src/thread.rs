@@ -40,23 +40,26 @@ pub fn spawn<T: Send + 'static>(
     place: Place,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> io::Result<JoinHandle<T>> {
+    let (body, result) = keeping_result(move || {
+        crate::wait::stall(place);
+        body()
+    });
+    Ok(JoinHandle { thread: start_here(name, place, body)?, result })
+}
+
+fn start_here(name: Option<String>, place: Place, body: Body) -> io::Result<Thread> {
     let domain = match current() {
         Current::Outside => {
-            let (body, result) = keeping_result(body);
             let mut builder = std::thread::Builder::new();
             if let Some(name) = name {
                 builder = builder.name(name);
             }
-            return Ok(JoinHandle { thread: Thread::Outside(builder.spawn(body)?), result });
+            return builder.spawn(body).map(Thread::Outside);
         }
         Current::Real(thread) => thread.domain.clone(),
         Current::Virtual(engine) => engine.current_domain(),
     };
-    let body = move || {
-        crate::wait::stall(place);
-        body()
-    };
-    Ok(spawn_on(&domain, name.map(Cow::from), place, body))
+    Ok(start(&domain, name.map(Cow::from), place, body))
 }
 
 /// Starts a lab thread on a machine of the current run.
@@ -78,14 +81,16 @@ pub(crate) fn keeping_result<T: Send + 'static>(
 ) -> (Body, Arc<Mutex<Option<T>>>) {
     let result = Arc::new(Mutex::new(None));
     let slot = result.clone();
-    let body = Box::new(move || {
-        let value = body();
-        // Nobody gets the result of a killed thread.
-        if crate::is_alive() {
-            *slot.lock() = Some(value);
-        }
-    });
-    (body, result)
+    (Box::new(move || keep(body(), slot)), result)
+}
+
+/// Compiled once for each type of result, not for each thread.
+#[inline(never)]
+fn keep<T>(value: T, slot: Arc<Mutex<Option<T>>>) {
+    // Nobody gets the result of a killed thread.
+    if crate::is_alive() {
+        *slot.lock() = Some(value);
+    }
 }
 
 fn start(domain: &Arc<Domain>, name: Name, place: Place, body: Body) -> Thread {
