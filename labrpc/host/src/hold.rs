@@ -1,11 +1,11 @@
 //! Holds single messages back, and releases them on command.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use litemap::LiteMap;
 use parking_lot::Mutex;
 
 use crate::delivery::Call;
@@ -18,7 +18,7 @@ type Predicate = dyn Fn(&Message<'_>) -> bool + Send + Sync;
 /// The network's part of a hold.
 pub(crate) struct HoldFilter {
     pub(crate) predicate: Box<Predicate>,
-    pub(crate) held: Mutex<BTreeMap<CallId, Call>>,
+    pub(crate) held: Mutex<LiteMap<CallId, Call>>,
 }
 
 /// How often [`Hold::wait`] checks.
@@ -95,7 +95,7 @@ impl Hold {
         // Outside a run, or if this thread is being killed, nothing can arrive any more.
         let possible = labrt_host::clock().is_some() && !std::thread::panicking();
         if let Some(shared) = self.shared.upgrade().filter(|_| possible) {
-            calls.into_values().for_each(|call| shared.release(call));
+            calls.into_iter().for_each(|(_, call)| shared.release(call));
         }
     }
 }

@@ -179,7 +179,7 @@ impl LatenessMeter {
 
     /// How much of this time other processes took. Overlapping times count once.
     fn taken_within(&mut self, time: Range<Duration>) -> Duration {
-        self.taken.sort_by_key(|taken| taken.start);
+        self.taken.sort_unstable_by_key(|taken| taken.start);
         let (mut lost, mut reached) = (Duration::ZERO, time.start);
         for taken in &self.taken {
             let end = taken.end.min(time.end);

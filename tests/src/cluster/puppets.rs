@@ -8,12 +8,12 @@
 //! The requests must be a possible history: a majority could have elected the leaders, and their
 //! logs have all committed entries.
 
-use std::collections::BTreeMap;
 use std::ops::Deref;
 
 use labgob::Value;
 use labrpc_host::Delay;
 use labrt::time::Duration;
+use litemap::LiteMap;
 use parking_lot::Mutex;
 use serde::Serialize;
 
@@ -50,7 +50,7 @@ pub(crate) type PlayedEntry = (u64, Command);
 
 /// The entries that the subject has committed. Later leaders must have them too.
 struct History {
-    terms: BTreeMap<u64, u64>,
+    terms: LiteMap<u64, u64>,
     committed: u64,
 }
 
@@ -122,7 +122,8 @@ impl Puppets {
         });
         cluster.make_extra_end(END, subject);
         cluster.set_latency(END, &server_name(subject), Delay::NONE);
-        let history = History { terms: BTreeMap::from([(0, 0), (index, term)]), committed: index };
+        let mut history = History { terms: LiteMap::new(), committed: index };
+        history.terms.insert(index, term);
         let history = Mutex::new(history);
         Self { cluster, subject, wiretap, history, vote, append, snapshot }
     }
@@ -142,6 +143,10 @@ impl Puppets {
 
     pub(crate) fn peer(&self, steps: usize) -> usize {
         self.after(self.subject, steps)
+    }
+
+    pub(crate) fn peers<const COUNT: usize>(&self) -> [usize; COUNT] {
+        self.next_servers(self.subject)
     }
 
     /// The last entry that the subject knows to be committed.
@@ -230,8 +235,9 @@ impl Puppets {
         }
         if answer.yes {
             let history = &mut *self.history.lock();
-            let terms = entries.iter().map(|(term, _)| *term);
-            history.terms.extend((prev.index + 1..).zip(terms));
+            for (index, (term, _)) in (prev.index + 1..).zip(entries) {
+                history.terms.insert(index, *term);
+            }
             let vouched = prev.index + entries.len() as u64;
             history.committed = history.committed.max(commit.min(vouched));
         }

@@ -53,6 +53,11 @@ impl Cluster {
         (server + steps) % self.len()
     }
 
+    /// The servers that follow `server`, in a circle.
+    pub(crate) fn next_servers<const COUNT: usize>(&self, server: usize) -> [usize; COUNT] {
+        std::array::from_fn(|place| self.after(server, place + 1))
+    }
+
     pub(crate) fn applied(&self) -> &AppliedLog {
         &self.shared.kind.applied
     }

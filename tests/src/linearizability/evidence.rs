@@ -63,7 +63,7 @@ impl Evidence {
         let until = operations[blocked].returned.unwrap_or(Duration::MAX);
         let mut shown: Vec<usize> =
             (0..operations.len()).filter(|number| operations[*number].call <= until).collect();
-        shown.sort_by_key(|number| (operations[*number].call, *number));
+        shown.sort_unstable_by_key(|number| (operations[*number].call, *number));
         let mut index = vec![0; operations.len()];
         for (at, number) in shown.iter().enumerate() {
             index[*number] = at;

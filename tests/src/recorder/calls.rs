@@ -59,7 +59,7 @@ impl Story {
 
     /// A message of the event at `place` has arrived at `lane`.
     pub(super) fn reaches(&mut self, place: usize, lane: usize) {
-        self.reached.insert((place, lane));
+        self.reached.insert((place, lane), ());
         self.events[place].lost.retain(|lost| *lost != lane);
     }
 
@@ -67,7 +67,7 @@ impl Story {
     /// this event arrives there.
     pub(super) fn loses(&mut self, place: usize, lane: usize) {
         let lost = &mut self.events[place].lost;
-        if !lost.contains(&lane) && !self.reached.contains(&(place, lane)) {
+        if !lost.contains(&lane) && !self.reached.contains_key(&(place, lane)) {
             lost.push(lane);
         }
     }

@@ -1,10 +1,9 @@
 //! The events of a run, and the state of each server after them.
 
-use std::collections::{HashMap, HashSet};
-
 use lab_picture::{Event, FORMAT, Kind, Picture, Role, Standing, Thread, micros};
 use labapi::{Started, State};
 use labrt_host::{Failure, FailureKind, Stalls, now};
+use litemap::LiteMap;
 
 use super::lane::Lane;
 use super::links::Links;
@@ -24,13 +23,13 @@ pub(crate) struct Story {
     /// The state of each server, and one more lane for clients and the harness.
     pub(super) lanes: Vec<Lane>,
     pub(super) links: Links,
-    pub(super) calls: HashMap<u64, Call>,
+    pub(super) calls: LiteMap<u64, Call>,
     /// The place of an event, and a lane at which one of its messages has arrived.
-    pub(super) reached: HashSet<(usize, usize)>,
+    pub(super) reached: LiteMap<(usize, usize), ()>,
     /// The event with which each client began its operation.
-    pub(super) operations: HashMap<usize, usize>,
+    pub(super) operations: LiteMap<usize, usize>,
     /// The event with which a server last answered each client.
-    pub(super) answers: HashMap<usize, usize>,
+    pub(super) answers: LiteMap<usize, usize>,
     pub(super) threads: Vec<Thread>,
     /// The output of the submission, if it can be caught.
     pub(super) prints: Option<Prints>,

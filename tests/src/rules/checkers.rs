@@ -1,6 +1,5 @@
 //! Attaches the checks to a cluster. All events of the cluster come in here.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -31,8 +30,8 @@ struct WatchedCluster {
     machines: Vec<Option<ServerLife>>,
     /// The servers that [`Checkers::crash_at_new_snapshot`] will crash, with their machines.
     crash_at_snapshot: LiteMap<usize, Machine>,
-    /// Servers whose service has made a snapshot, and that have not saved since.
-    handed_in: BTreeSet<usize>,
+    /// For each server: whether its service has made a snapshot since its last save.
+    handed_in: Vec<bool>,
     /// Whether checking has ended, because of a violation or because the test is over. The text of a
     /// later failure still needs the observations.
     is_closed: bool,
@@ -51,7 +50,7 @@ impl Checkers {
             observations: Observations::new(servers, snapshots),
             machines: Vec::new(),
             crash_at_snapshot: LiteMap::new(),
-            handed_in: BTreeSet::new(),
+            handed_in: vec![false; servers],
             is_closed: false,
         });
         let checkers = Self { shared: Arc::new(Shared { cluster, report: Box::new(report) }) };
@@ -102,7 +101,7 @@ impl Checkers {
     /// The service of `server` is about to give a snapshot to its Raft.
     pub(crate) fn snapshot_made(&self, server: usize, index: u64, data: &[u8]) {
         self.watch(|cluster| {
-            cluster.handed_in.insert(server);
+            cluster.handed_in[server] = true;
             cluster.observations.snapshot_made(server, index, data);
             Ok(())
         });
@@ -134,7 +133,7 @@ impl Checkers {
 
 impl WatchedCluster {
     fn saved(&mut self, server: usize, snapshot: &[u8]) -> Check {
-        let is_handed_in = self.handed_in.remove(&server);
+        let is_handed_in = std::mem::take(&mut self.handed_in[server]);
         if (is_handed_in || !self.observations.has_saved(server, snapshot))
             && let Some(machine) = self.crash_at_snapshot.remove(&server)
         {

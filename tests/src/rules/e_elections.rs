@@ -351,9 +351,9 @@ impl Observations {
     /// Checks E7: a majority must have voted for the leader `server` of `term`.
     fn check_majority(&mut self, term: u64, server: usize, how: &str) -> Check {
         let all = self.servers.len();
-        let votes = self.elections.of(term).received.iter();
+        let received = &self.elections.of(term).received;
         let voters: Vec<_> =
-            votes.filter(|(_, by)| *by == server).map(|(voter, _)| *voter).collect();
+            (0..all).filter(|voter| received.contains(&(*voter, server))).collect();
         if all < 2 * voters.len() {
             return Ok(());
         }

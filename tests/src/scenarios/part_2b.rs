@@ -75,7 +75,7 @@ pub(crate) fn fail_no_agree(lab: &Lab) {
     cluster.one(&command(10), 5);
 
     let leader = cluster.check_one_leader();
-    let away = [1, 2, 3].map(|steps| cluster.after(leader, steps));
+    let away = cluster.next_servers::<3>(leader);
     away.iter().for_each(|server| cluster.disconnect(*server));
     cluster.start_at(leader, &command(20), &[2]);
     cluster.sleep_ms(2000);

@@ -46,7 +46,7 @@ pub(crate) fn persist2(lab: &Lab) {
         agree(&mut index, 5);
 
         let leader = cluster.check_one_leader();
-        let [next, second, third, fourth] = [1, 2, 3, 4].map(|steps| cluster.after(leader, steps));
+        let [next, second, third, fourth] = cluster.next_servers(leader);
         cluster.disconnect(next);
         cluster.disconnect(second);
         agree(&mut index, 3);
@@ -77,7 +77,7 @@ pub(crate) fn persist3(lab: &Lab) {
     cluster.one_with_retry(&command(101), 3);
 
     let leader = cluster.check_one_leader();
-    let [next, last] = [1, 2].map(|steps| cluster.after(leader, steps));
+    let [next, last] = cluster.next_servers(leader);
     cluster.disconnect(last);
     cluster.one_with_retry(&command(102), 2);
 

@@ -16,7 +16,7 @@ fn steps_tried() -> u64 {
 /// Goal: a server remembers a vote that it has sent, even if it crashes at the next steps.
 pub(crate) fn crash_at_vote(lab: &Lab) {
     let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let [one, other] = [1, 2].map(|steps| puppets.peer(steps));
+    let [one, other] = puppets.peers();
     puppets.network().set_crashed_traffic_arrives(true);
     for steps in 1..=steps_tried() {
         let term = 1000 * steps;

@@ -130,7 +130,7 @@ impl Puppets {
     }
 
     fn stale_leader(&self, term: u64) -> PlayResult {
-        let [leader, other] = [1, 2].map(|steps| self.peer(steps));
+        let [leader, other] = self.peers();
         let base = self.base();
         let entries = [self.entry(term), self.entry(term)];
         self.must_match(term, base, &entries, base.index)?;

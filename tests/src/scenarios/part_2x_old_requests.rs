@@ -14,7 +14,7 @@ fn repeat_all(cluster: &Cluster, commands: u64) {
     let wiretap = Wiretap::on(cluster);
     cluster.agree(3);
     let leader = cluster.check_one_leader();
-    let [follower, away] = [1, 2].map(|steps| cluster.after(leader, steps));
+    let [follower, away] = cluster.next_servers(leader);
     let ends = ["repeater of the first", "repeater of the second"];
     cluster.make_extra_end(ends[0], follower);
     cluster.make_extra_end(ends[1], away);

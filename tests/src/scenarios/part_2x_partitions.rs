@@ -29,7 +29,7 @@ pub(crate) fn half_a_leader(lab: &Lab) {
 
     // The leader can send, but not receive.
     let leader = cluster.check_one_leader();
-    let others = [1, 2].map(|steps| cluster.after(leader, steps));
+    let others = cluster.next_servers::<2>(leader);
     others.iter().for_each(|other| cluster.cut(*other, leader));
     let term = cluster.state(leader).map(|state| state.term);
     cluster.start(leader, &cluster.random_command());
@@ -46,7 +46,7 @@ pub(crate) fn half_a_leader(lab: &Lab) {
 
     // The leader can receive, but not send.
     let leader = cluster.check_one_leader();
-    let others = [1, 2].map(|steps| cluster.after(leader, steps));
+    let others = cluster.next_servers::<2>(leader);
     others.iter().for_each(|other| cluster.cut(leader, *other));
     cluster.agree(2);
     cluster.network().mend_all();

@@ -134,7 +134,7 @@ runs! { |lab|
 fn lead_twice(cluster: &Cluster, late: bool) {
     let index = cluster.one(&command(100), 5);
     let leader = cluster.check_one_leader();
-    let [follower, helper, third, fourth] = [1, 2, 3, 4].map(|steps| cluster.after(leader, steps));
+    let [follower, helper, third, fourth] = cluster.next_servers(leader);
 
     // One follower receives eight commands from a leader that cannot commit them.
     let acks = late.then(|| cluster.hold_acknowledgements(leader, Some(follower)));

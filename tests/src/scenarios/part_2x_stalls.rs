@@ -49,7 +49,7 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
 pub(crate) fn stalled_votes(lab: &Lab) {
     const ROUNDS: u64 = 40;
     let puppets = Puppets::take_over(lab.cluster(5, Net::Reliable));
-    let candidates = [1, 2, 3, 4].map(|steps| puppets.peer(steps));
+    let candidates = puppets.peers::<4>();
     // From now on, the subject hears from no leader, so it listens to every candidate.
     puppets.play(|term| puppets.must_grant(term, candidates[0], EntryId::BEST));
     puppets.suspect("L3");

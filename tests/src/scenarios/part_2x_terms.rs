@@ -20,7 +20,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     let apart = cluster.network().hold(move |message| {
         is_request(message) && (caller(message) == Some(old) || called(message) == Some(old))
     });
-    let others = [1, 2].map(|steps| cluster.after(old, steps));
+    let others = cluster.next_servers::<2>(old);
     let leads = || {
         let states = others.iter().filter_map(|server| Some((*server, cluster.state(*server)?)));
         let mut leaders = states.filter(|(_, state)| state.is_leader);

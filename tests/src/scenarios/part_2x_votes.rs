@@ -12,7 +12,7 @@ const TERMS_APART: u64 = 100;
 /// arrives again, the server crashes, or it stands for election itself.
 pub(crate) fn one_vote(lab: &Lab) {
     let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let [one, other] = [1, 2].map(|steps| puppets.peer(steps));
+    let [one, other] = puppets.peers();
 
     puppets.play(|term| {
         puppets.must_grant(term, one, EntryId::BEST)?;
@@ -49,7 +49,7 @@ pub(crate) fn one_vote(lab: &Lab) {
 pub(crate) fn votes_at_once(lab: &Lab) {
     const ROUNDS: u64 = 60;
     let puppets = Puppets::take_over(lab.cluster(5, Net::Reliable));
-    let candidates = [1, 2, 3, 4].map(|steps| puppets.peer(steps));
+    let candidates = puppets.peers::<4>();
     // From now on, the subject hears from no leader, so it listens to every candidate.
     puppets.play(|term| puppets.must_grant(term, candidates[0], EntryId::BEST));
     let puppets = Arc::new(puppets);

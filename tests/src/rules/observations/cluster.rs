@@ -2,11 +2,11 @@
 //! messages: a server starts, returns its state, gets a command, or saves, or its service makes a
 //! snapshot. `c_commit` handles the delivery of entries.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use labapi::State;
+use litemap::LiteMap;
 
 use super::calls::Call;
 use super::committed::CommittedLog;
@@ -33,7 +33,7 @@ pub(crate) struct Observations {
     pub(crate) refuses_entries: [bool; 2],
     /// The calls between servers that are not over yet, by their numbers. Boxed, because a map moves
     /// its values often.
-    pub(super) calls: BTreeMap<u64, Box<Call>>,
+    pub(super) calls: LiteMap<u64, Box<Call>>,
 }
 
 impl Observations {
@@ -47,7 +47,7 @@ impl Observations {
             snapshots: Snapshots::new(snapshots),
             coverage: Coverage::default(),
             refuses_entries: [false; 2],
-            calls: BTreeMap::new(),
+            calls: LiteMap::new(),
         }
     }
 
@@ -69,13 +69,11 @@ impl Observations {
     /// `server` starts. Its earlier life is over.
     pub(crate) fn begin_life(&mut self, server: usize) -> ServerLife {
         // All its handlers have ended. A vote that it has already sent may still arrive.
-        self.calls.retain(|_, call| {
-            let has_ended = call.to == server && 0 < call.running;
-            if has_ended {
-                call.running = 0;
-            }
-            !has_ended || (call.granted && !call.is_over)
-        });
+        let is_handled = |call: &Call| call.to == server && 0 < call.running;
+        self.calls.retain(|_, call| !is_handled(call) || (call.granted && !call.is_over));
+        for (_, call) in self.calls.iter_mut().filter(|(_, call)| is_handled(call)) {
+            call.running = 0;
+        }
         self.servers[server].begin_life();
         self.present(server)
     }

@@ -1,6 +1,5 @@
 //! The committed log. It follows from the acknowledgements of the servers.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use litemap::LiteMap;
@@ -15,7 +14,7 @@ use crate::rules::{Breach, Check, Deed, Violation, seconds};
 #[derive(Default)]
 pub(crate) struct CommittedLog {
     servers: usize,
-    leaders: BTreeMap<u64, LeaderLog>,
+    leaders: LiteMap<u64, LeaderLog>,
     /// The known part of the committed log, from index 1.
     log: Vec<CommittedEntry>,
     /// The highest index that any server can know to be committed.
@@ -152,9 +151,8 @@ impl CommittedLog {
     /// The servers that hold the log of `leader` in `term` up to `index`. A follower counts as soon
     /// as it has sent its acknowledgement.
     pub(crate) fn holders(&self, leader: usize, term: u64, index: u64) -> Vec<usize> {
-        let mut holders: Vec<usize> = self.followers(term, index).chain([leader]).collect();
-        holders.sort_unstable();
-        holders
+        let holds = |server: &usize| self.followers(term, index).any(|it| it == *server);
+        (0..self.servers).filter(|server| *server == leader || holds(server)).collect()
     }
 
     fn followers(&self, term: u64, index: u64) -> impl Iterator<Item = usize> {
@@ -172,7 +170,7 @@ impl CommittedLog {
         led: impl Fn(u64) -> Option<usize>,
     ) -> Option<(u64, Vec<usize>)> {
         let mut earlier =
-            self.leaders.range(..term).rev().filter(|(term, _)| led(**term) == Some(leader));
+            self.leaders.iter().rev().filter(|(of, _)| **of < term && led(**of) == Some(leader));
         earlier.find_map(|(term, _)| {
             let servers: Vec<usize> = self.followers(*term, index).collect();
             (!servers.is_empty()).then_some((*term, servers))

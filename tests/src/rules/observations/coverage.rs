@@ -16,8 +16,8 @@ pub(crate) struct Coverage {
     /// Whether AppendEntries has additional fields. A server may refuse because of them, for example if
     /// a sequence number is old.
     pub(super) has_more_fields: bool,
-    /// The methods of requests that are not in the paper.
-    unread: BTreeSet<String>,
+    /// The methods of requests that are not in the paper, sorted.
+    unread: Vec<String>,
     unread_replies: BTreeSet<&'static str>,
 }
 
@@ -29,8 +29,11 @@ impl Coverage {
             Request::PreVote(_) => self.pre_votes += 1,
             Request::Append(_) => self.appends += 1,
             Request::Snapshot(_) => {}
-            Request::Other(method) if self.unread.contains(*method) => {}
-            Request::Other(method) => drop(self.unread.insert((*method).to_owned())),
+            Request::Other(method) => {
+                if let Err(place) = self.unread.binary_search_by_key(method, String::as_str) {
+                    self.unread.insert(place, (*method).to_owned());
+                }
+            }
         }
     }
 
@@ -118,8 +121,7 @@ impl Coverage {
             );
         }
         if !self.unread.is_empty() {
-            let methods: Vec<_> = self.unread.iter().map(String::as_str).collect();
-            let methods = methods.join(", ");
+            let methods = self.unread.join(", ");
             gaps.push(format!(
                 "checks off: A1, A3, A4, C1, C2, C3, P1: the checkers cannot read {methods}"
             ));

@@ -1,6 +1,5 @@
 //! Votes and leaders, by term.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use litemap::LiteMap;
@@ -27,7 +26,7 @@ pub(crate) struct Election {
     /// How many vote requests each candidate has sent.
     requests: LiteMap<usize, usize>,
     /// The votes that have reached their candidates: voter and candidate.
-    pub(crate) received: BTreeSet<(usize, usize)>,
+    pub(crate) received: Vec<(usize, usize)>,
     /// The number of a voter's saves when the candidate first asked it.
     asked: LiteMap<(usize, usize), u64>,
     pub(crate) leader: Option<Leader>,
@@ -75,7 +74,7 @@ impl Elections {
     }
 
     pub(in crate::rules) fn receive(&mut self, term: u64, voter: usize, candidate: usize) {
-        self.of(term).received.insert((voter, candidate));
+        self.of(term).received.push((voter, candidate));
     }
 
     /// The elections in which a candidate reached another server, and their terms. The last one is

@@ -10,9 +10,9 @@ mod spawn;
 mod system;
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 
+use litemap::LiteMap;
 use rand::rngs::ChaCha8Rng;
 
 use super::{IS_ACTIVE, framework, in_framework};
@@ -37,7 +37,7 @@ pub(crate) struct Net {
 struct Places {
     looks: u32,
     /// For each call and its return addresses, the place in lab code that they lead to, if any.
-    known: BTreeMap<(&'static str, Vec<usize>), Option<String>>,
+    known: LiteMap<(&'static str, Vec<usize>), Option<String>>,
 }
 
 impl Net {
@@ -84,9 +84,9 @@ fn record(engine: &Engine, call: &'static str, instead: &'static str) -> bool {
             return true;
         }
         places.looks += 1;
-        let key = (call, backtraces::addresses_here(DEPTH_MAX));
-        let place = places.known.entry(key).or_insert_with_key(|(_, addresses)| {
-            let caller = backtraces::lab_caller(addresses);
+        let addresses = backtraces::addresses_here(DEPTH_MAX);
+        let place = places.known.entry((call, addresses.clone())).or_insert_with(|| {
+            let caller = backtraces::lab_caller(&addresses);
             engine.heartbeat.beat(); // reading the line tables is slow, and no fault of the thread
             caller.map(|frame| frame.place)
         });
