@@ -87,6 +87,24 @@ fn cargo_finds_everything_that_its_manifests_name() {
     assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
 }
 
+/// Cargo compiles a library again for each set of features, and then all that depends on it.
+#[test]
+fn cargo_test_and_the_grader_share_their_build() {
+    let folder = tempfile::tempdir().expect("a folder");
+    assert_eq!(handout(project(), folder.path()).code, 0);
+    let libraries = |packages: &[&str]| -> BTreeSet<String> {
+        let mut cargo = std::process::Command::new(env!("CARGO"));
+        cargo.current_dir(folder.path()).args(["tree", "--offline", "--prefix", "none"]);
+        let said = cargo.args(["--format", "{p} {f}"]).args(packages).output().expect("cargo");
+        let lines = String::from_utf8(said.stdout).expect("text");
+        lines.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+    };
+    let (of_test, of_grader) = (libraries(&[]), libraries(&["-p", "grader", "-p", "lab-tests"]));
+    assert!(of_test.iter().any(|line| line.starts_with("serde ")), "{of_test:?}");
+    let twice: Vec<_> = of_test.difference(&of_grader).collect();
+    assert!(twice.is_empty(), "give these the grader's features in tests/Cargo.toml: {twice:?}");
+}
+
 #[test]
 fn no_function_of_the_reference_is_in_the_skeleton_with_its_body() {
     for name in ["raft", "kvraft"] {
