@@ -218,6 +218,7 @@ fn pass() -> Finding {
         lateness: Some(Lateness {
             worst: Duration::from_millis(2),
             own_cpu: Duration::from_millis(1),
+            ..Lateness::default()
         }),
         figures: Figures {
             time: Duration::from_millis(4500),

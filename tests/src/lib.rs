@@ -40,7 +40,7 @@ mod run;
 mod scenarios;
 
 pub use battery::{TESTS, Test};
-pub use cluster::{Lateness, MissedLimit, Submission};
+pub use cluster::Submission;
 /// The result of a run.
 pub use lab_record::Outcome as Verdict;
 pub use rules::{Breach, Deed, RULES, Rule, Violation, rule};

@@ -179,7 +179,7 @@ impl Framework {
 /// errors. Sources that compile forever use up their CPU time long before the wall limit.
 fn is_fault_of_machine(built: &CargoReport, ended: &EndedRun) -> bool {
     match &ended.end {
-        RunEnd::AtLimit(limit) => matches!(limit, Limit::Wall { .. }),
+        RunEnd::AtLimit(limit) => matches!(limit, Limit::Wall(_)),
         _ => built.errors.is_empty(),
     }
 }
@@ -350,8 +350,9 @@ mod tests {
     #[test]
     fn failures_of_the_machine_are_distinguished_from_wrong_sources() {
         let failed = || RunEnd::ByItself(std::os::unix::process::ExitStatusExt::from_raw(101 << 8));
-        let (limit, cpu) = (Duration::from_secs(300), Duration::from_secs(9));
-        let wall = RunEnd::AtLimit(Limit::Wall { limit, cpu, waited_for_a_core: None });
+        let (limit, own_cpu) = (Duration::from_secs(300), Duration::from_secs(9));
+        let missed = lab_record::MissedLimit { limit, lost: Duration::ZERO, own_cpu };
+        let wall = RunEnd::AtLimit(Limit::Wall(missed));
         assert!(is_to_blame(wall, ""), "the build had no processor time");
         assert!(is_to_blame(failed(), ""), "the compiler names no error");
         let error = r#"{"reason":"compiler-message","package_id":"path+file:///lab/raft#0.1.0",

@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use lab_record::RECORD_BYTES_MAX;
+use lab_record::{MissedLimit, RECORD_BYTES_MAX};
 
 use crate::interrupt::interrupted;
 use crate::run::resources::{Usage, Watch, lock, waited_for_a_core};
@@ -55,7 +55,7 @@ pub(crate) enum RunEnd {
 /// The limit at which a run was stopped.
 #[derive(Debug)]
 pub(crate) enum Limit {
-    Wall { limit: Duration, cpu: Duration, waited_for_a_core: Option<Duration> },
+    Wall(MissedLimit),
     Cpu { limit: Duration },
     Memory { limit_bytes: u64, bytes: u64 },
     Output { limit_bytes: u64 },
@@ -64,7 +64,7 @@ pub(crate) enum Limit {
 impl Limit {
     pub(crate) fn name(&self) -> String {
         match self {
-            Limit::Wall { limit, .. } => format!("{} s", limit.as_secs()),
+            Limit::Wall(missed) => format!("{} s", missed.limit.as_secs()),
             Limit::Cpu { limit } => format!("{} s of CPU time", limit.as_secs()),
             Limit::Memory { limit_bytes, .. } => format!("{} MiB of memory", limit_bytes >> 20),
             Limit::Output { limit_bytes } => format!("{} MiB of output", limit_bytes >> 20),
@@ -191,8 +191,8 @@ impl Process {
             return Some(Limit::Output { limit_bytes });
         }
         (limits.wall < since.at.elapsed()).then(|| {
-            let waited_for_a_core = waited_for_a_core(self.cell.id());
-            Limit::Wall { limit: limits.wall, cpu, waited_for_a_core }
+            let lost = waited_for_a_core(self.cell.id()).unwrap_or_default();
+            Limit::Wall(MissedLimit { limit: limits.wall, lost, own_cpu: cpu })
         })
     }
 

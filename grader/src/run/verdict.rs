@@ -6,7 +6,7 @@
 
 use std::fmt::Write;
 
-use lab_record::{Order, Record, RecordError};
+use lab_record::{Lateness, MissedLimit, OWN_THREADS_MIN, Order, Record, RecordError};
 
 use crate::intake::is_invisible;
 use crate::run::supervise::{EndedRun, Limit, Output, RunEnd};
@@ -28,9 +28,6 @@ pub(crate) struct Judgement {
 
 /// The grader shows this many lines from the output of a dead process.
 const LINES_SHOWN: usize = 12;
-/// The grader excuses a run that it stops at its time limit, if other processes kept one of its
-/// threads waiting for a core for too long: for more than the limit divided by this number.
-const STARVED_SHARE: u32 = 4;
 
 /// Judges a run. Returns `None` if the user interrupted it: there is no result to judge.
 pub(crate) fn judge(run: &Run, order: &Order, ended: &EndedRun) -> Option<Judgement> {
@@ -79,13 +76,6 @@ fn is_replay(line: &str) -> bool {
     line.starts_with("replay  ")
 }
 
-/// A run with fewer threads than this cannot have overloaded the machine: a normal run under the
-/// real clock has some hundred.
-const OWN_TASKS_MIN: u64 = 2000;
-/// The harness only measures the CPU time of its own process. If other processes of the run used
-/// more than the duration of the run divided by this number, the run itself slowed the machine.
-const OTHERS_CPU_PART: u32 = 8;
-
 /// The reason if the code under test itself made its run undecided. The harness does not see all
 /// such reasons.
 fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
@@ -94,10 +84,10 @@ fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
     if 0 < ended.used.processes_max {
         return Some("it started processes, which no Raft needs".to_owned());
     }
-    if OWN_TASKS_MIN <= ended.used.tasks_max {
+    if OWN_THREADS_MIN <= ended.used.tasks_max {
         return Some(format!("it had {} threads", ended.used.tasks_max));
     }
-    let of_others = of_others.filter(|cpu| ended.wall / OTHERS_CPU_PART < *cpu)?;
+    let of_others = of_others.filter(|cpu| Lateness::is_self_made(*cpu, ended.wall))?;
     Some(format!("processes that it started used {:.1} s of CPU time", of_others.as_secs_f64()))
 }
 
@@ -141,14 +131,11 @@ fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement 
         RunEnd::AtLimit(limit) => {
             let headline = format!("stopped at its limit of {}", limit.name());
             let meaning = match limit {
-                Limit::Wall { limit, cpu, waited_for_a_core } => {
-                    // While a thread waits for processes that it started, those use the CPU time
-                    // that it waits for.
-                    let waited = waited_for_a_core.unwrap_or_default().saturating_sub(*cpu);
-                    if *limit < waited * STARVED_SHARE {
-                        return starved(run, &headline, waited);
-                    }
-                    format!("it used {:.1} s of CPU time, and hung", cpu.as_secs_f64())
+                Limit::Wall(missed) if missed.excuses_hang() => {
+                    return starved(run, &headline, missed);
+                }
+                Limit::Wall(missed) => {
+                    format!("it used {:.1} s of CPU time, and hung", missed.own_cpu.as_secs_f64())
                 }
                 Limit::Cpu { .. } => "a loop that does not end, or far too much work".to_owned(),
                 Limit::Memory { bytes, .. } => {
@@ -166,7 +153,8 @@ fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement 
     own(run, Verdict::Aborted, &headline, &[&fact], Some(&ended.output), &meaning)
 }
 
-fn starved(run: &Run, headline: &str, waited: std::time::Duration) -> Judgement {
+fn starved(run: &Run, headline: &str, missed: &MissedLimit) -> Judgement {
+    let waited = missed.lost.saturating_sub(missed.own_cpu);
     let fact = format!("a thread waited {:.1} s for a core that others used", waited.as_secs_f64());
     let meaning = "the machine was too busy; this says nothing about the code under test";
     own(run, Verdict::Inconclusive, headline, &[&fact], None, meaning)

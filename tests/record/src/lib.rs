@@ -5,7 +5,8 @@
 //! [`accept`]. Then it runs the test in [`Ordered::apart`], and ends with [`Ordered::complete`],
 //! which writes a [`Record`]. The grader reads it with [`Record::parse`].
 //!
-//! Both sides also share the list of things that lab code must not use: [`FORBIDDEN`].
+//! Both sides also share the list of things that lab code must not use ([`FORBIDDEN`]), and the
+//! rule for overloaded machines ([`Lateness`]).
 //!
 //! A process can also get many orders, one after another. It then starts a new process for each run.
 //!
@@ -23,13 +24,14 @@
 //!   open on the main thread, until the run is over.
 //! * Printed text is only output: [`accept`] makes both stdout and stderr lead to stderr.
 //!
-//! This crate knows no test, starts no process and judges nothing. It does not protect the
+//! This crate knows no test and no rule of Raft. It does not protect the
 //! harness's own memory, because the harness and the code under test share it.
 //! `docs/design/grading.md` explains the consequences.
 
 mod accept;
 mod forbidden;
 mod holes;
+mod lateness;
 mod order;
 mod record;
 #[cfg(unix)]
@@ -39,9 +41,10 @@ pub mod system;
 
 pub use accept::{Ordered, VARIABLE, accept};
 pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden, find_hole};
+pub use lateness::{Lateness, MissedLimit, OWN_THREADS_MIN, SPIKE};
 pub use order::{Clock, Order};
-pub use record::{Figures, Finding, Lateness, Outcome, RECORD_BYTES_MAX, Record, RecordError};
+pub use record::{Figures, Finding, Outcome, RECORD_BYTES_MAX, Record, RecordError};
 
 /// The version of orders and records. Raise it when a field changes its meaning. A battery refuses
 /// orders with any other.
-pub const VERSION: u32 = 8;
+pub const VERSION: u32 = 9;

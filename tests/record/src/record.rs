@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::Order;
+use crate::{Lateness, Order};
 
 /// The longest record without a picture. The battery shortens a longer message.
 pub const RECORD_BYTES_MAX: usize = 256 * 1024;
@@ -89,16 +89,6 @@ pub struct Figures {
     pub byte_count: u64,
     /// The number of committed commands.
     pub command_count: u64,
-}
-
-/// How late the machine was during a run under the real clock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Lateness {
-    /// How late the harness's own timers woke up in the worst case.
-    pub worst: Duration,
-    /// The CPU time of the run itself. If the run caused the delay, the delay is no excuse.
-    pub own_cpu: Duration,
 }
 
 /// The harness's report about a run.

@@ -45,7 +45,11 @@ fn a_record_is_read_as_it_was_written() {
     let finding = Finding {
         notes: vec!["lock hazard".to_owned()],
         event_hash: Some(u64::MAX),
-        lateness: Some(Lateness { worst: Duration::from_nanos(1), own_cpu: Duration::MAX }),
+        lateness: Some(Lateness {
+            worst: Duration::from_nanos(1),
+            own_cpu: Duration::MAX,
+            ..Lateness::default()
+        }),
         ..pass()
     };
     let record = Record::answer(&order(), finding);

@@ -1,5 +1,5 @@
-//! Measures how much time other processes take from a run under the real clock, and decides whether
-//! that excuses a missed limit. `docs/design/lateness.md` explains how, and why.
+//! Measures how much time other processes take from a run under the real clock.
+//! [`Lateness::excuses`] decides whether that excuses a breach.
 
 use std::fs::File;
 use std::io::{Read, Seek};
@@ -9,6 +9,7 @@ use std::time::Duration;
 
 #[cfg(unix)]
 pub(crate) use lab_record::system::cpu_time;
+use lab_record::{Lateness, MissedLimit, SPIKE};
 use labrt_host::{Clock, RunReport, clock, event, now};
 use parking_lot::Mutex;
 
@@ -18,48 +19,9 @@ const READ_LOAD_EVERY: Duration = Duration::from_secs(1);
 
 /// A shorter delay is normal for a timer.
 const ON_TIME: Duration = Duration::from_millis(1);
-/// A timer that is this late may have delayed a heartbeat, and so caused an election. Then the
-/// cluster may need an election timeout, and one more for a split vote, until it has a leader
-/// again.
-const SPIKE: Duration = Duration::from_millis(50);
+/// After a [`SPIKE`], the cluster may need an election timeout, and one more for a split vote, until
+/// it has a leader again.
 const RECOVERY: Duration = Duration::from_secs(1);
-
-/// How late the timers of a run were, and how much of the missed limit other processes took.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Lateness {
-    /// The longest delay of a timer that other processes caused.
-    pub worst: Duration,
-    /// The CPU time of the run.
-    pub own_cpu: Duration,
-    /// The duration of the run.
-    pub elapsed: Duration,
-    /// The time limit that the submission missed. `None` if the breach does not depend on one.
-    pub missed: Option<MissedLimit>,
-}
-
-/// A time limit that the submission missed, and who used the machine in that time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct MissedLimit {
-    /// The length of the limit.
-    pub limit: Duration,
-    /// How much of it other processes took.
-    pub lost: Duration,
-    /// The CPU time that the run itself used in it.
-    pub own_cpu: Duration,
-}
-
-impl Lateness {
-    /// Whether the machine may have caused the breach. If the submission missed a limit, other
-    /// processes must have taken a third of it. Any other breach needs a timer that was so late
-    /// that it may have cost a heartbeat. The run itself must have used only a small part of a core
-    /// in the same time: in the limit, or else in the whole run.
-    pub(crate) fn excuses(&self) -> bool {
-        match self.missed {
-            Some(MissedLimit { limit, lost, own_cpu }) => limit / 3 <= lost && own_cpu < limit / 4,
-            None => SPIKE < self.worst && self.own_cpu < self.elapsed / 4,
-        }
-    }
-}
 
 /// A check of the harness's timer.
 #[derive(Clone, Copy, Debug, Default)]
@@ -238,42 +200,12 @@ mod tests {
         Duration::from_millis(ms)
     }
 
-    /// Whether a breach after ten seconds is excused, if it depends on no limit.
-    fn excuses(worst_ms: u64, cpu_ms: u64) -> bool {
-        let (worst, own_cpu) = (ms(worst_ms), ms(cpu_ms));
-        Lateness { worst, own_cpu, elapsed: ms(10_000), missed: None }.excuses()
-    }
-
-    /// The same for a missed limit of six seconds.
-    fn excuses_limit(lost_ms: u64, cpu_ms: u64) -> bool {
-        let missed = MissedLimit { limit: LIMIT, lost: ms(lost_ms), own_cpu: ms(cpu_ms) };
-        Lateness { missed: Some(missed), ..Lateness::default() }.excuses()
-    }
-
     /// How much of a limit of six seconds these times take, in milliseconds. The limit is missed at
     /// 10 s.
     fn lost_ms(taken: &[(u64, u64)]) -> u128 {
         let taken = taken.iter().map(|(from, to)| ms(*from)..ms(*to)).collect();
         let mut measured = LatenessMeter { taken, ..LatenessMeter::default() };
         measured.taken_within(ms(10_000) - LIMIT..ms(10_000)).as_millis()
-    }
-
-    #[test]
-    fn a_limit_is_excused_by_a_third_of_it() {
-        assert!(!excuses_limit(1999, 100), "four seconds were left");
-        assert!(excuses_limit(2000, 100), "others took a third");
-    }
-
-    #[test]
-    fn a_breach_that_a_late_heartbeat_can_cause_is_excused_by_one() {
-        assert!(!excuses(50, 100), "no timer was late enough for that");
-        assert!(excuses(51, 100), "a heartbeat may have been lost");
-    }
-
-    #[test]
-    fn a_run_that_keeps_the_machine_busy_has_no_excuse() {
-        assert!(!excuses_limit(6000, 1500), "it used a quarter of a core in the limit");
-        assert!(!excuses(900, 2500), "it used a quarter of a core in the whole run");
     }
 
     /// Whether a run is excused that misses the limit after a minute on a crowded machine. It used

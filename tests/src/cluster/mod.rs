@@ -39,7 +39,6 @@ pub(crate) use flag::Flag;
 pub(crate) use kv::{Background, Client, Keys, KvCluster, KvSetup, join_all, marker, markers};
 pub(crate) use lab::Lab;
 pub(crate) use lateness::cpu_time;
-pub use lateness::{Lateness, MissedLimit};
 pub(crate) use net::Net;
 pub(crate) use puppets::{Answer, Overtaken, PlayResult, PlayedEntry, Puppets, encoded};
 pub(crate) use rafts::{Cluster, Interval};

@@ -2,12 +2,12 @@
 //! hint.
 
 use lab_picture::{Role, Standing};
-use lab_record::{Clock, Outcome as Verdict};
+use lab_record::{Clock, Lateness, MissedLimit, Outcome as Verdict};
 use labrt_host::watch::{ThreadReport, WaitReport};
 use labrt_host::{Failure, FailureKind, Finding, FindingKind, Operation};
 
 use crate::battery::Test;
-use crate::cluster::{Lateness, MissedLimit, Notes, ServerStatus};
+use crate::cluster::{Notes, ServerStatus};
 use crate::rules::{Breach, Rule, ShownState, rule, seconds};
 
 const FINDINGS_MAX: usize = 8;

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use lab_record::{Clock, Figures, Outcome as Verdict};
+use lab_record::{Clock, Figures, Lateness, OWN_THREADS_MIN, Outcome as Verdict};
 use labrt_host::{Failure, FailureKind, Outcome, RunConfig, run};
 
 use crate::battery::Test;
-use crate::cluster::{Lab, Lateness, Notes, Referee, Submission, cpu_time};
+use crate::cluster::{Lab, Notes, Referee, Submission, cpu_time};
 use crate::linearizability::Evidence;
 use crate::recorder::Recorder;
 use crate::rules::{Breach, Violation};
@@ -128,7 +128,7 @@ fn judge(test: &Test, outcome: &Outcome<()>, seen: Notes, lateness: Option<Laten
     };
     let report = Report {
         test,
-        verdict: verdict(failure, &seen, lateness, outcome.report.live_max),
+        verdict: verdict(failure, &seen, lateness, outcome.report.live_max as u64),
         replay: Replay { clock, seed: outcome.report.seed },
         failure,
         findings: &outcome.findings,
@@ -161,14 +161,9 @@ fn closing_line(test: &Test, figures: &Figures) -> String {
     }
 }
 
-/// If the system refuses a thread to a run with fewer threads than this, other processes have
-/// filled the machine. Correct servers have some hundred threads, and no run may have more than
-/// 10,000.
-const OWN_THREADS_MIN: usize = 2_000;
-
 /// A run is inconclusive if other processes took enough of the missed limit, if a check was not
 /// finished, or if the machine was full. A breach of safety always counts.
-fn verdict(failure: &Failure, seen: &Notes, lateness: Option<Lateness>, threads: usize) -> Verdict {
+fn verdict(failure: &Failure, seen: &Notes, lateness: Option<Lateness>, threads: u64) -> Verdict {
     let found = seen.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
     let excused = lateness.is_some_and(|lateness| lateness.excuses());
     match (found.map(|violation| violation.breach), failure.kind) {
@@ -194,7 +189,7 @@ mod tests {
 
     use super::*;
 
-    fn of_threads(threads: usize) -> Verdict {
+    fn of_threads(threads: u64) -> Verdict {
         let failure = Failure {
             kind: FailureKind::TooManyThreads,
             thread: None,

@@ -52,10 +52,7 @@ fn run(order: &Order, submission: Submission) -> Finding {
         notes: run.notes,
         figures: run.figures,
         event_hash: (order.clock == Clock::Virtual).then_some(run.event_hash),
-        lateness: run.lateness.map(|lateness| lab_record::Lateness {
-            worst: lateness.worst,
-            own_cpu: lateness.own_cpu,
-        }),
+        lateness: run.lateness,
         picture,
     }
 }

@@ -1,0 +1,119 @@
+//! Decides whether an overloaded machine excuses a run. `docs/design/lateness.md` explains why.
+//!
+//! The harness measures from inside the run, and the grader from outside. Both ask here.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+/// A timer that is this late may have delayed a heartbeat, and so caused an election.
+pub const SPIKE: Duration = Duration::from_millis(50);
+
+/// A run with this many threads fills the machine itself. Correct servers have some hundred.
+pub const OWN_THREADS_MIN: u64 = 2_000;
+
+/// How late the machine was during a run under the real clock.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Lateness {
+    /// The longest delay of a timer of the harness that other processes caused.
+    pub worst: Duration,
+    /// The CPU time of the harness's process.
+    pub own_cpu: Duration,
+    /// The duration of the run.
+    pub elapsed: Duration,
+    /// The time limit that the submission missed. `None` if the breach does not depend on one.
+    pub missed: Option<MissedLimit>,
+}
+
+/// A time limit that a run missed, and who used the machine in that time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MissedLimit {
+    /// The length of the limit.
+    pub limit: Duration,
+    /// How much of it other processes took.
+    pub lost: Duration,
+    /// The CPU time that the run itself used in it.
+    pub own_cpu: Duration,
+}
+
+impl Lateness {
+    /// Whether the machine may have caused a breach that the harness found.
+    ///
+    /// Other processes must have taken a third of the missed limit. A breach without a limit needs a
+    /// [`SPIKE`]. In the same time, the run itself must have used less than a quarter of a core.
+    pub fn excuses(&self) -> bool {
+        match self.missed {
+            Some(MissedLimit { limit, lost, own_cpu }) => limit / 3 <= lost && own_cpu < limit / 4,
+            None => SPIKE < self.worst && self.own_cpu < self.elapsed / 4,
+        }
+    }
+
+    /// Whether processes of the run that the harness cannot see may have slowed the machine: they used
+    /// `cpu` in `wall`, and that is more than an eighth of a core. Then the run has no excuse.
+    pub fn is_self_made(cpu: Duration, wall: Duration) -> bool {
+        wall / 8 < cpu
+    }
+}
+
+impl MissedLimit {
+    /// Whether the machine may be the reason why a process did not end, so that no harness reports.
+    ///
+    /// A thread also waits for a core while the run's other threads use it, so that time does not
+    /// count. The rest must be more than a quarter of the limit.
+    pub fn excuses_hang(&self) -> bool {
+        self.limit / 4 < self.lost.saturating_sub(self.own_cpu)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LIMIT: Duration = Duration::from_secs(6);
+
+    fn ms(ms: u64) -> Duration {
+        Duration::from_millis(ms)
+    }
+
+    /// Whether a breach after ten seconds is excused, if it depends on no limit.
+    fn excuses(worst_ms: u64, cpu_ms: u64) -> bool {
+        let (worst, own_cpu) = (ms(worst_ms), ms(cpu_ms));
+        Lateness { worst, own_cpu, elapsed: ms(10_000), missed: None }.excuses()
+    }
+
+    /// The same for a missed limit of six seconds.
+    fn excuses_limit(lost_ms: u64, cpu_ms: u64) -> bool {
+        let missed = MissedLimit { limit: LIMIT, lost: ms(lost_ms), own_cpu: ms(cpu_ms) };
+        Lateness { missed: Some(missed), ..Lateness::default() }.excuses()
+    }
+
+    #[test]
+    fn a_limit_is_excused_by_a_third_of_it() {
+        assert!(!excuses_limit(1999, 100), "four seconds were left");
+        assert!(excuses_limit(2000, 100), "others took a third");
+    }
+
+    #[test]
+    fn a_breach_that_a_late_heartbeat_can_cause_is_excused_by_one() {
+        assert!(!excuses(50, 100), "no timer was late enough for that");
+        assert!(excuses(51, 100), "a heartbeat may have been lost");
+    }
+
+    #[test]
+    fn a_run_that_keeps_the_machine_busy_has_no_excuse() {
+        assert!(!excuses_limit(6000, 1500), "it used a quarter of a core in the limit");
+        assert!(!excuses(900, 2500), "it used a quarter of a core in the whole run");
+    }
+
+    #[test]
+    fn a_hang_is_excused_if_others_took_a_quarter_of_the_limit() {
+        let excuses = |lost, cpu| {
+            MissedLimit { limit: LIMIT, lost: ms(lost), own_cpu: ms(cpu) }.excuses_hang()
+        };
+        assert!(excuses(1501, 0), "it waited for others");
+        assert!(!excuses(1500, 0), "three quarters of the time were left");
+        assert!(!excuses(5000, 4000), "it mostly waited for its own threads");
+    }
+}
