@@ -36,7 +36,7 @@ pub(crate) use aim::{discard, drop_all};
 pub(crate) use applied::{Command, Committed};
 pub(crate) use calls::command;
 pub(crate) use flag::Flag;
-pub(crate) use kv::{Background, Client, Keys, KvCluster, KvSetup, join_all, marker, markers};
+pub(crate) use kv::{Background, Client, Keys, KvCluster, KvSetup, join_all};
 pub(crate) use lab::Lab;
 pub(crate) use lateness::cpu_time;
 pub(crate) use net::Net;

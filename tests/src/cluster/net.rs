@@ -19,7 +19,7 @@ use rand::rngs::ChaCha8Rng;
 use super::referee::{Referee, ServerStatus};
 use super::server::{Life, ServerParts, keep};
 use crate::messages::server_name;
-use crate::rules::{Breach, Checkers, Deed, ServerLife, SnapshotSource, Violation, seconds};
+use crate::rules::{Breach, Check, Checkers, Deed, ServerLife, SnapshotSource, Violation, seconds};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Net {
@@ -120,6 +120,11 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
 
     pub(crate) fn checkers(&self) -> &Checkers {
         &self.shared.checkers
+    }
+
+    /// Ends the test if the check has found a violation.
+    pub(crate) fn check(&self, check: Check) {
+        check.unwrap_or_else(|violation| self.referee().fail(violation));
     }
 
     /// Ends the test, because the servers broke a rule.

@@ -66,8 +66,7 @@ impl Cluster {
     /// it crashes first.
     pub(crate) fn start_server(&self, server: usize) {
         self.begin_life(server, |who, saved| {
-            let begun = self.applied().begin_life(who, &saved.snapshot());
-            begun.unwrap_or_else(|violation| self.referee().fail(violation));
+            self.check(self.applied().begin_life(who, &saved.snapshot()));
             let cluster = self.clone();
             move |peers, persister| {
                 let (apply, deliveries) = bounded(0);
@@ -136,9 +135,7 @@ impl Applier {
     /// Receives until the Raft closes the channel.
     fn run(mut self, deliveries: &Receiver<ApplyMsg>) {
         while let Ok(message) = deliveries.recv() {
-            if let Err(violation) = self.apply(message) {
-                self.cluster.referee().fail(violation);
-            }
+            self.cluster.check(self.apply(message));
             self.has_delivered = true;
         }
     }

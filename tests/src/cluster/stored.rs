@@ -1,22 +1,19 @@
 //! Checks of what clients of a key/value service were told, and of the size of its saved state.
 
-use std::collections::BTreeSet;
-
 use labapi::Persister;
 use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::now;
 
-use crate::cluster::{Client, KvCluster, marker, markers};
+use crate::cluster::{Client, KvCluster};
 use crate::linearizability::{Budget, Conclusion, check};
+use crate::rules::k_service::{self, breach_of_wrong_value, excerpt, markers};
 use crate::rules::{Breach, Deed, seconds};
 
 /// The saved Raft state may be this many times as large as the size that causes a snapshot.
 const LOG_FACTOR_MAX: usize = 8;
 /// If a value is missing, it is read again after this time.
 const LATER: Duration = Duration::from_secs(1);
-/// An operation that takes longer counts as one that never ends.
-const HANGS: Duration = Duration::from_secs(20);
 
 impl Client {
     pub(crate) fn check_value(&mut self, key: &str, expected: &str) {
@@ -25,10 +22,10 @@ impl Client {
         if value == expected {
             return;
         }
-        let (until, mut appended) = (now(), BTreeSet::new());
-        let breach = if markers(&value).any(|marker| !appended.insert(marker)) {
+        let (until, has) = (now(), |wanted: &str| markers(&value).any(|it| it == wanted));
+        let breach = if k_service::check_applied_once(&value).is_err() {
             Breach::APPLIED_TWICE
-        } else if let Some(missing) = markers(expected).find(|it| !appended.contains(it)) {
+        } else if let Some(missing) = markers(expected).find(|it| !has(it)) {
             self.why_missing(key, missing)
         } else {
             thread::sleep(LATER);
@@ -68,48 +65,14 @@ impl Client {
     /// read there, each once, and in their order.
     pub(crate) fn check_appends(&mut self, key: &str, value: &str, me: u32, count: u32) {
         let read = Deed::Answer { client: self.number, until: now() };
-        let mut end_of_last = 0;
-        for number in 0..count {
-            let appended = marker(me, number);
-            if let Some(at) = value[end_of_last..].find(&appended) {
-                end_of_last += at + appended.len();
-                continue;
-            }
-            let Some(at) = value.find(&appended) else {
-                let breach = self.why_missing(key, &appended);
-                self.cluster.fail_by(
-                    read,
-                    breach,
-                    format!("`{appended}` in the value, to which it was appended"),
-                    format!("it is missing in {}", excerpt(value, end_of_last)),
-                );
-            };
-            self.check_applied_once(value);
-            self.cluster.fail_by(
-                read,
-                Breach::APPENDS_REORDERED,
-                format!("`{appended}` after what its client had appended before"),
-                format!("it comes before that: {}", excerpt(value, at)),
-            );
-        }
-        // If there are more, some are there again.
-        if value.matches(&format!("x {me} ")).count() != count as usize {
-            self.check_applied_once(value);
-        }
+        let check = k_service::check_appends(value, me, count, &mut |it| self.why_missing(key, it));
+        self.cluster.check(check.map_err(|violation| violation.by(read)));
     }
 
     /// The value that the client has just read has nothing twice.
     pub(crate) fn check_applied_once(&self, value: &str) {
-        let mut appended = BTreeSet::new();
-        if let Some(repeated) = markers(value).find(|marker| !appended.insert(*marker)) {
-            let at = value.find(repeated).unwrap_or_default();
-            self.cluster.fail_by(
-                Deed::Answer { client: self.number, until: now() },
-                Breach::APPLIED_TWICE,
-                format!("`{repeated}` in the value once, since it was appended once"),
-                format!("it is there more than once: {}", excerpt(value, at)),
-            );
-        }
+        let read = Deed::Answer { client: self.number, until: now() };
+        self.cluster.check(k_service::check_applied_once(value).map_err(|it| it.by(read)));
     }
 }
 
@@ -133,25 +96,8 @@ impl KvCluster {
         self.fail(broken, expected, seen);
     }
 
-    /// No operation may take longer than any operation needs in a cluster that sometimes has a
-    /// majority.
     pub(crate) fn check_none_hangs(&self) {
-        let history = self.history();
-        let waiting = history.operations().iter().filter(|operation| operation.returned.is_none());
-        let longest = waiting.min_by_key(|operation| operation.call);
-        if let Some(operation) = longest.filter(|operation| operation.call + HANGS < now()) {
-            let (client, call) = (operation.client, operation.call);
-            self.fail_after(
-                now() - call,
-                Breach::OPERATION_HANGS,
-                format!("every operation to end in under {}", seconds(HANGS)),
-                format!(
-                    "client {client} has waited since {} for {:?}",
-                    seconds(call),
-                    operation.input
-                ),
-            );
-        }
+        self.check(k_service::check_none_hangs(self.history().operations(), now()));
     }
 
     pub(crate) fn check_log_bytes(&self, snapshot_above: usize) {
@@ -181,37 +127,5 @@ impl KvCluster {
                 format!("server {server} has saved {bytes} bytes"),
             );
         }
-    }
-}
-
-/// The breach if a client has read `first` and `later` instead of `expected`.
-fn breach_of_wrong_value(first: &str, later: &str, expected: &str) -> Breach {
-    match later {
-        _ if later == expected => Breach::STALE_READ,
-        // The map itself is wrong, so it was not changed in the order of the log.
-        _ if later == first => Breach::STATE_DIFFERS,
-        _ => Breach::WRONG_VALUE,
-    }
-}
-
-/// A value for a message. Shows only the part around `at` if the value is long.
-fn excerpt(value: &str, at: usize) -> String {
-    const AROUND: usize = 32;
-    let (from, to) = (at.saturating_sub(AROUND), at.saturating_add(AROUND).min(value.len()));
-    let shown = String::from_utf8_lossy(&value.as_bytes()[from.min(to)..to]);
-    let (before, after) =
-        (if 0 < from { "..." } else { "" }, if to < value.len() { "..." } else { "" });
-    format!("`{before}{shown}{after}` ({} bytes)", value.len())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_value_that_stays_wrong_is_wrong_in_the_map() {
-        assert_eq!(breach_of_wrong_value("13", "14", "14"), Breach::STALE_READ);
-        assert_eq!(breach_of_wrong_value("13", "13", "14"), Breach::STATE_DIFFERS);
-        assert_eq!(breach_of_wrong_value("13", "15", "14"), Breach::WRONG_VALUE);
     }
 }

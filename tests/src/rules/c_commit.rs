@@ -7,8 +7,8 @@
 use lab_picture::Role;
 
 use super::breach::{Rule, breaches, r};
-use super::observations::{LateReply, Observations};
-use super::{Breach, Check, ServerLife, Sighting, Violation, seconds, servers, shown};
+use super::observations::Observations;
+use super::{Breach, Check, ServerLife, Sighting, Violation, servers, shown};
 use crate::messages::EntryId;
 
 #[rustfmt::skip]
@@ -83,16 +83,7 @@ impl Observations {
         };
         let all = self.servers.len();
         let why = format!("of {all} servers, these have the entry: {}", servers(&holders));
-        if let Some(late) = self.servers[server].late_reply
-            && late.led == term
-            && index <= late.index
-            && all < 2 * (holders.len() + 1)
-        {
-            let LateReply { from, term, at, .. } = late;
-            let late = format!(
-                "server {server} got a late reply of server {from} at {}, to a request of term {term}",
-                seconds(at)
-            );
+        if let Some(late) = self.late_reply_counted(server, term, index, holders.len()) {
             return (Breach::LATE_REPLY_COUNTED, format!("{why}\n{late}"));
         }
         let led = |term| self.elections.leader(term);

@@ -80,18 +80,7 @@ impl Observations {
         const ELECTIONS: usize = 3;
         let elections: Vec<_> = self.elections.last().take(ELECTIONS).collect();
         let (last, latest) = *elections.first().filter(|_| elections.len() == ELECTIONS)?;
-        // The last candidate may still be sending its requests.
-        let in_turn = elections.iter().skip(1).map(|(term, election)| {
-            let (candidate, asked) = election.incomplete_candidacy(self.servers.len())?;
-            Some((*term, candidate, asked))
-        });
-        if let Some(in_turn) = in_turn.collect::<Option<Vec<_>>>() {
-            let (term, candidate, asked) = in_turn[0];
-            let fact = format!(
-                "server {candidate} asked only {asked} of {} servers for their votes in term {term}, \
-                 before the next election began. Does it wait for each answer?",
-                self.servers.len() - 1
-            );
+        if let Some(fact) = self.votes_asked_in_turn(ELECTIONS - 1) {
             return Some((Breach::VOTES_ASKED_IN_TURN, fact));
         }
         if elections.iter().all(|(_, election)| 1 < election.candidates().len()) {

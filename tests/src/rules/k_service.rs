@@ -1,6 +1,13 @@
-//! The K rules: the service. `cluster/kv` and `linearizability` check them.
+//! Rules K1 to K10: the service. The checks compare the answers of clients with what they wrote.
+//!
+//! Each test also checks at its end that its whole history is linearizable (`linearizability`).
+
+use std::collections::BTreeSet;
+use std::time::Duration;
 
 use super::breach::{Rule, breaches, r};
+use super::{Breach, Check, Violation, seconds};
+use crate::linearizability::Operation;
 
 #[rustfmt::skip]
 pub(super) const RULES: &[Rule] = &[
@@ -52,4 +59,128 @@ breaches! {
     ANSWERED_FOR_ANOTHER: Safety ["K4", "K2", "K9"],
     NOT_LINEARIZABLE: Safety ["K1", "K3", "K2", "K4", "K5", "K8", "K9"],
     NOT_DECIDED: Timing ["K1"],
+}
+
+/// Reads a key again, and returns the breach that explains why the value lacks this append.
+pub(crate) type WhyMissing<'a> = &'a mut dyn FnMut(&str) -> Breach;
+
+/// The text of write number `number` of client `me`.
+pub(crate) fn marker(me: u32, number: u32) -> String {
+    format!("x {me} {number} y")
+}
+
+/// The writes in a value, in order.
+pub(crate) fn markers(value: &str) -> impl Iterator<Item = &str> {
+    value.split_inclusive(" y").filter(|part| part.starts_with("x "))
+}
+
+/// Checks K3: a value has no write twice.
+pub(crate) fn check_applied_once(value: &str) -> Check {
+    let mut appended = BTreeSet::new();
+    let Some(repeated) = markers(value).find(|marker| !appended.insert(*marker)) else {
+        return Ok(());
+    };
+    let at = value.find(repeated).unwrap_or_default();
+    Err(Violation::new(
+        Breach::APPLIED_TWICE,
+        format!("`{repeated}` in the value once, since it was appended once"),
+        format!("it is there more than once: {}", excerpt(value, at)),
+    ))
+}
+
+/// Checks K1, K3 and K9: `value` has the `count` appends of client `me`, each once, and in their order.
+pub(crate) fn check_appends(value: &str, me: u32, count: u32, why: WhyMissing<'_>) -> Check {
+    let mut end_of_last = 0;
+    for number in 0..count {
+        let appended = marker(me, number);
+        if let Some(at) = value[end_of_last..].find(&appended) {
+            end_of_last += at + appended.len();
+            continue;
+        }
+        let Some(at) = value.find(&appended) else {
+            return Err(Violation::new(
+                why(&appended),
+                format!("`{appended}` in the value, to which it was appended"),
+                format!("it is missing in {}", excerpt(value, end_of_last)),
+            ));
+        };
+        check_applied_once(value)?;
+        return Err(Violation::new(
+            Breach::APPENDS_REORDERED,
+            format!("`{appended}` after what its client had appended before"),
+            format!("it comes before that: {}", excerpt(value, at)),
+        ));
+    }
+    // If there are more, some are there again.
+    let is_all = value.matches(&format!("x {me} ")).count() == count as usize;
+    if is_all { Ok(()) } else { check_applied_once(value) }
+}
+
+/// Checks K2 and K7 at the time `now`: no operation may take longer than any operation needs in a
+/// cluster that sometimes has a majority.
+pub(crate) fn check_none_hangs(operations: &[Operation], now: Duration) -> Check {
+    const HANGS: Duration = Duration::from_secs(20);
+    let waiting = operations.iter().filter(|it| it.returned.is_none() && it.call + HANGS < now);
+    let Some(Operation { client, call, input, .. }) = waiting.min_by_key(|it| it.call) else {
+        return Ok(());
+    };
+    let expected = format!("every operation to end in under {}", seconds(HANGS));
+    let seen = format!("client {client} has waited since {} for {input:?}", seconds(*call));
+    Err(Violation::new(Breach::OPERATION_HANGS, expected, seen).within(now - *call))
+}
+
+/// Checks K10: `count` operations in a row took the time `all`, and the messages of each between client
+/// and server took `travel`.
+pub(crate) fn check_speed(count: u32, all: Duration, travel: Duration) -> Check {
+    const EACH_MAX: Duration = Duration::from_micros(33_333);
+    let each = all / count;
+    if each <= EACH_MAX + travel {
+        return Ok(());
+    }
+    let expected = format!("at most {EACH_MAX:?} an operation, a third of a heartbeat interval");
+    let seen = format!("{count} operations took {each:?} each");
+    Err(Violation::new(Breach::OPERATIONS_TOO_SLOW, expected, seen).within(all))
+}
+
+/// The breach if a client has read `first` and `later` instead of `expected`.
+pub(crate) fn breach_of_wrong_value(first: &str, later: &str, expected: &str) -> Breach {
+    match later {
+        _ if later == expected => Breach::STALE_READ,
+        // The map itself is wrong, so it was not changed in the order of the log.
+        _ if later == first => Breach::STATE_DIFFERS,
+        _ => Breach::WRONG_VALUE,
+    }
+}
+
+/// A value for a message. Shows only the part around `at` if the value is long.
+pub(crate) fn excerpt(value: &str, at: usize) -> String {
+    const AROUND: usize = 32;
+    let (from, to) = (at.saturating_sub(AROUND), at.saturating_add(AROUND).min(value.len()));
+    let shown = String::from_utf8_lossy(&value.as_bytes()[from.min(to)..to]);
+    let (before, after) =
+        (if 0 < from { "..." } else { "" }, if to < value.len() { "..." } else { "" });
+    format!("`{before}{shown}{after}` ({} bytes)", value.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn appends_must_be_there_once_and_in_order() {
+        let breach = |value: &str| {
+            check_appends(value, 1, 2, &mut |_| Breach::APPEND_LOST).map_err(|it| it.breach)
+        };
+        assert_eq!(breach("x 1 0 yx 2 0 yx 1 1 y"), Ok(()), "another client may come between");
+        assert_eq!(breach("x 1 0 y"), Err(Breach::APPEND_LOST));
+        assert_eq!(breach("x 1 1 yx 1 0 y"), Err(Breach::APPENDS_REORDERED));
+        assert_eq!(breach("x 1 0 yx 1 1 yx 1 0 y"), Err(Breach::APPLIED_TWICE));
+    }
+
+    #[test]
+    fn a_value_that_stays_wrong_is_wrong_in_the_map() {
+        assert_eq!(breach_of_wrong_value("13", "14", "14"), Breach::STALE_READ);
+        assert_eq!(breach_of_wrong_value("13", "13", "14"), Breach::STATE_DIFFERS);
+        assert_eq!(breach_of_wrong_value("13", "15", "14"), Breach::WRONG_VALUE);
+    }
 }

@@ -2,11 +2,11 @@
 //! answer and delivery.
 //!
 //! Each letter has a file, such as `a_append_entries`: the texts and hints of its rules, the ways to
-//! break them, and its checks if it has any. The comment of each check names all its rules. The
-//! checks use `observations`, which has everything that the harness can see, and also checks C1
-//! when it counts acknowledgements. The scenarios, which are the code of the tests, find the other
-//! breaches, often with functions of `cluster`. The table in `battery.rs` names the rules that each
-//! test is about.
+//! break them, and its checks. The comment of each check names all its rules. Most checks use
+//! `observations`, which has everything that the harness can see, and also checks C1 when it counts
+//! acknowledgements. Others judge what a scenario has measured. If a scenario waits in vain, or gets
+//! a wrong answer to a request of its own, it names the breach itself. The table in `battery.rs`
+//! names the rules that each test is about.
 //!
 //! A check may only fail a submission for something that no correct Raft does. A correct Raft may
 //! send messages in any order and number, may save later or earlier, may use pre-votes, may refuse
@@ -16,19 +16,19 @@
 //! it.
 
 mod a_append_entries;
-mod b_backing_up;
+pub(crate) mod b_backing_up;
 mod breach;
 mod c_commit;
 mod checkers;
 mod e_elections;
 mod guide;
-mod k_service;
-mod l_locks;
+pub(crate) mod k_service;
+pub(crate) mod l_locks;
 mod n_snapshots;
 mod observations;
 mod p_persistence;
-mod r_replies;
-mod s_structure;
+pub(crate) mod r_replies;
+pub(crate) mod s_structure;
 #[cfg(test)]
 mod tests;
 mod violation;
@@ -41,7 +41,7 @@ pub(crate) use observations::{
 };
 use violation::before_crash;
 pub use violation::{Deed, Violation};
-pub(crate) use violation::{seconds, servers, shown};
+pub(crate) use violation::{check_at_most, seconds, servers, shown};
 
 /// The result of a check.
 pub(crate) type Check = Result<(), Violation>;

@@ -1,6 +1,10 @@
-//! The R rules: replies at the leader. `scenarios/part_2x_replies.rs` checks them.
+//! Rules R1, R2 and R3: how a leader handles replies, and calls that get none.
+//!
+//! A leader that breaks R2 ignores a higher term, so `e_elections` lists that breach.
 
 use super::breach::{Rule, breaches, r};
+use super::observations::{LateReply, Observations};
+use super::{Breach, Check, check_at_most, seconds};
 
 #[rustfmt::skip]
 pub(super) const RULES: &[Rule] = &[
@@ -17,4 +21,30 @@ breaches! {
     NEVER_SENT: Timing ["R3", "K10", "S3", "A3"],
     LATE_REPLY_COUNTED: Safety ["R1", "L5", "E12", "C2"],
     TOO_MANY_RPCS: Timing ["R3", "E9"],
+}
+
+/// Checks R3: `count` requests have reached the `servers` while they agreed on this many `commands`.
+/// Each server may get one for each command, and three heartbeats.
+pub(crate) fn check_no_tight_loop(commands: u64, servers: u64, count: u64, what: &str) -> Check {
+    check_at_most((commands + 3) * servers, count, Breach::TOO_MANY_RPCS, what)
+}
+
+impl Observations {
+    /// Checks R1 when leader `server` of `term` commits `index` with too few `holders`. Returns the
+    /// fact if a reply from an earlier term makes them a majority.
+    pub(super) fn late_reply_counted(
+        &self,
+        server: usize,
+        term: u64,
+        index: u64,
+        holders: usize,
+    ) -> Option<String> {
+        let late = self.servers[server].late_reply?;
+        let LateReply { from, term: asked, at, .. } = late;
+        let is_counted = late.led == term && index <= late.index;
+        (is_counted && self.servers.len() < 2 * (holders + 1)).then(|| {
+            let at = seconds(at);
+            format!("server {server} got a late reply of server {from} at {at}, to a request of term {asked}")
+        })
+    }
 }

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::Breach;
+use super::{Breach, Check};
 
 /// A broken rule, and two facts that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -121,6 +121,14 @@ impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}\n{}", self.expected, self.seen)
     }
+}
+
+/// Checks a count against its limit. `what` names the things that were counted.
+pub(crate) fn check_at_most(most: u64, count: u64, breach: Breach, what: &str) -> Check {
+    if count <= most {
+        return Ok(());
+    }
+    Err(Violation::new(breach, format!("at most {most} {what}"), format!("there were {count}")))
 }
 
 pub(crate) fn seconds(duration: Duration) -> String {

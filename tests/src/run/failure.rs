@@ -3,11 +3,11 @@
 
 use lab_picture::{Role, Standing};
 use lab_record::{Clock, Lateness, MissedLimit, Outcome as Verdict};
-use labrt_host::watch::{ThreadReport, WaitReport};
-use labrt_host::{Failure, FailureKind, Finding, FindingKind, Operation};
+use labrt_host::{Failure, FailureKind, Finding, FindingKind};
 
 use crate::battery::Test;
 use crate::cluster::{Notes, ServerStatus};
+use crate::rules::l_locks::{rules_of_deadlock, waits_under_lock};
 use crate::rules::{Breach, Rule, ShownState, rule, seconds};
 
 const FINDINGS_MAX: usize = 8;
@@ -166,24 +166,6 @@ fn rules(
     (first.and_then(rule), rules)
 }
 
-/// Whether a thread of a server holds a lock that another thread needs, and waits for something
-/// other than a lock. Then the other thread is late, whatever else is wrong.
-fn waits_under_lock(failure: &Failure) -> bool {
-    use Operation::{Join, Receive, Rpc, Send, Sleep};
-    let waits = failure.threads.iter().filter_map(|thread| thread.waits.as_ref());
-    let for_locks = waits.filter(|wait| is_for_lock(wait));
-    let holders: Vec<u64> = for_locks.flat_map(|wait| wait.needs_threads.clone()).collect();
-    failure.threads.iter().filter(|it| it.machine.is_some()).any(|thread| {
-        let operation = thread.waits.as_ref().map(|wait| wait.operation);
-        holders.contains(&thread.number)
-            && matches!(operation, Some(Join | Receive | Rpc | Send | Sleep))
-    })
-}
-
-fn is_for_lock(wait: &WaitReport) -> bool {
-    matches!(wait.operation, Operation::Lock | Operation::Read | Operation::Write)
-}
-
 /// The rules for a failure that the runtime found, the most likely one first.
 fn rules_of_the_run(failure: &Failure) -> &'static [&'static str] {
     match failure.kind {
@@ -201,36 +183,9 @@ fn rules_of_the_run(failure: &Failure) -> &'static [&'static str] {
             let method = failure.thread.as_deref().unwrap_or_default().to_lowercase();
             if method.contains("snapshot") { &["L4", "N8"] } else { &["L4"] }
         }
-        FailureKind::DeadlockCycle => {
-            let mut waits = cycle(failure);
-            waits.retain(|(thread, _)| !thread.holds.is_empty());
-            match (waits.iter().all(|(_, wait)| is_for_lock(wait)), waits.len()) {
-                (true, 1) => &["L6"],
-                (true, _) => &["L7"],
-                // A channel without room is like a second lock: its receiver must not need the
-                // first one.
-                (false, _) => &["L4", "L7"],
-            }
-        }
+        FailureKind::DeadlockCycle => rules_of_deadlock(failure),
         FailureKind::StepLimit => &["R3"],
         _ => &[],
-    }
-}
-
-/// The threads that wait for each other in a cycle, and their waits. Other threads may hold locks,
-/// too.
-fn cycle(failure: &Failure) -> Vec<(&ThreadReport, &WaitReport)> {
-    let waiting = failure.threads.iter().filter_map(|it| Some((it, it.waits.as_ref()?)));
-    let mut cycle: Vec<_> = waiting.collect();
-    loop {
-        let all = cycle.clone();
-        cycle.retain(|(thread, wait)| {
-            all.iter().any(|(other, _)| wait.needs_threads.contains(&other.number))
-                && all.iter().any(|(_, other)| other.needs_threads.contains(&thread.number))
-        });
-        if cycle.len() == all.len() {
-            return cycle;
-        }
     }
 }
 

@@ -48,4 +48,8 @@ use crate::cluster::*;
 use crate::messages::{
     EntryId, Kind, called, caller, is_of, is_plain, is_request, request_term, server_name,
 };
-use crate::rules::{Breach, Deed, ServerLife, seconds, shown};
+use crate::rules::k_service::marker;
+use crate::rules::{
+    Breach, Deed, ServerLife, b_backing_up, check_at_most, k_service, r_replies, s_structure,
+    seconds, shown,
+};

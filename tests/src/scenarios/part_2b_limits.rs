@@ -11,8 +11,6 @@ pub(crate) fn rpc_bytes(lab: &Lab) {
     const SERVERS: usize = 3;
     const COMMANDS: u64 = 10;
     const COMMAND_BYTES: usize = 5000;
-    /// For headers, replies and heartbeats.
-    const OVERHEAD_BYTES: u64 = 50_000;
     let cluster = lab.cluster(SERVERS, Net::Reliable);
     cluster.one(&command(99), SERVERS);
 
@@ -25,19 +23,13 @@ pub(crate) fn rpc_bytes(lab: &Lab) {
     let sent = SERVERS as u64 * COMMANDS * COMMAND_BYTES as u64;
     let bytes = cluster.network().total_bytes() - before;
     let what = "bytes of RPCs for ten commands of 5000 bytes";
-    cluster.check_at_most(sent + OVERHEAD_BYTES, bytes, Breach::TOO_MANY_BYTES, what);
+    cluster.check(b_backing_up::check_sent_once(sent, bytes, what));
 }
 
 impl Cluster {
     /// The number of requests that reached the current lives of all servers.
     fn rpc_count(&self) -> u64 {
         self.all().map(|server| self.network().server_count(&server_name(server))).sum()
-    }
-
-    pub(super) fn check_at_most(&self, most: u64, count: u64, breach: Breach, what: &str) {
-        if most < count {
-            self.fail(breach, format!("at most {most} {what}"), format!("there were {count}"));
-        }
     }
 
     /// A random command of this length.
@@ -60,20 +52,19 @@ pub(crate) fn count(lab: &Lab) {
         cluster.fail(Breach::TOO_FEW_RPCS, "RPCs for the first election", "there were none");
     }
     let what = "RPCs for the first election, when there are no commands yet";
-    cluster.check_at_most(30, count, Breach::TOO_MANY_IDLE_RPCS, what);
+    cluster.check(check_at_most(30, count, Breach::TOO_MANY_IDLE_RPCS, what));
 
     let after_agreement = in_one_term(&cluster, || {
         let (before, after) = agree_on(&cluster, COMMANDS)?;
-        let most = (COMMANDS + 1 + 3) * 3;
         let what = "RPCs for eleven commands given at once";
-        cluster.check_at_most(most, after - before, Breach::TOO_MANY_RPCS, what);
+        cluster.check(r_replies::check_no_tight_loop(COMMANDS + 1, 3, after - before, what));
         Some(after)
     });
 
     cluster.sleep_ms(1000);
     let (count, what) =
         (cluster.rpc_count() - after_agreement, "RPCs in a second without commands");
-    cluster.check_at_most(3 * 20, count, Breach::TOO_MANY_IDLE_RPCS, what);
+    cluster.check(check_at_most(3 * 20, count, Breach::TOO_MANY_IDLE_RPCS, what));
 }
 
 /// Gives commands to the leader, and waits until `count` of them are committed. Returns the number

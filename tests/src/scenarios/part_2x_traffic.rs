@@ -27,7 +27,12 @@ pub(crate) fn silent_peer_costs_little(lab: &Lab) {
             cluster.sleep_ms(1000);
             let count = cluster.network().total_count() - before;
             let what = "RPCs in a second without commands";
-            cluster.check_at_most(CALLS_A_SECOND_MAX, count, Breach::TOO_MANY_IDLE_RPCS, what);
+            cluster.check(check_at_most(
+                CALLS_A_SECOND_MAX,
+                count,
+                Breach::TOO_MANY_IDLE_RPCS,
+                what,
+            ));
         }
     }
     cluster.network().set_long_delays(true);
@@ -76,18 +81,8 @@ pub(crate) fn conflict_costs_little(lab: &Lab) {
     let what = format!(
         "bytes of RPCs for a follower that lacks {MISSING} entries, and has {OWN} of its own"
     );
-    let too_much = cluster.checkers().look_up(|known| known.servers[lonely].sent_too_much);
-    if let Some((end, after)) = too_much.filter(|_| BYTES_MAX < bytes) {
-        cluster.fail(
-            Breach::SHORT_LOG_IGNORED,
-            format!("at most {BYTES_MAX} {what}"),
-            format!(
-                "there were {bytes}: its log ends at index {end}, and the leader continued after \
-                 index {after}"
-            ),
-        );
-    }
-    cluster.check_at_most(BYTES_MAX, bytes, Breach::CONFLICT_COSTS_TOO_MUCH, &what);
+    cluster
+        .check(cluster.checkers().look_up(|it| it.check_repair(lonely, BYTES_MAX, bytes, &what)));
     cluster.agree(SERVERS);
 }
 
@@ -96,8 +91,6 @@ pub(crate) fn deep_conflict(lab: &Lab) {
     const SERVERS: usize = 3;
     /// The follower has this many entries of one term, and the others have as many of another term.
     const ENTRIES: u64 = 200;
-    /// A leader that goes back one term at a time needs only a few steps.
-    const STEPS_MAX: u64 = ENTRIES / 4;
     let cluster = lab.cluster(SERVERS, Net::Reliable);
     cluster.one(&cluster.random_command(), SERVERS);
     let lonely = cluster.check_one_leader();
@@ -117,22 +110,8 @@ pub(crate) fn deep_conflict(lab: &Lab) {
     let wiretap = Wiretap::on(&cluster);
     cluster.connect(lonely);
     cluster.applies_within(lonely, last, Duration::from_secs(20));
-    // Only steps back count. A follower also refuses messages that have overtaken others.
     let sent = wiretap.requests(|it| it.to == lonely);
-    let (mut lowest, mut steps) = (u64::MAX, 0);
-    for prev in sent.iter().filter_map(|request| request.number("prev_log_index")) {
-        steps += u64::from(prev < lowest);
-        lowest = lowest.min(prev);
-    }
-    if STEPS_MAX < steps {
-        cluster.fail(
-            Breach::BACK_UP_TOO_SLOW,
-            format!(
-                "the leader to go back at most {STEPS_MAX} times for server {lonely}, which has \
-                 {ENTRIES} wrong entries of one term"
-            ),
-            format!("it went back {steps} times, down to index {lowest}"),
-        );
-    }
+    let tried: Vec<_> = sent.iter().filter_map(|it| it.number("prev_log_index")).collect();
+    cluster.check(b_backing_up::check_steps_back(lonely, ENTRIES, &tried));
     cluster.agree(SERVERS);
 }

@@ -82,13 +82,7 @@ pub(crate) fn silent_peer(lab: &Lab) {
             .iter()
             .filter_map(|server| cluster.state(*server))
             .find(|state| Some(state.term) != term);
-        if let Some(state) = disturbed {
-            cluster.fail(
-                Breach::PEER_DELAYS_OTHERS,
-                format!("server {leader} to lead while only server {silent} does not answer"),
-                format!("a server that does is in term {} by now", state.term),
-            );
-        }
+        cluster.check(s_structure::check_undisturbed(leader, silent, disturbed.map(|it| it.term)));
         // The leader is disconnected, too. The other three are a majority.
         cluster.disconnect(leader);
         cluster.one_with_retry(&command(2000 + steps), 3);
@@ -225,14 +219,9 @@ pub(crate) fn kill_ends_threads(lab: &Lab) {
     cluster.kill_all();
     for server in cluster.all() {
         let live_threads = || cluster.machine(server).map_or(0, |machine| machine.live_threads());
-        if !cluster.wait_until(LIMIT, 50, || live_threads() <= OWN) {
-            cluster.fail_after(
-                LIMIT,
-                Breach::THREADS_LEFT,
-                format!("all threads of server {server} to end in under {LIMIT:?} after `kill`"),
-                format!("{} of them still live", live_threads() - OWN),
-            );
-        }
+        cluster.wait_until(LIMIT, 50, || live_threads() <= OWN);
+        let live = live_threads().saturating_sub(OWN);
+        cluster.check(s_structure::check_threads_ended(server, live, LIMIT));
     }
     cluster.all().for_each(|server| cluster.crash(server));
 }

@@ -17,8 +17,6 @@ impl KvSetup {
 
 /// The number of operations in the speed tests.
 const SPEED_OPERATIONS: u32 = 1000;
-/// The maximum average time of an operation: a third of a heartbeat interval.
-const SPEED_LIMIT: Duration = Duration::from_micros(33_333);
 
 /// Goal: five clients append to one key over a network that loses messages. Each append is in the
 /// value once.
@@ -87,20 +85,12 @@ pub(super) fn check_speed(lab: &Lab, snapshot_above: Option<usize>) {
     let begin = Instant::now();
     (0..SPEED_OPERATIONS).for_each(|number| client.append("x", &marker(0, number)));
     let all = begin.elapsed();
-    let each = all / SPEED_OPERATIONS;
     // Under the virtual clock, a request and its reply take 10 ms on average.
     let travels = Duration::from_millis(if clock() == Some(Clock::Virtual) { 10 } else { 0 });
 
     let value = client.get("x");
     client.check_appends("x", &value, 0, SPEED_OPERATIONS);
-    if SPEED_LIMIT + travels < each {
-        cluster.fail_after(
-            all,
-            Breach::OPERATIONS_TOO_SLOW,
-            format!("at most {SPEED_LIMIT:?} an operation, a third of a heartbeat interval"),
-            format!("{SPEED_OPERATIONS} operations took {each:?} each"),
-        );
-    }
+    cluster.check(k_service::check_speed(SPEED_OPERATIONS, all, travels));
 }
 
 /// Five clients, and servers that all crash three times.

@@ -11,4 +11,4 @@ mod workload;
 pub(crate) use background::Background;
 pub(crate) use client::Client;
 pub(crate) use cluster::{Keys, KvCluster, KvSetup};
-pub(crate) use workload::{join_all, marker, markers};
+pub(crate) use workload::join_all;

@@ -8,6 +8,7 @@ use labrt::thread::{self, JoinHandle};
 use super::client::Client;
 use super::cluster::{Keys, KvCluster, KvSetup};
 use crate::cluster::Flag;
+use crate::rules::k_service::marker;
 
 impl KvSetup {
     /// Five seconds of operations with the faults of this setup, and the checks after them.
@@ -149,13 +150,4 @@ fn work_on_random_keys(
         }
     }
     writes
-}
-
-/// The text of write number `number` of client `me`.
-pub(crate) fn marker(me: u32, number: u32) -> String {
-    format!("x {me} {number} y")
-}
-
-pub(crate) fn markers(value: &str) -> impl Iterator<Item = &str> {
-    value.split_inclusive(" y").filter(|part| part.starts_with("x "))
 }
