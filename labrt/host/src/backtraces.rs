@@ -110,9 +110,13 @@ pub(crate) fn lab_caller(addresses: &[usize]) -> Option<LabFrame> {
 }
 
 /// Calls `f` with the function at this return address, and with each function inlined there,
-/// innermost first.
+/// innermost first. Skips shared libraries: they have no lab code, and it takes a second to unpack
+/// the debug information that gdb installs for libc.
 pub(crate) fn each_symbol(address: usize, f: impl FnMut(&Symbol)) {
-    backtrace::resolve(address as *mut c_void, f);
+    const PROGRAM_BYTES_MAX: usize = 1 << 30;
+    if address.abs_diff(capture as *const () as usize) < PROGRAM_BYTES_MAX {
+        backtrace::resolve(address as *mut c_void, f);
+    }
 }
 
 /// One frame a line. Equal neighbours become one line, and a long backtrace loses its middle.
@@ -242,6 +246,19 @@ mod tests {
         {
             assert!(is_lab_code(file), "{file} is lab code");
         }
+    }
+
+    /// An emulator may put the libraries next to the program.
+    #[cfg(all(target_os = "linux", target_env = "gnu", target_arch = "x86_64"))]
+    #[test]
+    fn only_functions_of_the_program_are_looked_up() {
+        let is_looked_up = |function: *const ()| {
+            let mut has_symbol = false;
+            each_symbol(function as usize + 1, |_| has_symbol = true);
+            has_symbol
+        };
+        assert!(is_looked_up(in_lines as *const ()), "it is in the program");
+        assert!(!is_looked_up(libc::getppid as *const ()), "it is in a shared library");
     }
 
     #[test]
