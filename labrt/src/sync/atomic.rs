@@ -7,14 +7,20 @@
 use std::fmt;
 use std::panic::Location;
 
-use labrt_host::dispatch;
+use labrt_host::{dispatch, point};
 
 pub use std::sync::atomic::{Ordering, fence};
 
-/// The beginning of each operation.
-#[track_caller]
-fn point() {
-    labrt_host::point(Location::caller());
+/// Defines methods that are a scheduling point, followed by std's method of the same name.
+macro_rules! operations {
+    ($($(#[$doc:meta])* $method:ident($($argument:ident: $type:ty),*) $(-> $result:ty)?;)*) => {$(
+        $(#[$doc])*
+        #[track_caller]
+        pub fn $method(&self, $($argument: $type),*) $(-> $result)? {
+            point(Location::caller());
+            self.0.$method($($argument),*)
+        }
+    )*};
 }
 
 macro_rules! atomic {
@@ -29,39 +35,27 @@ macro_rules! atomic {
                 Self(std::sync::atomic::$name::new(value))
             }
 
-            /// Returns the value.
-            #[track_caller]
-            pub fn load(&self, order: Ordering) -> $value {
-                point();
-                self.0.load(order)
-            }
-
-            /// Replaces the value.
-            #[track_caller]
-            pub fn store(&self, value: $value, order: Ordering) {
-                point();
-                self.0.store(value, order);
-            }
-
-            /// Replaces the value and returns the old one.
-            #[track_caller]
-            pub fn swap(&self, value: $value, order: Ordering) -> $value {
-                point();
-                self.0.swap(value, order)
-            }
-
-            /// Replaces the value if it is `expected`. Returns the old value, in `Ok` if it was
-            /// `expected`.
-            #[track_caller]
-            pub fn compare_exchange(
-                &self,
-                expected: $value,
-                value: $value,
-                success: Ordering,
-                failure: Ordering,
-            ) -> Result<$value, $value> {
-                point();
-                self.0.compare_exchange(expected, value, success, failure)
+            operations! {
+                /// Returns the value.
+                load(order: Ordering) -> $value;
+                /// Replaces the value.
+                store(value: $value, order: Ordering);
+                /// Replaces the value and returns the old one.
+                swap(value: $value, order: Ordering) -> $value;
+                /// Replaces the value if it is `expected`. Returns the old value, in `Ok` if it was
+                /// `expected`.
+                compare_exchange(
+                    expected: $value, value: $value, success: Ordering, failure: Ordering
+                ) -> Result<$value, $value>;
+                /// Replaces the value with the result of `f`, in one operation. Returns the old
+                /// value, in `Err` if `f` returned `None`.
+                fetch_update(
+                    set_order: Ordering, fetch_order: Ordering, f: impl FnMut($value) -> Option<$value>
+                ) -> Result<$value, $value>;
+                $(
+                    #[doc = concat!("Like std's `", stringify!($extra), "`. Returns the old value.")]
+                    $extra(value: $value, order: Ordering) -> $value;
+                )*
             }
 
             /// Like `compare_exchange`, but under the real clock it may fail without a reason.
@@ -73,35 +67,13 @@ macro_rules! atomic {
                 success: Ordering,
                 failure: Ordering,
             ) -> Result<$value, $value> {
-                point();
+                point(Location::caller());
                 match dispatch::engine() {
                     // The hardware may fail without a reason, and the seed cannot decide that.
                     Some(_) => self.0.compare_exchange(expected, value, success, failure),
                     None => self.0.compare_exchange_weak(expected, value, success, failure),
                 }
             }
-
-            /// Replaces the value with the result of `f`, in one operation. Returns the old value,
-            /// in `Err` if `f` returned `None`.
-            #[track_caller]
-            pub fn fetch_update(
-                &self,
-                set_order: Ordering,
-                fetch_order: Ordering,
-                f: impl FnMut($value) -> Option<$value>,
-            ) -> Result<$value, $value> {
-                point();
-                self.0.fetch_update(set_order, fetch_order, f)
-            }
-
-            $(
-                #[doc = concat!("Like std's `", stringify!($extra), "`. Returns the old value.")]
-                #[track_caller]
-                pub fn $extra(&self, value: $value, order: Ordering) -> $value {
-                    point();
-                    self.0.$extra(value, order)
-                }
-            )*
 
             /// The value, without an operation: `&mut self` proves that no other thread can use it.
             pub fn get_mut(&mut self) -> &mut $value {
