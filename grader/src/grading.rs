@@ -354,11 +354,7 @@ fn wrong_at(path: &Path, text: &str, offset: usize, what: String, fact: &str) ->
 
 /// The listed name that is most similar to a misspelt one.
 fn nearest<'a>(name: &str, listed: &'a [String]) -> Option<&'a str> {
-    let shared = |other: &str| {
-        let front = name.bytes().zip(other.bytes()).take_while(|(a, b)| a == b).count();
-        let back = name.bytes().rev().zip(other.bytes().rev()).take_while(|(a, b)| a == b).count();
-        front.max(back)
-    };
-    let best = listed.iter().max_by_key(|other| shared(other))?;
-    (name.len() / 2 <= shared(best)).then_some(best.as_str())
+    let distance = |other: &str| strsim::levenshtein(name, other);
+    let nearest = listed.iter().map(String::as_str).min_by_key(|other| distance(other));
+    nearest.filter(|other| distance(other) <= name.len() / 2)
 }

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::sync::Mutex;
 use std::time::Duration;
 
 use lab_record::Clock;
+use parking_lot::Mutex;
 use rand::seq::IndexedRandom;
 
 use super::submission::Submission;
@@ -15,7 +15,6 @@ use crate::interrupt::interrupted;
 use crate::print::remark;
 use crate::run::pool::{in_parallel, run_all};
 use crate::run::report::RunReport;
-use crate::run::resources::lock;
 use crate::run::verdict::Verdict;
 use crate::run::workshop::{Purpose, Workshop};
 use crate::source::plan::{Plan, Run};
@@ -63,7 +62,7 @@ fn run_under(
     let left_out = Mutex::new(BTreeSet::new());
     let is_needed = |task: &Task| {
         task.purpose == Purpose::Control
-            || !lock(&left_out).contains(&(task.submission, task.run.clone()))
+            || !left_out.lock().contains(&(task.submission, task.run.clone()))
     };
     run_all(
         plan.widths.of(clock),
@@ -99,7 +98,7 @@ fn run_under(
             progress.expect(virtual_count, real_time);
             for run in needless {
                 progress.drop_planned();
-                lock(&left_out).insert((task.submission, run));
+                left_out.lock().insert((task.submission, run));
             }
             let so_far = match submission.open.first() {
                 None => "",

@@ -1,11 +1,11 @@
 //! The pool of workers that does all runs, and repeats undecided ones.
 
-use std::sync::Mutex;
 use std::sync::mpsc::sync_channel;
+
+use parking_lot::Mutex;
 
 use crate::error::GradeError;
 use crate::interrupt::interrupted;
-use crate::run::resources::lock;
 use crate::run::supervise::again_while_refused;
 use crate::source::plan::default_widths;
 
@@ -47,7 +47,7 @@ pub(crate) fn in_parallel<T: Send, R: Send>(
     mut take: impl FnMut(R) -> bool,
 ) -> Result<(), GradeError> {
     let tasks = Mutex::new(Some(tasks));
-    let next = || lock(&tasks).as_mut().filter(|_| !interrupted()).and_then(Iterator::next);
+    let next = || tasks.lock().as_mut().filter(|_| !interrupted()).and_then(Iterator::next);
     // A worker waits until somebody takes its result. So it stops soon after the last one that is
     // taken.
     let (results, inbox) = sync_channel(0);
@@ -69,7 +69,7 @@ pub(crate) fn in_parallel<T: Send, R: Send>(
         drop(results);
         for result in inbox {
             if !take(result) {
-                *lock(&tasks) = None;
+                *tasks.lock() = None;
             }
         }
         Ok(())

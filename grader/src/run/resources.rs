@@ -5,8 +5,10 @@
 //! mostly unused. Without `/proc` the grader measures nothing, and only limits time and output.
 
 use std::collections::{HashMap, HashSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
 
 use crate::sandbox::{families, processes};
 
@@ -46,7 +48,7 @@ impl Watch {
     /// The measurements of the process with this number and of its group, from now on.
     pub(crate) fn watch(&self, group: u32) -> Arc<Mutex<Usage>> {
         let used = Arc::new(Mutex::default());
-        lock(&self.0).insert(group, used.clone());
+        self.0.lock().insert(group, used.clone());
         used
     }
 }
@@ -55,7 +57,7 @@ fn look(watched: &Weak<Mutex<Groups>>) {
     let mut seen_before = HashSet::new();
     while let Some(groups) = watched.upgrade() {
         let began = Instant::now();
-        let mut groups = lock(&groups);
+        let mut groups = groups.lock();
         groups.retain(|_, used| 1 < Arc::strong_count(used));
         if !groups.is_empty() {
             seen_before = look_once(&groups, &seen_before);
@@ -76,7 +78,7 @@ fn look_once(groups: &Groups, seen_before: &HashSet<u32>) -> HashSet<u32> {
         let members = || all.iter().filter(|stat| family.contains(&stat.process));
         let ticks: u64 = members().map(|stat| stat.cpu_ticks).sum();
         let stayed = members().filter(|stat| seen_before.contains(&stat.process)).count();
-        let mut used = lock(used);
+        let mut used = used.lock();
         used.memory_bytes = members().map(|stat| stat.resident_pages).sum::<u64>() * page_bytes;
         used.memory_bytes_max = used.memory_bytes_max.max(used.memory_bytes);
         // The total can shrink: when a process ends and its parent does not wait for it, its time
@@ -102,9 +104,4 @@ pub(crate) fn waited_for_a_core(process: u32) -> Option<Duration> {
         schedstat.split_whitespace().nth(1)?.parse::<u64>().ok()
     });
     waits.map(Duration::from_nanos).max()
-}
-
-/// Locks `mutex`, also after a panic of another thread.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

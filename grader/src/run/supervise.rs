@@ -2,14 +2,15 @@
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::ExitStatus;
+use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
-use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use lab_record::{MissedLimit, RECORD_BYTES_MAX};
+use parking_lot::Mutex;
 
 use crate::interrupt::interrupted;
-use crate::run::resources::{Usage, Watch, lock, waited_for_a_core};
+use crate::run::resources::{Usage, Watch, waited_for_a_core};
 use crate::sandbox::{Cell, Job, JobGroup, Limits, Pipes, Sandbox};
 
 /// The time between two checks of the limits.
@@ -154,7 +155,7 @@ impl Process {
         std::thread::Builder::new().spawn(move || {
             let mut buffer = [0; 16 * 1024];
             while let Ok(byte_count @ 1..) = printed.read(&mut buffer) {
-                lock(&to).push(&buffer[..byte_count]);
+                to.lock().push(&buffer[..byte_count]);
             }
             drop(is_open); // `lines` ends when both pipes have ended
         })?;
@@ -162,16 +163,16 @@ impl Process {
     }
 
     pub(super) fn now(&self) -> RunStart {
-        RunStart { at: Instant::now(), cpu: self.cpu(), printed: lock(&self.output).byte_count }
+        RunStart { at: Instant::now(), cpu: self.cpu(), printed: self.output.lock().byte_count }
     }
 
     pub(super) fn cpu(&self) -> Duration {
         let counted = self.cell.cgroup.as_ref().and_then(JobGroup::cpu);
-        counted.unwrap_or_else(|| lock(&self.used).cpu)
+        counted.unwrap_or_else(|| self.used.lock().cpu)
     }
 
     pub(super) fn memory_bytes(&self) -> u64 {
-        lock(&self.used).memory_bytes
+        self.used.lock().memory_bytes
     }
 
     /// The limit that the run has reached, if there is one.
@@ -187,7 +188,7 @@ impl Process {
             return Some(Limit::Memory { limit_bytes, bytes });
         }
         let limit_bytes = limits.output_bytes;
-        if limit_bytes < lock(&self.output).byte_count - since.printed {
+        if limit_bytes < self.output.lock().byte_count - since.printed {
             return Some(Limit::Output { limit_bytes });
         }
         (limits.wall < since.at.elapsed()).then(|| {
@@ -251,7 +252,7 @@ pub(crate) fn supervise(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Resul
     let followed = process.follow(job, &since, &mut record);
 
     let Process { mut cell, lines, output, used, .. } = process;
-    let mut used = *lock(&used);
+    let mut used = *used.lock();
     used.processes_max = used.processes_max.saturating_sub(cell.processes());
     let status = cell.end();
     let has_no_memory_left = cell.cgroup.as_ref().is_some_and(JobGroup::ran_out_of_memory);
@@ -281,7 +282,7 @@ pub(crate) fn supervise(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Resul
         }
         None => RunEnd::ByItself(status?),
     };
-    let output = std::mem::take(&mut *lock(&output));
+    let output = std::mem::take(&mut *output.lock());
     Ok(EndedRun { end, record, output, wall, used })
 }
 

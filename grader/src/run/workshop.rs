@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
-use std::sync::Mutex;
 use std::time::Duration;
 
 use lab_record::{Clock, Order, VARIABLE};
+use parking_lot::Mutex;
 use rustix::process::{Resource, Rlimit, setrlimit};
 use tempfile::TempDir;
 
@@ -15,7 +15,7 @@ use crate::files::set_mode;
 use crate::grading::RunLimits;
 use crate::interrupt::interrupted;
 use crate::run::report::RunReport;
-use crate::run::resources::{Watch, lock};
+use crate::run::resources::Watch;
 use crate::run::series::Series;
 use crate::run::supervise::{EndedRun, Output, Process, again_while_refused, supervise};
 use crate::run::verdict::{judge, not_started};
@@ -105,12 +105,12 @@ impl Workshop {
     /// run left no record.
     fn make_in_series(&self, battery: &Path, run: &Run, purpose: Purpose) -> Option<FinishedRun> {
         let order = order(run, purpose);
-        let waiting = lock(&self.idle).pop();
+        let waiting = self.idle.lock().pop();
         let waiting = waiting.filter(|series| series.battery == battery);
         let mut series = waiting.or_else(|| self.new_series(battery).ok())?;
         let ended = series.run(&order)?;
-        *lock(&self.cpu).entry(Some(order.clock)).or_default() += ended.used.cpu;
-        lock(&self.idle).push(series);
+        *self.cpu.lock().entry(Some(order.clock)).or_default() += ended.used.cpu;
+        self.idle.lock().push(series);
         finished(run, &order, ended)
     }
 
@@ -155,13 +155,13 @@ impl Workshop {
     /// Does a run under this clock, or a build, as [`supervise`] does.
     pub(crate) fn supervise(&self, job: &Job, clock: Option<Clock>) -> io::Result<EndedRun> {
         let ended = supervise(job, self.sandbox, &self.watch)?;
-        *lock(&self.cpu).entry(clock).or_default() += ended.used.cpu;
+        *self.cpu.lock().entry(clock).or_default() += ended.used.cpu;
         Ok(ended)
     }
 
     /// The CPU time of all runs under this clock so far; of all builds if it is `None`.
     pub(crate) fn cpu_of(&self, clock: Option<Clock>) -> Duration {
-        lock(&self.cpu).get(&clock).copied().unwrap_or_default()
+        self.cpu.lock().get(&clock).copied().unwrap_or_default()
     }
 }
 
