@@ -8,14 +8,7 @@ use labrpc::ClientEnd;
 use labrt::channel::Sender;
 
 /// The submission that the battery tests. It has functions instead of types, so the harness and the
-/// scenarios are compiled only once for all submissions.
-///
-/// ```no_run
-/// # fn main_of<Raft, KvServer, Clerk>() -> std::process::ExitCode
-/// # where Raft: labapi::Raft, KvServer: labapi::KvServer, Clerk: labapi::KvClerk {
-/// lab_tests::main(lab_tests::Submission::of::<Raft>().with_kv::<KvServer, Clerk>())
-/// # }
-/// ```
+/// scenarios are compiled only once for all submissions. `tests/tests/battery.rs` makes one.
 #[derive(Clone, Copy)]
 pub struct Submission {
     pub(super) make_raft: MakeRaft,

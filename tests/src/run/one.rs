@@ -40,15 +40,6 @@ pub struct TestRun {
 }
 
 /// Runs `test` against `submission`, as `config` says.
-///
-/// ```no_run
-/// # fn check<Raft: labapi::Raft>() {
-/// use lab_tests::{Submission, TESTS, Verdict, run_test};
-/// let config = labrt_host::RunConfig::virtual_time(7);
-/// let run = run_test(&TESTS[0], Submission::of::<Raft>(), &config);
-/// assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
-/// # }
-/// ```
 pub fn run_test(test: &Test, submission: Submission, config: &RunConfig) -> TestRun {
     run_recorded(test, submission, config, None)
 }
