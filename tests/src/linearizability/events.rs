@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::history::{KvInput, Operation};
+use super::history::{Action, Operation};
 
 /// A place in a list.
 pub(super) type Entry = u32;
@@ -42,7 +42,7 @@ impl Events {
     pub(super) fn new(operations: &[&Operation]) -> Self {
         let mut events: Vec<(Duration, bool, usize)> = Vec::with_capacity(2 * operations.len());
         for (number, operation) in operations.iter().enumerate() {
-            if operation.returned.is_some() || !matches!(operation.input, KvInput::Get { .. }) {
+            if operation.returned.is_some() || operation.input.action != Action::Get {
                 events.push((operation.call, false, number));
                 events.extend(operation.returned.map(|returned| (returned, true, number)));
             }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lab_picture::{Fit, micros};
 
-use super::history::{KvInput, Operation};
+use super::history::{Action, Operation};
 
 /// Why no order explains the operations of one key.
 ///
@@ -47,10 +47,10 @@ impl Evidence {
         let value_after = |order: &Vec<usize>| {
             let mut now = String::new();
             for number in order {
-                match &operations[*number].input {
-                    KvInput::Get { .. } => {}
-                    KvInput::Put { value, .. } => now.clone_from(value),
-                    KvInput::Append { value, .. } => now.push_str(value),
+                match &operations[*number].input.action {
+                    Action::Get => {}
+                    Action::Put(value) => now.clone_from(value),
+                    Action::Append(value) => now.push_str(value),
                 }
             }
             now
@@ -106,11 +106,11 @@ impl Evidence {
 fn describe(operation: &Operation) -> String {
     // Values grow at their end, so the end is shown.
     let shown = |value: &str| quoted(value, value.len());
-    match (&operation.input, operation.read()) {
-        (KvInput::Get { .. }, Some(value)) => format!("get -> {}", shown(value)),
-        (KvInput::Get { .. }, None) => "get".to_owned(),
-        (KvInput::Put { value, .. }, _) => format!("put {}", shown(value)),
-        (KvInput::Append { value, .. }, _) => format!("append {}", shown(value)),
+    match (&operation.input.action, operation.read()) {
+        (Action::Get, Some(value)) => format!("get -> {}", shown(value)),
+        (Action::Get, None) => "get".to_owned(),
+        (Action::Put(value), _) => format!("put {}", shown(value)),
+        (Action::Append(value), _) => format!("append {}", shown(value)),
     }
 }
 

@@ -4,42 +4,39 @@ use std::time::Duration;
 
 /// A request of a clerk.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum KvInput {
-    /// Reads the value of a key. A key without a value reads as the empty string.
-    Get {
-        /// The key.
-        key: String,
-    },
-    /// Replaces the value of a key.
-    Put {
-        /// The key.
-        key: String,
-        /// Its new value.
-        value: String,
-    },
-    /// Appends to the value of a key.
-    Append {
-        /// The key.
-        key: String,
-        /// The bytes to add.
-        value: String,
-    },
+pub struct KvInput {
+    /// Operations on different keys do not affect each other. So the search checks each key alone,
+    /// which makes long histories possible (P-compositionality).
+    pub key: String,
+    /// What the clerk does with the value of the key.
+    pub action: Action,
+}
+
+/// The kinds of requests.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Reads the value. A key without a value reads as the empty string.
+    Get,
+    /// Replaces the value with this one.
+    Put(String),
+    /// Appends these bytes to the value.
+    Append(String),
 }
 
 impl KvInput {
     /// A get.
     pub fn get(key: impl Into<String>) -> Self {
-        Self::Get { key: key.into() }
+        Self { key: key.into(), action: Action::Get }
     }
 
     /// A put.
     pub fn put(key: impl Into<String>, value: impl Into<String>) -> Self {
-        Self::Put { key: key.into(), value: value.into() }
+        Self { key: key.into(), action: Action::Put(value.into()) }
     }
 
     /// An append.
     pub fn append(key: impl Into<String>, value: impl Into<String>) -> Self {
-        Self::Append { key: key.into(), value: value.into() }
+        Self { key: key.into(), action: Action::Append(value.into()) }
     }
 }
 
@@ -63,7 +60,7 @@ pub struct Operation {
 impl Operation {
     /// The value that it has read, if it is a get that returned with one.
     pub(super) fn read(&self) -> Option<&str> {
-        let is_get = matches!(self.input, KvInput::Get { .. });
+        let is_get = self.input.action == Action::Get;
         self.output.as_deref().filter(|_| is_get && self.returned.is_some())
     }
 }

@@ -3,22 +3,15 @@
 
 use std::collections::HashSet;
 
-use super::history::{KvInput, Operation};
+use super::history::{Action, KvInput, Operation};
 
 impl KvInput {
-    /// The key of the operation. Operations on different keys do not affect each other. So the
-    /// search checks each key alone, which makes long histories possible (P-compositionality).
-    pub(super) fn key(&self) -> &str {
-        let (Self::Get { key } | Self::Put { key, .. } | Self::Append { key, .. }) = self;
-        key
-    }
-
     /// Whether a later get can read `answer` if this operation is done in this state, and no
     /// operation in between [`starts`](Self::starts) the answer. Appended bytes stay at the same
     /// place in every later value, until the next put.
     pub(super) fn keeps_to(&self, state: KvState, answer: &str) -> bool {
-        match self {
-            Self::Append { value, .. } => {
+        match &self.action {
+            Action::Append(value) => {
                 let rest = answer.as_bytes().get(state.bytes..);
                 rest.is_some_and(|rest| rest.starts_with(value.as_bytes()))
             }
@@ -28,7 +21,7 @@ impl KvInput {
 
     /// Whether a later get can read `answer` after this operation, whatever the value was before.
     pub(super) fn starts(&self, answer: &str) -> bool {
-        matches!(self, Self::Put { value, .. } if answer.starts_with(value.as_str()))
+        matches!(&self.action, Action::Put(value) if answer.starts_with(value.as_str()))
     }
 }
 
@@ -62,10 +55,10 @@ pub(super) fn prepare(operations: &[&Operation]) -> Vec<Step> {
         start = value;
         of_start
     };
-    let steps = operations.iter().map(|operation| match &operation.input {
-        KvInput::Get { .. } => Step::Get(operation.read().map(&mut hash)),
-        KvInput::Put { value, .. } => Step::Put(KvState::of(value)),
-        KvInput::Append { value, .. } => Step::Append(value.clone()),
+    let steps = operations.iter().map(|operation| match &operation.input.action {
+        Action::Get => Step::Get(operation.read().map(&mut hash)),
+        Action::Put(value) => Step::Put(KvState::of(value)),
+        Action::Append(value) => Step::Append(value.clone()),
     });
     steps.collect()
 }

@@ -18,5 +18,5 @@ mod search;
 mod visited;
 
 pub use evidence::Evidence;
-pub use history::{History, KvInput, Operation};
+pub use history::{Action, History, KvInput, Operation};
 pub use rounds::{Budget, Conclusion, check};

@@ -52,7 +52,7 @@ pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
     let mut room = budget.states;
     let mut by_key: LiteMap<&str, OfKey<'_>> = LiteMap::new();
     for operation in operations {
-        by_key.entry(operation.input.key()).or_default().push(operation);
+        by_key.entry(&operation.input.key).or_default().push(operation);
     }
     let (keys, mut steps) = (by_key.len(), 0);
     let searches = by_key.into_iter();

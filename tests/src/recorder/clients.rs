@@ -4,21 +4,18 @@ use lab_picture::Kind;
 use labrpc_host::Message;
 
 use super::story::Story;
-use crate::linearizability::KvInput;
+use crate::linearizability::{Action, KvInput};
 
 /// Shows at most this many characters of a value. It grows at its end, so the end is shown.
 const VALUE_CHARS_MAX: usize = 12;
 
 impl Story {
     pub(crate) fn operation_called(&mut self, client: usize, input: &KvInput) {
-        let words = match input {
-            KvInput::Get { key } => format!("client {client}: get {key}"),
-            KvInput::Put { key, value } => {
-                format!("client {client}: put {key} = {}", end_of(value))
-            }
-            KvInput::Append { key, value } => {
-                format!("client {client}: append {key} + {}", end_of(value))
-            }
+        let KvInput { key, action } = input;
+        let words = match action {
+            Action::Get => format!("client {client}: get {key}"),
+            Action::Put(value) => format!("client {client}: put {key} = {}", end_of(value)),
+            Action::Append(value) => format!("client {client}: append {key} + {}", end_of(value)),
         };
         let others = self.others();
         let place = self.push(others, words, Kind::Step);

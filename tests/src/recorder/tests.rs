@@ -77,7 +77,7 @@ fn told() -> Story {
     story.applied(1, 4, b"a");
     story.applied(1, 5, b"b");
     story.push(1, "heartbeat", Kind::Quiet);
-    story.operation_called(2, &KvInput::Get { key: "k".to_owned() });
+    story.operation_called(2, &KvInput::get("k"));
     story.operation_returned(2, Some("v"));
     story
 }

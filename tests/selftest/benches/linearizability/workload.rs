@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_tests::linearizability::{KvInput, Operation};
+use lab_tests::linearizability::{Action, KvInput, Operation};
 use rand::rngs::ChaCha8Rng;
 use rand::{Rng, RngExt, SeedableRng};
 
@@ -116,11 +116,11 @@ impl Workload {
 }
 
 fn serve(input: &KvInput, values: &mut [String]) -> String {
-    let value = |key: &String| -> usize { key.parse().expect("keys are numbers") };
-    match input {
-        KvInput::Get { key } => return values[value(key)].clone(),
-        KvInput::Put { key, value: new } => values[value(key)].clone_from(new),
-        KvInput::Append { key, value: added } => values[value(key)].push_str(added),
+    let value = &mut values[input.key.parse::<usize>().expect("keys are numbers")];
+    match &input.action {
+        Action::Get => return value.clone(),
+        Action::Put(new) => value.clone_from(new),
+        Action::Append(added) => value.push_str(added),
     }
     String::new()
 }
@@ -129,12 +129,12 @@ fn serve(input: &KvInput, values: &mut [String]) -> String {
 /// `None` unless it is a get and that append had returned before the get was called.
 fn stale_read(operations: &[Operation], number: usize) -> Option<(usize, String)> {
     let get = &operations[number];
-    let KvInput::Get { .. } = &get.input else { return None };
+    let Action::Get = &get.input.action else { return None };
     let read = get.output.as_ref().filter(|read| 1 < read.matches('x').count())?;
     let before = &read[..read.rfind('x')?];
     let missed = operations.iter().any(|operation| {
         let returned = operation.returned.is_some_and(|returned| returned < get.call);
-        matches!(&operation.input, KvInput::Append { value, .. } if *value == read[before.len()..])
+        matches!(&operation.input.action, Action::Append(value) if *value == read[before.len()..])
             && returned
     });
     missed.then(|| (number, before.to_owned()))

@@ -8,7 +8,7 @@ use labrt_host::{Machine, now};
 use rand::seq::SliceRandom;
 
 use super::cluster::KvCluster;
-use crate::linearizability::KvInput;
+use crate::linearizability::{Action, KvInput};
 use crate::messages::server_name;
 
 /// A client of the service. It records each operation, and waits until it has finished.
@@ -77,17 +77,12 @@ impl Client {
         self.cluster.referee().tell(|story| story.operation_called(self.number, &asked));
         let number = kv.history.lock().call(self.number, asked.clone(), now());
         let answer = self.machine.call("operation", move || {
-            let read = match &asked {
-                KvInput::Get { key } => Some(clerk.get(key)),
-                KvInput::Put { key, value } => {
-                    clerk.put(key, value);
-                    None
-                }
-                KvInput::Append { key, value } => {
-                    clerk.append(key, value);
-                    None
-                }
-            };
+            let mut read = None;
+            match &asked.action {
+                Action::Get => read = Some(clerk.get(&asked.key)),
+                Action::Put(value) => clerk.put(&asked.key, value),
+                Action::Append(value) => clerk.append(&asked.key, value),
+            }
             (clerk, read)
         });
         let (clerk, read) = answer.expect("nobody crashes a client");

@@ -1,6 +1,6 @@
 //! Linearizability by its definition: tries every order of every choice of operations.
 
-use lab_tests::linearizability::{KvInput, Operation};
+use lab_tests::linearizability::{Action, KvInput, Operation};
 
 /// One copy of the service. It has all keys, so that the tests also check that the checker may treat
 /// each key alone.
@@ -10,16 +10,17 @@ struct Kv(std::collections::BTreeMap<String, String>);
 impl Kv {
     /// Applies an operation, and returns whether the answer is the one that the client got.
     fn does(&mut self, input: &KvInput, output: Option<&String>) -> bool {
-        match input {
-            KvInput::Get { key } => {
+        let KvInput { key, action } = input;
+        match action {
+            Action::Get => {
                 let value = self.0.get(key).cloned().unwrap_or_default();
                 output.is_none_or(|output| *output == value)
             }
-            KvInput::Put { key, value } => {
+            Action::Put(value) => {
                 self.0.insert(key.clone(), value.clone());
                 true
             }
-            KvInput::Append { key, value } => {
+            Action::Append(value) => {
                 self.0.entry(key.clone()).or_default().push_str(value);
                 true
             }

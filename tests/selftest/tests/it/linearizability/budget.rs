@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_tests::linearizability::{Budget, Conclusion, KvInput, Operation, check};
+use lab_tests::linearizability::{Action, Budget, Conclusion, KvInput, Operation, check};
 use labrt_host::{Limits, RunConfig};
 
 /// Concurrent puts, then a get of a value that no client wrote. Each put writes the beginning of that
@@ -92,9 +92,8 @@ fn a_violation_on_an_easy_key_is_found_while_a_hard_one_waits() {
 
     let of_key = |key: &str| -> Vec<Operation> {
         let operations = history.iter();
-        let of_key = operations.filter(|operation| match &operation.input {
-            KvInput::Get { key: its } | KvInput::Put { key: its, .. } => its == key,
-            KvInput::Append { .. } => false,
+        let of_key = operations.filter(|Operation { input, .. }| {
+            input.key == key && !matches!(input.action, Action::Append(_))
         });
         of_key.cloned().collect()
     };

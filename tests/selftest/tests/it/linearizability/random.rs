@@ -77,11 +77,7 @@ fn the_checker_agrees_with_brute_force() {
 fn explains(evidence: &Evidence, operations: &[Operation]) -> Result<(), TestCaseError> {
     let end = evidence.operations[evidence.blocked].to.expect("the blocked operation returned");
     let end = Duration::from_micros(end);
-    let of_key = |operation: &&Operation| match &operation.input {
-        KvInput::Get { key } | KvInput::Put { key, .. } | KvInput::Append { key, .. } => {
-            *key == evidence.key
-        }
-    };
+    let of_key = |operation: &&Operation| operation.input.key == evidence.key;
     let known: Vec<_> =
         operations.iter().filter(of_key).filter(|operation| operation.call <= end).collect();
     prop_assert_eq!(known.len(), evidence.operations.len());
