@@ -18,13 +18,6 @@ const ATTEMPT_LIMIT: Duration = Duration::from_secs(2);
 const OTHERS_LIMIT: Duration = Duration::from_millis(20);
 const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Wait {
-    Patiently,
-    /// While no server is in another term.
-    WhileTermIs(u64),
-}
-
 impl Cluster {
     pub(crate) fn committed(&self, index: u64) -> Committed {
         self.applied().committed(index)
@@ -309,12 +302,14 @@ impl Cluster {
     }
 
     /// Waits until at least `expected` servers have applied `index`, and returns the command there.
-    /// Returns `None` if another term ended the wait.
-    pub(crate) fn wait(&self, index: u64, expected: usize, wait: Wait) -> Option<Command> {
-        let is_over = || match wait {
-            Wait::Patiently => false,
-            Wait::WhileTermIs(term) => self.has_left_term(term),
-        };
+    /// If `in_term` names a term, the wait ends with `None` when a server is in another one.
+    pub(crate) fn wait(
+        &self,
+        index: u64,
+        expected: usize,
+        in_term: Option<u64>,
+    ) -> Option<Command> {
+        let is_over = || in_term.is_some_and(|term| self.has_left_term(term));
         let is_applied = || expected <= self.committed(index).servers.len();
         if !self.wait_until(WAIT_LIMIT, 20, || is_applied() || is_over()) {
             let (breach, seen) = self.cause_of(Breach::NOT_APPLIED_BY_ALL, index, self.positions());

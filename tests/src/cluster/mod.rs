@@ -31,7 +31,6 @@ mod stored;
 mod submission;
 mod wiretap;
 
-pub(crate) use agreement::Wait;
 pub(crate) use aim::{discard, drop_all};
 pub(crate) use applied::{Command, Committed};
 pub(crate) use calls::command;

@@ -139,7 +139,7 @@ fn start_together(cluster: &Cluster, given: &[Command]) -> Option<Vec<Command>> 
         return None;
     }
     let started = started.into_iter().flatten().filter(|started| started.term == term);
-    started.map(|it| cluster.wait(it.index, 3, Wait::WhileTermIs(term))).collect()
+    started.map(|it| cluster.wait(it.index, 3, Some(term))).collect()
 }
 
 /// Goal: when a disconnected leader returns, the entries that it accepted are replaced.

@@ -91,7 +91,7 @@ fn agree_on(cluster: &Cluster, count: u64) -> Option<(u64, u64)> {
         given.push(random);
     }
     for (index, expected) in (first.index + 1..=first.index + count).zip(&given) {
-        let got = cluster.wait(index, 3, Wait::WhileTermIs(first.term))?;
+        let got = cluster.wait(index, 3, Some(first.term))?;
         if got != *expected {
             cluster.fail(
                 Breach::COMMAND_LOST,

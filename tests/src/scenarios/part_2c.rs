@@ -24,7 +24,7 @@ pub(crate) fn persist1(lab: &Lab) {
     cluster.one_with_retry(&command(14), 2);
     cluster.restart(leader);
     // The server must catch up before another one is disconnected.
-    cluster.wait(4, 3, Wait::Patiently);
+    cluster.wait(4, 3, None);
 
     let follower = cluster.after(cluster.check_one_leader(), 1);
     cluster.disconnect(follower);

@@ -66,7 +66,7 @@ fn churn(cluster: &Cluster) {
 
     let last = cluster.agree(5);
     let log: HashSet<Command> =
-        (1..=last).filter_map(|index| cluster.wait(index, 5, Wait::Patiently)).collect();
+        (1..=last).filter_map(|index| cluster.wait(index, 5, None)).collect();
     if let Some(lost) = seen_committed.iter().find(|command| !log.contains(*command)) {
         cluster.fail(
             Breach::COMMAND_LOST,

@@ -150,9 +150,9 @@ fn lead_twice(cluster: &Cluster, late: bool) {
     cluster.connect_only(&[helper, third, fourth]);
     let committed = cluster.one_with_retry(&command(2000), 3);
     cluster.connect(follower);
-    cluster.wait(committed, 4, Wait::Patiently);
+    cluster.wait(committed, 4, None);
     cluster.connect(leader);
-    cluster.wait(committed, 5, Wait::Patiently);
+    cluster.wait(committed, 5, None);
 
     // The first server leads again, and reaches one of four followers.
     let term = cluster.make_leader(leader);

@@ -171,7 +171,7 @@ pub(crate) fn stalled_snapshots(lab: &Lab) {
         cluster.disconnect(away);
         let last = cluster.agree(2);
         cluster.connect(away);
-        cluster.wait(last, 3, Wait::Patiently);
+        cluster.wait(last, 3, None);
 
         cluster.disconnect(away);
         cluster.agree(2);
@@ -240,7 +240,7 @@ fn acknowledge_snapshot_late(cluster: &Cluster, leader: usize) {
     let Some(started) = cluster.start(leader, &cluster.random_command()) else { return };
     cluster.sleep_ms(20);
     drop(replies);
-    cluster.wait(started.index, 3, Wait::WhileTermIs(started.term));
+    cluster.wait(started.index, 3, Some(started.term));
 }
 
 /// The entry of `term` after `last`.
