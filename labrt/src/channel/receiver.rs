@@ -57,12 +57,12 @@ impl<T> Receiver<T> {
 
     /// Waits for each message in turn, until all senders are gone.
     pub fn iter(&self) -> Iter<'_, T> {
-        Iter { receiver: self }
+        Iter { receiver: self, patience: Patience::Endless }
     }
 
     /// Takes the messages that are in the channel now. Never waits.
     pub fn try_iter(&self) -> TryIter<'_, T> {
-        TryIter { receiver: self }
+        Iter { receiver: self, patience: Patience::None }
     }
 
     /// How many messages are in the channel.
@@ -99,27 +99,17 @@ impl<T> fmt::Debug for Receiver<T> {
 #[derive(Debug)]
 pub struct Iter<'a, T> {
     receiver: &'a Receiver<T>,
+    patience: Patience,
 }
 
 /// See [`Receiver::try_iter`].
-#[derive(Debug)]
-pub struct TryIter<'a, T> {
-    receiver: &'a Receiver<T>,
-}
+pub type TryIter<'a, T> = Iter<'a, T>;
 
 impl<T> Iterator for Iter<'_, T> {
     type Item = T;
     #[track_caller]
     fn next(&mut self) -> Option<T> {
-        self.receiver.recv().ok()
-    }
-}
-
-impl<T> Iterator for TryIter<'_, T> {
-    type Item = T;
-    #[track_caller]
-    fn next(&mut self) -> Option<T> {
-        self.receiver.try_recv().ok()
+        self.receiver.0.receive(self.patience, Location::caller()).ok()
     }
 }
 
