@@ -92,7 +92,7 @@ fn variants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
     let candidates = catalogue.variants.iter().map(|variant| Candidate {
         name: &variant.name,
         what: &variant.differs,
-        exempt: variant.exempt.iter().map(|exemption| exemption.test.as_str()).collect(),
+        exempt: variant.exempt.keys().map(String::as_str).collect(),
         changes: &variant.changes,
         ..Candidate::default()
     });

@@ -1,5 +1,6 @@
 //! Reads and checks the files of the catalogue.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -65,22 +66,12 @@ pub struct Variant {
     pub differs: String,
     /// How its messages differ, as a sentence.
     pub wire: String,
-    /// Tests with a documented limit that this design exceeds, each with the limit.
+    /// The tests that may fail it, each with the documented limit that this design exceeds.
     #[serde(default)]
-    pub exempt: Vec<Exemption>,
+    pub exempt: BTreeMap<String, String>,
     /// The changes to the reference.
     #[serde(rename = "change")]
     pub changes: Vec<Change>,
-}
-
-/// A test that may fail a variant.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Exemption {
-    /// The test's full name.
-    pub test: String,
-    /// The limit that excludes this design on purpose, and where it is documented.
-    pub limit: String,
 }
 
 /// Why the catalogue cannot be used: a file is missing or malformed, or a change does not fit the

@@ -14,6 +14,6 @@ mod catalogue;
 mod change;
 mod guide;
 
-pub use catalogue::{Break, Catalogue, CatalogueError, Exemption, Mutant, Variant, rule_of};
+pub use catalogue::{Break, Catalogue, CatalogueError, Mutant, Variant, rule_of};
 pub use change::{Change, apply, without_assertions};
 pub use guide::guide;

@@ -105,8 +105,7 @@ fn mutants_name_known_rules_and_tests() {
         }
     }
     for variant in &catalogue.variants {
-        for exemption in &variant.exempt {
-            let test = exemption.test.as_str();
+        for test in variant.exempt.keys().map(String::as_str) {
             assert!(tests.contains(test), "{} names no test {test}", variant.name);
         }
     }
