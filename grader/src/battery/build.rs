@@ -79,7 +79,7 @@ fn objections(
 ) -> io::Result<String> {
     let mut lines: Vec<String> =
         sources.files.iter().filter_map(|(name, text)| find_hole(name, text)).collect();
-    let mut forbidden = statics::find_forbidden(&battery.object)?;
+    let mut forbidden = statics::find(&battery.object)?.forbidden;
     for library in &battery.libraries {
         let found = statics::find(&library.path)?;
         forbidden.extend(found.forbidden);

@@ -27,47 +27,38 @@ pub(crate) struct Static {
     pub(crate) kind: &'static str,
 }
 
-/// Everything that is forbidden in the objects of a crate.
+/// Everything that is forbidden in some objects.
 #[derive(Debug, Default)]
 pub(crate) struct ForbiddenUses {
     /// Every mutable or thread-local static.
-    pub(crate) statics: Vec<Static>,
-    /// The forbidden parts of the standard library that it calls.
+    pub(crate) statics: BTreeSet<Static>,
+    /// The forbidden parts of the standard library that they call.
     pub(crate) forbidden: BTreeSet<&'static Forbidden>,
 }
 
-/// Checks all objects of the library at `path`.
+/// Checks the single object at `path`, or all objects of the library there.
 ///
 /// # Errors
 ///
 /// If it cannot be read, or if a part of it is no object file. Then the result is unknown.
 pub(crate) fn find(path: &Path) -> io::Result<ForbiddenUses> {
     let bytes = fs::read(path)?;
-    let archive = ArchiveFile::parse(bytes.as_slice()).map_err(io::Error::other)?;
     let mut found = ForbiddenUses::default();
-    for member in archive.members() {
-        let member = member.map_err(io::Error::other)?;
-        if member.name().ends_with(b".rmeta") {
-            continue; // the compiler's data about the crate, not code
-        }
-        let data = member.data(bytes.as_slice()).map_err(io::Error::other)?;
-        let object = object::File::parse(data).map_err(io::Error::other)?;
+    for object in objects(&bytes).map_err(io::Error::other)? {
         find_in(&object, &mut found.statics);
         found.forbidden.extend(forbidden_in(&object));
     }
-    found.statics.sort();
-    found.statics.dedup();
     Ok(found)
 }
 
-/// The forbidden parts of the standard library that the single object at `path` calls.
-///
-/// # Errors
-///
-/// If it cannot be read, or is no object file.
-pub(crate) fn find_forbidden(path: &Path) -> io::Result<BTreeSet<&'static Forbidden>> {
-    let bytes = fs::read(path)?;
-    Ok(forbidden_in(&object::File::parse(bytes.as_slice()).map_err(io::Error::other)?).collect())
+fn objects(bytes: &[u8]) -> object::Result<Vec<object::File<'_>>> {
+    let Ok(archive) = ArchiveFile::parse(bytes) else {
+        return Ok(vec![object::File::parse(bytes)?]);
+    };
+    let mut members = archive.members().collect::<Result<Vec<_>, _>>()?;
+    // These are the compiler's data about the crate, not code.
+    members.retain(|member| !member.name().ends_with(b".rmeta"));
+    members.iter().map(|member| object::File::parse(member.data(bytes)?)).collect()
 }
 
 fn forbidden_in(object: &object::File<'_>) -> impl Iterator<Item = &'static Forbidden> {
@@ -76,7 +67,7 @@ fn forbidden_in(object: &object::File<'_>) -> impl Iterator<Item = &'static Forb
     FORBIDDEN.iter().filter(move |forbidden| names.iter().any(|name| forbidden.is_behind(name)))
 }
 
-fn find_in(object: &object::File<'_>, found: &mut Vec<Static>) {
+fn find_in(object: &object::File<'_>, found: &mut BTreeSet<Static>) {
     for section in object.sections() {
         let kind = match section.kind() {
             SectionKind::Data | SectionKind::UninitializedData => "mutable static",
@@ -103,7 +94,7 @@ fn find_in(object: &object::File<'_>, found: &mut Vec<Static>) {
             [] => section_name.to_owned(),
             names => names.iter().map(|name| readable(name)).collect::<Vec<_>>().join(", "),
         };
-        found.push(Static { name, byte_count: section.size(), kind });
+        found.insert(Static { name, byte_count: section.size(), kind });
     }
 }
 
