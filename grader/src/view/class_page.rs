@@ -7,25 +7,14 @@ use serde_json::{Value, json};
 use super::{lateness, roster_columns};
 use crate::log::{Passes, Report};
 use crate::run::report::RunReport;
-use crate::run::workshop::nonce;
 
 const PAGE: &str = include_str!("class_page.html");
 const STYLE: &str = include_str!("class_page.css");
 const SCRIPT: &str = include_str!("class_page.js");
 
 /// The whole page.
-///
-/// Students choose names and cause messages. The page gets them as JSON in which no tag can begin,
-/// and a browser runs only the script with the number that is drawn here.
 pub(crate) fn page(reports: &[Report]) -> String {
-    let parts = [
-        ("{{style}}", STYLE.to_owned()),
-        ("{{script}}", SCRIPT.to_owned()),
-        ("{{nonce}}", nonce()),
-        // This is the last one, because a name could contain one of the marks.
-        ("{{class}}", class(reports).to_string().replace('<', "\\u003c")),
-    ];
-    parts.iter().fold(PAGE.to_owned(), |page, (mark, content)| page.replace(mark, content))
+    lab_picture::fill(PAGE, STYLE, SCRIPT, &class(reports).to_string())
 }
 
 struct Columns<'a> {

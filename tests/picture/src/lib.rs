@@ -21,5 +21,5 @@ pub use events::{
     Change, Event, FORMAT, Fit, History, Kind, Operation, Picture, Place, Role, Standing, Thread,
     micros,
 };
-pub use page::page;
+pub use page::{fill, page};
 pub use story::{View, story};

@@ -13,24 +13,22 @@ const SCRIPTS: [&str; 3] = [
 ];
 
 /// The whole page: one file, which needs no other file and no network.
-///
-/// A browser only runs the scripts that have the random number drawn here. The events are older
-/// than this number, so nothing in them can become a script.
 pub fn page(picture: &Picture) -> String {
-    let data = picture.to_json();
     let title = picture.failure.lines().next().unwrap_or_default();
     let escaped_title = title.replace('&', "&amp;").replace('<', "&lt;").replace('{', "&#123;");
+    fill(&PAGE.replace("{{title}}", &escaped_title), STYLE, &SCRIPTS.concat(), &picture.to_json())
+}
+
+/// Puts a style, a script and data into the HTML of a page. The data are JSON.
+///
+/// Students choose texts in the data. No tag can begin there, and a browser only runs the script that
+/// has the random number drawn here. So nothing in the data can become a script.
+pub fn fill(html: &str, style: &str, script: &str, data: &str) -> String {
     let nonce =
         format!("{:016x}{:016x}", RandomState::new().hash_one(0), RandomState::new().hash_one(1));
-    let parts = [
-        ("{{title}}", escaped_title),
-        ("{{style}}", STYLE.to_owned()),
-        ("{{script}}", SCRIPTS.concat()),
-        ("{{nonce}}", nonce),
-        // This is the last replacement, so nothing in the events is replaced.
-        ("{{events}}", data.replace('<', "\\u003c")),
-    ];
-    parts.iter().fold(PAGE.to_owned(), |page, (mark, content)| page.replace(mark, content))
+    let html = html.replace("{{style}}", style).replace("{{script}}", script);
+    // The data come last, so nothing in them is replaced.
+    html.replace("{{nonce}}", &nonce).replace("{{data}}", &data.replace('<', "\\u003c"))
 }
 
 impl Picture {
