@@ -12,12 +12,10 @@ use super::cgroup::Cgroups;
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Level {
     /// The grader ends a run that exceeds its time, memory or output
-    #[value(aliases = ["groups", "descendants"])]
     #[default]
     OnlyWatched,
     /// On Linux: a run cannot use files, other processes or the network, it leaves no files or
     /// processes behind, and the system limits it too
-    #[value(aliases = ["landlock", "namespaces"])]
     Contained,
 }
 

@@ -49,12 +49,11 @@ fn a_flag_that_forbids_the_sandbox_is_respected() {
     assert!(said.out.is_empty(), "the grader ran no test\n{}", said.out);
 }
 
+/// `namespaces` once promised more than `contained` does. A script that asks for it must stop.
 #[test]
-fn the_names_of_earlier_levels_are_still_understood() {
+fn only_the_two_levels_are_understood() {
     let code = |level| Fixture::new(&["passes"]).run(&["--require-sandbox", level]).code;
-    assert_eq!(code("namespaces"), code("contained"));
-    assert_eq!(code("landlock"), code("contained"));
-    assert_eq!((code("groups"), code("descendants")), (0, 0));
+    assert_eq!((code("only-watched"), code("namespaces")), (0, 3));
 }
 
 /// Without the sandbox every attack must succeed. If one fails for another reason, it proves
