@@ -57,7 +57,7 @@ fn a_name_that_is_a_tag_stays_text() {
     lab.grade(&[]);
     // The grader itself gives no such name, but results can come from elsewhere.
     let results = lab.folder.path().join("results");
-    let name = "<script>{{class}}";
+    let name = "<script>{{data}}";
     fs::rename(results.join("ann"), results.join(name)).expect("another name");
     let log = results.join(name).join("runs.jsonl");
     let text = fs::read_to_string(&log).expect("a log");

@@ -6,7 +6,7 @@ use lab_picture::{Event, FORMAT, Picture, page};
 
 #[test]
 fn text_of_a_submission_never_becomes_markup() {
-    let hostile = "</script><script>alert(1)</script> {{nonce}} {{events}}";
+    let hostile = "</script><script>alert(1)</script> {{nonce}} {{data}}";
     let event = Event { words: hostile.to_owned(), ..Event::default() };
     let picture = Picture {
         format: FORMAT,
