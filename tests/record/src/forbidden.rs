@@ -7,7 +7,7 @@
 use std::io;
 use std::path::Path;
 
-use crate::holes;
+use crate::find_hole;
 
 /// A part of the standard library that is forbidden.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -85,16 +85,6 @@ impl Forbidden {
         };
         source.lines().position(uses_it).map(|index| index + 1)
     }
-}
-
-/// Describes code in `source` with which safe Rust can read and write any memory, if there is any.
-/// `name` is the name of the file.
-pub fn find_hole(name: &str, source: &str) -> Option<String> {
-    let (line, what) = holes::find(source)?;
-    Some(format!(
-        "{name}:{line} has {what}: by a bug of the compiler, safe code can reach any memory with it; \
-         write it in another way"
-    ))
 }
 
 /// The forbidden things that the files in `folder` seem to use, one a line.

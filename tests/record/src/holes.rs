@@ -3,14 +3,19 @@
 //! Code can hide them on purpose, for example in a macro. So this is not the only protection:
 //! [`crate::Ordered::apart`] keeps such code away from the record's pipe.
 
-/// The first line of `source` with one of the holes, from 1, and a description.
-pub(crate) fn find(source: &str) -> Option<(usize, &'static str)> {
+/// Describes the first line of `source` with one of the holes. `name` is the name of the file.
+pub fn find_hole(name: &str, source: &str) -> Option<String> {
     let without_comments = source.lines().map(|line| line.split("//").next().unwrap_or_default());
     let code: String = without_comments.flat_map(|line| [line, "\n"]).collect();
-    let found = |at: Option<usize>, what| Some((code[..at?].matches('\n').count() + 1, what));
-    found(lifetimes(&code), "a reference to a reference of another named lifetime").or_else(|| {
-        found(projection(&code), "an associated type for every type, `?Sized` included")
-    })
+    let (at, what) = match lifetimes(&code) {
+        Some(at) => (at, "a reference to a reference of another named lifetime"),
+        None => (projection(&code)?, "an associated type for every type, `?Sized` included"),
+    };
+    let line = code[..at].matches('\n').count() + 1;
+    Some(format!(
+        "{name}:{line} has {what}: by a bug of the compiler, safe code can reach any memory with it; \
+         write it in another way"
+    ))
 }
 
 /// rust-lang/rust#25860: `&'a &'b` tells the compiler that `'b` outlives `'a`. But a function with
@@ -60,7 +65,8 @@ mod tests {
             "\nfn longer<'a, 'b, T>(_: &'a mut (&'b ()), v: &'b T) -> &'a T { v }",
             "\nimpl<T: ?Sized, U> Object<U> for T {\n    type Output = U;\n}",
         ] {
-            assert_eq!(find(source).map(|(line, _)| line), Some(2), "{source}");
+            let found = find_hole("log.rs", source).unwrap_or_default();
+            assert!(found.starts_with("log.rs:2 has "), "{source}");
         }
     }
 
@@ -76,7 +82,7 @@ mod tests {
             "impl<T: ?Sized> Name for T {\n    fn name(&self) {}\n}",
             "impl<'a> Iterator for Entries<'a> {\n    type Item = &'a Entry;\n}",
         ] {
-            assert_eq!(find(source), None, "{source}");
+            assert_eq!(find_hole("log.rs", source), None, "{source}");
         }
     }
 }

@@ -40,7 +40,8 @@ mod series;
 pub mod system;
 
 pub use accept::{Ordered, VARIABLE, accept};
-pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden, find_hole};
+pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden};
+pub use holes::find_hole;
 pub use lateness::{Lateness, MissedLimit, OWN_THREADS_MIN, SPIKE};
 pub use order::{Clock, Order};
 pub use record::{Figures, Finding, Outcome, RECORD_BYTES_MAX, Record, RecordError};
