@@ -299,15 +299,23 @@ impl Puppets {
 
     /// The subject must apply `index` soon, without another message.
     pub(crate) fn must_apply(&self, index: u64) {
+        let expected =
+            format!("server {} to apply index {index} without new messages", self.subject);
+        self.must_reach(index, Breach::NOT_APPLIED_IN_SILENCE, expected);
+    }
+
+    /// The subject has acknowledged a snapshot up to `index`, so it must soon have applied that much.
+    pub(crate) fn must_apply_snapshot(&self, index: u64) {
+        let expected = format!("server {} to deliver a snapshot up to index {index}", self.subject);
+        self.must_reach(index, Breach::SNAPSHOT_IGNORED, expected);
+    }
+
+    fn must_reach(&self, index: u64, breach: Breach, expected: String) {
         const LIMIT: Duration = Duration::from_secs(1);
         if !self.applies_within(self.subject, index, LIMIT) {
             let applied = self.applied().last_applied(self.subject);
-            self.fail_after(
-                LIMIT,
-                Breach::NOT_APPLIED_IN_SILENCE,
-                format!("server {} to apply index {index} without new messages", self.subject),
-                format!("it has applied up to index {applied} {LIMIT:?} later"),
-            );
+            let seen = format!("it has applied up to index {applied} {LIMIT:?} later");
+            self.fail_after(LIMIT, breach, expected, seen);
         }
     }
 

@@ -108,24 +108,19 @@ impl KvCluster {
     }
 
     pub(crate) fn check_no_snapshot(&self) {
-        let (bytes, server) = self.saved_bytes_max(Persister::snapshot_bytes);
-        if 0 < bytes {
-            self.fail(
-                Breach::UNWANTED_SNAPSHOT,
-                "no snapshot, since the servers were told to make none",
-                format!("server {server} has saved one of {bytes} bytes"),
-            );
-        }
+        let expected = "no snapshot, since the servers were told to make none";
+        self.check_snapshots(0, Breach::UNWANTED_SNAPSHOT, expected);
     }
 
     pub(crate) fn check_snapshot_bytes(&self, most: usize, holding: &str) {
+        let expected = format!("a snapshot of at most {most} bytes, which holds {holding}");
+        self.check_snapshots(most, Breach::SNAPSHOT_TOO_LARGE, &expected);
+    }
+
+    fn check_snapshots(&self, bytes_max: usize, breach: Breach, expected: &str) {
         let (bytes, server) = self.saved_bytes_max(Persister::snapshot_bytes);
-        if most < bytes {
-            self.fail(
-                Breach::SNAPSHOT_TOO_LARGE,
-                format!("a snapshot of at most {most} bytes, which holds {holding}"),
-                format!("server {server} has saved {bytes} bytes"),
-            );
+        if bytes_max < bytes {
+            self.fail(breach, expected, format!("server {server} has saved one of {bytes} bytes"));
         }
     }
 }

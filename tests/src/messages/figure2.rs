@@ -92,11 +92,7 @@ impl<'a> Request<'a> {
     /// Reads a request by the names of its fields. The method's name only says whether the request
     /// is a pre-vote, which can look like a vote request.
     pub(crate) fn read(method: &'a str, bytes: &'a [u8]) -> Self {
-        let Some(all) = Value::new(bytes).fields() else { return Self::Other(method) };
-        let mut fields = Fields::default();
-        for (name, value) in all {
-            fields.add(name, value);
-        }
+        let Some(fields) = Fields::of(Value::new(bytes)) else { return Self::Other(method) };
         fields
             .vote(method)
             .or_else(|| fields.append())
@@ -111,10 +107,7 @@ impl<'a> Request<'a> {
 /// Whether a request has only fields of the paper. Other fields may have any meaning. For example,
 /// a vote request with other fields may be a pre-vote, which changes nothing.
 pub(crate) fn is_plain(request: Value<'_>) -> bool {
-    let Some(all) = request.fields() else { return false };
-    let mut fields = Fields::default();
-    all.for_each(|(name, value)| fields.add(name, value));
-    !fields.has_others
+    Fields::of(request).is_some_and(|fields| !fields.has_others)
 }
 
 /// The fields of a request that have a name from the paper.
@@ -141,27 +134,31 @@ struct Fields<'a> {
 
 impl<'a> Fields<'a> {
     #[inline]
-    fn add(&mut self, name: &[u8], value: Value<'a>) {
-        self.count += 1;
-        match name {
-            b"term" => self.term = value.as_u64(),
-            b"leader_id" => {}
-            b"prev_log_index" => self.prev_log_index = value.as_u64(),
-            b"prev_log_term" => self.prev_log_term = value.as_u64(),
-            b"entries" => self.entries = Some(value),
-            b"leader_commit" => self.leader_commit = value.as_u64(),
-            b"candidate_id" => self.has_candidate_id = true,
-            b"last_log_index" => self.last_log_index = value.as_u64(),
-            b"last_log_term" => self.last_log_term = value.as_u64(),
-            b"last_included_index" => self.last_included_index = value.as_u64(),
-            b"last_included_term" => self.last_included_term = value.as_u64(),
-            b"data" => self.data = value.as_bytes(),
-            _ => {
-                self.has_others = true;
-                self.is_first_piece |= name == b"offset" && value.as_u64() == Some(0);
-                self.is_last_piece |= name == b"done" && value.as_bool() == Some(true);
+    fn of(request: Value<'a>) -> Option<Self> {
+        let mut read = Self::default();
+        for (name, value) in request.fields()? {
+            read.count += 1;
+            match name {
+                b"term" => read.term = value.as_u64(),
+                b"leader_id" => {}
+                b"prev_log_index" => read.prev_log_index = value.as_u64(),
+                b"prev_log_term" => read.prev_log_term = value.as_u64(),
+                b"entries" => read.entries = Some(value),
+                b"leader_commit" => read.leader_commit = value.as_u64(),
+                b"candidate_id" => read.has_candidate_id = true,
+                b"last_log_index" => read.last_log_index = value.as_u64(),
+                b"last_log_term" => read.last_log_term = value.as_u64(),
+                b"last_included_index" => read.last_included_index = value.as_u64(),
+                b"last_included_term" => read.last_included_term = value.as_u64(),
+                b"data" => read.data = value.as_bytes(),
+                _ => {
+                    read.has_others = true;
+                    read.is_first_piece |= name == b"offset" && value.as_u64() == Some(0);
+                    read.is_last_piece |= name == b"done" && value.as_bool() == Some(true);
+                }
             }
         }
+        Some(read)
     }
 
     fn vote(&self, method: &'a str) -> Option<Request<'a>> {

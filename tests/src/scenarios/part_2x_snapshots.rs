@@ -300,19 +300,6 @@ impl Puppets {
         self.install(term, last, &self.applied().snapshot(last.index))
     }
 
-    /// The subject has acknowledged a snapshot up to `index`, so it must soon have applied that much.
-    fn must_apply_snapshot(&self, index: u64) {
-        const LIMIT: Duration = Duration::from_secs(1);
-        if !self.applies_within(self.subject, index, LIMIT) {
-            self.fail_after(
-                LIMIT,
-                Breach::SNAPSHOT_IGNORED,
-                format!("a snapshot up to index {index} delivered"),
-                format!("server {} did not deliver it within {LIMIT:?}", self.subject),
-            );
-        }
-    }
-
     /// The subject must accept and apply a committed entry after `last`.
     fn must_continue(&self, term: u64, last: EntryId) -> PlayResult {
         let next = next(last, term);
