@@ -8,13 +8,16 @@ use lab_picture::{Event, Fit, History, Kind, Picture};
 use labrt_host::{Clock, RunConfig};
 
 use super::TestRun;
-use super::one::{run_recorded, run_test};
+use super::one::run_recorded;
 use crate::battery::Test;
 use crate::cluster::{Submission, cpu_time};
 use crate::recorder::Recorder;
 
 /// If a story has more events, the battery looks for a shorter one with the same failure.
 const READABLE: usize = 250;
+
+/// Runs the failed test again: with this seed, and with a recorder if there is one.
+type Rerun<'a> = &'a dyn Fn(u64, Option<Recorder>) -> TestRun;
 
 /// Writes the picture. Returns its path, or the reason why there is none.
 pub(super) fn write(
@@ -26,23 +29,25 @@ pub(super) fn write(
     if config.clock == Clock::Real {
         return "none: a run under the real clock cannot be repeated".to_owned();
     }
-    let Some(mut picture) = record(test, submission, config, failed) else {
+    let rerun: Rerun<'_> = &|seed, recorder| {
+        run_recorded(test, submission, &RunConfig { seed, ..config.clone() }, recorder)
+    };
+    let Some(mut picture) = record(rerun, config.seed, failed) else {
         return "none: the same seed took other steps when the run was repeated".to_owned();
     };
     let mut of_which_seed = String::new();
     let count = |picture: &Picture| picture.events.len() + picture.left_out;
     if READABLE < count(&picture)
-        && let Some((config, run)) = find_shorter(test, submission, config, failed)
-        && let Some(shorter) = record(test, submission, &config, &run)
+        && let Some((seed, run)) = find_shorter(rerun, config.seed, failed)
+        && let Some(shorter) = record(rerun, seed, &run)
         && count(&shorter) < count(&picture) / 2
     {
         let note = format!(
-            "this is seed {}, which breaks the same rule in {} events; the failed run has {}",
-            config.seed,
+            "this is seed {seed}, which breaks the same rule in {} events; the failed run has {}",
             count(&shorter),
             count(&picture)
         );
-        of_which_seed = format!(", of seed {}, whose failure is shorter", config.seed);
+        of_which_seed = format!(", of seed {seed}, whose failure is shorter");
         picture = Picture { note, ..shorter };
     }
     picture.add_sources_of(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
@@ -61,42 +66,31 @@ const SEEDS_MAX: u64 = 40;
 
 /// Looks for the shortest run of the next seeds that breaks the same rule as `failed`, in less than
 /// half as many steps.
-fn find_shorter(
-    test: &Test,
-    submission: Submission,
-    config: &RunConfig,
-    failed: &TestRun,
-) -> Option<(RunConfig, TestRun)> {
+fn find_shorter(rerun: Rerun<'_>, seed: u64, failed: &TestRun) -> Option<(u64, TestRun)> {
     let spent = |since: Duration| cpu_time().saturating_sub(since);
     let (began, mut longest) = (cpu_time(), Duration::ZERO);
     let broken =
         |run: &TestRun| (run.verdict, run.rule, run.violation.as_ref().map(|it| it.breach));
-    let mut best: Option<(RunConfig, TestRun)> = None;
-    for number in 1..=SEEDS_MAX {
+    let mut best: Option<(u64, TestRun)> = None;
+    for seed in (1..=SEEDS_MAX).map(|number| seed.wrapping_add(number)) {
         if CPU_MAX < spent(began) + longest {
             break;
         }
-        let config = RunConfig { seed: config.seed.wrapping_add(number), ..config.clone() };
         let before = cpu_time();
-        let run = run_test(test, submission, &config);
+        let run = rerun(seed, None);
         longest = longest.max(spent(before));
         let steps_max = best.as_ref().map_or(failed.steps / 2, |(_, best)| best.steps);
         if broken(&run) == broken(failed) && run.steps < steps_max {
-            best = Some((config, run));
+            best = Some((seed, run));
         }
     }
     best
 }
 
 /// Repeats the failed test with a recorder. `None` if it did not take the same steps.
-fn record(
-    test: &Test,
-    submission: Submission,
-    config: &RunConfig,
-    failed: &TestRun,
-) -> Option<Picture> {
+fn record(rerun: Rerun<'_>, seed: u64, failed: &TestRun) -> Option<Picture> {
     let recorder = Recorder::new();
-    let again = run_recorded(test, submission, config, Some(recorder.clone()));
+    let again = rerun(seed, Some(recorder.clone()));
     let picture = of_recorded(&recorder, &again);
     (again.event_hash == failed.event_hash).then_some(picture)
 }

@@ -21,11 +21,11 @@ use crate::rules::{Breach, SnapshotSource, seconds, servers};
 const LATENCY_MIN: Duration = Duration::from_micros(500);
 const LATENCY_MAX: Duration = Duration::from_millis(2);
 
-/// In a reliable network, messages of clients take this many times as long for each client that
-/// runs at the same time. So the number of operations is similar to that of the classic battery,
-/// where clients share one machine, and where a server without snapshots saves a growing log.
-const CLIENT_SHARE: u32 = 1;
-const CLIENT_SHARE_WITHOUT_SNAPSHOTS: u32 = 4;
+/// In a reliable network, messages of clients take longer the more clients there are. If the servers
+/// make no snapshots, they take this many times as long. So the number of operations is similar to
+/// that of the classic battery, where clients share one machine, and where such a server saves a
+/// growing log.
+const SLOWER_WITHOUT_SNAPSHOTS: u32 = 4;
 
 const ELECTION_LIMIT: Duration = Duration::from_secs(5);
 
@@ -84,11 +84,8 @@ impl KvCluster {
     ) -> Self {
         let is_modelled = clock() == Some(Clock::Virtual) && setup.net == Net::Reliable;
         let client_latency = is_modelled.then(|| {
-            let share = match setup.snapshot_above {
-                Some(_) => CLIENT_SHARE,
-                None => CLIENT_SHARE_WITHOUT_SNAPSHOTS,
-            };
-            let times = share * setup.clients;
+            let times =
+                setup.clients * setup.snapshot_above.map_or(SLOWER_WITHOUT_SNAPSHOTS, |_| 1);
             Delay::uniform(LATENCY_MIN * times, LATENCY_MAX * times)
         });
         let kv = Kv {
