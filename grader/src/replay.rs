@@ -7,7 +7,7 @@ use lab_record::Clock;
 use crate::battery;
 use crate::cli::ReplayArgs;
 use crate::error::GradeError;
-use crate::log::Head;
+use crate::log::{self, Head};
 use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
 use crate::run::workshop::{Purpose, Workshop};
@@ -39,11 +39,13 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let expected = args.expect.map(hash_text);
     let battery = battery::open(&args.battery, &grading, false)?;
     let workshop = Workshop::open(grading.file.limits, Sandbox::PLAIN)?;
-    let version = Head::of_battery(&battery, args.clock)?.version();
+    let head = Head::of_battery(&battery, args.clock)?;
     let Some(finished) = workshop.make_alone(&battery, &run, Purpose::Verdict) else {
         return Ok(exit_code::INTERRUPTED);
     };
-    let (description, code) = describe(&finished.report, expected.as_deref(), &version);
+    let (description, code) = describe(&finished.report, expected.as_deref(), &head.version());
+    let folder = log::latest(&args.battery.place.workspace, "replay");
+    log::write(&folder, head, std::slice::from_ref(&finished.report));
     let mut text = String::new();
     if finished.report.verdict != Verdict::Pass || args.all || args.picture.is_some() {
         text = match workshop.picture(&battery, &finished.report) {

@@ -9,7 +9,7 @@ use lab_record::Clock;
 use crate::battery;
 use crate::cli::StressArgs;
 use crate::error::GradeError;
-use crate::log::{self, Entry, FILE, Head, Log, LoggedRun, SeedSet, Tally};
+use crate::log::{self, Entry, FILE, Head, Log, Tally};
 use crate::print::{self, remark};
 use crate::run::pool::in_parallel;
 use crate::run::report::RunReport;
@@ -139,23 +139,15 @@ impl Results {
         again: impl Fn(&Run) -> Option<FinishedRun>,
     ) -> Result<(), GradeError> {
         let run = &finished.report;
-        if run.verdict == Verdict::Pass {
-            let mut seeds = SeedSet::default();
-            seeds.insert(run.seed);
-            let entry = Entry::Passed(run.test.clone(), seeds);
-            self.tally.add(&entry);
-            return self.log.add(entry);
-        }
-        let is_kept = self.tally.count_like(run.verdict, &run.text) < self.keep;
+        let is_kept = run.verdict != Verdict::Pass
+            && self.tally.count_like(run.verdict, &run.text) < self.keep;
         let output = match run.clock {
             Clock::Virtual if is_kept => again(&run.run()).map(|run| run.output),
             _ => None,
         };
         let output = output.unwrap_or(finished.output);
         let kept = is_kept.then(|| self.keep(run, &output)).transpose()?;
-        let test = run.test.clone();
-        let logged = LoggedRun { test, kept, run: finished.report };
-        let entry = Entry::Run(Box::new(logged));
+        let entry = Entry::of(finished.report, kept);
         self.tally.add(&entry);
         self.log.add(entry)
     }

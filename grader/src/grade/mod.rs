@@ -49,6 +49,7 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
         submission.sources = sources_in(&args.battery.place.workspace).ok().map(Arc::new);
     }
     submission.pictures = Some(args.battery.place.workspace.join("target/failures"));
+    submission.keep_in(log::latest(&args.battery.place.workspace, "grade/working tree"));
     let mut submissions = [submission];
     make_runs(&mut submissions, &plan, &workshop)?;
     let [Submission { report, .. }] = submissions;

@@ -11,7 +11,7 @@ use crate::error::GradeError;
 use crate::grading::part_of;
 use crate::intake::{self, Entry, Sources};
 use crate::interrupt::interrupted;
-use crate::log::{self, FILE, Head, LatePenalty, Log, LoggedRun, PictureLink, Report, Status};
+use crate::log::{self, Head, LatePenalty, Log, LoggedRun, PictureLink, Report, Status};
 use crate::run::picture::NoPicture;
 use crate::run::report::RunReport;
 use crate::run::verdict::clean;
@@ -55,7 +55,7 @@ pub(crate) struct Submission {
     pub(crate) is_controlled: bool,
     /// The first error in writing files.
     pub(crate) trouble: Option<GradeError>,
-    /// The folder for everything; `None` for the working tree.
+    /// The folder for everything; `None` if that of the working tree cannot be written.
     results: Option<Results>,
     /// The folder for the pages of its failures; `None` if no page is needed.
     pub(crate) pictures: Option<PathBuf>,
@@ -75,6 +75,14 @@ impl Submission {
         report.began = battery.as_ref().map(|_| Instant::now());
         let planned = open.clone();
         Submission { report, battery, open, planned, ..Submission::default() }
+    }
+
+    /// From now on, writes its log and its reports to `folder`, if that is possible.
+    pub(crate) fn keep_in(&mut self, folder: PathBuf) {
+        let (report, planned) = (Some(self.report.clone()), self.open.clone());
+        let head = Head { report, planned, ..Head::new(self.report.submission.clone()) };
+        let log = Log::replace(&folder, head.clone()).ok();
+        self.results = log.map(|log| Results { folder, head, log });
     }
 
     /// Takes the sources out of `entry`, and opens its log in `folder`. Runs in the log are not
@@ -105,7 +113,6 @@ impl Submission {
                 None
             }
         };
-        let mut hash = String::new();
         if let Some(sources) = &sources {
             report.remarks.extend(sources.remarks.iter().cloned());
             // If it lacks a crate, the tests of that crate do not run.
@@ -118,14 +125,12 @@ impl Submission {
             if open.is_empty() {
                 report.status = Status::Graded; // there is nothing to run
             }
-            hash =
-                digest(sources.files.iter().map(|(name, text)| (name.as_str(), text.as_bytes())));
         }
         let points = digest([("points", plan.grading.text.as_bytes())]);
         let head = Head {
             report: Some(report.clone()),
             planned: open.clone(),
-            sources: Some(hash),
+            sources: Some(sources.as_deref().map_or(String::new(), Sources::digest)),
             points: Some(points),
             ..Head::new(depends_on.to_owned()).of_share(shard)
         };
@@ -260,9 +265,9 @@ impl Submission {
                 None => return,
             },
         };
-        let path = match self.results {
-            Some(_) => format!("{PICTURES}/{file}"),
-            None => path.display().to_string(),
+        let path = match self.is_controlled {
+            true => format!("{PICTURES}/{file}"),
+            false => path.display().to_string(),
         };
         let story = lab_picture::story(&picture, &STORY);
         self.report.add_picture(test, PictureLink::Page { path, story });
@@ -314,13 +319,7 @@ fn open_log(folder: &Path, head: &Head) -> Result<(Log, Vec<RunReport>), GradeEr
             }
             Ok((log, earlier))
         }
-        _ => {
-            let path = folder.join(FILE);
-            if path.exists() {
-                std::fs::remove_file(&path).map_err(GradeError::not_written(&path))?;
-            }
-            Ok((Log::begin(folder, head.clone())?, Vec::new()))
-        }
+        _ => Ok((Log::replace(folder, head.clone())?, Vec::new())),
     }
 }
 

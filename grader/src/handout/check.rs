@@ -10,7 +10,7 @@ use crate::error::GradeError;
 use crate::grade::runs::make_runs;
 use crate::grade::submission::Submission;
 use crate::grading::Grading;
-use crate::log::Report;
+use crate::log::{self, Report};
 use crate::print::say;
 use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
@@ -79,6 +79,7 @@ fn run_all(folder: &Path, target: &Path, clocks: ClockChoice) -> Result<Report, 
     };
     let workshop = Workshop::open(plan.grading.file.limits, Sandbox::PLAIN)?;
     let mut submissions = [Submission::new("hand-out", Some(battery), &plan, Sandbox::PLAIN)];
+    submissions[0].keep_in(log::latest(folder, "grade/hand-out"));
     make_runs(&mut submissions, &plan, &workshop)?;
     let [submission] = submissions;
     Ok(submission.report)

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use super::allow_list::check_writable;
 use super::refusal::Refusal;
+use crate::source::seeds::digest;
 
 /// Sources of one crate and another, together.
 const FILES_MAX: usize = 256;
@@ -23,6 +24,11 @@ pub(crate) struct Sources {
 impl Sources {
     pub(crate) fn has_crate(&self, name: &str) -> bool {
         self.files.keys().any(|path| path.split('/').next() == Some(name))
+    }
+
+    /// A hash of the names and texts of all files.
+    pub(crate) fn digest(&self) -> String {
+        digest(self.files.iter().map(|(name, text)| (name.as_str(), text.as_bytes())))
     }
 
     /// Writes the files below `folder`. They replace all earlier sources of their crates.

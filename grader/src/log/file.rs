@@ -14,7 +14,9 @@ use serde::{Deserialize, Serialize};
 use super::report::Report;
 use super::seed_set::{SeedSet, Span};
 use crate::error::{GradeError, Indented};
+use crate::print::remark;
 use crate::run::report::RunReport;
+use crate::run::verdict::Verdict;
 use crate::source::plan::Run;
 use crate::source::shard::Shard;
 
@@ -175,6 +177,12 @@ impl Log {
         Ok(log)
     }
 
+    /// Begins the log in a folder, in place of an earlier one.
+    pub(crate) fn replace(folder: &Path, head: Head) -> Result<Self, GradeError> {
+        let _ = std::fs::remove_file(folder.join(FILE)); // if it stays, `begin` says so
+        Log::begin(folder, head)
+    }
+
     /// Continues the log in this folder, and ends a line that was cut off.
     pub(crate) fn go_on(folder: &Path) -> Result<Self, GradeError> {
         let path = folder.join(FILE);
@@ -235,6 +243,32 @@ impl Log {
 pub(crate) enum Entry {
     Run(Box<LoggedRun>),
     Passed(String, SeedSet),
+}
+
+impl Entry {
+    /// The entry for one run of a test. Of a pass, it keeps only the seed.
+    pub(crate) fn of(run: RunReport, kept: Option<String>) -> Self {
+        match run.verdict {
+            Verdict::Pass => Entry::Passed(run.test, SeedSet::of(run.seed)),
+            _ => Entry::Run(Box::new(LoggedRun { test: run.test.clone(), kept, run })),
+        }
+    }
+}
+
+/// The folder for the log of a command that has no `--out`.
+pub(crate) fn latest(workspace: &Path, name: &str) -> PathBuf {
+    workspace.join("target").join("results").join(name)
+}
+
+/// Writes a whole log. If it cannot, it only says so: the command still shows its results.
+pub(crate) fn write(folder: &Path, head: Head, runs: &[RunReport]) {
+    let written = Log::replace(folder, head).and_then(|mut log| {
+        runs.iter().try_for_each(|run| log.add(Entry::of(run.clone(), None)))?;
+        log.flush()
+    });
+    if written.is_err() {
+        remark!("note    no log can be written to `{}`", folder.display());
+    }
 }
 
 /// Reads the log in a folder, or the file itself, and calls `hear` with each entry in order.

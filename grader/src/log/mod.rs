@@ -4,7 +4,7 @@
 //! Gradings and stress runs write the same [`FILE`], and only append to it. So an interrupted
 //! command can continue where it stopped, and the grader can combine the results of many machines.
 //! A stress run has one log in its folder, `DIR/runs.jsonl`; a grading has one for each submission,
-//! `DIR/NAME/runs.jsonl`. `docs/stress.md` describes the lines.
+//! `DIR/NAME/runs.jsonl`. Other commands write theirs to [`latest`]. `docs/stress.md` describes the lines.
 //!
 //! No view reads the file. [`reports`] makes a scored [`Report`] from the log of each submission in
 //! a folder of results, and [`read`] gives every run of a stress run to a [`Tally`]. Views get
@@ -18,11 +18,10 @@ mod seed_set;
 mod signature;
 mod tally;
 
-pub(crate) use file::{Entry, FILE, Head, Log, LoggedRun, read};
+pub(crate) use file::{Entry, FILE, Head, Log, LoggedRun, latest, read, write};
 pub(crate) use report::{
     LatePenalty, PartReport, PictureLink, Report, Score, Status, TestReport, worst_code,
 };
 pub(crate) use reports::{reports, with_earlier};
 pub(crate) use score::Passes;
-pub(crate) use seed_set::SeedSet;
 pub(crate) use tally::{Counts, Group, Tally};

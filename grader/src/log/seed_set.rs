@@ -19,6 +19,10 @@ pub(crate) struct Span(pub(crate) u64, pub(crate) u64, pub(crate) u64);
 const SPAN_MAX: u64 = 1 << 32;
 
 impl SeedSet {
+    pub(crate) fn of(seed: u64) -> Self {
+        SeedSet { words: [(seed >> 6, 1 << (seed & 63))].into() }
+    }
+
     /// Adds a seed. Returns whether it is new.
     pub(crate) fn insert(&mut self, seed: u64) -> bool {
         let word = self.words.entry(seed >> 6).or_default();

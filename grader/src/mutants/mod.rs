@@ -22,6 +22,7 @@ use crate::error::{GradeError, Indented};
 use crate::exit_code;
 use crate::grading::Grading;
 use crate::interrupt::interrupted;
+use crate::log::{self, Head};
 use crate::print::say;
 use crate::run::picture::NoPicture;
 use crate::run::pool::in_parallel;
@@ -93,6 +94,9 @@ fn measure(
         Ok(battery) => {
             let took = began.elapsed();
             let results = hunt::hunt(candidate, options, tests, &battery.path, workshop);
+            let head = Head { clock: Some(options.clock), ..Head::new(sources.digest()) };
+            let folder = log::latest(&options.place.workspace, "mutants").join(candidate.name);
+            log::write(&folder, head, &results);
             if options.picture {
                 let failed = results.iter().find(|run| candidate.is_caught_by(run));
                 let drawn = failed.ok_or(NoPicture::Passed);

@@ -8,6 +8,7 @@ mod configuration;
 mod corpus;
 mod ended_early;
 mod handout;
+mod latest;
 mod modules;
 mod mutants;
 mod pictures;

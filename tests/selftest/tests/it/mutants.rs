@@ -23,4 +23,12 @@ fn a_mutant_is_built_and_caught() {
     assert_eq!(matrix["rows"][0]["caught"], 2, "{text}");
     let headline = matrix["rows"][0]["messages"][0]["headline"].as_str().expect("a headline");
     assert!(headline.starts_with("2B::basic_agree FAIL  rule "), "{headline}");
+
+    let merged = Command::new(root.join("grade.sh"))
+        .arg("merge")
+        .arg(root.join("target/results/mutants/C7c"))
+        .output()
+        .expect("grade.sh runs");
+    let out = String::from_utf8_lossy(&merged.stdout);
+    assert!(out.contains("total 2 runs: 0 passed, 2 failed"), "the log has both runs: {out}");
 }
