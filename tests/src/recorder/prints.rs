@@ -1,13 +1,12 @@
 //! The output of the submission during a recorded run.
 
 use std::fs::File;
-use std::io::{self, Write};
+use std::io::{self, Read, Seek, SeekFrom, Write};
 
 #[cfg(unix)]
 use lab_record::system::{nameless_file, redirect};
 
 const LINE_CHARS_MAX: usize = 400;
-const BUFFER_BYTES: usize = 16 * 1024;
 
 /// Sends stdout and stderr of this process into a file without a name, until it is dropped.
 pub(super) struct Prints {
@@ -43,10 +42,11 @@ impl Prints {
 
     /// The lines that were completed since the last call.
     pub(super) fn new_lines(&mut self) -> Vec<String> {
-        let mut piece = [0; BUFFER_BYTES];
-        while let Ok(count @ 1..) = read_at(&self.file, &mut piece, self.read_bytes) {
-            self.read_bytes += count as u64;
-            self.unfinished.extend_from_slice(&piece[..count]);
+        // The streams write at the position of the file, so it must be at the end again afterwards.
+        if self.file.stream_position().is_ok_and(|end| self.read_bytes < end)
+            && self.file.seek(SeekFrom::Start(self.read_bytes)).is_ok()
+        {
+            self.read_bytes += self.file.read_to_end(&mut self.unfinished).unwrap_or(0) as u64;
         }
         let Some(end) = self.unfinished.iter().rposition(|byte| *byte == b'\n') else {
             return Vec::new();
@@ -69,14 +69,4 @@ impl Drop for Prints {
             let _ = redirect(io::stderr(), stderr);
         }
     }
-}
-
-#[cfg(unix)]
-fn read_at(file: &File, piece: &mut [u8], at: u64) -> io::Result<usize> {
-    std::os::unix::fs::FileExt::read_at(file, piece, at)
-}
-
-#[cfg(not(unix))]
-fn read_at(_file: &File, _piece: &mut [u8], _at: u64) -> io::Result<usize> {
-    Ok(0)
 }
