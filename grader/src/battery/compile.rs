@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use serde::Deserialize;
+use serde_json::Value;
 
 use crate::STUDENT_CRATES;
 use crate::error::{GradeError, Indented};
@@ -89,7 +89,7 @@ pub(crate) struct CodeError {
     place: Option<String>,
     text: String,
     /// The whole text of the compiler.
-    rendered: Option<String>,
+    rendered: String,
 }
 
 /// The text about errors in the working tree.
@@ -142,7 +142,7 @@ impl Diagnosis {
     /// Creates it from cargo's errors and the end of the process.
     pub(crate) fn new(built: CargoReport, ended: &EndedRun) -> Self {
         let (said, _) = ended.output.last_lines(12);
-        let rendered: String = built.errors.iter().filter_map(|e| e.rendered.as_deref()).collect();
+        let rendered: String = built.errors.iter().map(|error| error.rendered.as_str()).collect();
         let full = if rendered.is_empty() { said.join("\n") } else { rendered };
         let mut full = clean(&full);
         if FULL_BYTES_MAX < full.len() {
@@ -184,84 +184,52 @@ pub(crate) struct CargoReport {
     pub(crate) errors: Vec<CodeError>,
 }
 
-#[derive(Deserialize)]
-#[serde(tag = "reason")]
-enum Message {
-    #[serde(rename = "compiler-artifact")]
-    Artifact { target: Target, executable: Option<PathBuf>, filenames: Vec<PathBuf> },
-    #[serde(rename = "compiler-message")]
-    Diagnostic { package_id: String, message: Diagnostic },
-    #[serde(other)]
-    Other,
-}
-
-#[derive(Deserialize)]
-struct Target {
-    name: String,
-}
-
-#[derive(Deserialize)]
-struct Diagnostic {
-    level: String,
-    message: String,
-    spans: Vec<Span>,
-    rendered: Option<String>,
-}
-
-#[derive(Deserialize)]
-struct Span {
-    file_name: String,
-    line_start: usize,
-    column_start: usize,
-    is_primary: bool,
-    label: Option<String>,
-}
-
 impl CargoReport {
-    /// Takes a line of cargo's JSON.
+    /// Takes a line of cargo's JSON. The Cargo Book describes it, under "External Tools".
     pub(crate) fn add_line(&mut self, line: &str) {
-        match serde_json::from_str(line) {
-            Ok(Message::Artifact { target, executable: Some(binary), .. })
-                if target.name == "battery" =>
-            {
-                self.binary = Some(binary);
+        let line: Value = serde_json::from_str(line).unwrap_or_default();
+        match (text(&line["reason"]), text(&line["target"]["name"])) {
+            ("compiler-artifact", "battery") => {
+                self.binary = line["executable"].as_str().map(PathBuf::from);
             }
-            Ok(Message::Artifact { target, filenames, .. })
-                if STUDENT_CRATES.contains(&target.name.as_str()) =>
-            {
-                let is_library = |path: &&PathBuf| path.extension().is_some_and(|e| e == "rlib");
-                if let Some(path) = filenames.iter().find(is_library) {
-                    self.libraries.push(Library { krate: target.name, path: path.clone() });
-                }
+            ("compiler-artifact", krate) if STUDENT_CRATES.contains(&krate) => {
+                let path = items(&line["filenames"]).map(text).find(|it| it.ends_with(".rlib"));
+                let library = path.map(|path| Library { krate: krate.into(), path: path.into() });
+                self.libraries.extend(library);
             }
-            Ok(Message::Diagnostic { package_id, message }) if message.is_of_the_code() => {
-                let error = message.into_error(package_name(&package_id).to_owned());
-                self.errors.push(error);
-            }
-            _ => {} // progress, warnings, and the output of build scripts
+            ("compiler-message", _) => self.errors.extend(CodeError::of(&line)),
+            _ => {} // progress, and the output of build scripts
         }
     }
 }
 
-impl Diagnostic {
-    /// Whether the message is about the code. The compiler's last message is only the number of
-    /// errors.
-    fn is_of_the_code(&self) -> bool {
-        self.level.starts_with("error")
-            && !(self.spans.is_empty() && self.message.starts_with("aborting due to"))
-    }
-
-    fn into_error(self, package: String) -> CodeError {
-        let span = self.spans.into_iter().find(|span| span.is_primary);
-        let place = span
-            .as_ref()
-            .map(|span| format!("{}:{}:{}", span.file_name, span.line_start, span.column_start));
+impl CodeError {
+    /// `None` for a warning, and for the compiler's last message, which is only the number of errors.
+    fn of(line: &Value) -> Option<Self> {
+        let (message, headline) = (&line["message"], text(&line["message"]["message"]));
+        let span = items(&message["spans"]).find(|span| span["is_primary"] == true);
+        let is_count = span.is_none() && headline.starts_with("aborting due to");
         // This headline only says that types differ. The label says which types.
-        let label = span.and_then(|span| span.label).filter(|_| self.message == "mismatched types");
-        let text = label.unwrap_or(self.message);
-        let text = text.lines().next().unwrap_or_default().to_owned();
-        CodeError { package, place, text, rendered: self.rendered }
+        let label =
+            span.and_then(|it| it["label"].as_str()).filter(|_| headline == "mismatched types");
+        let place = |it: &Value| {
+            format!("{}:{}:{}", text(&it["file_name"]), it["line_start"], it["column_start"])
+        };
+        (text(&message["level"]).starts_with("error") && !is_count).then(|| CodeError {
+            package: package_name(text(&line["package_id"])).to_owned(),
+            place: span.map(place),
+            text: label.unwrap_or(headline).lines().next().unwrap_or_default().to_owned(),
+            rendered: text(&message["rendered"]).to_owned(),
+        })
     }
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+fn items(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
 }
 
 /// Returns `raft` for `path+file:///lab/raft#0.1.0` and for `path+file:///lab/other#raft@0.1.0`.
