@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::hash::{DefaultHasher, Hasher};
-use std::io::{self, Write};
+use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -163,16 +163,14 @@ impl Log {
     pub(crate) fn begin(folder: &Path, head: Head) -> Result<Self, GradeError> {
         let path = folder.join(FILE);
         std::fs::create_dir_all(folder).map_err(GradeError::not_written(&path))?;
-        let file = OpenOptions::new().append(true).create_new(true).open(&path);
-        let file = file.map_err(|source| match source.kind() {
-            io::ErrorKind::AlreadyExists => GradeError::Usage {
-                why: format!("there are results in `{}` already", folder.display()),
-                instead: "the same command with --resume, to continue them, or with another --out"
-                    .to_owned(),
-            },
-            _ => GradeError::NotWritten { path: path.clone(), source },
-        })?;
-        let mut log = Log::new(folder, file);
+        let created = File::create_new(&path);
+        if created.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
+            let why = format!("there are results in `{}` already", folder.display());
+            let instead = "the same command with --resume, to continue them, or with another --out";
+            return Err(GradeError::Usage { why, instead: instead.to_owned() });
+        }
+        created.map_err(GradeError::not_written(path))?;
+        let mut log = Log::go_on(folder)?;
         log.head(head)?;
         Ok(log)
     }
@@ -188,16 +186,12 @@ impl Log {
         let path = folder.join(FILE);
         let whole = std::fs::read(&path).map_err(GradeError::not_written(&path))?;
         let file = OpenOptions::new().append(true).open(&path);
-        let mut log = Log::new(folder, file.map_err(GradeError::not_written(&path))?);
-        if !whole.ends_with(b"\n") {
+        let (file, waiting) = (file.map_err(GradeError::not_written(&path))?, BTreeMap::new());
+        let mut log = Log { folder: folder.to_owned(), file, waiting, written: Instant::now() };
+        if whole.last().is_some_and(|last| *last != b'\n') {
             log.append("\n")?;
         }
         Ok(log)
-    }
-
-    fn new(folder: &Path, file: File) -> Self {
-        let waiting = BTreeMap::new();
-        Log { folder: folder.to_owned(), file, waiting, written: Instant::now() }
     }
 
     /// Writes a head that replaces the earlier one.
