@@ -5,6 +5,7 @@
 //! student's crates and the battery binary are compiled. This works because cargo's names for a
 //! workspace's packages do not depend on the workspace's place.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -36,7 +37,7 @@ pub(crate) struct Framework {
     /// The optimisation level for the students' crates, if it is not that of the profile.
     pub(crate) opt_level: Option<u8>,
     limits: Limits,
-    pieces: Vec<PathBuf>,
+    pieces: BTreeSet<PathBuf>,
     toolchain: Toolchain,
     /// The folder with the copies.
     copies: Scratch,
@@ -295,20 +296,14 @@ impl Toolchain {
 }
 
 /// The root's own files, and the members of the workspace.
-fn pieces(root: &Path) -> io::Result<Vec<PathBuf>> {
+fn pieces(root: &Path) -> io::Result<BTreeSet<PathBuf>> {
     let manifest: toml::Table = toml::from_str(&fs::read_to_string(root.join("Cargo.toml"))?)
         .map_err(|error| io::Error::other(format!("Cargo.toml: {}", error.message())))?;
     let members = manifest.get("workspace").and_then(|workspace| workspace.get("members"));
-    let mut pieces: Vec<PathBuf> =
-        ["Cargo.toml", "Cargo.lock"].into_iter().map(PathBuf::from).collect();
-    for member in members.and_then(toml::Value::as_array).into_iter().flatten() {
-        // A member inside another one is copied with it.
-        let top = member.as_str().and_then(|member| member.split('/').next()).unwrap_or_default();
-        if !pieces.iter().any(|piece| piece == Path::new(top)) {
-            pieces.push(top.into());
-        }
-    }
-    Ok(pieces)
+    let members = members.and_then(toml::Value::as_array).into_iter().flatten();
+    // A member inside another one is copied with it.
+    let tops = members.filter_map(|member| member.as_str()?.split('/').next());
+    Ok(tops.chain(["Cargo.toml", "Cargo.lock"]).map(PathBuf::from).collect())
 }
 
 /// Creates a target folder with everything that does not depend on student code.

@@ -69,20 +69,14 @@ fn rates(tally: &Tally, tests: &[String]) -> String {
         let (counted, failed) = (thousands(counted), thousands(failed));
         rows.push(vec![name.to_owned(), counted, failed, rate, bound, thousands(undecided)]);
     };
-    let mut parts: Vec<(&str, Vec<&str>)> = Vec::new();
-    for test in tests {
-        row(test, &[test]);
-        let part = part_of(test);
-        match parts.iter_mut().find(|(name, _)| *name == part) {
-            Some((_, of_part)) => of_part.push(test),
-            None => parts.push((part, vec![test])),
-        }
-    }
-    for (part, of_part) in parts.iter().filter(|(_, of_part)| 1 < of_part.len()) {
-        row(&format!("any of {part}"), of_part);
+    let tests: Vec<&str> = tests.iter().map(String::as_str).collect();
+    tests.iter().for_each(|test| row(test, &[test]));
+    let parts: Vec<&[&str]> = tests.chunk_by(|one, next| part_of(one) == part_of(next)).collect();
+    for part in parts.iter().filter(|part| 1 < part.len()) {
+        row(&format!("any of {}", part_of(part[0])), part);
     }
     if 1 < parts.len() {
-        row("any of all", &tests.iter().map(String::as_str).collect::<Vec<_>>());
+        row("any of all", &tests);
     }
     print::table(&rows, 1)
 }
