@@ -42,7 +42,7 @@ impl Lab {
         let lab = Lab { folder };
         let package = |name: &str| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
         let root = "[workspace]\nresolver = \"3\"\nmembers = [\"raft\", \"tests\"]\n\
-                    [profile.grade]\ninherits = \"release\"\nlto = \"off\"\n";
+                    [profile.grade]\ninherits = \"release\"\nlto = \"off\"\nopt-level = 0\n";
         lab.write("lab/Cargo.toml", root);
         let lock = "version = 4\n[[package]]\nname = \"lab-tests\"\nversion = \"0.0.0\"\n\
                     dependencies = [\"raft\"]\n[[package]]\nname = \"raft\"\nversion = \"0.0.0\"\n";
