@@ -50,7 +50,7 @@ impl Lab {
         let forbids = "[lints.rust]\nunsafe_code = \"forbid\"\n";
         lab.write("lab/raft/Cargo.toml", format!("{}{forbids}", package("raft")));
         lab.write("lab/raft/src/lib.rs", GOOD);
-        let needs = "[dependencies]\nraft = { path = \"../raft\" }\n[[test]]\nname = \"battery\"\n\
+        let needs = "[dev-dependencies]\nraft = { path = \"../raft\" }\n[[test]]\nname = \"battery\"\n\
                      harness = false\n";
         lab.write("lab/tests/Cargo.toml", format!("{}{needs}", package("lab-tests")));
         // It takes no series of orders, so each run gets a sandbox of its own.
