@@ -23,7 +23,7 @@ pub(crate) struct Static {
     /// Its name, such as `raft::state::VOTES`, if the compiler left one.
     pub(crate) name: String,
     pub(crate) byte_count: u64,
-    /// What it is, in words.
+    /// Its kind, in words.
     pub(crate) kind: &'static str,
 }
 

@@ -48,7 +48,7 @@ pub(crate) enum Command {
     Handout(HandoutArgs),
 }
 
-/// Combines the results of stress runs, and prints one table.
+/// Combines the results of stress runs or of gradings, and prints one table.
 ///
 /// Each run counts once, even if several folders have it. Results of another build, platform or
 /// clock are refused.

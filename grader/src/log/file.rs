@@ -240,7 +240,7 @@ pub(crate) enum Entry {
 }
 
 impl Entry {
-    /// The entry for one run of a test. Of a pass, it keeps only the seed.
+    /// The entry for one run of a test. If the run passed, it has only the seed.
     pub(crate) fn of(run: RunReport, kept: Option<String>) -> Self {
         match run.verdict {
             Verdict::Pass => Entry::Passed(run.test, SeedSet::of(run.seed)),

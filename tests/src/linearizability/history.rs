@@ -8,7 +8,7 @@ pub struct KvInput {
     /// Operations on different keys do not affect each other. So the search checks each key alone,
     /// which makes long histories possible (P-compositionality).
     pub key: String,
-    /// What the clerk does with the value of the key.
+    /// The action on the value of the key.
     pub action: Action,
 }
 
