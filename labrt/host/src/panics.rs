@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use crate::backtraces;
 use crate::dispatch::{Current, current};
-use crate::engine::safety_net;
 
 /// A panic, as the panic hook saw it.
 pub(crate) struct PanicRecord {
@@ -48,7 +47,7 @@ pub(crate) fn message(info: &PanicHookInfo<'_>) -> String {
 
 /// Everything there is to say about the current panic. Reading the line tables may take long.
 pub(crate) fn record(at: Duration, info: &PanicHookInfo<'_>) -> PanicRecord {
-    let backtrace = backtraces::in_lines(&safety_net::framework(backtraces::capture));
+    let backtrace = backtraces::in_lines(&backtraces::capture());
     let text = payload_text(info.payload()).to_owned();
     PanicRecord { at, message: message(info), backtrace, text }
 }

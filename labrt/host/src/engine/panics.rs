@@ -53,7 +53,6 @@ impl Engine {
             s.tasks[s.running as usize].panics.push(record);
             s.attention = true;
         });
-        self.heartbeat.beat();
     }
 
     /// The running task has ended because of a panic with this payload.

@@ -27,6 +27,19 @@ fn a_long_computation_with_scheduling_points_is_accepted() {
     outcome.unwrap();
 }
 
+/// The first backtrace of a process takes longer than this limit, and a long message takes a moment
+/// after it.
+#[test]
+fn the_time_for_the_backtrace_of_a_panic_does_not_count() {
+    let message = "long ".repeat(1 << 20);
+    let text = last_words(|| {
+        let mut config = config(1);
+        config.limits.stuck = STUCK / 2;
+        run(&config, || std::panic::panic_any::<String>(message)).unwrap()
+    });
+    assert!(text.contains("a lab thread panicked, thread 'main'"), "{text:.400}");
+}
+
 /// Measures CPU time, with a clock that the safety net does not change.
 struct CpuTime(Duration);
 

@@ -2,7 +2,6 @@
 
 use std::ffi::{c_int, c_void};
 
-use super::framework;
 use super::system::{self, Start};
 use crate::backtraces;
 use crate::engine::state::Engine;
@@ -27,11 +26,7 @@ pub(super) unsafe extern "C" fn pthread_create(
 /// Fails the run and freezes the thread. If this returned an error code, the thread would panic
 /// instead, and that panic would hide the real mistake.
 fn refuse(engine: &Engine) -> ! {
-    let frames = framework(|| {
-        let frames = backtraces::capture();
-        engine.heartbeat.beat(); // reading the line tables is slow, and no fault of the thread
-        frames
-    });
+    let frames = backtraces::capture();
     let place = backtraces::frame_to_name(&frames).map_or("a line unknown", |frame| &frame.place);
     let backtrace = backtraces::in_lines(&frames);
     let message = format!(
