@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant, SystemTime};
 
 use labrt::thread;
-use labrt_host::{Finding, FindingKind, run};
+use labrt_host::{Finding, FindingKind, RunConfig, run};
 
 use super::common::config;
 use super::common::place;
@@ -88,7 +88,8 @@ fn stds_sleep_is_virtual_and_other_threads_run_meanwhile() {
 
 #[test]
 fn a_loop_that_reads_stds_clock_until_a_deadline_ends() {
-    let outcome = run(&config(4), || {
+    // The loop has no scheduling point, and an emulator needs longer for it than `config` allows.
+    let outcome = run(&RunConfig::virtual_time(4), || {
         let begin = Instant::now();
         while begin.elapsed() < Duration::from_millis(10) {}
         labrt_host::now()
