@@ -62,7 +62,7 @@ pub(crate) fn stalled_votes(lab: &Lab) {
         let answers = ask_at_once(&puppets, asked);
         let told = answers.iter().flatten().map(|answer| answer.term).max().unwrap_or_default();
         puppets.must_not_be_below(told);
-        // What it saved last must be its latest state.
+        // Its last save must have its latest state.
         let has_vote = |number: &usize| answers[*number].is_some_and(|answer| answer.yes);
         if let Some(number) = [1, 3].into_iter().find(has_vote) {
             puppets.start_server(puppets.subject);
