@@ -1,7 +1,5 @@
 //! Reads a message without knowing its type.
 
-use std::fmt;
-
 /// How deeply sequences, maps and structs may nest. The limit protects the stack from damaged
 /// bytes.
 const MAX_DEPTH: usize = 128;
@@ -91,29 +89,6 @@ impl<'a> Value<'a> {
         self.fields()?.find(|(field, _)| *field == name.as_bytes()).map(|(_, value)| value)
     }
 
-    /// The bytes of the same struct, with new contents in some fields. Ignores fields that the
-    /// struct does not have.
-    pub fn with_fields(self, contents: &[(&str, Vec<u8>)]) -> Vec<u8> {
-        let (mut changed, mut copied) = (Vec::with_capacity(self.bytes.len()), 0);
-        for (name, value) in self.fields().into_iter().flatten() {
-            if let Some((_, content)) = contents.iter().find(|(field, _)| field.as_bytes() == name)
-            {
-                let start = value.bytes.as_ptr().addr() - self.bytes.as_ptr().addr();
-                changed.extend_from_slice(&self.bytes[copied..start]);
-                changed.extend_from_slice(content);
-                copied = start + value.bytes.len();
-            }
-        }
-        changed.extend_from_slice(&self.bytes[copied..]);
-        changed
-    }
-
-    /// The bytes of a sequence of encoded elements.
-    pub fn sequence(elements: &[Vec<u8>]) -> Vec<u8> {
-        let length = u32::try_from(elements.len()).expect("a message has fewer elements");
-        [&[0xdd][..], &length.to_be_bytes(), &elements.concat()].concat()
-    }
-
     /// Takes the first value of `rest`, if it is complete.
     #[inline(always)]
     pub(crate) fn next(rest: &mut &'a [u8]) -> Option<Self> {
@@ -128,39 +103,13 @@ impl<'a> Value<'a> {
     }
 }
 
-/// Shows the value on one line, with the number of bytes instead of the bytes:
-/// `{term: 3, entries: [{term: 3, command: <7 bytes>}]}`.
-impl fmt::Display for Value<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.item() {
-            None => f.write_str("?"),
-            Some(Item::Nil) => f.write_str("none"),
-            Some(Item::Bool(value)) => value.fmt(f),
-            Some(Item::Unsigned(value)) => value.fmt(f),
-            Some(Item::Negative(value)) => value.fmt(f),
-            Some(Item::Float(value)) => value.fmt(f),
-            Some(Item::Str(value)) => write!(f, "{:?}", String::from_utf8_lossy(value)),
-            Some(Item::Bytes(value)) => write!(f, "<{} bytes>", value.len()),
-            Some(Item::Seq(_)) => {
-                let elements = self.elements().into_iter().flatten();
-                write!(f, "[{}]", elements.map(|e| e.to_string()).collect::<Vec<_>>().join(", "))
-            }
-            Some(Item::Map(_)) => {
-                let fields = self.fields().into_iter().flatten();
-                let fields = fields.map(|(name, e)| format!("{}: {e}", name.escape_ascii()));
-                write!(f, "{{{}}}", fields.collect::<Vec<_>>().join(", "))
-            }
-        }
-    }
-}
-
 /// The beginning of a value: the whole value, or the number of its parts.
 pub(crate) enum Item<'a> {
     Nil,
     Bool(bool),
     Unsigned(u64),
-    Negative(i64),
-    Float(f64),
+    /// A negative or a floating-point number.
+    OtherNumber,
     Str(&'a [u8]),
     Bytes(&'a [u8]),
     Seq(usize),
@@ -187,16 +136,14 @@ impl<'a> Item<'a> {
             0xc4 => Self::Bytes(with_length::<1>(rest)?),
             0xc5 => Self::Bytes(with_length::<2>(rest)?),
             0xc6 => Self::Bytes(with_length::<4>(rest)?),
-            0xca => Self::Float(f32::from_bits(number::<4>(rest)? as u32).into()),
-            0xcb => Self::Float(f64::from_bits(number::<8>(rest)?)),
             0xcc => Self::Unsigned(number::<1>(rest)?),
             0xcd => Self::Unsigned(number::<2>(rest)?),
             0xce => Self::Unsigned(number::<4>(rest)?),
             0xcf => Self::Unsigned(number::<8>(rest)?),
-            0xd0 => Self::Negative((number::<1>(rest)? as i8).into()),
-            0xd1 => Self::Negative((number::<2>(rest)? as i16).into()),
-            0xd2 => Self::Negative((number::<4>(rest)? as i32).into()),
-            0xd3 => Self::Negative(number::<8>(rest)? as i64),
+            0xd0 => number::<1>(rest).and(Some(Self::OtherNumber))?,
+            0xd1 => number::<2>(rest).and(Some(Self::OtherNumber))?,
+            0xd2 | 0xca => number::<4>(rest).and(Some(Self::OtherNumber))?,
+            0xd3 | 0xcb => number::<8>(rest).and(Some(Self::OtherNumber))?,
             0xd9 => Self::Str(with_length::<1>(rest)?),
             0xda => Self::Str(with_length::<2>(rest)?),
             0xdb => Self::Str(with_length::<4>(rest)?),
@@ -204,7 +151,7 @@ impl<'a> Item<'a> {
             0xdd => Self::Seq(number::<4>(rest)? as usize),
             0xde => Self::Map(number::<2>(rest)? as usize),
             0xdf => Self::Map(number::<4>(rest)? as usize),
-            0xe0..=0xff => Self::Negative((marker as i8).into()),
+            0xe0..=0xff => Self::OtherNumber,
             _ => return None, // labgob writes no others
         })
     }

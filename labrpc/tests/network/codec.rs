@@ -103,7 +103,6 @@ fn numbers_of_every_width_come_back() {
     for number in [-1, -32, -33, -129, -32_769, i64::MIN] {
         let bytes = to_bytes(&number).expect("a number");
         assert_eq!(from_bytes(&bytes), Ok(number));
-        assert_eq!(Value::new(&bytes).to_string(), number.to_string());
     }
 }
 
@@ -114,7 +113,8 @@ fn a_field_can_have_a_long_name() {
         first_index_of_conflicting_terms: u64,
     }
     let bytes = to_bytes(&Reply { first_index_of_conflicting_terms: 3 }).expect("a reply");
-    assert_eq!(Value::new(&bytes).to_string(), "{first_index_of_conflicting_terms: 3}");
+    let field = Value::new(&bytes).field("first_index_of_conflicting_terms");
+    assert_eq!(field.and_then(Value::as_u64), Some(3));
 }
 
 /// TestGOB from the classic lab: one buffer with values of several types.
@@ -222,7 +222,10 @@ fn decode_into_all(bytes: &[u8]) {
     decode::<Vec<Vec<u8>>>(bytes);
     decode::<HashMap<Option<i8>, f64>>(bytes);
     decode::<u128>(bytes);
-    assert_ne!(Value::new(bytes).to_string(), "", "every value can be shown");
+    let value = Value::new(bytes);
+    let fields = value.fields().into_iter().flatten().map(|(_, field)| field);
+    let parts = fields.chain(value.elements().into_iter().flatten());
+    assert!(parts.map(|part| part.bytes().len()).sum::<usize>() <= bytes.len(), "{bytes:?}");
 }
 
 /// Random bytes with many markers and small lengths, so that the decoder gets beyond the first
@@ -359,33 +362,4 @@ fn elements_of_unknown_number_are_complete() {
         let pairs = odd.map(|number| (number, number)).collect::<BTreeMap<_, _>>();
         assert_eq!(from_bytes(&map), Ok((pairs, 7)));
     }
-}
-
-/// The battery repeats messages that it has seen, with other contents.
-#[test]
-fn a_changed_message_has_the_new_contents() {
-    #[derive(Debug, PartialEq, Serialize, Deserialize)]
-    struct Args {
-        term: u64,
-        entries: Vec<Entry>,
-        commit: u64,
-    }
-    let encoded = |args: &Args| to_bytes(args).expect("it can be encoded");
-    let entry = |term| Entry { term, command: b"set x 1".to_vec() };
-    let seen = encoded(&Args { term: 3, entries: vec![entry(2)], commit: 1 });
-    let entries = Value::new(&seen).field("entries").and_then(Value::elements);
-    let first = entries.expect("a sequence").next().expect("an entry");
-
-    let term = |term: u64| to_bytes(&term).expect("a number");
-    let entries =
-        [5, 6].map(|number| first.with_fields(&[("term", term(number)), ("none", vec![])]));
-    let changed = Value::new(&seen)
-        .with_fields(&[("term", term(1 << 40)), ("entries", Value::sequence(&entries))]);
-    let meant = Args { term: 1 << 40, entries: vec![entry(5), entry(6)], commit: 1 };
-    assert_eq!(from_bytes(&changed), Ok(meant));
-    assert_eq!(
-        Value::new(&changed).to_string(),
-        "{term: 1099511627776, entries: [{term: 5, command: <7 bytes>}, {term: 6, command: <7 bytes>}], \
-         commit: 1}"
-    );
 }

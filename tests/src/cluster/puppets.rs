@@ -21,7 +21,7 @@ use super::applied::Command;
 use super::calls::command;
 use super::rafts::Cluster;
 use super::wiretap::{RecordedMessage, Wiretap};
-use crate::messages::{EntryId, Kind, server_name};
+use crate::messages::{EntryId, Kind, sequence, server_name, with_fields};
 use crate::rules::{Breach, Deed, servers};
 
 const END: &str = "puppets";
@@ -198,11 +198,11 @@ impl Puppets {
         let entry = self.append.value().field("entries")?.elements()?.next()?;
         let recorded = entry.field("command")?;
         let entries = (prev.index + 1..).zip(entries).map(|(index, (term, command))| {
-            entry.with_fields(&[
-                ("term", encoded(term)),
-                ("index", encoded(&index)),
-                ("command", with_command(recorded, command)),
-            ])
+            let command = with_command(recorded, command);
+            with_fields(
+                entry,
+                &[("term", encoded(term)), ("index", encoded(&index)), ("command", command)],
+            )
         });
         let entries: Vec<_> = entries.collect();
         let reply = self.send(
@@ -212,7 +212,7 @@ impl Puppets {
                 ("leader_id", encoded(&leader)),
                 ("prev_log_index", encoded(&prev.index)),
                 ("prev_log_term", encoded(&prev.term)),
-                ("entries", Value::sequence(&entries)),
+                ("entries", sequence(&entries)),
                 ("leader_commit", encoded(&commit)),
             ],
         )?;
@@ -275,7 +275,7 @@ impl Puppets {
     }
 
     fn send(&self, template: &RecordedMessage, fields: &[(&str, Vec<u8>)]) -> Option<Vec<u8>> {
-        let bytes = template.value().with_fields(fields);
+        let bytes = with_fields(template.value(), fields);
         self.is_running(self.subject).then(|| self.network().call(END, template.method, bytes))?
     }
 
@@ -350,7 +350,7 @@ fn with_command(recorded: Value<'_>, command: &[u8]) -> Vec<u8> {
     }
     let changed = |(name, value)| Some((str::from_utf8(name).ok()?, with_command(value, command)));
     let fields: Vec<_> = recorded.fields().into_iter().flatten().filter_map(changed).collect();
-    recorded.with_fields(&fields)
+    with_fields(recorded, &fields)
 }
 
 pub(crate) fn encoded<T: Serialize + ?Sized>(content: &T) -> Vec<u8> {

@@ -6,7 +6,7 @@ use labrpc_host::{Cause, Message, Stage};
 use super::clients::client;
 use super::lane::Round;
 use super::story::{Call, Story};
-use crate::messages::{called, caller};
+use crate::messages::{called, caller, in_one_line};
 
 /// Requests with the same content are one event if less than this time lies between them, in
 /// microseconds.
@@ -147,7 +147,7 @@ impl Story {
 }
 
 fn detail(message: &Message<'_>) -> String {
-    let text = message.value().to_string();
+    let text = in_one_line(message.value());
     match text.char_indices().nth(DETAIL_CHARS_MAX) {
         Some((end, _)) => format!("{}...", &text[..end]),
         None => text,

@@ -4,6 +4,7 @@ use labgob::Value;
 use labrpc_host::Message;
 
 use super::*;
+use crate::messages::with_fields;
 
 /// The time limit for elections and messages that must happen.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -59,11 +60,12 @@ pub(crate) fn last_vote(lab: &Lab) {
         let Some(message) = held.last() else { return };
         let Some(term) = request_term(message) else { return };
         // Another candidate of the next term has an empty log. It needs no vote to show its term.
-        let request = message.request_value().with_fields(&[
+        let fields = [
             ("term", encoded(&(term + 1))),
             ("candidate_id", encoded(&other)),
             ("last_log_index", encoded(&0)),
-        ]);
+        ];
+        let request = with_fields(message.request_value(), &fields);
         let (network, method) = (cluster.network().clone(), message.method());
         let asks = thread::spawn(move || network.call("stranger", method, request));
         let calls: Vec<_> = held.iter().map(|held| held.call()).collect();
