@@ -1,13 +1,13 @@
 //! Turns bytes into values.
 
 use std::any::type_name;
+use std::fmt::Display;
 
 use serde::Deserialize;
 
+use crate::deserializer::Reader;
 use crate::error::{DecodeError, is_same_type, short_name};
 use crate::value::{Item, Value};
-
-const DAMAGED: &str = "the bytes are damaged or cut short";
 
 /// Reads the values of a buffer, in the order in which [`Encoder`](crate::Encoder) wrote them.
 ///
@@ -34,21 +34,10 @@ impl<'de> Decoder<'de> {
     /// If the next value was saved as another type, or if there is none. The decoder does not move
     /// then, so you may try another type.
     pub fn decode<T: Deserialize<'de>>(&mut self) -> Result<T, DecodeError> {
-        let mut rest = self.rest;
-        let types = (self.next_type(&mut rest), type_name::<T>());
-        if types != self.types && !is_same_type(types.0, types.1) {
-            let [saved, read] = [types.0, types.1].map(short_name);
-            let value = self.count + 1;
-            return Err(DecodeError(match saved.is_empty() {
-                true => format!("value {value} was read as `{read}`, but no `Encoder` saved it"),
-                false => format!(
-                    "value {value} was saved as `{saved}` and read as `{read}`: read the same \
-                     types in the same order"
-                ),
-            }));
-        }
-        let value = read(&mut rest)?;
-        *self = Self { rest, count: self.count + 1, types };
+        let mut next = self.clone();
+        next.expect_type(type_name::<T>())?;
+        let value = read(&mut next.rest)?;
+        *self = next;
         Ok(value)
     }
 
@@ -56,18 +45,35 @@ impl<'de> Decoder<'de> {
     ///
     /// # Errors
     /// If not all values were read.
-    pub fn finish(self) -> Result<(), DecodeError> {
+    pub fn finish(mut self) -> Result<(), DecodeError> {
         if self.rest.is_empty() {
             return Ok(());
         }
-        let saved = short_name(self.next_type(&mut { self.rest }));
+        let saved = short_name(self.next_type());
         let value = self.count + 1;
         Err(DecodeError(format!("value {value} was saved as `{saved}`, but never read")))
     }
 
-    /// The name of the next value's type; empty if there is no value.
-    fn next_type(&self, rest: &mut &'de [u8]) -> &'de str {
-        match Item::read(rest) {
+    /// Takes the name of the next value's type, which must fit `read`.
+    fn expect_type(&mut self, read: &'static str) -> Result<(), DecodeError> {
+        let (types, value) = ((self.next_type(), read), self.count + 1);
+        if types == self.types || is_same_type(types.0, read) {
+            (self.types, self.count) = (types, value);
+            return Ok(());
+        }
+        let [saved, read] = [types.0, read].map(short_name);
+        Err(DecodeError(match saved.is_empty() {
+            true => format!("value {value} was read as `{read}`, but no `Encoder` saved it"),
+            false => format!(
+                "value {value} was saved as `{saved}` and read as `{read}`: read the same types in \
+                 the same order"
+            ),
+        }))
+    }
+
+    /// Takes the name of the next value's type; empty if there is no value.
+    fn next_type(&mut self) -> &'de str {
+        match Item::read(&mut self.rest) {
             Some(Item::Str(b"")) => self.types.0,
             Some(Item::Str(name)) => str::from_utf8(name).unwrap_or_default(),
             _ => "",
@@ -83,19 +89,19 @@ pub fn from_bytes<'de, T: Deserialize<'de>>(bytes: &'de [u8]) -> Result<T, Decod
     let mut rest = bytes;
     let value = read(&mut rest)?;
     if !rest.is_empty() {
-        return Err(unreadable::<T>(format_args!("{} bytes are left over", rest.len())));
+        return Err(unreadable(type_name::<T>(), &format!("{} bytes are left over", rest.len())));
     }
     Ok(value)
 }
 
 fn read<'de, T: Deserialize<'de>>(rest: &mut &'de [u8]) -> Result<T, DecodeError> {
     // This checks the lengths and the depth first. `rmp-serde` follows nested enums without a limit.
-    let value = Value::next(rest).ok_or_else(|| unreadable::<T>(DAMAGED))?;
-    rmp_serde::from_slice(value.bytes()).map_err(unreadable::<T>)
+    let damaged = || unreadable(type_name::<T>(), &"the bytes are damaged or cut short");
+    let value = Value::next(rest).ok_or_else(damaged)?;
+    T::deserialize(Reader(value)).map_err(|error| unreadable(type_name::<T>(), &error))
 }
 
 #[cold]
-fn unreadable<T>(reason: impl ToString) -> DecodeError {
-    let read = short_name(type_name::<T>());
-    DecodeError(format!("no `{read}` can be read from these bytes: {}", reason.to_string()))
+fn unreadable(read: &str, reason: &dyn Display) -> DecodeError {
+    DecodeError(format!("no `{}` can be read from these bytes: {reason}", short_name(read)))
 }

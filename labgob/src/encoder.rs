@@ -41,19 +41,6 @@ impl Encoder {
     }
 
     /// Keeps the first `count` values, and removes the others.
-    ///
-    /// ```
-    /// let mut encoder = labgob::Encoder::new();
-    /// encoder.encode("kept")?;
-    /// encoder.encode(&1_u64)?;
-    /// encoder.truncate(1);
-    /// encoder.encode(&2_u64)?;
-    ///
-    /// let mut decoder = labgob::Decoder::new(encoder.as_bytes());
-    /// assert_eq!(decoder.decode::<String>()?, "kept");
-    /// assert_eq!(decoder.decode::<u64>()?, 2);
-    /// # Ok::<(), Box<dyn std::error::Error>>(())
-    /// ```
     pub fn truncate(&mut self, count: usize) {
         self.values.truncate(count);
         self.bytes.truncate(self.values.last().map_or(0, |(end, _)| *end));
@@ -88,9 +75,11 @@ pub fn to_bytes<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, EncodeError
 }
 
 fn write<T: Serialize + ?Sized>(bytes: &mut Vec<u8>, value: &T) -> Result<(), EncodeError> {
-    let written = value.serialize(&mut Writer::new(bytes));
-    written.map(|_| ()).map_err(|error| {
-        let name = short_name(type_name::<T>());
-        EncodeError(format!("a `{name}` cannot be encoded: {error}"))
-    })
+    let written = value.serialize(&mut Writer { bytes, is_dry: false });
+    written.map(|_| ()).map_err(|error| unwritable(type_name::<T>(), error))
+}
+
+#[cold]
+fn unwritable(name: &str, reason: rmp_serde::encode::Error) -> EncodeError {
+    EncodeError(format!("a `{}` cannot be encoded: {reason}", short_name(name)))
 }

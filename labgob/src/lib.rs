@@ -49,6 +49,7 @@
 #![forbid(unsafe_code)]
 
 mod decoder;
+mod deserializer;
 mod encoder;
 mod error;
 mod serializer;

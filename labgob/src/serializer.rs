@@ -16,7 +16,7 @@ type Result<T> = std::result::Result<T, Error>;
 pub(crate) struct Writer<'a> {
     pub(crate) bytes: &'a mut Vec<u8>,
     /// Writes nothing, and only returns the value.
-    is_dry: bool,
+    pub(crate) is_dry: bool,
 }
 
 macro_rules! by_rmp_serde {
@@ -53,10 +53,6 @@ macro_rules! parts {
 }
 
 impl<'a> Writer<'a> {
-    pub(crate) fn new(bytes: &'a mut Vec<u8>) -> Self {
-        Self { bytes, is_dry: false }
-    }
-
     /// Begins a sequence or a map. An unknown number of parts gets four bytes, to be filled later.
     #[inline(always)]
     fn parts(&mut self, count: Option<usize>, is_map: bool) -> Result<Parts<'_, 'a>> {

@@ -140,6 +140,72 @@ fn saved_values_come_back_in_order() {
     assert_eq!(decoder.finish(), Ok(()));
 }
 
+#[test]
+fn truncating_keeps_the_first_values() {
+    let mut encoder = Encoder::new();
+    encoder.encode("kept").expect("a string");
+    encoder.encode(&1_u64).expect("a number");
+    encoder.truncate(1);
+    encoder.encode(&2_u64).expect("a number");
+
+    let mut decoder = Decoder::new(encoder.as_bytes());
+    assert_eq!(decoder.decode::<String>().as_deref(), Ok("kept"));
+    assert_eq!(decoder.decode::<u64>(), Ok(2));
+    assert_eq!(decoder.finish(), Ok(()));
+}
+
+/// Students may use any of serde's attributes.
+#[test]
+fn structs_with_attributes_come_back() {
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    #[serde(tag = "kind")]
+    enum Tagged {
+        Put { key: String },
+    }
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    struct Flat {
+        #[serde(flatten)]
+        vote: Vote,
+    }
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    #[serde(deny_unknown_fields, rename_all = "camelCase")]
+    struct Vote {
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        voted_for: Option<usize>,
+    }
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    struct All<'a> {
+        tagged: Vec<Tagged>,
+        flat: Flat,
+        votes: VecDeque<Vote>,
+        borrowed: &'a str,
+        time: std::time::Duration,
+        range: std::ops::Range<u64>,
+    }
+    let all = All {
+        tagged: vec![Tagged::Put { key: "k".to_owned() }],
+        flat: Flat { vote: Vote { voted_for: Some(2) } },
+        votes: VecDeque::from([Vote { voted_for: None }, Vote { voted_for: Some(0) }]),
+        borrowed: "text",
+        time: std::time::Duration::from_millis(1_500),
+        range: 3..5,
+    };
+    assert_eq!(from_bytes(&to_bytes(&all).expect("it can be encoded")), Ok(all));
+}
+
+#[test]
+fn a_value_of_another_shape_is_an_error() {
+    let text = |error: DecodeError| error.to_string();
+    assert_eq!(
+        from_bytes::<Entry>(&[7]).map_err(text),
+        Err("no `Entry` can be read from these bytes: expected a struct".to_owned())
+    );
+    assert_eq!(
+        from_bytes::<Vec<u64>>(&[7]).map_err(text),
+        Err("no `Vec<u64>` can be read from these bytes: expected a sequence".to_owned())
+    );
+}
+
 /// Many students make this mistake: they read the values in another order, or as other types, than
 /// they saved them.
 #[test]
