@@ -63,16 +63,8 @@ impl Heartbeat {
     /// The CPU time that the watched thread has used.
     pub(super) fn cpu_time(&self) -> Option<Duration> {
         let watched = self.thread.lock();
-        let thread = (*watched)?;
-        let mut clock = 0;
-        let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
-        // SAFETY: the thread cannot end while it is locked, and both calls only fill their
-        // arguments.
-        let known = unsafe {
-            libc::pthread_getcpuclockid(thread.handle, &mut clock) == 0
-                && libc::clock_gettime(clock, &mut time) == 0
-        };
-        known.then(|| Duration::new(time.tv_sec as u64, time.tv_nsec as u32))
+        // SAFETY: the thread cannot end while it is locked.
+        unsafe { cpu_time_of((*watched)?.handle) }
     }
 
     /// Whether the watched thread waits in the system for an event. This is `false` if it only
@@ -92,4 +84,19 @@ impl Heartbeat {
         // SAFETY: the thread cannot end while it is locked.
         unsafe { libc::pthread_kill(thread.handle, signal) == 0 }
     }
+}
+
+/// The CPU time that this thread has used. A signal handler may call it.
+///
+/// # Safety
+/// The thread must not end during the call.
+pub(super) unsafe fn cpu_time_of(thread: libc::pthread_t) -> Option<Duration> {
+    let mut clock = 0;
+    let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
+    // SAFETY: the thread lives, and both calls only fill their arguments.
+    let known = unsafe {
+        libc::pthread_getcpuclockid(thread, &mut clock) == 0
+            && libc::clock_gettime(clock, &mut time) == 0
+    };
+    known.then(|| Duration::new(time.tv_sec as u64, time.tv_nsec as u32))
 }

@@ -5,10 +5,11 @@
 //! reads them, and lets the thread go on or ends the process. The handler allocates nothing and
 //! takes no lock.
 
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use super::heartbeat::Heartbeat;
+use super::heartbeat::{Heartbeat, cpu_time_of};
 use super::{report, signals};
 
 const IDLE: u32 = 0;
@@ -22,9 +23,12 @@ pub(super) const OVERFLOWED: u32 = 3;
 const ADDRESSES_MAX: usize = 192;
 /// How long the watchdog waits for the handler, which may get no processor.
 const ANSWER_MAX: Duration = Duration::from_millis(200);
-/// If the watchdog has not reacted after this many milliseconds, it probably waits for a lock that
-/// the thread holds, usually malloc's.
-const WATCHDOG_MS_MAX: u32 = 10_000;
+/// If the watchdog uses no CPU time for this many milliseconds, it probably waits for a lock that
+/// the thread holds, usually malloc's. While it computes, it may take as long as it needs.
+const IDLE_MS_MAX: u32 = 2_000;
+
+/// The watchdog's thread, which never ends.
+pub(super) static WATCHDOG: OnceLock<libc::pthread_t> = OnceLock::new();
 
 pub(super) struct Mailbox {
     state: AtomicU32,
@@ -88,14 +92,12 @@ impl Mailbox {
     pub(super) fn stand_still(&self, state: u32, heartbeat: &Heartbeat, struck_at: usize) {
         self.leave_addresses(struck_at);
         self.state.store(state, Ordering::Release);
-        for _ in 0..WATCHDOG_MS_MAX {
-            if self.state.load(Ordering::Acquire) != state {
-                return;
-            }
-            // SAFETY: this waits a millisecond for no descriptor; a signal handler may call it.
-            unsafe { libc::poll(std::ptr::null_mut(), 0, 1) };
+        // SAFETY: the watchdog never ends.
+        let cpu_time = || unsafe { cpu_time_of(*WATCHDOG.get()?) };
+        let may_go_on = || self.state.load(Ordering::Acquire) != state;
+        if !wait(may_go_on, cpu_time, IDLE_MS_MAX) {
+            report::end_process_unnamed(heartbeat, state == OVERFLOWED);
         }
-        report::end_process_unnamed(heartbeat, state == OVERFLOWED);
     }
 
     fn leave_addresses(&self, struck_at: usize) {
@@ -117,5 +119,38 @@ impl Mailbox {
         // use them.
         unsafe { backtrace::trace_unsynchronized(note) };
         self.count.store(count, Ordering::Relaxed);
+    }
+}
+
+/// Waits until `is_done`, unless `cpu_time` stops growing before. Returns whether it is done.
+fn wait(
+    is_done: impl Fn() -> bool,
+    cpu_time: impl Fn() -> Option<Duration>,
+    idle_ms_max: u32,
+) -> bool {
+    let (mut used, mut idle_ms) = (None, 0);
+    while !is_done() && idle_ms < idle_ms_max {
+        // SAFETY: this waits a millisecond for no descriptor; a signal handler may call it.
+        unsafe { libc::poll(std::ptr::null_mut(), 0, 1) };
+        let before = std::mem::replace(&mut used, cpu_time());
+        idle_ms = if before == used { idle_ms + 1 } else { 0 };
+    }
+    is_done()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::*;
+
+    /// Under an emulator, or on an overloaded machine, naming a line takes many seconds.
+    #[test]
+    fn a_slow_watchdog_is_waited_for_and_a_blocked_one_is_not() {
+        for (idle_ms, is_waited_for) in [(5, true), (20, false)] {
+            let looks = Cell::new(0);
+            let cpu_time = || Some(Duration::from_millis(looks.replace(looks.get() + 1) / idle_ms));
+            assert_eq!(wait(|| 50 < looks.get(), cpu_time, 10), is_waited_for, "{idle_ms} ms");
+        }
     }
 }

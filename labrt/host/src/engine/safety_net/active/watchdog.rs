@@ -6,6 +6,7 @@
 //! counts only while the system says that it sleeps, and only as long as the watchdog itself runs.
 //! So no time counts while the process is suspended, stopped by a debugger, or without a processor.
 
+use std::os::unix::thread::JoinHandleExt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -13,7 +14,7 @@ use std::time::{Duration, Instant};
 use parking_lot::{Condvar, Mutex};
 
 use super::heartbeat::Heartbeat;
-use super::mailbox::Mailbox;
+use super::mailbox::{Mailbox, WATCHDOG};
 use super::report::end_process;
 use crate::backtraces::{self, LabFrame};
 use crate::engine::state::Engine;
@@ -69,7 +70,8 @@ pub(super) fn start() -> bool {
             let _ = catch_unwind(AssertUnwindSafe(watch_all));
         }
     };
-    std::thread::Builder::new().name("lab-watchdog".to_owned()).spawn(watch_forever).is_ok()
+    let thread = std::thread::Builder::new().name("lab-watchdog".to_owned()).spawn(watch_forever);
+    thread.is_ok_and(|thread| WATCHDOG.set(thread.into_pthread_t()).is_ok())
 }
 
 pub(super) fn watch(engine: &Engine) {
