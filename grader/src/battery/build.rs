@@ -8,7 +8,7 @@ use lab_record::{Forbidden, find_hole};
 
 use super::{foreign, statics};
 use crate::battery::compile::Diagnosis;
-use crate::battery::workspace::{Battery, Framework, NotBuilt};
+use crate::battery::workspace::{Battery, Framework, NotBuilt, libraries};
 use crate::files::set_mode;
 use crate::intake::Sources;
 use crate::run::workshop::Workshop;
@@ -52,10 +52,9 @@ impl Framework {
         let folder = self.copy(sources)?;
         let folder = folder.path();
         let built = self.build(folder, workshop);
-        let libraries = self.libraries(folder);
         let objections = match &built {
-            Ok(battery) => objections(battery, sources, folder, &libraries)?,
-            Err(NotBuilt::DoesNotCompile(why)) => quotes(&why.crates, sources, folder, &libraries)?,
+            Ok(battery) => objections(battery, sources, folder)?,
+            Err(NotBuilt::DoesNotCompile(why)) => quotes(&why.crates, sources, folder)?,
             Err(_) => String::new(),
         };
         if !objections.is_empty() {
@@ -71,12 +70,7 @@ impl Framework {
 }
 
 /// The reasons why the binary must not run. Empty if there are none.
-fn objections(
-    battery: &Battery,
-    sources: &Sources,
-    root: &Path,
-    libraries: &Path,
-) -> io::Result<String> {
+fn objections(battery: &Battery, sources: &Sources, root: &Path) -> io::Result<String> {
     let mut lines: Vec<String> =
         sources.files.iter().filter_map(|(name, text)| find_hole(name, text)).collect();
     let mut forbidden = statics::find(&battery.object)?.forbidden;
@@ -86,7 +80,7 @@ fn objections(
         if !sources.has_crate(&library.krate) {
             continue; // this crate comes from the reference
         }
-        let files = foreign::find(&library.krate, libraries, root)?;
+        let files = foreign::find(&library.krate, &libraries(root), root)?;
         for file in files.ok_or_else(|| io::Error::other("it has no notes"))? {
             lines.push(not_own(&library.krate, &file));
         }
@@ -114,15 +108,10 @@ fn place(forbidden: &Forbidden, sources: &Sources) -> String {
 
 /// The reasons why the author of `crates`, which do not compile, must not see the compiler's
 /// messages: these may quote files of other people, such as the reference's.
-fn quotes(
-    crates: &BTreeSet<String>,
-    sources: &Sources,
-    root: &Path,
-    libraries: &Path,
-) -> io::Result<String> {
+fn quotes(crates: &BTreeSet<String>, sources: &Sources, root: &Path) -> io::Result<String> {
     let mut lines = Vec::new();
     for krate in crates.iter().map(String::as_str).filter(|krate| sources.has_crate(krate)) {
-        match foreign::find(krate, libraries, root)? {
+        match foreign::find(krate, &libraries(root), root)? {
             Some(files) => lines.extend(files.iter().map(|file| not_own(krate, file))),
             None => lines.extend(
                 sources

@@ -109,11 +109,6 @@ impl Framework {
         sources_in(&self.root).map_err(no_files)
     }
 
-    /// The folder of the compiled crates of the workspace in `folder`.
-    pub(crate) fn libraries(&self, folder: &Path) -> PathBuf {
-        folder.join("target").join(PROFILE).join("deps")
-    }
-
     /// A digest of all files that a run depends on, except for the submission. The folder of the
     /// workspace does not matter, so several machines can share a class.
     pub(crate) fn digest(&self) -> io::Result<String> {
@@ -187,6 +182,11 @@ fn is_fault_of_machine(built: &CargoReport, ended: &EndedRun) -> bool {
 
 pub(crate) fn no_files(source: io::Error) -> GradeError {
     GradeError::Framework { what: "its files cannot be read", said: Indented(source.to_string()) }
+}
+
+/// The folder of the compiled crates of the workspace in `folder`.
+pub(crate) fn libraries(folder: &Path) -> PathBuf {
+    folder.join("target").join(PROFILE).join("deps")
 }
 
 fn shared_folder(root: &Path) -> PathBuf {
