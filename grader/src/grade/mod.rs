@@ -203,12 +203,11 @@ fn build(
         return Ok(0); // the logs already have all runs
     }
     let count = tasks.len();
-    let home = |name: String| workshop.scratch().join(name);
     remark!("build   the reference, then {count} more, about ten seconds each");
-    check_builder(framework, &home("reference".to_owned()), workshop)?;
+    check_builder(framework, workshop)?;
     let (began, mut built_count) = (Instant::now(), 0);
     let build = |(index, sources): (usize, Arc<Sources>)| {
-        let home = home(format!("battery-{index}"));
+        let home = workshop.scratch().join(format!("battery-{index}"));
         (!interrupted()).then(|| (index, framework.build_checked(&sources, &home, workshop)))
     };
     let width = plan.widths.of_virtual;
@@ -232,13 +231,10 @@ fn build(
 
 /// Builds the reference in the same way. If that fails, a failed build says nothing about a
 /// submission.
-fn check_builder(
-    framework: &Framework,
-    home: &Path,
-    workshop: &Workshop,
-) -> Result<(), GradeError> {
+fn check_builder(framework: &Framework, workshop: &Workshop) -> Result<(), GradeError> {
+    let home = workshop.scratch().join("reference");
     let wrong = |what, said: String| GradeError::Framework { what, said: Indented(said) };
-    match framework.build_checked(&framework.reference()?, home, workshop) {
+    match framework.build_checked(&framework.reference()?, &home, workshop) {
         Ok(_) | Err(NotBuilt::Interrupted) => Ok(()),
         Err(NotBuilt::DoesNotCompile(why)) => {
             let what = "its own reference does not compile in the sandbox";
