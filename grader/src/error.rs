@@ -111,6 +111,10 @@ pub(crate) enum GradeError {
 }
 
 impl GradeError {
+    pub(crate) fn usage(why: impl Into<String>, instead: &str) -> Self {
+        GradeError::Usage { why: why.into(), instead: instead.to_owned() }
+    }
+
     /// For `map_err`: `path` cannot be written.
     pub(crate) fn not_written(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         let path = path.into();

@@ -30,10 +30,9 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let tests = select(std::slice::from_ref(&args.test), &grading)?;
     let [test] = tests.as_slice() else {
         let (count, names) = (tests.len(), tests.join(", "));
-        return Err(GradeError::Usage {
-            why: format!("`{}` is not a single test\n  it names {count} tests: {names}", args.test),
-            instead: "the same command with the full name of one of them".to_owned(),
-        });
+        let why =
+            format!("`{}` is not a single test\n  it names {count} tests: {names}", args.test);
+        return Err(GradeError::usage(why, "the same command with the full name of one of them"));
     };
     let run = Run { test: test.clone(), clock: args.clock, seed: args.seed };
     let expected = args.expect.map(hash_text);

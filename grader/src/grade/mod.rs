@@ -66,17 +66,16 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
 
 /// Grades the submissions that the first argument names, and writes the results to `out`.
 fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
-    let usage = |why: String, instead: &str| GradeError::Usage { why, instead: instead.to_owned() };
     let Some((folder, words)) = args.selection.split_first() else {
-        let why = "--out is for submissions, and their folder is not named".to_owned();
-        return Err(usage(why, "./grade.sh SUBMISSIONS --out DIR"));
+        let why = "--out is for submissions, and their folder is not named";
+        return Err(GradeError::usage(why, "./grade.sh SUBMISSIONS --out DIR"));
     };
     let plan = args.plan(words, seeds(args.secret.as_deref())?)?;
     let (entries, shard) = entries(args, Path::new(folder), out)?;
     if args.autolab && entries.len() != 1 {
         let why = format!("--autolab is for one submission, and there are {}", entries.len());
         let instead = "the same command without it; DIR/NAME/autolab.json has each one's line";
-        return Err(usage(why, instead));
+        return Err(GradeError::usage(why, instead));
     }
     let (sandbox, words) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
     remark!("sandbox: {words}");
@@ -254,13 +253,11 @@ fn seeds(secret: Option<&Path>) -> Result<Seeds, GradeError> {
         .map_err(|error| GradeError::NotRead { path: path.to_owned(), why: error.to_string() })?;
     if secret.len() < SECRET_BYTES_MIN {
         let (path, bytes) = (path.display(), secret.len());
-        return Err(GradeError::Usage {
-            why: format!(
-                "the secret in `{path}` has {bytes} bytes\n  \
-                 with fewer than {SECRET_BYTES_MIN} people could guess it from the published seeds"
-            ),
-            instead: format!("head -c 32 /dev/urandom > {path}"),
-        });
+        let why = format!(
+            "the secret in `{path}` has {bytes} bytes\n  \
+             with fewer than {SECRET_BYTES_MIN} people could guess it from the published seeds"
+        );
+        return Err(GradeError::usage(why, &format!("head -c 32 /dev/urandom > {path}")));
     }
     Ok(Seeds::Secret(secret))
 }

@@ -54,17 +54,13 @@ pub(super) fn write(project: &Path, folder: &Path) -> Result<usize, GradeError> 
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     let mut entries = fs::read_dir(folder).map_err(GradeError::not_written(folder))?;
     if entries.next().is_some() {
-        return Err(GradeError::Usage {
-            why: format!("`{}` is not empty", folder.display()),
-            instead: "the same command with another DIR".to_owned(),
-        });
+        let why = format!("`{}` is not empty", folder.display());
+        return Err(GradeError::usage(why, "the same command with another DIR"));
     }
     if !project.join(SKELETONS).exists() {
-        return Err(GradeError::Usage {
-            why: format!("`{}` is not in this project", project.join(SKELETONS).display()),
-            instead: "the same command in the project itself; a hand-out has no hand-outs"
-                .to_owned(),
-        });
+        let why = format!("`{}` is not in this project", project.join(SKELETONS).display());
+        let instead = "the same command in the project itself; a hand-out has no hand-outs";
+        return Err(GradeError::usage(why, instead));
     }
     let mut file_count = replace_sources(&project.join(SKELETONS), folder)?;
     for path in FRAMEWORK {

@@ -167,7 +167,7 @@ impl Log {
         if created.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
             let why = format!("there are results in `{}` already", folder.display());
             let instead = "the same command with --resume, to continue them, or with another --out";
-            return Err(GradeError::Usage { why, instead: instead.to_owned() });
+            return Err(GradeError::usage(why, instead));
         }
         created.map_err(GradeError::not_written(path))?;
         let mut log = Log::go_on(folder)?;

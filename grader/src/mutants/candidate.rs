@@ -55,10 +55,8 @@ impl MutantsArgs {
                 return Err(GradeError::NoMutant { id, reason });
             }
             if !all.iter().any(|candidate| means(word, candidate)) {
-                return Err(GradeError::Usage {
-                    why: format!("there is no rule and no mutant `{word}`"),
-                    instead: "./grade.sh mutants --list".to_owned(),
-                });
+                let why = format!("there is no rule and no mutant `{word}`");
+                return Err(GradeError::usage(why, "./grade.sh mutants --list"));
             }
         }
         let is_selected = |candidate: &Candidate<'_>| {

@@ -14,7 +14,7 @@ pub(crate) fn select(words: &[String], grading: &Grading) -> Result<Vec<String>,
         let is_part = grading.parts().any(|(part, _)| part == word);
         if !is_part && !all.iter().any(|name| means(word, name)) {
             let why = format!("there is no part and no test `{word}`\n{}", known(grading, word));
-            return Err(GradeError::Usage { why, instead: "./grade.sh --help".to_owned() });
+            return Err(GradeError::usage(why, "./grade.sh --help"));
         }
     }
     let is_selected =
