@@ -8,10 +8,10 @@ use std::io;
 use std::path::Path;
 
 use lab_picture::Picture;
-use lab_record::{Clock, Order, Record};
+use lab_record::{Clock, Record};
 
 use super::report::RunReport;
-use super::workshop::{Workshop, nonce};
+use super::workshop::{Purpose, Workshop, order};
 use crate::source::plan::hash_text;
 
 #[derive(Debug, thiserror::Error)]
@@ -37,7 +37,7 @@ impl Workshop {
             return Err(NoPicture::RealClock);
         }
         let Some(hash) = &report.event_hash else { return Err(NoPicture::Died) };
-        let mut order = Order::new(nonce(), report.test.clone(), report.clock, report.seed);
+        let mut order = order(&report.run(), Purpose::Verdict);
         order.picture = true;
         let ended = self.run(battery, &order)?;
         let record = Record::parse(&ended.record, &order).map_err(|_| NoPicture::Died)?;

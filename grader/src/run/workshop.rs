@@ -165,8 +165,9 @@ impl Workshop {
     }
 }
 
-fn order(run: &Run, purpose: Purpose) -> Order {
-    let mut order = Order::new(nonce(), run.test.clone(), run.clock, run.seed);
+pub(super) fn order(run: &Run, purpose: Purpose) -> Order {
+    let nonce = format!("{:032x}", rand::random::<u128>()); // nobody can guess 128 random bits
+    let mut order = Order::new(nonce, run.test.clone(), run.clock, run.seed);
     order.is_control = purpose == Purpose::Control;
     order
 }
@@ -175,9 +176,4 @@ fn order(run: &Run, purpose: Purpose) -> Order {
 fn finished(run: &Run, order: &Order, ended: EndedRun) -> Option<FinishedRun> {
     let report = RunReport::new(run, judge(run, order, &ended)?, &ended);
     Some(FinishedRun { report, output: ended.output })
-}
-
-/// 128 random bits that nobody can guess.
-pub(crate) fn nonce() -> String {
-    format!("{:032x}", rand::random::<u128>())
 }
