@@ -164,7 +164,8 @@ impl Row {
 
 impl Matrix {
     pub(crate) fn new(options: &MutantsArgs) -> Self {
-        let matrix = Matrix {
+        say!("{}", "mutant                   caught panic  rule     by".bold());
+        Matrix {
             format: 2,
             clock: options.clock.name(),
             variants: options.variants,
@@ -172,9 +173,7 @@ impl Matrix {
             first_seed: options.first_seed,
             interrupted: false,
             rows: Vec::new(),
-        };
-        say!("{}", HEAD.bold());
-        matrix
+        }
     }
 
     pub(crate) fn add(&mut self, row: Row) {
@@ -251,6 +250,3 @@ impl Matrix {
         }
     }
 }
-
-const HEAD: &str = "\
-mutant                   caught panic  rule     by";

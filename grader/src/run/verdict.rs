@@ -6,7 +6,7 @@
 
 use std::fmt::Write;
 
-use lab_record::{Lateness, MissedLimit, OWN_THREADS_MIN, Order, Record, RecordError};
+use lab_record::{Finding, Lateness, MissedLimit, OWN_THREADS_MIN, Order, Record, RecordError};
 
 use crate::intake::is_invisible;
 use crate::run::supervise::{EndedRun, Limit, Output, RunEnd};
@@ -53,7 +53,7 @@ fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
     {
         return no_excuse(run, record, &why);
     }
-    let mut text = harness_text(run, &record);
+    let mut text = harness_text(run, &record.finding);
     if verdict != Verdict::Pass {
         let _ = write!(text, "\n{}", version(record.finding.event_hash));
     }
@@ -62,8 +62,7 @@ fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
 
 /// The text of the harness. Its `replay` line becomes the command of the grader, which knows the
 /// expected event hash.
-fn harness_text(run: &Run, record: &Record) -> String {
-    let Record { finding, .. } = record;
+fn harness_text(run: &Run, finding: &Finding) -> String {
     let replay = format!("replay  {}", run.replay(finding.event_hash));
     let said = clean(finding.message.trim_end());
     let has_replay = said.lines().any(is_replay);

@@ -24,24 +24,18 @@ struct Columns<'a> {
     roster: Vec<&'a str>,
 }
 
-impl<'a> Columns<'a> {
-    fn of(reports: &'a [Report]) -> Self {
-        let mut parts = BTreeMap::<_, (_, Vec<&str>)>::new();
-        for part in reports.iter().flat_map(|report| &report.parts) {
-            let new = || (part.title.as_str(), Vec::new());
-            let (_, tests) = parts.entry(part.part.as_str()).or_insert_with(new);
-            for test in &part.tests {
-                if !tests.contains(&test.test.as_str()) {
-                    tests.push(&test.test);
-                }
+fn class(reports: &[Report]) -> Value {
+    let mut parts = BTreeMap::<_, (_, Vec<&str>)>::new();
+    for part in reports.iter().flat_map(|report| &report.parts) {
+        let new = || (part.title.as_str(), Vec::new());
+        let (_, tests) = parts.entry(part.part.as_str()).or_insert_with(new);
+        for test in &part.tests {
+            if !tests.contains(&test.test.as_str()) {
+                tests.push(&test.test);
             }
         }
-        Columns { parts, roster: roster_columns(reports) }
     }
-}
-
-fn class(reports: &[Report]) -> Value {
-    let columns = Columns::of(reports);
+    let columns = Columns { parts, roster: roster_columns(reports) };
     let parts = columns.parts.iter();
     let parts =
         parts.map(|(part, (title, tests))| json!({ "part": part, "title": title, "tests": tests }));
