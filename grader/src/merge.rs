@@ -30,10 +30,8 @@ fn merge_stress_runs(args: &MergeArgs) -> Result<u8, GradeError> {
         let head = log::read(path, |entry| {
             all.add(&entry);
         })?;
-        match &first {
-            None => first = Some((path, head)),
-            Some((one, known)) => known.check(one, &head, path)?,
-        }
+        let (one, known) = first.get_or_insert_with(|| (path, head.clone()));
+        known.check(one, &head, path)?;
     }
     let Some((_, head)) = first else { return Ok(exit_code::NOTHING_SELECTED) };
     // In the order of the battery, as far as the file of points names the tests; otherwise by name.

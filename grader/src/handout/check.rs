@@ -41,13 +41,12 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, 
     if interrupt::interrupted() {
         return Ok(exit_code::INTERRUPTED);
     }
-    match mistakes {
-        0 => say!("total   the hand-out has no mistakes"),
-        count => {
-            say!("total   {count} runs had a wrong result; do not give the hand-out to students")
-        }
+    if 0 < mistakes {
+        say!("total   {mistakes} runs had a wrong result; do not give the hand-out to students");
+        return Ok(exit_code::FAILED);
     }
-    Ok(if mistakes == 0 { exit_code::ALL_PASSED } else { exit_code::FAILED })
+    say!("total   the hand-out has no mistakes");
+    Ok(exit_code::ALL_PASSED)
 }
 
 /// Prints the number of runs, and each wrong one. Returns the number of wrong ones.

@@ -16,9 +16,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
     let line = |report: &Report| {
         let parts =
             report.parts.iter().map(|part| scored(json!({ "part": part.part }), part.score));
-        let roster = report.roster.iter().map(|cell| (cell.column.clone(), cell.value.clone()));
-        let roster: serde_json::Map<_, Value> =
-            roster.map(|(name, text)| (name, text.into())).collect();
+        let roster = report.roster.iter().map(|cell| (&cell.column, cell.value.as_str()));
         let line = json!({
             "submission": report.submission,
             "status": report.status,
@@ -26,7 +24,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
             "remarks": report.remarks,
             "exit_code": report.exit_code,
             "parts": parts.collect::<Vec<_>>(),
-            "roster": roster,
+            "roster": roster.collect::<Value>(),
             "percent_off": report.late.map(|late| late.percent_off),
             "points_final": report.after_lateness(report.score.points),
         });
