@@ -44,13 +44,33 @@ pub(crate) struct Report<'a> {
 }
 
 impl Report<'_> {
-    pub(crate) fn rule(&self) -> Option<&'static Rule> {
-        rules(self.failure, self.findings, self.notes).0
+    /// The most likely broken rule, if there is one, and others whose breach looks the same.
+    pub(crate) fn rules(&self) -> (Option<&'static Rule>, Vec<&'static str>) {
+        let Self { failure, findings, notes, .. } = self;
+        let mut rules = rules_of_the_run(failure).to_vec();
+        if let (FailureKind::Host, Some(violation)) = (failure.kind, &notes.violation) {
+            rules = violation.rules();
+            let is_wait =
+                |finding: &Finding| matches!(finding.kind, FindingKind::WaitUnderLock { .. });
+            if !violation.breach.is_safety() && waits_under_lock(failure) {
+                return (rule("L4"), rules);
+            }
+            if !violation.breach.is_safety() && findings.iter().any(is_wait) {
+                // Nobody needs such a lock at this moment, but it may have made a thread late.
+                rules.retain(|rule| *rule != "L4");
+                rules.insert(rules.len().min(1), "L4");
+            }
+            if violation.breach.lab_rule().is_some() {
+                return (None, rules);
+            }
+        }
+        let first = (!rules.is_empty()).then(|| rules.remove(0));
+        (first.and_then(rule), rules)
     }
 
     pub(crate) fn text(&self) -> String {
         let Self { test, failure, notes, .. } = self;
-        let (rule, also) = rules(failure, self.findings, notes);
+        let (rule, also) = self.rules();
         let mut lines = vec![self.headline(rule)];
         lines.extend(facts(failure, notes));
         lines.extend(notes.stage.iter().map(|stage| format!("  {stage}")));
@@ -138,32 +158,6 @@ fn excuse_of(lateness: Lateness) -> String {
             seconds(elapsed)
         ),
     }
-}
-
-/// The most likely broken rule, if there is one, and others whose breach looks the same.
-fn rules(
-    failure: &Failure,
-    findings: &[Finding],
-    notes: &Notes,
-) -> (Option<&'static Rule>, Vec<&'static str>) {
-    let mut rules = rules_of_the_run(failure).to_vec();
-    if let (FailureKind::Host, Some(violation)) = (failure.kind, &notes.violation) {
-        rules = violation.rules();
-        let is_wait = |finding: &Finding| matches!(finding.kind, FindingKind::WaitUnderLock { .. });
-        if !violation.breach.is_safety() && waits_under_lock(failure) {
-            return (rule("L4"), rules);
-        }
-        if !violation.breach.is_safety() && findings.iter().any(is_wait) {
-            // Nobody needs such a lock at this moment, but a thread may have been late because of it.
-            rules.retain(|rule| *rule != "L4");
-            rules.insert(rules.len().min(1), "L4");
-        }
-        if violation.breach.lab_rule().is_some() {
-            return (None, rules);
-        }
-    }
-    let first = (!rules.is_empty()).then(|| rules.remove(0));
-    (first.and_then(rule), rules)
 }
 
 /// The rules for a failure that the runtime found, the most likely one first.

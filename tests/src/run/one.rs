@@ -129,7 +129,7 @@ fn judge(test: &Test, outcome: &Outcome<()>, seen: Notes, lateness: Option<Laten
     TestRun {
         verdict: report.verdict,
         figures: Figures::default(),
-        rule: report.rule().map(|rule| rule.id),
+        rule: report.rules().0.map(|rule| rule.id),
         panicked: failure.kind == FailureKind::Panic && failure.machine.is_some(),
         text: report.text(),
         violation: seen.violation,
