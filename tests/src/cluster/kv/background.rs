@@ -13,7 +13,7 @@ use crate::rules::{Breach, Deed, seconds};
 pub(crate) struct Background {
     done: Receiver<Duration>,
     pub(crate) client: usize,
-    what: &'static str,
+    what: String,
     cluster: KvCluster,
 }
 
@@ -30,7 +30,7 @@ impl Background {
             operation(&mut client);
             let _ = sender.send(now());
         });
-        Self { done, client: number, what, cluster }
+        Self { done, client: number, what: format!("{what} of client {number}"), cluster }
     }
 
     pub(crate) fn is_done(&self) -> bool {
@@ -43,7 +43,7 @@ impl Background {
             self.cluster.fail_by(
                 Deed::Answer { client: self.client, until: at },
                 Breach::MINORITY_SERVES,
-                format!("{} of client {} to wait: {why}", self.what, self.client),
+                format!("{} to wait: {why}", self.what),
                 format!("it was done by {}", seconds(at)),
             );
         }
@@ -61,12 +61,7 @@ impl Background {
             self.cluster.fail_after(
                 limit,
                 breach,
-                format!(
-                    "{} of client {} to end in under {}",
-                    self.what,
-                    self.client,
-                    seconds(limit)
-                ),
+                format!("{} to end in under {}", self.what, seconds(limit)),
                 why,
             );
         }
