@@ -62,12 +62,9 @@ pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
 
     // Each open key gets some steps in each round. So the search finds a violation on an easy key
     // before it has finished the hard ones.
-    let conclusion = loop {
-        if open.is_empty() {
-            break Conclusion::Linearizable;
-        }
+    while !open.is_empty() {
         if steps == budget.steps {
-            break Conclusion::GaveUp(gave_up(&open, keys, steps, room == 0));
+            return (Conclusion::GaveUp(gave_up(&open, keys, steps, room == 0)), steps);
         }
         let (mut exhausted, mut next) = (None, 0);
         while exhausted.is_none()
@@ -85,15 +82,15 @@ pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
         if let Some((key, search)) = exhausted {
             open.clear(); // frees the memory of the other searches for the explanation
             // This key now has all the room, so the search gets at least as far with the same steps.
-            let steps = search.steps_made.saturating_add(EXPLAIN_STEPS);
-            let orders = search.dead_ends(steps, &mut { budget.states });
+            let steps_max = search.steps_made.saturating_add(EXPLAIN_STEPS);
+            let orders = search.dead_ends(steps_max, &mut { budget.states });
             let blocked = search.blocked().unwrap_or_default();
             let evidence = Evidence::new(key, &search.operations, blocked, &orders);
-            break Conclusion::NotLinearizable(evidence);
+            return (Conclusion::NotLinearizable(evidence), steps);
         }
         round_steps = round_steps.saturating_mul(ROUND_FACTOR);
-    };
-    (conclusion, steps)
+    }
+    (Conclusion::Linearizable, steps)
 }
 
 /// Describes the keys without an answer at the end of the budget. The search had found no
