@@ -123,8 +123,7 @@ impl KvCluster {
     }
 
     pub(crate) fn connect_all(&self) {
-        self.link(&self.everyone(), &self.everyone(), true);
-        self.all().for_each(|server| self.stand(server, Standing::Connected));
+        self.divide(&[&self.everyone()]);
     }
 
     /// Connects the servers of each side only with each other. The connections of clients do not
@@ -135,16 +134,14 @@ impl KvCluster {
             self.link(side, side, true);
             let majority = self.len() < 2 * side.len();
             let standing = if majority { Standing::Connected } else { Standing::CutOff };
-            side.iter().for_each(|server| self.stand(*server, standing));
-        }
-    }
-
-    fn stand(&self, server: usize, standing: Standing) {
-        self.referee().update(server, |status| {
-            if status.standing != Standing::Crashed {
-                status.standing = standing;
+            for server in *side {
+                self.referee().update(*server, |status| {
+                    if status.standing != Standing::Crashed {
+                        status.standing = standing;
+                    }
+                });
             }
-        });
+        }
     }
 
     pub(crate) fn state(&self, server: usize) -> Option<State> {
