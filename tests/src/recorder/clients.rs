@@ -17,19 +17,17 @@ impl Story {
             Action::Put(value) => format!("client {client}: put {key} = {}", end_of(value)),
             Action::Append(value) => format!("client {client}: append {key} + {}", end_of(value)),
         };
-        let others = self.others();
-        let place = self.push(others, words, Kind::Step);
+        let place = self.push(self.others(), words, Kind::Step);
         self.events[place].client = Some(client);
         self.operations.insert(client, place);
     }
 
     pub(crate) fn operation_returned(&mut self, client: usize, answer: Option<&str>) {
-        let others = self.others();
         let words = match answer {
             Some(value) => format!("client {client}: got {}", end_of(value)),
             None => format!("client {client}: done"),
         };
-        let place = self.push(others, words, Kind::Step);
+        let place = self.push(self.others(), words, Kind::Step);
         self.events[place].client = Some(client);
         let answer = self.answers.remove(&client);
         self.events[place].cause = answer.or(self.operations.get(&client).copied());

@@ -33,8 +33,8 @@ impl Links {
     }
 
     pub(super) fn is_alone(&self, server: usize) -> bool {
-        let others = (0..self.servers).filter(|other| *other != server);
-        others.into_iter().all(|other| !self.passes(server, other) && !self.passes(other, server))
+        let mut others = (0..self.servers).filter(|other| *other != server);
+        others.all(|other| !self.passes(server, other) && !self.passes(other, server))
     }
 
     /// The servers whose links changed since the last call, with the new state in words. Only

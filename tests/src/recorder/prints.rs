@@ -51,8 +51,7 @@ impl Prints {
         let Some(end) = self.unfinished.iter().rposition(|byte| *byte == b'\n') else {
             return Vec::new();
         };
-        let rest = self.unfinished.split_off(end + 1);
-        let complete = std::mem::replace(&mut self.unfinished, rest);
+        let complete: Vec<u8> = self.unfinished.drain(..=end).collect();
         let lines = String::from_utf8_lossy(&complete);
         lines.lines().map(|line| line.chars().take(LINE_CHARS_MAX).collect()).collect()
     }

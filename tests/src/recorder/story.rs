@@ -135,14 +135,12 @@ impl Story {
             (is_same && micros(now()) < event.at + REPEATS).then_some((place, times))
         };
         let may_repeat = words.starts_with("refuses") && !self.lanes[lane].has_new_term();
-        let place = match self.lanes[lane].last_event.filter(|_| may_repeat).and_then(again) {
-            Some((place, times)) => {
-                self.events[place].words = format!("{words} ({times} times)");
-                self.touch(lane, place);
-                return place;
-            }
-            None => self.push(lane, words, kind),
-        };
+        if may_repeat && let Some((place, times)) = self.lanes[lane].last_event.and_then(again) {
+            self.events[place].words = format!("{words} ({times} times)");
+            self.touch(lane, place);
+            return place;
+        }
+        let place = self.push(lane, words, kind);
         self.events[place].cause = Some(cause);
         place
     }
