@@ -139,7 +139,6 @@ impl Shared {
             call: packet.id,
             completer,
             end: packet.end,
-            destination: packet.destination,
             server: Arc::clone(&server),
             began: labrt_host::now(),
         });

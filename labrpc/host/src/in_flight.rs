@@ -11,7 +11,7 @@ use std::time::Duration;
 use labrt_host::oneshot::Completer;
 
 use crate::message::CallId;
-use crate::registry::{EndId, PartyId, Registry};
+use crate::registry::{EndId, Registry};
 use crate::server::Server;
 
 /// How often the classic network checks.
@@ -22,7 +22,6 @@ pub(crate) struct Entry {
     pub(crate) call: CallId,
     pub(crate) completer: Completer<Vec<u8>>,
     pub(crate) end: EndId,
-    pub(crate) destination: PartyId,
     pub(crate) server: Arc<Server>,
     /// When the handler began.
     pub(crate) began: Duration,
@@ -33,7 +32,7 @@ impl Entry {
     /// the called one.
     pub(crate) fn is_dead(&self, registry: &Registry) -> bool {
         let end = registry.get_end(self.end);
-        let server = registry.server(self.destination);
+        let server = registry.server(end.destination);
         let is_same = server.is_some_and(|server| Arc::ptr_eq(server, &self.server));
         !end.enabled || end.revoked || !is_same
     }
