@@ -260,9 +260,7 @@ impl Shared {
         if call.packet.reply.is_some() {
             return self.deliver(call);
         }
-        let state = self.state.lock();
-        let server = state.registry.server(call.packet.destination).cloned();
-        drop(state);
+        let server = self.state.lock().registry.server(call.packet.destination).cloned();
         match server.filter(|server| server.offers(call.packet.method)) {
             None => self.show_dropped(Cause::Unreachable, &call.packet),
             Some(server) => {
@@ -287,13 +285,11 @@ impl Shared {
 
     /// The message will never arrive.
     pub(crate) fn show_dropped(&self, cause: Cause, packet: &Packet) {
-        self.show(
-            match packet.message().direction() {
-                Direction::Request => Stage::RequestDropped(cause),
-                Direction::Reply => Stage::ReplyDropped(cause),
-            },
-            packet,
-        );
+        let stage = match packet.message().direction() {
+            Direction::Request => Stage::RequestDropped(cause),
+            Direction::Reply => Stage::ReplyDropped(cause),
+        };
+        self.show(stage, packet);
     }
 }
 
