@@ -27,7 +27,7 @@ fn source(place: &Place, read: impl Fn(&str) -> Option<String>) -> Option<String
     let (file, line) = place.line.rsplit_once(':')?;
     // A place may come from a submission, which must not choose files outside the project.
     let is_inside = Path::new(file).components().all(|part| matches!(part, Component::Normal(_)));
-    let text = read(file).filter(|_| is_inside && file.ends_with(".rs"))?;
+    let text = (is_inside && file.ends_with(".rs")).then_some(file).and_then(read)?;
     let line = text.lines().nth(line.parse::<usize>().ok()?.checked_sub(1)?)?;
     Some(line.trim().chars().take(CHARS_MAX).collect())
 }

@@ -23,3 +23,11 @@ fn no_other_line_is_shown() {
         assert_eq!(source_at(place), "", "{place}");
     }
 }
+
+/// Reading `/dev/zero` would never end.
+#[test]
+fn no_other_file_is_opened() {
+    let place = Place { line: "/dev/zero:1".to_owned(), source: String::new() };
+    let threads = vec![Thread { waits_at: Some(place), ..Thread::default() }];
+    Picture { threads, ..Picture::default() }.add_sources(|file| panic!("{file} was opened"));
+}
