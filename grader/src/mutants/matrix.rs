@@ -212,7 +212,7 @@ impl Matrix {
         self.print_bar("caught at least once", &|row| 0 < row.caught);
         self.print_bar(&at_once, &|row| row.seeds <= 2 * row.caught);
         self.print_bar("a right rule named in three quarters of the catches", &|row| {
-            3 * row.catches <= 4 * row.named
+            0 < row.catches && 3 * row.catches <= 4 * row.named
         });
         let own = format!("own rule first or second in most catches ({OWN_PERCENT} % should be)");
         self.print_bar(&own, &|row| row.catches < 2 * row.own);

@@ -41,6 +41,11 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     for candidate in &candidates {
         apply(candidate.changes, workspace).map_err(|source| candidate.does_not_fit(source))?;
     }
+    let is_unknown = |part: &&String| !grading.test_names().any(|test| test.contains(*part));
+    if let Some(part) = options.tests.iter().find(is_unknown) {
+        let why = format!("there is no test whose name contains `{part}`");
+        return Err(GradeError::usage(why, "cargo test --test battery -- --list"));
+    }
     if options.list {
         candidates.iter().for_each(|it| say!("{:24} {}", it.name, it.what));
         return Ok(exit_code::ALL_PASSED);
@@ -53,7 +58,9 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let workshop = Workshop::open(grading.file.limits, Sandbox::PLAIN)?;
     let mut matrix = Matrix::new(options);
     let measure = |candidate: &Candidate<'_>| {
-        Some(measure(candidate, options, &tests, &framework, &workshop))
+        // Ctrl-C also stops a build. The matrix so far is printed all the same.
+        let row = measure(candidate, options, &tests, &framework, &workshop);
+        (row.is_ok() || !interrupted()).then_some(row)
     };
     let mut trouble = None;
     let width = options.jobs.map_or(default_widths().of_virtual, usize::from);

@@ -54,6 +54,8 @@ fn unknown_names_are_refused_with_a_reason() {
     assert!(unknown.contains("there is no rule and no mutant `E99`"), "{unknown}");
     let listed = said(&["C6b"], 4).err;
     assert!(listed.contains("C6b has no mutant: This is safe"), "{listed}");
+    let misspelt = said(&["--variants", "--tests", "2A,figure_eight"], 3).err;
+    assert!(misspelt.contains("no test whose name contains `figure_eight`"), "{misspelt}");
     assert_eq!(run(mutants(&["--seeds", "0"])).code, 3, "no seeds, no answer");
 }
 
