@@ -12,9 +12,9 @@
 //! * `log`: the results of the runs, written to a file and scored.
 //! * `view`: tables, and the files that other programs read.
 //!
-//! `session` calls the command: `grade` if the command line names none (`submissions` for a folder
-//! of them), `stress`, `mutants`, `replay`, `handout`. `cli` has their flags, `grading` the file of
-//! points. `error` lists all errors, and `exit_code` has one match that gives each error its code.
+//! `session` calls the command: `grade` if the command line names none, `stress`, `merge`,
+//! `mutants`, `replay`, `handout`. `cli` has their flags, `grading` the file of points. `error` lists
+//! all errors, and `exit_code` has one match that gives each error its code.
 //!
 //! The grader deliberately does not depend on student code, or on the runtime that executes it. It
 //! must be able to distrust both, so it shares only two crates with a battery process:

@@ -30,7 +30,7 @@ struct Progress {
     life: u32,
     /// The last index that it delivered in that life.
     last_applied: u64,
-    /// The last index that it has applied in any of its lives.
+    /// The last index that it has applied in any life. A snapshot resets it, as in MIT's tests.
     reached: u64,
 }
 
