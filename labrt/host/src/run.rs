@@ -7,7 +7,8 @@ use crate::dispatch::{Current, current};
 use crate::engine;
 use crate::failure::{Failure, FailureKind};
 use crate::kill;
-use crate::outcome::Outcome;
+use crate::outcome::{Outcome, RunReport};
+use crate::panics;
 use crate::real::RealRun;
 use crate::thread::keeping_result;
 
@@ -35,6 +36,7 @@ pub fn run<T: Send + 'static>(
         matches!(current(), Current::Outside),
         "a run was started from a lab thread; runs do not nest"
     );
+    panics::install_hook();
     // The engines know nothing about the type of the result, so they are compiled only once.
     let (main, value) = keeping_result(main);
     let Outcome { result, findings, report } = match config.clock {
@@ -49,6 +51,7 @@ pub fn run<T: Send + 'static>(
             "the main function ended without a value; this is a mistake in labrt".to_owned(),
         )),
     };
+    let report = RunReport { seed: config.seed, clock: config.clock, ..report };
     Outcome { result, findings, report }
 }
 

@@ -12,17 +12,14 @@ use crate::config::RunConfig;
 use crate::dispatch::{Current, enter};
 use crate::failure::{Failure, FailureKind};
 use crate::outcome::{Outcome, RunReport};
-use crate::panics;
 
 static RUNS: AtomicU64 = AtomicU64::new(1);
 
 /// Runs `main` as the first lab thread of a new simulation. The OS thread is new, because std draws
 /// the keys of its `HashMap`s once per OS thread.
 pub(crate) fn run(config: &RunConfig, main: Box<dyn FnOnce() + Send>, place: Place) -> Outcome<()> {
-    panics::install_hook();
     safety_net::install();
     let config = config.clone();
-    let seed = config.seed;
     let builder = std::thread::Builder::new().name("lab".to_owned());
     let spawned = builder.spawn(move || simulate(&config, main, place));
     let failure = match spawned.map(std::thread::JoinHandle::join) {
@@ -37,7 +34,7 @@ pub(crate) fn run(config: &RunConfig, main: Box<dyn FnOnce() + Send>, place: Pla
     Outcome {
         result: Err(Failure::of_the_run(failure.0, failure.1)),
         findings: Vec::new(),
-        report: RunReport { seed, ..RunReport::default() },
+        report: RunReport::default(),
     }
 }
 

@@ -112,7 +112,6 @@ impl Engine {
                 config: config.clone(),
                 now: 0,
                 report: RunReport {
-                    seed: config.seed,
                     event_hash: config.seed ^ 0x9e37_79b9_7f4a_7c15,
                     ..RunReport::default()
                 },

@@ -1,7 +1,7 @@
 //! The real clock: lab threads are OS threads, locks come from parking_lot, and time is the wall
 //! clock's.
 //!
-//! These files add what a run needs. Start at [`RealRun::start`].
+//! These files add what a run needs. Start at `RealRun::start`.
 //! * `run`: from the main function to the last thread, and what is to happen later
 //! * `thread`: lab threads and their start; `pool`: the OS threads that carry them
 //! * `panics`: how a panic fails the run

@@ -8,12 +8,11 @@ use std::time::{Duration, Instant};
 use parking_lot::{Condvar, Mutex};
 
 use super::thread::{RealThread, crash, launch};
-use crate::config::{Clock, RunConfig};
+use crate::config::RunConfig;
 use crate::dispatch::{Current, enter};
 use crate::domain::Domain;
 use crate::failure::{Failure, FailureKind};
 use crate::outcome::{Outcome, RunReport};
-use crate::panics;
 
 /// When a run ends, how long it waits for threads that compute or wait outside labrt.
 const LEFTOVER_GRACE: Duration = Duration::from_secs(2);
@@ -56,8 +55,7 @@ impl RealRun {
     /// [`after`](Self::after). Then ends all machines and threads of the run. Only main's result
     /// counts. The other threads no longer matter, except for a panic that had already begun: this
     /// waits for it.
-    pub fn start(config: &RunConfig, main: Box<dyn FnOnce() + Send>) -> Outcome<()> {
-        panics::install_hook();
+    pub(crate) fn start(config: &RunConfig, main: Box<dyn FnOnce() + Send>) -> Outcome<()> {
         let run = Arc::new(Self {
             config: config.clone(),
             begin: Instant::now(),
@@ -91,13 +89,7 @@ impl RealRun {
         }
 
         let mut progress = run.progress.lock();
-        let report = RunReport {
-            seed: config.seed,
-            clock: Clock::Real,
-            elapsed,
-            leaked: progress.live as u64,
-            ..progress.report
-        };
+        let report = RunReport { elapsed, leaked: progress.live as u64, ..progress.report };
         let result = progress.failure.take().map_or(Ok(()), Err);
         Outcome { result, findings: Vec::new(), report }
     }
