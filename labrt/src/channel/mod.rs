@@ -33,15 +33,11 @@ pub use sender::Sender;
 
 /// A channel that holds any number of messages.
 pub fn unbounded<T>() -> (Sender<T>, Receiver<T>) {
-    channel(None)
+    bounded(usize::MAX)
 }
 
 /// A channel that holds at most `capacity` messages. With 0, a send waits for a receiver.
 pub fn bounded<T>(capacity: usize) -> (Sender<T>, Receiver<T>) {
-    channel(Some(capacity))
-}
-
-fn channel<T>(capacity: Option<usize>) -> (Sender<T>, Receiver<T>) {
     let channel = Arc::new(Channel::new(capacity));
     (Sender(channel.clone()), Receiver(channel))
 }

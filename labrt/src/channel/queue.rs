@@ -39,10 +39,10 @@ struct Offer<T> {
 }
 
 impl<T> Channel<T> {
-    /// A channel with one sender and one receiver. `None` means unlimited room.
-    pub(super) fn new(capacity: Option<usize>) -> Self {
+    /// A channel with one sender and one receiver. `usize::MAX` means unlimited room.
+    pub(super) fn new(capacity: usize) -> Self {
         Self {
-            capacity: capacity.unwrap_or(usize::MAX),
+            capacity,
             receivers: Receivers::default(),
             queue: Mutex::new(Queue {
                 senders: 1,
