@@ -16,7 +16,7 @@ pub use std::time::Duration;
 pub struct Instant {
     /// Under the virtual clock since the start of the run, otherwise since the first use in this
     /// process.
-    nanos: u64,
+    pub(crate) nanos: u64,
 }
 
 impl Instant {
@@ -55,10 +55,6 @@ impl Instant {
     pub fn checked_sub(&self, duration: Duration) -> Option<Self> {
         let nanos = u64::try_from(duration.as_nanos()).ok()?;
         Some(Self { nanos: self.nanos.checked_sub(nanos)? })
-    }
-
-    pub(crate) fn nanos(self) -> u64 {
-        self.nanos
     }
 }
 

@@ -40,7 +40,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left, or if the time is over.
     #[track_caller]
     pub fn recv_deadline(&self, deadline: Instant) -> Result<T, RecvTimeoutError> {
-        self.0.receive(Patience::Until(deadline.nanos()), Location::caller())
+        self.0.receive(Patience::Until(deadline.nanos), Location::caller())
     }
 
     /// Takes a message, if there is one. Never waits.

@@ -68,7 +68,7 @@ impl Condvar {
         guard: &mut MutexGuard<'_, T>,
         deadline: Instant,
     ) -> WaitTimeoutResult {
-        let deadline = Some(deadline.nanos());
+        let deadline = Some(deadline.nanos);
         WaitTimeoutResult(!self.wait_at(guard, deadline, Location::caller(), None))
     }
 
