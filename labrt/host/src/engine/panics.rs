@@ -57,11 +57,8 @@ impl Engine {
 
     /// The running task has ended because of a panic with this payload.
     pub(crate) fn ended_by_panic(&self, payload: &(dyn Any + Send)) {
-        let (thrown, inert) = self.with(|s| {
-            let task = s.tasks.get_mut(s.running as usize);
-            (task.map(|task| std::mem::take(&mut task.panics)).unwrap_or_default(), s.is_inert())
-        });
-        if inert {
+        let thrown = self.with(|s| std::mem::take(&mut s.tasks[s.running as usize].panics));
+        if self.with(|s| s.is_inert()) {
             return;
         }
         let (message, backtrace) = match panics::find(thrown, payload) {

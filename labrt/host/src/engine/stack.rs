@@ -75,7 +75,7 @@ fn run_tasks(yielder: &Yielder<Resume, TaskStatus>, first: Resume) {
     {
         YIELDER.set(yielder);
         let body = engine.with(|s| s.tasks[s.running as usize].body.take());
-        task_main(body.expect("a task begins only once"));
+        task_main(engine, body.expect("a task begins only once"));
         turn = yielder.suspend(TaskStatus::Ended);
     }
 }

@@ -15,7 +15,6 @@ use super::stack::{Body, Carrier};
 use super::state::{Engine, State};
 use crate::Place;
 use crate::config::LockWatch;
-use crate::dispatch;
 use crate::domain::Domain;
 use crate::failure::{FailureKind, Operation};
 use crate::kill::Killed;
@@ -328,13 +327,11 @@ impl State {
 }
 
 /// The outermost frame of every task: nothing unwinds past it.
-pub(crate) fn task_main(body: Body) {
+pub(crate) fn task_main(engine: &Engine, body: Body) {
     if let Err(payload) = catch_unwind(AssertUnwindSafe(body))
         && !payload.is::<Killed>()
     {
-        if let Some(engine) = dispatch::engine() {
-            engine.ended_by_panic(&*payload);
-        }
+        engine.ended_by_panic(&*payload);
         // A payload may panic when dropped.
         std::mem::forget(payload);
     }
