@@ -33,9 +33,6 @@ pub(crate) struct Condition {
     has_come_true: *mut (dyn FnMut() -> bool + 'static),
 }
 
-// SAFETY: it stays in its run, and one OS thread simulates the whole run.
-unsafe impl Send for Condition {}
-
 impl LockCell {
     /// Releases this lock and waits on a condition variable. The wait ends when `has_come_true`
     /// returns true, at `deadline`, or when somebody notifies it anyway. Returns whether the thread
