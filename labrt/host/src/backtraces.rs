@@ -101,12 +101,9 @@ pub(crate) fn lab_caller(addresses: &[usize]) -> Option<LabFrame> {
     let mut caller = None;
     for address in addresses {
         each_symbol(*address, |symbol| {
-            if caller.is_none() {
-                let file = file_of(symbol);
-                if !is_safety_net(&file) {
-                    caller =
-                        is_framework(&file).then_some(None).or_else(|| lab_frame(symbol).map(Some));
-                }
+            let file = file_of(symbol);
+            if caller.is_none() && !is_safety_net(&file) {
+                caller = if is_framework(&file) { Some(None) } else { lab_frame(symbol).map(Some) };
             }
         });
         if let Some(caller) = caller {
