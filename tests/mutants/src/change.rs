@@ -28,12 +28,8 @@ pub struct Change {
 pub fn apply(changes: &[Change], root: &Path) -> Result<BTreeMap<String, String>, CatalogueError> {
     let mut texts = BTreeMap::<String, String>::new();
     for Change { file, find, replace } in changes {
-        if !texts.contains_key(file) {
-            let text = fs::read_to_string(root.join(file));
-            let text = text.map_err(|error| unreadable(Path::new(file), &error))?;
-            texts.insert(file.clone(), text);
-        }
-        let text = &texts[file];
+        let text = texts.remove(file).map_or_else(|| fs::read_to_string(root.join(file)), Ok);
+        let text = text.map_err(|error| unreadable(Path::new(file), &error))?;
         let count = text.matches(find.as_str()).count();
         if count != 1 {
             return Err(CatalogueError(format!(
@@ -45,8 +41,7 @@ pub fn apply(changes: &[Change], root: &Path) -> Result<BTreeMap<String, String>
             let why = format!("a change of `{file}` replaces a text with itself:\n{find}");
             return Err(CatalogueError(why));
         }
-        let changed = text.replacen(find, replace, 1);
-        texts.insert(file.clone(), changed);
+        texts.insert(file.clone(), text.replacen(find, replace, 1));
     }
     Ok(texts)
 }
