@@ -41,24 +41,19 @@ fn on(id: EntryId, steps: u64) -> EntryId {
 
 impl Puppets {
     fn conflicts(&self, term: u64, crash: bool) -> PlayResult {
-        let pause = || {
-            if crash {
-                self.start_server(self.subject);
-            }
-        };
         // The subject gets four entries of one term.
         let base = self.base();
         let first: Vec<_> = (0..4).map(|_| self.entry(term)).collect();
         let old = EntryId { index: base.index, term };
         self.must_match(term, base, &first, base.index)?;
-        pause();
+        self.restart_if(crash);
         self.must_match(term, on(old, 4), &[], base.index)?;
 
         // An older message of the same leader arrives, and then a heartbeat after it.
         self.must_match(term, base, &first[..2], base.index)?;
-        pause();
+        self.restart_if(crash);
         self.must_match(term, base, &[], base.index)?;
-        pause();
+        self.restart_if(crash);
         self.must_match(term, on(old, 4), &[], base.index)?;
 
         // An entry before the new ones is missing. Then comes a leader whose log has only the same
@@ -72,9 +67,9 @@ impl Puppets {
         // The next leader replaces the third entry and has no fourth.
         let new = EntryId { index: base.index, term: term + 2 };
         self.must_match(term + 2, on(old, 2), &[self.entry(term + 2)], base.index)?;
-        pause();
+        self.restart_if(crash);
         self.must_differ(term + 3, on(old, 4), &[], REPLACED)?;
-        pause();
+        self.restart_if(crash);
         self.must_match(term + 4, on(new, 3), &[], base.index)?;
 
         // Two messages begin with known entries, and then differ: one within the log, and one after
@@ -83,7 +78,7 @@ impl Puppets {
             let new_entries = (0..new).map(|_| self.entry(term));
             let entries: Vec<_> = first[..known].iter().cloned().chain(new_entries).collect();
             self.must_match(term, base, &entries, base.index)?;
-            pause();
+            self.restart_if(crash);
             for steps in known + 1..=known + new {
                 let sent = EntryId { index: base.index + steps as u64, term };
                 let why = "it accepted a message with an entry that it had, and then this new one";
@@ -95,7 +90,7 @@ impl Puppets {
         let last = EntryId { index: base.index, term: term + 7 };
         let all: Vec<_> = (0..3).map(|_| self.entry(term + 7)).collect();
         self.must_match(term + 7, base, &all, base.index)?;
-        pause();
+        self.restart_if(crash);
         self.must_match(term + 7, on(last, 3), &[], base.index + 3)?;
         self.must_apply(base.index + 3);
         Ok(())
@@ -179,6 +174,13 @@ impl Puppets {
         self.must_match(term + 3, base, &entries, base.index + 2)?;
         self.must_apply(base.index + 2);
         Ok(())
+    }
+
+    /// With `crash`, the subject crashes and starts again. It stays cut off.
+    pub(super) fn restart_if(&self, crash: bool) {
+        if crash {
+            self.start_server(self.subject);
+        }
     }
 
     /// Sends entries after one that the subject has acknowledged, so the subject must accept them.

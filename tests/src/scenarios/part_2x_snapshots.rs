@@ -262,9 +262,7 @@ impl Puppets {
         self.must_apply_snapshot(end.index);
         let old = EntryId { index: base.index + 6, term };
         let why = "it has acknowledged a snapshot that conflicts with its log";
-        if crash {
-            self.start_server(self.subject);
-        }
+        self.restart_if(crash);
         let breach = if crash { Breach::OTHER_HISTORY_SAVED } else { Breach::OTHER_HISTORY_KEPT };
         self.must_differ(term + 2, old, &[], (breach, why))?;
         let older = EntryId { term: last_term - 1, ..old };
@@ -321,11 +319,6 @@ impl Puppets {
     }
 
     fn partial_snapshot(&self, term: u64, crash: bool) -> PlayResult {
-        let pause = || {
-            if crash {
-                self.start_server(self.subject);
-            }
-        };
         // One play begins right after a snapshot of the service, so that it makes none meanwhile.
         while crash && self.base().index % 10 != 9 {
             self.must_continue(term, self.base())?;
@@ -344,7 +337,7 @@ impl Puppets {
         // A server that has these entries may wait for their commit index (Figure 13, step 6).
         self.must_match(term, at(6), &[], base.index + 4)?;
         self.must_apply_snapshot(base.index + 4);
-        pause();
+        self.restart_if(crash);
         self.must_match(term, at(6), &[], base.index + 4)?;
 
         // An older snapshot arrives, and changes nothing.
@@ -352,7 +345,7 @@ impl Puppets {
         self.must_match(term, at(6), &[], base.index + 5)?;
         self.must_apply(base.index + 5);
         self.install_up_to(term, at(4))?;
-        pause();
+        self.restart_if(crash);
         self.must_match(term, at(6), &[], base.index + 6)?;
         self.must_apply(base.index + 6);
 
