@@ -3,6 +3,9 @@
 use super::*;
 
 impl KvSetup {
+    /// Like [`KvSetup::BASIC`], with three servers.
+    pub(super) const THREE: Self = Self { servers: 3, ..Self::BASIC };
+
     /// Runs the classic `GenericTest`: three times five seconds of operations. Every append must be
     /// in the value once and in order, and the saved state must stay small. Every test checks at
     /// its end whether the history is linearizable.
@@ -22,8 +25,7 @@ const SPEED_OPERATIONS: u32 = 1000;
 /// value once.
 pub(crate) fn unreliable_one_key(lab: &Lab) {
     const APPENDS: u32 = 10;
-    let cluster =
-        lab.kv_cluster(KvSetup { servers: 3, net: Net::Unreliable, clients: 5, ..KvSetup::BASIC });
+    let cluster = lab.kv_cluster(KvSetup { net: Net::Unreliable, clients: 5, ..KvSetup::THREE });
     let mut main = cluster.client(&cluster.everyone());
     main.put("k", "");
 
@@ -78,7 +80,7 @@ pub(crate) fn one_partition(lab: &Lab) {
 
 /// Checks the average time of a thousand appends of one client.
 pub(super) fn check_speed(lab: &Lab, snapshot_above: Option<usize>) {
-    let cluster = lab.kv_cluster(KvSetup { servers: 3, snapshot_above, ..KvSetup::BASIC });
+    let cluster = lab.kv_cluster(KvSetup { snapshot_above, ..KvSetup::THREE });
     let mut client = cluster.client(&cluster.everyone());
     client.get("x"); // This waits for the first leader.
 
@@ -95,6 +97,16 @@ pub(super) fn check_speed(lab: &Lab, snapshot_above: Option<usize>) {
 
 /// Five clients, and servers that all crash three times.
 const CRASHES: KvSetup = KvSetup { clients: 5, crashes: true, ..KvSetup::BASIC };
+
+/// Fifteen clients on random keys, seven servers, and all faults.
+pub(super) const ALL_FAULTS: KvSetup = KvSetup {
+    clients: 15,
+    servers: 7,
+    net: Net::Unreliable,
+    partitions: true,
+    keys: Keys::Random,
+    ..CRASHES
+};
 
 runs! { |lab|
     /// Goal: an operation takes a small fraction of a heartbeat interval.
@@ -121,12 +133,5 @@ runs! { |lab|
     persist_partition_unreliable = KvSetup { partitions: true, net: Net::Unreliable, ..CRASHES }.run(lab);
     /// Goal: all of this at the same time. Fifteen clients work with seven servers on fifteen keys, and
     /// their history is linearizable.
-    persist_partition_unreliable_linearizable = KvSetup {
-        clients: 15,
-        servers: 7,
-        net: Net::Unreliable,
-        partitions: true,
-        keys: Keys::Random,
-        ..CRASHES
-    }.run(lab);
+    persist_partition_unreliable_linearizable = ALL_FAULTS.run(lab);
 }

@@ -1,6 +1,6 @@
 //! Part 3B: a key/value service with snapshots.
 
-use super::part_3a::check_speed;
+use super::part_3a::{ALL_FAULTS, check_speed};
 use super::*;
 
 /// A server makes a snapshot when its saved Raft state is larger than this, in bytes.
@@ -10,8 +10,7 @@ const SNAPSHOT_ABOVE: usize = 1000;
 const SNAPSHOTS: KvSetup =
     KvSetup { clients: 5, snapshot_above: Some(SNAPSHOT_ABOVE), ..KvSetup::BASIC };
 
-const THREE_SERVERS: KvSetup =
-    KvSetup { servers: 3, snapshot_above: Some(SNAPSHOT_ABOVE), ..KvSetup::BASIC };
+const THREE_SERVERS: KvSetup = KvSetup { snapshot_above: Some(SNAPSHOT_ABOVE), ..KvSetup::THREE };
 
 /// Goal: a server that was disconnected gets a snapshot, and then serves clients from it.
 pub(crate) fn snapshot_rpc(lab: &Lab) {
@@ -78,13 +77,6 @@ runs! { |lab|
     snapshot_unreliable_recover_concurrent_partition = KvSetup { net: Net::Unreliable, crashes: true, partitions: true, ..SNAPSHOTS }.run(lab);
     /// Goal: all of this at the same time. Fifteen clients work with seven servers on fifteen keys, and
     /// their history is linearizable.
-    snapshot_unreliable_recover_concurrent_partition_linearizable = KvSetup {
-        clients: 15,
-        servers: 7,
-        net: Net::Unreliable,
-        crashes: true,
-        partitions: true,
-        keys: Keys::Random,
-        ..SNAPSHOTS
-    }.run(lab);
+    snapshot_unreliable_recover_concurrent_partition_linearizable =
+        KvSetup { snapshot_above: Some(SNAPSHOT_ABOVE), ..ALL_FAULTS }.run(lab);
 }

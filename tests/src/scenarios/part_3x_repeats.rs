@@ -38,7 +38,7 @@ pub(crate) fn late_duplicates(lab: &Lab) {
 /// Goal: the first reply of each server to each client is lost, so the client repeats every
 /// operation after it was applied.
 pub(crate) fn lost_replies(lab: &Lab) {
-    let cluster = lab.kv_cluster(KvSetup { servers: 3, clients: 3, ..KvSetup::BASIC });
+    let cluster = lab.kv_cluster(KvSetup { clients: 3, ..KvSetup::THREE });
     let mut main = cluster.client(&cluster.everyone());
     main.put("k", "");
     repeat_put(&cluster, &mut main);
@@ -96,7 +96,7 @@ fn lose_every_other_reply(cluster: &KvCluster) {
 pub(crate) fn crash_before_reply(lab: &Lab) {
     const ROUNDS: u32 = 8;
     // The servers make a snapshot after every command, so the log is empty.
-    let cluster = lab.kv_cluster(KvSetup { servers: 3, snapshot_above: Some(1), ..KvSetup::BASIC });
+    let cluster = lab.kv_cluster(KvSetup { snapshot_above: Some(1), ..KvSetup::THREE });
     let mut main = cluster.client(&cluster.everyone());
     for round in 0..ROUNDS {
         let leader = cluster.leader_among(&cluster.everyone());
@@ -132,12 +132,8 @@ pub(crate) fn duplicate_table(lab: &Lab) {
     const OPERATIONS: u32 = 250;
     /// Enough for the number of the client, the number of the request, and the answer.
     const BYTES_PER_CLIENT_MAX: usize = 100;
-    let cluster = lab.kv_cluster(KvSetup {
-        servers: 3,
-        snapshot_above: Some(1000),
-        clients: 2,
-        ..KvSetup::BASIC
-    });
+    let cluster =
+        lab.kv_cluster(KvSetup { snapshot_above: Some(1000), clients: 2, ..KvSetup::THREE });
     let put_often = |_| {
         cluster.spawn_client(|_, client| {
             (0..OPERATIONS).for_each(|number| client.put("k", &number.to_string()));

@@ -10,12 +10,8 @@ pub(crate) fn stalled_handlers(lab: &Lab) {
     const APPENDS: u32 = 20;
     /// Several times as long as all stalls that one operation can meet.
     const LIMIT: Duration = Duration::from_secs(40);
-    let cluster = lab.kv_cluster(KvSetup {
-        servers: 3,
-        snapshot_above: Some(300),
-        clients: CLIENTS,
-        ..KvSetup::BASIC
-    });
+    let cluster =
+        lab.kv_cluster(KvSetup { snapshot_above: Some(300), clients: CLIENTS, ..KvSetup::THREE });
     let mut main = cluster.client(&cluster.everyone());
     main.put("k", "");
 

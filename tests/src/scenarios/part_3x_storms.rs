@@ -103,11 +103,10 @@ pub(crate) fn restart_storm(lab: &Lab) {
 pub(crate) fn no_wait_under_lock(lab: &Lab) {
     const CLIENTS: u32 = 8;
     let cluster = lab.kv_cluster(KvSetup {
-        servers: 3,
         net: Net::Unreliable,
         snapshot_above: Some(5000),
         clients: CLIENTS,
-        ..KvSetup::BASIC
+        ..KvSetup::THREE
     });
     let stop = Flag::default();
     let clients = spawn_clients(&cluster, CLIENTS, 0, &stop);
