@@ -82,7 +82,13 @@ impl Puppets {
             for steps in known + 1..=known + new {
                 let sent = EntryId { index: base.index + steps as u64, term };
                 let why = "it accepted a message with an entry that it had, and then this new one";
-                self.must_hold(term, sent, why)?;
+                if !self.append(term, sent, &[], self.base().index)? {
+                    self.fail(
+                        Breach::NEW_ENTRY_LOST,
+                        format!("server {} to hold {sent}: {why}", self.subject),
+                        "it does not have the entry: it refused a heartbeat after it",
+                    );
+                }
             }
         }
 
@@ -197,19 +203,6 @@ impl Puppets {
                 Breach::ENTRIES_LOST,
                 format!("server {} to hold {prev}, which it acknowledged", self.subject),
                 "it refused the entries after it",
-            );
-        }
-        Ok(())
-    }
-
-    /// The subject must have `entry`, which came in a message that it accepted. `why` describes the
-    /// message.
-    fn must_hold(&self, term: u64, entry: EntryId, why: &str) -> PlayResult {
-        if !self.append(term, entry, &[], self.base().index)? {
-            self.fail(
-                Breach::NEW_ENTRY_LOST,
-                format!("server {} to hold {entry}: {why}", self.subject),
-                "it does not have the entry: it refused a heartbeat after it",
             );
         }
         Ok(())

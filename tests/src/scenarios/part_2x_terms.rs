@@ -99,21 +99,17 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     let last = cluster.one_with_retry(&command(101), 3);
 
     let puppets = Puppets::of(cluster, wiretap, old, last);
-    puppets.play(|term| puppets.must_adopt(term));
-}
-
-impl Puppets {
-    /// The subject is in a lower term, and gets a request of the leader of `term`.
-    fn must_adopt(&self, term: u64) -> PlayResult {
-        let (leader, base) = (self.peer(1), self.base());
-        let answer = self.ask_append(term, leader, base, &[], base.index).ok_or(Overtaken)?;
+    // The subject is in a lower term, and gets a request of the leader of `term`.
+    puppets.play(|term| {
+        let (leader, base) = (puppets.peer(1), puppets.base());
+        let answer = puppets.ask_append(term, leader, base, &[], base.index).ok_or(Overtaken)?;
         if answer.term < term {
-            self.fail(
+            puppets.fail(
                 Breach::TERM_NOT_ADOPTED,
-                format!("server {} to answer its new leader in term {term}", self.subject),
+                format!("server {old} to answer its new leader in term {term}"),
                 format!("it answered in term {}", answer.term),
             );
         }
         Ok(())
-    }
+    });
 }
