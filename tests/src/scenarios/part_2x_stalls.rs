@@ -136,7 +136,16 @@ pub(crate) fn stalled_threads(lab: &Lab) {
     cluster.network().set_duplicates(Some(Duplicates { per_mille: 500, delay: soon }));
     cluster.suspect("L5");
     for _ in 0..ROUNDS {
-        cluster.stall_for_a_round();
+        // The stalls are as long as the delay of a message, the time between messages, or an
+        // election.
+        let longest = Duration::from_millis([10, 100, 600][cluster.random(0..3)]);
+        cluster.stall_all(Some(Stalls { one_in: cluster.random(2..=8), longest }));
+        if cluster.chance(400) {
+            cluster.all().for_each(|server| cluster.connect(server));
+        }
+        if cluster.chance(500) {
+            cluster.disconnect(cluster.random(cluster.all()));
+        }
         // Two calls of `start` at once must not get the same index.
         let starts = [(); 2].map(|()| {
             let cluster = cluster.clone();
@@ -164,22 +173,6 @@ impl Puppets {
             }
             last = state.term;
             self.must_not_vote_again(last, other, "it stood for election itself");
-        }
-    }
-}
-
-impl Cluster {
-    /// Sets new stalls: as long as the delay of a message, the time between messages, or an
-    /// election. Sometimes also disconnects another server.
-    fn stall_for_a_round(&self) {
-        let longest = Duration::from_millis([10, 100, 600][self.random(0..3)]);
-        let stalls = Stalls { one_in: self.random(2..=8), longest };
-        self.stall_all(Some(stalls));
-        if self.chance(400) {
-            self.all().for_each(|server| self.connect(server));
-        }
-        if self.chance(500) {
-            self.disconnect(self.random(self.all()));
         }
     }
 }
