@@ -21,7 +21,7 @@ pub(crate) fn unreliable_agree(lab: &Lab) {
     }
 
     cluster.network().set_reliable(true);
-    clients.into_iter().for_each(|client| client.join().expect("a client ends"));
+    join_all(clients);
     cluster.one_with_retry(&command(100), 5);
 }
 
@@ -60,8 +60,7 @@ fn churn(cluster: &Cluster) {
     cluster.network().set_reliable(true);
     cluster.all().for_each(bring_back);
     stop.set();
-    let seen_committed: Vec<Command> =
-        clients.into_iter().flat_map(|client| client.join().expect("a client ends")).collect();
+    let seen_committed: Vec<Command> = join_all(clients).concat();
     cluster.sleep_ms(1000);
 
     let last = cluster.agree(5);

@@ -312,8 +312,7 @@ impl Puppets {
         let leader = ServerLife { server: self.peer(1), life: 1 }; // The leader never crashes here.
         let at = |index| command(format!("entry {index}"));
         for index in self.applied().last_applied(leader.server) + 1..=id.index {
-            let recorded = self.applied().record(leader, index, at(index).to_vec());
-            recorded.unwrap_or_else(|violation| self.referee().fail(violation));
+            self.check(self.applied().record(leader, index, at(index).to_vec()));
         }
         (id.term, at(id.index))
     }

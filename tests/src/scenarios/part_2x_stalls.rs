@@ -41,7 +41,7 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
         puppets.sleep_ms(50);
     }
     over.set();
-    asking.into_iter().for_each(|asking| asking.join().expect("a question is answered"));
+    join_all(asking);
 }
 
 /// Goal: two candidates of different terms ask for votes at the same time. The term never falls,
@@ -94,8 +94,7 @@ fn append_at_once(puppets: &Arc<Puppets>, term: u64) -> PlayResult {
         let (puppets, entries) = (puppets.clone(), entries[..length].to_vec());
         thread::spawn(move || puppets.must_match(term, base, &entries, base.index))
     });
-    let handled = sent.map(|sent| sent.join().expect("a request is answered"));
-    handled.into_iter().collect::<Result<Vec<()>, Overtaken>>()?;
+    join_all(sent.into()).into_iter().collect::<PlayResult>()?;
 
     // A commit may come while the applier looks for more entries. Nothing else wakes it then.
     let last = EntryId { index: base.index + entries.len() as u64, term };
