@@ -36,20 +36,15 @@ pub(crate) fn persist1(lab: &Lab) {
 /// Goal: in five rounds, different majorities are disconnected and restarted, and no entry is lost.
 pub(crate) fn persist2(lab: &Lab) {
     let cluster = lab.cluster(5, Net::Reliable);
-    let mut index = 1;
-    let agree = |index: &mut u64, servers| {
-        cluster.one_with_retry(&command(10 + *index), servers);
-        *index += 1;
-    };
 
-    for _ in 0..5 {
-        agree(&mut index, 5);
+    for round in 0..5 {
+        cluster.one_with_retry(&command(11 + 3 * round), 5);
 
         let leader = cluster.check_one_leader();
         let [next, second, third, fourth] = cluster.next_servers(leader);
         cluster.disconnect(next);
         cluster.disconnect(second);
-        agree(&mut index, 3);
+        cluster.one_with_retry(&command(12 + 3 * round), 3);
 
         cluster.disconnect(leader);
         cluster.disconnect(third);
@@ -62,7 +57,7 @@ pub(crate) fn persist2(lab: &Lab) {
 
         // Two servers lack entries. The third completes a majority that has all committed entries.
         cluster.restart(third);
-        agree(&mut index, 3);
+        cluster.one_with_retry(&command(13 + 3 * round), 3);
 
         cluster.connect(fourth);
         cluster.connect(leader);

@@ -68,9 +68,8 @@ pub(crate) fn last_vote(lab: &Lab) {
         let request = with_fields(message.request_value(), &fields);
         let (network, method) = (cluster.network().clone(), message.method());
         let asks = thread::spawn(move || network.call("stranger", method, request));
-        let calls: Vec<_> = held.iter().map(|held| held.call()).collect();
-        for call in calls {
-            votes.release(call);
+        for vote in &held {
+            votes.release(vote.call());
         }
         let _ = asks.join();
         cluster.sleep_ms(5);

@@ -32,11 +32,9 @@ pub(crate) fn one_vote(lab: &Lab) {
     for crash in [false, true] {
         let before = puppets.wiretap.last_candidacy(puppets.subject).unwrap_or_default();
         let Some(term) = puppets.next_candidacy(before) else { return };
-        if crash {
+        let first = if crash {
             puppets.crash(puppets.subject);
             puppets.start_server(puppets.subject);
-        }
-        let first = if crash {
             "it stood for election itself, and then crashed"
         } else {
             "it stood for election itself"

@@ -78,9 +78,8 @@ pub(crate) fn reused_index(lab: &Lab) {
     // The first operation waited at the same server, and has ended. So the server does answer.
     let why = "it still waits at index 2, for which `start` later accepted another operation";
     two.check_ends_or(AFTER_HEALING, Breach::REUSED_INDEX_HANGS, why);
-    for operation in [&three, &four] {
-        operation.check_ends(AFTER_HEALING);
-    }
+    three.check_ends(AFTER_HEALING);
+    four.check_ends(AFTER_HEALING);
     client.check_all_appends(1..6, 1);
 }
 
@@ -139,10 +138,9 @@ pub(crate) fn deposed_leader(lab: &Lab) {
                 })
             })
             .collect();
-        let patience = Duration::from_millis(1500);
         cluster.leader_among(&others);
         for append in &waiting {
-            append.check_waits(patience / 5, "its server reaches no other");
+            append.check_waits(Duration::from_millis(300), "its server reaches no other");
         }
 
         cluster.connect_all();

@@ -1,6 +1,5 @@
 //! Part 3X: requests that arrive more than once.
 
-use labrpc_host::Message;
 use litemap::LiteMap;
 use parking_lot::Mutex;
 
@@ -102,8 +101,7 @@ pub(crate) fn crash_before_reply(lab: &Lab) {
         let leader = cluster.leader_among(&cluster.everyone());
         let client = cluster.client(&[leader]);
         let name = client.name();
-        let is_reply = move |to: &Message<'_>| !is_request(to) && to.caller() == name;
-        let replies = cluster.network().hold(is_reply);
+        let replies = cluster.network().hold(move |to| !is_request(to) && to.caller() == name);
         let append = Background::start(client, "the append", move |client| {
             client.append("k", &marker(0, round));
         });
