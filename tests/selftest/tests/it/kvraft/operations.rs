@@ -105,7 +105,7 @@ fn a_request_at_a_leader_returns_at_once_when_it_steps_down() {
             thread::sleep(ms(1));
         }
         let answer = answers.wait(1, ms(1)).expect("K2: the request gets an answer at once");
-        let value = answer[0].value().to_string();
+        let value = String::from_utf8_lossy(answer[0].value().bytes());
         assert!(value.contains("Retry"), "K2: the old leader cannot apply the request: {value}");
         drop(answers);
         drop(waiting); // Its clerk never reaches a leader, so it never ends.
