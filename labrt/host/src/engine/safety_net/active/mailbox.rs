@@ -91,7 +91,11 @@ impl Mailbox {
     /// Returns when the thread may go on. `state` says why it stands still.
     pub(super) fn stand_still(&self, state: u32, heartbeat: &Heartbeat, struck_at: usize) {
         self.leave_addresses(struck_at);
-        self.state.store(state, Ordering::Release);
+        // If the watchdog has given up its question meanwhile, it would never let the thread go on.
+        let answer = |now| (now == ASKED || state == OVERFLOWED).then_some(state);
+        if self.state.fetch_update(Ordering::AcqRel, Ordering::Acquire, answer).is_err() {
+            return;
+        }
         // SAFETY: the watchdog never ends.
         let cpu_time = || unsafe { cpu_time_of(*WATCHDOG.get()?) };
         let may_go_on = || self.state.load(Ordering::Acquire) != state;
@@ -122,7 +126,7 @@ impl Mailbox {
     }
 }
 
-/// Waits until `is_done`, unless `cpu_time` stops growing before. Returns whether it is done.
+/// Waits until `is_done`, and returns `true`. Gives up if `cpu_time` stays equal for `idle_ms_max`.
 fn wait(
     is_done: impl Fn() -> bool,
     cpu_time: impl Fn() -> Option<Duration>,
@@ -143,6 +147,13 @@ mod tests {
     use std::cell::Cell;
 
     use super::*;
+
+    #[test]
+    fn a_thread_that_answers_too_late_goes_on() {
+        let heartbeat = Heartbeat::new(&crate::RunConfig::virtual_time(1));
+        heartbeat.mailbox.stand_still(STANDS_STILL, &heartbeat, 0);
+        assert_eq!(heartbeat.mailbox.state.load(Ordering::Acquire), IDLE, "it can be asked again");
+    }
 
     /// Under an emulator, or on an overloaded machine, naming a line takes many seconds.
     #[test]
