@@ -85,11 +85,10 @@ impl<'de> Decoder<'de> {
 ///
 /// # Errors
 /// If the bytes are not a `T`, or if they contain more than a `T`.
-pub fn from_bytes<'de, T: Deserialize<'de>>(bytes: &'de [u8]) -> Result<T, DecodeError> {
-    let mut rest = bytes;
-    let value = read(&mut rest)?;
-    if !rest.is_empty() {
-        return Err(unreadable(type_name::<T>(), &format!("{} bytes are left over", rest.len())));
+pub fn from_bytes<'de, T: Deserialize<'de>>(mut bytes: &'de [u8]) -> Result<T, DecodeError> {
+    let value = read(&mut bytes)?;
+    if !bytes.is_empty() {
+        return Err(unreadable(type_name::<T>(), &format!("{} bytes are left over", bytes.len())));
     }
     Ok(value)
 }

@@ -4,7 +4,7 @@
 //! of a Raft, these copies took a third of its build.
 
 use rmp_serde::decode::Error;
-use serde::de::value::{MapDeserializer, SeqDeserializer};
+use serde::de::value::{BorrowedStrDeserializer, MapDeserializer, SeqDeserializer};
 use serde::de::{Deserializer, Error as _, IntoDeserializer, Visitor};
 
 use crate::value::Value;
@@ -31,7 +31,8 @@ impl<'de> Deserializer<'de> for Reader<'de> {
 
     fn deserialize_struct<V: Visitor<'de>>(self, _: &str, _: &[&str], to: V) -> Result<V::Value> {
         let fields = self.0.fields().ok_or_else(|| Error::custom("expected a struct"))?;
-        to.visit_map(MapDeserializer::new(fields.map(|(name, value)| (name, Self(value)))))
+        let key = |name| BorrowedStrDeserializer::new(str::from_utf8(name).unwrap_or_default());
+        to.visit_map(MapDeserializer::new(fields.map(|(name, value)| (key(name), Self(value)))))
     }
 
     fn deserialize_seq<V: Visitor<'de>>(self, to: V) -> Result<V::Value> {

@@ -6,7 +6,9 @@ use std::collections::{BTreeMap, HashMap, VecDeque};
 use labgob::{DecodeError, Decoder, Encoder, Value, from_bytes, to_bytes};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
-use serde::de::{DeserializeOwned, Deserializer, Error as _, IgnoredAny, SeqAccess, Visitor};
+use serde::de::{
+    DeserializeOwned, Deserializer, Error as _, IgnoredAny, MapAccess, SeqAccess, Visitor,
+};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -191,6 +193,37 @@ fn structs_with_attributes_come_back() {
         range: 3..5,
     };
     assert_eq!(from_bytes(&to_bytes(&all).expect("it can be encoded")), Ok(all));
+}
+
+/// Derived code also takes the names as bytes. Code written by hand often does not.
+#[test]
+fn the_names_of_fields_are_read_as_text() {
+    struct Names;
+
+    impl<'de> Visitor<'de> for Names {
+        type Value = Vec<&'de str>;
+
+        fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+            f.write_str("fields")
+        }
+        fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<Self::Value, A::Error> {
+            let mut names = Vec::new();
+            while let Some((name, IgnoredAny)) = fields.next_entry()? {
+                names.push(name);
+            }
+            Ok(names)
+        }
+    }
+    #[derive(Debug, PartialEq)]
+    struct ByHand<'de>(Vec<&'de str>);
+
+    impl<'de> Deserialize<'de> for ByHand<'de> {
+        fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+            deserializer.deserialize_struct("Entry", &[], Names).map(Self)
+        }
+    }
+    let bytes = to_bytes(&Entry { term: 1, command: vec![2] }).expect("an entry");
+    assert_eq!(from_bytes(&bytes), Ok(ByHand(vec!["term", "command"])));
 }
 
 #[test]
