@@ -52,6 +52,7 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
     submission.keep_in(log::latest(&args.battery.place.workspace, "grade/working tree"));
     let mut submissions = [submission];
     make_runs(&mut submissions, &plan, &workshop)?;
+    submissions[0].write();
     let [Submission { report, .. }] = submissions;
 
     print::out(terminal::text(&report));

@@ -55,7 +55,7 @@ pub(crate) struct Submission {
     pub(crate) is_controlled: bool,
     /// The first error in writing files.
     pub(crate) trouble: Option<GradeError>,
-    /// The folder for everything; `None` if that of the working tree cannot be written.
+    /// The folder of results. `None` if the grader cannot write the working tree's folder.
     results: Option<Results>,
     /// The folder for the pages of its failures; `None` if no page is needed.
     pub(crate) pictures: Option<PathBuf>,
@@ -80,9 +80,11 @@ impl Submission {
     /// From now on, writes its log and its reports to `folder`, if that is possible.
     pub(crate) fn keep_in(&mut self, folder: PathBuf) {
         let (report, planned) = (Some(self.report.clone()), self.open.clone());
-        let head = Head { report, planned, ..Head::new(self.report.submission.clone()) };
+        let sources = self.sources.as_deref().map(Sources::digest);
+        let head = Head { report, planned, sources, ..Head::new(self.report.submission.clone()) };
         let log = Log::replace(&folder, head.clone()).ok();
         self.results = log.map(|log| Results { folder, head, log });
+        self.write(); // no report of the last grading may stay
     }
 
     /// Takes the sources out of `entry`, and opens its log in `folder`. Runs in the log are not

@@ -27,7 +27,7 @@ const UNWRITTEN: &str = "not implemented yet";
 /// mistakes to stdout.
 pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, GradeError> {
     say!("check   it builds, and every test fails with \"{UNWRITTEN}\"");
-    let unwritten = run_all(folder, target, ClockChoice::Both)?;
+    let unwritten = run_all("skeleton", folder, target, ClockChoice::Both)?;
     let wrong =
         |result: &&RunReport| result.verdict != Verdict::Fail || !result.text.contains(UNWRITTEN);
     let mut mistakes = report_wrong_runs(&unwritten, wrong);
@@ -35,7 +35,7 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, 
     if !interrupt::interrupted() {
         say!("check   with the reference in its place, every test passes");
         files::replace_sources(project, folder)?;
-        let written = run_all(folder, target, ClockChoice::Virtual)?;
+        let written = run_all("reference", folder, target, ClockChoice::Virtual)?;
         mistakes += report_wrong_runs(&written, |result| result.verdict != Verdict::Pass);
     }
     if interrupt::interrupted() {
@@ -64,7 +64,12 @@ fn report_wrong_runs(report: &Report, is_wrong: impl Fn(&&RunReport) -> bool) ->
 ///
 /// Never build it in the project's own target folder. Cargo would confuse the crates of the two,
 /// and the project would then have a battery with the skeletons.
-fn run_all(folder: &Path, target: &Path, clocks: ClockChoice) -> Result<Report, GradeError> {
+fn run_all(
+    name: &str,
+    folder: &Path,
+    target: &Path,
+    clocks: ClockChoice,
+) -> Result<Report, GradeError> {
     let battery = build(folder, false, Some(target))?;
     let mut grading = Grading::of_project(folder)?;
     grading.file.real_only_if_virtual_passes = false;
@@ -77,9 +82,10 @@ fn run_all(folder: &Path, target: &Path, clocks: ClockChoice) -> Result<Report, 
         widths: default_widths(),
     };
     let workshop = Workshop::open(plan.grading.file.limits, Sandbox::PLAIN)?;
-    let mut submissions = [Submission::new("hand-out", Some(battery), &plan, Sandbox::PLAIN)];
-    submissions[0].keep_in(log::latest(folder, "grade/hand-out"));
+    let mut submissions = [Submission::new(name, Some(battery), &plan, Sandbox::PLAIN)];
+    submissions[0].keep_in(log::latest(folder, "grade").join(name));
     make_runs(&mut submissions, &plan, &workshop)?;
-    let [submission] = submissions;
+    let [mut submission] = submissions;
+    submission.write();
     Ok(submission.report)
 }

@@ -38,3 +38,14 @@ fn a_log_that_cannot_be_written_changes_no_verdict() {
     assert_eq!(fixture.run(&[]).code, 0);
     assert_eq!(run(fixture.subcommand("replay", &["passes", "--seed", "7"])).code, 0);
 }
+
+#[test]
+fn the_report_of_the_working_tree_is_written_after_its_pictures() {
+    let fixture = Fixture::new(&["fails"]);
+    assert_eq!(fixture.run(&["--json", "results.json"]).code, 1);
+    let tests = |file| {
+        let text = fs::read_to_string(fixture.path(file)).expect("a report");
+        serde_json::from_str::<serde_json::Value>(&text).expect("JSON")["parts"].take()
+    };
+    assert_eq!(tests("target/results/grade/working tree/grading.json"), tests("results.json"));
+}
