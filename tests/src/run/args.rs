@@ -48,7 +48,12 @@ impl Args {
         let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
         let mut words = Vec::new();
         for (name, flag) in VARIABLES {
-            words.extend(variable(name).map(|value| format!("{flag}={value}").into()));
+            let has_flag = std::env::args_os().any(|it| it.to_string_lossy().starts_with(flag));
+            if let Some(value) = variable(name).filter(|_| !has_flag) {
+                let word = OsString::from(format!("{flag}={value}"));
+                Self::parse(vec![word.clone()]).map_err(|error| format!("{name}: {error}"))?;
+                words.push(word);
+            }
         }
         if variable("RUST_TEST_NOCAPTURE").is_some_and(|value| value != "0") {
             words.push("--no-capture".into());

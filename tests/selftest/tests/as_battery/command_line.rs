@@ -243,6 +243,9 @@ fn seed_and_clock_come_from_flags_before_variables() {
     };
     with_variables(&["initial"]).says("battery: virtual clock, seed 41");
     with_variables(&["initial", "--seed", "42"]).says("battery: virtual clock, seed 42");
+    let with_bad_seed = |args: &[&str]| battery("reference", args).with("LAB_SEED", "x").run();
+    with_bad_seed(&["initial"]).refuses("LAB_SEED: ");
+    with_bad_seed(&["initial", "--seed", "42"]).says("battery: virtual clock, seed 42");
 }
 
 fn a_passing_test_shows_its_figures_and_no_more() {
