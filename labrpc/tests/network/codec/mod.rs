@@ -1,0 +1,8 @@
+//! The promises of labgob to servers that save and send, and to the battery that reads their
+//! messages.
+
+mod common;
+mod fields;
+mod round_trip;
+mod saved_values;
+mod wrong_bytes;
