@@ -30,7 +30,7 @@ impl<'de> Deserializer<'de> for Reader<'de> {
     }
 
     fn deserialize_struct<V: Visitor<'de>>(self, _: &str, _: &[&str], to: V) -> Result<V::Value> {
-        let fields = self.0.fields().ok_or_else(|| Error::custom("expected a struct"))?;
+        let Some(fields) = self.0.fields() else { return self.deserialize_seq(to) };
         let key = |name| BorrowedStrDeserializer::new(str::from_utf8(name).unwrap_or_default());
         to.visit_map(MapDeserializer::new(fields.map(|(name, value)| (key(name), Self(value)))))
     }
@@ -39,7 +39,7 @@ impl<'de> Deserializer<'de> for Reader<'de> {
         if let Some(bytes) = self.0.as_bytes() {
             return SeqDeserializer::new(bytes.iter().copied()).deserialize_seq(to);
         }
-        let elements = self.0.elements().ok_or_else(|| Error::custom("expected a sequence"))?;
+        let elements = self.0.elements().ok_or_else(|| Error::custom("no struct or sequence"))?;
         SeqDeserializer::new(elements.map(Self)).deserialize_seq(to)
     }
 

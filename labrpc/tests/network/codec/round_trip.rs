@@ -130,3 +130,10 @@ fn elements_of_unknown_number_are_complete() {
         assert_eq!(from_bytes(&map), Ok((pairs, 7)));
     }
 }
+
+/// Formats without names of fields, such as bincode, do not tell these two apart.
+#[test]
+fn a_struct_can_be_read_from_a_tuple() {
+    let bytes = to_bytes(&(1_u64, vec![2_u8])).expect("a tuple");
+    assert_eq!(from_bytes(&bytes), Ok(Entry { term: 1, command: vec![2] }));
+}

@@ -15,11 +15,11 @@ fn a_value_of_another_shape_is_an_error() {
     let text = |error: DecodeError| error.to_string();
     assert_eq!(
         from_bytes::<Entry>(&[7]).map_err(text),
-        Err("no `Entry` can be read from these bytes: expected a struct".to_owned())
+        Err("no `Entry` can be read from these bytes: no struct or sequence".to_owned())
     );
     assert_eq!(
         from_bytes::<Vec<u64>>(&[7]).map_err(text),
-        Err("no `Vec<u64>` can be read from these bytes: expected a sequence".to_owned())
+        Err("no `Vec<u64>` can be read from these bytes: no struct or sequence".to_owned())
     );
 }
 
