@@ -42,9 +42,9 @@ fn a_log_that_cannot_be_written_changes_no_verdict() {
 #[test]
 fn the_report_of_the_working_tree_is_written_after_its_pictures() {
     let fixture = Fixture::new(&["fails"]);
-    assert_eq!(fixture.run(&[]).code, 1);
+    assert_eq!(fixture.run(&["--clock", "real"]).code, 1);
     let report = fixture.path("target/results/grade/working tree/report.md");
     let report = fs::read_to_string(report).expect("a report");
-    // This battery draws nothing. The grader learns that only when it asks for the picture.
+    // Such a run has no picture. The grader notes that when it draws the pictures.
     assert!(report.contains("\nThere is no picture: "), "{report}");
 }
