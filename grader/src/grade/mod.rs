@@ -52,7 +52,6 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
     submission.keep_in(log::latest(&args.battery.place.workspace, "grade/working tree"));
     let mut submissions = [submission];
     make_runs(&mut submissions, &plan, &workshop)?;
-    submissions[0].write();
     let [Submission { report, .. }] = submissions;
 
     print::out(terminal::text(&report));
@@ -109,7 +108,6 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     make_runs(&mut submissions, &plan, &workshop)?;
 
     // If the files of one submission cannot be written, the others still get their scores.
-    submissions.iter_mut().for_each(Submission::write);
     let trouble = submissions.iter_mut().find_map(|submission| submission.trouble.take());
     let reports: Vec<_> = submissions.into_iter().map(|submission| submission.report).collect();
     print::out(class::text(&reports));

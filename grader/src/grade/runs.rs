@@ -27,7 +27,7 @@ struct Task {
     purpose: Purpose,
 }
 
-/// Runs everything that is open, and scores the results.
+/// Runs everything that is open, scores the results, and writes them.
 pub(crate) fn make_runs(
     submissions: &mut [Submission],
     plan: &Plan,
@@ -45,6 +45,7 @@ pub(crate) fn make_runs(
     ended?;
     draw_pictures(submissions, &batteries, plan.widths.of(Clock::Virtual), workshop)?;
     submissions.iter().filter(|_| !interrupted()).for_each(Submission::pictures_drawn);
+    submissions.iter_mut().for_each(Submission::write);
     Ok(())
 }
 

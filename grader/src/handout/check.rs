@@ -85,7 +85,6 @@ fn run_all(
     let mut submissions = [Submission::new(name, Some(battery), &plan, Sandbox::PLAIN)];
     submissions[0].keep_in(log::latest(folder, "grade").join(name));
     make_runs(&mut submissions, &plan, &workshop)?;
-    let [mut submission] = submissions;
-    submission.write();
+    let [submission] = submissions;
     Ok(submission.report)
 }
