@@ -3,25 +3,27 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use labgob::{Value, from_bytes, to_bytes};
-use proptest::prelude::*;
 use serde::de::{Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
-use super::common::{Entry, Everything, everything};
+use super::common::{Entry, Everything, with_seeds};
 
-proptest! {
-    #[test]
-    fn a_decoded_value_equals_the_encoded_one(value in everything()) {
+#[test]
+fn a_decoded_value_equals_the_encoded_one() {
+    with_seeds(256, |dice| {
+        let value = dice.everything();
         let bytes = to_bytes(&value).expect("it can be encoded");
-        prop_assert_eq!(from_bytes::<Everything>(&bytes), Ok(value.clone()));
-        prop_assert_eq!(to_bytes(&value.clone()), Ok(bytes.clone()), "equal values give equal bytes");
+        assert_eq!(from_bytes::<Everything>(&bytes), Ok(value.clone()));
+        assert_eq!(to_bytes(&value.clone()), Ok(bytes.clone()), "equal values give equal bytes");
 
         let saved = Value::new(&bytes).field("vote").expect("each field can be found by its name");
-        prop_assert_eq!(saved.as_u64(), value.vote.map(|vote| vote as u64));
-        let terms = Value::new(&bytes).field("log").and_then(Value::elements).expect("there is a log");
-        let terms: Vec<_> = terms.map(|entry| entry.field("term").and_then(Value::as_u64)).collect();
-        prop_assert_eq!(terms, value.log.iter().map(|entry| Some(entry.term)).collect::<Vec<_>>());
-    }
+        assert_eq!(saved.as_u64(), value.vote.map(|vote| vote as u64));
+        let terms =
+            Value::new(&bytes).field("log").and_then(Value::elements).expect("there is a log");
+        let terms: Vec<_> =
+            terms.map(|entry| entry.field("term").and_then(Value::as_u64)).collect();
+        assert_eq!(terms, value.log.iter().map(|entry| Some(entry.term)).collect::<Vec<_>>());
+    });
 }
 
 /// A clerk may choose a random `u128` as its ID.

@@ -3,12 +3,11 @@
 use std::collections::HashMap;
 
 use labgob::{DecodeError, Decoder, Value, from_bytes, to_bytes};
-use proptest::collection::vec;
-use proptest::prelude::*;
+use rand::RngExt;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, Deserializer, Error as _, IgnoredAny, SeqAccess, Visitor};
 
-use super::common::{Entry, Everything, Tree, everything};
+use super::common::{Dice, Entry, Everything, Tree, with_seeds};
 
 #[test]
 fn a_value_of_another_shape_is_an_error() {
@@ -41,36 +40,32 @@ fn decode_into_all(bytes: &[u8]) {
     assert!(parts.map(|part| part.bytes().len()).sum::<usize>() <= bytes.len(), "{bytes:?}");
 }
 
-/// Random bytes with many markers and small lengths, so that the decoder gets beyond the first
-/// header.
-fn likely_bytes() -> impl Strategy<Value = Vec<u8>> {
-    let likely = proptest::sample::select(b"LeafNumberPairNamedleftright".to_vec());
-    vec(prop_oneof![any::<u8>(), 0x80_u8..=0xa6, 0xc0_u8..=0xdf, 0_u8..=4, likely], 0..60)
-}
-
-proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1_000))]
-
-    #[test]
-    fn random_bytes_do_not_panic(bytes in likely_bytes()) {
-        decode_into_all(&bytes);
+/// A random byte, often a marker or a small length, so that the decoder gets beyond the first header.
+fn likely_byte(Dice(rng): &mut Dice) -> u8 {
+    let names = b"LeafNumberPairNamedleftright";
+    match rng.random_range(0..5) {
+        0 => rng.random(),
+        1 => rng.random_range(0x80..=0xa6),
+        2 => rng.random_range(0xc0..=0xdf),
+        3 => rng.random_range(0..=4),
+        _ => names[rng.random_range(0..names.len())],
     }
-
 }
 
-proptest! {
-    #[test]
-    fn a_changed_or_shortened_message_does_not_panic(
-        value in everything(),
-        change in any::<(prop::sample::Index, u8)>(),
-        end: prop::sample::Index,
-    ) {
-        let mut bytes = to_bytes(&value).expect("it can be encoded");
-        let end = end.index(bytes.len());
+#[test]
+fn random_bytes_do_not_panic() {
+    with_seeds(1_000, |dice| decode_into_all(&dice.several(60, likely_byte)));
+}
+
+#[test]
+fn a_changed_or_shortened_message_does_not_panic() {
+    with_seeds(256, |dice| {
+        let mut bytes = to_bytes(&dice.everything()).expect("it can be encoded");
+        let [end, changed] = [(); 2].map(|()| dice.0.random_range(0..bytes.len()));
         from_bytes::<Everything>(&bytes[..end]).expect_err("a part of a message is no message");
-        *change.0.get_mut(&mut bytes) = change.1;
+        bytes[changed] = dice.0.random();
         decode_into_all(&bytes);
-    }
+    });
 }
 
 /// A collection allocates memory for `size_hint` elements.
