@@ -27,6 +27,10 @@ use crate::source::seeds::digest;
 
 const PROFILE: &str = "grade";
 
+/// Cargo keeps the compiler's answers in this file. Without it, each build starts the compiler three
+/// more times.
+const ANSWERS: &str = ".rustc_info.json";
+
 /// Smaller files are copied, because cargo may change them in place.
 const LINKED_BYTES_MIN: u64 = 64 << 10;
 
@@ -49,6 +53,7 @@ pub(crate) struct Framework {
 struct Toolchain {
     sysroot: PathBuf,
     cargo: PathBuf,
+    rustc: PathBuf,
     cargo_home: PathBuf,
 }
 
@@ -140,10 +145,9 @@ impl Framework {
             copy(&self.root.join(piece), &folder.join(piece))?;
         }
         sources.write(folder)?;
-        seed_target(
-            &shared_folder(&self.root).join(PROFILE),
-            &folder.join("target").join(PROFILE),
-        )?;
+        let (shared, target) = (shared_folder(&self.root), folder.join("target"));
+        seed_target(&shared.join(PROFILE), &target.join(PROFILE))?;
+        let _ = fs::copy(shared.join(ANSWERS), target.join(ANSWERS)); // it only saves time
         Ok(own)
     }
 
@@ -207,13 +211,14 @@ fn build_shared(root: &Path, toolchain: &Toolchain) -> Result<PathBuf, GradeErro
     let of_cargo = |name: &str| {
         (name.starts_with("CARGO") && name != "CARGO_HOME" && !name.starts_with(PROFILE_SETTING))
             || name.starts_with("RUSTC")
-            || name == "RUSTFLAGS"
+            || ["RUSTFLAGS", "RUSTUP_TOOLCHAIN"].contains(&name)
     };
     for (name, _) in std::env::vars_os() {
         if name.to_str().is_some_and(of_cargo) {
             cargo.env_remove(name);
         }
     }
+    cargo.env("RUSTC", &toolchain.rustc);
     let is_known = shared_folder(root).join(PROFILE).join("deps").exists();
     let what = if is_known { "the framework" } else { "the framework, once: about 2 minutes" };
     crate::battery::compile::run(cargo, what)
@@ -237,15 +242,13 @@ impl Toolchain {
             .output()
             .map_err(|source| GradeError::NoToolchain { source })?;
         let sysroot = PathBuf::from(String::from_utf8_lossy(&said.stdout).trim());
-        let of_sysroot = sysroot.join("bin").join(format!("cargo{}", std::env::consts::EXE_SUFFIX));
-        let cargo = if of_sysroot.exists() {
-            of_sysroot
-        } else {
-            std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()).into()
-        };
+        let of_sysroot = |name| Some(sysroot.join("bin").join(name)).filter(|it| it.exists());
+        let cargo = of_sysroot("cargo").or_else(|| std::env::var_os("CARGO").map(PathBuf::from));
+        let cargo = cargo.unwrap_or_else(|| "cargo".into());
+        let rustc = of_sysroot("rustc").unwrap_or_else(|| "rustc".into());
         let home = std::env::home_dir().unwrap_or_default();
         let cargo_home = std::env::var_os("CARGO_HOME").map_or(home.join(".cargo"), PathBuf::from);
-        Ok(Toolchain { sysroot, cargo, cargo_home })
+        Ok(Toolchain { sysroot, cargo, rustc, cargo_home })
     }
 
     /// A job in which cargo builds the battery of the workspace in `folder`.
@@ -255,6 +258,7 @@ impl Toolchain {
         let path: Vec<String> = programs.iter().map(|path| text(path)).collect();
         let env = [
             ("PATH", format!("{}:/bin", path.join(":"))),
+            ("RUSTC", text(&self.rustc)),
             ("HOME", text(temporary)),
             ("CARGO_HOME", text(&self.cargo_home)),
             ("CARGO_TARGET_DIR", text(&folder.join("target"))),
