@@ -113,7 +113,7 @@ fn points(root: &Path, folder: &Path) -> PathBuf {
 fn grader() -> PathBuf {
     let own = std::env::current_exe().expect("the path of this program");
     let folder = own.parent().and_then(Path::parent).expect("the folder of the build");
-    let profile = if cfg!(debug_assertions) { "dev" } else { "release" };
+    let profile = if folder.ends_with("release") { "release" } else { "dev" };
     let built = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
         .current_dir(env!("CARGO_MANIFEST_DIR"))
         .args(["build", "--quiet", "--bin", "grader", "--profile", profile])
