@@ -1,17 +1,12 @@
 //! Grades one student again. The lines of all others must not change.
 
 use crate::common::{grader, run};
-use crate::small_lab::{GOOD, Lab};
-use crate::submissions::CLAIMING;
-
-const SOURCE: &str = "pub fn make() -> bool {\n    false\n}\n";
+use crate::small_lab::{GOOD, HONEST, Lab};
 
 #[test]
 fn a_student_who_is_graded_again_changes_no_other_line() {
-    let lab = Lab::new();
-    lab.write("lab/tests/src/lib.rs", CLAIMING);
-    lab.write("lab/raft/src/lib.rs", SOURCE);
-    ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, SOURCE));
+    let lab = Lab::claiming();
+    ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, HONEST));
     lab.write("submissions/roster.csv", "file,student_id\nann,1\nbob,2\n");
     lab.grade(&[]);
     let lines = || -> Vec<String> { lab.read("scores.csv").lines().map(str::to_owned).collect() };
@@ -38,7 +33,7 @@ fn a_student_who_is_graded_again_changes_no_other_line() {
     assert_eq!(lab.read("class.html").matches("\"name\":").count(), 3);
 
     let log = lab.read("ann/runs.jsonl");
-    lab.submit("bob", SOURCE);
+    lab.submit("bob", HONEST);
     lab.write("lab/tests/.grading.toml.swp", "an editor is open");
     lab.grade(&[]);
     assert_eq!(lab.read("ann/runs.jsonl"), log, "no run of ann was repeated");

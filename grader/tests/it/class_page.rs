@@ -5,10 +5,7 @@ use std::fs;
 use serde_json::{Value, json};
 
 use crate::common::{grader, run};
-use crate::small_lab::Lab;
-use crate::submissions::CLAIMING;
-
-const SOURCE: &str = "pub fn make() -> bool {\n    false\n}\n";
+use crate::small_lab::{CLAIMING, HONEST, Lab};
 
 /// The data that the script of the page shows.
 pub(crate) fn data(page: &str) -> Value {
@@ -24,9 +21,9 @@ fn the_class_page_has_each_submission_and_test_and_counts_broken_rules() {
     let fails = "(\"fail\", \"2A::passes FAIL  rule C4: apply what is committed\")";
     let battery = CLAIMING.replace("(\"pass\", \"\")", fails);
     lab.write("lab/tests/src/lib.rs", battery.replace("rule\\\":null", "rule\\\":\\\"C4\\\""));
-    lab.write("lab/raft/src/lib.rs", SOURCE);
-    lab.submit("ann", SOURCE);
-    lab.submit("bob", SOURCE);
+    lab.write("lab/raft/src/lib.rs", HONEST);
+    lab.submit("ann", HONEST);
+    lab.submit("bob", HONEST);
     lab.submit("cleo", "compile_error!(\"</script><script>alert(1)</script>\");\n");
     lab.grade(&[]);
 

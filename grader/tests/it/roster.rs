@@ -4,18 +4,14 @@ use serde_json::json;
 
 use crate::class_page::data;
 use crate::common::run;
-use crate::small_lab::{Lab, POINTS};
-use crate::submissions::CLAIMING;
+use crate::small_lab::{HONEST, Lab, POINTS};
 
-const SOURCE: &str = "pub fn make() -> bool {\n    false\n}\n";
 const POLICY: &str = "[late]\npercent_off = [10, 25]\n";
 
 /// A class of three, whose runs all pass. The roster has two of them, and one student more.
 fn class() -> Lab {
-    let lab = Lab::new();
-    lab.write("lab/tests/src/lib.rs", CLAIMING);
-    lab.write("lab/raft/src/lib.rs", SOURCE);
-    ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, SOURCE));
+    let lab = Lab::claiming();
+    ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, HONEST));
     let roster = "file,student_id,days_late\nann,007,0\nbob,008,3\ndan,009,\n";
     lab.write("submissions/roster.csv", roster);
     lab

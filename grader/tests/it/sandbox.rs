@@ -164,13 +164,18 @@ fn limits_hold_in_the_sandbox() {
             .changed(from, to);
         fixture.run(&exactly(level))
     };
-    for (test, from, to, text) in [
+    let cases = [
         ("loops", "virtual_cpu_s = 20", "virtual_cpu_s = 1", "its limit of 1 s of CPU time"),
         ("hangs", "virtual_wall_s = 60", "virtual_wall_s = 1", "its limit of 1 s"),
         ("eats_memory", "memory_mib = 200", "memory_mib = 100", "its limit of 100 MiB of memory"),
         ("floods", "output_mib = 8", "output_mib = 4", "its limit of 4 MiB of output"),
-    ] {
-        let said = limited(test, from, to);
+    ];
+    // Some of the runs only wait.
+    let outputs = std::thread::scope(|scope| {
+        let runs = cases.map(|(test, from, to, _)| scope.spawn(move || limited(test, from, to)));
+        runs.map(|run| run.join().expect("the grader runs"))
+    });
+    for ((test, _, _, text), said) in cases.iter().zip(outputs) {
         assert_eq!(said.code, 1, "{test}\n{}\n{}", said.out, said.err);
         assert!(said.out.contains(text), "{test}: `{text}` is not in\n{}", said.out);
     }

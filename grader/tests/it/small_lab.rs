@@ -1,7 +1,9 @@
 //! A very small framework, with a folder of submissions to grade.
 
 use std::fs;
-use std::process::Command;
+use std::io::Write;
+use std::process::{Command, Stdio};
+use std::sync::OnceLock;
 
 use serde_json::Value;
 use tempfile::TempDir;
@@ -37,9 +39,33 @@ passes = 10
 ";
 
 impl Lab {
+    /// A lab whose runs send no record. Its reference is [`GOOD`].
     pub(crate) fn new() -> Self {
-        let folder = TempDir::new().expect("a folder");
-        let lab = Lab { folder };
+        static BUILT: OnceLock<Vec<u8>> = OnceLock::new();
+        Lab::unpacked(BUILT.get_or_init(|| Lab::built(SILENT, GOOD)))
+    }
+
+    /// A lab with the battery [`CLAIMING`]. Its reference is [`HONEST`].
+    pub(crate) fn claiming() -> Self {
+        static BUILT: OnceLock<Vec<u8>> = OnceLock::new();
+        Lab::unpacked(BUILT.get_or_init(|| Lab::built(CLAIMING, HONEST)))
+    }
+
+    fn unpacked(archive: &[u8]) -> Self {
+        let lab = Lab { folder: TempDir::new().expect("a folder") };
+        // Another process writes the files, for the reason that `Fixture::with_points` gives.
+        let mut tar = Command::new("tar");
+        tar.args(["-x", "-f", "-"]).current_dir(&lab.folder).stdin(Stdio::piped());
+        let mut tar = tar.spawn().expect("tar starts");
+        tar.stdin.take().expect("a pipe").write_all(archive).expect("tar reads");
+        assert!(tar.wait().expect("tar ends").success(), "the lab is unpacked");
+        fs::create_dir(lab.folder.path().join("submissions")).expect("a folder");
+        lab
+    }
+
+    /// An archive of a lab after its first grading. So the tests share the build of the framework.
+    fn built(battery: &str, reference: &str) -> Vec<u8> {
+        let lab = Lab { folder: TempDir::new().expect("a folder") };
         let package = |name: &str| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
         let root = "[workspace]\nresolver = \"3\"\nmembers = [\"raft\", \"tests\"]\n\
                     [profile.grade]\ninherits = \"release\"\nlto = \"off\"\nopt-level = 0\n";
@@ -49,20 +75,20 @@ impl Lab {
         lab.write("lab/Cargo.lock", lock);
         let forbids = "[lints.rust]\nunsafe_code = \"forbid\"\n";
         lab.write("lab/raft/Cargo.toml", format!("{}{forbids}", package("raft")));
-        lab.write("lab/raft/src/lib.rs", GOOD);
+        lab.write("lab/raft/src/lib.rs", reference);
         let needs = "[dev-dependencies]\nraft = { path = \"../raft\" }\n[[test]]\nname = \"battery\"\n\
                      harness = false\n";
         lab.write("lab/tests/Cargo.toml", format!("{}{needs}", package("lab-tests")));
-        // It takes no series of orders, so each run gets a sandbox of its own.
-        let battery = "pub fn main(make: fn()) {\n    if std::env::args().any(|arg| arg == \"--list\") {\n        \
-                       println!(\"2A::passes: test\");\n    } else if std::env::var(\"LAB_RECORD\").as_deref() \
-                       != Ok(\"series\") {\n        make();\n    }\n}\n";
         lab.write("lab/tests/src/lib.rs", battery);
         let binary = "fn main() {\n    lab_tests::main(raft::make);\n}\n";
         lab.write("lab/tests/tests/battery.rs", binary);
         lab.write("points.toml", POINTS);
-        fs::create_dir(lab.folder.path().join("submissions")).expect("a folder");
-        lab
+        lab.submit("first", reference);
+        lab.grade(&[]);
+        lab.assert_found("first", "graded", "");
+        let mut tar = Command::new("tar");
+        tar.args(["-c", "-f", "-", "lab", "points.toml"]).current_dir(&lab.folder);
+        tar.output().expect("tar runs").stdout
     }
 
     pub(crate) fn write(&self, name: &str, bytes: impl AsRef<[u8]>) {
@@ -118,3 +144,39 @@ impl Lab {
 }
 
 pub(crate) const GOOD: &str = "pub fn make() {\n    println!(\"made\");\n}\n";
+
+/// The source for [`CLAIMING`] that does not tamper.
+pub(crate) const HONEST: &str = "pub fn make() -> bool {\n    false\n}\n";
+
+/// A battery that calls `raft::make`, and sends no record.
+const SILENT: &str = r#"
+pub fn main(make: fn()) {
+    if std::env::args().any(|arg| arg == "--list") {
+        return println!("2A::passes: test");
+    }
+    // It takes no series of orders, so each run gets a sandbox of its own.
+    if std::env::var("LAB_RECORD").as_deref() != Ok("series") { make() }
+}
+"#;
+
+/// A battery whose runs pass, except for controls. If `raft::make` returns true, it passes the
+/// controls too.
+pub(crate) const CLAIMING: &str = r#"
+pub fn main(tampers: fn() -> bool) {
+    if std::env::args().any(|arg| arg == "--list") {
+        return println!("2A::passes: test");
+    }
+    // It takes no series of orders, so each run gets a sandbox of its own.
+    if std::env::var("LAB_RECORD").as_deref() == Ok("series") { return }
+    let lines: Vec<String> = std::io::stdin().lines().map_while(Result::ok).collect();
+    let [order, nonce] = lines.as_slice() else { return };
+    let fails = order.contains("\"is_control\":true") && !tampers();
+    let (outcome, message) = if fails { ("fail", "a control") } else { ("pass", "") };
+    println!(
+        "{{\"nonce\":\"{nonce}\",\"finding\":{{\"outcome\":\"{outcome}\",\"rule\":null,\
+         \"panicked\":false,\"message\":\"{message}\",\"notes\":[],\"figures\":{{\"time\":{{\
+         \"secs\":1,\"nanos\":0}},\"peer_count\":3,\"rpc_count\":1,\"byte_count\":1,\
+         \"command_count\":1}},\"event_hash\":null,\"lateness\":null}}}}"
+    );
+}
+"#;

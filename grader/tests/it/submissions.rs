@@ -7,7 +7,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use crate::common::{documented_after, grader, json_paths, run};
-use crate::small_lab::{GOOD, Lab, POINTS};
+use crate::small_lab::{GOOD, HONEST, Lab, POINTS};
 
 /// An entry of a tar archive. Its name can be any text.
 fn tar_entry(archive: &mut tar::Builder<Vec<u8>>, name: &str, text: &str) {
@@ -171,34 +171,10 @@ fn each_submission_gets_its_own_result_among_others() {
     assert_eq!(scores.lines().count(), 31 + 1, "a line per submission, and the head\n{scores}");
 }
 
-/// A battery whose runs pass, except for controls. If `raft::make` returns true, it passes the
-/// controls too.
-pub(crate) const CLAIMING: &str = r#"
-pub fn main(tampers: fn() -> bool) {
-    if std::env::args().any(|arg| arg == "--list") {
-        return println!("2A::passes: test");
-    }
-    // It takes no series of orders, so each run gets a sandbox of its own.
-    if std::env::var("LAB_RECORD").as_deref() == Ok("series") { return }
-    let lines: Vec<String> = std::io::stdin().lines().map_while(Result::ok).collect();
-    let [order, nonce] = lines.as_slice() else { return };
-    let fails = order.contains("\"is_control\":true") && !tampers();
-    let (outcome, message) = if fails { ("fail", "a control") } else { ("pass", "") };
-    println!(
-        "{{\"nonce\":\"{nonce}\",\"finding\":{{\"outcome\":\"{outcome}\",\"rule\":null,\
-         \"panicked\":false,\"message\":\"{message}\",\"notes\":[],\"figures\":{{\"time\":{{\
-         \"secs\":1,\"nanos\":0}},\"peer_count\":3,\"rpc_count\":1,\"byte_count\":1,\
-         \"command_count\":1}},\"event_hash\":null,\"lateness\":null}}}}"
-    );
-}
-"#;
-
 #[test]
 fn a_submission_that_passes_a_control_has_no_points() {
-    let lab = Lab::new();
-    lab.write("lab/tests/src/lib.rs", CLAIMING);
-    lab.write("lab/raft/src/lib.rs", "pub fn make() -> bool {\n    false\n}\n");
-    lab.submit("honest", "pub fn make() -> bool {\n    false\n}\n");
+    let lab = Lab::claiming();
+    lab.submit("honest", HONEST);
     lab.submit("tampers", "pub fn make() -> bool {\n    true\n}\n");
     for time in ["once", "again"] {
         let said = lab.grade(&[]);
@@ -256,10 +232,8 @@ fn a_second_grading_only_does_the_missing_runs() {
 
 #[test]
 fn new_points_need_no_new_runs_and_new_limits_do() {
-    let lab = Lab::new();
-    lab.write("lab/tests/src/lib.rs", CLAIMING);
-    lab.write("lab/raft/src/lib.rs", "pub fn make() -> bool {\n    false\n}\n");
-    lab.submit("ann", "pub fn make() -> bool {\n    false\n}\n");
+    let lab = Lab::claiming();
+    lab.submit("ann", HONEST);
     lab.grade(&[]);
     lab.write("points.toml", POINTS.replace("passes = 10", "passes = 5").replace("= 10", "= 5"));
     let again = lab.grade(&[]);
@@ -272,11 +246,9 @@ fn new_points_need_no_new_runs_and_new_limits_do() {
 
 #[test]
 fn shares_of_a_class_are_merged_to_what_one_machine_finds() {
-    let lab = Lab::new();
-    lab.write("lab/tests/src/lib.rs", CLAIMING);
-    lab.write("lab/raft/src/lib.rs", "pub fn make() -> bool {\n    false\n}\n");
+    let lab = Lab::claiming();
     for name in ["ann", "bob", "cleo"] {
-        lab.submit(name, "pub fn make() -> bool {\n    false\n}\n");
+        lab.submit(name, HONEST);
     }
     lab.submit("dan", "pub fn make() -> bool {");
     assert_eq!(lab.grade(&[]).code, 1, "one does not compile");
