@@ -199,6 +199,7 @@ fn check_with_cargo(script: &str) -> (PathBuf, String) {
     let seen = workspace.path().join("seen");
     let mut command = common::grader();
     command.env("LAB_WORKSPACE", workspace.path()).env("CARGO", &cargo).env("SEEN", &seen);
+    command.env("POINTS", crate::small_lab::POINTS);
     command.args(["handout", "--check"]);
     let said = run(command);
     (workspace.path().to_owned(), fs::read_to_string(seen).expect(&said.err))
@@ -218,8 +219,10 @@ fn a_check_builds_in_a_target_folder_of_its_own() {
 /// the reference replace each other in every check.
 #[test]
 fn a_check_gives_cargo_new_sources_for_both_builds() {
+    // With the points of the small lab, the check runs one test and not all of them.
     let (_, seen) = check_with_cargo(
-        r#"for file in raft/src/lib.rs kvraft/src/lib.rs; do
+        r#"echo "$POINTS" > tests/grading.toml
+           for file in raft/src/lib.rs kvraft/src/lib.rs; do
                if [ $file -ot "$0" ]; then echo old; else echo new; fi >> "$SEEN"
            done
            echo '{"reason": "compiler-artifact", "target": {"name": "battery"},' \
