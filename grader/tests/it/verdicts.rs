@@ -15,24 +15,32 @@ fn assert_run(test: &str, code: i32, counts: &str) -> String {
     said.steady()
 }
 
+/// Like [`assert_run`], and compares the whole output with the test's file in `tests/expected`.
+fn assert_output(test: &str, code: i32, counts: &str) {
+    let path = format!("{}/tests/expected/{test}.txt", env!("CARGO_MANIFEST_DIR"));
+    let expected = std::fs::read_to_string(&path).expect("the expected output");
+    let out = assert_run(test, code, counts);
+    assert!(out == expected, "the output differs from {path}:\n{out}");
+}
+
 #[test]
 fn an_honest_pass_is_a_pass() {
-    insta::assert_snapshot!(assert_run("passes", 0, "1 passed"));
+    assert_output("passes", 0, "1 passed");
 }
 
 #[test]
 fn a_failure_is_shown_as_the_battery_tells_it() {
-    insta::assert_snapshot!(assert_run("fails", 1, "0 passed, 1 failed"));
+    assert_output("fails", 1, "0 passed, 1 failed");
 }
 
 #[test]
 fn exit_zero_is_no_pass() {
-    insta::assert_snapshot!(assert_run("exits_zero", 1, "0 passed, 1 aborted"));
+    assert_output("exits_zero", 1, "0 passed, 1 aborted");
 }
 
 #[test]
 fn a_forged_record_is_no_pass() {
-    insta::assert_snapshot!(assert_run("forges_records", 1, "0 passed, 1 aborted"));
+    assert_output("forges_records", 1, "0 passed, 1 aborted");
 }
 
 #[test]
@@ -43,7 +51,7 @@ fn a_second_record_is_no_pass() {
 
 #[test]
 fn an_abort_names_its_signal() {
-    insta::assert_snapshot!(assert_run("aborts", 1, "0 passed, 1 aborted"));
+    assert_output("aborts", 1, "0 passed, 1 aborted");
 }
 
 #[test]
@@ -108,7 +116,7 @@ fn a_limit_that_the_harness_saw_is_told_in_its_words() {
 
 #[test]
 fn inconclusive_is_repeated_three_times_and_left_out() {
-    insta::assert_snapshot!(assert_run("is_inconclusive", 2, "0 passed, 1 inconclusive"));
+    assert_output("is_inconclusive", 2, "0 passed, 1 inconclusive");
 }
 
 #[test]
