@@ -96,11 +96,12 @@ impl Dice {
         };
         // NaN does not equal itself.
         let float = Some(f64::from_bits(self.0.random())).filter(|it| !it.is_nan()).unwrap_or(0.0);
+        let narrow = Some(f32::from_bits(self.0.random())).filter(|it| !it.is_nan()).unwrap_or(0.0);
         Everything {
             numbers: (a as u8, b as u16, c as u32, d as u64, e as usize),
             unit: Unit,
             signed: (a as i8, b as i16, c as i32, d, e as isize),
-            floats: (a as f32 / 3.0, float),
+            floats: (narrow, float),
             others: (self.0.random(), self.0.random(), self.text(), ()),
             vote: self.option(|dice| dice.number() as usize),
             log: self.several(20, entry),
