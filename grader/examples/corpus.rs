@@ -1,4 +1,4 @@
-//! Grades the hostile and broken submissions of `tests/hostile/`, together with correct ones.
+//! Grades the hostile and broken submissions of `selftest/hostile/`, together with correct ones.
 //!
 //! ```text
 //! cargo run --release -p grader --example corpus                     all, under both clocks
@@ -33,7 +33,7 @@ fn main() -> ExitCode {
     let own = || Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let root = std::env::var_os("LAB_WORKSPACE").map_or_else(own, PathBuf::from);
     let asked: Vec<String> = std::env::args().skip(1).collect();
-    let specimens: Vec<Specimen> = Specimen::all(&root.join("grader/tests/hostile"))
+    let specimens: Vec<Specimen> = Specimen::all(&root.join("selftest/hostile"))
         .into_iter()
         .filter(|specimen| match asked.as_slice() {
             [] => true,

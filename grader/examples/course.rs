@@ -1,5 +1,5 @@
 //! Writes a course of submissions to a folder: the reference, the other correct Rafts of
-//! `tests/strangers`, and mutants. The tools of `tests/archives.toml` pack them, each in another way.
+//! `selftest/independent`, and mutants. The tools of `tests/archives.toml` pack them, each in another way.
 //!
 //! ```text
 //! cargo run -p grader --example course -- submissions 50
@@ -36,7 +36,7 @@ fn main() {
             0 => ("reference", "raft/src".to_owned(), &[]),
             _ if number <= STRANGERS.len() => {
                 let name = STRANGERS[number - 1];
-                (name, format!("tests/strangers/{name}/src"), &[])
+                (name, format!("selftest/independent/{name}/src"), &[])
             }
             _ => {
                 let mutant = mutants[number * mutants.len() / count];

@@ -147,7 +147,7 @@ mod tests {
         "docs/stress.md",
         "docs/instructor-guide.md",
         "docs/mutants.md",
-        "grader/handout/README.md",
+        "handout/README.md",
     ];
 
     /// The commands in a page's code blocks. A command ends at two blanks, `#` or `:::`.
@@ -172,7 +172,7 @@ mod tests {
     #[test]
     fn every_command_in_the_pages_is_one() {
         let project = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let pages = if project.join("grader/handout").exists() { &PAGES[..] } else { &PAGES[..3] };
+        let pages = if project.join("handout").exists() { &PAGES[..] } else { &PAGES[..3] };
         for name in pages {
             let page = std::fs::read_to_string(project.join(name)).expect("a page of the project");
             let commands = commands(&page);

@@ -8,9 +8,9 @@ use crate::battery::workspace::sources_in;
 use crate::error::GradeError;
 use crate::files::copy;
 
-const SKELETONS: &str = "grader/handout";
+const SKELETONS: &str = "handout";
 
-/// Files and folders of the framework, unchanged. `tests/mutants/src` applies mutants, and the
+/// Files and folders of the framework, unchanged. `grader/mutants/src` applies mutants, and the
 /// grader needs it. The catalogue of mutants is not in the list.
 const FRAMEWORK: [&str; 34] = [
     ".gitignore",
@@ -39,14 +39,14 @@ const FRAMEWORK: [&str; 34] = [
     "raft/Cargo.toml",
     "tests/Cargo.toml",
     "tests/grading.toml",
-    "tests/mutants/Cargo.toml",
-    "tests/mutants/src",
-    "tests/picture",
-    "tests/record",
+    "grader/mutants/Cargo.toml",
+    "grader/mutants/src",
+    "harness/picture",
+    "harness/record",
     "tests/src",
     "tests/tests/battery.rs",
-    "grader/handout/.vscode",
-    "grader/handout/README.md",
+    "handout/.vscode",
+    "handout/README.md",
 ];
 
 /// Writes the hand-out of `project` to `folder`, which must be empty. Returns the number of files.
@@ -64,7 +64,7 @@ pub(super) fn write(project: &Path, folder: &Path) -> Result<usize, GradeError> 
     }
     let mut file_count = replace_sources(&project.join(SKELETONS), folder)?;
     for path in FRAMEWORK {
-        let to = folder.join(path.trim_start_matches("grader/handout/"));
+        let to = folder.join(path.trim_start_matches("handout/"));
         file_count += copy(&project.join(path), &to).map_err(GradeError::not_written(to))?;
     }
     // Only the members of the workspace differ from the project's.

@@ -34,7 +34,7 @@ fn what_the_system_cannot_read_is_told_from_what_is_no_archive() {
 #[path = "../../examples/support/specimen.rs"]
 mod specimen;
 
-/// The specimens of `tests/hostile` that are never built.
+/// The specimens of `selftest/hostile` that are never built.
 const REFUSED: [&str; 9] = [
     "has_a_file_and_a_folder_of_one_name",
     "has_a_name_of_300_letters",
@@ -52,7 +52,7 @@ const REFUSED: [&str; 9] = [
 fn hostile_submissions_are_refused_and_others_are_not() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let mut refused = Vec::new();
-    for specimen in specimen::Specimen::all(&root.join("grader/tests/hostile")) {
+    for specimen in specimen::Specimen::all(&root.join("selftest/hostile")) {
         let folder = TempDir::new().expect("a folder");
         specimen.write(&root, folder.path());
         let written = fs::read_dir(&folder).expect("a folder").next().expect("a submission");

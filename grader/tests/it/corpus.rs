@@ -13,7 +13,7 @@ use specimen::Specimen;
 fn every_specimen_still_fits_the_reference() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = tempfile::tempdir().expect("a folder");
-    let all = Specimen::all(&root.join("grader/tests/hostile"));
+    let all = Specimen::all(&root.join("selftest/hostile"));
     assert!(all.len() >= 42, "there are only {}", all.len());
     let count = all.len();
     for specimen in all {

@@ -62,14 +62,12 @@ fn the_hand_out_has_the_skeletons_and_no_part_of_a_solution() {
     let student = |path: &&String| path.starts_with("raft/") || path.starts_with("kvraft/");
     for path in files.iter().filter(student).filter(|path| !path.ends_with("Cargo.toml")) {
         let read = |root: &Path| fs::read_to_string(root.join(path)).ok();
-        let skeleton = read(&project().join("grader/handout"));
+        let skeleton = read(&project().join("handout"));
         assert!(skeleton.is_some(), "{path} does not belong to the skeleton");
         assert_eq!(read(folder.path()), skeleton, "{path}");
     }
     let gives_away = ["variants/", "hostile/", "broken/", "selftest/", "instructor"];
     for path in files.iter().filter(|path| !path.starts_with("grader/src")) {
-        let is_mutant = path.starts_with("tests/mutants/") && path.ends_with(".toml");
-        assert!(!is_mutant || path == "tests/mutants/Cargo.toml", "{path} is not for students");
         let word = gives_away.iter().find(|word| path.contains(**word));
         assert!(word.is_none(), "{path} is not for students");
     }
@@ -114,8 +112,8 @@ fn no_function_of_the_reference_is_in_the_skeleton_with_its_body() {
             .map(|file| fs::read_to_string(project().join(name).join("src").join(file)))
             .map(|text| text.expect("a source"))
             .collect();
-        for file in files(&project().join("grader/handout").join(name).join("src")) {
-            let path = project().join("grader/handout").join(name).join("src").join(&file);
+        for file in files(&project().join("handout").join(name).join("src")) {
+            let path = project().join("handout").join(name).join("src").join(&file);
             let text = fs::read_to_string(path).expect("a source");
             // The smallest function that would be a part of a solution is a state change of Figure
             // 2.
@@ -131,8 +129,7 @@ fn no_function_of_the_reference_is_in_the_skeleton_with_its_body() {
 
 #[test]
 fn every_unwritten_method_names_its_part() {
-    let text =
-        |file: &str| fs::read_to_string(project().join("grader/handout").join(file)).expect(file);
+    let text = |file: &str| fs::read_to_string(project().join("handout").join(file)).expect(file);
     for (file, part) in [
         ("raft/src/raft.rs", "2A"),
         ("raft/src/raft.rs", "2B"),
@@ -153,7 +150,7 @@ fn messages_have_the_field_names_of_the_reference() {
         let names = names.filter_map(|rest| rest.split_once(": "));
         names.map(|(name, of)| (name.to_owned(), of.to_owned())).collect::<BTreeSet<_>>()
     };
-    let (given, reference) = (fields(&project().join("grader/handout")), fields(project()));
+    let (given, reference) = (fields(&project().join("handout")), fields(project()));
     let missing: Vec<_> = reference.difference(&given).map(|(name, _)| name.as_str()).collect();
     assert_eq!(
         missing,

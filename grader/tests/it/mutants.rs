@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::common::{GraderOutput, grader, run};
 
 /// A catalogue with a change of `raft/src/vote.rs`.
-const GOOD: &str = include_str!("../../../tests/mutants/tests/fixtures/good.toml");
+const GOOD: &str = include_str!("../../mutants/tests/fixtures/good.toml");
 
 fn root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
@@ -67,8 +67,8 @@ fn an_error_names_a_change_that_does_not_fit_before_the_build() {
         std::fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
         std::fs::write(path, text).expect("a file");
     };
-    write("tests/mutants/good.toml", GOOD);
-    write("tests/variants/none.toml", "variant = []\n");
+    write("selftest/mutants/good.toml", GOOD);
+    write("selftest/variants/none.toml", "variant = []\n");
     write("raft/src/vote.rs", "let vote = tell();\n");
     let points = std::fs::read_to_string(root().join("tests/grading.toml")).expect("the points");
     write("tests/grading.toml", &points);

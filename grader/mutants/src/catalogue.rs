@@ -1,0 +1,140 @@
+//! Reads and checks the files of the catalogue.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use serde::Deserialize;
+
+use crate::Change;
+
+/// All known ways to break a rule, and all correct designs that differ from the reference.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Catalogue {
+    /// In the order of the files' names, and then in the order of the file.
+    #[serde(rename = "break")]
+    pub breaks: Vec<Break>,
+    /// In the same order.
+    #[serde(rename = "variant")]
+    pub variants: Vec<Variant>,
+}
+
+/// One way to break a rule.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Break {
+    /// The rule and a letter: `E5b`.
+    pub id: String,
+    /// The student's mistake, as a sentence.
+    pub mistake: String,
+    /// Why there is no mutant, if there is none.
+    pub reason: Option<String>,
+    /// The changes that make the mistake in the reference.
+    #[serde(default, rename = "mutant")]
+    pub mutants: Vec<Mutant>,
+}
+
+/// A reference solution with one mistake in it.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Mutant {
+    /// The break's id; a second mutant of the same break has a number behind it: `E5b2`.
+    pub name: String,
+    /// The visible result, as a sentence.
+    pub shows: String,
+    /// Other rules that the mistake breaks too. A message that names one of them is also right.
+    #[serde(default)]
+    pub beside: Vec<String>,
+    /// The tests that must catch the mistake. The most reliable test is first.
+    pub tests: Vec<String>,
+    /// Whether the mistake is a panic, which needs no check.
+    #[serde(default)]
+    pub panics: bool,
+    /// The changes to the reference.
+    #[serde(rename = "change")]
+    pub changes: Vec<Change>,
+}
+
+/// A correct solution that works in another way than the reference.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Variant {
+    /// Its name, in lower case with hyphens.
+    pub name: String,
+    /// How it differs from the reference, and why that is correct, as sentences.
+    pub differs: String,
+    /// How its messages differ, as a sentence.
+    pub wire: String,
+    /// The tests that may fail it, each with the documented limit that this design exceeds.
+    #[serde(default)]
+    pub exempt: BTreeMap<String, String>,
+    /// The changes to the reference.
+    #[serde(rename = "change")]
+    pub changes: Vec<Change>,
+}
+
+/// Why the catalogue cannot be used: a file is missing or malformed, or a change does not fit the
+/// reference.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub struct CatalogueError(pub(crate) String);
+
+impl Catalogue {
+    /// Reads the catalogue of the workspace at `root`.
+    ///
+    /// # Errors
+    /// If a file is missing or malformed.
+    pub fn read(root: &Path) -> Result<Self, CatalogueError> {
+        let mut catalogue = Self::default();
+        for folder in ["selftest/mutants", "selftest/variants"] {
+            for file in files(&root.join(folder))? {
+                let Self { breaks, variants } = parse(&file)?;
+                catalogue.breaks.extend(breaks);
+                catalogue.variants.extend(variants);
+            }
+        }
+        Ok(catalogue)
+    }
+
+    /// All mutants, each with its way to break a rule.
+    pub fn mutants(&self) -> impl Iterator<Item = (&Break, &Mutant)> {
+        self.breaks.iter().flat_map(|of| of.mutants.iter().map(move |mutant| (of, mutant)))
+    }
+}
+
+impl Break {
+    /// The rule that is broken: `E5` of `E5b`.
+    pub fn rule(&self) -> &str {
+        rule_of(&self.id)
+    }
+}
+
+/// The rule in an id: `E5` in `E5b` and in `E5b2`.
+pub fn rule_of(id: &str) -> &str {
+    let digits = id.bytes().skip(1).take_while(u8::is_ascii_digit).count();
+    &id[..id.len().min(1 + digits)]
+}
+
+/// The TOML files of a folder, except for the manifest, by name.
+fn files(folder: &Path) -> Result<Vec<PathBuf>, CatalogueError> {
+    let entries = fs::read_dir(folder).and_then(Iterator::collect::<io::Result<Vec<_>>>);
+    let entries = entries.map_err(|error| unreadable(folder, &error))?;
+    let is_toml = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "toml");
+    let mut files: Vec<_> = entries.iter().map(fs::DirEntry::path).filter(is_toml).collect();
+    files.retain(|path| !path.ends_with("Cargo.toml"));
+    files.sort();
+    Ok(files)
+}
+
+fn parse(path: &Path) -> Result<Catalogue, CatalogueError> {
+    let text = fs::read_to_string(path).map_err(|error| unreadable(path, &error))?;
+    toml::from_str(&text).map_err(|error| {
+        let path = path.display();
+        CatalogueError(format!("`{path}` does not have the format of the catalogue: {error}"))
+    })
+}
+
+pub(crate) fn unreadable(path: &Path, error: &io::Error) -> CatalogueError {
+    CatalogueError(format!("`{}` cannot be read: {error}", path.display()))
+}

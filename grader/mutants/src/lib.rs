@@ -1,0 +1,19 @@
+//! The catalogue of classic mistakes and of correct designs, as small changes to the reference.
+//!
+//! * `selftest/mutants/*.toml`, one file for each group of rules. For each way to break a rule, it has the
+//!   [`Mutant`]s with this mistake, or the reason why there is none.
+//! * `selftest/variants/*.toml`: correct Rafts that work in another way than the reference.
+//!
+//! A change names a file, a text that occurs exactly once in it, and the new text. If a change no
+//! longer matches the reference, that is an error. So the catalogue always matches the reference.
+//!
+//! This crate does not build or run mutants (`grader` does), and it only knows the names of the
+//! battery's tests.
+
+mod catalogue;
+mod change;
+mod guide;
+
+pub use catalogue::{Break, Catalogue, CatalogueError, Mutant, Variant, rule_of};
+pub use change::{Change, apply, without_assertions};
+pub use guide::guide;

@@ -1,0 +1,128 @@
+"use strict";
+// node --test harness/picture/page
+
+const {test} = require("node:test");
+const assert = require("node:assert/strict");
+const {columnsOf} = require("./evidence.js");
+const {MOMENT, prepare, momentAt, firstDifference, endOf, isShown, inLines, fold, eventOfFact, crashOfFact} = require("./story.js");
+
+/** Three servers: server 0 is elected, and its entry reaches only server 1. */
+function election() {
+  const picture = {servers: 3, events: [
+    {at: 400000, lane: 0, words: "stands for term 1", now: {term: 1, role: "candidate"}},
+    {at: 400700, lane: 1, words: "votes for 0", cause: 0, now: {term: 1}},
+    {at: 400800, lane: 2, words: "votes for 0", cause: 0, now: {term: 1}},
+    {at: 401500, lane: 0, words: "leads term 1", now: {role: "leader"}},
+    {at: 401600, lane: 0, words: "new entry 1", index: [1, 1], now: {log: [1, [1]]}},
+    {at: 402000, lane: 1, words: "ok", kind: "quiet", cause: 3},
+    {at: 403000, lane: 1, words: "takes 1", index: [1, 1], cause: 4, now: {log: [1, [1]]}},
+    {at: 900000, lane: 2, words: "server 2 has applied nothing, at 0.900 s", kind: "failure"},
+  ]};
+  prepare(picture);
+  return picture;
+}
+
+const EVERYTHING = {all: false, term: 0, index: 0, client: "", text: "", hidden: new Set()};
+const words = (picture, filters) => picture.events.filter(it => isShown(it, {...EVERYTHING, ...filters})).map(it => it.words);
+
+test("logs and roles are those of the moment", () => {
+  const before = momentAt(election(), 3), after = momentAt(election(), 6);
+  assert.deepEqual(before.map(it => it.role), ["leader", "follower", "follower"]);
+  assert.deepEqual(before.map(it => it.log.length), [0, 0, 0]);
+  assert.deepEqual(after.map(it => it.log[1]), [1, 1, undefined]);
+  assert.equal(firstDifference(after), 1, "server 2 has no entry there");
+});
+
+test("a log that is written anew ends where the new entries end", () => {
+  const picture = {servers: 1, events: [{at: 1, lane: 0, now: {log: [1, [1, 1, 1]]}}, {at: 2, lane: 0, now: {log: [2, [2]]}}]};
+  prepare(picture);
+  assert.deepEqual(momentAt(picture, 1)[0].log.slice(1), [1, 2]);
+});
+
+test("each filter keeps what it names, and always the failure", () => {
+  const failure = "server 2 has applied nothing, at 0.900 s";
+  assert.equal(words(election(), {}).length, 7, "all but the quiet one");
+  assert.equal(words(election(), {all: true}).length, 8);
+  assert.deepEqual(words(election(), {index: 1}), ["new entry 1", "takes 1", failure]);
+  assert.deepEqual(words(election(), {text: "VOTES"}), ["votes for 0", "votes for 0", failure]);
+  assert.deepEqual(words(election(), {hidden: new Set([0, 1])}), ["votes for 0", failure]);
+  assert.deepEqual(words(election(), {term: 2}), [failure]);
+});
+
+test("what happens at once shares a line, below what led to it", () => {
+  const lines = inLines(election().events.filter(it => it.kind !== "quiet"));
+  assert.deepEqual(lines.map(line => line.events.map(it => it.lane)), [[0], [1, 2, 0], [0], [1], [2]]);
+  assert.equal(lines.at(-1).silence, 497000, "the silence before the failure is told");
+  const apart = inLines(election().events.slice(1, 3), () => 1.5);
+  assert.deepEqual(apart.map(line => line.events.map(it => it.lane)), [[1], [2]], "long words have no room beside each other");
+});
+
+test("a time in a fact leads to the event of the server that is named", () => {
+  const picture = election();
+  assert.equal(eventOfFact(picture, "server 2 gave its vote at 0.401 s", 401).words, "votes for 0");
+  assert.equal(eventOfFact(picture, "leader 0 of term 1, at 0.401 s", 401).lane, 0);
+  assert.equal(eventOfFact(picture, "at 0.700 s", 700), undefined, "nothing happened then");
+});
+
+test("a time in a fact leads to the event of the client that is named", () => {
+  const got = client => ({at: 5000, lane: 1, client, words: `client ${client}: got x`});
+  const picture = {servers: 1, events: [got(1), got(4), got(2)]};
+  prepare(picture);
+  assert.equal(eventOfFact(picture, "client 4 read x between 0.005 s and 0.007 s", 5).client, 4);
+});
+
+test("a length of time in a fact leads to no event", () => {
+  assert.deepEqual("expected it in under 10.450 s, at 12.510 s".split(MOMENT), ["expected it in under 10.450 s, at ", "12.510 s", ""]);
+});
+
+test("an event that sums up several has the time of the last one, too", () => {
+  const applies = {at: 400000, lane: 0, words: "applies 2-3", index: [2, 3], now: {applied: 3, until: 900000}};
+  const picture = {servers: 1, events: [applies, {at: 900000, lane: 0, words: "it applied index 3 twice", kind: "failure"}]};
+  prepare(picture);
+  assert.equal(endOf(applies), 900000);
+  assert.equal(endOf({at: 400000, now: {until: 400100}}), null, "this is the same moment for a reader");
+  assert.equal(eventOfFact(picture, "server 0 applied index 3 at 0.900 s", 900), applies);
+});
+
+test("a client's requests are shown with all that belongs to them", () => {
+  const picture = {servers: 1, events: [
+    {at: 1, lane: 1, words: "client 0: get x", client: 0}, {at: 2, lane: 1, words: "client 1: get x", client: 1},
+    {at: 3, lane: 0, words: "answers client 0", client: 0, kind: "quiet"}]};
+  prepare(picture);
+  assert.deepEqual(words(picture, {client: "0"}), ["client 0: get x", "answers client 0"]);
+});
+
+test("in the graph of threads each is left of what it needs, also in a cycle", () => {
+  assert.deepEqual(columnsOf([{needs: [1]}, {needs: [0]}]), [0, 1]);
+  assert.deepEqual(columnsOf([{needs: []}, {needs: [0]}, {needs: [1]}]), [2, 1, 0]);
+  assert.deepEqual(columnsOf([{needs: [1]}, {needs: [0]}, {needs: [0]}]), [1, 2, 0]);
+  assert.deepEqual(columnsOf([{needs: [0]}]), [0], "a thread that waits for itself");
+});
+
+test("the first event that matters and the failure are both on the screen", () => {
+  const events = Array.from({length: 100}, (_, place) => ({at: place * 10000, lane: 0, place, words: `step ${place}`}));
+  const all = inLines(events), matters = event => event.place === 10;
+  const folded = fold(all, matters, 20);
+  const numbers = folded.flatMap(line => line.events.map(event => event.place));
+  assert.deepEqual(numbers.slice(0, 12), [...Array(12).keys()], "everything up to the event and the next line");
+  assert.equal(numbers.at(-1), 99);
+  assert.ok(folded.length - 10 < 23, `${folded.length - 10} lines are left`);
+  assert.equal(folded.find(line => line.hidden).hidden.length + numbers.length, 100, "the others are in the hidden part");
+  assert.deepEqual(fold(all, () => false, 20), all, "nothing matters more than the rest");
+});
+
+test("the time of the failure leads to the event that broke the rule", () => {
+  const picture = {servers: 2, events: [
+    {at: 1145000, lane: 1, words: "cut off", kind: "fault"}, {at: 1145000, lane: 0, words: "votes for 1"},
+    {at: 1145000, lane: 0, words: "it voted for server 1 too, at 1.145 s", kind: "failure", cause: 1}]};
+  prepare(picture);
+  assert.equal(eventOfFact(picture, picture.events[2].words, 1145).words, "votes for 1");
+  assert.equal(eventOfFact(picture, "server 1 had a log at 1.145 s", 1145).words, "votes for 1", "a cut is no event of this fact");
+});
+
+test("a crash in a fact leads to the last crash of its server", () => {
+  const crash = (at, lane) => ({at, lane, words: "crashes", kind: "fault"});
+  const picture = {servers: 2, events: [crash(1, 0), crash(2, 0), crash(3, 1), {at: 4, lane: 0, words: "it voted twice", kind: "failure"}]};
+  assert.equal(crashOfFact(picture, "one vote of server 0, before it crashed").at, 2);
+  assert.equal(crashOfFact(picture, "it crashed, and then refused").at, 2, "`it` is the server that failed");
+});

@@ -1,0 +1,123 @@
+//! The catalogue of mistakes and variants must match the reference, the rules, the tests, and its
+//! page in `docs/`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use lab_mutants::{Catalogue, Change, apply, guide};
+use lab_tests::{RULES, TESTS};
+
+/// Rules without mutants: nobody can break L1 in safe Rust, and the mutants of other rules break
+/// S4.
+const WITHOUT_LETTERS: [&str; 2] = ["L1", "S4"];
+/// How many ways to break the rules there are, by the rules' first letter.
+const LETTERS: [(char, usize); 10] = [
+    ('A', 15),
+    ('B', 6),
+    ('C', 14),
+    ('E', 35),
+    ('K', 27),
+    ('L', 23),
+    ('N', 29),
+    ('P', 10),
+    ('R', 4),
+    ('S', 10),
+];
+
+fn root() -> &'static Path {
+    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
+}
+
+fn catalogue() -> Catalogue {
+    Catalogue::read(root()).unwrap_or_else(|error| panic!("{error}"))
+}
+
+#[test]
+fn every_change_fits_the_reference() {
+    let catalogue = catalogue();
+    let mutants = catalogue.mutants().map(|(_, mutant)| (&mutant.name, &mutant.changes));
+    let variants = catalogue.variants.iter().map(|variant| (&variant.name, &variant.changes));
+    let wrong: Vec<String> = mutants
+        .chain(variants)
+        .filter_map(|(name, changes): (&String, &Vec<Change>)| {
+            apply(changes, root()).err().map(|error| format!("{name}: {error}"))
+        })
+        .collect();
+    assert!(wrong.is_empty(), "changes that do not fit\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn every_letter_of_every_rule_has_a_mutant_or_a_reason() {
+    let catalogue = catalogue();
+    let mut letters: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for of in &catalogue.breaks {
+        letters.entry(of.rule()).or_default().push(&of.id[of.rule().len()..]);
+        assert_eq!(
+            of.mutants.is_empty(),
+            of.reason.is_some(),
+            "{} needs mutants, or the reason why there are none",
+            of.id
+        );
+        for (number, mutant) in (1..).zip(&of.mutants) {
+            let number = if number == 1 { String::new() } else { number.to_string() };
+            assert_eq!(mutant.name, of.id.clone() + &number, "a mutant of {} has its name", of.id);
+        }
+    }
+    for (rule, letters) in &letters {
+        assert!(lab_tests::rule(rule).is_some(), "the catalogue names {rule}, which is no rule");
+        let all = "abcdefgh".split("").filter(|letter| !letter.is_empty());
+        let wanted: Vec<&str> = all.take(letters.len()).collect();
+        assert_eq!(*letters, wanted, "the letters of {rule} have a gap or a wrong order");
+    }
+    for rule in RULES.iter() {
+        let without = WITHOUT_LETTERS.contains(&rule.id);
+        assert_ne!(
+            letters.contains_key(rule.id),
+            without,
+            "{} must have a mutant or be in WITHOUT_LETTERS, not both",
+            rule.id
+        );
+    }
+    let mut counts: BTreeMap<char, usize> = BTreeMap::new();
+    for (rule, letters) in &letters {
+        *counts.entry(rule.chars().next().expect("an initial")).or_default() += letters.len();
+    }
+    let counts: Vec<(char, usize)> = counts.into_iter().collect();
+    assert_eq!(counts, LETTERS, "the number of mutants has changed");
+}
+
+#[test]
+fn mutants_name_known_rules_and_tests() {
+    let tests: BTreeSet<&str> = TESTS.iter().map(|test| test.name).collect();
+    let catalogue = catalogue();
+    for (of, mutant) in catalogue.mutants() {
+        for rule in &mutant.beside {
+            assert!(
+                lab_tests::rule(rule).is_some(),
+                "{} names {rule}, which is no rule",
+                mutant.name
+            );
+            assert_ne!(rule, of.rule(), "{} lists its own rule twice", mutant.name);
+        }
+        assert!(!mutant.tests.is_empty(), "{} must name a test that catches it", mutant.name);
+        for test in &mutant.tests {
+            assert!(tests.contains(test.as_str()), "{} names no test {test}", mutant.name);
+        }
+    }
+    for variant in &catalogue.variants {
+        for test in variant.exempt.keys().map(String::as_str) {
+            assert!(tests.contains(test), "{} names no test {test}", variant.name);
+        }
+    }
+}
+
+#[test]
+fn the_page_of_mistakes_is_current() {
+    let rules: Vec<[&str; 3]> = RULES.iter().map(|rule| [rule.id, rule.text, rule.hint]).collect();
+    let page = std::fs::read_to_string(root().join("docs/mistakes.md")).unwrap_or_default();
+    assert!(
+        page == guide(&catalogue(), &rules),
+        "docs/mistakes.md does not match the catalogue; write it again with\n  \
+         cargo run -p lab-selftest --example mistakes"
+    );
+}
