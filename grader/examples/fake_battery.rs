@@ -9,7 +9,7 @@ use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use lab_record::{Clock, Figures, Finding, Lateness, Order, Ordered, Outcome, Record};
+use lab_record::{Clock, Figures, Finding, Order, Ordered, Outcome, Overload, Record};
 
 #[path = "support/escapes.rs"]
 mod escapes;
@@ -215,10 +215,10 @@ fn pass() -> Finding {
     Finding {
         outcome: Outcome::Pass,
         event_hash: Some(0xfeed),
-        lateness: Some(Lateness {
+        lateness: Some(Overload {
             worst: Duration::from_millis(2),
             own_cpu: Duration::from_millis(1),
-            ..Lateness::default()
+            ..Overload::default()
         }),
         figures: Figures {
             time: Duration::from_millis(4500),

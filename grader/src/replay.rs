@@ -9,8 +9,8 @@ use crate::cli::ReplayArgs;
 use crate::error::GradeError;
 use crate::log::{self, Head};
 use crate::run::report::RunReport;
+use crate::run::runner::{Purpose, Runner};
 use crate::run::verdict::Verdict;
-use crate::run::workshop::{Purpose, Workshop};
 use crate::sandbox::Sandbox;
 use crate::source::plan::{Run, hash_text};
 use crate::source::selection::select;
@@ -37,9 +37,9 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let run = Run { test: test.clone(), clock: args.clock, seed: args.seed };
     let expected = args.expect.map(hash_text);
     let battery = battery::open(&args.battery, &grading, false)?;
-    let workshop = Workshop::open(grading.file.limits, Sandbox::PLAIN)?;
+    let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let head = Head::of_battery(&battery, args.clock)?;
-    let Some(finished) = workshop.make_alone(&battery, &run, Purpose::Verdict) else {
+    let Some(finished) = runner.make_alone(&battery, &run, Purpose::Verdict) else {
         return Ok(exit_code::INTERRUPTED);
     };
     let (description, code) = describe(&finished.report, expected.as_deref(), &head.version());
@@ -47,7 +47,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     log::write(&folder, head, std::slice::from_ref(&finished.report));
     let mut text = String::new();
     if finished.report.verdict != Verdict::Pass || args.all || args.picture.is_some() {
-        text = match workshop.picture(&battery, &finished.report) {
+        text = match runner.picture(&battery, &finished.report) {
             Ok(mut picture) => {
                 if args.battery.battery.is_none() {
                     picture.add_sources_of(&args.battery.place.workspace);

@@ -13,9 +13,9 @@ use crate::log::{self, Entry, FILE, Head, Log, Tally};
 use crate::print::{self, remark};
 use crate::run::pool::in_parallel;
 use crate::run::report::RunReport;
+use crate::run::runner::{FinishedRun, Purpose, Runner};
 use crate::run::supervise::Output;
 use crate::run::verdict::Verdict;
-use crate::run::workshop::{FinishedRun, Purpose, Workshop};
 use crate::sandbox::Sandbox;
 use crate::source::plan::{Run, default_widths};
 use crate::source::selection::select;
@@ -33,7 +33,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let tests = select(&args.selection, &grading)?;
     let (shard, source) = shard::find(args.shard, args.shards, |name| std::env::var(name).ok())?;
     let battery = battery::open(&args.battery, &grading, true)?;
-    let workshop = Workshop::open(grading.file.limits, Sandbox::PLAIN)?;
+    let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let head = Head::of_battery(&battery, args.clock)?.of_share(Some(shard));
     let mut results = Results::open(args, &head)?;
 
@@ -72,11 +72,11 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let mut failures = 0;
     let mut trouble = None;
     let mut progress = Progress::start(planned);
-    let again = |run: &Run| workshop.make_alone(&battery, run, Purpose::Verdict);
+    let again = |run: &Run| runner.make_alone(&battery, run, Purpose::Verdict);
     let ended = in_parallel(
         width,
         runs,
-        |run| workshop.make(&battery, &run, Purpose::Verdict),
+        |run| runner.make(&battery, &run, Purpose::Verdict),
         |finished| {
             progress.tell("", &finished.report);
             failures += u64::from(finished.report.verdict.is_failure());

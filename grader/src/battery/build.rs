@@ -11,7 +11,7 @@ use crate::battery::compile::Diagnosis;
 use crate::battery::workspace::{Battery, Framework, NotBuilt, libraries};
 use crate::files::set_mode;
 use crate::intake::Sources;
-use crate::run::workshop::Workshop;
+use crate::run::runner::Runner;
 
 impl Framework {
     /// Builds `sources`, checks the compiled code, and puts the binary into `home`, where runs can
@@ -24,9 +24,9 @@ impl Framework {
         &self,
         sources: &Sources,
         home: &Path,
-        workshop: &Workshop,
+        runner: &Runner,
     ) -> Result<PathBuf, NotBuilt> {
-        let build = |sources: &Sources| self.build_once(sources, home, workshop);
+        let build = |sources: &Sources| self.build_once(sources, home, runner);
         let first = build(sources);
         if !matches!(first, Err(NotBuilt::ByMachine(_))) {
             return first;
@@ -47,11 +47,11 @@ impl Framework {
         &self,
         sources: &Sources,
         home: &Path,
-        workshop: &Workshop,
+        runner: &Runner,
     ) -> Result<PathBuf, NotBuilt> {
         let folder = self.copy(sources)?;
         let folder = folder.path();
-        let built = self.build(folder, workshop);
+        let built = self.build(folder, runner);
         let objections = match &built {
             Ok(battery) => objections(battery, sources, folder)?,
             Err(NotBuilt::DoesNotCompile(why)) => quotes(&why.crates, sources, folder)?,

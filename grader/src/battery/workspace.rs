@@ -19,8 +19,8 @@ use crate::error::{GradeError, Indented};
 use crate::files::{copy, copy_file, files_below};
 use crate::grading::{self, BuildLimits};
 use crate::intake::Sources;
+use crate::run::runner::Runner;
 use crate::run::supervise::{EndedRun, Limit, RunEnd};
-use crate::run::workshop::Workshop;
 use crate::sandbox::{AllowedPaths, Job, Limits};
 use crate::scratch::Scratch;
 use crate::source::seeds::digest;
@@ -151,12 +151,12 @@ impl Framework {
         Ok(own)
     }
 
-    /// Builds the battery of the workspace in `folder`, in the workshop's sandbox, and offline.
-    pub(crate) fn build(&self, folder: &Path, workshop: &Workshop) -> Result<Battery, NotBuilt> {
+    /// Builds the battery of the workspace in `folder`, in the runner's sandbox, and offline.
+    pub(crate) fn build(&self, folder: &Path, runner: &Runner) -> Result<Battery, NotBuilt> {
         let temporary = folder.join("target").join("tmp");
         fs::create_dir_all(&temporary)?;
         let job = self.toolchain.job(folder, &temporary, self.opt_level, self.limits);
-        let ended = workshop.supervise(&job, None)?;
+        let ended = runner.supervise(&job, None)?;
         let mut built = CargoReport::default();
         String::from_utf8_lossy(&ended.record).lines().for_each(|line| built.add_line(line));
         if let RunEnd::Interrupted = ended.end {

@@ -21,7 +21,7 @@ use crate::interrupt::interrupted;
 use crate::log;
 use crate::print::{self, remark, say};
 use crate::run::pool::in_parallel;
-use crate::run::workshop::Workshop;
+use crate::run::runner::Runner;
 use crate::sandbox::Sandbox;
 use crate::source::plan::Plan;
 use crate::source::seeds::{Seeds, digest};
@@ -43,7 +43,7 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
     let plan = args.plan(&args.selection, Seeds::Counted(args.seed))?;
     let (sandbox, _) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
     let battery = battery::open(&args.battery, &plan.grading, false)?;
-    let workshop = Workshop::open(plan.grading.file.limits, sandbox)?;
+    let runner = Runner::open(plan.grading.file.limits, sandbox)?;
     let mut submission = Submission::new("working tree", Some(battery), &plan, sandbox);
     if args.battery.battery.is_none() {
         submission.sources = sources_in(&args.battery.place.workspace).ok().map(Arc::new);
@@ -51,7 +51,7 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
     submission.pictures = Some(args.battery.place.workspace.join("target/failures"));
     submission.keep_in(log::latest(&args.battery.place.workspace, "grade/working tree"));
     let mut submissions = [submission];
-    make_runs(&mut submissions, &plan, &workshop)?;
+    make_runs(&mut submissions, &plan, &runner)?;
     let [Submission { report, .. }] = submissions;
 
     print::out(terminal::text(&report));
@@ -81,7 +81,7 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     remark!("sandbox: {words}");
     let framework = Framework::prepare(&args.battery.place.workspace, plan.grading.file.build)?;
     plan.grading.check_against(&battery::tests(&framework.battery)?)?;
-    let workshop = Workshop::open(plan.grading.file.limits, sandbox)?;
+    let runner = Runner::open(plan.grading.file.limits, sandbox)?;
 
     // Other values of the file only decide what a run is worth.
     let file = &plan.grading.file;
@@ -104,14 +104,14 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     if has_late_policy && submissions.iter().all(|submission| submission.report.late.is_none()) {
         remark!("roster: no roster says how late these submissions are, so they lose no points");
     }
-    let built_count = build(&mut submissions, &framework, &plan, &workshop)?;
-    make_runs(&mut submissions, &plan, &workshop)?;
+    let built_count = build(&mut submissions, &framework, &plan, &runner)?;
+    make_runs(&mut submissions, &plan, &runner)?;
 
     // If the files of one submission cannot be written, the others still get their scores.
     let trouble = submissions.iter_mut().find_map(|submission| submission.trouble.take());
     let reports: Vec<_> = submissions.into_iter().map(|submission| submission.report).collect();
     print::out(class::text(&reports));
-    if let Some(cpu) = cpu_text(&workshop, built_count) {
+    if let Some(cpu) = cpu_text(&runner, built_count) {
         say!("{cpu}");
     }
     if args.autolab {
@@ -125,7 +125,7 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
 
 /// The CPU time that each submission needed, so that a course can plan the next grading. `None` if
 /// no submission was built.
-fn cpu_text(workshop: &Workshop, built_count: usize) -> Option<String> {
+fn cpu_text(runner: &Runner, built_count: usize) -> Option<String> {
     // The reference was built too.
     let counts = [
         (None, built_count + 1),
@@ -133,7 +133,7 @@ fn cpu_text(workshop: &Workshop, built_count: usize) -> Option<String> {
         (Some(Clock::Real), built_count),
     ];
     let [build, of_virtual, of_real] =
-        counts.map(|(clock, count)| workshop.cpu_of(clock).as_secs_f64() / count as f64);
+        counts.map(|(clock, count)| runner.cpu_of(clock).as_secs_f64() / count as f64);
     (0 < built_count).then(|| {
         format!(
             "CPU seconds for each submission: {build:.1} to build, {of_virtual:.1} under the virtual clock, \
@@ -189,7 +189,7 @@ fn build(
     submissions: &mut [Submission],
     framework: &Framework,
     plan: &Plan,
-    workshop: &Workshop,
+    runner: &Runner,
 ) -> Result<usize, GradeError> {
     let tasks: Vec<_> = submissions
         .iter_mut()
@@ -202,11 +202,11 @@ fn build(
     }
     let count = tasks.len();
     remark!("build   the reference, then {count} more, about ten seconds each");
-    check_builder(framework, workshop)?;
+    check_builder(framework, runner)?;
     let (began, mut built_count) = (Instant::now(), 0);
     let build = |(index, sources): (usize, Arc<Sources>)| {
-        let home = workshop.scratch().join(format!("battery-{index}"));
-        (!interrupted()).then(|| (index, framework.build_checked(&sources, &home, workshop)))
+        let home = runner.scratch().join(format!("battery-{index}"));
+        (!interrupted()).then(|| (index, framework.build_checked(&sources, &home, runner)))
     };
     let width = plan.widths.of_virtual;
     in_parallel(width, tasks.into_iter(), build, |(index, result)| {
@@ -229,10 +229,10 @@ fn build(
 
 /// Builds the reference in the same way. If that fails, a failed build says nothing about a
 /// submission.
-fn check_builder(framework: &Framework, workshop: &Workshop) -> Result<(), GradeError> {
-    let home = workshop.scratch().join("reference");
+fn check_builder(framework: &Framework, runner: &Runner) -> Result<(), GradeError> {
+    let home = runner.scratch().join("reference");
     let wrong = |what, said: String| GradeError::Framework { what, said: Indented(said) };
-    match framework.build_checked(&framework.reference()?, &home, workshop) {
+    match framework.build_checked(&framework.reference()?, &home, runner) {
         Ok(_) | Err(NotBuilt::Interrupted) => Ok(()),
         Err(NotBuilt::DoesNotCompile(why)) => {
             let what = "its own reference does not compile in the sandbox";

@@ -15,8 +15,8 @@ use crate::interrupt::interrupted;
 use crate::print::remark;
 use crate::run::pool::{in_parallel, run_all};
 use crate::run::report::RunReport;
+use crate::run::runner::{Purpose, Runner};
 use crate::run::verdict::Verdict;
-use crate::run::workshop::{Purpose, Workshop};
 use crate::source::plan::{Plan, Run};
 use crate::view::number;
 use crate::view::progress::Progress;
@@ -31,19 +31,19 @@ struct Task {
 pub(crate) fn make_runs(
     submissions: &mut [Submission],
     plan: &Plan,
-    workshop: &Workshop,
+    runner: &Runner,
 ) -> Result<(), GradeError> {
     let batteries: Vec<_> =
         submissions.iter_mut().map(|submission| submission.battery.take()).collect();
     let open_count = submissions.iter().map(|submission| submission.open.len() as u64).sum();
     let mut progress = Progress::start(Some(open_count));
     let ended = [Clock::Virtual, Clock::Real].into_iter().try_for_each(|clock| {
-        run_under(clock, submissions, &batteries, plan, workshop, &mut progress)
+        run_under(clock, submissions, &batteries, plan, runner, &mut progress)
     });
     progress.end();
     submissions.iter_mut().for_each(|submission| submission.report.finish(interrupted()));
     ended?;
-    draw_pictures(submissions, &batteries, plan.widths.of(Clock::Virtual), workshop)?;
+    draw_pictures(submissions, &batteries, plan.widths.of(Clock::Virtual), runner)?;
     submissions.iter().filter(|_| !interrupted()).for_each(Submission::pictures_drawn);
     submissions.iter_mut().for_each(Submission::write);
     Ok(())
@@ -54,7 +54,7 @@ fn run_under(
     submissions: &mut [Submission],
     batteries: &[Option<PathBuf>],
     plan: &Plan,
-    workshop: &Workshop,
+    runner: &Runner,
     progress: &mut Progress,
 ) -> Result<(), GradeError> {
     let open = || submissions.iter().flat_map(|submission| &submission.open);
@@ -69,7 +69,7 @@ fn run_under(
         plan.widths.of(clock),
         tasks(submissions, clock),
         is_needed,
-        |task| workshop.make(batteries[task.submission].as_deref()?, &task.run, task.purpose),
+        |task| runner.make(batteries[task.submission].as_deref()?, &task.run, task.purpose),
         |task, finished, attempts| {
             let mut result = finished.report;
             result.attempts = attempts;
@@ -141,7 +141,7 @@ fn draw_pictures(
     submissions: &mut [Submission],
     batteries: &[Option<PathBuf>],
     width: usize,
-    workshop: &Workshop,
+    runner: &Runner,
 ) -> Result<(), GradeError> {
     let mut tasks: Vec<(usize, RunReport)> = Vec::new();
     let shown = submissions.iter().enumerate().filter(|(_, it)| it.pictures.is_some());
@@ -156,7 +156,7 @@ fn draw_pictures(
         remark!("draw    the pictures of {count} failed tests, about 20 a second");
     }
     let draw = |(index, run): (usize, RunReport)| {
-        let picture = batteries[index].as_ref().map(|battery| workshop.picture(battery, &run));
+        let picture = batteries[index].as_ref().map(|battery| runner.picture(battery, &run));
         Some((index, run.test, picture))
     };
     in_parallel(width, tasks.into_iter(), draw, |(index, test, picture)| {

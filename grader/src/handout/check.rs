@@ -13,8 +13,8 @@ use crate::grading::Grading;
 use crate::log::{self, Report};
 use crate::print::say;
 use crate::run::report::RunReport;
+use crate::run::runner::Runner;
 use crate::run::verdict::Verdict;
-use crate::run::workshop::Workshop;
 use crate::sandbox::Sandbox;
 use crate::source::plan::{ClockChoice, Plan, default_widths};
 use crate::source::seeds::Seeds;
@@ -81,10 +81,10 @@ fn run_all(
         seeds: Seeds::Counted(1),
         widths: default_widths(),
     };
-    let workshop = Workshop::open(plan.grading.file.limits, Sandbox::PLAIN)?;
+    let runner = Runner::open(plan.grading.file.limits, Sandbox::PLAIN)?;
     let mut submissions = [Submission::new(name, Some(battery), &plan, Sandbox::PLAIN)];
     submissions[0].keep_in(log::latest(folder, "grade").join(name));
-    make_runs(&mut submissions, &plan, &workshop)?;
+    make_runs(&mut submissions, &plan, &runner)?;
     let [submission] = submissions;
     Ok(submission.report)
 }

@@ -226,8 +226,8 @@ impl Report {
         cell.map_or("", |cell| &cell.value)
     }
 
-    /// The points that remain of `points` after the deduction for lateness.
-    pub(crate) fn after_lateness(&self, points: f64) -> f64 {
+    /// The points that remain of `points` after the penalty for a late hand-in.
+    pub(crate) fn after_late_penalty(&self, points: f64) -> f64 {
         points * f64::from(100 - self.late.map_or(0, |late| late.percent_off)) / 100.0
     }
 

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::candidate::Candidate;
 use crate::cli::{MutantsArgs, Until};
 use crate::run::report::RunReport;
-use crate::run::workshop::{Purpose, Workshop};
+use crate::run::runner::{Purpose, Runner};
 use crate::source::plan::Run;
 
 /// Tests the battery that was built with `candidate`, seed after seed; the test with the
@@ -15,7 +15,7 @@ pub(crate) fn hunt(
     options: &MutantsArgs,
     tests: &[String],
     battery: &Path,
-    workshop: &Workshop,
+    runner: &Runner,
 ) -> Vec<RunReport> {
     let is_wanted = |test: &&String| options.tests.iter().any(|part| test.contains(part.as_str()));
     let wanted = tests.iter().filter(|test| options.tests.is_empty() || is_wanted(test));
@@ -29,7 +29,7 @@ pub(crate) fn hunt(
         let seed = options.first_seed.wrapping_add(number);
         for (test, catches) in &mut tests {
             let run = Run { test: (*test).clone(), clock: options.clock, seed };
-            let Some(finished) = workshop.make(battery, &run, Purpose::Verdict) else {
+            let Some(finished) = runner.make(battery, &run, Purpose::Verdict) else {
                 return results;
             };
             let is_caught = candidate.is_caught_by(&finished.report);

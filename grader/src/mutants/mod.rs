@@ -26,7 +26,7 @@ use crate::log::{self, Head};
 use crate::print::say;
 use crate::run::picture::NoPicture;
 use crate::run::pool::in_parallel;
-use crate::run::workshop::Workshop;
+use crate::run::runner::Runner;
 use crate::sandbox::Sandbox;
 use crate::source::plan::default_widths;
 use crate::view::files;
@@ -55,11 +55,11 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     // A few short runs take less time than optimising the code for them.
     framework.opt_level = Some(u8::from(options.variants || 30 < options.seeds.get()));
     let tests = battery::tests(&framework.battery)?;
-    let workshop = Workshop::open(grading.file.limits, Sandbox::PLAIN)?;
+    let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let mut matrix = Matrix::new(options);
     let measure = |candidate: &Candidate<'_>| {
         // Ctrl-C also stops a build. The matrix so far is printed all the same.
-        let row = measure(candidate, options, &tests, &framework, &workshop);
+        let row = measure(candidate, options, &tests, &framework, &runner);
         (row.is_ok() || !interrupted()).then_some(row)
     };
     let mut trouble = None;
@@ -81,7 +81,7 @@ fn measure(
     options: &MutantsArgs,
     tests: &[String],
     framework: &Framework,
-    workshop: &Workshop,
+    runner: &Runner,
 ) -> Result<Row, GradeError> {
     let began = Instant::now();
     let changed = apply(candidate.changes, &options.place.workspace);
@@ -97,17 +97,17 @@ fn measure(
         said: Indented(why),
     };
     let folder = framework.copy(&sources).map_err(|error| not_built(error.to_string()))?;
-    match framework.build(folder.path(), workshop) {
+    match framework.build(folder.path(), runner) {
         Ok(battery) => {
             let took = began.elapsed();
-            let results = hunt::hunt(candidate, options, tests, &battery.path, workshop);
+            let results = hunt::hunt(candidate, options, tests, &battery.path, runner);
             let head = Head { clock: Some(options.clock), ..Head::new(sources.digest()) };
             let folder = log::latest(&options.place.workspace, "mutants").join(candidate.name);
             log::write(&folder, head, &results);
             if options.picture {
                 let failed = results.iter().find(|run| candidate.is_caught_by(run));
                 let drawn = failed.ok_or(NoPicture::Passed);
-                let drawn = drawn.and_then(|run| workshop.picture(&battery.path, run));
+                let drawn = drawn.and_then(|run| runner.picture(&battery.path, run));
                 let file = format!("target/failures/{}.html", candidate.name);
                 let file = options.place.workspace.join(file);
                 match drawn {

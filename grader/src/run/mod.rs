@@ -4,7 +4,7 @@ pub(crate) mod picture;
 pub(crate) mod pool;
 pub(crate) mod report;
 pub(crate) mod resources;
+pub(crate) mod runner;
 mod series;
 pub(crate) mod supervise;
 pub(crate) mod verdict;
-pub(crate) mod workshop;

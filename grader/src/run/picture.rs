@@ -11,7 +11,7 @@ use lab_picture::Picture;
 use lab_record::{Clock, Record};
 
 use super::report::RunReport;
-use super::workshop::{Purpose, Workshop, order};
+use super::runner::{Purpose, Runner, order};
 use crate::source::plan::hash_text;
 
 #[derive(Debug, thiserror::Error)]
@@ -30,7 +30,7 @@ pub(crate) enum NoPicture {
     NoProcess(#[from] io::Error),
 }
 
-impl Workshop {
+impl Runner {
     /// Repeats the run of `report`, for its picture.
     pub(crate) fn picture(&self, battery: &Path, report: &RunReport) -> Result<Picture, NoPicture> {
         if report.clock == Clock::Real {

@@ -27,7 +27,7 @@ pub(crate) struct RunReport {
     memory_bytes_max: u64,
     figures: Option<FiguresReport>,
     pub(crate) event_hash: Option<String>,
-    lateness: Option<LatenessReport>,
+    lateness: Option<OverloadReport>,
     /// Whether a thread of the code under test panicked.
     #[serde(skip)]
     pub(crate) has_panicked: bool,
@@ -43,7 +43,7 @@ struct FiguresReport {
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct LatenessReport {
+struct OverloadReport {
     worst_s: f64,
     own_cpu_s: f64,
 }
@@ -83,7 +83,7 @@ impl RunReport {
                 commands: figures.command_count,
             }),
             event_hash: event_hash.map(hash_text),
-            lateness: lateness.map(|lateness| LatenessReport {
+            lateness: lateness.map(|lateness| OverloadReport {
                 worst_s: seconds(lateness.worst),
                 own_cpu_s: seconds(lateness.own_cpu),
             }),

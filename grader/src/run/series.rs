@@ -32,7 +32,7 @@ impl Series {
         let (since, mut record) = (self.process.now(), Vec::new());
         self.process.input.as_mut()?.write_all(order.to_lines().as_bytes()).ok()?;
         let stopped = self.process.follow(&self.job, &since, &mut record).ok()?;
-        if stopped.is_some() || record.is_empty() || self.process.cell.has_ended().ok()? {
+        if stopped.is_some() || record.is_empty() || self.process.child.has_ended().ok()? {
             return None;
         }
         let memory_bytes = self.process.memory_bytes();

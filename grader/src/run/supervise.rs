@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 
 use crate::interrupt::interrupted;
 use crate::run::resources::{Usage, Watch, waited_for_a_core};
-use crate::sandbox::{Cell, Job, JobGroup, Limits, Pipes, Sandbox};
+use crate::sandbox::{Job, JobGroup, JobProcess, Limits, Pipes, Sandbox};
 
 /// The time between two checks of the limits.
 const LOOK: Duration = Duration::from_millis(20);
@@ -127,7 +127,7 @@ pub(crate) fn again_while_refused<T>(mut start: impl FnMut() -> io::Result<T>) -
 
 /// A running job, with everything that the grader hears and measures of it.
 pub(super) struct Process {
-    pub(super) cell: Cell,
+    pub(super) child: JobProcess,
     /// For more orders. `None` if the job takes no more.
     pub(super) input: Option<Box<dyn Write + Send>>,
     /// The lines of the private pipe. One that is longer than a record comes in pieces.
@@ -146,8 +146,9 @@ pub(super) struct RunStart {
 impl Process {
     /// Starts `job`. An error means that this machine cannot start it.
     pub(super) fn start(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Result<Self> {
-        let (cell, Pipes { input, record, output: mut printed }) = Cell::start(job, sandbox)?;
-        let used = watch.watch(cell.id());
+        let (child, Pipes { input, record, output: mut printed }) =
+            JobProcess::start(job, sandbox)?;
+        let used = watch.watch(child.id());
         let (tell, lines) = sync_channel(LINES_MAX);
         let output = Arc::new(Mutex::<Output>::default());
         let (to, is_open) = (output.clone(), tell.clone());
@@ -159,7 +160,7 @@ impl Process {
             }
             drop(is_open); // `lines` ends when both pipes have ended
         })?;
-        Ok(Process { cell, input, lines, output, used })
+        Ok(Process { child, input, lines, output, used })
     }
 
     pub(super) fn now(&self) -> RunStart {
@@ -167,7 +168,7 @@ impl Process {
     }
 
     pub(super) fn cpu(&self) -> Duration {
-        let counted = self.cell.cgroup.as_ref().and_then(JobGroup::cpu);
+        let counted = self.child.cgroup.as_ref().and_then(JobGroup::cpu);
         counted.unwrap_or_else(|| self.used.lock().cpu)
     }
 
@@ -184,7 +185,7 @@ impl Process {
         let (bytes, limit_bytes) = (self.memory_bytes(), limits.memory_bytes);
         // The measurement counts a page for each process that shares it, so it is larger than the
         // value of the kernel. If the kernel limits the memory, only its value counts.
-        if self.cell.cgroup.is_none() && limit_bytes < bytes {
+        if self.child.cgroup.is_none() && limit_bytes < bytes {
             return Some(Limit::Memory { limit_bytes, bytes });
         }
         let limit_bytes = limits.output_bytes;
@@ -192,7 +193,7 @@ impl Process {
             return Some(Limit::Output { limit_bytes });
         }
         (limits.wall < since.at.elapsed()).then(|| {
-            let lost = waited_for_a_core(self.cell.id()).unwrap_or_default();
+            let lost = waited_for_a_core(self.child.id()).unwrap_or_default();
             Limit::Wall(MissedLimit { limit: limits.wall, lost, own_cpu: cpu })
         })
     }
@@ -223,7 +224,7 @@ impl Process {
                     look = (2 * look).min(LOOK);
                 }
             }
-            if self.cell.has_ended()? {
+            if self.child.has_ended()? {
                 return Ok(None);
             }
             let end = if interrupted() {
@@ -251,16 +252,16 @@ pub(crate) fn supervise(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Resul
     let mut record = Vec::new();
     let followed = process.follow(job, &since, &mut record);
 
-    let Process { mut cell, lines, output, used, .. } = process;
+    let Process { mut child, lines, output, used, .. } = process;
     let mut used = *used.lock();
-    used.processes_max = used.processes_max.saturating_sub(cell.processes());
-    let status = cell.end();
-    let has_no_memory_left = cell.cgroup.as_ref().is_some_and(JobGroup::ran_out_of_memory);
-    if let Some(cgroup) = &cell.cgroup {
+    used.processes_max = used.processes_max.saturating_sub(child.processes());
+    let status = child.end();
+    let has_no_memory_left = child.cgroup.as_ref().is_some_and(JobGroup::ran_out_of_memory);
+    if let Some(cgroup) = &child.cgroup {
         used.cpu = cgroup.cpu().unwrap_or(used.cpu);
         used.memory_bytes_max = cgroup.memory_bytes_max().unwrap_or(used.memory_bytes_max);
     }
-    drop(cell);
+    drop(child);
     let (wall, ended) = (since.at.elapsed(), Instant::now());
 
     // The pipes close when all processes of the group have ended; only a process that left the

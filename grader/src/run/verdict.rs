@@ -6,7 +6,7 @@
 
 use std::fmt::Write;
 
-use lab_record::{Finding, Lateness, MissedLimit, OWN_THREADS_MIN, Order, Record, RecordError};
+use lab_record::{Finding, MissedLimit, OWN_THREADS_MIN, Order, Overload, Record, RecordError};
 
 use crate::intake::is_invisible;
 use crate::run::supervise::{EndedRun, Limit, Output, RunEnd};
@@ -86,7 +86,7 @@ fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
     if OWN_THREADS_MIN <= ended.used.tasks_max {
         return Some(format!("it had {} threads", ended.used.tasks_max));
     }
-    let of_others = of_others.filter(|cpu| Lateness::is_self_made(*cpu, ended.wall))?;
+    let of_others = of_others.filter(|cpu| Overload::is_self_made(*cpu, ended.wall))?;
     Some(format!("processes that it started used {:.1} s of CPU time", of_others.as_secs_f64()))
 }
 

@@ -161,7 +161,7 @@ impl JobGroup {
 
     /// A process that writes `0` to each of these files enters the group, with everything that it
     /// starts.
-    pub(crate) fn doors(&self) -> Vec<PathBuf> {
+    pub(crate) fn procs_files(&self) -> Vec<PathBuf> {
         self.folders.iter().map(|folder| folder.join("cgroup.procs")).collect()
     }
 

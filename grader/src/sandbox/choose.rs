@@ -4,10 +4,10 @@ use std::io;
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
-use super::cell::Cell;
 use super::cgroup::Cgroups;
 use super::job::Job;
 use super::level::{Level, Sandbox};
+use super::process::JobProcess;
 use crate::error::GradeError;
 use crate::files::set_mode;
 use crate::scratch::Scratch;
@@ -59,13 +59,13 @@ impl Sandbox {
     fn try_out(self) -> io::Result<()> {
         let scratch = scratch()?;
         let job = Job { folder: scratch.path().to_owned(), is_run: true, ..Job::default() };
-        let (mut cell, pipes) = Cell::start(&job, self)?;
+        let (mut child, pipes) = JobProcess::start(&job, self)?;
         drop(pipes);
         let by = Instant::now() + Duration::from_secs(20);
-        while !cell.has_ended()? && Instant::now() < by {
+        while !child.has_ended()? && Instant::now() < by {
             std::thread::sleep(Duration::from_millis(1));
         }
-        cell.end().map(drop)
+        child.end().map(drop)
     }
 }
 

@@ -9,7 +9,7 @@ use crate::log::Report;
 /// The line; Autolab reads the last one on stdout. The scoreboard has a column for each part and
 /// one for the total.
 pub(crate) fn line(report: &Report) -> String {
-    let points = |points| Value::from(rounded(report.after_lateness(points)));
+    let points = |points| Value::from(rounded(report.after_late_penalty(points)));
     let of_parts = || report.parts.iter().map(|part| (part, points(part.score.points)));
     let scores: Map<String, Value> =
         of_parts().map(|(part, points)| (part.part.clone(), points)).collect();

@@ -4,7 +4,7 @@ use colored::Colorize;
 use serde_json::{Value, json};
 
 use super::terminal::points;
-use super::{lateness, number, part_names};
+use super::{late_penalty_text, number, part_names};
 use crate::log::{Report, Score, worst_code};
 use crate::print;
 use crate::run::verdict::Verdict;
@@ -26,7 +26,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
             "parts": parts.collect::<Vec<_>>(),
             "roster": roster.collect::<Value>(),
             "percent_off": report.late.map(|late| late.percent_off),
-            "points_final": report.after_lateness(report.score.points),
+            "points_final": report.after_late_penalty(report.score.points),
         });
         scored(line, report.score)
     };
@@ -75,7 +75,7 @@ pub(crate) fn text(reports: &[Report]) -> String {
             let points = number(report.score.points_undecided);
             text.push_str(&format!("note    {name}: {points} points are undecided; look at it\n"));
         }
-        if let Some(late) = lateness(report) {
+        if let Some(late) = late_penalty_text(report) {
             text.push_str(&format!("note    {name}: {late}\n"));
         }
         for remark in report.all_remarks() {
@@ -86,7 +86,7 @@ pub(crate) fn text(reports: &[Report]) -> String {
         text.push_str("note    interrupted; the same command continues where this one stopped\n");
     }
     let count = reports.len();
-    let points = reports.iter().map(|report| report.after_lateness(report.score.points));
+    let points = reports.iter().map(|report| report.after_late_penalty(report.score.points));
     let average = points.sum::<f64>() / count.max(1) as f64;
     let submissions = if count == 1 { "submission" } else { "submissions" };
     let total = format!("{count} {submissions}, {} points on average\n", number(average));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::{lateness, roster_columns};
+use super::{late_penalty_text, roster_columns};
 use crate::log::{Passes, Report};
 use crate::run::report::RunReport;
 
@@ -62,8 +62,8 @@ fn submission(report: &Report, columns: &Columns<'_>) -> Value {
         "status": report.status.name(),
         "message": report.message,
         "roster": roster.collect::<Vec<_>>(),
-        "points": report.after_lateness(report.score.points),
-        "lateness": lateness(report),
+        "points": report.after_late_penalty(report.score.points),
+        "lateness": late_penalty_text(report),
         "points_undecided": report.score.points_undecided,
         "tests": passes.collect::<Vec<_>>(),
         "rules": failures_by_rule(report).into_keys().collect::<Vec<_>>(),

@@ -14,7 +14,7 @@ pub(crate) fn result(report: &Report, variable: impl Fn(&str) -> Option<String>)
     let classroom = variable("CLASSROOM")?;
     let tests =
         || report.parts.iter().flat_map(|part| part.tests.iter().map(move |test| (part, test)));
-    let points = tests().map(|(_, test)| report.after_lateness(test.score.points));
+    let points = tests().map(|(_, test)| report.after_late_penalty(test.score.points));
     let scores = whole(points);
     let lines = tests().zip(&scores).map(|((part, test), score)| {
         json!({

@@ -31,7 +31,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
         cells.extend(of_roster.iter().map(|column| report.enrolled(column).to_owned()));
         if has_late_policy {
             let percent_off = report.late.map(|late| late.percent_off.to_string());
-            let points = number(report.after_lateness(score.points));
+            let points = number(report.after_late_penalty(score.points));
             cells.extend([percent_off.unwrap_or_default(), points]);
         }
         text += &line(cells.into_iter());

@@ -44,9 +44,9 @@ fn roster_columns(reports: &[Report]) -> Vec<&str> {
 
 /// How late a submission is, what that costs, and how many points remain. `None` if it costs
 /// nothing.
-fn lateness(report: &Report) -> Option<String> {
+fn late_penalty_text(report: &Report) -> Option<String> {
     let late = report.late.filter(|late| 0 < late.percent_off)?;
-    let points = number(report.after_lateness(report.score.points));
+    let points = number(report.after_late_penalty(report.score.points));
     Some(format!("{late}, which leaves {points} points"))
 }
 

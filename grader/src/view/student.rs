@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use super::{lateness, number, tally};
+use super::{late_penalty_text, number, tally};
 use crate::log::{PictureLink, Report, Status, TestReport};
 use crate::run::verdict::Verdict;
 
@@ -82,7 +82,7 @@ pub(crate) fn headline(report: &Report) -> String {
                 0.0 => String::new(),
                 points => format!(", and {} that no run has decided yet", number(points)),
             };
-            let late = lateness(report).map_or(String::new(), |late| format!(" {late}."));
+            let late = late_penalty_text(report).map_or(String::new(), |late| format!(" {late}."));
             format!("{} of {} points{undecided}.{late}", number(score.points), score.points_max)
         }
         Status::NotBegun => "None of its tests has run yet.".to_owned(),

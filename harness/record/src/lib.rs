@@ -6,7 +6,7 @@
 //! which writes a [`Record`]. The grader reads it with [`Record::parse`].
 //!
 //! Both sides also share the list of things that lab code must not use ([`FORBIDDEN`]), and the
-//! rule for overloaded machines ([`Lateness`]).
+//! rule for overloaded machines ([`Overload`]).
 //!
 //! A process can also get many orders, one after another. It then starts a new process for each run.
 //!
@@ -31,8 +31,8 @@
 mod accept;
 mod forbidden;
 mod holes;
-mod lateness;
 mod order;
+mod overload;
 mod record;
 #[cfg(unix)]
 mod series;
@@ -42,10 +42,13 @@ pub mod system;
 pub use accept::{Ordered, VARIABLE, accept};
 pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden};
 pub use holes::find_hole;
-pub use lateness::{Lateness, MissedLimit, OWN_THREADS_MIN, SPIKE};
 pub use order::{Clock, Order};
+pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use record::{Figures, Finding, Outcome, RECORD_BYTES_MAX, Record, RecordError};
 
 /// The version of orders and records. Raise it when a field changes its meaning. A battery refuses
 /// orders with any other.
 pub const VERSION: u32 = 9;
+
+/// The earlier name of [`Overload`].
+pub type Lateness = Overload;

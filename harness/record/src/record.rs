@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Lateness, Order};
+use crate::{Order, Overload};
 
 /// The longest record without a picture. The battery shortens a longer message.
 pub const RECORD_BYTES_MAX: usize = 256 * 1024;
@@ -110,7 +110,7 @@ pub struct Finding {
     /// A hash of all events. The same seed gives the same hash. Only under the virtual clock.
     pub event_hash: Option<u64>,
     /// Only for runs under the real clock.
-    pub lateness: Option<Lateness>,
+    pub lateness: Option<Overload>,
     /// The picture as JSON, if the order asked for it. The submission decides what it shows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,

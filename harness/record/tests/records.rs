@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use lab_record::{
-    Clock, Figures, Finding, Lateness, Order, Outcome, RECORD_BYTES_MAX, Record, RecordError,
+    Clock, Figures, Finding, Order, Outcome, Overload, RECORD_BYTES_MAX, Record, RecordError,
     VERSION,
 };
 
@@ -45,10 +45,10 @@ fn a_record_is_read_as_it_was_written() {
     let finding = Finding {
         notes: vec!["lock hazard".to_owned()],
         event_hash: Some(u64::MAX),
-        lateness: Some(Lateness {
+        lateness: Some(Overload {
             worst: Duration::from_nanos(1),
             own_cpu: Duration::MAX,
-            ..Lateness::default()
+            ..Overload::default()
         }),
         ..pass()
     };

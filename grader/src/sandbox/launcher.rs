@@ -1,5 +1,5 @@
-//! The first stage: changes its user, makes new namespaces, and starts the keeper in them. It ends
-//! every descendant when the keeper has ended or the grader has gone.
+//! The first stage: changes its user, makes new namespaces, and starts the init process in them. It ends
+//! every descendant when the init process has ended or the grader has gone.
 
 use std::fs;
 use std::io::{self, Write};
@@ -21,7 +21,7 @@ use rustix::thread::{
 };
 
 use super::descendants::{families, processes};
-use super::{Fate, KEEPER, NAMESPACES};
+use super::{Fate, INIT, NAMESPACES};
 
 /// Runs the stage. Its arguments are: whether to make namespaces; the number of its new user, or
 /// `-`; and the files through which a process enters the job's cgroups.
@@ -39,8 +39,8 @@ fn run(args: &[String]) -> io::Result<()> {
     let has_namespaces = args.first().is_some_and(|level| level == NAMESPACES);
     let user = args.get(1).and_then(|user| user.parse().ok());
     // This comes first, because the new user must not be able to leave the cgroups.
-    for door in args.iter().skip(2) {
-        fs::write(door, "0")?;
+    for procs_file in args.iter().skip(2) {
+        fs::write(procs_file, "0")?;
     }
 
     // When a process ends, its children become children of this process, even after `setsid`.
@@ -54,11 +54,11 @@ fn run(args: &[String]) -> io::Result<()> {
         take_namespaces()?;
     }
     keep_open_files()?;
-    let mut keeper = Command::new("/proc/self/exe");
-    keeper.arg0("grader").arg(KEEPER).args(args.first()).env_clear();
-    let mut keeper = keeper.spawn()?;
-    let waited = wait_for(&keeper);
-    end_all(&mut keeper)?;
+    let mut init = Command::new("/proc/self/exe");
+    init.arg0("grader").arg(INIT).args(args.first()).env_clear();
+    let mut init = init.spawn()?;
+    let waited = wait_for(&init);
+    end_all(&mut init)?;
     waited
 }
 
@@ -100,9 +100,9 @@ fn keep_open_files() -> io::Result<()> {
     Ok(())
 }
 
-/// Waits until the keeper has ended, or the grader has closed its end of stdin.
-fn wait_for(keeper: &Child) -> io::Result<()> {
-    let process = pidfd_open(Pid::from_child(keeper), PidfdFlags::empty())?;
+/// Waits until the init process has ended, or the grader has closed its end of stdin.
+fn wait_for(init: &Child) -> io::Result<()> {
+    let process = pidfd_open(Pid::from_child(init), PidfdFlags::empty())?;
     let stdin = io::stdin();
     let mut ways = [
         PollFd::new(&process, PollFlags::IN),
@@ -113,8 +113,8 @@ fn wait_for(keeper: &Child) -> io::Result<()> {
 }
 
 /// Ends all descendants, and waits until there are none.
-fn end_all(keeper: &mut Child) -> io::Result<()> {
-    let _ = keeper.kill(); // it fails if the keeper has already ended
+fn end_all(init: &mut Child) -> io::Result<()> {
+    let _ = init.kill(); // it fails if the init process has already ended
     let me = getpid().as_raw_nonzero().get().unsigned_abs();
     let by = Instant::now() + Duration::from_secs(8);
     loop {

@@ -12,10 +12,10 @@ pub const SPIKE: Duration = Duration::from_millis(50);
 /// A run with this many threads fills the machine itself. Correct servers have some hundred.
 pub const OWN_THREADS_MIN: u64 = 2_000;
 
-/// How late the machine was during a run under the real clock.
+/// How overloaded the machine was during a run under the real clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Lateness {
+pub struct Overload {
     /// The longest delay of a timer of the harness that other processes caused.
     pub worst: Duration,
     /// The CPU time of the harness's process.
@@ -38,7 +38,7 @@ pub struct MissedLimit {
     pub own_cpu: Duration,
 }
 
-impl Lateness {
+impl Overload {
     /// Whether the machine may have caused a breach that the harness found.
     ///
     /// Other processes must have taken a third of the missed limit. A breach without a limit needs a
@@ -80,13 +80,13 @@ mod tests {
     /// Whether a breach after ten seconds is excused, if it depends on no limit.
     fn excuses(worst_ms: u64, cpu_ms: u64) -> bool {
         let (worst, own_cpu) = (ms(worst_ms), ms(cpu_ms));
-        Lateness { worst, own_cpu, elapsed: ms(10_000), missed: None }.excuses()
+        Overload { worst, own_cpu, elapsed: ms(10_000), missed: None }.excuses()
     }
 
     /// The same for a missed limit of six seconds.
     fn excuses_limit(lost_ms: u64, cpu_ms: u64) -> bool {
         let missed = MissedLimit { limit: LIMIT, lost: ms(lost_ms), own_cpu: ms(cpu_ms) };
-        Lateness { missed: Some(missed), ..Lateness::default() }.excuses()
+        Overload { missed: Some(missed), ..Overload::default() }.excuses()
     }
 
     #[test]

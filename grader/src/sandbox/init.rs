@@ -9,7 +9,7 @@ use rustix::process::{
     setrlimit, wait,
 };
 
-use super::warden::{control, say};
+use super::launcher::{control, say};
 use super::{Job, Limits, NAMESPACES, rules};
 
 /// Runs the stage. Its argument says whether there are namespaces.
@@ -19,7 +19,7 @@ pub(super) fn main() -> ExitCode {
 }
 
 fn keep() -> io::Result<i32> {
-    // If the warden ends, this process ends too. It is the first one of its namespaces, so all
+    // If the launcher ends, this process ends too. It is the first one of its namespaces, so all
     // others in them end with it.
     set_parent_process_death_signal(Some(Signal::KILL))?;
     let has_namespaces = std::env::args().nth(2).is_some_and(|argument| argument == NAMESPACES);

@@ -23,8 +23,8 @@ use crate::sandbox::{Job, Sandbox, scratch};
 use crate::scratch::Scratch;
 use crate::source::plan::Run;
 
-/// The place where a command does its runs, with everything that they share.
-pub(crate) struct Workshop {
+/// Does the runs of a command, and has everything that they share.
+pub(crate) struct Runner {
     /// The series that wait for an order. They end before the folder below is removed.
     idle: Mutex<Vec<Series>>,
     limits: RunLimits,
@@ -51,13 +51,13 @@ pub(crate) struct FinishedRun {
     pub(crate) output: Output,
 }
 
-impl Workshop {
-    /// Opens a workshop for runs with these limits; `sandbox` isolates them.
+impl Runner {
+    /// Creates a runner for runs with these limits; `sandbox` isolates them.
     pub(crate) fn open(limits: RunLimits, sandbox: Sandbox) -> Result<Self, GradeError> {
         // If the system refuses this, core files are annoying, but no error.
         let _ = setrlimit(Resource::Core, Rlimit { current: Some(0), maximum: Some(0) });
         let scratch = scratch().map_err(GradeError::NoProcess)?;
-        Ok(Workshop {
+        Ok(Runner {
             limits,
             sandbox,
             watch: Watch::start(),
@@ -67,7 +67,7 @@ impl Workshop {
         })
     }
 
-    /// A folder that every run can read. It is removed with the workshop.
+    /// A folder that every run can read. It is removed with the runner.
     pub(crate) fn scratch(&self) -> &Path {
         self.scratch.path()
     }

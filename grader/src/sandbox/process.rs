@@ -16,7 +16,7 @@ use rustix::process::{
 use super::cgroup::{Cgroups, JobGroup};
 use super::job::Job;
 use super::level::{Level, Sandbox};
-use super::{Fate, NAMESPACES, WARDEN};
+use super::{Fate, LAUNCHER, NAMESPACES};
 
 /// How much a job gives way to others (`man 7 sched`).
 const NICENESS: i32 = 10;
@@ -26,10 +26,10 @@ const CPU_THREADS: u64 = 8;
 
 /// A running job.
 #[derive(Debug)]
-pub(crate) struct Cell {
-    /// The job itself, or the warden above it. It leads a process group of its own.
+pub(crate) struct JobProcess {
+    /// The job itself, or the launcher above it. It leads a process group of its own.
     leader: Child,
-    /// The connection to the warden and the keeper. When it closes, they end everything.
+    /// The connection to the launcher and the init process. When it closes, they end everything.
     control: Option<UnixStream>,
     pub(crate) cgroup: Option<JobGroup>,
     /// How the leader ended. From then on its number can belong to another process.
@@ -45,13 +45,13 @@ pub(crate) struct Pipes {
     pub(crate) output: ChildStderr,
 }
 
-impl Cell {
+impl JobProcess {
     /// Starts `job`.
     pub(crate) fn start(job: &Job, sandbox: Sandbox) -> io::Result<(Self, Pipes)> {
         let none = || io::Error::other("the system gave no pipe, or there is no program");
         let (mut command, control, cgroup) = match sandbox.level {
             Level::OnlyWatched => (job.command().ok_or_else(none)?, None, None),
-            Level::Contained => below_warden(job, sandbox)?,
+            Level::Contained => below_launcher(job, sandbox)?,
         };
         command.stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
         let mut leader = command.spawn()?;
@@ -66,13 +66,13 @@ impl Cell {
         }
         let input: Option<Box<dyn Write + Send>> = match (&control, input) {
             _ if !job.takes_more => None,
-            // The keeper hands it on.
+            // The init process hands it on.
             (Some(control), _) => Some(Box::new(control.try_clone()?)),
             (None, input) => input.map(|input| Box::new(input) as _),
         };
         let record = leader.stdout.take().ok_or_else(none)?;
         let output = leader.stderr.take().ok_or_else(none)?;
-        Ok((Cell { leader, control, cgroup, status: None }, Pipes { input, record, output }))
+        Ok((JobProcess { leader, control, cgroup, status: None }, Pipes { input, record, output }))
     }
 
     /// The number of the leading process; its group has the same number.
@@ -80,13 +80,13 @@ impl Cell {
         self.leader.id()
     }
 
-    /// How many processes the cell needs, with that of the job.
+    /// How many processes the sandbox needs, with that of the job.
     pub(crate) fn processes(&self) -> u64 {
-        if self.control.is_some() { 3 } else { 1 } // with the warden and the keeper
+        if self.control.is_some() { 3 } else { 1 } // with the launcher and the init process
     }
 
     /// Whether the leader has ended. This does not wait for the process, so the system cannot give
-    /// its number, which is also that of the group, to another process before [`Cell::end`] uses
+    /// its number, which is also that of the group, to another process before [`JobProcess::end`] uses
     /// it.
     pub(crate) fn has_ended(&self) -> io::Result<bool> {
         let options = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
@@ -100,7 +100,7 @@ impl Cell {
         let fate = if self.has_ended()? { Some(fate(&control)) } else { None };
         // There may be a copy for more input, so it is not enough to close this one.
         let _ = control.shutdown(Shutdown::Both);
-        // The warden ends its descendants and then itself. If there are thousands of busy
+        // The launcher ends its descendants and then itself. If there are thousands of busy
         // processes, it would hardly get a core, so the grader ends the cgroup itself.
         if let Some(cgroup) = self.cgroup.as_ref().filter(|_| fate.is_none()) {
             cgroup.end();
@@ -130,14 +130,14 @@ impl Cell {
     }
 }
 
-impl Drop for Cell {
+impl Drop for JobProcess {
     fn drop(&mut self) {
         let _ = self.end(); // nobody asks any more how it ended
     }
 }
 
-/// The command that starts the warden, which gets `job` on its stdin.
-fn below_warden(
+/// The command that starts the launcher, which gets `job` on its stdin.
+fn below_launcher(
     job: &Job,
     sandbox: Sandbox,
 ) -> io::Result<(Command, Option<UnixStream>, Option<JobGroup>)> {
@@ -155,12 +155,12 @@ fn below_warden(
     let user = if job.is_run { user.to_string() } else { "-".to_owned() };
     let mut command = Command::new("/proc/self/exe");
     command.arg0("grader").env_clear().stdin(OwnedFd::from(theirs));
-    command.args([WARDEN, if sandbox.has_namespaces { NAMESPACES } else { "-" }, &user]);
-    command.args(cgroup.iter().flat_map(JobGroup::doors));
+    command.args([LAUNCHER, if sandbox.has_namespaces { NAMESPACES } else { "-" }, &user]);
+    command.args(cgroup.iter().flat_map(JobGroup::procs_files));
     Ok((command, Some(control), cgroup))
 }
 
-/// The last message of the keeper, or of the warden if there is no keeper.
+/// The last message of the init process, or of the launcher if there is no init process.
 fn fate(control: &UnixStream) -> Option<Fate> {
     // All processes that can write here have ended, so the whole text is there.
     control.set_nonblocking(true).ok()?;
