@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use lab_record::{Forbidden, find_hole};
+use lab_bans::{Forbidden, find_hole};
 
 use super::{foreign, statics};
 use crate::battery::compile::Diagnosis;

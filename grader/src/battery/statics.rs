@@ -14,7 +14,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use lab_record::{FORBIDDEN, Forbidden};
+use lab_bans::{FORBIDDEN, Forbidden};
 use object::read::archive::ArchiveFile;
 use object::{Object, ObjectSection, ObjectSymbol, SectionKind};
 

@@ -12,7 +12,7 @@ const SKELETONS: &str = "handout";
 
 /// Files and folders of the framework, unchanged. `grader/mutants/src` applies mutants, and the
 /// grader needs it. The catalogue of mutants is not in the list.
-const FRAMEWORK: [&str; 34] = [
+const FRAMEWORK: &[&str] = &[
     ".gitignore",
     "Cargo.lock",
     "LICENSE-APACHE",
@@ -41,6 +41,7 @@ const FRAMEWORK: [&str; 34] = [
     "tests/grading.toml",
     "grader/mutants/Cargo.toml",
     "grader/mutants/src",
+    "harness/bans",
     "harness/picture",
     "harness/record",
     "tests/src",

@@ -5,8 +5,7 @@
 //! [`accept`]. Then it runs the test in [`Ordered::apart`], and ends with [`Ordered::complete`],
 //! which writes a [`Record`]. The grader reads it with [`Record::parse`].
 //!
-//! Both sides also share the list of things that lab code must not use ([`FORBIDDEN`]), and the
-//! rule for overloaded machines ([`Overload`]).
+//! Both sides also share the rule for overloaded machines ([`Overload`]).
 //!
 //! A process can also get many orders, one after another. It then starts a new process for each run.
 //!
@@ -28,23 +27,16 @@
 //! harness's own memory, because the harness and the code under test share it.
 //! `docs/design/grading.md` explains the consequences.
 
-mod accept;
-mod forbidden;
-mod holes;
-mod order;
 mod overload;
-mod record;
-#[cfg(unix)]
-mod series;
+mod protocol;
 #[cfg(unix)]
 pub mod system;
 
-pub use accept::{Ordered, VARIABLE, accept};
-pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden};
-pub use holes::find_hole;
-pub use order::{Clock, Order};
+pub use lab_bans::find_forbidden;
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
-pub use record::{Figures, Finding, Outcome, RECORD_BYTES_MAX, Record, RecordError};
+pub use protocol::accept::{Ordered, VARIABLE, accept};
+pub use protocol::order::{Clock, Order};
+pub use protocol::record::{Figures, Finding, Outcome, RECORD_BYTES_MAX, Record, RecordError};
 
 /// The version of orders and records. Raise it when a field changes its meaning. A battery refuses
 /// orders with any other.

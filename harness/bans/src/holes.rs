@@ -1,7 +1,7 @@
 //! Finds the two known holes of the compiler through which safe Rust can read and write any memory.
 //!
 //! Code can hide them on purpose, for example in a macro. So this is not the only protection:
-//! [`crate::Ordered::apart`] keeps such code away from the record's pipe.
+//! `lab_record::Ordered::apart` keeps such code away from the record's pipe.
 
 /// Describes the first line of `source` with one of the holes. `name` is the name of the file.
 pub fn find_hole(name: &str, source: &str) -> Option<String> {

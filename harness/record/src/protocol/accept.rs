@@ -52,7 +52,7 @@ pub fn accept() -> io::Result<Option<Ordered>> {
     close_own_memory();
     if is_series {
         #[cfg(unix)]
-        crate::series::start_process_for_each_order(&way_in, &way_back)?;
+        super::series::start_process_for_each_order(&way_in, &way_back)?;
     }
     let order = Order::parse(&read_line(&mut way_in)?)?;
     Ok(Some(Ordered { order, way_in, way_back }))
