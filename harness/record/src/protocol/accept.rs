@@ -73,9 +73,10 @@ fn read_line(way_in: &mut File) -> io::Result<String> {
 /// no sandbox hides `/proc`. This has no effect for root, and none outside Linux.
 fn close_own_memory() {
     #[cfg(target_os = "linux")]
-    // SAFETY: the call only sets a flag. If the system refuses, the sandbox is the only protection.
-    unsafe {
-        libc::prctl(libc::PR_SET_DUMPABLE, 0 as libc::c_ulong);
+    {
+        use rustix::process::{DumpableBehavior, set_dumpable_behavior};
+        // If the system refuses, the sandbox is the only protection.
+        let _ = set_dumpable_behavior(DumpableBehavior::NotDumpable);
     }
 }
 

@@ -6,10 +6,10 @@
 
 use std::fs::File;
 use std::io::{self, Write};
-use std::os::fd::AsRawFd;
-use std::ptr::null_mut;
 
-use crate::system::retry;
+use rustix::event::{PollFd, PollFlags, poll};
+use rustix::io::{Errno, retry_on_intr};
+use rustix::process::{Pid, WaitOptions, wait, waitpid};
 
 /// Waits for orders, and starts a process for each of them. Returns only in these processes. The
 /// first one ends with the last order.
@@ -19,34 +19,38 @@ use crate::system::retry;
 pub(crate) fn start_process_for_each_order(way_in: &File, mut way_back: &File) -> io::Result<()> {
     // If a run leaves processes behind, they become children of this one.
     #[cfg(target_os = "linux")]
-    // SAFETY: the call only sets a flag.
-    retry(|| unsafe { libc::prctl(libc::PR_SET_CHILD_SUBREAPER, 1 as libc::c_ulong) })?;
+    rustix::process::set_child_subreaper(Some(rustix::process::getpid()))?;
     while has_order(way_in)? {
-        // SAFETY: this process has only one thread, so all locks are free in the new process.
-        match retry(|| unsafe { libc::fork() })? {
-            0 => return Ok(()),
-            run => wait_for(run)?,
+        match fork()? {
+            None => return Ok(()),
+            Some(run) => wait_for(run)?,
         }
         way_back.write_all(b"\n")?;
     }
     std::process::exit(0)
 }
 
+/// Returns the new process, and `None` in the new process itself. rustix has no stable `fork`.
+fn fork() -> io::Result<Option<Pid>> {
+    // SAFETY: this process has only one thread, so all locks are free in the new process.
+    match unsafe { libc::fork() } {
+        -1 => Err(io::Error::last_os_error()),
+        number => Ok(Pid::from_raw(number)),
+    }
+}
+
 fn has_order(way_in: &File) -> io::Result<bool> {
-    let mut pipe = libc::pollfd { fd: way_in.as_raw_fd(), events: libc::POLLIN, revents: 0 };
-    // SAFETY: the call only fills `pipe`.
-    retry(|| unsafe { libc::poll(&mut pipe, 1, -1) })?;
-    Ok(pipe.revents & libc::POLLIN != 0)
+    let mut pipes = [PollFd::new(way_in, PollFlags::IN)];
+    retry_on_intr(|| poll(&mut pipes, None))?;
+    Ok(pipes[0].revents().contains(PollFlags::IN))
 }
 
 /// Waits until the process `run` has ended. If it has left other processes, this process ends too:
 /// the next run must not meet them, and the grader then ends everything.
-fn wait_for(run: libc::pid_t) -> io::Result<()> {
-    // SAFETY: without a place for the status, the call writes nothing.
-    let wait = |process, flags| retry(|| unsafe { libc::waitpid(process, null_mut(), flags) });
-    wait(run, 0)?;
-    match wait(-1, libc::WNOHANG) {
-        Err(error) if error.raw_os_error() == Some(libc::ECHILD) => Ok(()),
+fn wait_for(run: Pid) -> io::Result<()> {
+    retry_on_intr(|| waitpid(Some(run), WaitOptions::empty()))?;
+    match wait(WaitOptions::NOHANG) {
+        Err(Errno::CHILD) => Ok(()),
         _ => Err(io::Error::other("the run has left processes behind")),
     }
 }
