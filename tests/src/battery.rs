@@ -1,28 +1,9 @@
 //! The table of all tests, in their order.
 
+use lab_harness::Test;
 use labrt_host::{LockWatch, Policy, RunConfig};
 
-use crate::cluster::Lab;
 use crate::scenarios::*;
-
-/// One test of the battery.
-#[derive(Clone, Copy)]
-pub struct Test {
-    /// Its name: the part, `::`, and the scenario.
-    pub name: &'static str,
-    /// The part of the lab.
-    pub part: &'static str,
-    /// The title, mostly from the classic battery.
-    pub title: &'static str,
-    /// The rules that the test is about. A breach of another rule also fails it.
-    pub rules: &'static [&'static str],
-    pub(crate) scenario: fn(&Lab),
-    /// Whether the run is a control: it fails at its end, even if the servers are correct. A
-    /// submission cannot find out that it is one.
-    pub(crate) is_control: bool,
-    /// Sets options that only this test needs.
-    pub(crate) configure: fn(&mut RunConfig),
-}
 
 /// With this option, a wait under a lock fails the test. In other tests it is only a note.
 fn watch_locks(config: &mut RunConfig) {

@@ -1,6 +1,6 @@
 //! The battery: the tests of a submission.
 //!
-//! This library has the harness, the scenarios, the checks and the runner. It uses a submission
+//! This library has the table of the tests and their scenarios; `lab_harness` runs them. It uses a submission
 //! only through `labapi`, and does not know its types. Only `tests/tests/battery.rs` names them. So
 //! for another submission, only `battery.rs` is compiled again.
 //!
@@ -25,23 +25,18 @@
 //! Points: they are in `grading.toml`. This crate reads no state of a submission, except through
 //! [`labapi::Raft`].
 
-// `cargo test 2A` builds the unit tests of every library, even with `test = false`. Here they are
-// empty, so that a student does not compile the battery twice. Only `selftest` has the feature.
-#![cfg(any(not(test), feature = "units"))]
 #![forbid(unsafe_code)]
 
 mod battery;
-mod cluster;
-pub mod linearizability;
-mod messages;
-mod recorder;
-mod rules;
-mod run;
 mod scenarios;
 
-pub use battery::{TESTS, Test};
-pub use cluster::Submission;
-/// The result of a run.
-pub use lab_record::Outcome as Verdict;
-pub use rules::{Breach, Deed, RULES, Rule, Violation, rule};
-pub use run::{TestRun, main, run_test};
+use std::process::ExitCode;
+
+pub use battery::TESTS;
+pub use lab_harness::rules::{Breach, Deed, RULES, Rule, Violation, rule};
+pub use lab_harness::{Submission, Test, TestRun, Verdict, linearizability, run_test};
+
+/// The main function of a battery binary. Tests `submission` with the arguments of the process.
+pub fn main(submission: Submission) -> ExitCode {
+    lab_harness::main(TESTS, submission)
+}

@@ -101,7 +101,7 @@ fn no_module_of_the_grader_uses_itself_through_others() {
 
 #[test]
 fn no_module_of_the_battery_uses_itself_through_others() {
-    assert_no_circle("../tests/src", ["battery", "cluster"]);
+    assert_no_circle("../harness/src", ["test", "cluster"]);
 }
 
 /// The search must find that `one` uses `other`. Otherwise it would pass without having read anything.

@@ -70,7 +70,7 @@ fn every_rule_has_its_place() {
 #[test]
 fn no_source_names_a_rule_that_the_guide_does_not_have() {
     let explained: BTreeSet<String> = explained().into_iter().collect();
-    for folder in ["raft/src", "kvraft/src", "handout", "labapi/src", "tests/src"] {
+    for folder in ["raft/src", "kvraft/src", "handout", "labapi/src", "harness/src", "tests/src"] {
         for (path, text) in sources(folder) {
             let named = rules_named(&text);
             let unknown: Vec<&String> = named.difference(&explained).collect();

@@ -12,6 +12,7 @@ mod kvraft;
 mod linearizability;
 #[cfg(unix)]
 mod mutants;
+mod picture;
 mod raft;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod safety_net;

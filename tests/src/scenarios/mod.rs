@@ -44,12 +44,11 @@ use labrt::thread::{self, JoinHandle};
 use labrt::time::{Duration, Instant};
 use labrt_host::{Clock, Machine, Stalls, clock, now};
 
-use crate::cluster::*;
-use crate::messages::{
+use lab_harness::cluster::*;
+use lab_harness::messages::{
     EntryId, Kind, called, caller, is_of, is_plain, is_request, request_term, server_name,
 };
-use crate::rules::k_service::marker;
-use crate::rules::{
-    Breach, Deed, ServerLife, b_backing_up, check_at_most, k_service, r_replies, s_structure,
-    seconds, shown,
+use lab_harness::rules::k_service::marker;
+use lab_harness::rules::{
+    Breach, Deed, b_backing_up, check_at_most, k_service, r_replies, s_structure, seconds, shown,
 };

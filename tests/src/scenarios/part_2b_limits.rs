@@ -1,8 +1,5 @@
 //! Part 2B: the cost of agreement.
 
-use rand::RngExt;
-use rand::distr::Alphanumeric;
-
 use super::part_2b::in_one_term;
 use super::*;
 
@@ -26,19 +23,9 @@ pub(crate) fn rpc_bytes(lab: &Lab) {
     cluster.check(b_backing_up::check_sent_once(sent, bytes, what));
 }
 
-impl Cluster {
-    /// The number of requests that reached the current lives of all servers.
-    fn rpc_count(&self) -> u64 {
-        self.all().map(|server| self.network().server_count(&server_name(server))).sum()
-    }
-
-    /// A random command of this length.
-    pub(super) fn random_text(&self, bytes: usize) -> Command {
-        self.with_random(|random| {
-            let text: Vec<u8> = random.sample_iter(Alphanumeric).take(bytes).collect();
-            text.into()
-        })
-    }
+/// The number of requests that reached the current lives of all servers.
+fn rpc_count(cluster: &Cluster) -> u64 {
+    cluster.all().map(|server| cluster.network().server_count(&server_name(server))).sum()
 }
 
 /// Goal: elections, agreements and idle times need few RPCs.
@@ -47,7 +34,7 @@ pub(crate) fn count(lab: &Lab) {
     let cluster = lab.cluster(3, Net::Reliable);
 
     cluster.check_one_leader();
-    let count = cluster.rpc_count();
+    let count = rpc_count(&cluster);
     if count == 0 {
         cluster.fail(Breach::TOO_FEW_RPCS, "RPCs for the first election", "there were none");
     }
@@ -63,7 +50,7 @@ pub(crate) fn count(lab: &Lab) {
 
     cluster.sleep_ms(1000);
     let (count, what) =
-        (cluster.rpc_count() - after_agreement, "RPCs in a second without commands");
+        (rpc_count(&cluster) - after_agreement, "RPCs in a second without commands");
     cluster.check(check_at_most(3 * 20, count, Breach::TOO_MANY_IDLE_RPCS, what));
 }
 
@@ -71,7 +58,7 @@ pub(crate) fn count(lab: &Lab) {
 /// of RPCs before and after. `None` if the term changed meanwhile.
 fn agree_on(cluster: &Cluster, count: u64) -> Option<(u64, u64)> {
     let leader = cluster.check_one_leader();
-    let before = cluster.rpc_count();
+    let before = rpc_count(cluster);
 
     let first = cluster.start(leader, &command(1))?;
     let mut given = Vec::new();
@@ -100,6 +87,6 @@ fn agree_on(cluster: &Cluster, count: u64) -> Option<(u64, u64)> {
             );
         }
     }
-    let after = cluster.rpc_count();
+    let after = rpc_count(cluster);
     (!cluster.has_left_term(first.term)).then_some((before, after))
 }

@@ -85,17 +85,3 @@ pub(crate) fn snapshot_init(lab: &Lab) {
     cluster.crash_and_restart_all();
     cluster.agree(3);
 }
-
-impl Cluster {
-    /// With snapshots, the saved Raft state must stay small.
-    pub(super) fn check_saved_state_bytes(&self) {
-        const BYTES_MAX: usize = 2000;
-        let expected = format!("a saved log of less than {BYTES_MAX} bytes, with snapshots");
-        self.check_raft_state_bytes(BYTES_MAX - 1, Breach::LOG_TOO_LARGE, &expected);
-    }
-
-    pub(super) fn crash_and_restart_all(&self) {
-        self.all().for_each(|server| self.crash(server));
-        self.all().for_each(|server| self.restart(server));
-    }
-}

@@ -23,7 +23,7 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
         puppets.crash_in_steps(puppets.subject, steps);
         puppets.ask_vote(term, one, EntryId::BEST);
         puppets.start_server(puppets.subject);
-        if !puppets.has_answered(term, "vote_granted") {
+        if !has_answered(&puppets, term, "vote_granted") {
             continue;
         }
         let first = format!("it voted for server {one}, and then crashed");
@@ -36,7 +36,7 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
 pub(crate) fn crash_at_candidacy(lab: &Lab) {
     let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
     let other = puppets.peer(1);
-    let doomed = puppets.crash_at_vote_request();
+    let doomed = crash_at_vote_request(&puppets);
     for _ in 0..steps_tried() / 3 {
         let last = puppets.wiretap.last_candidacy(puppets.subject).unwrap_or_default();
         *doomed.lock() = puppets.machine(puppets.subject).map(|machine| (last, machine));
@@ -61,7 +61,7 @@ pub(crate) fn crash_at_append(lab: &Lab) {
         puppets.crash_in_steps(puppets.subject, steps);
         puppets.ask_append(term, leader, base, &entries, base.index);
         puppets.start_server(puppets.subject);
-        if !puppets.has_answered(term, "success") {
+        if !has_answered(&puppets, term, "success") {
             continue;
         }
         let last = EntryId { index: base.index + 3, term };
@@ -108,9 +108,9 @@ pub(crate) fn storm(lab: &Lab) {
     let network = cluster.network();
     network.set_duplicates(Some(Duplicates { per_mille: 1000, delay: late }));
     network.set_crashed_traffic_arrives(true);
-    cluster.storm(40);
+    disturb(&cluster, 40);
     network.set_long_reordering(true);
-    cluster.storm(40);
+    disturb(&cluster, 40);
 
     network.set_long_reordering(false);
     network.set_duplicates(None);
@@ -120,52 +120,49 @@ pub(crate) fn storm(lab: &Lab) {
     cluster.agree(SERVERS);
 }
 
-impl Puppets {
-    /// Contains the term and the machine after the crash. The machine crashes when the subject
-    /// sends a vote request with a higher term.
-    fn crash_at_vote_request(&self) -> Arc<Mutex<Option<(u64, Machine)>>> {
-        let doomed = Arc::new(Mutex::new(None::<(u64, Machine)>));
-        let (armed, subject) = (doomed.clone(), self.subject);
-        self.watch(move |message| {
-            if is_of(message, Direction::Request, Kind::RequestVote, subject)
-                && let Some((_, machine)) = armed
-                    .lock()
-                    .take_if(|(last, _)| request_term(message).is_some_and(|term| *last < term))
-            {
-                labrt_host::event::after(Duration::ZERO, move || machine.crash());
-            }
-        });
-        doomed
-    }
-
-    /// Whether the subject has sent a positive answer to a request of `term`.
-    fn has_answered(&self, term: u64, yes: &str) -> bool {
-        let is_it = |it: &RecordedMessage| (it.to, it.term) == (self.subject, Some(term));
-        let answers = self.wiretap.all(Stage::ReplySent, is_it);
-        answers.iter().any(|answer| answer.says(yes) == Some(true))
-    }
+/// Contains the term and the machine after the crash. The machine crashes when the subject
+/// sends a vote request with a higher term.
+fn crash_at_vote_request(puppets: &Puppets) -> Arc<Mutex<Option<(u64, Machine)>>> {
+    let doomed = Arc::new(Mutex::new(None::<(u64, Machine)>));
+    let (armed, subject) = (doomed.clone(), puppets.subject);
+    puppets.watch(move |message| {
+        if is_of(message, Direction::Request, Kind::RequestVote, subject)
+            && let Some((_, machine)) = armed
+                .lock()
+                .take_if(|(last, _)| request_term(message).is_some_and(|term| *last < term))
+        {
+            labrt_host::event::after(Duration::ZERO, move || machine.crash());
+        }
+    });
+    doomed
 }
 
-impl Cluster {
-    /// Servers crash at later steps, restart, and are disconnected, while all servers get commands.
-    fn storm(&self, rounds: usize) {
-        for _ in 0..rounds {
-            let server = self.random(self.all());
-            match self.random(0..6) {
-                0 | 1 => self.crash_in_steps(server, self.random(1..=400)),
-                2 => self.crash(server),
-                3 => self.disconnect(server),
-                _ => {}
-            }
-            let down: Vec<usize> = self.all().filter(|server| !self.is_running(*server)).collect();
-            if self.chance(500) || 3 <= down.len() {
-                down.iter().for_each(|server| self.restart(*server));
-            }
-            if self.chance(300) {
-                self.all().filter(|server| self.is_up(*server)).for_each(|s| self.connect(s));
-            }
-            self.start_everywhere();
-            self.sleep_ms(self.random(0..=150));
+/// Whether the subject has sent a positive answer to a request of `term`.
+fn has_answered(puppets: &Puppets, term: u64, yes: &str) -> bool {
+    let is_it = |it: &RecordedMessage| (it.to, it.term) == (puppets.subject, Some(term));
+    let answers = puppets.wiretap.all(Stage::ReplySent, is_it);
+    answers.iter().any(|answer| answer.says(yes) == Some(true))
+}
+
+/// Servers crash at later steps, restart, and are disconnected, while all servers get commands.
+fn disturb(cluster: &Cluster, rounds: usize) {
+    for _ in 0..rounds {
+        let server = cluster.random(cluster.all());
+        match cluster.random(0..6) {
+            0 | 1 => cluster.crash_in_steps(server, cluster.random(1..=400)),
+            2 => cluster.crash(server),
+            3 => cluster.disconnect(server),
+            _ => {}
         }
+        let down: Vec<usize> =
+            cluster.all().filter(|server| !cluster.is_running(*server)).collect();
+        if cluster.chance(500) || 3 <= down.len() {
+            down.iter().for_each(|server| cluster.restart(*server));
+        }
+        if cluster.chance(300) {
+            cluster.all().filter(|server| cluster.is_up(*server)).for_each(|s| cluster.connect(s));
+        }
+        cluster.start_everywhere();
+        cluster.sleep_ms(cluster.random(0..=150));
     }
 }

@@ -32,16 +32,16 @@ fn repeat_all(cluster: &Cluster, commands: u64) {
     // The leader is disconnected. Its requests arrive again at the only other server that has all
     // entries.
     cluster.disconnect(leader);
-    cluster.repeat(&wiretap, follower, ends[0]);
+    repeat(cluster, &wiretap, follower, ends[0]);
     cluster.connect(away);
-    cluster.repeat(&wiretap, follower, ends[0]);
+    repeat(cluster, &wiretap, follower, ends[0]);
     let next = cluster.check_one_leader();
     let after = cluster.agree(2);
     cluster.check_follows(after, committed);
 
     // The term of the leader is over now. All its requests arrive again at both servers.
-    cluster.repeat(&wiretap, follower, ends[0]);
-    cluster.repeat(&wiretap, away, ends[1]);
+    repeat(cluster, &wiretap, follower, ends[0]);
+    repeat(cluster, &wiretap, away, ends[1]);
     let later = cluster.agree(2);
     cluster.check_follows(later, after);
     cluster.check_follows(committed, before);
@@ -51,21 +51,19 @@ fn repeat_all(cluster: &Cluster, commands: u64) {
     cluster.agree(3);
 }
 
-impl Cluster {
-    /// Sends all requests to `server` again, except vote requests that would begin a new term:
-    /// first in their original order, and then some at random.
-    fn repeat(&self, wiretap: &Wiretap, server: usize, end: &str) {
-        const MOST: usize = 60;
-        let requests =
-            wiretap.requests(|it| it.to == server && it.from.is_some_and(|from| from != server));
-        let (snapshots, others): (Vec<_>, Vec<_>) =
-            requests.into_iter().partition(|request| request.kind == Kind::InstallSnapshot);
-        let step = others.len() / MOST + 1;
-        let in_order = others.iter().step_by(step).chain(&snapshots);
-        let at_random = (0..MOST / 2).map(|_| &others[self.random(0..others.len())]);
-        let again = snapshots.iter().rev().take(2);
-        for request in in_order.chain(at_random).chain(again) {
-            self.network().call(end, request.method, request.bytes.clone());
-        }
+/// Sends all requests to `server` again, except vote requests that would begin a new term:
+/// first in their original order, and then some at random.
+fn repeat(cluster: &Cluster, wiretap: &Wiretap, server: usize, end: &str) {
+    const MOST: usize = 60;
+    let requests =
+        wiretap.requests(|it| it.to == server && it.from.is_some_and(|from| from != server));
+    let (snapshots, others): (Vec<_>, Vec<_>) =
+        requests.into_iter().partition(|request| request.kind == Kind::InstallSnapshot);
+    let step = others.len() / MOST + 1;
+    let in_order = others.iter().step_by(step).chain(&snapshots);
+    let at_random = (0..MOST / 2).map(|_| &others[cluster.random(0..others.len())]);
+    let again = snapshots.iter().rev().take(2);
+    for request in in_order.chain(at_random).chain(again) {
+        cluster.network().call(end, request.method, request.bytes.clone());
     }
 }

@@ -52,10 +52,3 @@ pub(crate) fn half_a_leader(lab: &Lab) {
     cluster.network().mend_all();
     cluster.agree(3);
 }
-
-impl Cluster {
-    /// Stops messages from one server to another.
-    pub(super) fn cut(&self, from: usize, to: usize) {
-        self.network().cut(&server_name(from), &server_name(to));
-    }
-}

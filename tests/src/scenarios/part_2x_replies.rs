@@ -4,7 +4,7 @@ use labgob::Value;
 use labrpc_host::Message;
 
 use super::*;
-use crate::messages::with_fields;
+use lab_harness::messages::with_fields;
 
 /// The time limit for elections and messages that must happen.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -14,10 +14,10 @@ pub(crate) fn late_votes(lab: &Lab) {
     let cluster = lab.cluster(3, Net::Reliable);
     let candidate = cluster.random(cluster.all());
     let others = cluster.only_candidate(candidate);
-    let votes = cluster.hold_votes_after_getting_ahead(candidate);
+    let votes = hold_votes_after_getting_ahead(&cluster, candidate);
 
     // Both other servers vote for it, but it does not get the votes.
-    let held = cluster.expect_held(&votes, 2, "votes for the only server that stands");
+    let held = expect_held(&cluster, &votes, 2, "votes for the only server that stands");
     let term = held.iter().filter_map(request_term).max();
     let term = term.unwrap_or_default();
 
@@ -34,11 +34,11 @@ pub(crate) fn late_votes(lab: &Lab) {
         is_of(message, Direction::Request, Kind::RequestVote, candidate)
             && request_term(message).is_some_and(|later| term < later)
     });
-    cluster.expect_held(&again, 1, "vote requests of a later term: nobody was elected");
+    expect_held(&cluster, &again, 1, "vote requests of a later term: nobody was elected");
     votes.release_all();
     cluster.sleep_ms(20);
 
-    cluster.check_leads_no_term_after(candidate, term);
+    check_leads_no_term_after(&cluster, candidate, term);
     [others, votes, again].into_iter().for_each(discard);
     cluster.one_with_retry(&command(100), 3);
 }
@@ -55,8 +55,8 @@ pub(crate) fn last_vote(lab: &Lab) {
     cluster.set_latency("stranger", &server_name(candidate), Delay::NONE);
 
     for _ in 0..rounds {
-        let votes = cluster.hold_votes_after_getting_ahead(candidate);
-        let held = cluster.expect_held(&votes, 2, "votes for the only server that stands");
+        let votes = hold_votes_after_getting_ahead(&cluster, candidate);
+        let held = expect_held(&cluster, &votes, 2, "votes for the only server that stands");
         let Some(message) = held.last() else { return };
         let Some(term) = request_term(message) else { return };
         // Another candidate of the next term has an empty log. It needs no vote to show its term.
@@ -74,7 +74,7 @@ pub(crate) fn last_vote(lab: &Lab) {
         let _ = asks.join();
         cluster.sleep_ms(5);
 
-        let leads = cluster.check_leads_no_term_after(candidate, term);
+        let leads = check_leads_no_term_after(&cluster, candidate, term);
         discard(votes);
         if leads {
             cluster.restart(candidate);
@@ -92,7 +92,7 @@ pub(crate) fn sent_then(lab: &Lab) {
     let leader = cluster.check_one_leader();
 
     // Both followers receive one command, but their acknowledgements are held.
-    let acks = cluster.hold_acknowledgements(leader, None);
+    let acks = hold_acknowledgements(&cluster, leader, None);
     let Some(first) = cluster.start(leader, &command(101)) else { return };
     if first.index != index + 1 {
         return; // Another leader was elected meanwhile.
@@ -138,7 +138,7 @@ fn lead_twice(cluster: &Cluster, late: bool) {
     let [follower, helper, third, fourth] = cluster.next_servers(leader);
 
     // One follower receives eight commands from a leader that cannot commit them.
-    let acks = late.then(|| cluster.hold_acknowledgements(leader, Some(follower)));
+    let acks = late.then(|| hold_acknowledgements(cluster, leader, Some(follower)));
     cluster.connect_only(&[leader, follower]);
     for number in 0..8 {
         cluster.start(leader, &command(1000 + number));
@@ -177,51 +177,44 @@ fn lead_twice(cluster: &Cluster, late: bool) {
     cluster.check_follows(last, index);
 }
 
-impl Cluster {
-    /// `candidate` has votes of `term`, but not of a later one. Returns whether it leads.
-    fn check_leads_no_term_after(&self, candidate: usize, term: u64) -> bool {
-        let leads = self.state(candidate).filter(|state| state.is_leader);
-        if let Some(state) = leads.filter(|state| term < state.term) {
-            self.fail_by(
-                Deed::Election(candidate),
-                Breach::LEADER_WITHOUT_VOTES,
-                format!("no leader of term {}: nobody has voted in it", state.term),
-                format!("server {candidate} says that it leads it, but has votes of term {term}"),
-            );
-        }
-        leads.is_some()
+/// `candidate` has votes of `term`, but not of a later one. Returns whether it leads.
+fn check_leads_no_term_after(cluster: &Cluster, candidate: usize, term: u64) -> bool {
+    let leads = cluster.state(candidate).filter(|state| state.is_leader);
+    if let Some(state) = leads.filter(|state| term < state.term) {
+        cluster.fail_by(
+            Deed::Election(candidate),
+            Breach::LEADER_WITHOUT_VOTES,
+            format!("no leader of term {}: nobody has voted in it", state.term),
+            format!("server {candidate} says that it leads it, but has votes of term {term}"),
+        );
     }
+    leads.is_some()
+}
 
-    /// Lets the term of `candidate` rise, and holds all votes for it from then on. It does not win
-    /// before that either.
-    fn hold_votes_after_getting_ahead(&self, candidate: usize) -> Hold {
-        let votes = self.network().hold(move |message| {
-            is_of(message, Direction::Reply, Kind::RequestVote, candidate)
-                && message.field("vote_granted").and_then(Value::as_bool) == Some(true)
-        });
-        self.get_ahead(candidate);
-        drop_all(&votes); // The others may have voted for it before.
-        votes
-    }
+/// Lets the term of `candidate` rise, and holds all votes for it from then on. It does not win
+/// before that either.
+fn hold_votes_after_getting_ahead(cluster: &Cluster, candidate: usize) -> Hold {
+    let votes = cluster.network().hold(move |message| {
+        is_of(message, Direction::Reply, Kind::RequestVote, candidate)
+            && message.field("vote_granted").and_then(Value::as_bool) == Some(true)
+    });
+    cluster.get_ahead(candidate);
+    drop_all(&votes); // The others may have voted for it before.
+    votes
+}
 
-    /// Holds replies to AppendEntries of `leader`, from one follower or from all.
-    fn hold_acknowledgements(&self, leader: usize, follower: Option<usize>) -> Hold {
-        self.network().hold(move |message| {
-            is_of(message, Direction::Reply, Kind::AppendEntries, leader)
-                && (follower.is_none() || called(message) == follower)
-        })
-    }
+/// Holds replies to AppendEntries of `leader`, from one follower or from all.
+fn hold_acknowledgements(cluster: &Cluster, leader: usize, follower: Option<usize>) -> Hold {
+    cluster.network().hold(move |message| {
+        is_of(message, Direction::Reply, Kind::AppendEntries, leader)
+            && (follower.is_none() || called(message) == follower)
+    })
+}
 
-    /// Waits for `count` messages, which must come.
-    pub(super) fn expect_held(
-        &self,
-        hold: &Hold,
-        count: usize,
-        what: &str,
-    ) -> Vec<Message<'static>> {
-        hold.wait(count, PATIENCE).unwrap_or_else(|| {
-            let seen = format!("{} came within {PATIENCE:?}", hold.list().len());
-            self.fail_after(PATIENCE, Breach::NO_LEADER, format!("{count} {what}"), seen)
-        })
-    }
+/// Waits for `count` messages, which must come.
+fn expect_held(cluster: &Cluster, hold: &Hold, count: usize, what: &str) -> Vec<Message<'static>> {
+    hold.wait(count, PATIENCE).unwrap_or_else(|| {
+        let seen = format!("{} came within {PATIENCE:?}", hold.list().len());
+        cluster.fail_after(PATIENCE, Breach::NO_LEADER, format!("{count} {what}"), seen)
+    })
 }

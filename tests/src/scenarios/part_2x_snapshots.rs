@@ -57,16 +57,16 @@ pub(crate) fn partial_snapshot(lab: &Lab) {
     };
     if !whole || !(sent.iter().all(|it| it.is_plain) || accepts_other_data()) {
         let note = "this test cannot copy an InstallSnapshot, so it tried no partial snapshot";
-        puppets.referee().warn(note.to_owned());
+        puppets.warn(note.to_owned());
         return;
     }
     for crash in [false, true] {
-        puppets.play(|term| puppets.partial_snapshot(term, crash));
+        puppets.play(|term| play_partial_snapshot(&puppets, term, crash));
         // The replaced entries are older than the snapshot's last one, and then newer (Figure 8).
-        puppets.play(|term| puppets.snapshot_of_another_history(term, term + 1, crash));
-        puppets.play(|term| puppets.snapshot_of_another_history(term, term - 1, crash));
+        puppets.play(|term| snapshot_of_another_history(&puppets, term, term + 1, crash));
+        puppets.play(|term| snapshot_of_another_history(&puppets, term, term - 1, crash));
     }
-    puppets.play(|term| puppets.conflict_after_snapshot(term));
+    puppets.play(|term| conflict_after_snapshot(&puppets, term));
     puppets.suspect("N8");
     puppets.stall(away, Some(STALLS));
     for _ in 0..20 {
@@ -104,7 +104,7 @@ fn snapshots_at_once(puppets: &Arc<Puppets>, term: u64) -> PlayResult {
     };
     let sent = join_all((last.index - 2..=last.index).map(send).collect());
     sent.into_iter().collect::<PlayResult>()?;
-    puppets.must_continue(term, last)
+    must_continue(puppets, term, last)
 }
 
 /// Goal: a peer that has the snapshot does not get it again.
@@ -248,113 +248,99 @@ fn next(last: EntryId, term: u64) -> EntryId {
     EntryId { index: last.index + 1, term }
 }
 
-impl Puppets {
-    /// A leader has other entries in the place of the subject's last ones. It commits its own, and
-    /// sends them as a snapshot that ends in `last_term`. No entry of the subject may stay after that.
-    fn snapshot_of_another_history(&self, term: u64, last_term: u64, crash: bool) -> PlayResult {
-        let base = self.base();
-        let lost: Vec<_> = (0..6).map(|_| self.entry(term)).collect();
-        self.must_match(term, base, &lost, base.index)?;
+/// A leader has other entries in the place of the subject's last ones. It commits its own, and
+/// sends them as a snapshot that ends in `last_term`. No entry of the subject may stay after that.
+fn snapshot_of_another_history(
+    puppets: &Puppets,
+    term: u64,
+    last_term: u64,
+    crash: bool,
+) -> PlayResult {
+    let base = puppets.base();
+    let lost: Vec<_> = (0..6).map(|_| puppets.entry(term)).collect();
+    puppets.must_match(term, base, &lost, base.index)?;
 
-        let end = EntryId { index: base.index + 4, term: last_term };
-        self.install_up_to(term + 1, end)?;
-        self.must_not_be_below(term + 1);
-        self.must_apply_snapshot(end.index);
-        let old = EntryId { index: base.index + 6, term };
-        let why = "it has acknowledged a snapshot that conflicts with its log";
-        self.restart_if(crash);
-        let breach = if crash { Breach::OTHER_HISTORY_SAVED } else { Breach::OTHER_HISTORY_KEPT };
-        self.must_differ(term + 2, old, &[], (breach, why))?;
-        let older = EntryId { term: last_term - 1, ..old };
-        if self.ask_vote(term + 3, self.peer(2), older).is_some_and(|answer| answer.yes) {
-            self.fail(
-                Breach::SNAPSHOT_TERM,
-                format!("server {} to vote only for a log that reaches {end}", self.subject),
-                format!("it has a snapshot up to there, and voted for a log that ends at {older}"),
-            );
-        }
-        self.must_continue(term + 4, end)
+    let end = EntryId { index: base.index + 4, term: last_term };
+    puppets.install_up_to(term + 1, end)?;
+    puppets.must_not_be_below(term + 1);
+    puppets.must_apply_snapshot(end.index);
+    let old = EntryId { index: base.index + 6, term };
+    let why = "it has acknowledged a snapshot that conflicts with its log";
+    puppets.restart_if(crash);
+    let breach = if crash { Breach::OTHER_HISTORY_SAVED } else { Breach::OTHER_HISTORY_KEPT };
+    puppets.must_differ(term + 2, old, &[], (breach, why))?;
+    let older = EntryId { term: last_term - 1, ..old };
+    if puppets.ask_vote(term + 3, puppets.peer(2), older).is_some_and(|answer| answer.yes) {
+        puppets.fail(
+            Breach::SNAPSHOT_TERM,
+            format!("server {} to vote only for a log that reaches {end}", puppets.subject),
+            format!("it has a snapshot up to there, and voted for a log that ends at {older}"),
+        );
     }
+    must_continue(puppets, term + 4, end)
+}
 
-    /// A message begins inside the subject's snapshot, and conflicts with the entry after it. The
-    /// subject may ignore this message. But it must not take its own entry for the committed one.
-    fn conflict_after_snapshot(&self, term: u64) -> PlayResult {
-        let base = self.base();
-        let end = EntryId { index: base.index + 1, term };
-        self.install_up_to(term, end)?;
-        self.must_match(term, end, &[self.entry(term)], end.index)?;
-        self.must_apply(end.index);
+/// A message begins inside the subject's snapshot, and conflicts with the entry after it. The
+/// subject may ignore this message. But it must not take its own entry for the committed one.
+fn conflict_after_snapshot(puppets: &Puppets, term: u64) -> PlayResult {
+    let base = puppets.base();
+    let end = EntryId { index: base.index + 1, term };
+    puppets.install_up_to(term, end)?;
+    puppets.must_match(term, end, &[puppets.entry(term)], end.index)?;
+    puppets.must_apply(end.index);
 
-        let entries = [self.committed_entry(end), self.committed_entry(next(end, term + 1))];
-        self.suspect("A2");
-        self.append(term + 1, base, &entries, end.index + 1)?;
-        self.sleep_ms(30);
-        self.must_continue(term + 1, end)
+    let entries = [puppets.committed_entry(end), puppets.committed_entry(next(end, term + 1))];
+    puppets.suspect("A2");
+    puppets.append(term + 1, base, &entries, end.index + 1)?;
+    puppets.sleep_ms(30);
+    must_continue(puppets, term + 1, end)
+}
+
+/// The subject must accept and apply a committed entry after `last`.
+fn must_continue(puppets: &Puppets, term: u64, last: EntryId) -> PlayResult {
+    let next = next(last, term);
+    puppets.must_match(term, last, &[puppets.committed_entry(next)], next.index)?;
+    puppets.must_apply(next.index);
+    Ok(())
+}
+
+fn play_partial_snapshot(puppets: &Puppets, term: u64, crash: bool) -> PlayResult {
+    // One play begins right after a snapshot of the service, so that it makes none meanwhile.
+    while crash && puppets.base().index % 10 != 9 {
+        must_continue(puppets, term, puppets.base())?;
     }
+    // The subject acknowledges eight entries, and knows that two of them are committed.
+    let base = puppets.base();
+    let at = |steps| EntryId { index: base.index + steps, term };
+    let entries: Vec<_> = (1..=8).map(|steps| puppets.committed_entry(at(steps))).collect();
+    puppets.must_match(term, base, &entries, base.index + 2)?;
+    puppets.must_apply(base.index + 2);
+    puppets.must_match(term, at(6), &[], base.index + 2)?;
 
-    /// The puppet leader of `term` applies all entries up to `last`, and sends its snapshot.
-    fn install_up_to(&self, term: u64, last: EntryId) -> PlayResult {
-        self.committed_entry(last);
-        self.install(term, last, &self.applied().snapshot(last.index))
-    }
+    // A snapshot of the first four entries arrives. So two more are committed, and four stay in
+    // the log.
+    puppets.install_up_to(term, at(4))?;
+    // A server that has these entries may wait for their commit index (Figure 13, step 6).
+    puppets.must_match(term, at(6), &[], base.index + 4)?;
+    puppets.must_apply_snapshot(base.index + 4);
+    puppets.restart_if(crash);
+    puppets.must_match(term, at(6), &[], base.index + 4)?;
 
-    /// The subject must accept and apply a committed entry after `last`.
-    fn must_continue(&self, term: u64, last: EntryId) -> PlayResult {
-        let next = next(last, term);
-        self.must_match(term, last, &[self.committed_entry(next)], next.index)?;
-        self.must_apply(next.index);
-        Ok(())
-    }
+    // An older snapshot arrives, and changes nothing.
+    puppets.install_up_to(term, at(3))?;
+    puppets.must_match(term, at(6), &[], base.index + 5)?;
+    puppets.must_apply(base.index + 5);
+    puppets.install_up_to(term, at(4))?;
+    puppets.restart_if(crash);
+    puppets.must_match(term, at(6), &[], base.index + 6)?;
+    puppets.must_apply(base.index + 6);
 
-    /// The puppet leader applies all entries up to `id`. Returns the last one. Its command depends
-    /// only on the index, so a play can be repeated.
-    fn committed_entry(&self, id: EntryId) -> PlayedEntry {
-        let leader = ServerLife { server: self.peer(1), life: 1 }; // The leader never crashes here.
-        let at = |index| command(format!("entry {index}"));
-        for index in self.applied().last_applied(leader.server) + 1..=id.index {
-            self.check(self.applied().record(leader, index, at(index).to_vec()));
-        }
-        (id.term, at(id.index))
-    }
+    puppets.must_match(term, at(8), &[], base.index + 8)?;
+    puppets.must_apply(base.index + 8);
 
-    fn partial_snapshot(&self, term: u64, crash: bool) -> PlayResult {
-        // One play begins right after a snapshot of the service, so that it makes none meanwhile.
-        while crash && self.base().index % 10 != 9 {
-            self.must_continue(term, self.base())?;
-        }
-        // The subject acknowledges eight entries, and knows that two of them are committed.
-        let base = self.base();
-        let at = |steps| EntryId { index: base.index + steps, term };
-        let entries: Vec<_> = (1..=8).map(|steps| self.committed_entry(at(steps))).collect();
-        self.must_match(term, base, &entries, base.index + 2)?;
-        self.must_apply(base.index + 2);
-        self.must_match(term, at(6), &[], base.index + 2)?;
-
-        // A snapshot of the first four entries arrives. So two more are committed, and four stay in
-        // the log.
-        self.install_up_to(term, at(4))?;
-        // A server that has these entries may wait for their commit index (Figure 13, step 6).
-        self.must_match(term, at(6), &[], base.index + 4)?;
-        self.must_apply_snapshot(base.index + 4);
-        self.restart_if(crash);
-        self.must_match(term, at(6), &[], base.index + 4)?;
-
-        // An older snapshot arrives, and changes nothing.
-        self.install_up_to(term, at(3))?;
-        self.must_match(term, at(6), &[], base.index + 5)?;
-        self.must_apply(base.index + 5);
-        self.install_up_to(term, at(4))?;
-        self.restart_if(crash);
-        self.must_match(term, at(6), &[], base.index + 6)?;
-        self.must_apply(base.index + 6);
-
-        self.must_match(term, at(8), &[], base.index + 8)?;
-        self.must_apply(base.index + 8);
-
-        // This snapshot is newer than the last one, but older than the applied entries. It changes
-        // nothing either.
-        self.install_up_to(term, at(5))?;
-        self.sleep_ms(20);
-        self.must_match(term, at(8), &[], base.index + 8)
-    }
+    // This snapshot is newer than the last one, but older than the applied entries. It changes
+    // nothing either.
+    puppets.install_up_to(term, at(5))?;
+    puppets.sleep_ms(20);
+    puppets.must_match(term, at(8), &[], base.index + 8)
 }

@@ -25,7 +25,7 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
     let over = Flag::default();
     let ask = |_| {
         let (puppets, played, over) = (puppets.clone(), played.clone(), over.clone());
-        thread::spawn(move || puppets.ask_while_standing(other, &played, &over))
+        thread::spawn(move || ask_while_standing(&puppets, other, &played, &over))
     };
     let asking: Vec<_> = (0..ASKING).map(ask).collect();
     for _ in 0..CANDIDACIES {
@@ -159,19 +159,17 @@ pub(crate) fn stalled_threads(lab: &Lab) {
     cluster.agree(SERVERS);
 }
 
-impl Puppets {
-    /// Asks the subject to vote for `other` in its current term, again and again until `over` is
-    /// set. The test began all terms up to `played`, and the subject began the later ones.
-    fn ask_while_standing(&self, other: usize, played: &AtomicU64, over: &Flag) {
-        let mut last = 0;
-        while !over.is_set() {
-            self.sleep_ms(1);
-            let Some(state) = self.state(self.subject) else { continue };
-            if state.term <= last.max(played.load(Ordering::Relaxed)) {
-                continue;
-            }
-            last = state.term;
-            self.must_not_vote_again(last, other, "it stood for election itself");
+/// Asks the subject to vote for `other` in its current term, again and again until `over` is
+/// set. The test began all terms up to `played`, and the subject began the later ones.
+fn ask_while_standing(puppets: &Puppets, other: usize, played: &AtomicU64, over: &Flag) {
+    let mut last = 0;
+    while !over.is_set() {
+        puppets.sleep_ms(1);
+        let Some(state) = puppets.state(puppets.subject) else { continue };
+        if state.term <= last.max(played.load(Ordering::Relaxed)) {
+            continue;
         }
+        last = state.term;
+        puppets.must_not_vote_again(last, other, "it stood for election itself");
     }
 }

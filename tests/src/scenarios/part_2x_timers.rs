@@ -9,9 +9,7 @@ use super::*;
 const WAITS: usize = 10;
 /// If the waits differ by less than this part of the longest one, they are not random.
 const SPREAD_PART: u32 = 20;
-/// A server may take this many times as long as its longest wait while others send messages to it.
-const PATIENCE: u32 = 8;
-/// The pause between these messages.
+/// The pause between two messages of the test.
 const PAUSE_MS: u64 = 20;
 
 /// Goal: a server without messages waits for a different time before each election. It waits again
@@ -116,56 +114,5 @@ fn follow(puppets: &Puppets, limit: Duration, missing: u64) {
             ),
         }
         puppets.sleep_ms(PAUSE_MS);
-    }
-}
-
-impl Puppets {
-    /// The time that the subject waits before each of its next `count` elections. Returns fewer if
-    /// the subject stands less often, because it uses pre-votes.
-    fn waits(&self, count: usize) -> Vec<Duration> {
-        let mut waits = Vec::new();
-        let mut last = self.wiretap.last_candidacy(self.subject).unwrap_or_default();
-        let mut since = None;
-        while waits.len() < count {
-            let Some(term) = self.next_candidacy(last) else { break };
-            let now = Instant::now();
-            waits.extend(since.map(|since| now - since));
-            (last, since) = (term, Some(now));
-        }
-        waits
-    }
-
-    /// The maximum time before the subject stands for election, with a wide margin.
-    pub(super) fn patience(&self) -> Option<Duration> {
-        Some(*self.waits(3).iter().max()? * PATIENCE)
-    }
-
-    /// The subject hears from a leader once. Then `speak` sends it `others`, and gets the leader's
-    /// term. The subject must stand for election within `limit`, which is its
-    /// [`Puppets::patience`].
-    pub(super) fn must_stand(&self, limit: Duration, others: &str, speak: impl Fn(u64)) {
-        self.play(|term| {
-            let base = self.base();
-            self.must_match(term, base, &[], base.index)?;
-            let (begin, heard) = (Instant::now(), seconds(labrt_host::now()));
-            while self.wiretap.last_candidacy(self.subject).is_none_or(|stood| stood <= term) {
-                if limit < begin.elapsed() {
-                    self.fail_after(
-                        limit,
-                        Breach::ELECTION_TIMER_RESTARTED,
-                        format!(
-                            "server {} to start an election in under {}: it last heard from its leader \
-                             at {heard}",
-                            self.subject,
-                            seconds(limit)
-                        ),
-                        format!("it started none; it only got {others}"),
-                    );
-                }
-                speak(term);
-                self.sleep_ms(PAUSE_MS);
-            }
-            Ok(())
-        });
     }
 }

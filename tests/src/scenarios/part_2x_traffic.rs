@@ -81,8 +81,7 @@ pub(crate) fn conflict_costs_little(lab: &Lab) {
     let what = format!(
         "bytes of RPCs for a follower that lacks {MISSING} entries, and has {OWN} of its own"
     );
-    cluster
-        .check(cluster.checkers().look_up(|it| it.check_repair(lonely, BYTES_MAX, bytes, &what)));
+    cluster.check_repair(lonely, BYTES_MAX, bytes, &what);
     cluster.agree(SERVERS);
 }
 

@@ -48,7 +48,7 @@ pub(crate) fn returns_at_once(lab: &Lab) {
             cluster.fail(
                 Breach::FOLLOWER_APPENDED,
                 "no command applied that every server refused".to_owned(),
-                format!("{} was applied at index {index}", crate::rules::shown(&applied)),
+                format!("{} was applied at index {index}", lab_harness::rules::shown(&applied)),
             );
         }
     }

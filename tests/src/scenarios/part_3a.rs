@@ -2,22 +2,6 @@
 
 use super::*;
 
-impl KvSetup {
-    /// Like [`KvSetup::BASIC`], with three servers.
-    pub(super) const THREE: Self = Self { servers: 3, ..Self::BASIC };
-
-    /// Runs the classic `GenericTest`: three times five seconds of operations. Every append must be
-    /// in the value once and in order, and the saved state must stay small. Every test checks at
-    /// its end whether the history is linearizable.
-    pub(super) fn run(self, lab: &Lab) {
-        let cluster = lab.kv_cluster(self);
-        let mut main = cluster.client(&cluster.everyone());
-        for _ in 0..3 {
-            self.iterate(&cluster, &mut main);
-        }
-    }
-}
-
 /// The number of operations in the speed tests.
 const SPEED_OPERATIONS: u32 = 1000;
 

@@ -1,0 +1,99 @@
+//! Calls single Rafts.
+
+use labapi::{Started, State};
+use rand::RngExt;
+use rand::distr::Alphanumeric;
+
+use super::applied::Command;
+use super::rafts::Cluster;
+use crate::messages::EntryId;
+use crate::rules::{Breach, Deed, Sighting, shown};
+
+impl Cluster {
+    /// Calls `state` of `server`; `None` if the server is down.
+    pub fn state(&self, server: usize) -> Option<State> {
+        self.ask_state(server, |raft| raft.state())
+    }
+
+    /// Gives `command` to `server`. `None` if it is down or says that it does not lead.
+    pub fn start(&self, server: usize, command: &Command) -> Option<Started> {
+        let (bytes, life) = (command.to_vec(), self.life(server)?);
+        self.checkers().judge(server, |known| known.starting(server, command));
+        let asked = self.checkers().ask(server);
+        let answer = life.ask("start", move |raft| raft.start(bytes))?;
+        let Ok(started) = answer else {
+            self.checkers().judge(server, |known| known.start_refused(server, command));
+            return None;
+        };
+        self.referee().tell(|story| story.started(server, started));
+        let Started { index, term } = started;
+        self.state_returned(asked, State { term, is_leader: true });
+        let place = EntryId { index, term };
+        self.checkers().judge(server, |known| known.check_place(server, place, command));
+        Some(started)
+    }
+
+    pub fn start_many(&self, server: usize, count: u64) {
+        for _ in 0..count {
+            self.start(server, &self.random_command());
+        }
+    }
+
+    /// Gives a random command to every server, and returns the servers that accepted.
+    pub fn start_everywhere(&self) -> Vec<usize> {
+        let accepts = |server: &usize| self.start(*server, &self.random_command()).is_some();
+        self.all().filter(accepts).collect()
+    }
+
+    /// Gives `command` to the leader `server`, which must put it at one of `indexes`.
+    pub fn start_at(&self, server: usize, command: &Command, indexes: &[u64]) {
+        let Some(started) = self.start(server, command) else {
+            self.fail(
+                Breach::LEADER_REFUSED,
+                format!("leader {server} to accept command {}", shown(command)),
+                "its `start` said that it does not lead",
+            );
+        };
+        if !indexes.contains(&started.index) {
+            self.fail_by(
+                Deed::Now(server),
+                Breach::WRONG_INDEX,
+                format!("leader {server} to put {} at one of {indexes:?}", shown(command)),
+                format!("its `start` said index {}", started.index),
+            );
+        }
+    }
+
+    /// Tells the Raft of `server` that the service has a snapshot up to `index`.
+    pub fn snapshot(&self, server: usize, index: u64) {
+        let data = self.applied().snapshot(index);
+        if let Some(life) = self.life(server) {
+            self.referee().tell(|story| story.snapshot_called(server, index));
+            self.checkers().snapshot_made(server, index, &data);
+            life.ask("snapshot", move |raft| raft.snapshot(index, data));
+        }
+    }
+
+    /// A command that no other is likely to be. It is short: logs are saved with every entry, so each
+    /// byte of one is compared thousands of times.
+    pub fn random_command(&self) -> Command {
+        command(format!("{:x}", self.random(0..1_u64 << 48)))
+    }
+
+    /// The last known role and term of `server` in its current life. They come from its messages.
+    pub(crate) fn sighting(&self, server: usize) -> Sighting {
+        self.checkers().look_up(|known| known.sighting(server))
+    }
+
+    /// A random command of this length.
+    pub fn random_text(&self, bytes: usize) -> Command {
+        self.with_random(|random| {
+            let text: Vec<u8> = random.sample_iter(Alphanumeric).take(bytes).collect();
+            text.into()
+        })
+    }
+}
+
+pub fn command(content: impl ToString) -> Command {
+    content.to_string().into_bytes().into()
+}

@@ -1,0 +1,125 @@
+//! What a server with scripted peers must do with votes, terms and its election timer.
+
+use labrt::time::{Duration, Instant};
+
+use super::puppets::{Overtaken, PlayResult, Puppets};
+use crate::messages::EntryId;
+use crate::rules::{Breach, seconds};
+
+/// A server may take this many times as long as its longest wait while others send messages to it.
+const PATIENCE: u32 = 8;
+/// The pause between these messages.
+const PAUSE_MS: u64 = 20;
+
+impl Puppets {
+    /// The subject is in a much lower term, and the log is good enough, so it must grant its vote.
+    /// If it stood for election itself meanwhile, its term is still lower. But it may take some time:
+    /// a server that has heard from a leader may ignore candidates and their terms until an election
+    /// timeout has passed (paper, section 6).
+    pub fn must_grant(&self, term: u64, candidate: usize, last: EntryId) -> PlayResult {
+        // This is five seconds in total. No election timeout may be longer (E9).
+        const QUESTIONS: u32 = 250;
+        let mut answer = self.ask_vote(term, candidate, last).ok_or(Overtaken)?;
+        for _ in 1..QUESTIONS {
+            if answer.yes || term <= answer.term {
+                break;
+            }
+            self.sleep_ms(PAUSE_MS);
+            answer = self.ask_vote(term, candidate, last).ok_or(Overtaken)?;
+        }
+        if term < answer.term {
+            return Err(Overtaken);
+        }
+        if !answer.yes {
+            self.fail(
+                Breach::VOTE_WITHHELD,
+                format!("server {} to vote for the first candidate of term {term}", self.subject),
+                format!("it refused server {candidate}, whose log is up to date"),
+            );
+        }
+        Ok(())
+    }
+
+    /// The subject has voted in `term`, so `candidate` may not get its vote now. `first` describes
+    /// the first vote.
+    pub fn must_not_vote_again(&self, term: u64, candidate: usize, first: &str) {
+        let answer = self.ask_vote(term, candidate, EntryId::BEST);
+        if answer.is_some_and(|answer| answer.yes) {
+            self.fail(
+                Breach::TWO_VOTES,
+                format!("one vote of server {} in term {term}: {first}", self.subject),
+                format!("it voted for server {candidate} too"),
+            );
+        }
+    }
+
+    /// The subject was in `term`, so it may not return to an earlier one.
+    pub fn must_not_be_below(&self, term: u64) {
+        // The answer to an old request has the current term. `state` may return a copy that is
+        // updated later.
+        let answer = self.ask_vote(1, self.peer(1), EntryId::default());
+        if let Some(answer) = answer.filter(|answer| answer.term < term) {
+            self.fail(
+                Breach::TERM_FELL,
+                format!("server {} in term {term} or a later one", self.subject),
+                format!("it answered with term {}", answer.term),
+            );
+        }
+    }
+
+    /// Waits until the subject stands for election in a term after `term`, and returns that term.
+    /// `None` if it does not, because it uses pre-votes.
+    pub fn next_candidacy(&self, term: u64) -> Option<u64> {
+        let stood = || self.wiretap.last_candidacy(self.subject).filter(|later| term < *later);
+        self.wait_for(Duration::from_secs(5), 1, stood)
+    }
+
+    /// The time that the subject waits before each of its next `count` elections. Returns fewer if
+    /// the subject stands less often, because it uses pre-votes.
+    pub fn waits(&self, count: usize) -> Vec<Duration> {
+        let mut waits = Vec::new();
+        let mut last = self.wiretap.last_candidacy(self.subject).unwrap_or_default();
+        let mut since = None;
+        while waits.len() < count {
+            let Some(term) = self.next_candidacy(last) else { break };
+            let now = Instant::now();
+            waits.extend(since.map(|since| now - since));
+            (last, since) = (term, Some(now));
+        }
+        waits
+    }
+
+    /// The maximum time before the subject stands for election, with a wide margin.
+    pub fn patience(&self) -> Option<Duration> {
+        Some(*self.waits(3).iter().max()? * PATIENCE)
+    }
+
+    /// The subject hears from a leader once. Then `speak` sends it `others`, and gets the leader's
+    /// term. The subject must stand for election within `limit`, which is its
+    /// [`Puppets::patience`].
+    pub fn must_stand(&self, limit: Duration, others: &str, speak: impl Fn(u64)) {
+        self.play(|term| {
+            let base = self.base();
+            self.must_match(term, base, &[], base.index)?;
+            let (begin, heard) = (Instant::now(), seconds(labrt_host::now()));
+            while self.wiretap.last_candidacy(self.subject).is_none_or(|stood| stood <= term) {
+                if limit < begin.elapsed() {
+                    self.fail_after(
+                        limit,
+                        Breach::ELECTION_TIMER_RESTARTED,
+                        format!(
+                            "server {} to start an election in under {}: it last heard from its leader \
+                             at {heard}",
+                            self.subject,
+                            seconds(limit)
+                        ),
+                        format!("it started none; it only got {others}"),
+                    );
+                }
+                speak(term);
+                self.sleep_ms(PAUSE_MS);
+            }
+            Ok(())
+        });
+    }
+}

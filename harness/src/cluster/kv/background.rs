@@ -1,0 +1,69 @@
+//! An operation in the background of the scenario.
+
+use std::time::Duration;
+
+use labrt::channel::{Receiver, unbounded};
+use labrt::thread;
+use labrt_host::now;
+
+use super::client::Client;
+use super::cluster::KvCluster;
+use crate::rules::{Breach, Deed, seconds};
+
+pub struct Background {
+    done: Receiver<Duration>,
+    pub client: usize,
+    what: String,
+    cluster: KvCluster,
+}
+
+impl Background {
+    /// Starts `operation`. Messages call it `what`.
+    pub fn start(
+        mut client: Client,
+        what: &'static str,
+        operation: impl FnOnce(&mut Client) + Send + 'static,
+    ) -> Self {
+        let (sender, done) = unbounded();
+        let (number, cluster) = (client.number, client.cluster.clone());
+        thread::spawn(move || {
+            operation(&mut client);
+            let _ = sender.send(now());
+        });
+        Self { done, client: number, what: format!("{what} of client {number}"), cluster }
+    }
+
+    pub fn is_done(&self) -> bool {
+        !self.done.is_empty()
+    }
+
+    /// The operation must still wait after `patience`; `why` gives the reason.
+    pub fn check_waits(&self, patience: Duration, why: &str) {
+        if let Ok(at) = self.done.recv_timeout(patience) {
+            self.cluster.fail_by(
+                Deed::Answer { client: self.client, until: at },
+                Breach::MINORITY_SERVES,
+                format!("{} to wait: {why}", self.what),
+                format!("it was done by {}", seconds(at)),
+            );
+        }
+    }
+
+    /// The operation must end within `limit`.
+    pub fn check_ends(&self, limit: Duration) {
+        let why = "it still waits, although it reaches a majority";
+        self.check_ends_or(limit, Breach::OPERATION_HANGS, why);
+    }
+
+    /// The same for an operation whose wait shows another breach; `why` gives the reason.
+    pub fn check_ends_or(&self, limit: Duration, breach: Breach, why: &str) {
+        if self.done.recv_timeout(limit).is_err() {
+            self.cluster.fail_after(
+                limit,
+                breach,
+                format!("{} to end in under {}", self.what, seconds(limit)),
+                why,
+            );
+        }
+    }
+}

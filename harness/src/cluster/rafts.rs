@@ -1,0 +1,232 @@
+//! Makes a cluster of Rafts, each with a service of the harness, and controls it.
+
+use std::sync::Arc;
+
+use lab_picture::Standing;
+use labapi::{ApplyMsg, Raft};
+use labrpc_host::Delay;
+use labrt::channel::{Receiver, bounded};
+use labrt::time::Duration;
+
+use super::applied::AppliedLog;
+use super::net::{ClusterOf, Net};
+use super::referee::Referee;
+use super::submission::Submission;
+use crate::rules::{Breach, Check, Observations, ServerLife, SnapshotSource, Violation};
+
+/// The delay of a message under the virtual clock. Without it, a command would be committed at the
+/// moment when a client gives it, and time would stand still while a client never waits.
+const LATENCY_MIN: Duration = Duration::from_micros(100);
+const LATENCY_MAX: Duration = Duration::from_millis(2);
+
+pub type Cluster = ClusterOf<dyn Raft, Rafts>;
+
+pub struct Rafts {
+    submission: Submission,
+    /// The interval of the service's snapshots. `None`: it makes none, and ignores those that are
+    /// delivered.
+    snapshots: Option<Interval>,
+    applied: AppliedLog,
+}
+
+impl Cluster {
+    /// Makes a cluster, starts all servers and connects them. Long delays are on: a call to a
+    /// server that cannot be reached fails after up to 7 s.
+    pub(super) fn new(
+        submission: Submission,
+        referee: Arc<Referee>,
+        servers: usize,
+        net: Net,
+        snapshots: Option<Interval>,
+    ) -> Self {
+        let rafts = Rafts { submission, snapshots, applied: AppliedLog::new(servers) };
+        let latency = Delay::uniform(LATENCY_MIN, LATENCY_MAX);
+        let cluster = Self::of(rafts, servers, net, latency, SnapshotSource::Battery, referee);
+        cluster.network().set_long_delays(true);
+        cluster.all().for_each(|server| cluster.start_server(server));
+        cluster.all().for_each(|server| cluster.connect(server));
+        cluster
+    }
+
+    /// The server that is `steps` after `server`, in a circle.
+    pub fn after(&self, server: usize, steps: usize) -> usize {
+        (server + steps) % self.len()
+    }
+
+    /// The servers that follow `server`, in a circle.
+    pub fn next_servers<const COUNT: usize>(&self, server: usize) -> [usize; COUNT] {
+        std::array::from_fn(|place| self.after(server, place + 1))
+    }
+
+    pub fn applied(&self) -> &AppliedLog {
+        &self.shared.kind.applied
+    }
+
+    /// Starts `server` with the state that it last saved, without connecting it. If it still runs,
+    /// it crashes first.
+    pub fn start_server(&self, server: usize) {
+        self.begin_life(server, |who, saved| {
+            self.check(self.applied().begin_life(who, &saved.snapshot()));
+            let cluster = self.clone();
+            move |peers, persister| {
+                let (apply, deliveries) = bounded(0);
+                let make_raft = cluster.shared.kind.submission.make_raft;
+                let raft = make_raft(peers, server, persister, apply);
+                let services = raft.services();
+                let applier = Applier { cluster, who, raft: raft.clone(), has_delivered: false };
+                (raft, services, Box::new(move || applier.run(&deliveries)))
+            }
+        });
+    }
+
+    pub fn restart(&self, server: usize) {
+        self.start_server(server);
+        self.connect(server);
+    }
+
+    /// Connects `server` with all connected servers, in both directions.
+    pub fn connect(&self, server: usize) {
+        self.referee().update(server, |status| status.standing = Standing::Connected);
+        self.link(&[server], &self.connected(), true);
+    }
+
+    /// Disconnects `server` from all servers, in both directions.
+    pub fn disconnect(&self, server: usize) {
+        self.link(&[server], &self.everyone(), false);
+        self.referee().update(server, |status| {
+            if status.standing == Standing::Connected {
+                status.standing = Standing::CutOff;
+            }
+        });
+    }
+
+    pub fn connected(&self) -> Vec<usize> {
+        self.all().filter(|server| self.is_connected(*server)).collect()
+    }
+
+    pub fn is_connected(&self, server: usize) -> bool {
+        self.referee().note(|notes| notes.servers[server].standing == Standing::Connected)
+    }
+
+    pub fn kill_all(&self) {
+        self.end_with(|raft| raft.kill());
+    }
+
+    /// The leader may use `most` bytes to repair the log of `follower`, and has used `bytes`. `what`
+    /// names them.
+    pub fn check_repair(&self, follower: usize, most: u64, bytes: u64, what: &str) {
+        self.check(self.checkers().look_up(|it| it.check_repair(follower, most, bytes, what)));
+    }
+
+    /// With snapshots, the saved Raft state must stay small.
+    pub fn check_saved_state_bytes(&self) {
+        const BYTES_MAX: usize = 2000;
+        let expected = format!("a saved log of less than {BYTES_MAX} bytes, with snapshots");
+        self.check_raft_state_bytes(BYTES_MAX - 1, Breach::LOG_TOO_LARGE, &expected);
+    }
+
+    pub fn crash_and_restart_all(&self) {
+        self.all().for_each(|server| self.crash(server));
+        self.all().for_each(|server| self.restart(server));
+    }
+}
+
+/// The snapshots of a service. It makes them in its loop, and does not receive from the apply
+/// channel meanwhile (rule N9).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Interval {
+    /// The number of entries between two snapshots. 10 means at the indexes 9, 19, 29 and so on.
+    pub entries: u64,
+    /// The only server whose service makes snapshots; `None`: all do.
+    pub only: Option<usize>,
+}
+
+struct Applier {
+    cluster: Cluster,
+    who: ServerLife,
+    raft: Arc<dyn Raft>,
+    /// Whether the Raft has delivered anything in this life.
+    has_delivered: bool,
+}
+
+impl Applier {
+    /// Receives until the Raft closes the channel.
+    fn run(mut self, deliveries: &Receiver<ApplyMsg>) {
+        while let Ok(message) = deliveries.recv() {
+            self.cluster.check(self.apply(message));
+            self.has_delivered = true;
+        }
+    }
+
+    /// A lower commit index from a leader, if it explains why the Raft delivers `index` again.
+    fn lower_commit(&self, index: u64) -> Option<u64> {
+        let last = self.cluster.applied().last_applied_in(self.who)?;
+        let of =
+            |known: &Observations| known.servers[self.who.server].commit.moved_back(last, index);
+        self.cluster.checkers().look_up(of)
+    }
+
+    fn out_of_order(&self, index: u64) -> Breach {
+        let last = self.cluster.applied().last_applied_in(self.who).unwrap_or_default();
+        let after_snapshot = index == self.cluster.sighting(self.who.server).snapshot + 1;
+        let before = index.saturating_sub(1);
+        let was_sent =
+            |known: &Observations| known.servers[self.who.server].snapshots_sent.contains(&before);
+        if last + 1 < index && after_snapshot {
+            Breach::SNAPSHOT_NOT_DELIVERED
+        } else if 1 < self.who.life && !self.has_delivered {
+            Breach::OUT_OF_ORDER_AFTER_RESTART
+        } else if index < last && self.cluster.checkers().look_up(was_sent) {
+            Breach::APPLIED_SET_BACK
+        } else if index < last {
+            Breach::DELIVERED_AGAIN
+        } else {
+            Breach::OUT_OF_ORDER
+        }
+    }
+
+    fn apply(&self, message: ApplyMsg) -> Check {
+        let Self { cluster, who, .. } = self;
+        let (server, snapshots) = (who.server, cluster.shared.kind.snapshots);
+        match message {
+            ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
+            ApplyMsg::Snapshot { index, data, .. } => {
+                cluster.referee().update(server, |status| status.applied = Some(index));
+                cluster.referee().tell(|story| story.applied_snapshot(server, index));
+                cluster.applied().install(*who, index, &data)?;
+                cluster.checkers().judge(server, |known| known.applied_snapshot(*who, index));
+            }
+            ApplyMsg::Command { index, command } => {
+                cluster.referee().update(server, |status| status.applied = Some(index));
+                cluster.referee().tell(|story| story.applied(server, index, &command));
+                cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
+                let recorded = cluster.applied().record(*who, index, command);
+                recorded.map_err(|violation| {
+                    match (violation.breach, self.lower_commit(index)) {
+                        (Breach::OUT_OF_ORDER, Some(commit)) => {
+                            let why =
+                                format!("; a leader's message had the lower commit index {commit}");
+                            let seen = violation.seen + &why;
+                            Violation { breach: Breach::COMMIT_WENT_BACK, seen, ..violation }
+                        }
+                        (Breach::OUT_OF_ORDER, None) => {
+                            Violation { breach: self.out_of_order(index), ..violation }
+                        }
+                        _ => violation,
+                    }
+                })?;
+                let is_due = |snapshots: &Interval| {
+                    (index + 1).is_multiple_of(snapshots.entries)
+                        && snapshots.only.is_none_or(|only| only == server)
+                };
+                if snapshots.as_ref().is_some_and(is_due) {
+                    let snapshot = cluster.applied().snapshot(index);
+                    cluster.referee().tell(|story| story.snapshot_made(server, index));
+                    cluster.checkers().snapshot_made(server, index, &snapshot);
+                    self.raft.snapshot(index, snapshot);
+                }
+            }
+        }
+        Ok(())
+    }
+}

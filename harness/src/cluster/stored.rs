@@ -1,0 +1,126 @@
+//! Checks of what clients of a key/value service were told, and of the size of its saved state.
+
+use labapi::Persister;
+use labrt::thread;
+use labrt::time::Duration;
+use labrt_host::now;
+
+use crate::cluster::{Client, KvCluster};
+use crate::linearizability::{Budget, Conclusion, check};
+use crate::rules::k_service::{self, breach_of_wrong_value, excerpt, markers};
+use crate::rules::{Breach, Deed, seconds};
+
+/// The saved Raft state may be this many times as large as the size that causes a snapshot.
+const LOG_FACTOR_MAX: usize = 8;
+/// If a value is missing, it is read again after this time.
+const LATER: Duration = Duration::from_secs(1);
+
+impl Client {
+    pub fn check_value(&mut self, key: &str, expected: &str) {
+        let called = now();
+        let value = self.get(key);
+        if value == expected {
+            return;
+        }
+        let (until, has) = (now(), |wanted: &str| markers(&value).any(|it| it == wanted));
+        let breach = if k_service::check_applied_once(&value).is_err() {
+            Breach::APPLIED_TWICE
+        } else if let Some(missing) = markers(expected).find(|it| !has(it)) {
+            self.why_missing(key, missing)
+        } else {
+            thread::sleep(LATER);
+            breach_of_wrong_value(&value, &self.get(key), expected)
+        };
+        let parting = expected.bytes().zip(value.bytes()).take_while(|(one, other)| one == other);
+        let (number, at) = (self.number, parting.count());
+        let read = Deed::Answer { client: number, until };
+        let (called, until) = (seconds(called), seconds(until));
+        self.cluster.fail_by(
+            read,
+            breach,
+            format!("key `{key}` to hold {}", excerpt(expected, at)),
+            format!("client {number} read {} between {called} and {until}", excerpt(&value, at)),
+        );
+    }
+
+    /// The breach if the client missed this when it read `key`, to which it was appended.
+    fn why_missing(&mut self, key: &str, appended: &str) -> Breach {
+        thread::sleep(LATER);
+        if self.get(key).contains(appended) {
+            return Breach::STALE_READ;
+        }
+        let history = self.cluster.history();
+        let mut read = history.operations().iter().filter_map(|it| it.output.as_ref());
+        if read.any(|value| value.contains(appended)) {
+            Breach::APPEND_FORGOTTEN
+        } else if self.cluster.checkers().look_up(|known| known.was_committed(appended.as_bytes()))
+        {
+            Breach::APPEND_SKIPPED
+        } else {
+            Breach::APPEND_LOST
+        }
+    }
+
+    /// The `count` values that client `me` appended to `key` are in the `value` that this client has
+    /// read there, each once, and in their order.
+    pub fn check_appends(&mut self, key: &str, value: &str, me: u32, count: u32) {
+        let read = Deed::Answer { client: self.number, until: now() };
+        let check = k_service::check_appends(value, me, count, &mut |it| self.why_missing(key, it));
+        self.cluster.check(check.map_err(|violation| violation.by(read)));
+    }
+
+    /// The value that the client has just read has nothing twice.
+    pub fn check_applied_once(&self, value: &str) {
+        let read = Deed::Answer { client: self.number, until: now() };
+        self.cluster.check(k_service::check_applied_once(value).map_err(|it| it.by(read)));
+    }
+}
+
+impl KvCluster {
+    /// The answers must be possible for a single map that does one operation at a time.
+    ///
+    /// If the search runs out of its budget, the test is inconclusive. The classic battery counts
+    /// that as a pass.
+    pub fn check_linearizable(&self) {
+        let (broken, seen) = match check(self.history().operations(), Budget::default()).0 {
+            Conclusion::Linearizable => return,
+            Conclusion::NotLinearizable(evidence) => {
+                let seen = evidence.to_string();
+                self.referee().note(|notes| notes.evidence = Some(evidence));
+                (Breach::NOT_LINEARIZABLE, seen)
+            }
+            Conclusion::GaveUp(gave_up) => (Breach::NOT_DECIDED, gave_up),
+        };
+        let expected =
+            "operations that take effect one after the other, each between its call and its answer";
+        self.fail(broken, expected, seen);
+    }
+
+    pub(crate) fn check_none_hangs(&self) {
+        self.check(k_service::check_none_hangs(self.history().operations(), now()));
+    }
+
+    pub fn check_log_bytes(&self, snapshot_above: usize) {
+        let most = LOG_FACTOR_MAX * snapshot_above;
+        let expected =
+            format!("at most {most} bytes of log, with snapshots above {snapshot_above}");
+        self.check_raft_state_bytes(most, Breach::LOG_NOT_TRIMMED, &expected);
+    }
+
+    pub fn check_no_snapshot(&self) {
+        let expected = "no snapshot, since the servers were told to make none";
+        self.check_snapshots(0, Breach::UNWANTED_SNAPSHOT, expected);
+    }
+
+    pub fn check_snapshot_bytes(&self, most: usize, holding: &str) {
+        let expected = format!("a snapshot of at most {most} bytes, which holds {holding}");
+        self.check_snapshots(most, Breach::SNAPSHOT_TOO_LARGE, &expected);
+    }
+
+    fn check_snapshots(&self, bytes_max: usize, breach: Breach, expected: &str) {
+        let (bytes, server) = self.saved_bytes_max(Persister::snapshot_bytes);
+        if bytes_max < bytes {
+            self.fail(breach, expected, format!("server {server} has saved one of {bytes} bytes"));
+        }
+    }
+}

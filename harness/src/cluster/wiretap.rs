@@ -1,0 +1,128 @@
+//! Records the messages of a cluster, to check them or to send them again.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use labgob::Value;
+use labrpc::MethodName;
+use labrpc_host::{CallId, Event, Stage};
+use parking_lot::Mutex;
+
+use super::rafts::Cluster;
+use crate::messages::{EntryId, Kind, called, caller, is_plain, kind, request_term};
+
+/// A request between two servers, or the reply to one.
+#[derive(Clone, Debug)]
+pub struct RecordedMessage {
+    /// The RPC, its term, and whether the request has only fields of the paper.
+    pub kind: Kind,
+    pub term: Option<u64>,
+    pub is_plain: bool,
+    pub method: MethodName,
+    /// The number of the call. A request and its reply have the same one.
+    pub call: CallId,
+    /// The calling server, unless a client called, and the called one.
+    pub from: Option<usize>,
+    pub to: usize,
+    pub bytes: Vec<u8>,
+    pub at: Duration,
+    stage: Stage,
+}
+
+impl RecordedMessage {
+    pub fn value(&self) -> Value<'_> {
+        Value::new(&self.bytes)
+    }
+
+    pub fn number(&self, field: &str) -> Option<u64> {
+        self.value().field(field)?.as_u64()
+    }
+
+    /// The value of this field, if it is a boolean.
+    pub fn says(&self, field: &str) -> Option<bool> {
+        self.value().field(field)?.as_bool()
+    }
+
+    pub fn entries(&self) -> Vec<EntryId> {
+        let first = self.number("prev_log_index").unwrap_or_default() + 1;
+        let entries = self.value().field("entries").and_then(Value::elements);
+        let entries = (first..).zip(entries.into_iter().flatten());
+        let id = |(index, entry): (u64, Value<'_>)| {
+            Some(EntryId { index, term: entry.field("term")?.as_u64()? })
+        };
+        entries.filter_map(id).collect()
+    }
+}
+
+/// All messages of the paper's RPCs since it was made, in order.
+#[derive(Clone, Default)]
+pub struct Wiretap {
+    messages: Arc<Mutex<Vec<RecordedMessage>>>,
+    /// Sender, receiver and time of every request, also of RPCs that the paper does not have.
+    sent: Arc<Mutex<Vec<(usize, usize, Duration)>>>,
+}
+
+impl Wiretap {
+    pub fn on(cluster: &Cluster) -> Self {
+        let tap = Self::default();
+        let Self { messages, sent } = tap.clone();
+        cluster.watch(move |request| {
+            let servers = caller(request).zip(called(request));
+            sent.lock().extend(servers.map(|(from, to)| (from, to, labrt_host::now())));
+        });
+        cluster.network().tap(move |event: &Event<'_>| {
+            let (message, stage) = (&event.message, event.stage);
+            if matches!(stage, Stage::RequestSent | Stage::ReplySent | Stage::ReplyDelivered)
+                && let (Some(kind), Some(to)) = (kind(message), called(message))
+            {
+                messages.lock().push(RecordedMessage {
+                    kind,
+                    term: request_term(message),
+                    is_plain: is_plain(message.request_value()),
+                    method: message.method(),
+                    call: message.call(),
+                    from: caller(message),
+                    to,
+                    bytes: message.bytes().to_vec(),
+                    at: event.at,
+                    stage,
+                });
+            }
+        });
+        tap
+    }
+
+    pub fn all(
+        &self,
+        stage: Stage,
+        wanted: impl Fn(&RecordedMessage) -> bool,
+    ) -> Vec<RecordedMessage> {
+        let messages = self.messages.lock();
+        messages.iter().filter(|it| it.stage == stage && wanted(it)).cloned().collect()
+    }
+
+    pub fn requests(&self, wanted: impl Fn(&RecordedMessage) -> bool) -> Vec<RecordedMessage> {
+        self.all(Stage::RequestSent, wanted)
+    }
+
+    /// When `from` has sent requests after `begin`: to `to`, or to anybody. A follower sends some only
+    /// when it asks for votes.
+    pub fn sent_since(&self, begin: Duration, from: usize, to: Option<usize>) -> Vec<Duration> {
+        let is_to = |sent: usize| to.is_none_or(|to| to == sent);
+        let sent = self.sent.lock();
+        let sent = sent.iter().filter(|(by, to, at)| *by == from && is_to(*to) && begin < *at);
+        sent.map(|(.., at)| *at).collect()
+    }
+
+    /// The highest term in which `server` stood for election. A request with additional fields may
+    /// be a pre-vote, so it does not count.
+    pub fn last_candidacy(&self, server: usize) -> Option<u64> {
+        let messages = self.messages.lock();
+        let is_own = |it: &&RecordedMessage| {
+            it.stage == Stage::RequestSent
+                && (it.kind, it.from) == (Kind::RequestVote, Some(server))
+                && it.is_plain
+        };
+        messages.iter().filter(is_own).filter_map(|request| request.term).max()
+    }
+}

@@ -1,0 +1,30 @@
+//! The harness: everything that scenarios are written with.
+//!
+//! A scenario is a function that gets a [`cluster::Lab`], makes a cluster, disturbs it, and checks
+//! what it does. A [`Test`] gives it a name, and [`main`] runs a list of tests. `CONTRIBUTING.md`
+//! shows how to write one.
+//!
+//! * [`cluster`] starts, connects, crashes and calls servers. Start here.
+//! * [`rules`] has the rules, and the checkers that watch every cluster.
+//! * [`messages`] reads the messages of a submission without knowing their types.
+//! * [`linearizability`] judges the answers of a service.
+//!
+//! # Not in this crate
+//! Tests and points: they are in `tests/`. This crate does not know the types of a submission, and
+//! reads none of its state except through `labapi`.
+
+#![forbid(unsafe_code)]
+
+pub mod cluster;
+pub mod linearizability;
+pub mod messages;
+mod recorder;
+pub mod rules;
+mod run;
+mod test;
+
+pub use cluster::Submission;
+/// The result of a run.
+pub use lab_record::Outcome as Verdict;
+pub use run::{TestRun, main, run_test, run_with_picture};
+pub use test::Test;

@@ -1,0 +1,186 @@
+//! Rules K1 to K10: the service. The checks compare the answers of clients with what they wrote.
+//!
+//! Each test also checks at its end that its whole history is linearizable (`linearizability`).
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use super::breach::{Rule, breaches, r};
+use super::{Breach, Check, Violation, seconds};
+use crate::linearizability::Operation;
+
+#[rustfmt::skip]
+pub(super) const RULES: &[Rule] = &[
+    r("K1", "every operation goes through the log, even a read",
+        "a leader may have been replaced without knowing it: put reads into the log too, and \
+         answer after they are applied"),
+    r("K2", "a waiting handler gets the answer to its own operation, or learns that leadership is lost",
+        "wait for the request, not for the index, and check regularly whether the term is still \
+         the same"),
+    r("K3", "a repeated request is applied once",
+        "check the last request number of each client when you apply, and put these numbers into \
+         the snapshot"),
+    r("K4", "`start` may return the same index more than once",
+        "find a waiting handler by client and request number, because an index alone identifies \
+         nothing"),
+    r("K5", "only the apply loop changes the service's state",
+        "a handler submits and waits, and the apply loop sends it the answer"),
+    r("K6", "the duplicate table keeps one entry per client",
+        "a client has one request at a time, so remember only its last number"),
+    r("K7", "a client tries the other servers, and remembers the leader",
+        "after a refusal or no reply, ask the next server, with the same request number"),
+    r("K8", "the service takes a snapshot at the size limit, and restores it after a restart",
+        "check the size after each applied command, and take the snapshot for the index that was \
+         just applied"),
+    r("K9", "a reply leaves only after the operation was applied",
+        "`start` only puts the operation into a log, which may lose it"),
+    r("K10", "an operation takes a small fraction of a heartbeat interval",
+        "`start` wakes the thread that sends, and the answer leaves as soon as the operation is \
+         applied"),
+];
+
+breaches! {
+    WRONG_VALUE: Safety ["K1", "K3", "K2", "K5", "K8", "K9"],
+    STATE_DIFFERS: Safety ["K5", "K3", "K8", "K2"],
+    STALE_READ: Safety ["K1", "K9"],
+    APPEND_LOST: Safety ["K9", "K2", "K4"],
+    APPEND_SKIPPED: Safety ["K3", "K8", "K5", "K2"],
+    APPEND_FORGOTTEN: Safety ["K8", "K5", "K3", "N2", "N3"],
+    APPLIED_TWICE: Safety ["K3", "K7"],
+    APPENDS_REORDERED: Safety ["K3", "K9", "K4"],
+    MINORITY_SERVES: Safety ["K1", "K9", "C2"],
+    REUSED_INDEX_HANGS: Timing ["K4", "K2", "K7"],
+    OPERATION_HANGS: Timing ["K2", "K7", "C4", "R3"],
+    OPERATIONS_TOO_SLOW: Timing ["K10", "K7"],
+    LEADER_NOT_REMEMBERED: Timing ["K7"],
+    LOG_NOT_TRIMMED: Timing ["K8", "N10", "N1"],
+    UNWANTED_SNAPSHOT: Safety ["K8"],
+    SNAPSHOT_TOO_LARGE: Safety ["K6", "K8"],
+    ANSWERED_FOR_ANOTHER: Safety ["K4", "K2", "K9"],
+    NOT_LINEARIZABLE: Safety ["K1", "K3", "K2", "K4", "K5", "K8", "K9"],
+    NOT_DECIDED: Timing ["K1"],
+}
+
+/// Reads a key again, and returns the breach that explains why the value lacks this append.
+pub type WhyMissing<'a> = &'a mut dyn FnMut(&str) -> Breach;
+
+/// The text of write number `number` of client `me`.
+pub fn marker(me: u32, number: u32) -> String {
+    format!("x {me} {number} y")
+}
+
+/// The writes in a value, in order.
+pub fn markers(value: &str) -> impl Iterator<Item = &str> {
+    value.split_inclusive(" y").filter(|part| part.starts_with("x "))
+}
+
+/// Checks K3: a value has no write twice.
+pub fn check_applied_once(value: &str) -> Check {
+    let mut appended = BTreeSet::new();
+    let Some(repeated) = markers(value).find(|marker| !appended.insert(*marker)) else {
+        return Ok(());
+    };
+    let at = value.find(repeated).unwrap_or_default();
+    Err(Violation::new(
+        Breach::APPLIED_TWICE,
+        format!("`{repeated}` in the value once, since it was appended once"),
+        format!("it is there more than once: {}", excerpt(value, at)),
+    ))
+}
+
+/// Checks K1, K3 and K9: `value` has the `count` appends of client `me`, each once, and in their order.
+pub fn check_appends(value: &str, me: u32, count: u32, why: WhyMissing<'_>) -> Check {
+    let mut end_of_last = 0;
+    for number in 0..count {
+        let appended = marker(me, number);
+        if let Some(at) = value[end_of_last..].find(&appended) {
+            end_of_last += at + appended.len();
+            continue;
+        }
+        let Some(at) = value.find(&appended) else {
+            return Err(Violation::new(
+                why(&appended),
+                format!("`{appended}` in the value, to which it was appended"),
+                format!("it is missing in {}", excerpt(value, end_of_last)),
+            ));
+        };
+        check_applied_once(value)?;
+        return Err(Violation::new(
+            Breach::APPENDS_REORDERED,
+            format!("`{appended}` after what its client had appended before"),
+            format!("it comes before that: {}", excerpt(value, at)),
+        ));
+    }
+    // If there are more, some are there again.
+    let is_all = value.matches(&format!("x {me} ")).count() == count as usize;
+    if is_all { Ok(()) } else { check_applied_once(value) }
+}
+
+/// Checks K2 and K7 at the time `now`: no operation may take longer than any operation needs in a
+/// cluster that sometimes has a majority.
+pub fn check_none_hangs(operations: &[Operation], now: Duration) -> Check {
+    const HANGS: Duration = Duration::from_secs(20);
+    let waiting = operations.iter().filter(|it| it.returned.is_none() && it.call + HANGS < now);
+    let Some(Operation { client, call, input, .. }) = waiting.min_by_key(|it| it.call) else {
+        return Ok(());
+    };
+    let expected = format!("every operation to end in under {}", seconds(HANGS));
+    let seen = format!("client {client} has waited since {} for {input:?}", seconds(*call));
+    Err(Violation::new(Breach::OPERATION_HANGS, expected, seen).within(now - *call))
+}
+
+/// Checks K10: `count` operations in a row took the time `all`, and the messages of each between client
+/// and server took `travel`.
+pub fn check_speed(count: u32, all: Duration, travel: Duration) -> Check {
+    const EACH_MAX: Duration = Duration::from_micros(33_333);
+    let each = all / count;
+    if each <= EACH_MAX + travel {
+        return Ok(());
+    }
+    let expected = format!("at most {EACH_MAX:?} an operation, a third of a heartbeat interval");
+    let seen = format!("{count} operations took {each:?} each");
+    Err(Violation::new(Breach::OPERATIONS_TOO_SLOW, expected, seen).within(all))
+}
+
+/// The breach if a client has read `first` and `later` instead of `expected`.
+pub fn breach_of_wrong_value(first: &str, later: &str, expected: &str) -> Breach {
+    match later {
+        _ if later == expected => Breach::STALE_READ,
+        // The map itself is wrong, so it was not changed in the order of the log.
+        _ if later == first => Breach::STATE_DIFFERS,
+        _ => Breach::WRONG_VALUE,
+    }
+}
+
+/// A value for a message. Shows only the part around `at` if the value is long.
+pub fn excerpt(value: &str, at: usize) -> String {
+    const AROUND: usize = 32;
+    let (from, to) = (at.saturating_sub(AROUND), at.saturating_add(AROUND).min(value.len()));
+    let shown = String::from_utf8_lossy(&value.as_bytes()[from.min(to)..to]);
+    let (before, after) =
+        (if 0 < from { "..." } else { "" }, if to < value.len() { "..." } else { "" });
+    format!("`{before}{shown}{after}` ({} bytes)", value.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn appends_must_be_there_once_and_in_order() {
+        let breach = |value: &str| {
+            check_appends(value, 1, 2, &mut |_| Breach::APPEND_LOST).map_err(|it| it.breach)
+        };
+        assert_eq!(breach("x 1 0 yx 2 0 yx 1 1 y"), Ok(()), "another client may come between");
+        assert_eq!(breach("x 1 0 y"), Err(Breach::APPEND_LOST));
+        assert_eq!(breach("x 1 1 yx 1 0 y"), Err(Breach::APPENDS_REORDERED));
+        assert_eq!(breach("x 1 0 yx 1 1 yx 1 0 y"), Err(Breach::APPLIED_TWICE));
+    }
+
+    #[test]
+    fn a_value_that_stays_wrong_is_wrong_in_the_map() {
+        assert_eq!(breach_of_wrong_value("13", "14", "14"), Breach::STALE_READ);
+        assert_eq!(breach_of_wrong_value("13", "13", "14"), Breach::STATE_DIFFERS);
+        assert_eq!(breach_of_wrong_value("13", "15", "14"), Breach::WRONG_VALUE);
+    }
+}

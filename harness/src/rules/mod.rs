@@ -1,0 +1,47 @@
+//! The rules, and the checkers that compare each step of a cluster with them: each message, save,
+//! answer and delivery.
+//!
+//! Each letter has a file, such as `a_append_entries`: the texts and hints of its rules, the ways to
+//! break them, and its checks. The comment of each check names all its rules. Most checks use
+//! `observations`, which has everything that the harness can see, and also checks C1 when it counts
+//! acknowledgements. Others judge what a scenario has measured. If a scenario waits in vain, or gets
+//! a wrong answer to a request of its own, it names the breach itself. The table in `battery.rs`
+//! names the rules that each test is about.
+//!
+//! A check may only fail a submission for something that no correct Raft does. A correct Raft may
+//! send messages in any order and number, may save later or earlier, may use pre-votes, may refuse
+//! all votes while it hears from a leader, and may send snapshots in pieces. The checkers read
+//! messages by the field names of Figure 2 and Figure 13. A vote is a reply that grants it, in the
+//! term of the request. A vote request with additional fields may be something else, so they ignore
+//! it.
+
+mod a_append_entries;
+pub mod b_backing_up;
+mod breach;
+mod c_commit;
+mod checkers;
+mod e_elections;
+mod guide;
+pub mod k_service;
+pub(crate) mod l_locks;
+mod n_snapshots;
+mod observations;
+mod p_persistence;
+pub mod r_replies;
+pub mod s_structure;
+#[cfg(test)]
+mod tests;
+mod violation;
+
+pub use breach::{Breach, Rule};
+pub(crate) use checkers::Checkers;
+pub use guide::{RULES, rule};
+pub(crate) use observations::{
+    Observations, Question, Refusals, ServerLife, ShownState, Sighting, SnapshotSource,
+};
+use violation::before_crash;
+pub use violation::{Deed, Violation};
+pub use violation::{check_at_most, seconds, servers, shown};
+
+/// The result of a check.
+pub type Check = Result<(), Violation>;

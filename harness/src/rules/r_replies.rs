@@ -1,0 +1,50 @@
+//! Rules R1, R2 and R3: how a leader handles replies, and calls that get none.
+//!
+//! A leader that breaks R2 ignores a higher term, so `e_elections` lists that breach.
+
+use super::breach::{Rule, breaches, r};
+use super::observations::{LateReply, Observations};
+use super::{Breach, Check, check_at_most, seconds};
+
+#[rustfmt::skip]
+pub(super) const RULES: &[Rule] = &[
+    r("R1", "a reply to a request of an earlier term is dropped",
+        "compare the current term with the term of the request"),
+    r("R2", "a leader steps down if a peer refuses because of a newer term",
+        "step down, and do not change next_index"),
+    r("R3", "lost entries are sent again with the next heartbeat or sooner, but not in a tight loop",
+        "each heartbeat carries the entries that the peer still lacks"),
+];
+
+breaches! {
+    NEVER_COMMITTED: Timing ["R3", "A3", "B3", "C2", "C4", "C6"],
+    NEVER_SENT: Timing ["R3", "K10", "S3", "A3"],
+    LATE_REPLY_COUNTED: Safety ["R1", "L5", "E12", "C2"],
+    TOO_MANY_RPCS: Timing ["R3", "E9"],
+}
+
+/// Checks R3: `count` requests have reached the `servers` while they agreed on this many `commands`.
+/// Each server may get one for each command, and three heartbeats.
+pub fn check_no_tight_loop(commands: u64, servers: u64, count: u64, what: &str) -> Check {
+    check_at_most((commands + 3) * servers, count, Breach::TOO_MANY_RPCS, what)
+}
+
+impl Observations {
+    /// Checks R1 when leader `server` of `term` commits `index` with too few `holders`. Returns the
+    /// fact if a reply from an earlier term makes them a majority.
+    pub(super) fn late_reply_counted(
+        &self,
+        server: usize,
+        term: u64,
+        index: u64,
+        holders: usize,
+    ) -> Option<String> {
+        let late = self.servers[server].late_reply?;
+        let LateReply { from, term: asked, at, .. } = late;
+        let is_counted = late.led == term && index <= late.index;
+        (is_counted && self.servers.len() < 2 * (holders + 1)).then(|| {
+            let at = seconds(at);
+            format!("server {server} got a late reply of server {from} at {at}, to a request of term {asked}")
+        })
+    }
+}

@@ -1,0 +1,72 @@
+//! Rules S1, S2, S3, S4 and S5: the threads of a server.
+//!
+//! The harness sees only the effects of S1, S2 and S4: a late election, a late delivery, a wrong
+//! commit. So the checks of these name them as alternatives.
+
+use std::time::Duration;
+
+use super::breach::{Rule, breaches, r};
+use super::observations::Observations;
+use super::{Breach, Check, Violation};
+
+#[rustfmt::skip]
+pub(super) const RULES: &[Rule] = &[
+    r("S1", "elections and heartbeats have threads of their own, which check often",
+        "sleep for a small part of the timeout between two checks"),
+    r("S2", "one thread delivers committed entries, woken by a condition variable",
+        "each place that makes the condition true notifies the thread, under the same lock"),
+    r("S3", "every RPC goes out in a thread of its own",
+        "a call to an unreachable peer takes seconds, and no other thread may wait for it"),
+    r("S4", "a reply may answer a request from long ago",
+        "check the term of the request, then use the values in it, not your log as it is now"),
+    r("S5", "after `kill`, all threads of the server end soon",
+        "every loop checks the flag, and `kill` wakes every waiting thread"),
+];
+
+breaches! {
+    LEADER_LOST_WITH_PEER: Timing ["S3", "S1", "E9", "R3", "E1", "L4"],
+    VOTES_ASKED_IN_TURN: Timing ["S3", "L4", "E9"],
+    PEER_DELAYS_OTHERS: Timing ["S3", "S1", "L4"],
+    SILENT_AFTER_ABSENCE: Timing ["S3", "R3", "E9"],
+    THREADS_LEFT: Timing ["S5"],
+}
+
+/// Checks S3: `leader` must stay in office while only the server `silent` does not answer. `disturbed`
+/// is the new term of another server, if there is one.
+pub fn check_undisturbed(leader: usize, silent: usize, disturbed: Option<u64>) -> Check {
+    let Some(term) = disturbed else { return Ok(()) };
+    Err(Violation::new(
+        Breach::PEER_DELAYS_OTHERS,
+        format!("server {leader} to lead while only server {silent} does not answer"),
+        format!("a server that does is in term {term} by now"),
+    ))
+}
+
+/// Checks S5: `server` has this many `live` threads of its own, `limit` after `kill`.
+pub fn check_threads_ended(server: usize, live: usize, limit: Duration) -> Check {
+    if live == 0 {
+        return Ok(());
+    }
+    let expected = format!("all threads of server {server} to end in under {limit:?} after `kill`");
+    Err(Violation::new(Breach::THREADS_LEFT, expected, format!("{live} of them still live"))
+        .within(limit))
+}
+
+impl Observations {
+    /// Checks S3 when nobody wins. Returns the fact if a candidate did not ask all its peers, in each
+    /// of the last `count` elections that are over.
+    pub(super) fn votes_asked_in_turn(&self, count: usize) -> Option<String> {
+        // The last candidate may still be sending its requests.
+        let mut in_turn = self.elections.last().skip(1).take(count).map(|(term, election)| {
+            Some((term, election.incomplete_candidacy(self.servers.len())?))
+        });
+        let (term, (candidate, asked)) = in_turn.next()??;
+        in_turn.all(|earlier| earlier.is_some()).then(|| {
+            format!(
+                "server {candidate} asked only {asked} of {} servers for their votes in term {term}, \
+                 before the next election began. Does it wait for each answer?",
+                self.servers.len() - 1
+            )
+        })
+    }
+}

@@ -1,0 +1,158 @@
+//! A broken rule, and the facts that show it.
+
+use std::fmt;
+use std::time::Duration;
+
+use super::{Breach, Check};
+
+/// A broken rule, and two facts that contradict each other.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Violation {
+    /// The kind of breach.
+    pub breach: Breach,
+    /// The expected fact.
+    pub expected: Box<str>,
+    /// The observed facts, which contradict it.
+    pub seen: String,
+    /// The time limit that the submission missed. `None` if the breach does not depend on one.
+    pub limit: Option<Duration>,
+    /// This run points to this rule. The report names it second, after the main rule of the breach.
+    pub suspect: Option<&'static str>,
+    /// The act that broke the rule. `None` if nobody is known to have done it.
+    pub deed: Option<Box<Deed>>,
+}
+
+/// An act that broke a rule. The picture of a failure marks its event, if the record has one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Deed {
+    /// The act of this server at the moment when the breach is found.
+    Now(usize),
+    /// The last request that this server sent to others.
+    Request(usize),
+    /// This server last sent this entry, or the snapshot that ends with it.
+    Sent {
+        /// The server.
+        server: usize,
+        /// The index of the entry.
+        index: u64,
+    },
+    /// This server became leader.
+    Election(usize),
+    /// This server applied the entry at this index.
+    Applied {
+        /// The server.
+        server: usize,
+        /// The index of the entry.
+        index: u64,
+    },
+    /// This server got or made its last snapshot.
+    Snapshot(usize),
+    /// The last answer that this client had got by this time.
+    Answer {
+        /// The number of the client.
+        client: usize,
+        /// The time.
+        until: Duration,
+    },
+    /// This server did not do what it should.
+    Nothing(usize),
+}
+
+impl Deed {
+    /// The server that did it. `None` if only its effect on a client is known.
+    pub(crate) fn server(self) -> Option<usize> {
+        match self {
+            Self::Now(server)
+            | Self::Request(server)
+            | Self::Election(server)
+            | Self::Sent { server, .. }
+            | Self::Applied { server, .. }
+            | Self::Snapshot(server)
+            | Self::Nothing(server) => Some(server),
+            Self::Answer { .. } => None,
+        }
+    }
+}
+
+impl Violation {
+    pub fn new(breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> Self {
+        let (expected, seen) = (expected.into().into(), seen.into());
+        Self { breach, expected, seen, limit: None, suspect: None, deed: None }
+    }
+
+    /// The rules that may be broken, the most likely one first.
+    pub(crate) fn rules(&self) -> Vec<&'static str> {
+        let mut rules = self.breach.rules.to_vec();
+        if let Some(suspect) = self.suspect.filter(|suspect| rules.first() != Some(suspect)) {
+            rules.retain(|rule| *rule != suspect);
+            rules.insert(rules.len().min(1), suspect);
+        }
+        rules
+    }
+
+    /// This act broke the rule, unless another one is already named.
+    pub fn by(self, deed: Deed) -> Self {
+        Self { deed: self.deed.or_else(|| Some(Box::new(deed))), ..self }
+    }
+
+    /// Names this rule second, after the main rule of the breach.
+    pub(crate) fn suspecting(self, suspect: Option<&'static str>) -> Self {
+        Self { suspect: self.suspect.or(suspect), ..self }
+    }
+
+    /// Adds the time at the end of the first line of `seen`.
+    pub(crate) fn at(mut self, time: Duration) -> Self {
+        let end = self.seen.find('\n').unwrap_or(self.seen.len());
+        self.seen.insert_str(end, &format!(", at {}", seconds(time)));
+        self
+    }
+
+    /// Adds the missed limit. A slow machine is an excuse only if it took a large part of that time.
+    pub fn within(self, limit: Duration) -> Self {
+        Self { limit: Some(limit), ..self }
+    }
+}
+
+impl fmt::Display for Violation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}\n{}", self.expected, self.seen)
+    }
+}
+
+/// Checks a count against its limit. `what` names the things that were counted.
+pub fn check_at_most(most: u64, count: u64, breach: Breach, what: &str) -> Check {
+    if count <= most {
+        return Ok(());
+    }
+    Err(Violation::new(breach, format!("at most {most} {what}"), format!("there were {count}")))
+}
+
+pub fn seconds(duration: Duration) -> String {
+    format!("{:.3} s", duration.as_secs_f64())
+}
+
+pub fn shown(command: &[u8]) -> String {
+    const MOST: usize = 24;
+    let text = String::from_utf8_lossy(&command[..command.len().min(MOST)]);
+    match command.len() {
+        0..=MOST => format!("`{text}`"),
+        bytes => format!("`{text}...` ({bytes} bytes)"),
+    }
+}
+
+/// "servers 0, 1 and 2"; "no server".
+pub fn servers(numbers: &[usize]) -> String {
+    match numbers {
+        [] => "no server".to_owned(),
+        [one] => format!("server {one}"),
+        [most @ .., last] => {
+            let most: Vec<_> = most.iter().map(ToString::to_string).collect();
+            format!("servers {} and {last}", most.join(", "))
+        }
+    }
+}
+
+/// Added to a fact that a server may have forgotten in a crash.
+pub(super) fn before_crash(has_crashed: bool) -> &'static str {
+    if has_crashed { ", before it crashed" } else { "" }
+}
