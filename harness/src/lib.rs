@@ -18,13 +18,13 @@
 pub mod cluster;
 pub mod linearizability;
 pub mod messages;
-mod recorder;
 pub mod rules;
-mod run;
+mod runner;
 mod test;
+mod trace;
 
 pub use cluster::Submission;
 /// The result of a run.
 pub use lab_record::Outcome as Verdict;
-pub use run::{TestRun, main, run_test, run_with_picture};
+pub use runner::{TestRun, main, run_test, run_with_picture};
 pub use test::Test;

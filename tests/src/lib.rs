@@ -33,7 +33,9 @@ mod scenarios;
 use std::process::ExitCode;
 
 pub use battery::TESTS;
-pub use lab_harness::rules::{Breach, Deed, RULES, Rule, Violation, rule};
+/// The former name of [`Act`].
+pub use lab_harness::rules::Act as Deed;
+pub use lab_harness::rules::{Act, Breach, RULES, Rule, Violation, rule};
 pub use lab_harness::{Submission, Test, TestRun, Verdict, linearizability, run_test};
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.

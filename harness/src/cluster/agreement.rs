@@ -7,7 +7,7 @@ use labrt_host::now;
 
 use crate::cluster::{Cluster, Command, Committed};
 use crate::rules::{
-    Breach, Deed, Observations, Refusals, Sighting, Violation, seconds, servers, shown,
+    Act, Breach, KnownState, Observations, Refusals, Violation, seconds, servers, shown,
 };
 
 const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
@@ -28,7 +28,7 @@ impl Cluster {
         let Committed { servers: by, command } = self.committed(index);
         if let Some(command) = command {
             self.fail_by(
-                Deed::Applied { server: by[0], index },
+                Act::Applied { server: by[0], index },
                 Breach::COMMITTED_BY_MINORITY,
                 format!("nothing applied at index {index}: {why}"),
                 format!("{} applied {} there", servers(&by), shown(&command)),
@@ -157,7 +157,7 @@ impl Cluster {
             self.fail(Breach::WRONG_INDEX, expectation, seen);
         }
         // Whether a server has received or sent a message that commits this index.
-        let knows = |server: &usize| self.sighting(*server).commit.is_some_and(|it| index <= it);
+        let knows = |server: &usize| self.known_state(*server).commit.is_some_and(|it| index <= it);
         let knowing: Vec<usize> = self.all().filter(knows).collect();
         let (breach, fact) =
             match (&committed.command, self.leader_not_deposed(), self.later_term(term)) {
@@ -167,7 +167,7 @@ impl Cluster {
                 (_, Some((server, fact)), _) => {
                     let seen = format!("{put}; {fact}");
                     let violation = Violation::new(Breach::LEADER_NOT_DEPOSED, expectation, seen);
-                    self.referee().fail(violation.within(waited).by(Deed::Request(server)))
+                    self.referee().fail(violation.within(waited).by(Act::Request(server)))
                 }
                 (.., Some((server, later))) => {
                     let all_answer = self.connected().len() == self.len();
@@ -215,7 +215,7 @@ impl Cluster {
     fn not_delivering(&self, index: u64) -> Option<(Breach, String)> {
         let mut late = self.connected();
         late.retain(|server| self.applied().last_applied(*server) < index);
-        let knows = |server: &usize| self.sighting(*server).commit.is_some_and(|it| index <= it);
+        let knows = |server: &usize| self.known_state(*server).commit.is_some_and(|it| index <= it);
         if late.is_empty() || !late.iter().all(knows) {
             return None;
         }
@@ -225,17 +225,17 @@ impl Cluster {
         restarted.or(Some((Breach::NOT_APPLIED_IN_SILENCE, fact)))
     }
 
-    /// The breach if one of these servers began its life with a snapshot, and has delivered nothing
+    /// The breach if one of these servers began its incarnation with a snapshot, and has delivered nothing
     /// since.
     fn silent_since_restart(&self, among: &[usize]) -> Option<(Breach, String)> {
         let is_silent = |server: &usize| {
             let delivered = self.referee().note(|notes| notes.servers[*server].applied);
-            delivered.is_none() && 0 < self.sighting(*server).snapshot
+            delivered.is_none() && 0 < self.known_state(*server).snapshot
         };
         let server = among.iter().copied().find(is_silent)?;
         let fact = format!(
             "server {server} has delivered nothing since its restart with a snapshot up to index {}",
-            self.sighting(server).snapshot
+            self.known_state(server).snapshot
         );
         Some((Breach::SILENT_AFTER_RESTART, fact))
     }
@@ -244,7 +244,7 @@ impl Cluster {
     /// snapshot, and has no such snapshot.
     fn without_snapshot(&self) -> Option<(Breach, String)> {
         let connected = self.connected();
-        let snapshot = |server: usize| self.sighting(server).snapshot;
+        let snapshot = |server: usize| self.known_state(server).snapshot;
         let sender = connected.iter().copied().max_by_key(|server| snapshot(*server))?;
         let covered = snapshot(sender);
         let lacks = |server: &usize| {
@@ -264,7 +264,7 @@ impl Cluster {
         let seen: Vec<_> = self.connected().into_iter().map(seen).collect();
         let (other, latest) = seen.iter().max_by_key(|(_, shown)| shown.term)?;
         let (server, leader) = seen.iter().find(|(server, shown)| {
-            let met = self.sighting(*server).met;
+            let met = self.known_state(*server).met;
             shown.role == Role::Leader && shown.term < latest.term.min(met)
         })?;
         let fact = format!(
@@ -278,13 +278,13 @@ impl Cluster {
     fn refusing(&self) -> Option<(Breach, String)> {
         /// After so many tries, a leader should have found the index at which the logs differ.
         const TIMES: u32 = 8;
-        let refuses = |server: &usize| TIMES <= self.sighting(*server).refusals.count;
+        let refuses = |server: &usize| TIMES <= self.known_state(*server).refusals.count;
         let server = self.connected().into_iter().find(refuses)?;
-        let Sighting { refusals, snapshot, .. } = self.sighting(server);
+        let KnownState { refusals, snapshot, .. } = self.known_state(server);
         let Refusals { after, count } = refusals;
         let (breach, why) = if after < snapshot {
             (Breach::REFUSED_BEHIND_SNAPSHOT, ", which its own snapshot covers")
-        } else if self.all().any(|other| after <= self.sighting(other).snapshot) {
+        } else if self.all().any(|other| after <= self.known_state(other).snapshot) {
             (Breach::SNAPSHOT_WITHHELD, ", which the snapshot of another server covers")
         } else {
             (Breach::REFUSED_AGAIN, "")
@@ -297,7 +297,8 @@ impl Cluster {
 
     /// A connected server in a later term than `term`, with that term.
     fn later_term(&self, term: u64) -> Option<(usize, u64)> {
-        let terms = self.connected().into_iter().map(|server| (server, self.sighting(server).term));
+        let terms =
+            self.connected().into_iter().map(|server| (server, self.known_state(server).term));
         terms.max_by_key(|(_, term)| *term).filter(|(_, later)| term < *later)
     }
 

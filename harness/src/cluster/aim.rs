@@ -92,24 +92,24 @@ impl Cluster {
 
     /// Whether the machine of `server` is up.
     pub fn is_running(&self, server: usize) -> bool {
-        self.life(server).is_some_and(|life| !life.machine.is_crashed())
+        self.incarnation(server).is_some_and(|incarnation| !incarnation.machine.is_crashed())
     }
 
     /// Crashes `server` after this many steps. Does nothing under the real clock.
     pub fn crash_in_steps(&self, server: usize, steps: u64) {
-        if let Some(life) = self.life(server) {
-            life.machine.crash_at_step(life.machine.steps() + steps);
+        if let Some(incarnation) = self.incarnation(server) {
+            incarnation.machine.crash_at_step(incarnation.machine.steps() + steps);
         }
     }
 
     /// Crashes `server` when it next saves a new snapshot.
     pub fn crash_at_new_snapshot(&self, server: usize) {
-        if let Some(life) = self.life(server) {
-            self.checkers().crash_at_new_snapshot(server, &life.machine);
+        if let Some(incarnation) = self.incarnation(server) {
+            self.checkers().crash_at_new_snapshot(server, &incarnation.machine);
         }
     }
 
     pub fn machine(&self, server: usize) -> Option<Machine> {
-        self.life(server).map(|life| life.machine.clone())
+        self.incarnation(server).map(|incarnation| incarnation.machine.clone())
     }
 }

@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use smallvec::SmallVec;
 
-use crate::rules::{Breach, Check, Deed, ServerLife, Violation, shown};
+use crate::rules::{Act, Breach, Check, ServerIncarnation, Violation, shown};
 
 pub type Command = Arc<[u8]>;
 
@@ -26,11 +26,11 @@ struct Records {
 
 #[derive(Clone, Copy, Default)]
 struct Progress {
-    /// The number of the server's current or last life.
-    life: u32,
-    /// The last index that it delivered in that life.
+    /// The number of the server's current or last incarnation.
+    incarnation: u32,
+    /// The last index that it delivered in that incarnation.
     last_applied: u64,
-    /// The last index that it has applied in any life. A snapshot resets it, as in MIT's tests.
+    /// The last index that it has applied in any incarnation. A snapshot resets it, as in MIT's tests.
     reached: u64,
 }
 
@@ -54,24 +54,24 @@ impl AppliedLog {
         Self(Mutex::new(Records { log: Vec::new(), servers }))
     }
 
-    /// A new life begins, with its saved snapshot if it has one. Deliveries of earlier lives are
+    /// A new incarnation begins, with its saved snapshot if it has one. Deliveries of earlier incarnations are
     /// ignored from now on: under the real clock, the service of a crashed server may still record
     /// one.
     /// Fails if the service did not make this snapshot.
-    pub(crate) fn begin_life(&self, who: ServerLife, snapshot: &[u8]) -> Check {
+    pub(crate) fn begin_incarnation(&self, who: ServerIncarnation, snapshot: &[u8]) -> Check {
         {
             let progress = &mut self.0.lock().servers[who.server];
-            (progress.life, progress.last_applied) = (who.life, 0);
+            (progress.incarnation, progress.last_applied) = (who.incarnation, 0);
         }
         if snapshot.is_empty() { Ok(()) } else { self.ingest(who, None, snapshot) }
     }
 
-    /// A server delivers a command in this life.
+    /// A server delivers a command in this incarnation.
     /// Fails if the index is not the next one, or if a server has applied another command there.
-    pub(crate) fn record(&self, who: ServerLife, index: u64, command: Vec<u8>) -> Check {
+    pub(crate) fn record(&self, who: ServerIncarnation, index: u64, command: Vec<u8>) -> Check {
         let (server, mut records) = (who.server, self.0.lock());
-        let Progress { life, last_applied: last, .. } = records.servers[server];
-        if life != who.life {
+        let Progress { incarnation, last_applied: last, .. } = records.servers[server];
+        if incarnation != who.incarnation {
             return Ok(());
         }
         if index != last + 1 {
@@ -80,7 +80,7 @@ impl AppliedLog {
                 format!("index {} from server {server}, after index {last}", last + 1),
                 format!("it delivered index {index}, {}", shown(&command)),
             )
-            .by(Deed::Now(server)));
+            .by(Act::Now(server)));
         }
         match records.at(index) {
             None => records.log.push((command.into(), server)),
@@ -91,7 +91,7 @@ impl AppliedLog {
                     format!("{} at index {index}, as server {other} applied it", shown(known)),
                     format!("server {server} applied {} there", shown(&command)),
                 )
-                .by(Deed::Now(server)));
+                .by(Act::Now(server)));
             }
         }
         let progress = &mut records.servers[server];
@@ -100,10 +100,10 @@ impl AppliedLog {
         Ok(())
     }
 
-    /// A server delivers a snapshot in this life. It replaces the commands of the service.
+    /// A server delivers a snapshot in this incarnation. It replaces the commands of the service.
     /// Fails if the service did not make this snapshot for `index`, or if the index is lower than the
     /// last one.
-    pub(crate) fn install(&self, who: ServerLife, index: u64, data: &[u8]) -> Check {
+    pub(crate) fn install(&self, who: ServerIncarnation, index: u64, data: &[u8]) -> Check {
         match self.last_applied_in(who) {
             None => Ok(()),
             Some(last) if index < last => Err(Violation::new(
@@ -111,18 +111,18 @@ impl AppliedLog {
                 format!("server {} to go on after index {last}", who.server),
                 format!("it delivered a snapshot that ends at index {index}"),
             )
-            .by(Deed::Now(who.server))),
+            .by(Act::Now(who.server))),
             Some(_) => self.ingest(who, Some(index), data),
         }
     }
 
     /// Continues the service from a snapshot. The service must have made it; `index` is its last
     /// index, if that is known.
-    fn ingest(&self, who: ServerLife, index: Option<u64>, data: &[u8]) -> Check {
+    fn ingest(&self, who: ServerIncarnation, index: Option<u64>, data: &[u8]) -> Check {
         let made_for = self.index_of(data);
         if let Some(end) = made_for.filter(|end| index.is_none_or(|index| index == *end)) {
             let progress = &mut self.0.lock().servers[who.server];
-            if progress.life == who.life {
+            if progress.incarnation == who.incarnation {
                 (progress.last_applied, progress.reached) = (end, end);
             }
             return Ok(());
@@ -135,7 +135,7 @@ impl AppliedLog {
         };
         let expected =
             format!("server {} to deliver a snapshot exactly as the service made it", who.server);
-        Err(Violation::new(Breach::WRONG_SNAPSHOT, expected, seen).by(Deed::Now(who.server)))
+        Err(Violation::new(Breach::WRONG_SNAPSHOT, expected, seen).by(Act::Now(who.server)))
     }
 
     /// The last index of this snapshot, if the service made it from applied commands.
@@ -163,15 +163,15 @@ impl AppliedLog {
         Committed { command: command.map(|(command, _)| command.clone()), servers }
     }
 
-    /// The last index that `server` delivered in its current or last life.
+    /// The last index that `server` delivered in its current or last incarnation.
     pub fn last_applied(&self, server: usize) -> u64 {
         self.0.lock().servers[server].last_applied
     }
 
-    /// The last index that was delivered in this life; `None` if a later one has begun.
-    pub(crate) fn last_applied_in(&self, who: ServerLife) -> Option<u64> {
+    /// The last index that was delivered in this incarnation; `None` if a later one has begun.
+    pub(crate) fn last_applied_in(&self, who: ServerIncarnation) -> Option<u64> {
         let progress = &self.0.lock().servers[who.server];
-        (progress.life == who.life).then_some(progress.last_applied)
+        (progress.incarnation == who.incarnation).then_some(progress.last_applied)
     }
 
     pub fn max_index(&self) -> u64 {
@@ -190,13 +190,13 @@ impl Records {
 mod tests {
     use super::*;
 
-    const FIRST: ServerLife = ServerLife { server: 0, life: 1 };
-    const SECOND: ServerLife = ServerLife { server: 0, life: 2 };
+    const FIRST: ServerIncarnation = ServerIncarnation { server: 0, incarnation: 1 };
+    const SECOND: ServerIncarnation = ServerIncarnation { server: 0, incarnation: 2 };
 
-    /// One server, which has applied indexes 1 and 2 in its first life.
+    /// One server, which has applied indexes 1 and 2 in its first incarnation.
     fn two_applied() -> AppliedLog {
         let applied = AppliedLog::new(1);
-        applied.begin_life(FIRST, &[]).expect("an empty snapshot means no snapshot");
+        applied.begin_incarnation(FIRST, &[]).expect("an empty snapshot means no snapshot");
         for index in 1..=2 {
             applied.record(FIRST, index, vec![7]).expect("in order");
         }
@@ -204,19 +204,23 @@ mod tests {
     }
 
     #[test]
-    fn a_delivery_of_an_earlier_life_is_ignored() {
+    fn a_delivery_of_an_earlier_incarnation_is_ignored() {
         let applied = two_applied();
-        applied.begin_life(SECOND, &[]).expect("an empty snapshot means no snapshot");
-        applied.record(FIRST, 3, vec![7]).expect("life 1 is over");
-        applied.install(FIRST, 2, &applied.snapshot(2)).expect("life 1 is over");
-        assert_eq!(applied.last_applied_in(SECOND), Some(0), "life 2 has delivered nothing yet");
+        applied.begin_incarnation(SECOND, &[]).expect("an empty snapshot means no snapshot");
+        applied.record(FIRST, 3, vec![7]).expect("incarnation 1 is over");
+        applied.install(FIRST, 2, &applied.snapshot(2)).expect("incarnation 1 is over");
+        assert_eq!(
+            applied.last_applied_in(SECOND),
+            Some(0),
+            "incarnation 2 has delivered nothing yet"
+        );
         assert_eq!(applied.max_index(), 2);
     }
 
     #[test]
-    fn commands_of_an_earlier_life_still_count() {
+    fn commands_of_an_earlier_incarnation_still_count() {
         let applied = two_applied();
-        applied.begin_life(SECOND, &[]).expect("an empty snapshot means no snapshot");
+        applied.begin_incarnation(SECOND, &[]).expect("an empty snapshot means no snapshot");
         assert_eq!(applied.committed(2).servers[..], [0]);
     }
 
@@ -237,10 +241,10 @@ mod tests {
     }
 
     #[test]
-    fn a_gap_within_a_life_is_named() {
+    fn a_gap_within_an_incarnation_is_named() {
         let applied = two_applied();
-        applied.begin_life(SECOND, &[]).expect("an empty snapshot means no snapshot");
-        let gap = applied.record(SECOND, 3, vec![7]).expect_err("life 2 begins at index 1");
+        applied.begin_incarnation(SECOND, &[]).expect("an empty snapshot means no snapshot");
+        let gap = applied.record(SECOND, 3, vec![7]).expect_err("incarnation 2 begins at index 1");
         assert_eq!(gap.breach, Breach::OUT_OF_ORDER);
     }
 }

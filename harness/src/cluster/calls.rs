@@ -7,7 +7,7 @@ use rand::distr::Alphanumeric;
 use super::applied::Command;
 use super::rafts::Cluster;
 use crate::messages::EntryId;
-use crate::rules::{Breach, Deed, Sighting, shown};
+use crate::rules::{Act, Breach, KnownState, shown};
 
 impl Cluster {
     /// Calls `state` of `server`; `None` if the server is down.
@@ -17,15 +17,15 @@ impl Cluster {
 
     /// Gives `command` to `server`. `None` if it is down or says that it does not lead.
     pub fn start(&self, server: usize, command: &Command) -> Option<Started> {
-        let (bytes, life) = (command.to_vec(), self.life(server)?);
+        let (bytes, incarnation) = (command.to_vec(), self.incarnation(server)?);
         self.checkers().judge(server, |known| known.starting(server, command));
         let asked = self.checkers().ask(server);
-        let answer = life.ask("start", move |raft| raft.start(bytes))?;
+        let answer = incarnation.ask("start", move |raft| raft.start(bytes))?;
         let Ok(started) = answer else {
             self.checkers().judge(server, |known| known.start_refused(server, command));
             return None;
         };
-        self.referee().tell(|story| story.started(server, started));
+        self.referee().tell(|trace| trace.started(server, started));
         let Started { index, term } = started;
         self.state_returned(asked, State { term, is_leader: true });
         let place = EntryId { index, term };
@@ -56,7 +56,7 @@ impl Cluster {
         };
         if !indexes.contains(&started.index) {
             self.fail_by(
-                Deed::Now(server),
+                Act::Now(server),
                 Breach::WRONG_INDEX,
                 format!("leader {server} to put {} at one of {indexes:?}", shown(command)),
                 format!("its `start` said index {}", started.index),
@@ -67,10 +67,10 @@ impl Cluster {
     /// Tells the Raft of `server` that the service has a snapshot up to `index`.
     pub fn snapshot(&self, server: usize, index: u64) {
         let data = self.applied().snapshot(index);
-        if let Some(life) = self.life(server) {
-            self.referee().tell(|story| story.snapshot_called(server, index));
+        if let Some(incarnation) = self.incarnation(server) {
+            self.referee().tell(|trace| trace.snapshot_called(server, index));
             self.checkers().snapshot_made(server, index, &data);
-            life.ask("snapshot", move |raft| raft.snapshot(index, data));
+            incarnation.ask("snapshot", move |raft| raft.snapshot(index, data));
         }
     }
 
@@ -80,9 +80,9 @@ impl Cluster {
         command(format!("{:x}", self.random(0..1_u64 << 48)))
     }
 
-    /// The last known role and term of `server` in its current life. They come from its messages.
-    pub(crate) fn sighting(&self, server: usize) -> Sighting {
-        self.checkers().look_up(|known| known.sighting(server))
+    /// The last known role and term of `server` in its current incarnation. They come from its messages.
+    pub(crate) fn known_state(&self, server: usize) -> KnownState {
+        self.checkers().look_up(|known| known.known_state(server))
     }
 
     /// A random command of this length.

@@ -1,10 +1,10 @@
 //! What a server with scripted peers must do with entries.
 
-use super::puppets::{PlayResult, PlayedEntry, Puppets};
+use super::scripted_peers::{PlayResult, PlayedEntry, ScriptedPeers};
 use crate::messages::EntryId;
 use crate::rules::Breach;
 
-impl Puppets {
+impl ScriptedPeers {
     /// With `crash`, the subject crashes and starts again. It stays cut off.
     pub fn restart_if(&self, crash: bool) {
         if crash {

@@ -2,7 +2,7 @@
 
 use labrt::time::{Duration, Instant};
 
-use super::puppets::{Overtaken, PlayResult, Puppets};
+use super::scripted_peers::{Overtaken, PlayResult, ScriptedPeers};
 use crate::messages::EntryId;
 use crate::rules::{Breach, seconds};
 
@@ -11,7 +11,7 @@ const PATIENCE: u32 = 8;
 /// The pause between these messages.
 const PAUSE_MS: u64 = 20;
 
-impl Puppets {
+impl ScriptedPeers {
     /// The subject is in a much lower term, and the log is good enough, so it must grant its vote.
     /// If it stood for election itself meanwhile, its term is still lower. But it may take some time:
     /// a server that has heard from a leader may ignore candidates and their terms until an election
@@ -96,7 +96,7 @@ impl Puppets {
 
     /// The subject hears from a leader once. Then `speak` sends it `others`, and gets the leader's
     /// term. The subject must stand for election within `limit`, which is its
-    /// [`Puppets::patience`].
+    /// [`ScriptedPeers::patience`].
     pub fn must_stand(&self, limit: Duration, others: &str, speak: impl Fn(u64)) {
         self.play(|term| {
             let base = self.base();

@@ -7,8 +7,8 @@ use labrt::thread;
 use labrt::time::Duration;
 
 use super::kv::{KvCluster, KvSetup};
-use super::lateness;
 use super::net::{ClusterOf, Net};
+use super::overload;
 use super::rafts::{Cluster, Interval};
 use super::referee::Referee;
 use super::submission::Submission;
@@ -76,7 +76,7 @@ impl Lab {
         kind: fn(ClusterOf<S, K>) -> AnyCluster,
         make: impl FnOnce(Arc<Referee>) -> ClusterOf<S, K>,
     ) -> ClusterOf<S, K> {
-        lateness::watch(self.referee.lateness.clone());
+        overload::watch(self.referee.overload.clone());
         let (referee, started) = (self.referee.clone(), self.started.clone());
         thread::spawn(move || {
             for _ in 0..LOOKS {

@@ -5,7 +5,7 @@ use labrt::time::Duration;
 use labrt_host::now;
 
 use crate::cluster::Cluster;
-use crate::rules::{Breach, Deed, Observations, seconds, servers};
+use crate::rules::{Act, Breach, Observations, seconds, servers};
 
 const ROUNDS: u32 = 10;
 /// Connected servers may be in different terms for this time: an election may have just ended, or
@@ -76,7 +76,7 @@ impl Cluster {
                 continue;
             }
             self.fail_by(
-                Deed::Election(*server),
+                Act::Election(*server),
                 Breach::LEADER_OF_MINORITY,
                 format!("no election with {} of {} servers", connected.len(), self.len()),
                 format!(

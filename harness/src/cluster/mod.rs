@@ -6,10 +6,10 @@
 //! A scenario gets a `Lab`, which makes clusters. There are two kinds, `rafts` and `kv`, and both
 //! use `net` and `server`. The other files:
 //!
-//! * `calls` calls single Rafts. `aim` decides who leads and who is connected. `puppets` plays the
+//! * `calls` calls single Rafts. `aim` decides who leads and who is connected. `scripted_peers` plays the
 //!   peers of one server.
 //! * `agreement`, `applied`, `leaders` and `stored` check what the servers do.
-//! * `referee` collects the results. `lateness` measures whether the machine is overloaded.
+//! * `referee` collects the results. `overload` measures whether the machine is overloaded.
 //! * `wiretap` records messages. `submission` has the functions of the code under test. `flag` is a
 //!   flag that several threads share.
 
@@ -22,12 +22,12 @@ mod expect_votes;
 mod flag;
 mod kv;
 mod lab;
-mod lateness;
 mod leaders;
 mod net;
-mod puppets;
+mod overload;
 mod rafts;
 mod referee;
+mod scripted_peers;
 mod server;
 mod stored;
 mod submission;
@@ -39,10 +39,10 @@ pub use calls::command;
 pub use flag::Flag;
 pub use kv::{Background, Client, Keys, KvCluster, KvSetup, join_all};
 pub use lab::Lab;
-pub(crate) use lateness::cpu_time;
 pub use net::{ClusterOf, Net};
-pub use puppets::{Answer, Overtaken, PlayResult, PlayedEntry, Puppets, encoded};
+pub(crate) use overload::cpu_time;
 pub use rafts::{Cluster, Interval};
 pub(crate) use referee::{Notes, Referee, ServerStatus};
+pub use scripted_peers::{Answer, Overtaken, PlayResult, PlayedEntry, ScriptedPeers, encoded};
 pub use submission::Submission;
 pub use wiretap::{RecordedMessage, Wiretap};

@@ -17,9 +17,11 @@ use rand::distr::uniform::{SampleRange, SampleUniform};
 use rand::rngs::ChaCha8Rng;
 
 use super::referee::{Referee, ServerStatus};
-use super::server::{Life, ServerParts, keep};
+use super::server::{Incarnation, ServerParts, keep};
 use crate::messages::server_name;
-use crate::rules::{Breach, Check, Checkers, Deed, ServerLife, SnapshotSource, Violation, seconds};
+use crate::rules::{
+    Act, Breach, Check, Checkers, ServerIncarnation, SnapshotSource, Violation, seconds,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Net {
@@ -51,18 +53,18 @@ pub(super) struct Shared<S: ?Sized, K> {
 }
 
 struct Slot<S: ?Sized> {
-    life: Option<Arc<Life<S>>>,
-    /// The number of the current or last life, from 1.
-    lives: u32,
-    /// The saved state of the last life, while the server is down.
+    incarnation: Option<Arc<Incarnation<S>>>,
+    /// The number of the current or last incarnation, from 1.
+    incarnations: u32,
+    /// The saved state of the last incarnation, while the server is down.
     saved: Persister,
 }
 
-/// The name of the end through which server `from` sends to server `to` in this `life`.
+/// The name of the end through which server `from` sends to server `to` in this `incarnation`.
 ///
-/// Each life has new ends, so a message of an earlier life cannot be sent again.
-fn end_name(from: usize, to: usize, life: u32) -> String {
-    format!("server {from} -> server {to}, life {life}")
+/// Each incarnation has new ends, so a message of an earlier incarnation cannot be sent again.
+fn end_name(from: usize, to: usize, incarnation: u32) -> String {
+    format!("server {from} -> server {to}, incarnation {incarnation}")
 }
 
 impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
@@ -85,14 +87,14 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
         }
         referee.note(|notes| notes.servers = vec![ServerStatus::default(); servers]);
         // The recorder comes before the checkers, so that the message that breaks a rule is in the
-        // story.
+        // trace.
         referee.record(|recorder| recorder.attach(&network, servers));
         let reports_to = referee.clone();
         let report = move |violation| reports_to.report(violation);
         let checkers = Checkers::attach(&network, servers, snapshots, report);
         referee.ask_checkers(&checkers);
         let random = Mutex::new(random::stream("scenario"));
-        let slot = |_| Slot { life: None, lives: 0, saved: Persister::default() };
+        let slot = |_| Slot { incarnation: None, incarnations: 0, saved: Persister::default() };
         let slots = Mutex::new((0..servers).map(slot).collect());
         let shared = Shared { kind, checkers, referee, network, random, slots };
         Self { shared: Arc::new(shared) }
@@ -140,12 +142,12 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
     /// Like [`fail`](Self::fail), if it is known which act broke the rule.
     pub fn fail_by(
         &self,
-        deed: Deed,
+        act: Act,
         breach: Breach,
         expected: impl Into<String>,
         seen: impl Into<String>,
     ) -> ! {
-        self.referee().fail(Violation::new(breach, expected, seen).by(deed))
+        self.referee().fail(Violation::new(breach, expected, seen).by(act))
     }
 
     /// Like [`fail`](Self::fail), if something did not happen within `limit`.
@@ -168,71 +170,74 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
     /// Does nothing if the server is down.
     pub fn crash(&self, server: usize) {
         self.link(&[server], &self.everyone(), false);
-        let life = self.shared.slots.lock()[server].life.take();
-        let Some(life) = life else { return };
-        life.machine.crash();
-        // Threads of this life may still run, but they can no longer change the saved state.
-        self.shared.slots.lock()[server].saved = life.persister.hand_over();
+        let incarnation = self.shared.slots.lock()[server].incarnation.take();
+        let Some(incarnation) = incarnation else { return };
+        incarnation.machine.crash();
+        // Threads of this incarnation may still run, but they can no longer change the saved state.
+        self.shared.slots.lock()[server].saved = incarnation.persister.hand_over();
         self.referee().update(server, |status| status.standing = Standing::Crashed);
     }
 
     /// Starts `server` with the state that it last saved, without connecting it. If it still runs,
-    /// it crashes first. `prepare` gets the new life and the saved state. It returns the function
+    /// it crashes first. `prepare` gets the new incarnation and the saved state. It returns the function
     /// that makes the server on its machine.
-    pub(super) fn begin_life<M>(
+    pub(super) fn begin_incarnation<M>(
         &self,
         server: usize,
-        prepare: impl FnOnce(ServerLife, &Persister) -> M,
+        prepare: impl FnOnce(ServerIncarnation, &Persister) -> M,
     ) where
         M: FnOnce(Vec<ClientEnd>, Arc<Persister>) -> ServerParts<S> + Send + 'static,
     {
         self.crash(server);
-        let (saved, life) = {
+        let (saved, incarnation) = {
             let slot = &mut self.shared.slots.lock()[server];
-            slot.lives += 1;
-            (slot.saved.hand_over(), slot.lives)
+            slot.incarnations += 1;
+            (slot.saved.hand_over(), slot.incarnations)
         };
         self.referee().update(server, |status| {
             *status = ServerStatus { standing: Standing::CutOff, ..ServerStatus::default() };
         });
-        let make = prepare(ServerLife { server, life }, &saved);
+        let make = prepare(ServerIncarnation { server, incarnation }, &saved);
 
         let (network, machine) = (self.network(), Machine::new(server_name(server)));
-        let end = |to| network.make_end_on(&machine, &end_name(server, to, life), &server_name(to));
+        let end = |to| {
+            network.make_end_on(&machine, &end_name(server, to, incarnation), &server_name(to))
+        };
         let peers = self.all().map(end).collect();
-        let persister = Arc::new(self.checkers().begin_life(server, &machine, saved));
-        self.referee().record(|recorder| recorder.begins_life(server, &machine));
+        let persister = Arc::new(self.checkers().begin_incarnation(server, &machine, saved));
+        self.referee().record(|recorder| recorder.begins_incarnation(server, &machine));
         let given = persister.clone();
         let made = machine.call("make", move || keep(make(peers, given)));
         let (made, services) = made.expect("a machine that was just made has not crashed");
         // From now on, others can reach the server.
         network.add_server(&server_name(server), Server::new(&machine, services));
         let referee = self.shared.referee.clone();
-        let life = Life { machine, server: made, persister, referee, unanswered: Mutex::default() };
-        self.shared.slots.lock()[server].life = Some(Arc::new(life));
+        let incarnation =
+            Incarnation { machine, server: made, persister, referee, unanswered: Mutex::default() };
+        self.shared.slots.lock()[server].incarnation = Some(Arc::new(incarnation));
     }
 
-    pub(super) fn life(&self, server: usize) -> Option<Arc<Life<S>>> {
-        self.shared.slots.lock()[server].life.clone()
+    pub(super) fn incarnation(&self, server: usize) -> Option<Arc<Incarnation<S>>> {
+        self.shared.slots.lock()[server].incarnation.clone()
     }
 
     /// Calls `state` of `server`; `None` if the server is down.
     pub(super) fn ask_state(&self, server: usize, state: fn(&S) -> State) -> Option<State> {
-        let life = self.life(server)?;
+        let incarnation = self.incarnation(server)?;
         let asked = self.checkers().ask(server);
-        let state = life.ask("state", state)?;
+        let state = incarnation.ask("state", state)?;
         self.state_returned(asked, state);
         Some(state)
     }
 
-    /// A life of a server has told its state; `term_min` is the lowest term that it could tell.
-    pub(super) fn state_returned(&self, (who, term_min): (ServerLife, u64), state: State) {
-        self.referee().tell(|story| story.state_returned(who.server, state));
+    /// An incarnation of a server has told its state; `term_min` is the lowest term that it could tell.
+    pub(super) fn state_returned(&self, (who, term_min): (ServerIncarnation, u64), state: State) {
+        self.referee().tell(|trace| trace.state_returned(who.server, state));
         self.checkers().judge(who.server, |known| known.state_returned(who, state, term_min));
     }
 
     pub fn is_up(&self, server: usize) -> bool {
-        self.life(server).is_some()
+        self.incarnation(server).is_some()
     }
 
     /// Enables or disables all ends between two groups, in both directions.
@@ -246,13 +251,13 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
     }
 
     fn enable(&self, from: usize, to: usize, enabled: bool) {
-        let life = {
+        let incarnation = {
             let slot = &self.shared.slots.lock()[from];
-            slot.life.is_some().then_some(slot.lives)
+            slot.incarnation.is_some().then_some(slot.incarnations)
         };
-        if let Some(life) = life {
+        if let Some(incarnation) = incarnation {
             self.referee().record(|recorder| recorder.links(from, to, enabled));
-            self.network().enable(&end_name(from, to, life), enabled);
+            self.network().enable(&end_name(from, to, incarnation), enabled);
         }
     }
 
@@ -271,8 +276,8 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
     /// Stops the checkers. Then calls `kill` on every server, one after the other.
     pub(super) fn end_with(&self, kill: fn(&S)) {
         self.checkers().close();
-        for life in self.all().filter_map(|server| self.life(server)) {
-            life.ask("kill", kill);
+        for incarnation in self.all().filter_map(|server| self.incarnation(server)) {
+            incarnation.ask("kill", kill);
         }
     }
 
@@ -280,8 +285,9 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
     pub fn check_all_answer(&self) {
         const HANGS: Duration = Duration::from_secs(20);
         for server in self.all() {
-            let Some(life) = self.life(server) else { continue };
-            let longest = life.unanswered.lock().iter().min_by_key(|(_, asked)| *asked).copied();
+            let Some(incarnation) = self.incarnation(server) else { continue };
+            let longest =
+                incarnation.unanswered.lock().iter().min_by_key(|(_, asked)| *asked).copied();
             if let Some((call, asked)) = longest.filter(|(_, asked)| *asked + HANGS < now()) {
                 self.fail_after(
                     now() - asked,
@@ -303,8 +309,8 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
     /// down.
     pub fn saved_bytes_max(&self, of: impl Fn(&Persister) -> usize) -> (usize, usize) {
         let slots = self.shared.slots.lock();
-        let sizes = slots.iter().map(|slot| match &slot.life {
-            Some(life) => of(&life.persister),
+        let sizes = slots.iter().map(|slot| match &slot.incarnation {
+            Some(incarnation) => of(&incarnation.persister),
             None => of(&slot.saved),
         });
         sizes.enumerate().map(|(server, bytes)| (bytes, server)).max().unwrap_or_default()
@@ -322,12 +328,12 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
         }
     }
 
-    /// Stalls the threads of `server` from now on, until its life ends; `None` lets them run freely
+    /// Stalls the threads of `server` from now on, until its incarnation ends; `None` lets them run freely
     /// again. Does nothing under the real clock.
     pub fn stall(&self, server: usize, stalls: Option<Stalls>) {
-        if let Some(life) = self.life(server) {
-            self.referee().tell(|story| story.stalls(server, stalls));
-            life.machine.stall(stalls);
+        if let Some(incarnation) = self.incarnation(server) {
+            self.referee().tell(|trace| trace.stalls(server, stalls));
+            incarnation.machine.stall(stalls);
         }
     }
 
@@ -369,7 +375,7 @@ impl<S: ?Sized + Send + Sync + 'static, K> ClusterOf<S, K> {
     pub fn sleep_ms(&self, millis: u64) {
         let due = now() + Duration::from_millis(millis);
         thread::sleep(Duration::from_millis(millis));
-        self.referee().lateness.lock().waited(due, now());
+        self.referee().overload.lock().waited(due, now());
     }
 
     pub fn random<T: SampleUniform>(&self, range: impl SampleRange<T>) -> T {

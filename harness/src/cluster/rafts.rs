@@ -12,7 +12,7 @@ use super::applied::AppliedLog;
 use super::net::{ClusterOf, Net};
 use super::referee::Referee;
 use super::submission::Submission;
-use crate::rules::{Breach, Check, Observations, ServerLife, SnapshotSource, Violation};
+use crate::rules::{Breach, Check, Observations, ServerIncarnation, SnapshotSource, Violation};
 
 /// The delay of a message under the virtual clock. Without it, a command would be committed at the
 /// moment when a client gives it, and time would stand still while a client never waits.
@@ -65,8 +65,8 @@ impl Cluster {
     /// Starts `server` with the state that it last saved, without connecting it. If it still runs,
     /// it crashes first.
     pub fn start_server(&self, server: usize) {
-        self.begin_life(server, |who, saved| {
-            self.check(self.applied().begin_life(who, &saved.snapshot()));
+        self.begin_incarnation(server, |who, saved| {
+            self.check(self.applied().begin_incarnation(who, &saved.snapshot()));
             let cluster = self.clone();
             move |peers, persister| {
                 let (apply, deliveries) = bounded(0);
@@ -143,9 +143,9 @@ pub struct Interval {
 
 struct Applier {
     cluster: Cluster,
-    who: ServerLife,
+    who: ServerIncarnation,
     raft: Arc<dyn Raft>,
-    /// Whether the Raft has delivered anything in this life.
+    /// Whether the Raft has delivered anything in this incarnation.
     has_delivered: bool,
 }
 
@@ -168,13 +168,13 @@ impl Applier {
 
     fn out_of_order(&self, index: u64) -> Breach {
         let last = self.cluster.applied().last_applied_in(self.who).unwrap_or_default();
-        let after_snapshot = index == self.cluster.sighting(self.who.server).snapshot + 1;
+        let after_snapshot = index == self.cluster.known_state(self.who.server).snapshot + 1;
         let before = index.saturating_sub(1);
         let was_sent =
             |known: &Observations| known.servers[self.who.server].snapshots_sent.contains(&before);
         if last + 1 < index && after_snapshot {
             Breach::SNAPSHOT_NOT_DELIVERED
-        } else if 1 < self.who.life && !self.has_delivered {
+        } else if 1 < self.who.incarnation && !self.has_delivered {
             Breach::OUT_OF_ORDER_AFTER_RESTART
         } else if index < last && self.cluster.checkers().look_up(was_sent) {
             Breach::APPLIED_SET_BACK
@@ -192,13 +192,13 @@ impl Applier {
             ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
             ApplyMsg::Snapshot { index, data, .. } => {
                 cluster.referee().update(server, |status| status.applied = Some(index));
-                cluster.referee().tell(|story| story.applied_snapshot(server, index));
+                cluster.referee().tell(|trace| trace.applied_snapshot(server, index));
                 cluster.applied().install(*who, index, &data)?;
                 cluster.checkers().judge(server, |known| known.applied_snapshot(*who, index));
             }
             ApplyMsg::Command { index, command } => {
                 cluster.referee().update(server, |status| status.applied = Some(index));
-                cluster.referee().tell(|story| story.applied(server, index, &command));
+                cluster.referee().tell(|trace| trace.applied(server, index, &command));
                 cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
                 let recorded = cluster.applied().record(*who, index, command);
                 recorded.map_err(|violation| {
@@ -221,7 +221,7 @@ impl Applier {
                 };
                 if snapshots.as_ref().is_some_and(is_due) {
                     let snapshot = cluster.applied().snapshot(index);
-                    cluster.referee().tell(|story| story.snapshot_made(server, index));
+                    cluster.referee().tell(|trace| trace.snapshot_made(server, index));
                     cluster.checkers().snapshot_made(server, index, &snapshot);
                     self.raft.snapshot(index, snapshot);
                 }

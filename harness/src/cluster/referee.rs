@@ -1,5 +1,5 @@
 //! Collects the results of a run: the first violation, the figures, and the last known state of
-//! each server. `run/one.rs` decides the verdict.
+//! each server. `runner/one.rs` decides the verdict.
 
 use std::sync::Arc;
 
@@ -8,17 +8,17 @@ use lab_record::Figures;
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use super::lateness::LatenessMeter;
+use super::overload::OverloadMeter;
 use crate::linearizability::Evidence;
-use crate::recorder::{Recorder, Story};
 use crate::rules::{Breach, Checkers, ShownState, Violation};
+use crate::trace::{Recorder, Trace};
 
 /// Collects the data for the verdict. The run and its caller share it.
 #[derive(Default)]
 pub(crate) struct Referee {
     notes: Mutex<Notes>,
     checkers: Mutex<Option<Checkers>>,
-    pub(crate) lateness: Arc<Mutex<LatenessMeter>>,
+    pub(crate) overload: Arc<Mutex<OverloadMeter>>,
     recorder: Option<Recorder>,
 }
 
@@ -55,8 +55,8 @@ impl Referee {
         }
     }
 
-    /// Adds an event to the story, if there is a recorder.
-    pub(crate) fn tell(&self, event: impl FnOnce(&mut Story)) {
+    /// Adds an event to the trace, if there is a recorder.
+    pub(crate) fn tell(&self, event: impl FnOnce(&mut Trace)) {
         self.record(|recorder| recorder.tell(event));
     }
 
@@ -74,9 +74,9 @@ impl Referee {
         let suspect = self.note(|notes| notes.suspect).filter(|_| violation.breach.is_safety());
         let violation = violation.at(now()).suspecting(suspect);
         let text = violation.to_string();
-        self.lateness.lock().breach(violation.limit);
+        self.overload.lock().breach(violation.limit);
         self.look_at_servers();
-        self.tell(|story| story.broken(&violation));
+        self.tell(|trace| trace.broken(&violation));
         self.note(|notes| {
             notes.violation.get_or_insert(violation);
         });

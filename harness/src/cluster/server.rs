@@ -1,4 +1,4 @@
-//! One life of a server.
+//! One incarnation of a server.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -15,7 +15,7 @@ use super::referee::Referee;
 /// A new server, its services, and the function that the server's thread runs.
 pub(super) type ServerParts<S> = (Arc<S>, Vec<Service>, Box<dyn FnOnce() + Send>);
 
-pub(crate) struct Life<S: ?Sized> {
+pub(crate) struct Incarnation<S: ?Sized> {
     pub(super) machine: Machine,
     /// Weak, because the server belongs to its machine and ends with it.
     pub(super) server: Weak<S>,
@@ -30,17 +30,17 @@ pub(super) fn keep<S: ?Sized + Send + Sync + 'static>(
     (server, services, work): ServerParts<S>,
 ) -> (Weak<S>, Vec<Service>) {
     let known = Arc::downgrade(&server);
-    let keeper = thread::Builder::new().name("service".to_owned()).spawn(move || {
+    let owner = thread::Builder::new().name("service".to_owned()).spawn(move || {
         let _kept = server;
         work();
         let (_open, never) = bounded::<()>(0);
         let _ = never.recv();
     });
-    keeper.expect("a run gives threads");
+    owner.expect("a run gives threads");
     (known, services)
 }
 
-impl<S: ?Sized + Send + Sync + 'static> Life<S> {
+impl<S: ?Sized + Send + Sync + 'static> Incarnation<S> {
     /// Runs `question` with the server, on its machine. `None` if the machine has crashed.
     pub(crate) fn ask<T: Send + 'static>(
         &self,
@@ -58,7 +58,7 @@ impl<S: ?Sized + Send + Sync + 'static> Life<S> {
         self.unanswered.lock().retain(|question| *question != (what, called));
         let (answer, began, ended) = answered?;
         // The server is responsible for the time of the call, but not for the time until it begins.
-        let mut lateness = self.referee.lateness.lock();
+        let mut lateness = self.referee.overload.lock();
         lateness.waited(called, began);
         lateness.waited(ended, now());
         answer

@@ -8,7 +8,7 @@ use labrt_host::now;
 use crate::cluster::{Client, KvCluster};
 use crate::linearizability::{Budget, Conclusion, check};
 use crate::rules::k_service::{self, breach_of_wrong_value, excerpt, markers};
-use crate::rules::{Breach, Deed, seconds};
+use crate::rules::{Act, Breach, seconds};
 
 /// The saved Raft state may be this many times as large as the size that causes a snapshot.
 const LOG_FACTOR_MAX: usize = 8;
@@ -33,7 +33,7 @@ impl Client {
         };
         let parting = expected.bytes().zip(value.bytes()).take_while(|(one, other)| one == other);
         let (number, at) = (self.number, parting.count());
-        let read = Deed::Answer { client: number, until };
+        let read = Act::Answer { client: number, until };
         let (called, until) = (seconds(called), seconds(until));
         self.cluster.fail_by(
             read,
@@ -64,14 +64,14 @@ impl Client {
     /// The `count` values that client `me` appended to `key` are in the `value` that this client has
     /// read there, each once, and in their order.
     pub fn check_appends(&mut self, key: &str, value: &str, me: u32, count: u32) {
-        let read = Deed::Answer { client: self.number, until: now() };
+        let read = Act::Answer { client: self.number, until: now() };
         let check = k_service::check_appends(value, me, count, &mut |it| self.why_missing(key, it));
         self.cluster.check(check.map_err(|violation| violation.by(read)));
     }
 
     /// The value that the client has just read has nothing twice.
     pub fn check_applied_once(&self, value: &str) {
-        let read = Deed::Answer { client: self.number, until: now() };
+        let read = Act::Answer { client: self.number, until: now() };
         self.cluster.check(k_service::check_applied_once(value).map_err(|it| it.by(read)));
     }
 }

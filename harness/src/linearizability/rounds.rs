@@ -1,7 +1,7 @@
 //! A check, with its budget, its conclusion and its cost. It divides the steps of the search among
 //! the keys: a history is linearizable if the operations of each key are.
 
-use litemap::LiteMap;
+use std::collections::BTreeMap;
 
 use super::evidence::Evidence;
 use super::history::Operation;
@@ -50,7 +50,7 @@ const EXPLAIN_STEPS: u64 = 100_000;
 /// same history and budget always give the same result.
 pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
     let mut room = budget.states;
-    let mut by_key: LiteMap<&str, OfKey<'_>> = LiteMap::new();
+    let mut by_key: BTreeMap<&str, OfKey<'_>> = BTreeMap::new();
     for operation in operations {
         by_key.entry(&operation.input.key).or_default().push(operation);
     }

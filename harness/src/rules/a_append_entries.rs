@@ -124,7 +124,7 @@ impl Observations {
             return Ok(());
         };
         let known = &self.servers[server];
-        let (has_crashed, Call { from, term, .. }) = (held.life != known.life, call);
+        let (has_crashed, Call { from, term, .. }) = (held.incarnation != known.incarnation, call);
         let follows_snapshot = known.own_snapshots.contains(&prev.index.saturating_sub(1));
         let breach = match has_crashed {
             true => Breach::ENTRIES_FORGOTTEN,

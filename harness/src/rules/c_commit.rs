@@ -8,7 +8,7 @@ use lab_picture::Role;
 
 use super::breach::{Rule, breaches, r};
 use super::observations::Observations;
-use super::{Breach, Check, ServerLife, Sighting, Violation, servers, shown};
+use super::{Breach, Check, KnownState, ServerIncarnation, Violation, servers, shown};
 use crate::messages::EntryId;
 
 #[rustfmt::skip]
@@ -103,7 +103,7 @@ impl Observations {
 
     /// Checks C2, C3, A5 and N3 when `server` applies a command: the server must have received it,
     /// and must be able to know that it is committed.
-    pub(crate) fn applied(&self, who: ServerLife, index: u64, command: &[u8]) -> Check {
+    pub(crate) fn applied(&self, who: ServerIncarnation, index: u64, command: &[u8]) -> Check {
         if !self.can_judge(who) || self.servers.len() == 1 {
             return Ok(());
         }
@@ -158,7 +158,7 @@ impl Observations {
             let named = known.commit.named_too_late;
             let why = format!("; commit index {named} came from the leader of an earlier term");
             (Breach::STALE_COMMIT_ADOPTED, why)
-        } else if let Sighting { role: Some(Role::Leader), term, .. } = known.sighting() {
+        } else if let KnownState { role: Some(Role::Leader), term, .. } = known.known_state() {
             let given = given().filter(|(_, successes)| *successes == known.successes);
             let (breach, why) = match given {
                 // It has not counted copies wrongly, because there was nothing to count.
@@ -188,14 +188,14 @@ impl Observations {
         .suspecting(suspect))
     }
 
-    /// Whether all messages could be read, and the server is still in this life.
-    fn can_judge(&self, who: ServerLife) -> bool {
+    /// Whether all messages could be read, and the server is still in this incarnation.
+    fn can_judge(&self, who: ServerIncarnation) -> bool {
         self.coverage.is_whole() && self.present(who.server) == who
     }
 
     /// Checks C3 when `server` applies a snapshot: a leader must have sent it, or its own service
     /// made it.
-    pub(crate) fn applied_snapshot(&self, who: ServerLife, index: u64) -> Check {
+    pub(crate) fn applied_snapshot(&self, who: ServerIncarnation, index: u64) -> Check {
         let (server, known) = (who.server, &self.servers[who.server]);
         if !self.can_judge(who)
             || known.own_snapshots.contains(&index)
@@ -220,7 +220,7 @@ impl Observations {
         index: u64,
         has_snapshot: bool,
     ) -> Check {
-        if has_snapshot || 1 < self.servers[server].life {
+        if has_snapshot || 1 < self.servers[server].incarnation {
             return Ok(());
         }
         Err(Violation::new(

@@ -1,16 +1,16 @@
 //! Attaches the checks to a cluster. All events of the cluster come in here.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use labapi::{Persister, SaveObserver};
 use labrpc_host::{Cause, Event, Network, Stage};
 use labrt_host::{Machine, now};
-use litemap::LiteMap;
 use parking_lot::Mutex;
 
-use super::observations::{Observations, ServerLife, ShownState, SnapshotSource};
-use super::{Check, Deed, Violation};
+use super::observations::{Observations, ServerIncarnation, ShownState, SnapshotSource};
+use super::{Act, Check, Violation};
 use crate::messages::{Request, sender};
 
 /// All checks of one cluster. Clones share them.
@@ -27,9 +27,9 @@ struct Shared {
 struct WatchedCluster {
     observations: Observations,
     /// The server that runs on each machine, by the number of the machine.
-    machines: Vec<Option<ServerLife>>,
+    machines: Vec<Option<ServerIncarnation>>,
     /// The servers that [`Checkers::crash_at_new_snapshot`] will crash, with their machines.
-    crash_at_snapshot: LiteMap<usize, Machine>,
+    crash_at_snapshot: BTreeMap<usize, Machine>,
     /// For each server: whether its service has made a snapshot since its last save.
     handed_in: Vec<bool>,
     /// Whether checking has ended, because of a violation or because the test is over. The text of a
@@ -39,7 +39,7 @@ struct WatchedCluster {
 
 impl Checkers {
     /// Attaches all checks to a new cluster of `servers` servers on `network`. The first violation
-    /// goes to `report`. Each server must be announced with [`Checkers::begin_life`].
+    /// goes to `report`. Each server must be announced with [`Checkers::begin_incarnation`].
     pub(crate) fn attach(
         network: &Network,
         servers: usize,
@@ -49,7 +49,7 @@ impl Checkers {
         let cluster = Mutex::new(WatchedCluster {
             observations: Observations::new(servers, snapshots),
             machines: Vec::new(),
-            crash_at_snapshot: LiteMap::new(),
+            crash_at_snapshot: BTreeMap::new(),
             handed_in: vec![false; servers],
             is_closed: false,
         });
@@ -59,9 +59,9 @@ impl Checkers {
         checkers
     }
 
-    /// `server` starts on `machine`, with the saved state in `persister`. Its earlier life is over.
+    /// `server` starts on `machine`, with the saved state in `persister`. Its earlier incarnation is over.
     /// The server must use the returned persister.
-    pub(crate) fn begin_life(
+    pub(crate) fn begin_incarnation(
         &self,
         server: usize,
         machine: &Machine,
@@ -69,7 +69,7 @@ impl Checkers {
     ) -> Persister {
         {
             let mut cluster = self.shared.cluster.lock();
-            let who = cluster.observations.begin_life(server);
+            let who = cluster.observations.begin_incarnation(server);
             cluster.crash_at_snapshot.remove(&server);
             let (machines, number) = (&mut cluster.machines, machine.id() as usize);
             machines.resize(machines.len().max(number + 1), None);
@@ -93,8 +93,8 @@ impl Checkers {
         question(&self.shared.cluster.lock().observations)
     }
 
-    /// The current life of `server`, and the lowest term that it may return now.
-    pub(crate) fn ask(&self, server: usize) -> (ServerLife, u64) {
+    /// The current incarnation of `server`, and the lowest term that it may return now.
+    pub(crate) fn ask(&self, server: usize) -> (ServerIncarnation, u64) {
         self.look_up(|it| (it.present(server), it.servers[server].terms.returned_min(now())))
     }
 
@@ -111,7 +111,7 @@ impl Checkers {
     pub(crate) fn judge(&self, server: usize, event: impl FnOnce(&mut Observations) -> Check) {
         self.watch(|cluster| {
             cluster.observations.at = now();
-            event(&mut cluster.observations).map_err(|violation| violation.by(Deed::Now(server)))
+            event(&mut cluster.observations).map_err(|violation| violation.by(Act::Now(server)))
         });
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::breach::{Rule, breaches, r};
-use super::observations::{Call, LateReply, Leader, Observations, ServerLife, Vote};
+use super::observations::{Call, LateReply, Leader, Observations, ServerIncarnation, Vote};
 use super::{Breach, Check, Violation, before_crash, seconds, servers};
 use crate::messages::EntryId;
 
@@ -139,8 +139,8 @@ impl Observations {
             return Ok(());
         }
         let terms = &self.servers[server].terms;
-        let is_forgotten = term < terms.before_this_life;
-        let breach = if term == 0 && 0 < terms.in_this_life {
+        let is_forgotten = term < terms.before_this_incarnation;
+        let breach = if term == 0 && 0 < terms.in_this_incarnation {
             Breach::TERM_HIDDEN
         } else if is_forgotten {
             Breach::TERM_FORGOTTEN
@@ -161,9 +161,9 @@ impl Observations {
     }
 
     /// Checks the term of a request that `server` sends. Requests may leave late, but not in a
-    /// later life.
+    /// later incarnation.
     pub(super) fn check_sender(&mut self, server: usize, term: u64, how: &'static str) -> Check {
-        self.check_term(server, term, self.servers[server].terms.before_this_life, how)?;
+        self.check_term(server, term, self.servers[server].terms.before_this_incarnation, how)?;
         self.check_term_saved(server, term, how)
     }
 
@@ -188,14 +188,19 @@ impl Observations {
     }
 
     /// Checks E5 and E8 when `who` votes for `candidate` in `term`. A candidate votes for itself.
-    pub(super) fn check_one_vote(&mut self, term: u64, who: ServerLife, candidate: usize) -> Check {
-        let ServerLife { server, life } = who;
-        let vote = Vote { candidate, life, at: self.at };
+    pub(super) fn check_one_vote(
+        &mut self,
+        term: u64,
+        who: ServerIncarnation,
+        candidate: usize,
+    ) -> Check {
+        let ServerIncarnation { server, incarnation } = who;
+        let vote = Vote { candidate, incarnation, at: self.at };
         let first = *self.elections.of(term).votes.entry(server).or_insert(vote);
         if first.candidate == candidate {
             return Ok(());
         }
-        let has_crashed = first.life != life;
+        let has_crashed = first.incarnation != incarnation;
         let receiver = |candidate: usize| match candidate == server {
             true => "itself, as a candidate".to_owned(),
             false => format!("server {candidate}"),
@@ -230,7 +235,7 @@ impl Observations {
         let held =
             call.arrival.log_end.last().filter(|it| known.log_end.last_leader <= it.leader_term);
         let Some(held) = held.filter(|held| last.is_behind(held.entry)) else { return Ok(()) };
-        let has_crashed = held.life != known.life;
+        let has_crashed = held.incarnation != known.incarnation;
         // A server that compares logs has refused a candidate like this one, unless its own log is
         // not what it should be.
         let is_worse = last.index < held.entry.index && last.term < held.entry.term;
@@ -281,7 +286,7 @@ impl Observations {
         let known = &self.servers[server];
         let held = known.log_end.last().filter(|held| held.leader_term < term);
         let Some(held) = held.filter(|held| last.is_behind(held.entry)) else { return Ok(()) };
-        let has_crashed = held.life != known.life;
+        let has_crashed = held.incarnation != known.incarnation;
         let breach = match has_crashed {
             true if held.entry.index <= last.index => Breach::ENTRY_TERM_LOST,
             true => Breach::ENTRIES_FORGOTTEN,
@@ -305,7 +310,12 @@ impl Observations {
 
     /// Checks E5, E7 and P2 when `who` acts as the leader of `term` or claims to be it. `how` says
     /// what it did.
-    pub(super) fn check_leader(&mut self, term: u64, who: ServerLife, how: &'static str) -> Check {
+    pub(super) fn check_leader(
+        &mut self,
+        term: u64,
+        who: ServerIncarnation,
+        how: &'static str,
+    ) -> Check {
         if self.elections.last_leader == Some((term, who)) {
             return Ok(());
         }

@@ -37,10 +37,10 @@ pub use breach::{Breach, Rule};
 pub(crate) use checkers::Checkers;
 pub use guide::{RULES, rule};
 pub(crate) use observations::{
-    Observations, Question, Refusals, ServerLife, ShownState, Sighting, SnapshotSource,
+    KnownState, Observations, Question, Refusals, ServerIncarnation, ShownState, SnapshotSource,
 };
 use violation::before_crash;
-pub use violation::{Deed, Violation};
+pub use violation::{Act, Violation};
 pub use violation::{check_at_most, seconds, servers, shown};
 
 /// The result of a check.

@@ -3,7 +3,7 @@
 
 use super::breach::{Rule, breaches, r};
 use super::observations::Observations;
-use super::{Breach, Check, Deed, Violation};
+use super::{Act, Breach, Check, Violation};
 use crate::messages::{EntryId, SnapshotArgs};
 
 #[rustfmt::skip]
@@ -67,21 +67,21 @@ impl Observations {
                 format!("server {server} to save its snapshot again with each new state"),
                 format!("it saved an empty one, and had {} bytes", before.snapshot_bytes),
             )
-            .by(Deed::Snapshot(server)));
+            .by(Act::Snapshot(server)));
         }
         let Some(index) = index.filter(|index| *index < before.snapshot_index) else {
             return Ok(());
         };
-        let (breach, deed) = match known.snapshot_sent_max() {
-            0 => (Breach::OLDER_SNAPSHOT_TAKEN, Deed::Now(server)),
-            _ => (Breach::SNAPSHOT_WENT_BACK, Deed::Snapshot(server)),
+        let (breach, act) = match known.snapshot_sent_max() {
+            0 => (Breach::OLDER_SNAPSHOT_TAKEN, Act::Now(server)),
+            _ => (Breach::SNAPSHOT_WENT_BACK, Act::Snapshot(server)),
         };
         Err(Violation::new(
             breach,
             format!("server {server} to keep its snapshot up to index {}", before.snapshot_index),
             format!("it saved one up to index {index} in its place"),
         )
-        .by(deed))
+        .by(act))
     }
 
     /// Checks N1 and N7 when leader `server` sends a snapshot.

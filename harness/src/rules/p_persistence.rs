@@ -4,7 +4,7 @@
 //! server has forgotten.
 
 use super::breach::{Rule, breaches, r};
-use super::observations::{Call, Observations, ServerLife};
+use super::observations::{Call, Observations, ServerIncarnation};
 use super::{Breach, Check, Violation};
 
 #[rustfmt::skip]
@@ -99,14 +99,14 @@ impl Observations {
         ))
     }
 
-    /// Checks P2 when `who` leads `term`: it must have asked for votes in its current life.
+    /// Checks P2 when `who` leads `term`: it must have asked for votes in its current incarnation.
     pub(super) fn check_follower_after_restart(
         &mut self,
         term: u64,
-        ServerLife { server, life }: ServerLife,
+        ServerIncarnation { server, incarnation }: ServerIncarnation,
         how: &str,
     ) -> Check {
-        if self.elections.of(term).candidacies.get(&server) == Some(&life) {
+        if self.elections.of(term).candidacies.get(&server) == Some(&incarnation) {
             return Ok(());
         }
         Err(Violation::new(

@@ -19,12 +19,12 @@ pub struct Violation {
     /// This run points to this rule. The report names it second, after the main rule of the breach.
     pub suspect: Option<&'static str>,
     /// The act that broke the rule. `None` if nobody is known to have done it.
-    pub deed: Option<Box<Deed>>,
+    pub act: Option<Box<Act>>,
 }
 
 /// An act that broke a rule. The picture of a failure marks its event, if the record has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Deed {
+pub enum Act {
     /// The act of this server at the moment when the breach is found.
     Now(usize),
     /// The last request that this server sent to others.
@@ -58,7 +58,7 @@ pub enum Deed {
     Nothing(usize),
 }
 
-impl Deed {
+impl Act {
     /// The server that did it. `None` if only its effect on a client is known.
     pub(crate) fn server(self) -> Option<usize> {
         match self {
@@ -77,7 +77,7 @@ impl Deed {
 impl Violation {
     pub fn new(breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> Self {
         let (expected, seen) = (expected.into().into(), seen.into());
-        Self { breach, expected, seen, limit: None, suspect: None, deed: None }
+        Self { breach, expected, seen, limit: None, suspect: None, act: None }
     }
 
     /// The rules that may be broken, the most likely one first.
@@ -91,8 +91,8 @@ impl Violation {
     }
 
     /// This act broke the rule, unless another one is already named.
-    pub fn by(self, deed: Deed) -> Self {
-        Self { deed: self.deed.or_else(|| Some(Box::new(deed))), ..self }
+    pub fn by(self, act: Act) -> Self {
+        Self { act: self.act.or_else(|| Some(Box::new(act))), ..self }
     }
 
     /// Names this rule second, after the main rule of the breach.

@@ -5,13 +5,6 @@
 //! passes if it reaches its end. Server numbers begin with 0 and log indexes with 1. `after(leader, 1)`
 //! is the next server, and server 0 follows the last one.
 
-/// Makes scenarios of one line: `|lab|`, and then `name = what it does with the lab;`.
-macro_rules! runs {
-    (|$lab:ident| $($(#[$doc:meta])+ $name:ident = $run:expr;)+) => {
-        $($(#[$doc])+ pub(crate) fn $name($lab: &Lab) { $run; })+
-    };
-}
-
 pub(crate) mod part_2a;
 pub(crate) mod part_2b;
 pub(crate) mod part_2b_limits;
@@ -50,5 +43,5 @@ use lab_harness::messages::{
 };
 use lab_harness::rules::k_service::marker;
 use lab_harness::rules::{
-    Breach, Deed, b_backing_up, check_at_most, k_service, r_replies, s_structure, seconds, shown,
+    Act, Breach, b_backing_up, check_at_most, k_service, r_replies, s_structure, seconds, shown,
 };

@@ -23,7 +23,7 @@ pub(crate) fn rpc_bytes(lab: &Lab) {
     cluster.check(b_backing_up::check_sent_once(sent, bytes, what));
 }
 
-/// The number of requests that reached the current lives of all servers.
+/// The number of requests that reached the current incarnations of all servers.
 fn rpc_count(cluster: &Cluster) -> u64 {
     cluster.all().map(|server| cluster.network().server_count(&server_name(server))).sum()
 }

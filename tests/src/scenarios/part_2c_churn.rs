@@ -25,11 +25,14 @@ pub(crate) fn unreliable_agree(lab: &Lab) {
     cluster.one_with_retry(&command(100), 5);
 }
 
-runs! { |lab|
-    /// Goal: no committed entry is lost while servers crash, restart and are disconnected.
-    reliable_churn = churn(&lab.cluster(5, Net::Reliable));
-    /// Goal: the same over a network that loses messages.
-    unreliable_churn = churn(&lab.cluster(5, Net::Unreliable));
+/// Goal: no committed entry is lost while servers crash, restart and are disconnected.
+pub(crate) fn reliable_churn(lab: &Lab) {
+    churn(&lab.cluster(5, Net::Reliable));
+}
+
+/// Goal: the same over a network that loses messages.
+pub(crate) fn unreliable_churn(lab: &Lab) {
+    churn(&lab.cluster(5, Net::Unreliable));
 }
 
 fn churn(cluster: &Cluster) {

@@ -10,17 +10,29 @@ enum Fault {
     Crash,
 }
 
-runs! { |lab|
-    /// Goal: the log stays short with snapshots.
-    snapshot_basic = go_on_without_one(lab, Net::Reliable, Fault::None);
-    /// Goal: a server that was disconnected gets a snapshot with the entries that it missed.
-    snapshot_install = go_on_without_one(lab, Net::Reliable, Fault::Disconnect);
-    /// Goal: the same over a network that loses messages.
-    snapshot_install_unreliable = go_on_without_one(lab, Net::Unreliable, Fault::Disconnect);
-    /// Goal: a server that crashed gets a snapshot with the entries that it missed.
-    snapshot_install_crash = go_on_without_one(lab, Net::Reliable, Fault::Crash);
-    /// Goal: the same over a network that loses messages.
-    snapshot_install_unreliable_crash = go_on_without_one(lab, Net::Unreliable, Fault::Crash);
+/// Goal: the log stays short with snapshots.
+pub(crate) fn snapshot_basic(lab: &Lab) {
+    go_on_without_one(lab, Net::Reliable, Fault::None);
+}
+
+/// Goal: a server that was disconnected gets a snapshot with the entries that it missed.
+pub(crate) fn snapshot_install(lab: &Lab) {
+    go_on_without_one(lab, Net::Reliable, Fault::Disconnect);
+}
+
+/// Goal: the same over a network that loses messages.
+pub(crate) fn snapshot_install_unreliable(lab: &Lab) {
+    go_on_without_one(lab, Net::Unreliable, Fault::Disconnect);
+}
+
+/// Goal: a server that crashed gets a snapshot with the entries that it missed.
+pub(crate) fn snapshot_install_crash(lab: &Lab) {
+    go_on_without_one(lab, Net::Reliable, Fault::Crash);
+}
+
+/// Goal: the same over a network that loses messages.
+pub(crate) fn snapshot_install_unreliable_crash(lab: &Lab) {
+    go_on_without_one(lab, Net::Unreliable, Fault::Crash);
 }
 
 /// In each of thirty rounds, one server has a fault. Meanwhile the others commit enough entries to

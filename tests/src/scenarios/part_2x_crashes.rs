@@ -15,61 +15,61 @@ fn steps_tried() -> u64 {
 
 /// Goal: a server remembers a vote that it has sent, even if it crashes at the next steps.
 pub(crate) fn crash_at_vote(lab: &Lab) {
-    let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let [one, other] = puppets.peers();
-    puppets.network().set_crashed_traffic_arrives(true);
+    let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    let [one, other] = script.peers();
+    script.network().set_crashed_traffic_arrives(true);
     for steps in 1..=steps_tried() {
         let term = 1000 * steps;
-        puppets.crash_in_steps(puppets.subject, steps);
-        puppets.ask_vote(term, one, EntryId::BEST);
-        puppets.start_server(puppets.subject);
-        if !has_answered(&puppets, term, "vote_granted") {
+        script.crash_in_steps(script.subject, steps);
+        script.ask_vote(term, one, EntryId::BEST);
+        script.start_server(script.subject);
+        if !has_answered(&script, term, "vote_granted") {
             continue;
         }
         let first = format!("it voted for server {one}, and then crashed");
-        puppets.must_not_vote_again(term, other, &first);
-        puppets.must_not_be_below(term);
+        script.must_not_vote_again(term, other, &first);
+        script.must_not_be_below(term);
     }
 }
 
 /// Goal: a candidate remembers its vote for itself after it has sent its requests.
 pub(crate) fn crash_at_candidacy(lab: &Lab) {
-    let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let other = puppets.peer(1);
-    let doomed = crash_at_vote_request(&puppets);
+    let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    let other = script.peer(1);
+    let doomed = crash_at_vote_request(&script);
     for _ in 0..steps_tried() / 3 {
-        let last = puppets.wiretap.last_candidacy(puppets.subject).unwrap_or_default();
-        *doomed.lock() = puppets.machine(puppets.subject).map(|machine| (last, machine));
-        let Some(term) = puppets.next_candidacy(last) else { return };
-        puppets.sleep_ms(1);
-        puppets.start_server(puppets.subject);
-        puppets.must_not_vote_again(term, other, "it stood for election itself, and then crashed");
+        let last = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
+        *doomed.lock() = script.machine(script.subject).map(|machine| (last, machine));
+        let Some(term) = script.next_candidacy(last) else { return };
+        script.sleep_ms(1);
+        script.start_server(script.subject);
+        script.must_not_vote_again(term, other, "it stood for election itself, and then crashed");
     }
 }
 
 /// Goal: a server still has its acknowledged entries after a crash at any step, and the entries
 /// that it removed do not return.
 pub(crate) fn crash_at_append(lab: &Lab) {
-    let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let leader = puppets.peer(1);
-    puppets.network().set_crashed_traffic_arrives(true);
-    let base = puppets.base();
+    let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    let leader = script.peer(1);
+    script.network().set_crashed_traffic_arrives(true);
+    let base = script.base();
     for steps in 1..=steps_tried() {
         // Each leader replaces the entries of the one before it.
         let term = 1000 * steps;
-        let entries: Vec<_> = (0..3).map(|_| puppets.entry(term)).collect();
-        puppets.crash_in_steps(puppets.subject, steps);
-        puppets.ask_append(term, leader, base, &entries, base.index);
-        puppets.start_server(puppets.subject);
-        if !has_answered(&puppets, term, "success") {
+        let entries: Vec<_> = (0..3).map(|_| script.entry(term)).collect();
+        script.crash_in_steps(script.subject, steps);
+        script.ask_append(term, leader, base, &entries, base.index);
+        script.start_server(script.subject);
+        if !has_answered(&script, term, "success") {
             continue;
         }
         let last = EntryId { index: base.index + 3, term };
-        let kept = puppets.ask_append(term, leader, last, &[], base.index);
+        let kept = script.ask_append(term, leader, last, &[], base.index);
         if kept.is_some_and(|kept| kept.term <= term && !kept.yes) {
-            puppets.fail(
+            script.fail(
                 Breach::ENTRIES_LOST,
-                format!("server {} to hold {last}, which it acknowledged", puppets.subject),
+                format!("server {} to hold {last}, which it acknowledged", script.subject),
                 "it crashed, and then refused the entries after it",
             );
         }
@@ -122,10 +122,10 @@ pub(crate) fn storm(lab: &Lab) {
 
 /// Contains the term and the machine after the crash. The machine crashes when the subject
 /// sends a vote request with a higher term.
-fn crash_at_vote_request(puppets: &Puppets) -> Arc<Mutex<Option<(u64, Machine)>>> {
+fn crash_at_vote_request(script: &ScriptedPeers) -> Arc<Mutex<Option<(u64, Machine)>>> {
     let doomed = Arc::new(Mutex::new(None::<(u64, Machine)>));
-    let (armed, subject) = (doomed.clone(), puppets.subject);
-    puppets.watch(move |message| {
+    let (armed, subject) = (doomed.clone(), script.subject);
+    script.watch(move |message| {
         if is_of(message, Direction::Request, Kind::RequestVote, subject)
             && let Some((_, machine)) = armed
                 .lock()
@@ -138,9 +138,9 @@ fn crash_at_vote_request(puppets: &Puppets) -> Arc<Mutex<Option<(u64, Machine)>>
 }
 
 /// Whether the subject has sent a positive answer to a request of `term`.
-fn has_answered(puppets: &Puppets, term: u64, yes: &str) -> bool {
-    let is_it = |it: &RecordedMessage| (it.to, it.term) == (puppets.subject, Some(term));
-    let answers = puppets.wiretap.all(Stage::ReplySent, is_it);
+fn has_answered(script: &ScriptedPeers, term: u64, yes: &str) -> bool {
+    let is_it = |it: &RecordedMessage| (it.to, it.term) == (script.subject, Some(term));
+    let answers = script.wiretap.all(Stage::ReplySent, is_it);
     answers.iter().any(|answer| answer.says(yes) == Some(true))
 }
 

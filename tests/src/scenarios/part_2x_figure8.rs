@@ -45,7 +45,7 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     let committed = cluster.committed(started.index);
     if let Some(by) = committed.servers.first().filter(|_| !followed) {
         cluster.fail_by(
-            Deed::Applied { server: *by, index: started.index },
+            Act::Applied { server: *by, index: started.index },
             Breach::COMMIT_OF_OLD_TERM,
             format!(
                 "index {} of term {} not to be committed before an entry of a later term",

@@ -2,12 +2,15 @@
 
 use super::*;
 
-runs! { |lab|
-    /// Goal: old requests arrive at a follower again, in any order, before and after the next
-    /// election. No committed entry is lost.
-    old_requests = repeat_all(&lab.cluster(3, Net::Reliable), 12);
-    /// Goal: the same with snapshots among the requests.
-    old_snapshots = repeat_all(&lab.snapshotting_cluster(3, Net::Reliable), 33);
+/// Goal: old requests arrive at a follower again, in any order, before and after the next
+/// election. No committed entry is lost.
+pub(crate) fn old_requests(lab: &Lab) {
+    repeat_all(&lab.cluster(3, Net::Reliable), 12);
+}
+
+/// Goal: the same with snapshots among the requests.
+pub(crate) fn old_snapshots(lab: &Lab) {
+    repeat_all(&lab.snapshotting_cluster(3, Net::Reliable), 33);
 }
 
 fn repeat_all(cluster: &Cluster, commands: u64) {

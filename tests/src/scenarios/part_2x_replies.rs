@@ -51,8 +51,8 @@ pub(crate) fn last_vote(lab: &Lab) {
     let candidate = cluster.random(cluster.all());
     let other = cluster.after(candidate, 1);
     let others = cluster.only_candidate(candidate);
-    cluster.make_extra_end("stranger", candidate);
-    cluster.set_latency("stranger", &server_name(candidate), Delay::NONE);
+    cluster.make_extra_end("outsider", candidate);
+    cluster.set_latency("outsider", &server_name(candidate), Delay::NONE);
 
     for _ in 0..rounds {
         let votes = hold_votes_after_getting_ahead(&cluster, candidate);
@@ -67,7 +67,7 @@ pub(crate) fn last_vote(lab: &Lab) {
         ];
         let request = with_fields(message.request_value(), &fields);
         let (network, method) = (cluster.network().clone(), message.method());
-        let asks = thread::spawn(move || network.call("stranger", method, request));
+        let asks = thread::spawn(move || network.call("outsider", method, request));
         for vote in &held {
             votes.release(vote.call());
         }
@@ -124,11 +124,14 @@ pub(crate) fn sent_then(lab: &Lab) {
     cluster.one_with_retry(&command(200), 3);
 }
 
-runs! { |lab|
-    /// Goal: acknowledgements for an earlier leadership do not count in a later one.
-    leads_again = lead_twice(&lab.cluster(5, Net::Reliable), false);
-    /// Goal: the same if they arrive when the server leads again.
-    late_acknowledgements = lead_twice(&lab.cluster(5, Net::Reliable), true);
+/// Goal: acknowledgements for an earlier leadership do not count in a later one.
+pub(crate) fn leads_again(lab: &Lab) {
+    lead_twice(&lab.cluster(5, Net::Reliable), false);
+}
+
+/// Goal: the same if they arrive when the server leads again.
+pub(crate) fn late_acknowledgements(lab: &Lab) {
+    lead_twice(&lab.cluster(5, Net::Reliable), true);
 }
 
 /// With `late`, the acknowledgements of the first term arrive two terms later.
@@ -182,7 +185,7 @@ fn check_leads_no_term_after(cluster: &Cluster, candidate: usize, term: u64) -> 
     let leads = cluster.state(candidate).filter(|state| state.is_leader);
     if let Some(state) = leads.filter(|state| term < state.term) {
         cluster.fail_by(
-            Deed::Election(candidate),
+            Act::Election(candidate),
             Breach::LEADER_WITHOUT_VOTES,
             format!("no leader of term {}: nobody has voted in it", state.term),
             format!("server {candidate} says that it leads it, but has votes of term {term}"),

@@ -48,63 +48,63 @@ pub(crate) fn partial_snapshot(lab: &Lab) {
         data.is_some_and(|data| Value::new(data).field("commands").is_some())
     };
     let whole = !sent.is_empty() && sent.iter().all(is_whole);
-    let puppets = Arc::new(Puppets::of(cluster, wiretap, away, index));
+    let script = Arc::new(ScriptedPeers::of(cluster, wiretap, away, index));
     // An additional field, such as a checksum, may not fit other data.
     let accepts_other_data = || {
-        let term = puppets.base().term + 100;
-        puppets.install_up_to(term, next(puppets.base(), term)).is_ok()
-            && puppets.applies_within(away, index + 1, Duration::from_secs(1))
+        let term = script.base().term + 100;
+        script.install_up_to(term, next(script.base(), term)).is_ok()
+            && script.applies_within(away, index + 1, Duration::from_secs(1))
     };
     if !whole || !(sent.iter().all(|it| it.is_plain) || accepts_other_data()) {
         let note = "this test cannot copy an InstallSnapshot, so it tried no partial snapshot";
-        puppets.warn(note.to_owned());
+        script.warn(note.to_owned());
         return;
     }
     for crash in [false, true] {
-        puppets.play(|term| play_partial_snapshot(&puppets, term, crash));
+        script.play(|term| play_partial_snapshot(&script, term, crash));
         // The replaced entries are older than the snapshot's last one, and then newer (Figure 8).
-        puppets.play(|term| snapshot_of_another_history(&puppets, term, term + 1, crash));
-        puppets.play(|term| snapshot_of_another_history(&puppets, term, term - 1, crash));
+        script.play(|term| snapshot_of_another_history(&script, term, term + 1, crash));
+        script.play(|term| snapshot_of_another_history(&script, term, term - 1, crash));
     }
-    puppets.play(|term| conflict_after_snapshot(&puppets, term));
-    puppets.suspect("N8");
-    puppets.stall(away, Some(STALLS));
+    script.play(|term| conflict_after_snapshot(&script, term));
+    script.suspect("N8");
+    script.stall(away, Some(STALLS));
     for _ in 0..20 {
-        puppets.play(|term| snapshots_at_once(&puppets, term));
+        script.play(|term| snapshots_at_once(&script, term));
     }
-    puppets.stall(away, None);
-    let last = puppets.base();
-    let data = puppets.applied().snapshot(last.index);
-    let Some(limit) = puppets.patience() else { return };
-    puppets.must_stand(limit, "snapshots from the leader of a lower term", |_| {
-        let _ = puppets.install(1, last, &data);
+    script.stall(away, None);
+    let last = script.base();
+    let data = script.applied().snapshot(last.index);
+    let Some(limit) = script.patience() else { return };
+    script.must_stand(limit, "snapshots from the leader of a lower term", |_| {
+        let _ = script.install(1, last, &data);
     });
     // The snapshots of its own leader do restart the timer. Paper §7.
-    puppets.play(|term| {
+    script.play(|term| {
         let begin = Instant::now();
         while begin.elapsed() < limit / 4 {
-            puppets.install_up_to(term, next(puppets.base(), term))?;
-            puppets.sleep_ms(50);
+            script.install_up_to(term, next(script.base(), term))?;
+            script.sleep_ms(50);
         }
         Ok(())
     });
 }
 
 /// Three snapshots arrive while the subject installs or delivers another one, or makes its own.
-fn snapshots_at_once(puppets: &Arc<Puppets>, term: u64) -> PlayResult {
+fn snapshots_at_once(script: &Arc<ScriptedPeers>, term: u64) -> PlayResult {
     // The service makes a snapshot of the entry after this one, while the next round begins.
-    let last = EntryId { index: puppets.base().index.next_multiple_of(10) + 8, term };
-    puppets.committed_entry(last);
+    let last = EntryId { index: script.base().index.next_multiple_of(10) + 8, term };
+    script.committed_entry(last);
     let send = |index| {
-        let puppets = puppets.clone();
+        let script = script.clone();
         thread::spawn(move || {
-            puppets.sleep_ms(puppets.random(0..20));
-            puppets.install_up_to(term, EntryId { index, term })
+            script.sleep_ms(script.random(0..20));
+            script.install_up_to(term, EntryId { index, term })
         })
     };
     let sent = join_all((last.index - 2..=last.index).map(send).collect());
     sent.into_iter().collect::<PlayResult>()?;
-    must_continue(puppets, term, last)
+    must_continue(script, term, last)
 }
 
 /// Goal: a peer that has the snapshot does not get it again.
@@ -121,7 +121,7 @@ pub(crate) fn snapshot_once(lab: &Lab) {
         && let Some(sender) = last.from
     {
         cluster.fail_by(
-            Deed::Sent { server: sender, index: last.number("last_included_index").unwrap_or(0) },
+            Act::Sent { server: sender, index: last.number("last_included_index").unwrap_or(0) },
             Breach::SNAPSHOT_SENT_AGAIN,
             format!("no snapshot sent: all servers have applied index {index}"),
             format!("{more} were sent within two seconds"),
@@ -251,96 +251,96 @@ fn next(last: EntryId, term: u64) -> EntryId {
 /// A leader has other entries in the place of the subject's last ones. It commits its own, and
 /// sends them as a snapshot that ends in `last_term`. No entry of the subject may stay after that.
 fn snapshot_of_another_history(
-    puppets: &Puppets,
+    script: &ScriptedPeers,
     term: u64,
     last_term: u64,
     crash: bool,
 ) -> PlayResult {
-    let base = puppets.base();
-    let lost: Vec<_> = (0..6).map(|_| puppets.entry(term)).collect();
-    puppets.must_match(term, base, &lost, base.index)?;
+    let base = script.base();
+    let lost: Vec<_> = (0..6).map(|_| script.entry(term)).collect();
+    script.must_match(term, base, &lost, base.index)?;
 
     let end = EntryId { index: base.index + 4, term: last_term };
-    puppets.install_up_to(term + 1, end)?;
-    puppets.must_not_be_below(term + 1);
-    puppets.must_apply_snapshot(end.index);
+    script.install_up_to(term + 1, end)?;
+    script.must_not_be_below(term + 1);
+    script.must_apply_snapshot(end.index);
     let old = EntryId { index: base.index + 6, term };
     let why = "it has acknowledged a snapshot that conflicts with its log";
-    puppets.restart_if(crash);
+    script.restart_if(crash);
     let breach = if crash { Breach::OTHER_HISTORY_SAVED } else { Breach::OTHER_HISTORY_KEPT };
-    puppets.must_differ(term + 2, old, &[], (breach, why))?;
+    script.must_differ(term + 2, old, &[], (breach, why))?;
     let older = EntryId { term: last_term - 1, ..old };
-    if puppets.ask_vote(term + 3, puppets.peer(2), older).is_some_and(|answer| answer.yes) {
-        puppets.fail(
+    if script.ask_vote(term + 3, script.peer(2), older).is_some_and(|answer| answer.yes) {
+        script.fail(
             Breach::SNAPSHOT_TERM,
-            format!("server {} to vote only for a log that reaches {end}", puppets.subject),
+            format!("server {} to vote only for a log that reaches {end}", script.subject),
             format!("it has a snapshot up to there, and voted for a log that ends at {older}"),
         );
     }
-    must_continue(puppets, term + 4, end)
+    must_continue(script, term + 4, end)
 }
 
 /// A message begins inside the subject's snapshot, and conflicts with the entry after it. The
 /// subject may ignore this message. But it must not take its own entry for the committed one.
-fn conflict_after_snapshot(puppets: &Puppets, term: u64) -> PlayResult {
-    let base = puppets.base();
+fn conflict_after_snapshot(script: &ScriptedPeers, term: u64) -> PlayResult {
+    let base = script.base();
     let end = EntryId { index: base.index + 1, term };
-    puppets.install_up_to(term, end)?;
-    puppets.must_match(term, end, &[puppets.entry(term)], end.index)?;
-    puppets.must_apply(end.index);
+    script.install_up_to(term, end)?;
+    script.must_match(term, end, &[script.entry(term)], end.index)?;
+    script.must_apply(end.index);
 
-    let entries = [puppets.committed_entry(end), puppets.committed_entry(next(end, term + 1))];
-    puppets.suspect("A2");
-    puppets.append(term + 1, base, &entries, end.index + 1)?;
-    puppets.sleep_ms(30);
-    must_continue(puppets, term + 1, end)
+    let entries = [script.committed_entry(end), script.committed_entry(next(end, term + 1))];
+    script.suspect("A2");
+    script.append(term + 1, base, &entries, end.index + 1)?;
+    script.sleep_ms(30);
+    must_continue(script, term + 1, end)
 }
 
 /// The subject must accept and apply a committed entry after `last`.
-fn must_continue(puppets: &Puppets, term: u64, last: EntryId) -> PlayResult {
+fn must_continue(script: &ScriptedPeers, term: u64, last: EntryId) -> PlayResult {
     let next = next(last, term);
-    puppets.must_match(term, last, &[puppets.committed_entry(next)], next.index)?;
-    puppets.must_apply(next.index);
+    script.must_match(term, last, &[script.committed_entry(next)], next.index)?;
+    script.must_apply(next.index);
     Ok(())
 }
 
-fn play_partial_snapshot(puppets: &Puppets, term: u64, crash: bool) -> PlayResult {
+fn play_partial_snapshot(script: &ScriptedPeers, term: u64, crash: bool) -> PlayResult {
     // One play begins right after a snapshot of the service, so that it makes none meanwhile.
-    while crash && puppets.base().index % 10 != 9 {
-        must_continue(puppets, term, puppets.base())?;
+    while crash && script.base().index % 10 != 9 {
+        must_continue(script, term, script.base())?;
     }
     // The subject acknowledges eight entries, and knows that two of them are committed.
-    let base = puppets.base();
+    let base = script.base();
     let at = |steps| EntryId { index: base.index + steps, term };
-    let entries: Vec<_> = (1..=8).map(|steps| puppets.committed_entry(at(steps))).collect();
-    puppets.must_match(term, base, &entries, base.index + 2)?;
-    puppets.must_apply(base.index + 2);
-    puppets.must_match(term, at(6), &[], base.index + 2)?;
+    let entries: Vec<_> = (1..=8).map(|steps| script.committed_entry(at(steps))).collect();
+    script.must_match(term, base, &entries, base.index + 2)?;
+    script.must_apply(base.index + 2);
+    script.must_match(term, at(6), &[], base.index + 2)?;
 
     // A snapshot of the first four entries arrives. So two more are committed, and four stay in
     // the log.
-    puppets.install_up_to(term, at(4))?;
+    script.install_up_to(term, at(4))?;
     // A server that has these entries may wait for their commit index (Figure 13, step 6).
-    puppets.must_match(term, at(6), &[], base.index + 4)?;
-    puppets.must_apply_snapshot(base.index + 4);
-    puppets.restart_if(crash);
-    puppets.must_match(term, at(6), &[], base.index + 4)?;
+    script.must_match(term, at(6), &[], base.index + 4)?;
+    script.must_apply_snapshot(base.index + 4);
+    script.restart_if(crash);
+    script.must_match(term, at(6), &[], base.index + 4)?;
 
     // An older snapshot arrives, and changes nothing.
-    puppets.install_up_to(term, at(3))?;
-    puppets.must_match(term, at(6), &[], base.index + 5)?;
-    puppets.must_apply(base.index + 5);
-    puppets.install_up_to(term, at(4))?;
-    puppets.restart_if(crash);
-    puppets.must_match(term, at(6), &[], base.index + 6)?;
-    puppets.must_apply(base.index + 6);
+    script.install_up_to(term, at(3))?;
+    script.must_match(term, at(6), &[], base.index + 5)?;
+    script.must_apply(base.index + 5);
+    script.install_up_to(term, at(4))?;
+    script.restart_if(crash);
+    script.must_match(term, at(6), &[], base.index + 6)?;
+    script.must_apply(base.index + 6);
 
-    puppets.must_match(term, at(8), &[], base.index + 8)?;
-    puppets.must_apply(base.index + 8);
+    script.must_match(term, at(8), &[], base.index + 8)?;
+    script.must_apply(base.index + 8);
 
     // This snapshot is newer than the last one, but older than the applied entries. It changes
     // nothing either.
-    puppets.install_up_to(term, at(5))?;
-    puppets.sleep_ms(20);
-    puppets.must_match(term, at(8), &[], base.index + 8)
+    script.install_up_to(term, at(5))?;
+    script.sleep_ms(20);
+    script.must_match(term, at(8), &[], base.index + 8)
 }

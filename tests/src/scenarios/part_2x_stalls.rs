@@ -17,28 +17,28 @@ fn often(longest_ms: u64) -> Option<Stalls> {
 pub(crate) fn stalled_candidate(lab: &Lab) {
     const CANDIDACIES: usize = 15;
     const ASKING: usize = 4;
-    let puppets = Arc::new(Puppets::take_over(lab.cluster(3, Net::Reliable)));
-    let other = puppets.peer(1);
-    puppets.suspect("L2");
-    puppets.stall(puppets.subject, often(40));
+    let script = Arc::new(ScriptedPeers::take_over(lab.cluster(3, Net::Reliable)));
+    let other = script.peer(1);
+    script.suspect("L2");
+    script.stall(script.subject, often(40));
     let played = Arc::new(AtomicU64::new(u64::MAX));
     let over = Flag::default();
     let ask = |_| {
-        let (puppets, played, over) = (puppets.clone(), played.clone(), over.clone());
-        thread::spawn(move || ask_while_standing(&puppets, other, &played, &over))
+        let (script, played, over) = (script.clone(), played.clone(), over.clone());
+        thread::spawn(move || ask_while_standing(&script, other, &played, &over))
     };
     let asking: Vec<_> = (0..ASKING).map(ask).collect();
     for _ in 0..CANDIDACIES {
-        let Some(state) = puppets.state(puppets.subject) else { break };
+        let Some(state) = script.state(script.subject) else { break };
         let term = state.term + 10;
         played.store(term, Ordering::Relaxed);
         // The subject votes for the server that asks again later. This vote does not count in the
         // next term.
-        puppets.ask_vote(term, other, EntryId::BEST);
-        if puppets.next_candidacy(term).is_none() {
+        script.ask_vote(term, other, EntryId::BEST);
+        if script.next_candidacy(term).is_none() {
             break; // With pre-votes, the subject does not begin new terms.
         }
-        puppets.sleep_ms(50);
+        script.sleep_ms(50);
     }
     over.set();
     join_all(asking);
@@ -48,28 +48,28 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
 /// and no term has two votes.
 pub(crate) fn stalled_votes(lab: &Lab) {
     const ROUNDS: u64 = 40;
-    let puppets = Puppets::take_over(lab.cluster(5, Net::Reliable));
-    let candidates = puppets.peers::<4>();
+    let script = ScriptedPeers::take_over(lab.cluster(5, Net::Reliable));
+    let candidates = script.peers::<4>();
     // From now on, the subject hears from no leader, so it listens to every candidate.
-    puppets.play(|term| puppets.must_grant(term, candidates[0], EntryId::BEST));
-    puppets.suspect("L3");
-    puppets.stall(puppets.subject, often(20));
-    let puppets = Arc::new(puppets);
+    script.play(|term| script.must_grant(term, candidates[0], EntryId::BEST));
+    script.suspect("L3");
+    script.stall(script.subject, often(20));
+    let script = Arc::new(script);
 
     for round in 1..=ROUNDS {
         let terms = [10_000 + 10 * round, 10_001 + 10 * round];
         let asked = [0, 1, 2, 3].map(|number| (terms[number % 2], candidates[number]));
-        let answers = ask_at_once(&puppets, asked);
+        let answers = ask_at_once(&script, asked);
         let told = answers.iter().flatten().map(|answer| answer.term).max().unwrap_or_default();
-        puppets.must_not_be_below(told);
+        script.must_not_be_below(told);
         // Its last save must have its latest state.
         let has_vote = |number: &usize| answers[*number].is_some_and(|answer| answer.yes);
         if let Some(number) = [1, 3].into_iter().find(has_vote) {
-            puppets.start_server(puppets.subject);
-            puppets.stall(puppets.subject, often(20));
+            script.start_server(script.subject);
+            script.stall(script.subject, often(20));
             let first = format!("it voted for server {}, and then crashed", candidates[number]);
-            puppets.must_not_vote_again(terms[1], candidates[4 - number], &first);
-            puppets.must_not_be_below(told);
+            script.must_not_vote_again(terms[1], candidates[4 - number], &first);
+            script.must_not_be_below(told);
         }
     }
 }
@@ -78,30 +78,30 @@ pub(crate) fn stalled_votes(lab: &Lab) {
 /// entries afterwards.
 pub(crate) fn stalled_appends(lab: &Lab) {
     const ROUNDS: usize = 20;
-    let puppets = Arc::new(Puppets::take_over(lab.cluster(3, Net::Reliable)));
-    puppets.suspect("L3");
-    puppets.stall(puppets.subject, often(20));
+    let script = Arc::new(ScriptedPeers::take_over(lab.cluster(3, Net::Reliable)));
+    script.suspect("L3");
+    script.stall(script.subject, often(20));
     for _ in 0..ROUNDS {
-        puppets.play(|term| append_at_once(&puppets, term));
+        script.play(|term| append_at_once(&script, term));
     }
 }
 
-fn append_at_once(puppets: &Arc<Puppets>, term: u64) -> PlayResult {
+fn append_at_once(script: &Arc<ScriptedPeers>, term: u64) -> PlayResult {
     const LENGTHS: [usize; 6] = [6, 2, 4, 6, 1, 3];
-    let base = puppets.base();
-    let entries: Vec<_> = (0..6).map(|_| puppets.entry(term)).collect();
+    let base = script.base();
+    let entries: Vec<_> = (0..6).map(|_| script.entry(term)).collect();
     let sent = LENGTHS.map(|length| {
-        let (puppets, entries) = (puppets.clone(), entries[..length].to_vec());
-        thread::spawn(move || puppets.must_match(term, base, &entries, base.index))
+        let (script, entries) = (script.clone(), entries[..length].to_vec());
+        thread::spawn(move || script.must_match(term, base, &entries, base.index))
     });
     join_all(sent.into()).into_iter().collect::<PlayResult>()?;
 
     // A commit may come while the applier looks for more entries. Nothing else wakes it then.
     let last = EntryId { index: base.index + entries.len() as u64, term };
     for commit in last.index - 3..=last.index {
-        puppets.must_match(term, last, &[], commit)?;
-        puppets.must_apply(commit);
-        puppets.sleep_ms(puppets.random(0..=20));
+        script.must_match(term, last, &[], commit)?;
+        script.must_apply(commit);
+        script.sleep_ms(script.random(0..=20));
     }
     Ok(())
 }
@@ -161,15 +161,15 @@ pub(crate) fn stalled_threads(lab: &Lab) {
 
 /// Asks the subject to vote for `other` in its current term, again and again until `over` is
 /// set. The test began all terms up to `played`, and the subject began the later ones.
-fn ask_while_standing(puppets: &Puppets, other: usize, played: &AtomicU64, over: &Flag) {
+fn ask_while_standing(script: &ScriptedPeers, other: usize, played: &AtomicU64, over: &Flag) {
     let mut last = 0;
     while !over.is_set() {
-        puppets.sleep_ms(1);
-        let Some(state) = puppets.state(puppets.subject) else { continue };
+        script.sleep_ms(1);
+        let Some(state) = script.state(script.subject) else { continue };
         if state.term <= last.max(played.load(Ordering::Relaxed)) {
             continue;
         }
         last = state.term;
-        puppets.must_not_vote_again(last, other, "it stood for election itself");
+        script.must_not_vote_again(last, other, "it stood for election itself");
     }
 }

@@ -98,13 +98,13 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     discard(deaf);
     let last = cluster.one_with_retry(&command(101), 3);
 
-    let puppets = Puppets::of(cluster, wiretap, old, last);
+    let script = ScriptedPeers::of(cluster, wiretap, old, last);
     // The subject is in a lower term, and gets a request of the leader of `term`.
-    puppets.play(|term| {
-        let (leader, base) = (puppets.peer(1), puppets.base());
-        let answer = puppets.ask_append(term, leader, base, &[], base.index).ok_or(Overtaken)?;
+    script.play(|term| {
+        let (leader, base) = (script.peer(1), script.base());
+        let answer = script.ask_append(term, leader, base, &[], base.index).ok_or(Overtaken)?;
         if answer.term < term {
-            puppets.fail(
+            script.fail(
                 Breach::TERM_NOT_ADOPTED,
                 format!("server {old} to answer its new leader in term {term}"),
                 format!("it answered in term {}", answer.term),

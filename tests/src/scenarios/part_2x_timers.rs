@@ -15,26 +15,26 @@ const PAUSE_MS: u64 = 20;
 /// Goal: a server without messages waits for a different time before each election. It waits again
 /// after each vote that it gives.
 pub(crate) fn random_timeouts(lab: &Lab) {
-    let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let waits = puppets.waits(WAITS);
+    let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    let waits = script.waits(WAITS);
     let (Some(shortest), Some(longest)) = (waits.iter().min(), waits.iter().max()) else { return };
     if longest.abs_diff(*shortest) < *longest / SPREAD_PART {
-        puppets.fail(
+        script.fail(
             Breach::TIMEOUTS_NOT_RANDOM,
             format!("waits of different lengths before {} elections of one server", waits.len()),
             format!("the shortest took {shortest:?}, the longest {longest:?}"),
         );
     }
-    puppets.play(|term| {
+    script.play(|term| {
         let (begin, mut voted_in) = (Instant::now(), term);
         while begin.elapsed() < *longest * 3 {
-            puppets.must_grant(voted_in, puppets.peer(1), EntryId::BEST)?;
-            puppets.sleep_ms(PAUSE_MS);
-            let stood = puppets.wiretap.last_candidacy(puppets.subject);
+            script.must_grant(voted_in, script.peer(1), EntryId::BEST)?;
+            script.sleep_ms(PAUSE_MS);
+            let stood = script.wiretap.last_candidacy(script.subject);
             if stood.is_some_and(|stood| voted_in < stood) {
-                puppets.fail(
+                script.fail(
                     Breach::VOTE_WITHOUT_WAIT,
-                    format!("server {} to wait again after it gave its vote", puppets.subject),
+                    format!("server {} to wait again after it gave its vote", script.subject),
                     format!("it stood {PAUSE_MS} ms after its vote in term {voted_in}"),
                 );
             }
@@ -46,73 +46,73 @@ pub(crate) fn random_timeouts(lab: &Lab) {
 
 /// Goal: a server refuses candidates, and still stands for election itself.
 pub(crate) fn refused_candidates(lab: &Lab) {
-    let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let other = puppets.peer(2);
+    let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    let other = script.peer(2);
     let nothing = EntryId::default();
-    let Some(limit) = puppets.patience() else { return };
-    puppets.must_stand(
+    let Some(limit) = script.patience() else { return };
+    script.must_stand(
         limit,
         "vote requests of its own term, from candidates with older logs",
         |term| {
-            puppets.ask_vote(term, other, nothing);
+            script.ask_vote(term, other, nothing);
         },
     );
-    puppets.must_stand(limit, "vote requests of lower terms", |_| {
-        puppets.ask_vote(1, other, puppets.base());
+    script.must_stand(limit, "vote requests of lower terms", |_| {
+        script.ask_vote(1, other, script.base());
     });
     let asked = Cell::new(0);
-    puppets.must_stand(
+    script.must_stand(
         limit,
         "vote requests of higher and higher terms, from candidates with older logs",
         |term| {
             asked.set(asked.get() + 1);
-            puppets.ask_vote(term + asked.get(), other, nothing);
+            script.ask_vote(term + asked.get(), other, nothing);
         },
     );
 }
 
 /// Goal: a server gets messages from the leader of a lower term, and still stands for election.
 pub(crate) fn deposed_leader(lab: &Lab) {
-    let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let other = puppets.peer(2);
-    let Some(limit) = puppets.patience() else { return };
-    puppets.must_stand(limit, "heartbeats and entries from leaders of lower terms", |term| {
-        puppets.ask_append(1, other, EntryId::default(), &[], 0);
-        puppets.ask_append(term - 1, other, puppets.base(), &[puppets.entry(term - 1)], 0);
+    let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    let other = script.peer(2);
+    let Some(limit) = script.patience() else { return };
+    script.must_stand(limit, "heartbeats and entries from leaders of lower terms", |term| {
+        script.ask_append(1, other, EntryId::default(), &[], 0);
+        script.ask_append(term - 1, other, script.base(), &[script.entry(term - 1)], 0);
     });
 }
 
 /// Goal: a server that hears from its leader follows it, even if it was a candidate before, and even
 /// if its log is too short for these messages.
 pub(crate) fn hears_its_leader(lab: &Lab) {
-    let puppets = Puppets::take_over(lab.cluster(3, Net::Reliable));
-    let Some(limit) = puppets.patience() else { return };
-    follow(&puppets, limit, 0);
-    follow(&puppets, limit, 9);
+    let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    let Some(limit) = script.patience() else { return };
+    follow(&script, limit, 0);
+    follow(&script, limit, 9);
 }
 
 /// The leader's messages continue this many entries after the end of the subject's log.
-fn follow(puppets: &Puppets, limit: Duration, missing: u64) {
-    let last = puppets.wiretap.last_candidacy(puppets.subject).unwrap_or_default();
-    let Some(term) = puppets.next_candidacy(last) else { return };
+fn follow(script: &ScriptedPeers, limit: Duration, missing: u64) {
+    let last = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
+    let Some(term) = script.next_candidacy(last) else { return };
 
-    let (begin, base) = (Instant::now(), puppets.base());
+    let (begin, base) = (Instant::now(), script.base());
     let prev = EntryId { index: base.index + missing, ..base };
     let mut heard = 0;
     while begin.elapsed() < limit {
-        match puppets.append(term, prev, &[], base.index) {
+        match script.append(term, prev, &[], base.index) {
             Ok(_) => heard += 1,
             // It was a candidate again before the first heartbeat arrived.
             Err(_) if heard == 0 => return,
-            Err(_) => puppets.fail(
+            Err(_) => script.fail(
                 Breach::LEADER_NOT_FOLLOWED,
-                format!("server {} to follow the leader of term {term}", puppets.subject),
+                format!("server {} to follow the leader of term {term}", script.subject),
                 format!(
                     "it stood for election after {heard} heartbeats, {PAUSE_MS} ms apart, which \
                      continue {missing} entries after its log"
                 ),
             ),
         }
-        puppets.sleep_ms(PAUSE_MS);
+        script.sleep_ms(PAUSE_MS);
     }
 }

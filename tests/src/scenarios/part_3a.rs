@@ -92,30 +92,63 @@ pub(super) const ALL_FAULTS: KvSetup = KvSetup {
     ..CRASHES
 };
 
-runs! { |lab|
-    /// Goal: an operation takes a small fraction of a heartbeat interval.
-    speed = check_speed(lab, None);
-    /// Goal: one client reads the values that it has written.
-    basic = KvSetup::BASIC.run(lab);
-    /// Goal: five clients work at the same time, each with its own key.
-    concurrent = KvSetup { clients: 5, ..KvSetup::BASIC }.run(lab);
-    /// Goal: the same over a network that loses requests and replies.
-    unreliable = KvSetup { clients: 5, net: Net::Unreliable, ..KvSetup::BASIC }.run(lab);
-    /// Goal: one client works while the partitions change every second.
-    many_partitions_one_client = KvSetup { partitions: true, ..KvSetup::BASIC }.run(lab);
-    /// Goal: five clients work while the partitions change every second.
-    many_partitions_many_clients = KvSetup { clients: 5, partitions: true, ..KvSetup::BASIC }.run(lab);
-    /// Goal: the values of one client survive when all servers crash.
-    persist_one_client = KvSetup { clients: 1, ..CRASHES }.run(lab);
-    /// Goal: the same with five clients.
-    persist_concurrent = CRASHES.run(lab);
-    /// Goal: the same over a network that loses messages.
-    persist_concurrent_unreliable = KvSetup { net: Net::Unreliable, ..CRASHES }.run(lab);
-    /// Goal: partitions before each crash.
-    persist_partition = KvSetup { partitions: true, ..CRASHES }.run(lab);
-    /// Goal: partitions before each crash, over a network that loses messages.
-    persist_partition_unreliable = KvSetup { partitions: true, net: Net::Unreliable, ..CRASHES }.run(lab);
-    /// Goal: all of this at the same time. Fifteen clients work with seven servers on fifteen keys, and
-    /// their history is linearizable.
-    persist_partition_unreliable_linearizable = ALL_FAULTS.run(lab);
+/// Goal: an operation takes a small fraction of a heartbeat interval.
+pub(crate) fn speed(lab: &Lab) {
+    check_speed(lab, None);
+}
+
+/// Goal: one client reads the values that it has written.
+pub(crate) fn basic(lab: &Lab) {
+    KvSetup::BASIC.run(lab);
+}
+
+/// Goal: five clients work at the same time, each with its own key.
+pub(crate) fn concurrent(lab: &Lab) {
+    KvSetup { clients: 5, ..KvSetup::BASIC }.run(lab);
+}
+
+/// Goal: the same over a network that loses requests and replies.
+pub(crate) fn unreliable(lab: &Lab) {
+    KvSetup { clients: 5, net: Net::Unreliable, ..KvSetup::BASIC }.run(lab);
+}
+
+/// Goal: one client works while the partitions change every second.
+pub(crate) fn many_partitions_one_client(lab: &Lab) {
+    KvSetup { partitions: true, ..KvSetup::BASIC }.run(lab);
+}
+
+/// Goal: five clients work while the partitions change every second.
+pub(crate) fn many_partitions_many_clients(lab: &Lab) {
+    KvSetup { clients: 5, partitions: true, ..KvSetup::BASIC }.run(lab);
+}
+
+/// Goal: the values of one client survive when all servers crash.
+pub(crate) fn persist_one_client(lab: &Lab) {
+    KvSetup { clients: 1, ..CRASHES }.run(lab);
+}
+
+/// Goal: the same with five clients.
+pub(crate) fn persist_concurrent(lab: &Lab) {
+    CRASHES.run(lab);
+}
+
+/// Goal: the same over a network that loses messages.
+pub(crate) fn persist_concurrent_unreliable(lab: &Lab) {
+    KvSetup { net: Net::Unreliable, ..CRASHES }.run(lab);
+}
+
+/// Goal: partitions before each crash.
+pub(crate) fn persist_partition(lab: &Lab) {
+    KvSetup { partitions: true, ..CRASHES }.run(lab);
+}
+
+/// Goal: partitions before each crash, over a network that loses messages.
+pub(crate) fn persist_partition_unreliable(lab: &Lab) {
+    KvSetup { partitions: true, net: Net::Unreliable, ..CRASHES }.run(lab);
+}
+
+/// Goal: all of this at the same time. Fifteen clients work with seven servers on fifteen keys, and
+/// their history is linearizable.
+pub(crate) fn persist_partition_unreliable_linearizable(lab: &Lab) {
+    ALL_FAULTS.run(lab);
 }

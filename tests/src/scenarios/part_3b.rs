@@ -62,21 +62,38 @@ pub(crate) fn snapshot_size(lab: &Lab) {
     cluster.check_snapshot_bytes(SNAPSHOT_BYTES_MAX, "one key and one client");
 }
 
-runs! { |lab|
-    /// Goal: snapshots do not slow operations down.
-    speed = check_speed(lab, Some(SNAPSHOT_ABOVE));
-    /// Goal: all servers crash, and restart with their snapshots.
-    snapshot_recover = KvSetup { clients: 1, crashes: true, ..SNAPSHOTS }.run(lab);
-    /// Goal: the same with twenty clients.
-    snapshot_recover_many_clients = KvSetup { clients: 20, crashes: true, ..SNAPSHOTS }.run(lab);
-    /// Goal: five clients over a network that loses messages.
-    snapshot_unreliable = KvSetup { net: Net::Unreliable, ..SNAPSHOTS }.run(lab);
-    /// Goal: the same while all servers crash.
-    snapshot_unreliable_recover = KvSetup { net: Net::Unreliable, crashes: true, ..SNAPSHOTS }.run(lab);
-    /// Goal: the same, with partitions before each crash.
-    snapshot_unreliable_recover_concurrent_partition = KvSetup { net: Net::Unreliable, crashes: true, partitions: true, ..SNAPSHOTS }.run(lab);
-    /// Goal: all of this at the same time. Fifteen clients work with seven servers on fifteen keys, and
-    /// their history is linearizable.
-    snapshot_unreliable_recover_concurrent_partition_linearizable =
-        KvSetup { snapshot_above: Some(SNAPSHOT_ABOVE), ..ALL_FAULTS }.run(lab);
+/// Goal: snapshots do not slow operations down.
+pub(crate) fn speed(lab: &Lab) {
+    check_speed(lab, Some(SNAPSHOT_ABOVE));
+}
+
+/// Goal: all servers crash, and restart with their snapshots.
+pub(crate) fn snapshot_recover(lab: &Lab) {
+    KvSetup { clients: 1, crashes: true, ..SNAPSHOTS }.run(lab);
+}
+
+/// Goal: the same with twenty clients.
+pub(crate) fn snapshot_recover_many_clients(lab: &Lab) {
+    KvSetup { clients: 20, crashes: true, ..SNAPSHOTS }.run(lab);
+}
+
+/// Goal: five clients over a network that loses messages.
+pub(crate) fn snapshot_unreliable(lab: &Lab) {
+    KvSetup { net: Net::Unreliable, ..SNAPSHOTS }.run(lab);
+}
+
+/// Goal: the same while all servers crash.
+pub(crate) fn snapshot_unreliable_recover(lab: &Lab) {
+    KvSetup { net: Net::Unreliable, crashes: true, ..SNAPSHOTS }.run(lab);
+}
+
+/// Goal: the same, with partitions before each crash.
+pub(crate) fn snapshot_unreliable_recover_concurrent_partition(lab: &Lab) {
+    KvSetup { net: Net::Unreliable, crashes: true, partitions: true, ..SNAPSHOTS }.run(lab);
+}
+
+/// Goal: all of this at the same time. Fifteen clients work with seven servers on fifteen keys, and
+/// their history is linearizable.
+pub(crate) fn snapshot_unreliable_recover_concurrent_partition_linearizable(lab: &Lab) {
+    KvSetup { snapshot_above: Some(SNAPSHOT_ABOVE), ..ALL_FAULTS }.run(lab);
 }

@@ -1,9 +1,8 @@
 //! Part 3X: operations that wait at a server that is not the leader any more.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-
-use litemap::LiteMap;
 
 use super::*;
 
@@ -111,7 +110,7 @@ fn check_not_acknowledged(cluster: &KvCluster, append: &Background, server: usiz
     let appended = marker(number, 0);
     if !value.contains(&appended) {
         cluster.fail_by(
-            Deed::Answer { client: append.client, until: now() },
+            Act::Answer { client: append.client, until: now() },
             Breach::ANSWERED_FOR_ANOTHER,
             format!("`{appended}` acknowledged by server {server} only if it was applied"),
             format!("it was, and the value is `{value}`"),
@@ -162,7 +161,7 @@ pub(crate) fn remembered_leader(lab: &Lab) {
     let cluster = lab.kv_cluster(KvSetup::BASIC);
     let (count, leads) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicUsize::new(0)));
     let (counted, known) = (count.clone(), leads.clone());
-    let last_called = parking_lot::Mutex::new(LiteMap::new_vec());
+    let last_called = parking_lot::Mutex::new(BTreeMap::new());
     cluster.watch(move |message| {
         // A client may stay with a follower that forwards its requests (thesis, section 6.2).
         let last = last_called.lock().insert(message.caller().to_owned(), called(message));

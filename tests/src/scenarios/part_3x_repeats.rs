@@ -1,6 +1,7 @@
 //! Part 3X: requests that arrive more than once.
 
-use litemap::LiteMap;
+use std::collections::BTreeMap;
+
 use parking_lot::Mutex;
 
 use super::*;
@@ -69,7 +70,7 @@ fn repeat_put(cluster: &KvCluster, main: &mut Client) {
 
 /// Drops nearly every other reply of each server to each client, and the first one.
 fn lose_every_other_reply(cluster: &KvCluster) {
-    let counts: Mutex<LiteMap<(String, String), u32>> = Mutex::default();
+    let counts: Mutex<BTreeMap<(String, String), u32>> = Mutex::default();
     let lost = cluster.network().hold(move |message| {
         message.caller().starts_with("client") && !is_request(message) && {
             let link = (message.called().to_owned(), message.caller().to_owned());

@@ -8,7 +8,7 @@ use labrt_host::now;
 
 use super::client::Client;
 use super::cluster::KvCluster;
-use crate::rules::{Breach, Deed, seconds};
+use crate::rules::{Act, Breach, seconds};
 
 pub struct Background {
     done: Receiver<Duration>,
@@ -41,7 +41,7 @@ impl Background {
     pub fn check_waits(&self, patience: Duration, why: &str) {
         if let Ok(at) = self.done.recv_timeout(patience) {
             self.cluster.fail_by(
-                Deed::Answer { client: self.client, until: at },
+                Act::Answer { client: self.client, until: at },
                 Breach::MINORITY_SERVES,
                 format!("{} to wait: {why}", self.what),
                 format!("it was done by {}", seconds(at)),

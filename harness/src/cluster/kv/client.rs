@@ -74,7 +74,7 @@ impl Client {
     fn operate(&mut self, asked: KvInput) -> Option<String> {
         let mut clerk = self.clerk.take().expect("a client does one operation at a time");
         let kv = &self.cluster.shared.kind;
-        self.cluster.referee().tell(|story| story.operation_called(self.number, &asked));
+        self.cluster.referee().tell(|trace| trace.operation_called(self.number, &asked));
         let number = kv.history.lock().call(self.number, asked.clone(), now());
         let answer = self.machine.call("operation", move || {
             let mut read = None;
@@ -86,7 +86,7 @@ impl Client {
             (clerk, read)
         });
         let (clerk, read) = answer.expect("nobody crashes a client");
-        self.cluster.referee().tell(|story| story.operation_returned(self.number, read.as_deref()));
+        self.cluster.referee().tell(|trace| trace.operation_returned(self.number, read.as_deref()));
         kv.history.lock().end(number, read.clone(), now());
         self.clerk = Some(clerk);
         read

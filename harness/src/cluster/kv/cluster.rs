@@ -116,7 +116,7 @@ impl KvCluster {
     pub fn start_server(&self, server: usize) {
         let Kv { submission, snapshot_above, .. } = &self.shared.kind;
         let (make_server, snapshot_above) = (submission.make_server, *snapshot_above);
-        self.begin_life(server, |_, _| {
+        self.begin_incarnation(server, |_, _| {
             move |peers, persister| {
                 let made = make_server(peers, server, persister, snapshot_above);
                 let services = made.services();

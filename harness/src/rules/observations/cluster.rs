@@ -2,18 +2,18 @@
 //! messages: a server starts, returns its state, gets a command, or saves, or its service makes a
 //! snapshot. `c_commit` handles the delivery of entries.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use labapi::State;
-use litemap::LiteMap;
 
 use super::calls::Call;
 use super::committed::CommittedLog;
 use super::coverage::Coverage;
 use super::elections::Elections;
 use super::entries::Entries;
-use super::server::{Server, ServerLife, Sighting};
+use super::server::{KnownState, Server, ServerIncarnation};
 use super::snapshots::{SnapshotSource, Snapshots};
 use crate::rules::Check;
 
@@ -33,7 +33,7 @@ pub(crate) struct Observations {
     pub(crate) refuses_entries: [bool; 2],
     /// The calls between servers that are not over yet, by their numbers. Boxed, because a map moves
     /// its values often.
-    pub(super) calls: LiteMap<u64, Box<Call>>,
+    pub(super) calls: BTreeMap<u64, Box<Call>>,
 }
 
 impl Observations {
@@ -47,12 +47,12 @@ impl Observations {
             snapshots: Snapshots::new(snapshots),
             coverage: Coverage::default(),
             refuses_entries: [false; 2],
-            calls: LiteMap::new(),
+            calls: BTreeMap::new(),
         }
     }
 
-    pub(crate) fn sighting(&self, server: usize) -> Sighting {
-        self.servers[server].sighting()
+    pub(crate) fn known_state(&self, server: usize) -> KnownState {
+        self.servers[server].known_state()
     }
 
     pub(crate) fn was_committed(&self, bytes: &[u8]) -> bool {
@@ -62,25 +62,30 @@ impl Observations {
         })
     }
 
-    pub(crate) fn present(&self, server: usize) -> ServerLife {
-        ServerLife { server, life: self.servers[server].life }
+    pub(crate) fn present(&self, server: usize) -> ServerIncarnation {
+        ServerIncarnation { server, incarnation: self.servers[server].incarnation }
     }
 
-    /// `server` starts. Its earlier life is over.
-    pub(crate) fn begin_life(&mut self, server: usize) -> ServerLife {
+    /// `server` starts. Its earlier incarnation is over.
+    pub(crate) fn begin_incarnation(&mut self, server: usize) -> ServerIncarnation {
         // All its handlers have ended. A vote that it has already sent may still arrive.
         let is_handled = |call: &Call| call.to == server && 0 < call.running;
         self.calls.retain(|_, call| !is_handled(call) || (call.granted && !call.is_over));
         for (_, call) in self.calls.iter_mut().filter(|(_, call)| is_handled(call)) {
             call.running = 0;
         }
-        self.servers[server].begin_life();
+        self.servers[server].begin_incarnation();
         self.present(server)
     }
 
     /// `who` has returned its state. `known` is the lowest term that this state may have, because
     /// the server had shown that one before.
-    pub(crate) fn state_returned(&mut self, who: ServerLife, state: State, known: u64) -> Check {
+    pub(crate) fn state_returned(
+        &mut self,
+        who: ServerIncarnation,
+        state: State,
+        known: u64,
+    ) -> Check {
         self.servers[who.server].shown.tell(state);
         self.check_term(who.server, state.term, known, "what it told the test")?;
         self.servers[who.server].terms.tell(state.term, self.at);

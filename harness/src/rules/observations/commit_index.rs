@@ -41,8 +41,8 @@ pub(super) struct Heartbeat {
 }
 
 impl CommitIndex {
-    /// The last life may have accepted the messages that it handled, and saved the result.
-    pub(super) fn begin_life(&mut self) {
+    /// The last incarnation may have accepted the messages that it handled, and saved the result.
+    pub(super) fn begin_incarnation(&mut self) {
         for heartbeat in std::mem::take(&mut self.handling) {
             self.follow(heartbeat);
         }

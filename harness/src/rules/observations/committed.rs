@@ -1,20 +1,20 @@
 //! The committed log. It follows from the acknowledgements of the servers.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use litemap::LiteMap;
 use smallvec::SmallVec;
 
 use super::calls::Call;
 use super::entries::Entries;
 use crate::messages::EntryId;
-use crate::rules::{Breach, Check, Deed, Violation, seconds};
+use crate::rules::{Act, Breach, Check, Violation, seconds};
 
 /// Counts acknowledgements like a leader.
 #[derive(Default)]
 pub(crate) struct CommittedLog {
     servers: usize,
-    leaders: LiteMap<u64, LeaderLog>,
+    leaders: BTreeMap<u64, LeaderLog>,
     /// The known part of the committed log, from index 1.
     log: Vec<CommittedEntry>,
     /// The highest index that any server can know to be committed.
@@ -32,7 +32,7 @@ pub(crate) struct CommittedLog {
 struct LeaderLog {
     first_own: Option<u64>,
     /// The index up to which each follower has acknowledged the log.
-    acknowledged: LiteMap<usize, u64>,
+    acknowledged: BTreeMap<usize, u64>,
     committed: u64,
 }
 
@@ -91,7 +91,7 @@ impl CommittedLog {
         if log.first_own.is_some_and(|first| first <= held) && log.committed < held {
             log.committed = held;
             let committed = self.commit(term, held, entries, at);
-            committed.map_err(|violation| violation.by(Deed::Request(leader)))?;
+            committed.map_err(|violation| violation.by(Act::Request(leader)))?;
         } else if log.committed < by_all && entries.has_reached_index(by_all, server) {
             // An entry of an older term is also safe if every server has it. Paper §5.4.2.
             log.committed = by_all;

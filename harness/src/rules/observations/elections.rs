@@ -1,16 +1,15 @@
 //! Votes and leaders, by term.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use litemap::LiteMap;
-
-use super::server::ServerLife;
+use super::server::ServerIncarnation;
 
 #[derive(Default)]
 pub(crate) struct Elections {
-    by_term: LiteMap<u64, Election>,
+    by_term: BTreeMap<u64, Election>,
     /// The last leader that was checked, and its term.
-    pub(crate) last_leader: Option<(u64, ServerLife)>,
+    pub(crate) last_leader: Option<(u64, ServerIncarnation)>,
     /// Whether a message about votes was read, and whether one could not be read. Then the votes of
     /// leaders are not checked any more.
     has_votes: bool,
@@ -20,22 +19,22 @@ pub(crate) struct Elections {
 #[derive(Default)]
 pub(crate) struct Election {
     /// The vote of each server that has voted.
-    pub(crate) votes: LiteMap<usize, Vote>,
-    /// The life in which each candidate has asked for votes.
-    pub(crate) candidacies: LiteMap<usize, u32>,
+    pub(crate) votes: BTreeMap<usize, Vote>,
+    /// The incarnation in which each candidate has asked for votes.
+    pub(crate) candidacies: BTreeMap<usize, u32>,
     /// How many vote requests each candidate has sent.
-    requests: LiteMap<usize, usize>,
+    requests: BTreeMap<usize, usize>,
     /// The votes that have reached their candidates: voter and candidate.
     pub(crate) received: Vec<(usize, usize)>,
     /// The number of a voter's saves when the candidate first asked it.
-    asked: LiteMap<(usize, usize), u64>,
+    asked: BTreeMap<(usize, usize), u64>,
     pub(crate) leader: Option<Leader>,
 }
 
 #[derive(Clone, Copy)]
 pub(crate) struct Vote {
     pub(crate) candidate: usize,
-    pub(crate) life: u32,
+    pub(crate) incarnation: u32,
     pub(crate) at: Duration,
 }
 
@@ -56,10 +55,10 @@ impl Elections {
     }
 
     /// `candidate` asks for votes, and votes for itself.
-    pub(super) fn stand(&mut self, term: u64, candidate: ServerLife) {
+    pub(super) fn stand(&mut self, term: u64, candidate: ServerIncarnation) {
         self.has_votes = true;
         let election = self.of(term);
-        election.candidacies.insert(candidate.server, candidate.life);
+        election.candidacies.insert(candidate.server, candidate.incarnation);
         *election.requests.entry(candidate.server).or_default() += 1;
         self.receive(term, candidate.server, candidate.server);
     }

@@ -1,9 +1,9 @@
 //! All entries that servers have sent. An index and a term identify one command, and the entries
 //! before it.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use litemap::LiteMap;
 use smallvec::SmallVec;
 
 use crate::messages::{Command, Entry, EntryId};
@@ -16,7 +16,7 @@ pub(crate) struct Entries {
     /// The entries of different terms at each index from 1. Usually there is only one.
     by_index: Vec<SmallVec<[SentEntry; 1]>>,
     /// The highest known entry of each leader's log, by its term.
-    tips: LiteMap<u64, EntryId>,
+    tips: BTreeMap<u64, EntryId>,
     /// The terms of the log that ends with [`Self::path_end`], from there down, as far as they were
     /// needed. It is a cache, because a leader sends many entries again.
     path: Vec<u64>,

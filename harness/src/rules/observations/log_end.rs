@@ -17,7 +17,7 @@ pub(crate) struct HeldEntry {
     /// The term of the leader that got the acknowledgement. A server can also be this leader
     /// itself.
     pub(crate) leader_term: u64,
-    pub(crate) life: u32,
+    pub(crate) incarnation: u32,
     reason: Reason,
     at: Duration,
     /// The last message since then that may have made the server cut its log. It ends at an earlier
@@ -84,7 +84,7 @@ pub(crate) struct LogEnd {
 }
 
 impl LogEnd {
-    pub(super) fn begin_life(&mut self) {
+    pub(super) fn begin_incarnation(&mut self) {
         self.sent = None;
     }
 
@@ -133,7 +133,7 @@ impl LogEnd {
         entry: EntryId,
         leader_term: u64,
         reason: Reason,
-        life: u32,
+        incarnation: u32,
         at: Duration,
     ) {
         let place = match reason {
@@ -142,7 +142,7 @@ impl LogEnd {
         };
         if self.last_leader <= leader_term && place.is_none_or(|known| known.entry.is_behind(entry))
         {
-            *place = Some(HeldEntry { entry, leader_term, life, reason, at, older: None });
+            *place = Some(HeldEntry { entry, leader_term, incarnation, reason, at, older: None });
         }
     }
 }

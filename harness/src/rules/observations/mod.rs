@@ -23,6 +23,6 @@ mod terms;
 pub(super) use calls::Call;
 pub(crate) use cluster::Observations;
 pub(super) use elections::{Leader, Vote};
-pub(crate) use server::{LateReply, Refusals, ServerLife, Sighting};
+pub(crate) use server::{KnownState, LateReply, Refusals, ServerIncarnation};
 pub(crate) use shown_state::{Question, ShownState};
 pub(crate) use snapshots::SnapshotSource;

@@ -5,12 +5,12 @@ use lab_picture::Role;
 use super::calls::{Call, Content};
 use super::cluster::Observations;
 use super::log_end::Reason;
-use super::server::{LateReply, Refusals, ServerLife, ShortLog};
+use super::server::{LateReply, Refusals, ServerIncarnation, ShortLog};
 use crate::messages::{EntryId, Reply};
-use crate::rules::{Breach, Check, Deed};
+use crate::rules::{Act, Breach, Check};
 
 impl Observations {
-    pub(crate) fn replied(&mut self, who: ServerLife, number: u64, bytes: &[u8]) -> Check {
+    pub(crate) fn replied(&mut self, who: ServerIncarnation, number: u64, bytes: &[u8]) -> Check {
         let Some(mut call) = self.calls.remove(&number) else { return Ok(()) };
         let reply = Reply::read(bytes);
         if let Some(question) = call.question() {
@@ -25,10 +25,16 @@ impl Observations {
         if 0 < call.running || !call.is_over {
             self.calls.insert(number, call);
         }
-        check.map_err(|violation| violation.by(Deed::Now(who.server)))
+        check.map_err(|violation| violation.by(Act::Now(who.server)))
     }
 
-    fn check_reply(&mut self, who: ServerLife, number: u64, call: &Call, reply: &Reply) -> Check {
+    fn check_reply(
+        &mut self,
+        who: ServerIncarnation,
+        number: u64,
+        call: &Call,
+        reply: &Reply,
+    ) -> Check {
         let server = who.server;
         if !self.coverage.reply(call, reply) {
             self.servers[server].commit.answer(number, true);
@@ -61,7 +67,7 @@ impl Observations {
             // Some servers reply with the term that they had before they adopted the leader's.
             Content::Snapshot { .. } if call.term < term => Ok(()),
             Content::Snapshot { is_whole, .. } => {
-                self.servers[server].sighting.act(Role::Follower, call.term);
+                self.servers[server].known_state.act(Role::Follower, call.term);
                 // The reply to one piece does not say whether the earlier pieces had arrived.
                 if !is_whole || reply.success == Some(false) {
                     return Ok(());
@@ -72,8 +78,8 @@ impl Observations {
         }
     }
 
-    fn granted(&mut self, who: ServerLife, call: &Call, last: EntryId) -> Check {
-        self.servers[who.server].sighting.act(Role::Follower, call.term);
+    fn granted(&mut self, who: ServerIncarnation, call: &Call, last: EntryId) -> Check {
+        self.servers[who.server].known_state.act(Role::Follower, call.term);
         self.check_term_not_over(who.server, call, Breach::VOTE_IN_OLD_TERM, "the candidacy")?;
         self.check_one_vote(call.term, who, call.from)?;
         self.check_vote_saved(who.server, call)?;
@@ -82,8 +88,8 @@ impl Observations {
 
     fn accepted(&mut self, server: usize, call: &Call, prev: EntryId) -> Check {
         let known = &mut self.servers[server];
-        known.sighting.act(Role::Follower, call.term);
-        known.sighting.refusals = Refusals::default();
+        known.known_state.act(Role::Follower, call.term);
+        known.known_state.refusals = Refusals::default();
         self.check_term_not_over(server, call, Breach::STALE_LEADER_ACCEPTED, "the entries")?;
         if self.coverage.is_whole() {
             self.check_success(server, call, prev)?;
@@ -126,8 +132,8 @@ impl Observations {
             return Ok(());
         }
         let known = &mut self.servers[server];
-        known.sighting.act(Role::Follower, term);
-        known.sighting.refuse(prev.index);
+        known.known_state.act(Role::Follower, term);
+        known.known_state.refuse(prev.index);
         let is_short = !self.entries.has_reached_index(prev.index, server);
         self.refuses_entries[usize::from(!is_short)] |= !call.is_heartbeat();
         let end = &mut known.reached_min;

@@ -6,13 +6,18 @@ use super::calls::{Arrival, Call, Content};
 use super::cluster::Observations;
 use super::commit_index::Heartbeat;
 use super::log_end::Reason;
-use super::server::ServerLife;
+use super::server::ServerIncarnation;
 use crate::messages::{AppendArgs, EntryId, Request, SnapshotArgs, is_pre_vote};
-use crate::rules::{Breach, Check, Deed, Violation};
+use crate::rules::{Act, Breach, Check, Violation};
 
 impl Observations {
     /// `who` sends a request to another server.
-    pub(crate) fn sent(&mut self, who: ServerLife, number: u64, request: &Request<'_>) -> Check {
+    pub(crate) fn sent(
+        &mut self,
+        who: ServerIncarnation,
+        number: u64,
+        request: &Request<'_>,
+    ) -> Check {
         self.coverage.request(request);
         self.servers[who.server].shown.ask(request);
         let check = match request {
@@ -31,13 +36,13 @@ impl Observations {
         if let Some(call) = Call::new(who.server, request) {
             self.calls.insert(number, Box::new(call));
         }
-        check.map_err(|violation| violation.by(Deed::Now(who.server)))
+        check.map_err(|violation| violation.by(Act::Now(who.server)))
     }
 
-    fn sent_vote(&mut self, who: ServerLife, term: u64, last: EntryId) -> Check {
-        self.servers[who.server].sighting.act(Role::Candidate, term);
+    fn sent_vote(&mut self, who: ServerIncarnation, term: u64, last: EntryId) -> Check {
+        self.servers[who.server].known_state.act(Role::Candidate, term);
         let known = &mut self.servers[who.server];
-        if 1 < who.life && term == known.terms.before_this_life {
+        if 1 < who.incarnation && term == known.terms.before_this_incarnation {
             known.stood_again = Some(term);
         }
         self.check_sender(who.server, term, "a request for votes")?;
@@ -47,12 +52,12 @@ impl Observations {
         self.check_candidacy(who.server, term, last)
     }
 
-    fn sent_append(&mut self, who: ServerLife, args: &AppendArgs<'_>) -> Check {
+    fn sent_append(&mut self, who: ServerIncarnation, args: &AppendArgs<'_>) -> Check {
         let (server, term, commit) = (who.server, args.term, args.leader_commit);
         self.coverage.has_more_fields |= args.has_more;
-        let sighting = &mut self.servers[server].sighting;
-        sighting.act(Role::Leader, term);
-        sighting.commit = sighting.commit.max(Some(commit));
+        let known_state = &mut self.servers[server].known_state;
+        known_state.act(Role::Leader, term);
+        known_state.commit = known_state.commit.max(Some(commit));
         self.check_sender(server, term, "AppendEntries")?;
         self.check_leader(term, who, "it sent AppendEntries")?;
         self.check_term_known(server, args.prev)?;
@@ -98,9 +103,9 @@ impl Observations {
         Ok(())
     }
 
-    fn sent_snapshot(&mut self, who: ServerLife, args: &SnapshotArgs<'_>) -> Check {
+    fn sent_snapshot(&mut self, who: ServerIncarnation, args: &SnapshotArgs<'_>) -> Check {
         let (server, term) = (who.server, args.term);
-        self.servers[server].sighting.act(Role::Leader, term);
+        self.servers[server].known_state.act(Role::Leader, term);
         self.check_sender(server, term, "InstallSnapshot")?;
         self.check_leader(term, who, "it sent InstallSnapshot")?;
         self.check_sent_snapshot(server, args)?;
@@ -114,7 +119,7 @@ impl Observations {
     /// itself.
     pub(super) fn hold(&mut self, server: usize, entry: EntryId, leader_term: u64, reason: Reason) {
         let (at, known) = (self.at, &mut self.servers[server]);
-        known.log_end.hold(entry, leader_term, reason, known.life, at);
+        known.log_end.hold(entry, leader_term, reason, known.incarnation, at);
     }
 
     /// A request arrives at `server`, for the first time or again.

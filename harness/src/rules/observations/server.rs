@@ -1,4 +1,4 @@
-//! The observations of one server: its lives, its saves, and its last known state.
+//! The observations of one server: its incarnations, its saves, and its last known state.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,8 +13,8 @@ use super::terms::Terms;
 
 #[derive(Clone, Default)]
 pub(crate) struct Server {
-    /// The number of its current life, from 1.
-    pub(crate) life: u32,
+    /// The number of its current incarnation, from 1.
+    pub(crate) incarnation: u32,
     pub(crate) terms: Terms,
     pub(crate) log_end: LogEnd,
     pub(crate) commit: CommitIndex,
@@ -48,16 +48,16 @@ pub(crate) struct Server {
     /// that begin before this end. These are the last index of the log, and the index after which
     /// the leader's entries begin.
     pub(crate) sent_too_much: Option<(u64, u64)>,
-    pub(super) sighting: Sighting,
+    pub(super) known_state: KnownState,
     /// Its state for the text and the picture of a failure, and to notice late replies. Unlike the
-    /// sighting, it stays after a crash. The checks of terms use `terms.shown`, not `shown.term`.
+    /// known state, it stays after a crash. The checks of terms use `terms.shown`, not `shown.term`.
     pub(crate) shown: ShownState,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct ServerLife {
+pub(crate) struct ServerIncarnation {
     pub(crate) server: usize,
-    pub(crate) life: u32,
+    pub(crate) incarnation: u32,
 }
 
 /// A log that ends before the entries that the leader of this term sent.
@@ -88,24 +88,24 @@ pub(crate) struct SavedState {
 }
 
 impl Server {
-    pub(super) fn begin_life(&mut self) {
-        self.life += 1;
-        self.terms.begin_life();
-        self.log_end.begin_life();
-        self.commit.begin_life();
-        self.sighting = Sighting::default();
+    pub(super) fn begin_incarnation(&mut self) {
+        self.incarnation += 1;
+        self.terms.begin_incarnation();
+        self.log_end.begin_incarnation();
+        self.commit.begin_incarnation();
+        self.known_state = KnownState::default();
         self.shown.restart(self.saved.snapshot_index);
     }
 
     /// Its last known state, and the commit index that it can have.
-    pub(crate) fn sighting(&self) -> Sighting {
-        let mut sighting = self.sighting;
-        if sighting.role.is_some() {
-            sighting.commit = sighting.commit.max(Some(self.commit.known));
+    pub(crate) fn known_state(&self) -> KnownState {
+        let mut known_state = self.known_state;
+        if known_state.role.is_some() {
+            known_state.commit = known_state.commit.max(Some(self.commit.known));
         }
-        sighting.snapshot = self.saved.snapshot_index;
-        sighting.met = self.terms.met;
-        sighting
+        known_state.snapshot = self.saved.snapshot_index;
+        known_state.met = self.terms.met;
+        known_state
     }
 
     /// The highest last index of all snapshots that leaders have sent to this server.
@@ -114,9 +114,9 @@ impl Server {
     }
 }
 
-/// The last known state of a server in this life, from its messages.
+/// The last known state of a server in this incarnation, from its messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Sighting {
+pub(crate) struct KnownState {
     pub(crate) role: Option<Role>,
     pub(crate) term: u64,
     /// The highest commit index that it sent, or that a leader sent it for entries that it has.
@@ -137,7 +137,7 @@ pub(crate) struct Refusals {
     pub(crate) count: u32,
 }
 
-impl Sighting {
+impl KnownState {
     /// The server acts as `role` in `term`. Messages of earlier terms may come later.
     pub(super) fn act(&mut self, role: Role, term: u64) {
         if self.term <= term {

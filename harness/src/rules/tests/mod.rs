@@ -17,7 +17,7 @@ use labapi::State;
 
 use serde::Serialize;
 
-use super::observations::{Observations, ServerLife};
+use super::observations::{Observations, ServerIncarnation};
 use super::{Breach, Check, SnapshotSource, Violation};
 use crate::messages::{EntryId, Request};
 
@@ -102,7 +102,7 @@ struct Sent {
 }
 
 impl History {
-    /// A cluster without snapshots. All servers are in their first lives.
+    /// A cluster without snapshots. All servers are in their first incarnations.
     fn of(servers: usize) -> Self {
         Self::with(servers, SnapshotSource::Battery)
     }
@@ -110,7 +110,7 @@ impl History {
     fn with(servers: usize, snapshots: SnapshotSource) -> Self {
         let mut known = Observations::new(servers, snapshots);
         (0..servers).for_each(|server| {
-            known.begin_life(server);
+            known.begin_incarnation(server);
         });
         Self { known, millis: 0, call: 0, snapshots: vec![Vec::new(); servers], found: None }
     }
@@ -123,7 +123,7 @@ impl History {
         }
     }
 
-    fn who(&self, server: usize) -> ServerLife {
+    fn who(&self, server: usize) -> ServerIncarnation {
         self.known.present(server)
     }
 
@@ -187,7 +187,7 @@ impl History {
 
     /// `server` crashes, and starts again.
     fn restart(&mut self, server: usize) {
-        self.known.begin_life(server);
+        self.known.begin_incarnation(server);
     }
 
     /// `server` asks for votes. Its log ends at `last`, an index and a term.

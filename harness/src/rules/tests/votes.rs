@@ -321,12 +321,12 @@ fn a_leader_hears_of_a_later_term_even_from_a_reply_without_a_term() {
     h.elect(0, 1, (0, 0), &[1]);
     let heartbeat = h.append(0, 1, (0, 0), &[], 0);
     h.elect(2, 2, (0, 0), &[1]);
-    assert_eq!(h.known.sighting(0).met, 1, "no message of term 2 has reached it");
+    assert_eq!(h.known.known_state(0).met, 1, "no message of term 2 has reached it");
     h.arrive(heartbeat, 1);
     h.refuse(heartbeat, 1, 0);
     h.found = None; // The reply itself breaks a rule.
     h.deliver(heartbeat);
-    assert_eq!(h.known.sighting(0).met, 2);
+    assert_eq!(h.known.known_state(0).met, 2);
 }
 
 #[test]

@@ -4,14 +4,14 @@ use lab_picture::Kind;
 use labrpc_host::Message;
 
 use super::clients::client;
-use super::story::Story;
+use super::events::Trace;
 use crate::messages::{AppendArgs, Entry, Reply, Request, called, sender};
 use crate::rules::Question;
 
 /// The words, and the first and last log index that they are about.
 type Description = (String, Option<(u64, u64)>);
 
-impl Story {
+impl Trace {
     /// Describes a request of `from`. Its type shows the role of `from`: only candidates ask for
     /// votes.
     pub(super) fn request(&mut self, from: usize, message: &Message<'_>) -> Description {

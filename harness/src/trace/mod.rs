@@ -6,10 +6,10 @@
 
 mod calls;
 mod clients;
+mod events;
 mod lane;
 mod links;
 mod prints;
-mod story;
 #[cfg(test)]
 mod tests;
 mod threads;
@@ -23,62 +23,62 @@ use labrt_host::watch::after_turns;
 use labrt_host::{Failure, Machine};
 use parking_lot::Mutex;
 
+pub(crate) use events::Trace;
 use prints::Prints;
-pub(crate) use story::Story;
 use threads::threads;
 
-/// Records events. Clones of a recorder write into the same story.
+/// Records events. Clones of a recorder write into the same trace.
 #[derive(Clone)]
-pub(crate) struct Recorder(Arc<Mutex<Story>>);
+pub(crate) struct Recorder(Arc<Mutex<Trace>>);
 
 impl Recorder {
-    /// From now on, until [`Recorder::end`], the output of this process goes into the story.
+    /// From now on, until [`Recorder::end`], the output of this process goes into the trace.
     pub(crate) fn new() -> Self {
-        Self(Arc::new(Mutex::new(Story::with_prints(Prints::catch().ok()))))
+        Self(Arc::new(Mutex::new(Trace::with_prints(Prints::catch().ok()))))
     }
 
     /// Records the messages of `network` from now on. It connects this many servers, and clients.
     pub(crate) fn attach(&self, network: &Network, servers: usize) {
         self.0.lock().begin(servers);
         let recorder = self.clone();
-        network.tap(move |event| recorder.tell(|story| story.on_message(event)));
+        network.tap(move |event| recorder.tell(|trace| trace.on_message(event)));
         let recorder = self.clone();
-        after_turns(move |machine| recorder.add(|story| story.prints_of(machine)));
+        after_turns(move |machine| recorder.add(|trace| trace.prints_of(machine)));
     }
 
     /// `server` starts on `machine`.
-    pub(crate) fn begins_life(&self, server: usize, machine: &Machine) {
-        self.add(|story| story.begins_life(server));
+    pub(crate) fn begins_incarnation(&self, server: usize, machine: &Machine) {
+        self.add(|trace| trace.begins_incarnation(server));
         let recorder = self.clone();
-        machine.on_crash(move || recorder.add(|story| story.crashes(server)));
+        machine.on_crash(move || recorder.add(|trace| trace.crashes(server)));
     }
 
     /// The link from one server to another is cut or restored. The next event sums up several such
     /// changes in one sentence.
     pub(crate) fn links(&self, from: usize, to: usize, enabled: bool) {
-        self.add(|story| story.links.set(from, to, enabled));
+        self.add(|trace| trace.links.set(from, to, enabled));
     }
 
     /// Records an event, after earlier changes of links and earlier output.
-    pub(crate) fn tell(&self, event: impl FnOnce(&mut Story)) {
-        self.add(|story| {
-            story.push_link_changes();
-            story.prints_of(Machine::current().map(|it| it.name()).as_deref());
-            event(story);
+    pub(crate) fn tell(&self, event: impl FnOnce(&mut Trace)) {
+        self.add(|trace| {
+            trace.push_link_changes();
+            trace.prints_of(Machine::current().map(|it| it.name()).as_deref());
+            event(trace);
         });
     }
 
     /// Ignores events after the failure.
-    fn add(&self, event: impl FnOnce(&mut Story)) {
-        let mut story = self.0.lock();
-        if !story.is_over {
-            event(&mut story);
+    fn add(&self, event: impl FnOnce(&mut Trace)) {
+        let mut trace = self.0.lock();
+        if !trace.is_over {
+            event(&mut trace);
         }
     }
 
-    /// The run has failed. An earlier breach of a rule stays the failure of the story.
+    /// The run has failed. An earlier breach of a rule stays the failure of the trace.
     pub(crate) fn fails(&self, failure: &Failure) {
-        self.add(|story| story.ends(failure));
+        self.add(|trace| trace.ends(failure));
         self.0.lock().threads = threads(failure);
     }
 

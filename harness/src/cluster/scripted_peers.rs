@@ -8,12 +8,12 @@
 //! The requests must be a possible history: a majority could have elected the leaders, and their
 //! logs have all committed entries.
 
+use std::collections::BTreeMap;
 use std::ops::Deref;
 
 use labgob::Value;
 use labrpc_host::Delay;
 use labrt::time::Duration;
-use litemap::LiteMap;
 use parking_lot::Mutex;
 use serde::Serialize;
 
@@ -22,9 +22,9 @@ use super::calls::command;
 use super::rafts::Cluster;
 use super::wiretap::{RecordedMessage, Wiretap};
 use crate::messages::{EntryId, Kind, sequence, server_name, with_fields};
-use crate::rules::{Breach, Deed, ServerLife, servers};
+use crate::rules::{Act, Breach, ServerIncarnation, servers};
 
-const END: &str = "puppets";
+const END: &str = "scripted peers";
 /// Each new play begins in a much higher term, so elections of the subject cannot reach it.
 const TERM_STEP: u64 = 1000;
 /// How often a play is repeated if the subject stood for election meanwhile. Under the virtual
@@ -38,23 +38,23 @@ pub struct Answer {
     pub yes: bool,
 }
 
-/// The subject is in a later term than the puppet leader.
+/// The subject is in a later term than the scripted leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Overtaken;
 
 /// The result of a part of the play.
 pub type PlayResult = Result<(), Overtaken>;
 
-/// The term and the command of an entry from a puppet.
+/// The term and the command of an entry from a scripted peer.
 pub type PlayedEntry = (u64, Command);
 
 /// The entries that the subject has committed. Later leaders must have them too.
 struct History {
-    terms: LiteMap<u64, u64>,
+    terms: BTreeMap<u64, u64>,
     committed: u64,
 }
 
-pub struct Puppets {
+pub struct ScriptedPeers {
     cluster: Cluster,
     pub subject: usize,
     pub wiretap: Wiretap,
@@ -64,7 +64,7 @@ pub struct Puppets {
     snapshot: Option<RecordedMessage>,
 }
 
-impl Deref for Puppets {
+impl Deref for ScriptedPeers {
     type Target = Cluster;
 
     fn deref(&self) -> &Cluster {
@@ -72,7 +72,7 @@ impl Deref for Puppets {
     }
 }
 
-impl Puppets {
+impl ScriptedPeers {
     /// Lets the cluster elect a leader and agree on a command, and then cuts off a follower.
     pub fn take_over(cluster: Cluster) -> Self {
         let wiretap = Wiretap::on(&cluster);
@@ -109,7 +109,7 @@ impl Puppets {
         let mut entries = sent.iter().rev().flat_map(RecordedMessage::entries);
         let term = entries.find(|entry| entry.index == index).map_or(0, |entry| entry.term);
         cluster.connect_only(&[]);
-        // The checkers would take the puppets for servers. So the scenario checks by itself.
+        // The checkers would take the scripted peers for servers. So the scenario checks by itself.
         cluster.checkers().close();
 
         let played: Vec<_> = cluster.all().filter(|server| *server != subject).collect();
@@ -122,7 +122,7 @@ impl Puppets {
         });
         cluster.make_extra_end(END, subject);
         cluster.set_latency(END, &server_name(subject), Delay::NONE);
-        let mut history = History { terms: LiteMap::new(), committed: index };
+        let mut history = History { terms: BTreeMap::new(), committed: index };
         history.terms.insert(index, term);
         let history = Mutex::new(history);
         Self { cluster, subject, wiretap, history, vote, append, snapshot }
@@ -131,9 +131,9 @@ impl Puppets {
     /// Ends the test, because the subject broke a rule with its last answer, or because it did not
     /// do something in time.
     pub fn fail(&self, breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> ! {
-        let is_deed = breach.is_safety();
-        let deed = if is_deed { Deed::Now(self.subject) } else { Deed::Nothing(self.subject) };
-        self.fail_by(deed, breach, expected, seen)
+        let is_act = breach.is_safety();
+        let act = if is_act { Act::Now(self.subject) } else { Act::Nothing(self.subject) };
+        self.fail_by(act, breach, expected, seen)
     }
 
     pub fn peer(&self, steps: usize) -> usize {
@@ -214,7 +214,7 @@ impl Puppets {
         Some(self.read(&reply, "success"))
     }
 
-    /// Like [`Puppets::ask_append`], but the subject must not refuse the term. Returns whether it
+    /// Like [`ScriptedPeers::ask_append`], but the subject must not refuse the term. Returns whether it
     /// accepts.
     pub fn append(
         &self,
@@ -269,16 +269,16 @@ impl Puppets {
         Ok(())
     }
 
-    /// The puppet leader of `term` applies all entries up to `last`, and sends its snapshot.
+    /// The scripted leader of `term` applies all entries up to `last`, and sends its snapshot.
     pub fn install_up_to(&self, term: u64, last: EntryId) -> PlayResult {
         self.committed_entry(last);
         self.install(term, last, &self.applied().snapshot(last.index))
     }
 
-    /// The puppet leader applies all entries up to `id`. Returns the last one. Its command depends
+    /// The scripted leader applies all entries up to `id`. Returns the last one. Its command depends
     /// only on the index, so a play can be repeated.
     pub fn committed_entry(&self, id: EntryId) -> PlayedEntry {
-        let leader = ServerLife { server: self.peer(1), life: 1 }; // The leader never crashes here.
+        let leader = ServerIncarnation { server: self.peer(1), incarnation: 1 }; // The leader never crashes here.
         let at = |index| command(format!("entry {index}"));
         for index in self.applied().last_applied(leader.server) + 1..=id.index {
             self.check(self.applied().record(leader, index, at(index).to_vec()));
@@ -337,7 +337,7 @@ impl Puppets {
         let applied = self.applied().last_applied(self.subject);
         if index < applied {
             self.fail_by(
-                Deed::Applied { server: self.subject, index: index + 1 },
+                Act::Applied { server: self.subject, index: index + 1 },
                 broken,
                 format!("nothing applied beyond index {index}: {why}"),
                 format!("server {} applied up to index {applied}", self.subject),
@@ -346,7 +346,7 @@ impl Puppets {
     }
 }
 
-/// Whether a request has all fields that the puppets set, and an entry to copy.
+/// Whether a request has all fields that the scripted peers set, and an entry to copy.
 fn is_whole(request: &RecordedMessage) -> bool {
     match request.kind {
         Kind::RequestVote => request.number("last_log_term").is_some(),

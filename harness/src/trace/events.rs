@@ -1,14 +1,15 @@
 //! The events of a run, and the state of each server after them.
 
+use std::collections::BTreeMap;
+
 use lab_picture::{Event, FORMAT, Kind, Picture, Role, Standing, Thread, micros};
 use labapi::{Started, State};
 use labrt_host::{Failure, FailureKind, Stalls, now};
-use litemap::LiteMap;
 
 use super::lane::Lane;
 use super::links::Links;
 use super::prints::Prints;
-use crate::rules::{Deed, Violation, shown};
+use crate::rules::{Act, Violation, shown};
 
 /// The same refusal is one event within this time, in microseconds.
 const REPEATS: u64 = 1_000_000;
@@ -18,18 +19,18 @@ const REPEATS: u64 = 1_000_000;
 const JUST_NOW: u64 = 2_000;
 
 #[derive(Default)]
-pub(crate) struct Story {
+pub(crate) struct Trace {
     pub(super) events: Vec<Event>,
     /// The state of each server, and one more lane for clients and the harness.
     pub(super) lanes: Vec<Lane>,
     pub(super) links: Links,
-    pub(super) calls: LiteMap<u64, Call>,
+    pub(super) calls: BTreeMap<u64, Call>,
     /// The place of an event, and a lane at which one of its messages has arrived.
-    pub(super) reached: LiteMap<(usize, usize), ()>,
+    pub(super) reached: BTreeMap<(usize, usize), ()>,
     /// The event with which each client began its operation.
-    pub(super) operations: LiteMap<usize, usize>,
+    pub(super) operations: BTreeMap<usize, usize>,
     /// The event with which a server last answered each client.
-    pub(super) answers: LiteMap<usize, usize>,
+    pub(super) answers: BTreeMap<usize, usize>,
     pub(super) threads: Vec<Thread>,
     /// The output of the submission, if it can be caught.
     pub(super) prints: Option<Prints>,
@@ -50,7 +51,7 @@ pub(super) struct Call {
     pub(super) answered: Option<usize>,
 }
 
-impl Story {
+impl Trace {
     pub(super) fn with_prints(prints: Option<Prints>) -> Self {
         Self { prints, lanes: vec![Lane::default()], ..Self::default() }
     }
@@ -145,7 +146,7 @@ impl Story {
         place
     }
 
-    pub(super) fn begins_life(&mut self, server: usize) {
+    pub(super) fn begins_incarnation(&mut self, server: usize) {
         if self.lanes[server].standing == Standing::Crashed {
             let alone = self.links.was_alone(server);
             self.lanes[server].restart(if alone { Standing::CutOff } else { Standing::Connected });
@@ -215,49 +216,49 @@ impl Story {
         self.push(server, format!("applies snapshot up to {index}"), Kind::Step);
     }
 
-    /// A rule is broken. The story ends here.
+    /// A rule is broken. The trace ends here.
     pub(crate) fn broken(&mut self, violation: &Violation) {
-        let deed = violation.deed.as_deref().copied();
-        let cause = deed.and_then(|deed| self.event_of(deed));
-        let server = deed.and_then(Deed::server);
+        let act = violation.act.as_deref().copied();
+        let cause = act.and_then(|act| self.event_of(act));
+        let server = act.and_then(Act::server);
         self.fails(server, cause, violation.seen.lines().next().unwrap_or_default());
     }
 
     /// The event that shows this act, if there is one.
-    fn event_of(&self, deed: Deed) -> Option<usize> {
+    fn event_of(&self, act: Act) -> Option<usize> {
         let last = |is_it: &dyn Fn(&Event) -> bool| self.events.iter().rposition(is_it);
         let is_about = |event: &Event, wanted: u64| {
             event.index.is_some_and(|(first, last)| first <= wanted && wanted <= last)
         };
-        match deed {
-            Deed::Now(server) => {
+        match act {
+            Act::Now(server) => {
                 let (place, at) = self.lanes.get(server)?.latest?;
                 (micros(now()) < at + JUST_NOW).then_some(place)
             }
-            Deed::Request(server) => Some(self.lanes.get(server)?.round.as_ref()?.place),
-            Deed::Election(server) => {
+            Act::Request(server) => Some(self.lanes.get(server)?.round.as_ref()?.place),
+            Act::Election(server) => {
                 last(&|event| event.lane == server && event.now.role == Some(Role::Leader))
             }
-            Deed::Sent { server, index } => last(&|event| {
+            Act::Sent { server, index } => last(&|event| {
                 // Only a request has the fields of a message, and no cause.
                 let is_request = event.cause.is_none() && event.detail.starts_with('{');
                 event.lane == server && is_request && is_about(event, index)
             }),
-            Deed::Applied { server, index } => last(&|event| {
+            Act::Applied { server, index } => last(&|event| {
                 event.lane == server && event.now.applied.is_some() && is_about(event, index)
             }),
-            Deed::Snapshot(server) => {
+            Act::Snapshot(server) => {
                 last(&|event| event.lane == server && event.now.snapshot.is_some())
             }
-            Deed::Answer { client, until } => last(&|event| {
+            Act::Answer { client, until } => last(&|event| {
                 let is_answer = event.lane == self.others() && event.cause.is_some();
                 is_answer && event.client == Some(client) && event.at <= micros(until)
             }),
-            Deed::Nothing(_) => None,
+            Act::Nothing(_) => None,
         }
     }
 
-    /// Ends the story with a failure. The first failure counts.
+    /// Ends the trace with a failure. The first failure counts.
     fn fails(&mut self, server: Option<usize>, cause: Option<usize>, fact: &str) {
         let lane = server.unwrap_or(usize::MAX).min(self.others());
         let place = self.push(lane, fact, Kind::Failure);

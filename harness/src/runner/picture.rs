@@ -10,10 +10,10 @@ use labrt_host::{Clock, RunConfig};
 use super::TestRun;
 use super::one::run_recorded;
 use crate::cluster::{Submission, cpu_time};
-use crate::recorder::Recorder;
 use crate::test::Test;
+use crate::trace::Recorder;
 
-/// If a story has more events, the battery looks for a shorter one with the same failure.
+/// If a trace has more events, the battery looks for a shorter one with the same failure.
 const READABLE: usize = 250;
 
 /// Runs the failed test again: with this seed, and with a recorder if there is one.

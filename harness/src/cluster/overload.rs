@@ -33,7 +33,7 @@ struct TimerCheck {
 
 /// Measures the time that other processes take from a run.
 #[derive(Default)]
-pub(crate) struct LatenessMeter {
+pub(crate) struct OverloadMeter {
     /// All checks of the timer so far. There are none before the test begins, and under the virtual
     /// clock.
     checks: Vec<TimerCheck>,
@@ -50,14 +50,14 @@ pub(crate) struct LatenessMeter {
 
 /// Checks again and again how late a timer of the harness is. Timers of the submission would not
 /// do: if it sends nothing, it may have none. Does nothing under the virtual clock.
-pub(super) fn watch(meter: Arc<Mutex<LatenessMeter>>) {
+pub(super) fn watch(meter: Arc<Mutex<OverloadMeter>>) {
     if clock() == Some(Clock::Real) {
         meter.lock().check_timer(now(), cpu_time());
         event::after(CHECK_EVERY, move || watch(meter));
     }
 }
 
-impl LatenessMeter {
+impl OverloadMeter {
     /// A thread of the harness was ready to run, but got no core during this time.
     ///
     /// The run itself can cause this, if it keeps all cores busy. So [`Lateness::excuses`] does not
@@ -204,14 +204,14 @@ mod tests {
     /// 10 s.
     fn lost_ms(taken: &[(u64, u64)]) -> u128 {
         let taken = taken.iter().map(|(from, to)| ms(*from)..ms(*to)).collect();
-        let mut measured = LatenessMeter { taken, ..LatenessMeter::default() };
+        let mut measured = OverloadMeter { taken, ..OverloadMeter::default() };
         measured.taken_within(ms(10_000) - LIMIT..ms(10_000)).as_millis()
     }
 
     /// Whether a run is excused that misses the limit after a minute on a crowded machine. It used
     /// this much of a core before the limit began, and then.
     fn excuses_after_a_minute(share_before: f64, share_in_limit: f64) -> bool {
-        let (mut meter, mut own_cpu) = (LatenessMeter::default(), Duration::ZERO);
+        let (mut meter, mut own_cpu) = (OverloadMeter::default(), Duration::ZERO);
         let end = ms(60_000);
         for at in (0..=end.as_millis() as u64).step_by(25).map(ms) {
             meter.checks.push(TimerCheck { at, own_cpu });
@@ -252,7 +252,7 @@ mod tests {
     fn a_timer_is_late_through_others_unless_the_run_used_the_time_itself() {
         let taken = |now, cpu| {
             let checks = vec![TimerCheck { at: ms(100), own_cpu: ms(40) }];
-            let mut measured = LatenessMeter { checks, ..LatenessMeter::default() };
+            let mut measured = OverloadMeter { checks, ..OverloadMeter::default() };
             measured.check_timer(ms(now), ms(cpu));
             measured.taken.first().map(|taken| (taken.start.as_millis(), taken.end.as_millis()))
         };
@@ -282,7 +282,7 @@ mod tests {
     #[cfg(target_os = "linux")]
     #[test]
     fn the_load_is_read_again_from_the_same_file() {
-        let mut meter = LatenessMeter::default();
+        let mut meter = OverloadMeter::default();
         for _ in 0..2 {
             let load = Load::parse(&meter.read_stat(), Duration::ZERO);
             assert!(load.is_some_and(|load| !load.all.is_zero()), "the machine has worked");

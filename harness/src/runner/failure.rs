@@ -201,7 +201,7 @@ fn facts(failure: &Failure, notes: &Notes) -> Vec<String> {
     facts
 }
 
-/// The state of each server when the run failed. The page shows the same words next to the story.
+/// The state of each server when the run failed. The page shows the same words next to the trace.
 fn servers(servers: &[ServerStatus]) -> Vec<String> {
     let tells_applied = servers.iter().any(|status| status.applied.is_some());
     let each = servers.iter().enumerate().map(|(number, status)| {

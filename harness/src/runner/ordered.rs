@@ -7,8 +7,8 @@ use lab_record::{Clock, Finding, Order, Ordered, Outcome};
 use super::one::{config, run_recorded};
 use super::picture;
 use crate::cluster::Submission;
-use crate::recorder::Recorder;
 use crate::test::Test;
+use crate::trace::Recorder;
 
 /// If there is an order for this process, runs its test, and returns the record.
 pub(super) fn answer(all: &[Test], submission: Submission) -> Option<ExitCode> {

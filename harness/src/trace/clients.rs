@@ -3,13 +3,13 @@
 use lab_picture::Kind;
 use labrpc_host::Message;
 
-use super::story::Story;
+use super::events::Trace;
 use crate::linearizability::{Action, KvInput};
 
 /// Shows at most this many characters of a value. It grows at its end, so the end is shown.
 const VALUE_CHARS_MAX: usize = 12;
 
-impl Story {
+impl Trace {
     pub(crate) fn operation_called(&mut self, client: usize, input: &KvInput) {
         let KvInput { key, action } = input;
         let words = match action {

@@ -7,10 +7,10 @@ use labrt_host::{Failure, FailureKind, Outcome, RunConfig, run};
 
 use crate::cluster::{Lab, Notes, Referee, Submission, cpu_time};
 use crate::linearizability::Evidence;
-use crate::recorder::Recorder;
 use crate::rules::{Breach, Violation};
-use crate::run::{Replay, Report};
+use crate::runner::{Replay, Report};
 use crate::test::Test;
+use crate::trace::Recorder;
 
 /// The result of a test.
 #[derive(Clone, Debug, Default)]
@@ -69,7 +69,7 @@ pub(super) fn run_recorded(
         }
     });
     let own_cpu = cpu_time().saturating_sub(cpu_before);
-    let lateness = referee.lateness.lock().lateness(&outcome.report, own_cpu);
+    let lateness = referee.overload.lock().lateness(&outcome.report, own_cpu);
     if let Err(failure) = &mut outcome.result
         && let Some(violation) = referee.unreadable().filter(|_| reads_messages)
     {

@@ -4,8 +4,8 @@ use lab_picture::{Kind, micros};
 use labrpc_host::{Cause, Message, Stage};
 
 use super::clients::client;
+use super::events::{Call, Trace};
 use super::lane::Round;
-use super::story::{Call, Story};
 use crate::messages::{called, caller, in_one_line};
 
 /// Requests with the same content are one event if less than this time lies between them, in
@@ -17,7 +17,7 @@ const OFTEN: u32 = 5;
 const LATE: u64 = 40_000;
 const DETAIL_CHARS_MAX: usize = 240;
 
-impl Story {
+impl Trace {
     /// Records what the network did with a message.
     pub(super) fn on_message(&mut self, event: &labrpc_host::Event<'_>) {
         let (message, number) = (&event.message, event.message.call().0);
