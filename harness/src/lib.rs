@@ -18,6 +18,9 @@
 pub mod cluster;
 pub mod linearizability;
 pub mod messages;
+mod party;
+mod quorum;
+mod role;
 pub mod rules;
 mod runner;
 mod test;
@@ -26,5 +29,7 @@ mod trace;
 pub use cluster::Submission;
 /// The result of a run.
 pub use lab_record::Outcome as Verdict;
+pub use party::{GroupId, Party, ServerId};
+pub use quorum::Quorum;
 pub use runner::{TestRun, main, run_test, run_with_picture};
 pub use test::Test;

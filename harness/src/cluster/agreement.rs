@@ -1,11 +1,11 @@
 //! Agreement: gives commands to the cluster, and waits until enough servers have applied them.
 
-use lab_picture::Role;
 use labapi::Started;
 use labrt::time::{Duration, Instant};
 use labrt_host::now;
 
 use crate::cluster::{Cluster, Command, Committed};
+use crate::role::Role;
 use crate::rules::{
     Act, Breach, KnownState, Observations, Refusals, Violation, seconds, servers, shown,
 };
@@ -167,7 +167,7 @@ impl Cluster {
                 (_, Some((server, fact)), _) => {
                     let seen = format!("{put}; {fact}");
                     let violation = Violation::new(Breach::LEADER_NOT_DEPOSED, expectation, seen);
-                    self.referee().fail(violation.within(waited).by(Act::Request(server)))
+                    self.fail_with(violation.within(waited).by(Act::Request(server)))
                 }
                 (.., Some((server, later))) => {
                     let all_answer = self.connected().len() == self.len();
@@ -191,7 +191,9 @@ impl Cluster {
                         |known: &Observations| known.committed.holders(*leader, term, index);
                     let breach = match self.checkers().look_up(holders).len() {
                         1 => Breach::NEVER_SENT,
-                        holders if self.len() < 2 * holders => Breach::HELD_AND_NOT_COMMITTED,
+                        holders if self.quorum().is_reached_by(holders) => {
+                            Breach::HELD_AND_NOT_COMMITTED
+                        }
                         _ => Breach::NEVER_COMMITTED,
                     };
                     self.cause_of(breach, index, "no server has applied that index".to_owned())
@@ -229,7 +231,7 @@ impl Cluster {
     /// since.
     fn silent_since_restart(&self, among: &[usize]) -> Option<(Breach, String)> {
         let is_silent = |server: &usize| {
-            let delivered = self.referee().note(|notes| notes.servers[*server].applied);
+            let delivered = self.status(*server).applied;
             delivered.is_none() && 0 < self.known_state(*server).snapshot
         };
         let server = among.iter().copied().find(is_silent)?;

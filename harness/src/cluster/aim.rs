@@ -2,10 +2,9 @@
 
 use labrpc_host::Hold;
 use labrt::time::Duration;
-use labrt_host::Machine;
 
 use super::rafts::Cluster;
-use crate::messages::{Kind, caller, is_request, kind};
+use crate::messages::Kind;
 use crate::rules::{Breach, seconds};
 
 /// The time for an election with only one candidate.
@@ -33,10 +32,10 @@ impl Cluster {
 
     /// Holds the vote requests of all servers except `candidate`, so no other server can win.
     pub fn only_candidate(&self, candidate: usize) -> Hold {
-        self.network().hold(move |message| {
-            is_request(message)
-                && matches!(kind(message), Some(Kind::RequestVote | Kind::PreVote))
-                && caller(message).is_some_and(|other| other != candidate)
+        self.hold(move |message| {
+            message.is_request()
+                && matches!(message.kind(), Some(Kind::RequestVote | Kind::PreVote))
+                && message.caller().is_some_and(|other| other != candidate)
         })
     }
 
@@ -88,28 +87,5 @@ impl Cluster {
     /// Waits until `server` has applied `index`, at most for `limit`. Returns whether it has.
     pub fn applies_within(&self, server: usize, index: u64, limit: Duration) -> bool {
         self.wait_until(limit, 1, || index <= self.applied().last_applied(server))
-    }
-
-    /// Whether the machine of `server` is up.
-    pub fn is_running(&self, server: usize) -> bool {
-        self.incarnation(server).is_some_and(|incarnation| !incarnation.machine.is_crashed())
-    }
-
-    /// Crashes `server` after this many steps. Does nothing under the real clock.
-    pub fn crash_in_steps(&self, server: usize, steps: u64) {
-        if let Some(incarnation) = self.incarnation(server) {
-            incarnation.machine.crash_at_step(incarnation.machine.steps() + steps);
-        }
-    }
-
-    /// Crashes `server` when it next saves a new snapshot.
-    pub fn crash_at_new_snapshot(&self, server: usize) {
-        if let Some(incarnation) = self.incarnation(server) {
-            self.checkers().crash_at_new_snapshot(server, &incarnation.machine);
-        }
-    }
-
-    pub fn machine(&self, server: usize) -> Option<Machine> {
-        self.incarnation(server).map(|incarnation| incarnation.machine.clone())
     }
 }

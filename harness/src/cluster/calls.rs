@@ -10,11 +10,6 @@ use crate::messages::EntryId;
 use crate::rules::{Act, Breach, KnownState, shown};
 
 impl Cluster {
-    /// Calls `state` of `server`; `None` if the server is down.
-    pub fn state(&self, server: usize) -> Option<State> {
-        self.ask_state(server, |raft| raft.state())
-    }
-
     /// Gives `command` to `server`. `None` if it is down or says that it does not lead.
     pub fn start(&self, server: usize, command: &Command) -> Option<Started> {
         let (bytes, incarnation) = (command.to_vec(), self.incarnation(server)?);
@@ -25,7 +20,7 @@ impl Cluster {
             self.checkers().judge(server, |known| known.start_refused(server, command));
             return None;
         };
-        self.referee().tell(|trace| trace.started(server, started));
+        self.referee().tell(|trace| trace.started(self.lane(server), started));
         let Started { index, term } = started;
         self.state_returned(asked, State { term, is_leader: true });
         let place = EntryId { index, term };
@@ -68,7 +63,7 @@ impl Cluster {
     pub fn snapshot(&self, server: usize, index: u64) {
         let data = self.applied().snapshot(index);
         if let Some(incarnation) = self.incarnation(server) {
-            self.referee().tell(|trace| trace.snapshot_called(server, index));
+            self.referee().tell(|trace| trace.snapshot_called(self.lane(server), index));
             self.checkers().snapshot_made(server, index, &data);
             incarnation.ask("snapshot", move |raft| raft.snapshot(index, data));
         }

@@ -1,20 +1,24 @@
-//! The beginning and the end of a scenario: the cluster, the time limit, the figures.
+//! One run of a scenario: its groups, its time limit, and the checks at its end.
 
-use std::sync::{Arc, OnceLock};
+use std::ops::Deref;
+use std::sync::Arc;
 
 use lab_record::Figures;
+use labrpc_host::Delay;
 use labrt::thread;
 use labrt::time::Duration;
+use labrt_host::{Clock, clock, now};
+use parking_lot::Mutex;
 
-use super::kv::{KvCluster, KvSetup};
-use super::net::{ClusterOf, Net};
+use super::group::{Group, GroupKind};
 use super::overload;
-use super::rafts::{Cluster, Interval};
 use super::referee::Referee;
 use super::submission::Submission;
-use crate::rules::{Breach, Violation, seconds};
+use super::world::World;
+use crate::party::{GroupId, Members, Party, ServerId};
+use crate::rules::{Breach, SnapshotSource, Violation, seconds};
 
-/// The time limit of a test. The time begins just before the cluster is made.
+/// The time limit of a test.
 ///
 /// The classic battery compares the time only at the end of a test. This one ends the test at the
 /// limit, so a server that never answers is a failure and not a hang.
@@ -22,113 +26,140 @@ const TEST_LIMIT: Duration = Duration::from_secs(120);
 /// How often the harness looks for calls and operations that hang, so that such a test ends early.
 const LOOKS: u32 = 6;
 
-pub struct Lab {
-    submission: Submission,
-    referee: Arc<Referee>,
-    /// The cluster, and its figures when it had started.
-    started: Arc<OnceLock<(AnyCluster, Figures)>>,
+/// The two classic settings of the network.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Net {
+    /// No message is lost, and all are fast.
+    Reliable,
+    /// Requests take up to 26 ms. A tenth of the requests and a tenth of the replies are lost.
+    Unreliable,
 }
 
-/// A cluster of either kind.
-enum AnyCluster {
-    Rafts(Cluster),
-    Kv(KvCluster),
+/// The argument of a scenario. It makes groups of servers, which share one [`World`].
+#[derive(Clone)]
+pub struct Lab {
+    pub(super) submission: Submission,
+    pub(super) world: Arc<World>,
+    groups: Arc<Mutex<Vec<Arc<dyn AnyGroup>>>>,
+}
+
+impl Deref for Lab {
+    type Target = World;
+
+    fn deref(&self) -> &World {
+        &self.world
+    }
+}
+
+/// A group of any kind.
+trait AnyGroup: Send + Sync {
+    fn server_count(&self) -> usize;
+    fn applied_count(&self) -> u64;
+    fn check_all_answer(&self);
+    fn kill_all(&self);
+}
+
+impl<K: GroupKind> AnyGroup for Group<K> {
+    fn server_count(&self) -> usize {
+        self.len()
+    }
+
+    fn applied_count(&self) -> u64 {
+        self.shared.kind.applied_count()
+    }
+
+    fn check_all_answer(&self) {
+        Group::check_all_answer(self);
+    }
+
+    fn kill_all(&self) {
+        Group::kill_all(self);
+    }
 }
 
 impl Lab {
-    pub(crate) fn new(submission: Submission, referee: Arc<Referee>) -> Self {
-        Self { submission, referee, started: Arc::default() }
-    }
-
-    pub(crate) fn referee(&self) -> &Referee {
-        &self.referee
-    }
-
-    /// A cluster without snapshots. All servers are connected.
-    pub fn cluster(&self, servers: usize, net: Net) -> Cluster {
-        self.cluster_with(servers, net, None)
-    }
-
-    /// A cluster with a snapshot every ten entries. All servers are connected.
-    pub fn snapshotting_cluster(&self, servers: usize, net: Net) -> Cluster {
-        self.cluster_with(servers, net, Some(Interval { entries: 10, only: None }))
-    }
-
-    pub fn cluster_with(&self, servers: usize, net: Net, snapshots: Option<Interval>) -> Cluster {
-        self.begin(AnyCluster::Rafts, |referee| {
-            Cluster::new(self.submission, referee, servers, net, snapshots)
-        })
-    }
-
-    pub fn kv_cluster(&self, setup: KvSetup) -> KvCluster {
-        let Some(submission) = self.submission.kv else {
-            labrt_host::fail(
-                "this battery was built without a key/value service\n\
-                 `Submission::with_kv` in tests/tests/battery.rs binds one",
-            )
-        };
-        self.begin(AnyCluster::Kv, |referee| KvCluster::new(submission, referee, setup))
-    }
-
     /// Starts the time limit, and measures from now on how much time other processes take.
-    fn begin<S: ?Sized + Send + Sync + 'static, K>(
-        &self,
-        kind: fn(ClusterOf<S, K>) -> AnyCluster,
-        make: impl FnOnce(Arc<Referee>) -> ClusterOf<S, K>,
-    ) -> ClusterOf<S, K> {
-        overload::watch(self.referee.overload.clone());
-        let (referee, started) = (self.referee.clone(), self.started.clone());
-        thread::spawn(move || {
-            for _ in 0..LOOKS {
-                thread::sleep(TEST_LIMIT / LOOKS);
-                // No call to a server and no operation of a client may hang.
-                let Some((cluster, _)) = started.get() else { continue };
-                match cluster {
-                    AnyCluster::Rafts(cluster) => cluster.check_all_answer(),
-                    AnyCluster::Kv(cluster) => {
-                        cluster.check_all_answer();
-                        cluster.check_none_hangs();
-                    }
-                }
-            }
-            let too_long = Violation::new(
-                Breach::TEST_TOO_LONG,
-                format!("the test to be over in under {}", seconds(TEST_LIMIT)),
-                "it is still going on",
-            );
-            referee.fail(too_long.within(TEST_LIMIT));
-        });
-        let cluster = make(self.referee.clone());
-        self.started.get_or_init(|| (kind(cluster.clone()), cluster.cost(0)));
-        cluster
+    pub(crate) fn begin(submission: Submission, referee: Arc<Referee>) -> Self {
+        overload::watch(referee.overload.clone());
+        let lab = Self { submission, world: Arc::new(World::new(referee)), groups: Arc::default() };
+        let watched = lab.clone();
+        thread::spawn(move || watched.watch_time());
+        lab
     }
 
-    /// Ends the scenario: stops the cluster and takes the figures.
-    pub(crate) fn end(&self) {
-        let Some((cluster, before)) = self.started.get() else { return };
-        let after = match cluster {
-            AnyCluster::Rafts(cluster) => {
-                let cost = cluster.cost(cluster.applied().max_index());
-                cluster.kill_all();
-                cost
-            }
-            AnyCluster::Kv(cluster) => {
-                let history = cluster.history();
-                let over = history.operations().iter().filter(|it| it.returned.is_some());
-                let cost = cluster.cost(over.count() as u64);
-                cluster.check_linearizable();
-                cluster.end_with(|server| server.kill());
-                cost
-            }
+    fn watch_time(&self) {
+        for _ in 0..LOOKS {
+            thread::sleep(TEST_LIMIT / LOOKS);
+            self.groups().iter().for_each(|group| group.check_all_answer());
+            self.check_none_hangs();
+        }
+        let too_long = Violation::new(
+            Breach::TEST_TOO_LONG,
+            format!("the test to be over in under {}", seconds(TEST_LIMIT)),
+            "it is still going on",
+        );
+        self.referee.fail(too_long.within(TEST_LIMIT));
+    }
+
+    fn groups(&self) -> Vec<Arc<dyn AnyGroup>> {
+        self.groups.lock().clone()
+    }
+
+    /// Messages take `latency` under the virtual clock. Under the real clock, the threads themselves
+    /// take time.
+    pub(super) fn set_network(&self, net: Net, latency: Delay) {
+        self.network().set_reliable(net == Net::Reliable);
+        if clock() == Some(Clock::Virtual) {
+            self.network().set_latency(latency);
+        }
+    }
+
+    /// Adds a group whose servers have not started yet. A later group without a `label` gets its
+    /// number as one.
+    pub(super) fn add_group<K: GroupKind>(
+        &self,
+        kind: K,
+        label: Option<String>,
+        servers: usize,
+        snapshots: SnapshotSource,
+    ) -> Group<K> {
+        let earlier = self.groups();
+        let group = GroupId(earlier.len());
+        let mut label = label;
+        if label.is_none() && !earlier.is_empty() {
+            label = Some(format!("group {}", group.0));
+        }
+        let name = |number| match &label {
+            Some(label) => format!("server {number} of {label}"),
+            None => format!("server {number}"),
         };
+        let names: Vec<String> = (0..servers).map(name).collect();
+        for (number, name) in names.iter().enumerate() {
+            self.directory.add(name.clone(), Party::Server(ServerId { group, number }));
+        }
+        let offset = earlier.iter().map(|group| group.server_count()).sum();
+        let members = Members { group, label, names, offset };
+        let made = Group::of(kind, self.world.clone(), members, snapshots);
+        self.groups.lock().push(Arc::new(made.clone()));
+        made
+    }
+
+    /// Ends the scenario: takes the figures, checks the history, and stops all groups.
+    pub(crate) fn end(&self) {
+        let groups = self.groups();
+        let applied: u64 = groups.iter().map(|group| group.applied_count()).sum();
+        let answered =
+            self.history.lock().operations().iter().filter(|it| it.returned.is_some()).count();
+        let figures = Figures {
+            time: now(),
+            peer_count: groups.iter().map(|group| group.server_count() as u32).sum(),
+            rpc_count: self.network().total_count(),
+            byte_count: self.network().total_bytes(),
+            command_count: applied + answered as u64,
+        };
+        self.check_linearizable();
+        groups.iter().for_each(|group| group.kill_all());
         // The test can still fail up to here.
-        self.referee.note(|notes| {
-            notes.figures = Figures {
-                time: after.time - before.time,
-                rpc_count: after.rpc_count - before.rpc_count,
-                byte_count: after.byte_count - before.byte_count,
-                ..after
-            };
-        });
+        self.referee.note(|notes| notes.figures = figures);
     }
 }

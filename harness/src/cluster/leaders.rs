@@ -4,13 +4,48 @@ use labapi::State;
 use labrt::time::Duration;
 use labrt_host::now;
 
-use crate::cluster::Cluster;
+use super::group::{Group, GroupKind};
+use super::rafts::Cluster;
 use crate::rules::{Act, Breach, Observations, seconds, servers};
 
+const ELECTION_LIMIT: Duration = Duration::from_secs(5);
 const ROUNDS: u32 = 10;
 /// Connected servers may be in different terms for this time: an election may have just ended, or
 /// may follow, and the next heartbeat spreads the term.
 const TERMS_AGREE_WITHIN: Duration = Duration::from_secs(1);
+
+impl<K: GroupKind> Group<K> {
+    /// Waits up to five seconds for a leader among these servers. If several claim to lead, returns
+    /// the one with the highest term.
+    pub fn leader_among(&self, among: &[usize]) -> usize {
+        self.leader_within(ELECTION_LIMIT, among)
+    }
+
+    /// The same with another limit, for elections that not every server can win.
+    pub fn leader_within(&self, limit: Duration, among: &[usize]) -> usize {
+        self.wait_for(limit, 20, || self.leader_now(among)).unwrap_or_else(|| {
+            self.fail_after(
+                limit,
+                Breach::NO_LEADER,
+                format!("a leader among {} in under {}", servers(among), seconds(limit)),
+                "none of them claims to lead",
+            )
+        })
+    }
+
+    /// The server with the highest term among those of `among` that claim to lead.
+    pub fn leader_now(&self, among: &[usize]) -> Option<usize> {
+        latest_leader(among, |server| self.state(server))
+    }
+
+    /// Asks all servers for their state. So a report can show it, and two leaders of one term are
+    /// found.
+    pub fn look_at_all(&self) {
+        for server in self.all() {
+            self.state(server);
+        }
+    }
+}
 
 impl Cluster {
     /// Waits about five seconds until a connected server claims to lead, and returns it.
@@ -100,10 +135,7 @@ impl Cluster {
 }
 
 /// The server with the highest term among those of `among` that claim to lead.
-pub(super) fn latest_leader(
-    among: &[usize],
-    ask: impl Fn(usize) -> Option<State>,
-) -> Option<usize> {
+fn latest_leader(among: &[usize], ask: impl Fn(usize) -> Option<State>) -> Option<usize> {
     let states = among.iter().filter_map(|server| Some((ask(*server)?, *server)));
     let leaders = states.filter(|(state, _)| state.is_leader);
     leaders.max_by_key(|(state, _)| state.term).map(|(_, leader)| leader)

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use lab_picture::Standing;
-use labapi::{ApplyMsg, Raft};
+use labapi::{ApplyMsg, Raft, State};
 use labrpc_host::Delay;
 use labrt::channel::{Receiver, bounded};
 use labrt::time::Duration;
 
 use super::applied::AppliedLog;
-use super::net::{ClusterOf, Net};
-use super::referee::Referee;
+use super::group::{Group, GroupKind};
+use super::lab::{Lab, Net};
 use super::submission::Submission;
 use crate::rules::{Breach, Check, Observations, ServerIncarnation, SnapshotSource, Violation};
 
@@ -19,8 +19,10 @@ use crate::rules::{Breach, Check, Observations, ServerIncarnation, SnapshotSourc
 const LATENCY_MIN: Duration = Duration::from_micros(100);
 const LATENCY_MAX: Duration = Duration::from_millis(2);
 
-pub type Cluster = ClusterOf<dyn Raft, Rafts>;
+/// A group of Rafts. The harness is the service on top of each.
+pub type Cluster = Group<Rafts>;
 
+/// The kind of a [`Cluster`].
 pub struct Rafts {
     submission: Submission,
     /// The interval of the service's snapshots. `None`: it makes none, and ignores those that are
@@ -29,20 +31,63 @@ pub struct Rafts {
     applied: AppliedLog,
 }
 
+impl GroupKind for Rafts {
+    type Server = dyn Raft;
+
+    fn start(group: &Cluster, server: usize) {
+        group.begin_incarnation(server, |who, saved| {
+            group.check(group.applied().begin_incarnation(who, &saved.snapshot()));
+            let cluster = group.clone();
+            move |peers, persister| {
+                let (apply, deliveries) = bounded(0);
+                let make_raft = cluster.shared.kind.submission.make_raft;
+                let raft = make_raft(peers, server, persister, apply);
+                let services = raft.services();
+                let applier = Applier { cluster, who, raft: raft.clone(), has_delivered: false };
+                (raft, services, Box::new(move || applier.run(&deliveries)))
+            }
+        });
+    }
+
+    fn state(raft: &dyn Raft) -> State {
+        raft.state()
+    }
+
+    fn kill(raft: &dyn Raft) {
+        raft.kill();
+    }
+
+    fn applied_count(&self) -> u64 {
+        self.applied.max_index()
+    }
+}
+
+impl Lab {
+    /// A cluster without snapshots. All servers are connected.
+    pub fn cluster(&self, servers: usize, net: Net) -> Cluster {
+        self.cluster_with(servers, net, None)
+    }
+
+    /// A cluster with a snapshot every ten entries. All servers are connected.
+    pub fn snapshotting_cluster(&self, servers: usize, net: Net) -> Cluster {
+        self.cluster_with(servers, net, Some(Interval { entries: 10, only: None }))
+    }
+
+    /// A cluster whose services make these snapshots. All servers are connected.
+    pub fn cluster_with(&self, servers: usize, net: Net, snapshots: Option<Interval>) -> Cluster {
+        Cluster::new(self, servers, net, snapshots)
+    }
+}
+
 impl Cluster {
     /// Makes a cluster, starts all servers and connects them. Long delays are on: a call to a
     /// server that cannot be reached fails after up to 7 s.
-    pub(super) fn new(
-        submission: Submission,
-        referee: Arc<Referee>,
-        servers: usize,
-        net: Net,
-        snapshots: Option<Interval>,
-    ) -> Self {
-        let rafts = Rafts { submission, snapshots, applied: AppliedLog::new(servers) };
-        let latency = Delay::uniform(LATENCY_MIN, LATENCY_MAX);
-        let cluster = Self::of(rafts, servers, net, latency, SnapshotSource::Battery, referee);
-        cluster.network().set_long_delays(true);
+    pub(super) fn new(lab: &Lab, servers: usize, net: Net, snapshots: Option<Interval>) -> Self {
+        let rafts =
+            Rafts { submission: lab.submission, snapshots, applied: AppliedLog::new(servers) };
+        lab.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
+        lab.network().set_long_delays(true);
+        let cluster = lab.add_group(rafts, None, servers, SnapshotSource::Battery);
         cluster.all().for_each(|server| cluster.start_server(server));
         cluster.all().for_each(|server| cluster.connect(server));
         cluster
@@ -62,23 +107,6 @@ impl Cluster {
         &self.shared.kind.applied
     }
 
-    /// Starts `server` with the state that it last saved, without connecting it. If it still runs,
-    /// it crashes first.
-    pub fn start_server(&self, server: usize) {
-        self.begin_incarnation(server, |who, saved| {
-            self.check(self.applied().begin_incarnation(who, &saved.snapshot()));
-            let cluster = self.clone();
-            move |peers, persister| {
-                let (apply, deliveries) = bounded(0);
-                let make_raft = cluster.shared.kind.submission.make_raft;
-                let raft = make_raft(peers, server, persister, apply);
-                let services = raft.services();
-                let applier = Applier { cluster, who, raft: raft.clone(), has_delivered: false };
-                (raft, services, Box::new(move || applier.run(&deliveries)))
-            }
-        });
-    }
-
     pub fn restart(&self, server: usize) {
         self.start_server(server);
         self.connect(server);
@@ -86,14 +114,14 @@ impl Cluster {
 
     /// Connects `server` with all connected servers, in both directions.
     pub fn connect(&self, server: usize) {
-        self.referee().update(server, |status| status.standing = Standing::Connected);
+        self.update(server, |status| status.standing = Standing::Connected);
         self.link(&[server], &self.connected(), true);
     }
 
     /// Disconnects `server` from all servers, in both directions.
     pub fn disconnect(&self, server: usize) {
         self.link(&[server], &self.everyone(), false);
-        self.referee().update(server, |status| {
+        self.update(server, |status| {
             if status.standing == Standing::Connected {
                 status.standing = Standing::CutOff;
             }
@@ -105,11 +133,7 @@ impl Cluster {
     }
 
     pub fn is_connected(&self, server: usize) -> bool {
-        self.referee().note(|notes| notes.servers[server].standing == Standing::Connected)
-    }
-
-    pub fn kill_all(&self) {
-        self.end_with(|raft| raft.kill());
+        self.status(server).standing == Standing::Connected
     }
 
     /// The leader may use `most` bytes to repair the log of `follower`, and has used `bytes`. `what`
@@ -191,14 +215,16 @@ impl Applier {
         match message {
             ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
             ApplyMsg::Snapshot { index, data, .. } => {
-                cluster.referee().update(server, |status| status.applied = Some(index));
-                cluster.referee().tell(|trace| trace.applied_snapshot(server, index));
+                cluster.update(server, |status| status.applied = Some(index));
+                cluster.referee().tell(|trace| trace.applied_snapshot(cluster.lane(server), index));
                 cluster.applied().install(*who, index, &data)?;
                 cluster.checkers().judge(server, |known| known.applied_snapshot(*who, index));
             }
             ApplyMsg::Command { index, command } => {
-                cluster.referee().update(server, |status| status.applied = Some(index));
-                cluster.referee().tell(|trace| trace.applied(server, index, &command));
+                cluster.update(server, |status| status.applied = Some(index));
+                cluster
+                    .referee()
+                    .tell(|trace| trace.applied(cluster.lane(server), index, &command));
                 cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
                 let recorded = cluster.applied().record(*who, index, command);
                 recorded.map_err(|violation| {
@@ -221,7 +247,9 @@ impl Applier {
                 };
                 if snapshots.as_ref().is_some_and(is_due) {
                     let snapshot = cluster.applied().snapshot(index);
-                    cluster.referee().tell(|trace| trace.snapshot_made(server, index));
+                    cluster
+                        .referee()
+                        .tell(|trace| trace.snapshot_made(cluster.lane(server), index));
                     cluster.checkers().snapshot_made(server, index, &snapshot);
                     self.raft.snapshot(index, snapshot);
                 }

@@ -10,6 +10,7 @@ use parking_lot::Mutex;
 
 use super::overload::OverloadMeter;
 use crate::linearizability::Evidence;
+use crate::party::Members;
 use crate::rules::{Breach, Checkers, ShownState, Violation};
 use crate::trace::{Recorder, Trace};
 
@@ -17,7 +18,7 @@ use crate::trace::{Recorder, Trace};
 #[derive(Default)]
 pub(crate) struct Referee {
     notes: Mutex<Notes>,
-    checkers: Mutex<Option<Checkers>>,
+    checkers: Mutex<Vec<(Arc<Members>, Checkers)>>,
     pub(crate) overload: Arc<Mutex<OverloadMeter>>,
     recorder: Option<Recorder>,
 }
@@ -31,6 +32,8 @@ pub(crate) struct Notes {
     pub(crate) figures: Figures,
     /// A remark for the reader of a failure, for example that the test plays some of the servers.
     pub(crate) stage: Option<String>,
+    pub(crate) groups: Vec<Arc<Members>>,
+    /// The servers of all groups, one group after the other.
     pub(crate) servers: Vec<ServerStatus>,
     pub(crate) warnings: Vec<String>,
     /// The reason why no order explains the answers of the clients.
@@ -86,7 +89,9 @@ impl Referee {
     /// The violation if messages do not have the field names of Figure 2. Then a test that uses
     /// these fields cannot judge, even if it passed.
     pub(crate) fn unreadable(&self) -> Option<Violation> {
-        let renamed = self.checkers.lock().as_ref()?.look_up(|known| known.coverage.renamed())?;
+        let groups = self.checkers.lock();
+        let renamed =
+            groups.iter().find_map(|(_, it)| it.look_up(|known| known.coverage.renamed()))?;
         Some(Violation::new(
             Breach::UNREADABLE_MESSAGE,
             "messages with the field names of Figure 2, in snake case, as this test needs",
@@ -103,35 +108,45 @@ impl Referee {
         change(&mut self.notes.lock())
     }
 
-    /// Changes the status of `server`. It stays as it was when a rule was broken.
-    pub(crate) fn update(&self, server: usize, change: impl FnOnce(&mut ServerStatus)) {
+    /// Changes the status of the server in this `lane`. It stays as it was when a rule was broken.
+    pub(crate) fn update(&self, lane: usize, change: impl FnOnce(&mut ServerStatus)) {
         self.note(|notes| {
             if notes.violation.is_none() {
-                change(&mut notes.servers[server]);
+                change(&mut notes.servers[lane]);
             }
         });
     }
 
     /// Notes the state that each server shows now.
     fn look_at_servers(&self) {
-        if let Some(checkers) = &*self.checkers.lock() {
-            let servers = self.note(|notes| notes.servers.len());
-            for server in 0..servers {
-                self.update(server, |status| status.shown = checkers.shown(server));
+        for (members, checkers) in &*self.checkers.lock() {
+            for server in 0..members.len() {
+                let shown = checkers.shown(server);
+                self.update(members.offset + server, |status| status.shown = shown);
             }
         }
     }
 
-    /// Adds the data of these checkers to the notes.
-    pub(crate) fn ask_checkers(&self, checkers: &Checkers) {
-        *self.checkers.lock() = Some(checkers.clone());
+    /// Whether a committed entry of any group contains these bytes.
+    pub(crate) fn was_committed(&self, bytes: &[u8]) -> bool {
+        self.checkers.lock().iter().any(|(_, it)| it.look_up(|known| known.was_committed(bytes)))
+    }
+
+    /// Adds the servers of a new group to the notes and to the trace.
+    pub(crate) fn add_group(&self, members: &Arc<Members>, checkers: &Checkers) {
+        self.note(|notes| {
+            notes.servers.resize(members.offset + members.len(), ServerStatus::default());
+            notes.groups.push(members.clone());
+        });
+        self.record(|recorder| recorder.add_group(members));
+        self.checkers.lock().push((members.clone(), checkers.clone()));
     }
 
     pub(crate) fn notes(&self) -> Notes {
         self.look_at_servers();
         let mut notes = self.notes.lock().clone();
         // The referee lets go of the checkers, because they refer to it.
-        if let Some(checkers) = self.checkers.lock().take() {
+        for (_, checkers) in std::mem::take(&mut *self.checkers.lock()) {
             notes.warnings.extend(checkers.look_up(|known| known.coverage.gaps()));
         }
         notes

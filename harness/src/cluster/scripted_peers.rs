@@ -21,7 +21,7 @@ use super::applied::Command;
 use super::calls::command;
 use super::rafts::Cluster;
 use super::wiretap::{RecordedMessage, Wiretap};
-use crate::messages::{EntryId, Kind, sequence, server_name, with_fields};
+use crate::messages::{EntryId, Kind, sequence, with_fields};
 use crate::rules::{Act, Breach, ServerIncarnation, servers};
 
 const END: &str = "scripted peers";
@@ -121,7 +121,7 @@ impl ScriptedPeers {
             ));
         });
         cluster.make_extra_end(END, subject);
-        cluster.set_latency(END, &server_name(subject), Delay::NONE);
+        cluster.set_latency(END, cluster.name(subject), Delay::NONE);
         let mut history = History { terms: BTreeMap::new(), committed: index };
         history.terms.insert(index, term);
         let history = Mutex::new(history);

@@ -5,7 +5,7 @@ use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::now;
 
-use crate::cluster::{Client, KvCluster};
+use crate::cluster::{Client, Group, GroupKind, World};
 use crate::linearizability::{Budget, Conclusion, check};
 use crate::rules::k_service::{self, breach_of_wrong_value, excerpt, markers};
 use crate::rules::{Act, Breach, seconds};
@@ -35,7 +35,7 @@ impl Client {
         let (number, at) = (self.number, parting.count());
         let read = Act::Answer { client: number, until };
         let (called, until) = (seconds(called), seconds(until));
-        self.cluster.fail_by(
+        self.world.fail_by(
             read,
             breach,
             format!("key `{key}` to hold {}", excerpt(expected, at)),
@@ -49,12 +49,11 @@ impl Client {
         if self.get(key).contains(appended) {
             return Breach::STALE_READ;
         }
-        let history = self.cluster.history();
+        let history = self.world.history();
         let mut read = history.operations().iter().filter_map(|it| it.output.as_ref());
         if read.any(|value| value.contains(appended)) {
             Breach::APPEND_FORGOTTEN
-        } else if self.cluster.checkers().look_up(|known| known.was_committed(appended.as_bytes()))
-        {
+        } else if self.world.referee.was_committed(appended.as_bytes()) {
             Breach::APPEND_SKIPPED
         } else {
             Breach::APPEND_LOST
@@ -66,17 +65,17 @@ impl Client {
     pub fn check_appends(&mut self, key: &str, value: &str, me: u32, count: u32) {
         let read = Act::Answer { client: self.number, until: now() };
         let check = k_service::check_appends(value, me, count, &mut |it| self.why_missing(key, it));
-        self.cluster.check(check.map_err(|violation| violation.by(read)));
+        self.world.check(check.map_err(|violation| violation.by(read)));
     }
 
     /// The value that the client has just read has nothing twice.
     pub fn check_applied_once(&self, value: &str) {
         let read = Act::Answer { client: self.number, until: now() };
-        self.cluster.check(k_service::check_applied_once(value).map_err(|it| it.by(read)));
+        self.world.check(k_service::check_applied_once(value).map_err(|it| it.by(read)));
     }
 }
 
-impl KvCluster {
+impl World {
     /// The answers must be possible for a single map that does one operation at a time.
     ///
     /// If the search runs out of its budget, the test is inconclusive. The classic battery counts
@@ -97,9 +96,12 @@ impl KvCluster {
     }
 
     pub(crate) fn check_none_hangs(&self) {
-        self.check(k_service::check_none_hangs(self.history().operations(), now()));
+        let check = k_service::check_none_hangs(self.history.lock().operations(), now());
+        self.check(check);
     }
+}
 
+impl<K: GroupKind> Group<K> {
     pub fn check_log_bytes(&self, snapshot_above: usize) {
         let most = LOG_FACTOR_MAX * snapshot_above;
         let expected =

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use labgob::Value;
 use labrpc::MethodName;
-use labrpc_host::{CallId, Event, Stage};
+use labrpc_host::{CallId, Stage};
 use parking_lot::Mutex;
 
 use super::rafts::Cluster;
-use crate::messages::{EntryId, Kind, called, caller, is_plain, kind, request_term};
+use crate::messages::{EntryId, Kind, is_plain};
 
 /// A request between two servers, or the reply to one.
 #[derive(Clone, Debug)]
@@ -63,31 +63,33 @@ pub struct Wiretap {
 }
 
 impl Wiretap {
+    /// Begins to record the messages of `cluster`.
     pub fn on(cluster: &Cluster) -> Self {
         let tap = Self::default();
         let Self { messages, sent } = tap.clone();
-        cluster.watch(move |request| {
-            let servers = caller(request).zip(called(request));
-            sent.lock().extend(servers.map(|(from, to)| (from, to, labrt_host::now())));
-        });
-        cluster.network().tap(move |event: &Event<'_>| {
-            let (message, stage) = (&event.message, event.stage);
-            if matches!(stage, Stage::RequestSent | Stage::ReplySent | Stage::ReplyDelivered)
-                && let (Some(kind), Some(to)) = (kind(message), called(message))
-            {
-                messages.lock().push(RecordedMessage {
-                    kind,
-                    term: request_term(message),
-                    is_plain: is_plain(message.request_value()),
-                    method: message.method(),
-                    call: message.call(),
-                    from: caller(message),
-                    to,
-                    bytes: message.bytes().to_vec(),
-                    at: event.at,
-                    stage,
-                });
+        cluster.tap(move |stage, envelope| {
+            if !matches!(stage, Stage::RequestSent | Stage::ReplySent | Stage::ReplyDelivered) {
+                return;
             }
+            let (from, at) = (envelope.caller(), labrt_host::now());
+            let Some(to) = envelope.called() else { return };
+            if let (Stage::RequestSent, Some(from)) = (stage, from) {
+                sent.lock().push((from, to, at));
+            }
+            let Some(kind) = envelope.kind() else { return };
+            let message = envelope.message;
+            messages.lock().push(RecordedMessage {
+                kind,
+                term: envelope.request_term(),
+                is_plain: is_plain(message.request_value()),
+                method: message.method(),
+                call: message.call(),
+                from,
+                to,
+                bytes: message.bytes().to_vec(),
+                at,
+                stage,
+            });
         });
         tap
     }

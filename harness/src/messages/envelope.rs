@@ -1,21 +1,88 @@
-//! The RPC of a message, its caller, and the called server.
+//! A message with its parties, as one group sees it.
 
 use labgob::Value;
 use labrpc_host::{Direction, Message};
 
 use super::figure2::is_pre_vote;
+use crate::party::{Directory, GroupId, Party};
 
+/// The RPCs of the paper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
+    /// Figure 2.
     RequestVote,
-    /// A pre-vote with its own method.
+    /// A question whether a vote would be granted. It changes nothing. Thesis, section 9.6.
     PreVote,
+    /// Figure 2.
     AppendEntries,
+    /// Figure 13.
     InstallSnapshot,
 }
 
+/// A request or a reply in the network. The numbers of servers are those of one group.
+#[derive(Clone, Copy)]
+pub struct Envelope<'a> {
+    /// The message itself.
+    pub message: &'a Message<'a>,
+    pub(crate) group: GroupId,
+    pub(crate) directory: &'a Directory,
+}
+
+impl Envelope<'_> {
+    /// The party that made the call. It receives the reply.
+    pub fn calling_party(&self) -> Party {
+        self.directory.party(self.message.caller())
+    }
+
+    /// The party that handles the call.
+    pub fn called_party(&self) -> Party {
+        self.directory.party(self.message.called())
+    }
+
+    /// The server that made the call, if it is in this group.
+    pub fn caller(&self) -> Option<usize> {
+        self.calling_party().number_in(self.group)
+    }
+
+    /// The server that handles the call, if it is in this group.
+    pub fn called(&self) -> Option<usize> {
+        self.called_party().number_in(self.group)
+    }
+
+    pub(crate) fn concerns_group(&self) -> bool {
+        self.called().is_some() || self.caller().is_some()
+    }
+
+    /// The client that made the call.
+    pub fn client(&self) -> Option<usize> {
+        self.calling_party().client()
+    }
+
+    /// Whether it is a request, and not a reply.
+    pub fn is_request(&self) -> bool {
+        self.message.direction() == Direction::Request
+    }
+
+    /// The RPC; `None` if it is not one of the paper's.
+    pub fn kind(&self) -> Option<Kind> {
+        kind(self.message)
+    }
+
+    /// The term in the request.
+    pub fn request_term(&self) -> Option<u64> {
+        request_term(self.message)
+    }
+
+    /// Whether this is a request of server `by`, or the reply to one.
+    pub fn is_of(&self, direction: Direction, of: Kind, by: usize) -> bool {
+        self.message.direction() == direction
+            && self.caller() == Some(by)
+            && self.kind() == Some(of)
+    }
+}
+
 /// The RPC of this message; `None` if it is not one of the paper's.
-pub fn kind(message: &Message<'_>) -> Option<Kind> {
+pub(crate) fn kind(message: &Message<'_>) -> Option<Kind> {
     let has = |field| message.request_value().field(field).is_some();
     if has("candidate_id") && !is_pre_vote(message.method().method) {
         Some(Kind::RequestVote)
@@ -28,34 +95,7 @@ pub fn kind(message: &Message<'_>) -> Option<Kind> {
     }
 }
 
-/// The name of a server in the network. Its machines have the same name.
-pub fn server_name(server: usize) -> String {
-    format!("server {server}")
-}
-
-/// The number of the server that has this name in the network.
-pub fn server_number(name: &str) -> Option<usize> {
-    name.strip_prefix("server ")?.parse().ok()
-}
-
-/// The server that made the call of this message.
-pub fn caller(message: &Message<'_>) -> Option<usize> {
-    server_number(message.caller())
-}
-
-pub fn called(message: &Message<'_>) -> Option<usize> {
-    server_number(message.called())
-}
-
-pub fn is_request(message: &Message<'_>) -> bool {
-    message.direction() == Direction::Request
-}
-
+/// The term in the request of this call.
 pub fn request_term(message: &Message<'_>) -> Option<u64> {
     message.request_value().field("term").and_then(Value::as_u64)
-}
-
-/// Whether this is a request of server `by`, or the reply to one.
-pub fn is_of(message: &Message<'_>, direction: Direction, of: Kind, by: usize) -> bool {
-    message.direction() == direction && kind(message) == Some(of) && caller(message) == Some(by)
 }

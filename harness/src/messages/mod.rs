@@ -6,9 +6,7 @@ mod envelope;
 mod figure2;
 
 pub use contents::{in_one_line, sequence, with_fields};
-pub use envelope::{
-    Kind, called, caller, is_of, is_request, kind, request_term, server_name, server_number,
-};
+pub use envelope::{Envelope, Kind, request_term};
 pub(crate) use figure2::{
     AppendArgs, Command, Entry, Reply, Request, SnapshotArgs, is_pre_vote, sender,
 };

@@ -4,12 +4,11 @@
 //! `DIFFERENT_COMMANDS`, and `cluster/agreement.rs` reports `COMMITTED_BY_MINORITY` and
 //! `HELD_AND_NOT_COMMITTED`.
 
-use lab_picture::Role;
-
 use super::breach::{Rule, breaches, r};
 use super::observations::Observations;
 use super::{Breach, Check, KnownState, ServerIncarnation, Violation, servers, shown};
 use crate::messages::EntryId;
+use crate::role::Role;
 
 #[rustfmt::skip]
 pub(super) const RULES: &[Rule] = &[
@@ -89,7 +88,7 @@ impl Observations {
         let led = |term| self.elections.leader(term);
         if let Some((before, old)) = self.committed.holders_before(server, term, index, led) {
             let counted = (0..all).filter(|it| holders.contains(it) || old.contains(it)).count();
-            if all < 2 * counted {
+            if self.quorum().is_reached_by(counted) {
                 let old = servers(&old);
                 let old = format!(
                     "{old} acknowledged index {index} when server {server} led term {before}; this \

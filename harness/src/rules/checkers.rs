@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use super::observations::{Observations, ServerIncarnation, ShownState, SnapshotSource};
 use super::{Act, Check, Violation};
 use crate::messages::{Request, sender};
+use crate::party::{Directory, GroupId, Members, Party};
 
 /// All checks of one cluster. Clones share them.
 #[derive(Clone)]
@@ -25,6 +26,8 @@ struct Shared {
 }
 
 struct WatchedCluster {
+    group: GroupId,
+    directory: Arc<Directory>,
     observations: Observations,
     /// The server that runs on each machine, by the number of the machine.
     machines: Vec<Option<ServerIncarnation>>,
@@ -38,15 +41,20 @@ struct WatchedCluster {
 }
 
 impl Checkers {
-    /// Attaches all checks to a new cluster of `servers` servers on `network`. The first violation
+    /// Attaches all checks to a new group on `network`. They see only the messages between its
+    /// servers, and those that the scenario sends to them. The first violation
     /// goes to `report`. Each server must be announced with [`Checkers::begin_incarnation`].
     pub(crate) fn attach(
         network: &Network,
-        servers: usize,
+        directory: &Arc<Directory>,
+        members: &Members,
         snapshots: SnapshotSource,
         report: impl Fn(Violation) + Send + Sync + 'static,
     ) -> Self {
+        let servers = members.len();
         let cluster = Mutex::new(WatchedCluster {
+            group: members.group,
+            directory: directory.clone(),
             observations: Observations::new(servers, snapshots),
             machines: Vec::new(),
             crash_at_snapshot: BTreeMap::new(),
@@ -151,9 +159,15 @@ impl WatchedCluster {
         let known = &mut self.observations;
         known.at = event.at;
         match (event.stage, from, to) {
-            (Stage::RequestSent, Some(from), _) => return known.sent(from, number, &request()),
+            (Stage::RequestSent, Some(from), _)
+                if self.directory.party(message.called()).number_in(self.group).is_some() =>
+            {
+                return known.sent(from, number, &request());
+            }
             (Stage::RequestDispatched, Some(_), Some(to)) => known.dispatched(to.server, number),
-            (Stage::RequestDispatched, None, Some(to)) => {
+            (Stage::RequestDispatched, None, Some(to))
+                if self.directory.party(message.caller()) == Party::Test =>
+            {
                 // A scenario may send a request in the name of a server, or repeat one.
                 let from = sender(message.bytes());
                 if let Some(from) = from.filter(|from| *from < known.servers.len()) {

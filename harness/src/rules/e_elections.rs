@@ -353,7 +353,7 @@ impl Observations {
         let received = &self.elections.of(term).received;
         let voters: Vec<_> =
             (0..all).filter(|voter| received.contains(&(*voter, server))).collect();
-        if all < 2 * voters.len() {
+        if self.quorum().is_reached_by(voters.len()) {
             return Ok(());
         }
         let late = self.servers[server].late_vote.filter(|late| late.led == term);

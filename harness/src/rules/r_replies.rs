@@ -42,7 +42,7 @@ impl Observations {
         let late = self.servers[server].late_reply?;
         let LateReply { from, term: asked, at, .. } = late;
         let is_counted = late.led == term && index <= late.index;
-        (is_counted && self.servers.len() < 2 * (holders + 1)).then(|| {
+        (is_counted && self.quorum().is_reached_by(holders + 1)).then(|| {
             let at = seconds(at);
             format!("server {server} got a late reply of server {from} at {at}, to a request of term {asked}")
         })

@@ -1,9 +1,11 @@
 //! A broken rule, and the facts that show it.
 
 use std::fmt;
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::{Breach, Check};
+use crate::party::Members;
 
 /// A broken rule, and two facts that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,6 +22,8 @@ pub struct Violation {
     pub suspect: Option<&'static str>,
     /// The act that broke the rule. `None` if nobody is known to have done it.
     pub act: Option<Box<Act>>,
+    /// The group whose servers it names by their numbers.
+    pub(crate) group: Option<Arc<Members>>,
 }
 
 /// An act that broke a rule. The picture of a failure marks its event, if the record has one.
@@ -59,6 +63,21 @@ pub enum Act {
 }
 
 impl Act {
+    /// The same act, with this `offset` added to the number of its server.
+    pub(crate) fn shifted(mut self, offset: usize) -> Self {
+        match &mut self {
+            Self::Now(server)
+            | Self::Request(server)
+            | Self::Election(server)
+            | Self::Sent { server, .. }
+            | Self::Applied { server, .. }
+            | Self::Snapshot(server)
+            | Self::Nothing(server) => *server += offset,
+            Self::Answer { .. } => {}
+        }
+        self
+    }
+
     /// The server that did it. `None` if only its effect on a client is known.
     pub(crate) fn server(self) -> Option<usize> {
         match self {
@@ -77,7 +96,7 @@ impl Act {
 impl Violation {
     pub fn new(breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> Self {
         let (expected, seen) = (expected.into().into(), seen.into());
-        Self { breach, expected, seen, limit: None, suspect: None, act: None }
+        Self { breach, expected, seen, limit: None, suspect: None, act: None, group: None }
     }
 
     /// The rules that may be broken, the most likely one first.
@@ -93,6 +112,10 @@ impl Violation {
     /// This act broke the rule, unless another one is already named.
     pub fn by(self, act: Act) -> Self {
         Self { act: self.act.or_else(|| Some(Box::new(act))), ..self }
+    }
+
+    pub(crate) fn in_group(self, members: &Arc<Members>) -> Self {
+        Self { group: Some(members.clone()), ..self }
     }
 
     /// Names this rule second, after the main rule of the breach.
@@ -115,7 +138,11 @@ impl Violation {
 
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}\n{}", self.expected, self.seen)
+        write!(f, "{}\n{}", self.expected, self.seen)?;
+        match self.group.as_ref().and_then(|members| members.label.as_ref()) {
+            Some(label) => write!(f, "\nthese are servers of {label}"),
+            None => Ok(()),
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 //! The text of a failure: the rule, the facts, the replay command, the servers, the locks and a
 //! hint.
 
-use lab_picture::{Role, Standing};
+use lab_picture::Standing;
 use lab_record::{Clock, Lateness, MissedLimit, Outcome as Verdict};
 use labrt_host::{Failure, FailureKind, Finding, FindingKind};
 
@@ -75,7 +75,7 @@ impl Report<'_> {
         lines.extend(facts(failure, notes));
         lines.extend(notes.stage.iter().map(|stage| format!("  {stage}")));
         lines.push(format!("replay  {}", self.replay.command(test)));
-        lines.extend(servers(&notes.servers));
+        lines.extend(servers(notes));
         lines.extend(locks(failure));
         let findings = self.findings.iter().take(FINDINGS_MAX);
         lines.extend(findings.map(|finding| format!("        {finding}")));
@@ -202,38 +202,45 @@ fn facts(failure: &Failure, notes: &Notes) -> Vec<String> {
 }
 
 /// The state of each server when the run failed. The page shows the same words next to the trace.
-fn servers(servers: &[ServerStatus]) -> Vec<String> {
-    let tells_applied = servers.iter().any(|status| status.applied.is_some());
-    let each = servers.iter().enumerate().map(|(number, status)| {
-        let ShownState { role, term, commit } = status.shown;
-        let role = match role {
-            Role::Follower => "follower",
-            Role::Candidate => "candidate",
-            Role::Leader => "leader",
-        };
-        let applied = status.applied.unwrap_or_default();
-        // A server applies only what it believes to be committed.
-        let commit = commit.max(applied);
-        let applied = if tells_applied { format!(", applied {applied}") } else { String::new() };
-        let standing = match status.standing {
-            Standing::Connected => "",
-            Standing::CutOff => ", cut off",
-            Standing::Crashed => ", crashed",
-        };
-        let label = if number == 0 { "servers" } else { "       " };
-        format!("{label} {number} {role}, term {term}, commit {commit}{applied}{standing}")
-    });
-    each.collect()
+fn servers(notes: &Notes) -> Vec<String> {
+    let tells_applied = notes.servers.iter().any(|status| status.applied.is_some());
+    let mut lines = Vec::new();
+    for members in &notes.groups {
+        let group = members.label.as_ref().map_or(String::new(), |label| format!("{label}: "));
+        for (number, status) in notes.servers[members.offset..][..members.len()].iter().enumerate()
+        {
+            lines.push(format!("{group}{number} {}", server(status, tells_applied)));
+        }
+    }
+    labelled("servers", lines)
+}
+
+fn server(status: &ServerStatus, tells_applied: bool) -> String {
+    let ShownState { role, term, commit } = status.shown;
+    let applied = status.applied.unwrap_or_default();
+    // A server applies only what it believes to be committed.
+    let commit = commit.max(applied);
+    let applied = if tells_applied { format!(", applied {applied}") } else { String::new() };
+    let standing = match status.standing {
+        Standing::Connected => "",
+        Standing::CutOff => ", cut off",
+        Standing::Crashed => ", crashed",
+    };
+    format!("{role}, term {term}, commit {commit}{applied}{standing}")
+}
+
+/// Indents the lines, and puts `label` in front of the first one.
+pub(super) fn labelled(label: &str, lines: Vec<String>) -> Vec<String> {
+    let labels = std::iter::once(label).chain(std::iter::repeat(""));
+    labels.zip(lines).map(|(label, line)| format!("{label:7} {line}")).collect()
 }
 
 fn locks(failure: &Failure) -> Vec<String> {
     let holding = failure.threads.iter().filter(|thread| !thread.holds.is_empty());
-    let mut lines: Vec<_> =
-        holding.map(|it| format!("        {}", it.to_string().trim())).collect();
+    let mut lines: Vec<_> = holding.map(|it| it.to_string().trim().to_owned()).collect();
     if lines.is_empty() {
         let cycle = if failure.kind == FailureKind::DeadlockCycle { "" } else { ", no cycle" };
-        lines.push(format!("        none held{cycle}"));
+        lines.push(format!("none held{cycle}"));
     }
-    lines[0].replace_range(..5, "locks");
-    lines
+    labelled("locks", lines)
 }

@@ -58,7 +58,7 @@ pub(super) fn run_recorded(
     let mut config = config.clone();
     (test.configure)(&mut config);
     let mut outcome = run(&config, move || {
-        let lab = Lab::new(submission, of_the_run);
+        let lab = Lab::begin(submission, of_the_run);
         scenario(&lab);
         if let Some(violation) = lab.referee().unreadable().filter(|_| reads_messages) {
             lab.referee().fail(violation);

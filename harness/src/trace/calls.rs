@@ -3,10 +3,10 @@
 use lab_picture::{Kind, micros};
 use labrpc_host::{Cause, Message, Stage};
 
-use super::clients::client;
 use super::events::{Call, Trace};
 use super::lane::Round;
-use crate::messages::{called, caller, in_one_line};
+use super::words::{Description, Happening, Repeats};
+use crate::messages::in_one_line;
 
 /// Requests with the same content are one event if less than this time lies between them, in
 /// microseconds.
@@ -23,11 +23,17 @@ impl Trace {
         let (message, number) = (&event.message, event.message.call().0);
         match event.stage {
             Stage::RequestSent => {
-                let others = self.others();
-                let from = caller(message).unwrap_or(others);
-                let to = called(message).unwrap_or(others);
-                let (sent, at) = (self.on_request(from, to, message), micros(event.at));
-                let call = Call { sent, at, from, to, arrivals: 0, late: None, answered: None };
+                let call = Call {
+                    sent: 0,
+                    at: micros(event.at),
+                    from: self.lane_of(message.caller()),
+                    to: self.lane_of(message.called()),
+                    client: self.directory.party(message.caller()).client(),
+                    arrivals: 0,
+                    late: None,
+                    answered: None,
+                };
+                let call = Call { sent: self.on_request(&call, message), ..call };
                 self.calls.insert(number, call);
             }
             Stage::RequestDispatched | Stage::DuplicateDispatched => {
@@ -59,7 +65,7 @@ impl Trace {
 
     /// A message of the event at `place` has arrived at `lane`.
     pub(super) fn reaches(&mut self, place: usize, lane: usize) {
-        self.reached.insert((place, lane), ());
+        self.reached.insert((place, lane));
         self.events[place].lost.retain(|lost| *lost != lane);
     }
 
@@ -67,67 +73,58 @@ impl Trace {
     /// this event arrives there.
     pub(super) fn loses(&mut self, place: usize, lane: usize) {
         let lost = &mut self.events[place].lost;
-        if !lost.contains(&lane) && !self.reached.contains_key(&(place, lane)) {
+        if !lost.contains(&lane) && !self.reached.contains(&(place, lane)) {
             lost.push(lane);
         }
     }
 
-    /// Records a request of `from` to `to`, and returns the place of its event. The same request to
+    /// Records the request of a call, and returns the place of its event. The same request to
     /// several servers is one event.
-    fn on_request(&mut self, from: usize, to: usize, message: &Message<'_>) -> usize {
-        let (words, index) = self.request(from, message);
-        let (detail, at) = (detail(message), micros(labrt_host::now()));
+    fn on_request(&mut self, call: &Call, message: &Message<'_>) -> usize {
+        let Call { from, to, at, client, .. } = *call;
+        let (what, index) = self.request(call, message);
+        let detail = detail(message);
         if let Some(round) = &mut self.lanes[from].round
             && at < round.until + ROUND
             && self.events[round.place].detail == detail
         {
             round.until = at;
             round.count += u32::from(round.to == to);
-            let (place, event) = (round.place, &mut self.events[round.place]);
-            if OFTEN <= round.count {
-                let took = (at - event.at) / 1000;
-                let (words, count) = (&round.words, round.count);
-                event.words = match index {
-                    None if words == "heartbeat" => format!("{count} heartbeats in {took} ms"),
-                    None if words.starts_with("leads") => {
-                        format!("{words}, {count} heartbeats in {took} ms")
-                    }
-                    _ => format!("{words}, {count} times in {took} ms"),
-                };
-                event.kind = Kind::Step;
+            let (place, count) = (round.place, round.count);
+            if OFTEN <= count {
+                let millis = (at - self.events[place].at) / 1000;
+                self.meanings[place].repeats = Repeats::Requests { count, millis };
+                self.events[place].kind = Kind::Step;
             }
             self.touch(from, place);
             return place;
         }
-        let is_turn = words.contains("stands") || words.contains("leads");
-        let kind = if is_turn { Kind::Step } else { Kind::Quiet };
-        let place = self.push(from, words.clone(), kind);
-        self.lanes[from].round = Some(Round { place, words, to, count: 1, until: at });
+        let kind = if is_turning_point(&what) { Kind::Step } else { Kind::Quiet };
+        let place = self.push(from, what, kind);
+        self.meanings[place].is_request = true;
+        self.lanes[from].round = Some(Round { place, to, count: 1, until: at });
         let event = &mut self.events[place];
-        (event.detail, event.index, event.client) = (detail, index, client(message));
+        (event.detail, event.index, event.client) = (detail, index, client);
         place
     }
 
     /// A handler has returned. The request and the reply show what the server did.
     fn on_reply(&mut self, number: u64, message: &Message<'_>) {
-        let Some(call) = self.calls.get(&number) else { return };
-        let (server, sent) = (call.to, call.sent);
-        let late = call.late.map(|late| format!(", sent {} ms before", late / 1000));
-        let notes = late.unwrap_or_default() + if 1 < call.arrivals { ", again" } else { "" };
-        let Some((words, index)) = self.answer(server, call.from, message) else { return };
-        let client = client(message);
-        let is_new = client.is_none() && words != "ok" || !notes.is_empty();
-        let kind = if is_new { Kind::Step } else { Kind::Quiet };
+        let Some(call) = self.calls.get(&number).copied() else { return };
+        let Call { to: server, sent, client, late, .. } = call;
+        let Some((what, index)) = self.answer(&call, message) else { return };
+        let is_again = 1 < call.arrivals;
+        let is_new = client.is_none() && what != Happening::Agrees;
+        let kind = if is_new || late.is_some() || is_again { Kind::Step } else { Kind::Quiet };
         let asked = client.and_then(|client| self.operations.get(&client)).copied();
-        let place = self.push_answer(server, words + &notes, kind, asked.unwrap_or(sent));
+        let description = Description { what, late, is_again };
+        let place = self.push_answer(server, description, kind, asked.unwrap_or(sent));
         let event = &mut self.events[place];
         (event.index, event.client, event.detail) = (index, client, detail(message));
         if let Some(client) = client {
             self.answers.insert(client, place);
         }
-        if let Some(call) = self.calls.get_mut(&number) {
-            call.answered = Some(place);
-        }
+        self.calls.insert(number, Call { answered: Some(place), ..call });
     }
 
     /// A reply arrives. It is an event if it has a vote, or a term that is new to the caller.
@@ -139,10 +136,18 @@ impl Trace {
         if call.from == self.others() {
             return;
         }
-        if let Some((words, kind)) = self.hears(call.from, call.to, message) {
-            let place = self.push(call.from, words, kind);
+        if let Some((what, kind)) = self.hears(&call, message) {
+            let place = self.push(call.from, what, kind);
             self.events[place].cause = call.answered;
         }
+    }
+}
+
+/// Whether a server changes its role with this request.
+fn is_turning_point(request: &Happening) -> bool {
+    match request {
+        Happening::Played { request, .. } => is_turning_point(request),
+        other => matches!(other, Happening::Stands { .. } | Happening::Leads { .. }),
     }
 }
 

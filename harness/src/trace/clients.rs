@@ -1,7 +1,6 @@
 //! The operations of clients, and their answers. They are in the lane after the servers.
 
 use lab_picture::Kind;
-use labrpc_host::Message;
 
 use super::events::Trace;
 use crate::linearizability::{Action, KvInput};
@@ -17,7 +16,7 @@ impl Trace {
             Action::Put(value) => format!("client {client}: put {key} = {}", end_of(value)),
             Action::Append(value) => format!("client {client}: append {key} + {}", end_of(value)),
         };
-        let place = self.push(self.others(), words, Kind::Step);
+        let place = self.say(self.others(), words, Kind::Step);
         self.events[place].client = Some(client);
         self.operations.insert(client, place);
     }
@@ -27,16 +26,11 @@ impl Trace {
             Some(value) => format!("client {client}: got {}", end_of(value)),
             None => format!("client {client}: done"),
         };
-        let place = self.push(self.others(), words, Kind::Step);
+        let place = self.say(self.others(), words, Kind::Step);
         self.events[place].client = Some(client);
         let answer = self.answers.remove(&client);
         self.events[place].cause = answer.or(self.operations.get(&client).copied());
     }
-}
-
-/// The number of the client that sent the request of this message.
-pub(super) fn client(message: &Message<'_>) -> Option<usize> {
-    message.caller().strip_prefix("client ")?.split(' ').next()?.parse().ok()
 }
 
 fn end_of(value: &str) -> String {

@@ -1,14 +1,18 @@
 //! The events of a run, and the state of each server after them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use lab_picture::{Event, FORMAT, Kind, Picture, Role, Standing, Thread, micros};
+use lab_picture::{Event, FORMAT, Kind, Picture, Standing, Thread, micros};
 use labapi::{Started, State};
 use labrt_host::{Failure, FailureKind, Stalls, now};
 
 use super::lane::Lane;
 use super::links::Links;
 use super::prints::Prints;
+use super::words::{Description, Happening, Repeats};
+use crate::party::{Directory, Members, Party};
+use crate::role::Role;
 use crate::rules::{Act, Violation, shown};
 
 /// The same refusal is one event within this time, in microseconds.
@@ -20,13 +24,18 @@ const JUST_NOW: u64 = 2_000;
 
 #[derive(Default)]
 pub(crate) struct Trace {
+    /// The events, without their words.
     pub(super) events: Vec<Event>,
+    /// The meaning of each event.
+    pub(super) meanings: Vec<Meaning>,
     /// The state of each server, and one more lane for clients and the harness.
     pub(super) lanes: Vec<Lane>,
-    pub(super) links: Links,
+    /// The first lane and the links of each group.
+    pub(super) groups: Vec<(usize, Links)>,
+    pub(super) directory: Arc<Directory>,
     pub(super) calls: BTreeMap<u64, Call>,
     /// The place of an event, and a lane at which one of its messages has arrived.
-    pub(super) reached: BTreeMap<(usize, usize), ()>,
+    pub(super) reached: BTreeSet<(usize, usize)>,
     /// The event with which each client began its operation.
     pub(super) operations: BTreeMap<usize, usize>,
     /// The event with which a server last answered each client.
@@ -37,6 +46,12 @@ pub(crate) struct Trace {
     pub(super) is_over: bool,
 }
 
+pub(super) struct Meaning {
+    pub(super) description: Description,
+    pub(super) repeats: Repeats,
+    pub(super) is_request: bool,
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct Call {
     /// The event of the request, and when this request was sent.
@@ -44,6 +59,7 @@ pub(super) struct Call {
     pub(super) at: u64,
     pub(super) from: usize,
     pub(super) to: usize,
+    pub(super) client: Option<usize>,
     pub(super) arrivals: u32,
     /// How long the last request took to arrive, in microseconds, if it was late.
     pub(super) late: Option<u64>,
@@ -56,9 +72,38 @@ impl Trace {
         Self { prints, lanes: vec![Lane::default()], ..Self::default() }
     }
 
-    pub(super) fn begin(&mut self, servers: usize) {
-        self.lanes = vec![Lane::default(); servers + 1];
-        self.links = Links::new(servers);
+    /// Adds a lane for each server of a new group. The lane of the clients stays the last one.
+    pub(super) fn add_group(&mut self, members: &Members) {
+        let first = self.others();
+        let lanes = (0..members.len()).map(|number| Lane::of_server(members.group, number));
+        self.lanes.splice(first..first, lanes);
+        self.groups.push((first, Links::new(members.len())));
+        let others = self.others();
+        let of_events =
+            self.events.iter_mut().flat_map(|it| it.lost.iter_mut().chain([&mut it.lane]));
+        let of_calls = self.calls.values_mut().flat_map(|it| [&mut it.from, &mut it.to]);
+        for lane in of_events.chain(of_calls).filter(|lane| **lane == first) {
+            *lane = others;
+        }
+    }
+
+    /// The lane of the party with this name.
+    pub(super) fn lane_of(&self, name: &str) -> usize {
+        match self.directory.party(name) {
+            Party::Server(server) => self.groups[server.group.0].0 + server.number,
+            Party::Client(_) | Party::Test => self.others(),
+        }
+    }
+
+    /// Adds an event that is only words, and returns its place.
+    pub(super) fn say(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
+        self.push(lane, Happening::Said(words.into()), kind)
+    }
+
+    /// The words of the event at `place`.
+    pub(super) fn words(&self, place: usize) -> String {
+        let Meaning { description, repeats, .. } = &self.meanings[place];
+        description.words(self.events[place].index, *repeats)
     }
 
     /// The lane after the servers, for clients and the harness.
@@ -67,11 +112,13 @@ impl Trace {
     }
 
     /// Adds an event that happens now, and returns its place.
-    pub(super) fn push(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
+    pub(super) fn push(&mut self, lane: usize, what: impl Into<Description>, kind: Kind) -> usize {
         // The runtime reports its own findings when the run is over and the clock is gone.
         let earliest = self.events.last().map_or(0, |event| event.at);
         let at = micros(now()).max(earliest);
-        let event = Event { at, lane, words: words.into(), kind, ..Event::default() };
+        let event = Event { at, lane, kind, ..Event::default() };
+        let description = what.into();
+        self.meanings.push(Meaning { description, repeats: Repeats::Once, is_request: false });
         self.events.push(Event { now: self.lanes[lane].take_change(), ..event });
         self.touch(lane, self.events.len() - 1);
         if kind != Kind::Quiet {
@@ -87,31 +134,34 @@ impl Trace {
 
     /// Adds an event for each server whose links have changed.
     pub(super) fn push_link_changes(&mut self) {
-        let lanes = &self.lanes;
-        let changes = self.links.changes(|server| lanes[server].standing != Standing::Crashed);
-        for (server, words) in changes {
-            let alone = self.links.is_alone(server);
-            self.lanes[server].standing =
-                if alone { Standing::CutOff } else { Standing::Connected };
-            self.push(server, words, Kind::Fault);
+        for group in 0..self.groups.len() {
+            let (first, links) = &mut self.groups[group];
+            let (first, lanes) = (*first, &self.lanes);
+            let changes =
+                links.changes(|server| lanes[first + server].standing != Standing::Crashed);
+            for (server, words) in changes {
+                let alone = self.groups[group].1.is_alone(server);
+                self.lanes[first + server].standing =
+                    if alone { Standing::CutOff } else { Standing::Connected };
+                self.say(first + server, words, Kind::Fault);
+            }
         }
     }
 
     /// Adds an event about entry `index`. Events about several entries in a row become one.
-    fn push_entry(&mut self, lane: usize, words: &str, index: u64, detail: String) {
+    fn push_entry(&mut self, lane: usize, what: Happening, index: u64, detail: String) {
         let change = self.lanes[lane].take_change();
         if let Some(place) = self.lanes[lane].last_event
             && let Some((first, last)) = self.events[place].index
             && last + 1 == index
-            && self.events[place].words.starts_with(words)
+            && self.meanings[place].description.what == what
         {
             let event = &mut self.events[place];
             event.index = Some((first, index));
-            event.words = format!("{words} {first}-{index}");
             event.now.then(change);
             return self.touch(lane, place);
         }
-        let place = self.push(lane, format!("{words} {index}"), Kind::Step);
+        let place = self.push(lane, what, Kind::Step);
         let event = &mut self.events[place];
         (event.index, event.detail, event.now) = (Some((index, index)), detail, change);
     }
@@ -121,48 +171,49 @@ impl Trace {
     pub(super) fn push_answer(
         &mut self,
         lane: usize,
-        words: String,
+        answer: Description,
         kind: Kind,
         cause: usize,
     ) -> usize {
-        let again = |place: usize| {
-            let event = &self.events[place];
+        let is_same = |place: &usize| {
+            let event = &self.events[*place];
             let caller = |cause: usize| self.events[cause].lane;
-            let times = match event.words.strip_prefix(&words)? {
-                "" => 2,
-                more => more.strip_prefix(" (")?.strip_suffix(" times)")?.parse::<u64>().ok()? + 1,
-            };
-            let is_same = event.cause.map(caller) == Some(caller(cause));
-            (is_same && micros(now()) < event.at + REPEATS).then_some((place, times))
+            self.meanings[*place].description == answer
+                && event.cause.map(caller) == Some(caller(cause))
+                && micros(now()) < event.at + REPEATS
         };
-        let may_repeat = words.starts_with("refuses") && !self.lanes[lane].has_new_term();
-        if may_repeat && let Some((place, times)) = self.lanes[lane].last_event.and_then(again) {
-            self.events[place].words = format!("{words} ({times} times)");
+        let may_repeat =
+            matches!(answer.what, Happening::Refuses(_)) && !self.lanes[lane].has_new_term();
+        if may_repeat && let Some(place) = self.lanes[lane].last_event.filter(is_same) {
+            let repeats = &mut self.meanings[place].repeats;
+            let before = if let Repeats::Answers { count } = *repeats { count } else { 1 };
+            *repeats = Repeats::Answers { count: before + 1 };
             self.touch(lane, place);
             return place;
         }
-        let place = self.push(lane, words, kind);
+        let place = self.push(lane, answer, kind);
         self.events[place].cause = Some(cause);
         place
     }
 
     pub(super) fn begins_incarnation(&mut self, server: usize) {
         if self.lanes[server].standing == Standing::Crashed {
-            let alone = self.links.was_alone(server);
+            let Lane { group, number, .. } = self.lanes[server];
+            let alone = group.is_some_and(|group| self.groups[group.0].1.was_alone(number));
             self.lanes[server].restart(if alone { Standing::CutOff } else { Standing::Connected });
-            self.push(server, "restarts", Kind::Fault);
+            self.say(server, "restarts", Kind::Fault);
         }
     }
 
     pub(super) fn crashes(&mut self, server: usize) {
         self.lanes[server].standing = Standing::Crashed;
-        self.push(server, "crashes", Kind::Fault);
+        self.say(server, "crashes", Kind::Fault);
     }
 
     /// The threads of `server` are stalled from now on, or run freely again.
     pub(crate) fn stalls(&mut self, server: usize, stalls: Option<Stalls>) {
         let words = if stalls.is_some() { "threads stalled" } else { "threads run freely" };
-        self.push(server, words, Kind::Fault);
+        self.say(server, words, Kind::Fault);
     }
 
     /// `server` has returned its state to the harness.
@@ -172,7 +223,7 @@ impl Trace {
         shown.tell(state);
         if before != *shown {
             let leads = if state.is_leader { "leads" } else { "is in" };
-            self.push(server, format!("says: {leads} term {}", state.term), Kind::Step);
+            self.say(server, format!("says: {leads} term {}", state.term), Kind::Step);
         }
     }
 
@@ -189,7 +240,7 @@ impl Trace {
         for (index, term) in (prev + 1..).zip(terms) {
             self.lanes[server].add_entries(index - 1, &[*term]);
             if known < index {
-                self.push_entry(server, "new entry", index, String::new());
+                self.push_entry(server, Happening::NewEntries, index, String::new());
             }
         }
     }
@@ -197,28 +248,29 @@ impl Trace {
     /// `server` has applied a command.
     pub(crate) fn applied(&mut self, server: usize, index: u64, command: &[u8]) {
         self.lanes[server].apply(index);
-        self.push_entry(server, "applies", index, shown(command));
+        self.push_entry(server, Happening::Applies, index, shown(command));
     }
 
     pub(crate) fn snapshot_made(&mut self, server: usize, index: u64) {
         self.lanes[server].snapshot(index, None);
-        self.push(server, format!("snapshot up to {index}"), Kind::Step);
+        self.say(server, format!("snapshot up to {index}"), Kind::Step);
     }
 
     /// The service calls `snapshot` with an index for which there may be a snapshot already.
     pub(crate) fn snapshot_called(&mut self, server: usize, index: u64) {
-        self.push(server, format!("`snapshot` up to {index} again"), Kind::Step);
+        self.say(server, format!("`snapshot` up to {index} again"), Kind::Step);
     }
 
     /// `server` has applied a snapshot.
     pub(crate) fn applied_snapshot(&mut self, server: usize, index: u64) {
         self.lanes[server].apply(index);
-        self.push(server, format!("applies snapshot up to {index}"), Kind::Step);
+        self.say(server, format!("applies snapshot up to {index}"), Kind::Step);
     }
 
     /// A rule is broken. The trace ends here.
     pub(crate) fn broken(&mut self, violation: &Violation) {
-        let act = violation.act.as_deref().copied();
+        let offset = violation.group.as_ref().map_or(0, |members| members.offset);
+        let act = violation.act.as_deref().map(|act| act.shifted(offset));
         let cause = act.and_then(|act| self.event_of(act));
         let server = act.and_then(Act::server);
         self.fails(server, cause, violation.seen.lines().next().unwrap_or_default());
@@ -237,12 +289,11 @@ impl Trace {
             }
             Act::Request(server) => Some(self.lanes.get(server)?.round.as_ref()?.place),
             Act::Election(server) => {
-                last(&|event| event.lane == server && event.now.role == Some(Role::Leader))
+                last(&|event| event.lane == server && event.now.role == Some(Role::Leader.into()))
             }
-            Act::Sent { server, index } => last(&|event| {
-                // Only a request has the fields of a message, and no cause.
-                let is_request = event.cause.is_none() && event.detail.starts_with('{');
-                event.lane == server && is_request && is_about(event, index)
+            Act::Sent { server, index } => (0..self.events.len()).rfind(|place| {
+                let event = &self.events[*place];
+                event.lane == server && self.meanings[*place].is_request && is_about(event, index)
             }),
             Act::Applied { server, index } => last(&|event| {
                 event.lane == server && event.now.applied.is_some() && is_about(event, index)
@@ -261,7 +312,7 @@ impl Trace {
     /// Ends the trace with a failure. The first failure counts.
     fn fails(&mut self, server: Option<usize>, cause: Option<usize>, fact: &str) {
         let lane = server.unwrap_or(usize::MAX).min(self.others());
-        let place = self.push(lane, fact, Kind::Failure);
+        let place = self.say(lane, fact, Kind::Failure);
         self.events[place].cause = cause;
         self.is_over = true;
     }
@@ -275,7 +326,8 @@ impl Trace {
         };
         let stuck = failure.threads.iter().find(|it| !it.holds.is_empty() && it.waits.is_some());
         let machine = failure.machine.as_ref().or(stuck.and_then(|it| it.machine.as_ref()));
-        let server = machine.and_then(|machine| crate::messages::server_number(machine));
+        let server =
+            machine.map(|machine| self.lane_of(machine)).filter(|lane| *lane != self.others());
         // The last event is innocent, unless the server repeats it without end.
         let endless = server.filter(|_| failure.kind == FailureKind::StepLimit);
         let latest = endless.and_then(|server| self.lanes.get(server)?.latest);
@@ -286,10 +338,9 @@ impl Trace {
     pub(super) fn prints_of(&mut self, machine: Option<&str>) {
         let Some(prints) = &mut self.prints else { return };
         let lines = prints.new_lines();
-        let others = self.others();
-        let lane = machine.and_then(crate::messages::server_number).unwrap_or(others).min(others);
+        let lane = machine.map_or(self.others(), |machine| self.lane_of(machine));
         for line in lines {
-            self.push(lane, line, Kind::Print);
+            self.say(lane, line, Kind::Print);
         }
     }
 
@@ -298,6 +349,7 @@ impl Trace {
     pub(super) fn picture(&mut self) -> Picture {
         self.prints = None;
         for place in (0..self.events.len()).rev() {
+            self.events[place].words = self.words(place);
             let event = &self.events[place];
             if let (Kind::Step, Some(cause)) = (event.kind, event.cause) {
                 let cause = &mut self.events[cause];

@@ -4,13 +4,13 @@ use lab_picture::{Change, Standing, micros};
 use labrt_host::now;
 
 use crate::messages::EntryId;
+use crate::party::GroupId;
 use crate::rules::ShownState;
 
 /// The same request to several servers, perhaps several times.
 #[derive(Clone, Debug)]
 pub(super) struct Round {
     pub(super) place: usize,
-    pub(super) words: String,
     /// The first server to which it was sent, and how often.
     pub(super) to: usize,
     pub(super) count: u32,
@@ -21,6 +21,10 @@ pub(super) struct Round {
 /// The state of a server, and its last events.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lane {
+    /// `None` for the lane of the clients and the test.
+    pub(super) group: Option<GroupId>,
+    /// The number of the server in its group.
+    pub(super) number: usize,
     pub(super) shown: ShownState,
     pub(super) standing: Standing,
     pub(super) applied: u64,
@@ -47,6 +51,10 @@ pub(super) struct Lane {
 }
 
 impl Lane {
+    pub(super) fn of_server(group: GroupId, number: usize) -> Self {
+        Self { group: Some(group), number, ..Self::default() }
+    }
+
     /// The server starts again, with its saved state.
     pub(super) fn restart(&mut self, standing: Standing) {
         self.shown.restart(self.base.0);
@@ -138,7 +146,7 @@ impl Lane {
         });
         let reported = &mut self.reported;
         Change {
-            role: update(&mut reported.role, self.shown.role),
+            role: update(&mut reported.role, self.shown.role.into()),
             term: update(&mut reported.term, self.shown.term),
             standing: update(&mut reported.standing, self.standing),
             commit: update(&mut reported.commit, self.shown.commit),

@@ -6,6 +6,7 @@
 
 mod calls;
 mod clients;
+mod effects;
 mod events;
 mod lane;
 mod links;
@@ -23,6 +24,7 @@ use labrt_host::watch::after_turns;
 use labrt_host::{Failure, Machine};
 use parking_lot::Mutex;
 
+use crate::party::{Directory, GroupId, Members};
 pub(crate) use events::Trace;
 use prints::Prints;
 use threads::threads;
@@ -37,16 +39,20 @@ impl Recorder {
         Self(Arc::new(Mutex::new(Trace::with_prints(Prints::catch().ok()))))
     }
 
-    /// Records the messages of `network` from now on. It connects this many servers, and clients.
-    pub(crate) fn attach(&self, network: &Network, servers: usize) {
-        self.0.lock().begin(servers);
+    /// Records the messages of `network` from now on.
+    pub(crate) fn attach(&self, network: &Network, directory: &Arc<Directory>) {
+        self.0.lock().directory = directory.clone();
         let recorder = self.clone();
         network.tap(move |event| recorder.tell(|trace| trace.on_message(event)));
         let recorder = self.clone();
         after_turns(move |machine| recorder.add(|trace| trace.prints_of(machine)));
     }
 
-    /// `server` starts on `machine`.
+    pub(crate) fn add_group(&self, members: &Members) {
+        self.0.lock().add_group(members);
+    }
+
+    /// The server in this lane starts on `machine`.
     pub(crate) fn begins_incarnation(&self, server: usize, machine: &Machine) {
         self.add(|trace| trace.begins_incarnation(server));
         let recorder = self.clone();
@@ -55,8 +61,8 @@ impl Recorder {
 
     /// The link from one server to another is cut or restored. The next event sums up several such
     /// changes in one sentence.
-    pub(crate) fn links(&self, from: usize, to: usize, enabled: bool) {
-        self.add(|trace| trace.links.set(from, to, enabled));
+    pub(crate) fn links(&self, group: GroupId, from: usize, to: usize, enabled: bool) {
+        self.add(|trace| trace.groups[group.0].1.set(from, to, enabled));
     }
 
     /// Records an event, after earlier changes of links and earlier output.

@@ -7,30 +7,50 @@ use lab_picture::Kind;
 use super::events::Trace;
 use super::lane::Lane;
 use super::links::Links;
+use super::words::{Happening, Refusal};
 use crate::linearizability::KvInput;
 use crate::messages::EntryId;
+use crate::party::{GroupId, Members};
 use crate::rules::{Act, Breach, Violation};
+
+fn members(group: usize, offset: usize) -> Members {
+    Members { group: GroupId(group), label: None, names: vec![String::new(); 3], offset }
+}
+
+fn of_three() -> Trace {
+    let mut trace = Trace::with_prints(None);
+    trace.add_group(&members(0, 0));
+    trace
+}
+
+#[test]
+fn the_clients_keep_the_last_lane_when_a_group_is_added() {
+    let mut trace = of_three();
+    trace.operation_called(0, &KvInput::get("k"));
+    trace.applied(2, 1, b"a");
+    trace.add_group(&members(1, 3));
+    assert_eq!([trace.events[0].lane, trace.events[1].lane], [6, 2]);
+}
 
 #[test]
 fn the_same_refusal_again_is_one_event() {
-    let mut trace = Trace::with_prints(None);
-    trace.begin(3);
-    let asked = [0, 2].map(|leader| trace.push(leader, "sends 7", Kind::Quiet));
-    let refuses =
-        |trace: &mut Trace, cause| trace.push_answer(1, "refuses: x".to_owned(), Kind::Step, cause);
+    let mut trace = of_three();
+    let asked = [0, 2].map(|leader| trace.say(leader, "sends 7", Kind::Quiet));
+    let refuses = |trace: &mut Trace, cause| {
+        trace.push_answer(1, Happening::Refuses(Refusal::OlderLog).into(), Kind::Step, cause)
+    };
     let first = refuses(&mut trace, asked[0]);
     assert_eq!([refuses(&mut trace, asked[0]), refuses(&mut trace, asked[0])], [first; 2]);
-    assert_eq!(trace.events[first].words, "refuses: x (3 times)");
+    assert_eq!(trace.words(first), "refuses: older log (3 times)");
     let other = refuses(&mut trace, asked[1]);
     assert_ne!(other, first, "this answer is for another leader");
-    assert_eq!(trace.events[other].words, "refuses: x");
+    assert_eq!(trace.words(other), "refuses: older log");
 }
 
 #[test]
 fn a_message_is_lost_if_no_copy_arrives() {
-    let mut trace = Trace::with_prints(None);
-    trace.begin(3);
-    let sent = trace.push(0, "stands for term 1", Kind::Step);
+    let mut trace = of_three();
+    let sent = trace.say(0, "stands for term 1", Kind::Step);
     trace.loses(sent, 1);
     trace.loses(sent, 2);
     assert_eq!(trace.events[sent].lost, [1, 2]);
@@ -72,11 +92,10 @@ fn a_log_that_conflicts_ends_where_the_new_entries_end() {
 
 /// A trace in which server 1 applies 4 and 5, sends a heartbeat, and client 2 gets an answer.
 fn told() -> Trace {
-    let mut trace = Trace::with_prints(None);
-    trace.begin(3);
+    let mut trace = of_three();
     trace.applied(1, 4, b"a");
     trace.applied(1, 5, b"b");
-    trace.push(1, "heartbeat", Kind::Quiet);
+    trace.say(1, "heartbeat", Kind::Quiet);
     trace.operation_called(2, &KvInput::get("k"));
     trace.operation_returned(2, Some("v"));
     trace
@@ -87,7 +106,7 @@ fn marked(act: Act) -> Option<String> {
     let mut trace = told();
     trace.broken(&Violation::new(Breach::OUT_OF_ORDER, "one thing", "another").by(act));
     let failure = trace.events.last().expect("the failure is an event");
-    Some(trace.events[failure.cause?].words.clone())
+    Some(trace.words(failure.cause?))
 }
 
 #[test]

@@ -1,191 +1,215 @@
-//! The effect of each message on a server, in words.
+//! The kinds of events, and their words. The trace works with the kinds, and writes the words last.
 
-use lab_picture::Kind;
-use labrpc_host::Message;
+use std::fmt;
 
-use super::clients::client;
-use super::events::Trace;
-use crate::messages::{AppendArgs, Entry, Reply, Request, called, sender};
-use crate::rules::Question;
+/// The first and the last index of some entries.
+pub(super) type Span = (u64, u64);
 
-/// The words, and the first and last log index that they are about.
-type Description = (String, Option<(u64, u64)>);
+/// An event. Numbers of servers are those within their group.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Happening {
+    Stands {
+        term: u64,
+    },
+    AsksForPreVotes,
+    /// The first AppendEntries of a term. `votes` are the known votes, and the size of the group.
+    Leads {
+        term: u64,
+        votes: Option<(usize, usize)>,
+        sends: Option<Span>,
+    },
+    Sends(Span),
+    Heartbeat,
+    SendsSnapshot {
+        last: u64,
+    },
+    /// A request that is not one of the paper's.
+    Calls {
+        client: Option<usize>,
+        method: String,
+        server: Option<usize>,
+    },
+    /// The scenario sends a request in the name of a server. `term` is that of an AppendEntries.
+    Played {
+        player: usize,
+        request: Box<Happening>,
+        term: Option<u64>,
+    },
 
-impl Trace {
-    /// Describes a request of `from`. Its type shows the role of `from`: only candidates ask for
-    /// votes.
-    pub(super) fn request(&mut self, from: usize, message: &Message<'_>) -> Description {
-        let request = Request::read(message.method().method, message.bytes());
-        if let (true, Some(player)) = (from == self.others(), sender(message.bytes())) {
-            return played(player, &request);
-        }
-        let servers = self.others();
-        let lane = &mut self.lanes[from];
-        lane.shown.ask(&request);
-        match request {
-            Request::Vote { term, last } => {
-                lane.vote = Some((term, from));
-                if lane.votes.0 != term {
-                    lane.votes = (term, vec![from]);
-                }
-                if lane.last_entry() != last {
-                    lane.set_last_index(last.index);
-                }
-                (format!("stands for term {term}"), None)
-            }
-            Request::PreVote(_) => ("asks who would vote for it".to_owned(), None),
-            Request::Append(args) => {
-                let is_first = lane.led != args.term;
-                lane.led = args.term;
-                let leads = is_first.then(|| match &lane.votes {
-                    (term, votes) if *term == args.term => {
-                        format!("leads term {term}: {} of {servers} votes", votes.len())
-                    }
-                    _ => format!("leads term {}", args.term),
-                });
-                let (terms, index) = entries(&args);
-                self.add_leader_entries(from, args.prev.index, &terms);
-                let sends = index.map(|index| format!("sends {}", range(index)));
-                let parts: Vec<String> = leads.into_iter().chain(sends).collect();
-                (if parts.is_empty() { "heartbeat".to_owned() } else { parts.join(", ") }, index)
-            }
-            Request::Snapshot(args) => {
-                let last = args.last.index;
-                (format!("sends snapshot up to {last}"), Some((last, last)))
-            }
-            Request::Other(method) => {
-                let caller = client(message).map(|client| format!("client {client} "));
-                let to = called(message).map(|server| format!(" of {server}")).unwrap_or_default();
-                (format!("{}calls {method}{to}", caller.unwrap_or_default()), None)
-            }
-        }
-    }
+    Votes {
+        candidate: usize,
+    },
+    GivesNoVote {
+        candidate: usize,
+    },
+    AnswersPreVote {
+        candidate: usize,
+        is_granted: bool,
+    },
+    Refuses(Refusal),
+    /// A follower accepts an AppendEntries that changes something.
+    Accepts {
+        takes: Option<Span>,
+        dropped: u64,
+        commit: Option<u64>,
+    },
+    TakesSnapshot {
+        last: u64,
+    },
+    /// A follower accepts a request that changes nothing.
+    Agrees,
+    AnswersClient(usize),
 
-    /// Describes how `server` handled the request of `from`; its reply shows that. `None` if it
-    /// shows nothing.
-    pub(super) fn answer(
-        &mut self,
-        server: usize,
-        from: usize,
-        message: &Message<'_>,
-    ) -> Option<Description> {
-        let reply = Reply::read(message.bytes());
-        let accepts = reply.vote_granted.or(reply.success) == Some(true);
-        let request_bytes = message.request_value().bytes();
-        let request = Request::read(message.method().method, request_bytes);
-        // A scenario may ask in the name of a server.
-        let from = if from == self.others() { sender(request_bytes).unwrap_or(from) } else { from };
-        let lane = &mut self.lanes[server];
-        if let Some(question) = Question::of(&request) {
-            lane.shown.answer(question, &reply);
-        }
-        let refusal = |term: u64| {
-            let own_term = reply.term.filter(|own| !accepts && term < *own)?;
-            Some(format!("refuses: term {own_term}"))
-        };
-        Some(match request {
-            Request::Vote { term, last } => {
-                let words = match lane.vote.filter(|(voted, _)| *voted == term) {
-                    _ if accepts => {
-                        lane.vote = Some((term, from));
-                        format!("votes for {from}")
-                    }
-                    Some((_, other)) if other == server => "refuses: own vote".to_owned(),
-                    Some((_, other)) if other != from => format!("refuses: voted for {other}"),
-                    _ if last.is_behind(lane.last_entry()) => "refuses: older log".to_owned(),
-                    _ => format!("no vote for {from}"),
-                };
-                (refusal(term).unwrap_or(words), None)
-            }
-            Request::PreVote(_) if accepts => (format!("would vote for {from}"), None),
-            Request::PreVote(_) => (format!("would not vote for {from}"), None),
-            Request::Append(args) => {
-                let (terms, index) = entries(&args);
-                let (prev, last) = (args.prev.index, args.prev.index + terms.len() as u64);
-                if let Some(refusal) = refusal(args.term) {
-                    return Some((refusal, index));
-                } else if let Some(own) = reply.term.filter(|own| !accepts && *own < args.term) {
-                    return Some((format!("refuses, and stays in term {own}"), index));
-                } else if !accepts {
-                    return Some(("refuses: log differs".to_owned(), Some((prev, last))));
-                }
-                let (is_new, dropped) = lane.add_entries(prev, &terms);
-                let takes = index.filter(|_| is_new).map(|index| format!("takes {}", range(index)));
-                let drops = (0 < dropped).then(|| format!("drops {dropped}"));
-                let commits = lane.new_commit().map(|commit| format!("commit {commit}"));
-                let parts: Vec<String> = [takes, drops, commits].into_iter().flatten().collect();
-                (if parts.is_empty() { "ok".to_owned() } else { parts.join(", ") }, index)
-            }
-            Request::Snapshot(args) => {
-                if let Some(refusal) = refusal(args.term) {
-                    return Some((refusal, None));
-                }
-                let last = args.last.index;
-                lane.snapshot(last, Some(args.last.term));
-                let words = format!("takes snapshot up to {last}");
-                let is_new = lane.new_commit().is_some();
-                (if is_new { words } else { "ok".to_owned() }, Some((last, last)))
-            }
-            Request::Other(_) => (format!("answers client {}", client(message)?), None),
-        })
-    }
+    HearsOfTerm(u64),
+    GetsVote {
+        voter: usize,
+    },
+    GetsLateVote {
+        voter: usize,
+        term: u64,
+    },
 
-    /// Describes the reply of `from` that has reached `server`, and says whether it matters: a term
-    /// that is new to the server, or a vote.
-    pub(super) fn hears(
-        &mut self,
-        server: usize,
-        from: usize,
-        message: &Message<'_>,
-    ) -> Option<(String, Kind)> {
-        let reply = Reply::read(message.bytes());
-        let lane = &mut self.lanes[server];
-        let told = reply.term.filter(|term| lane.shown.term.max(lane.heard) < *term);
-        if let Some(term) = told {
-            lane.heard = term;
-            return Some((format!("hears of term {term}"), Kind::Step));
-        }
-        let request = Request::read(message.method().method, message.request_value().bytes());
-        let Request::Vote { term, .. } = request else { return None };
-        if reply.vote_granted != Some(true) || lane.votes.1.contains(&from) {
-            return None;
-        } else if lane.votes.0 != term {
-            return Some((format!("gets a vote of {from} for term {term}, too late"), Kind::Step));
-        }
-        lane.votes.1.push(from);
-        Some((format!("gets the vote of {from}"), Kind::Quiet))
+    /// The log of a leader grows. The event has the indexes.
+    NewEntries,
+    /// The event has the indexes.
+    Applies,
+    /// An event that the trace never merges or looks into, such as a fault or a printed line.
+    Said(String),
+}
+
+/// The reason for a refusal, as far as the trace shows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Refusal {
+    LaterTerm(u64),
+    StaysInTerm(u64),
+    OwnVote,
+    VotedFor(usize),
+    OlderLog,
+    LogDiffers,
+}
+
+/// An event, and how it came about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Description {
+    pub(super) what: Happening,
+    /// How long the request travelled, in microseconds, if it was late.
+    pub(super) late: Option<u64>,
+    /// Whether the request had arrived before.
+    pub(super) is_again: bool,
+}
+
+/// How often an event was repeated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Repeats {
+    Once,
+    Answers { count: u32 },
+    Requests { count: u32, millis: u64 },
+}
+
+impl From<Happening> for Description {
+    fn from(what: Happening) -> Self {
+        Self { what, late: None, is_again: false }
     }
 }
 
-/// Describes a request that the scenario sends in the name of server `player`.
-fn played(player: usize, request: &Request<'_>) -> Description {
-    let (words, index) = match request {
-        Request::Vote { term, .. } => (format!("stands for term {term}"), None),
-        Request::Append(args) => {
-            let (_, index) = entries(args);
-            let what =
-                index.map_or("heartbeat".to_owned(), |index| format!("sends {}", range(index)));
-            (format!("{what} of term {}", args.term), index)
+impl Description {
+    /// The words of an event about the entries in `span`.
+    pub(super) fn words(&self, span: Option<Span>, repeats: Repeats) -> String {
+        let mut words = self.what.to_string();
+        if let (Happening::NewEntries | Happening::Applies, Some(span)) = (&self.what, span) {
+            words += &format!(" {}", range(span));
         }
-        Request::Snapshot(args) => {
-            let last = args.last.index;
-            (format!("sends snapshot up to {last}"), Some((last, last)))
+        if let Some(late) = self.late {
+            words += &format!(", sent {} ms before", late / 1000);
         }
-        Request::PreVote(method) | Request::Other(method) => (format!("calls {method}"), None),
-    };
-    (format!("as server {player}: {words}"), index)
+        if self.is_again {
+            words += ", again";
+        }
+        match (repeats, &self.what) {
+            (Repeats::Once, _) => words,
+            (Repeats::Answers { count }, _) => format!("{words} ({count} times)"),
+            (Repeats::Requests { count, millis }, Happening::Heartbeat) => {
+                format!("{count} heartbeats in {millis} ms")
+            }
+            (Repeats::Requests { count, millis }, Happening::Leads { sends: None, .. }) => {
+                format!("{words}, {count} heartbeats in {millis} ms")
+            }
+            (Repeats::Requests { count, millis }, _) => {
+                format!("{words}, {count} times in {millis} ms")
+            }
+        }
+    }
 }
 
-/// The terms of the entries in a request, and the first and last index.
-fn entries(args: &AppendArgs<'_>) -> (Vec<u64>, Option<(u64, u64)>) {
-    let term = |entry: &Option<Entry<'_>>| entry.map_or(0, |entry| entry.term);
-    let terms: Vec<u64> = args.entries.iter().map(term).collect();
-    let prev = args.prev.index;
-    let index = (!terms.is_empty()).then_some((prev + 1, prev + terms.len() as u64));
-    (terms, index)
+impl fmt::Display for Happening {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Stands { term } => write!(f, "stands for term {term}"),
+            Self::AsksForPreVotes => write!(f, "asks who would vote for it"),
+            Self::Leads { term, votes, sends } => {
+                let votes = optional(*votes, |(count, all)| format!(": {count} of {all} votes"));
+                let sends = optional(*sends, |span| format!(", sends {}", range(span)));
+                write!(f, "leads term {term}{votes}{sends}")
+            }
+            Self::Sends(span) => write!(f, "sends {}", range(*span)),
+            Self::Heartbeat => write!(f, "heartbeat"),
+            Self::SendsSnapshot { last } => write!(f, "sends snapshot up to {last}"),
+            Self::Calls { client, method, server } => {
+                let client = optional(*client, |client| format!("client {client} "));
+                let server = optional(*server, |server| format!(" of {server}"));
+                write!(f, "{client}calls {method}{server}")
+            }
+            Self::Played { player, request, term } => {
+                let term = optional(*term, |term| format!(" of term {term}"));
+                write!(f, "as server {player}: {request}{term}")
+            }
+            Self::Votes { candidate } => write!(f, "votes for {candidate}"),
+            Self::GivesNoVote { candidate } => write!(f, "no vote for {candidate}"),
+            Self::AnswersPreVote { candidate, is_granted } => {
+                let not = if *is_granted { "" } else { "not " };
+                write!(f, "would {not}vote for {candidate}")
+            }
+            Self::Refuses(refusal) => refusal.fmt(f),
+            Self::Accepts { takes, dropped, commit } => {
+                let takes = takes.map(|span| format!("takes {}", range(span)));
+                let drops = (0 < *dropped).then(|| format!("drops {dropped}"));
+                let commit = commit.map(|commit| format!("commit {commit}"));
+                let parts: Vec<String> = [takes, drops, commit].into_iter().flatten().collect();
+                write!(f, "{}", parts.join(", "))
+            }
+            Self::TakesSnapshot { last } => write!(f, "takes snapshot up to {last}"),
+            Self::Agrees => write!(f, "ok"),
+            Self::AnswersClient(client) => write!(f, "answers client {client}"),
+            Self::HearsOfTerm(term) => write!(f, "hears of term {term}"),
+            Self::GetsVote { voter } => write!(f, "gets the vote of {voter}"),
+            Self::GetsLateVote { voter, term } => {
+                write!(f, "gets a vote of {voter} for term {term}, too late")
+            }
+            Self::NewEntries => write!(f, "new entry"),
+            Self::Applies => write!(f, "applies"),
+            Self::Said(words) => f.write_str(words),
+        }
+    }
+}
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::LaterTerm(term) => write!(f, "refuses: term {term}"),
+            Self::StaysInTerm(term) => write!(f, "refuses, and stays in term {term}"),
+            Self::OwnVote => write!(f, "refuses: own vote"),
+            Self::VotedFor(other) => write!(f, "refuses: voted for {other}"),
+            Self::OlderLog => write!(f, "refuses: older log"),
+            Self::LogDiffers => write!(f, "refuses: log differs"),
+        }
+    }
+}
+
+fn optional<T>(value: Option<T>, words: impl FnOnce(T) -> String) -> String {
+    value.map(words).unwrap_or_default()
 }
 
 /// "4" or "4-7".
-fn range((first, last): (u64, u64)) -> String {
+fn range((first, last): Span) -> String {
     if first == last { first.to_string() } else { format!("{first}-{last}") }
 }

@@ -37,10 +37,9 @@ use labrt::thread::{self, JoinHandle};
 use labrt::time::{Duration, Instant};
 use labrt_host::{Clock, Machine, Stalls, clock, now};
 
+use lab_harness::Party;
 use lab_harness::cluster::*;
-use lab_harness::messages::{
-    EntryId, Kind, called, caller, is_of, is_plain, is_request, request_term, server_name,
-};
+use lab_harness::messages::{EntryId, Kind, is_plain, request_term};
 use lab_harness::rules::k_service::marker;
 use lab_harness::rules::{
     Act, Breach, b_backing_up, check_at_most, k_service, r_replies, s_structure, seconds, shown,

@@ -25,7 +25,7 @@ pub(crate) fn rpc_bytes(lab: &Lab) {
 
 /// The number of requests that reached the current incarnations of all servers.
 fn rpc_count(cluster: &Cluster) -> u64 {
-    cluster.all().map(|server| cluster.network().server_count(&server_name(server))).sum()
+    cluster.all().map(|server| cluster.network().server_count(cluster.name(server))).sum()
 }
 
 /// Goal: elections, agreements and idle times need few RPCs.

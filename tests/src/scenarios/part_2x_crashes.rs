@@ -126,10 +126,10 @@ fn crash_at_vote_request(script: &ScriptedPeers) -> Arc<Mutex<Option<(u64, Machi
     let doomed = Arc::new(Mutex::new(None::<(u64, Machine)>));
     let (armed, subject) = (doomed.clone(), script.subject);
     script.watch(move |message| {
-        if is_of(message, Direction::Request, Kind::RequestVote, subject)
+        if message.is_of(Direction::Request, Kind::RequestVote, subject)
             && let Some((_, machine)) = armed
                 .lock()
-                .take_if(|(last, _)| request_term(message).is_some_and(|term| *last < term))
+                .take_if(|(last, _)| message.request_term().is_some_and(|term| *last < term))
         {
             labrt_host::event::after(Duration::ZERO, move || machine.crash());
         }

@@ -22,7 +22,7 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     let others = [2, 3, 4].map(|steps| cluster.after(first, steps));
     others.iter().for_each(|server| cluster.connect(*server));
     let fifth = cluster.check_one_leader();
-    let hold = cluster.network().hold(is_request);
+    let hold = cluster.hold(|message| message.is_request());
     let accepted = cluster.start(fifth, &command(102));
     cluster.crash(fifth);
     discard(hold);

@@ -30,9 +30,9 @@ pub(crate) fn late_votes(lab: &Lab) {
     }
 
     // It stands again, and reaches no server. Then the old votes arrive.
-    let again = cluster.network().hold(move |message| {
-        is_of(message, Direction::Request, Kind::RequestVote, candidate)
-            && request_term(message).is_some_and(|later| term < later)
+    let again = cluster.hold(move |message| {
+        message.is_of(Direction::Request, Kind::RequestVote, candidate)
+            && message.request_term().is_some_and(|later| term < later)
     });
     expect_held(&cluster, &again, 1, "vote requests of a later term: nobody was elected");
     votes.release_all();
@@ -52,7 +52,7 @@ pub(crate) fn last_vote(lab: &Lab) {
     let other = cluster.after(candidate, 1);
     let others = cluster.only_candidate(candidate);
     cluster.make_extra_end("outsider", candidate);
-    cluster.set_latency("outsider", &server_name(candidate), Delay::NONE);
+    cluster.set_latency("outsider", cluster.name(candidate), Delay::NONE);
 
     for _ in 0..rounds {
         let votes = hold_votes_after_getting_ahead(&cluster, candidate);
@@ -108,9 +108,8 @@ pub(crate) fn sent_then(lab: &Lab) {
     cluster.sleep_ms(5);
 
     // No server receives the next commands.
-    let requests = cluster
-        .network()
-        .hold(move |message| is_of(message, Direction::Request, Kind::AppendEntries, leader));
+    let requests =
+        cluster.hold(move |message| message.is_of(Direction::Request, Kind::AppendEntries, leader));
     for number in 102..110 {
         cluster.start(leader, &command(number));
     }
@@ -197,9 +196,9 @@ fn check_leads_no_term_after(cluster: &Cluster, candidate: usize, term: u64) -> 
 /// Lets the term of `candidate` rise, and holds all votes for it from then on. It does not win
 /// before that either.
 fn hold_votes_after_getting_ahead(cluster: &Cluster, candidate: usize) -> Hold {
-    let votes = cluster.network().hold(move |message| {
-        is_of(message, Direction::Reply, Kind::RequestVote, candidate)
-            && message.field("vote_granted").and_then(Value::as_bool) == Some(true)
+    let votes = cluster.hold(move |message| {
+        message.is_of(Direction::Reply, Kind::RequestVote, candidate)
+            && message.message.field("vote_granted").and_then(Value::as_bool) == Some(true)
     });
     cluster.get_ahead(candidate);
     drop_all(&votes); // The others may have voted for it before.
@@ -208,9 +207,9 @@ fn hold_votes_after_getting_ahead(cluster: &Cluster, candidate: usize) -> Hold {
 
 /// Holds replies to AppendEntries of `leader`, from one follower or from all.
 fn hold_acknowledgements(cluster: &Cluster, leader: usize, follower: Option<usize>) -> Hold {
-    cluster.network().hold(move |message| {
-        is_of(message, Direction::Reply, Kind::AppendEntries, leader)
-            && (follower.is_none() || called(message) == follower)
+    cluster.hold(move |message| {
+        message.is_of(Direction::Reply, Kind::AppendEntries, leader)
+            && (follower.is_none() || message.called() == follower)
     })
 }
 

@@ -203,8 +203,8 @@ pub(crate) fn lost_acknowledgements(lab: &Lab) {
         cluster.sleep_ms(300);
         // One heartbeat is late. Forty entries overtake it, more than the reference sends at once.
         let is_held = Flag::default();
-        let heartbeat = cluster.network().hold(move |message| {
-            is_request(message) && called(message) == Some(follower) && !is_held.set()
+        let heartbeat = cluster.hold(move |message| {
+            message.is_request() && message.called() == Some(follower) && !is_held.set()
         });
         cluster.sleep_ms(300);
         for _ in 0..40 {
@@ -228,9 +228,9 @@ pub(crate) fn lost_acknowledgements(lab: &Lab) {
 /// A follower's reply to a snapshot arrives when `leader` has a newer one.
 fn acknowledge_snapshot_late(cluster: &Cluster, leader: usize) {
     let follower = cluster.after(leader, 1);
-    let replies = cluster.network().hold(move |message| {
-        is_of(message, Direction::Reply, Kind::InstallSnapshot, leader)
-            && called(message) == Some(follower)
+    let replies = cluster.hold(move |message| {
+        message.is_of(Direction::Reply, Kind::InstallSnapshot, leader)
+            && message.called() == Some(follower)
     });
     cluster.disconnect(follower);
     cluster.agree(2);

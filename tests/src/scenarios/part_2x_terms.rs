@@ -17,8 +17,8 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     let Some(state) = cluster.state(old) else { return };
 
     // The others elect a new leader, and commit.
-    let apart = cluster.network().hold(move |message| {
-        is_request(message) && (caller(message) == Some(old) || called(message) == Some(old))
+    let apart = cluster.hold(move |message| {
+        message.is_request() && (message.caller() == Some(old) || message.called() == Some(old))
     });
     let others = cluster.next_servers::<2>(old);
     let leads = || {
@@ -50,8 +50,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
         let replies = wiretap.all(Stage::ReplyDelivered, is_new);
         replies.iter().filter_map(|reply| Some((reply.to, reply.number("term")?))).collect()
     };
-    let deaf =
-        cluster.network().hold(move |message| is_request(message) && called(message) == Some(old));
+    let deaf = cluster.hold(move |message| message.is_request() && message.called() == Some(old));
     discard(apart);
 
     cluster.wait_until(PATIENCE, 10, || !told().is_empty());
@@ -83,7 +82,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     let asks = Flag::default();
     let asked = asks.clone();
     cluster.watch(move |message| {
-        if caller(message) == Some(old) {
+        if message.caller() == Some(old) {
             asked.set();
         }
     });

@@ -8,7 +8,7 @@ pub(crate) fn returns_at_once(lab: &Lab) {
     let cluster = lab.cluster(3, Net::Reliable);
     let index = cluster.one(&command(100), 3);
     let leader = cluster.check_one_leader();
-    let hanging = cluster.network().hold(is_request);
+    let hanging = cluster.hold(|message| message.is_request());
 
     let mut refused = Vec::new();
     for round in 0..40 {
@@ -68,8 +68,8 @@ pub(crate) fn silent_peer(lab: &Lab) {
     for steps in [1, 2, 3, 4] {
         let leader = cluster.check_one_leader();
         let silent = cluster.after(leader, steps);
-        let hanging = cluster.network().hold(move |message| {
-            is_request(message) && [called(message), caller(message)].contains(&Some(silent))
+        let hanging = cluster.hold(move |message| {
+            message.is_request() && [message.called(), message.caller()].contains(&Some(silent))
         });
         let others: Vec<usize> = cluster.all().filter(|server| *server != silent).collect();
         let term = cluster.state(leader).map(|state| state.term);
@@ -155,8 +155,8 @@ fn snapshot_without_reply(cluster: &Cluster, wiretap: &Wiretap) {
     cluster.start_many(leader, 15); // The service makes a snapshot after 10 entries.
     cluster.sleep_ms(100);
     let is_sent = Flag::default();
-    let snapshot = cluster.network().hold(move |message| {
-        is_of(message, Direction::Request, Kind::InstallSnapshot, leader) && !is_sent.set()
+    let snapshot = cluster.hold(move |message| {
+        message.is_of(Direction::Request, Kind::InstallSnapshot, leader) && !is_sent.set()
     });
     let candidacies = hold_requests_of(cluster, behind);
     cluster.connect(behind);
@@ -178,7 +178,7 @@ fn snapshot_without_reply(cluster: &Cluster, wiretap: &Wiretap) {
 
 /// Keeps `server` from replacing its leader.
 fn hold_requests_of(cluster: &Cluster, server: usize) -> Hold {
-    cluster.network().hold(move |message| is_request(message) && caller(message) == Some(server))
+    cluster.hold(move |message| message.is_request() && message.caller() == Some(server))
 }
 
 /// Goal: a server never waits under a lock. Only the virtual clock can see locks.

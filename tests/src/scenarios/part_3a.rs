@@ -31,7 +31,7 @@ pub(crate) fn one_partition(lab: &Lab) {
     // The majority continues.
     let leader = cluster.leader_now(&cluster.everyone()).unwrap_or(0);
     let mut majority: Vec<_> = cluster.all().filter(|server| *server != leader).collect();
-    let minority = [majority.split_off(cluster.len() / 2 + 1), vec![leader]].concat();
+    let minority = [majority.split_off(cluster.quorum().size()), vec![leader]].concat();
     cluster.divide(&[&majority, &minority]);
     let mut of_majority = cluster.client(&majority);
     of_majority.put("1", "14");

@@ -47,9 +47,8 @@ pub(crate) fn reused_index(lab: &Lab) {
     cluster.sleep_ms(SPREAD_MS);
 
     // Only S1 can win: the voters have empty logs, and S1 has an entry.
-    let entries = cluster
-        .network()
-        .hold(move |message| is_of(message, Direction::Request, Kind::AppendEntries, s1));
+    let entries =
+        cluster.hold(move |message| message.is_of(Direction::Request, Kind::AppendEntries, s1));
     cluster.divide(&[&[s1, voters[0], voters[1]], &[s2], &[s3]]);
     let trio = [s1, voters[0], voters[1]];
     if cluster.leader_within(LONE_ELECTION_LIMIT, &trio) != s1 {
@@ -63,7 +62,7 @@ pub(crate) fn reused_index(lab: &Lab) {
     let (four, pause_four) = append_at(&cluster, s1, 4);
     // S1 learns of the new term only from the entries that it has to apply. A handler that checks
     // regularly whether S1 still leads learns it later.
-    cluster.set_latency(&server_name(s2), &server_name(s1), Delay::NONE);
+    cluster.set_latency(cluster.name(s2), cluster.name(s1), Delay::NONE);
     cluster.connect_all();
     cluster.sleep_ms(1000);
     check_not_acknowledged(&cluster, &four, s1, 4);
@@ -86,11 +85,11 @@ pub(crate) fn reused_index(lab: &Lab) {
 /// held.
 fn append_at(cluster: &KvCluster, server: usize, number: u32) -> (Background, labrpc_host::Hold) {
     let client = cluster.client(&[server]);
-    let (name, arrived) = (client.name(), Flag::default());
+    let (caller, arrived) = (client.number, Flag::default());
     let passed = arrived.clone();
-    let pause = cluster
-        .network()
-        .hold(move |message| is_request(message) && message.caller() == name && passed.set());
+    let pause = cluster.hold(move |message| {
+        message.is_request() && message.client() == Some(caller) && passed.set()
+    });
     let append = Background::start(client, "the append", move |client| {
         client.append("k", &marker(number, 0));
     });
@@ -164,10 +163,10 @@ pub(crate) fn remembered_leader(lab: &Lab) {
     let last_called = parking_lot::Mutex::new(BTreeMap::new());
     cluster.watch(move |message| {
         // A client may stay with a follower that forwards its requests (thesis, section 6.2).
-        let last = last_called.lock().insert(message.caller().to_owned(), called(message));
+        let last = last_called.lock().insert(message.calling_party(), message.called());
         let is_stray =
-            ![last.flatten(), Some(known.load(Ordering::Relaxed))].contains(&called(message));
-        let strays = message.caller().starts_with("client") && is_stray;
+            ![last.flatten(), Some(known.load(Ordering::Relaxed))].contains(&message.called());
+        let strays = message.client().is_some() && is_stray;
         counted.fetch_add(strays.into(), Ordering::Relaxed);
     });
     for round in 0..5 {

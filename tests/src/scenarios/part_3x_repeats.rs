@@ -52,8 +52,8 @@ pub(crate) fn lost_replies(lab: &Lab) {
 /// A client repeats its put after `main` has read and replaced the value.
 fn repeat_put(cluster: &KvCluster, main: &mut Client) {
     let client = cluster.client(&[cluster.leader_among(&cluster.everyone())]);
-    let name = client.name();
-    let replies = cluster.network().hold(move |to| !is_request(to) && to.caller() == name);
+    let number = client.number;
+    let replies = cluster.hold(move |to| !to.is_request() && to.client() == Some(number));
     let put = Background::start(client, "the put", |client| client.put("p", "old"));
     let _ = replies.wait(1, ANSWER_LIMIT);
     let was_applied = main.get("p") == "old";
@@ -70,10 +70,10 @@ fn repeat_put(cluster: &KvCluster, main: &mut Client) {
 
 /// Drops nearly every other reply of each server to each client, and the first one.
 fn lose_every_other_reply(cluster: &KvCluster) {
-    let counts: Mutex<BTreeMap<(String, String), u32>> = Mutex::default();
-    let lost = cluster.network().hold(move |message| {
-        message.caller().starts_with("client") && !is_request(message) && {
-            let link = (message.called().to_owned(), message.caller().to_owned());
+    let counts: Mutex<BTreeMap<(Party, Party), u32>> = Mutex::default();
+    let lost = cluster.hold(move |message| {
+        message.client().is_some() && !message.is_request() && {
+            let link = (message.called_party(), message.calling_party());
             let mut counts = counts.lock();
             let count = counts.entry(link).or_default();
             *count += 1;
@@ -101,8 +101,8 @@ pub(crate) fn crash_before_reply(lab: &Lab) {
     for round in 0..ROUNDS {
         let leader = cluster.leader_among(&cluster.everyone());
         let client = cluster.client(&[leader]);
-        let name = client.name();
-        let replies = cluster.network().hold(move |to| !is_request(to) && to.caller() == name);
+        let number = client.number;
+        let replies = cluster.hold(move |to| !to.is_request() && to.client() == Some(number));
         let append = Background::start(client, "the append", move |client| {
             client.append("k", &marker(0, round));
         });

@@ -124,9 +124,8 @@ pub(crate) fn no_wait_under_lock(lab: &Lab) {
     for _ in 0..8 {
         // The leader stays, but commits so late that its handlers have given up, or are about to.
         let leader = cluster.leader_now(&cluster.everyone()).unwrap_or_default();
-        let replies = cluster
-            .network()
-            .hold(move |message| !is_request(message) && caller(message) == Some(leader));
+        let replies =
+            cluster.hold(move |message| !message.is_request() && message.caller() == Some(leader));
         cluster.stall(leader, Some(Stalls { one_in: 2, longest: Duration::from_millis(100) }));
         cluster.sleep_ms(cluster.random(500..2500));
         drop(replies);

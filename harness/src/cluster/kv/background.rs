@@ -1,5 +1,6 @@
 //! An operation in the background of the scenario.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use labrt::channel::{Receiver, unbounded};
@@ -7,14 +8,14 @@ use labrt::thread;
 use labrt_host::now;
 
 use super::client::Client;
-use super::cluster::KvCluster;
+use crate::cluster::world::World;
 use crate::rules::{Act, Breach, seconds};
 
 pub struct Background {
     done: Receiver<Duration>,
     pub client: usize,
     what: String,
-    cluster: KvCluster,
+    world: Arc<World>,
 }
 
 impl Background {
@@ -25,12 +26,12 @@ impl Background {
         operation: impl FnOnce(&mut Client) + Send + 'static,
     ) -> Self {
         let (sender, done) = unbounded();
-        let (number, cluster) = (client.number, client.cluster.clone());
+        let (number, world) = (client.number, client.world.clone());
         thread::spawn(move || {
             operation(&mut client);
             let _ = sender.send(now());
         });
-        Self { done, client: number, what: format!("{what} of client {number}"), cluster }
+        Self { done, client: number, what: format!("{what} of client {number}"), world }
     }
 
     pub fn is_done(&self) -> bool {
@@ -40,7 +41,7 @@ impl Background {
     /// The operation must still wait after `patience`; `why` gives the reason.
     pub fn check_waits(&self, patience: Duration, why: &str) {
         if let Ok(at) = self.done.recv_timeout(patience) {
-            self.cluster.fail_by(
+            self.world.fail_by(
                 Act::Answer { client: self.client, until: at },
                 Breach::MINORITY_SERVES,
                 format!("{} to wait: {why}", self.what),
@@ -58,7 +59,7 @@ impl Background {
     /// The same for an operation whose wait shows another breach; `why` gives the reason.
     pub fn check_ends_or(&self, limit: Duration, breach: Breach, why: &str) {
         if self.done.recv_timeout(limit).is_err() {
-            self.cluster.fail_after(
+            self.world.fail_after(
                 limit,
                 breach,
                 format!("{} to end in under {}", self.what, seconds(limit)),

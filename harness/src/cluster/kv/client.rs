@@ -1,5 +1,6 @@
 //! A client: a clerk on its own machine, with connections to the servers.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use labapi::KvClerk;
@@ -8,8 +9,9 @@ use labrt_host::{Machine, now};
 use rand::seq::SliceRandom;
 
 use super::cluster::KvCluster;
+use crate::cluster::world::World;
 use crate::linearizability::{Action, KvInput};
-use crate::messages::server_name;
+use crate::party::Party;
 
 /// A client of the service. It records each operation, and waits until it has finished.
 pub struct Client {
@@ -18,21 +20,32 @@ pub struct Client {
     machine: Machine,
     /// `None` only during an operation.
     clerk: Option<Box<dyn KvClerk>>,
-    pub(in crate::cluster) cluster: KvCluster,
+    pub(in crate::cluster) world: Arc<World>,
+}
+
+impl World {
+    /// The number and the machine of a new client.
+    pub(in crate::cluster) fn add_client(&self) -> (usize, Machine) {
+        let number = self.client_count.fetch_add(1, Ordering::Relaxed);
+        let name = format!("client {number}");
+        self.directory.add(name.clone(), Party::Client(number));
+        (number, Machine::new(name))
+    }
 }
 
 impl KvCluster {
     /// Makes a client that can reach these servers. Its clerk gets an end for every server, in
     /// random order.
     pub fn client(&self, to: &[usize]) -> Client {
-        let number = self.shared.kind.client_count.fetch_add(1, Ordering::Relaxed);
-        let name = format!("client {number}");
-        let (machine, network) = (Machine::new(name.clone()), self.network());
+        let (number, machine) = self.add_client();
         let end = |server| {
-            let (end_name, to) = (end_name(number, server), server_name(server));
-            let end = network.make_end_on(&machine, &end_name, &to);
+            let end = self.network().make_end_on(
+                &machine,
+                &self.client_end_name(number, server),
+                self.name(server),
+            );
             if let Some(latency) = self.shared.kind.client_latency {
-                self.set_latency(&name, &to, latency);
+                self.set_latency(&machine.name(), self.name(server), latency);
             }
             end
         };
@@ -42,23 +55,24 @@ impl KvCluster {
         let clerk = machine.call("make", move || make_clerk(ends));
         let clerk = clerk.expect("nobody crashes a client");
         self.connect_client(number, to);
-        Client { number, machine, clerk: Some(clerk), cluster: self.clone() }
+        Client { number, machine, clerk: Some(clerk), world: self.shared.world.clone() }
+    }
+
+    /// The name of the end through which a client sends to a server. It stays the same when the
+    /// server restarts.
+    fn client_end_name(&self, client: usize, server: usize) -> String {
+        format!("client {client} -> {}", self.name(server))
     }
 
     /// Lets client `number` reach only these servers.
     pub fn connect_client(&self, number: usize, to: &[usize]) {
         for server in self.all() {
-            self.network().enable(&end_name(number, server), to.contains(&server));
+            self.network().enable(&self.client_end_name(number, server), to.contains(&server));
         }
     }
 }
 
 impl Client {
-    /// The name of its machine. Its requests have this name as their sender.
-    pub fn name(&self) -> String {
-        self.machine.name()
-    }
-
     pub fn get(&mut self, key: &str) -> String {
         self.operate(KvInput::get(key)).unwrap_or_default()
     }
@@ -73,9 +87,8 @@ impl Client {
 
     fn operate(&mut self, asked: KvInput) -> Option<String> {
         let mut clerk = self.clerk.take().expect("a client does one operation at a time");
-        let kv = &self.cluster.shared.kind;
-        self.cluster.referee().tell(|trace| trace.operation_called(self.number, &asked));
-        let number = kv.history.lock().call(self.number, asked.clone(), now());
+        self.world.referee().tell(|trace| trace.operation_called(self.number, &asked));
+        let number = self.world.history.lock().call(self.number, asked.clone(), now());
         let answer = self.machine.call("operation", move || {
             let mut read = None;
             match &asked.action {
@@ -86,15 +99,9 @@ impl Client {
             (clerk, read)
         });
         let (clerk, read) = answer.expect("nobody crashes a client");
-        self.cluster.referee().tell(|trace| trace.operation_returned(self.number, read.as_deref()));
-        kv.history.lock().end(number, read.clone(), now());
+        self.world.referee().tell(|trace| trace.operation_returned(self.number, read.as_deref()));
+        self.world.history.lock().end(number, read.clone(), now());
         self.clerk = Some(clerk);
         read
     }
-}
-
-/// The name of the end through which a client sends to a server. It stays the same when the server
-/// restarts.
-fn end_name(client: usize, server: usize) -> String {
-    format!("client {client} -> server {server}")
 }

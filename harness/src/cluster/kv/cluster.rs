@@ -1,21 +1,14 @@
 //! Makes a cluster of key/value servers, and controls it.
 
-use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
-
-use lab_picture::Standing;
 use labapi::{KvServer, State};
 use labrpc_host::Delay;
 use labrt::time::Duration;
 use labrt_host::{Clock, clock};
-use parking_lot::Mutex;
 
-use crate::cluster::leaders::latest_leader;
-use crate::cluster::net::ClusterOf;
+use crate::cluster::group::{Group, GroupKind};
+use crate::cluster::lab::{Lab, Net};
 use crate::cluster::submission::KvSubmission;
-use crate::cluster::{Net, Referee};
-use crate::linearizability::History;
-use crate::rules::{Breach, SnapshotSource, seconds, servers};
+use crate::rules::SnapshotSource;
 
 /// The delay of a message between servers under the virtual clock.
 const LATENCY_MIN: Duration = Duration::from_micros(500);
@@ -26,8 +19,6 @@ const LATENCY_MAX: Duration = Duration::from_millis(2);
 /// that of the classic battery, where clients share one machine, and where such a server saves a
 /// growing log.
 const SLOWER_WITHOUT_SNAPSHOTS: u32 = 4;
-
-const ELECTION_LIMIT: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keys {
@@ -68,55 +59,23 @@ impl KvSetup {
     pub const THREE: Self = Self { servers: 3, ..Self::BASIC };
 }
 
-pub type KvCluster = ClusterOf<dyn KvServer, Kv>;
+/// A group of key/value servers.
+pub type KvCluster = Group<Kv>;
 
+/// The kind of a [`KvCluster`].
 pub struct Kv {
     pub(super) submission: KvSubmission,
-    pub(super) history: Mutex<History>,
-    pub(super) client_count: AtomicUsize,
     pub(super) client_latency: Option<Delay>,
     snapshot_above: Option<usize>,
 }
 
-impl KvCluster {
-    /// Makes a cluster, starts all servers, and connects them.
-    pub(in crate::cluster) fn new(
-        submission: KvSubmission,
-        referee: Arc<Referee>,
-        setup: KvSetup,
-    ) -> Self {
-        let is_modelled = clock() == Some(Clock::Virtual) && setup.net == Net::Reliable;
-        let client_latency = is_modelled.then(|| {
-            let times =
-                setup.clients * setup.snapshot_above.map_or(SLOWER_WITHOUT_SNAPSHOTS, |_| 1);
-            Delay::uniform(LATENCY_MIN * times, LATENCY_MAX * times)
-        });
-        let kv = Kv {
-            submission,
-            history: Mutex::default(),
-            client_count: AtomicUsize::new(0),
-            client_latency,
-            snapshot_above: setup.snapshot_above,
-        };
-        let latency = Delay::uniform(LATENCY_MIN, LATENCY_MAX);
-        let (servers, net) = (setup.servers, setup.net);
-        // The harness cannot see when the service makes a snapshot.
-        let cluster = Self::of(kv, servers, net, latency, SnapshotSource::Submission, referee);
-        cluster.all().for_each(|server| cluster.start_server(server));
-        cluster.connect_all();
-        cluster
-    }
+impl GroupKind for Kv {
+    type Server = dyn KvServer;
 
-    pub fn history(&self) -> History {
-        self.shared.kind.history.lock().clone()
-    }
-
-    /// Starts `server` with the state that it last saved. If it still runs, it crashes first.
-    /// Clients can reach it, but it is not connected to other servers.
-    pub fn start_server(&self, server: usize) {
-        let Kv { submission, snapshot_above, .. } = &self.shared.kind;
+    fn start(group: &KvCluster, server: usize) {
+        let Kv { submission, snapshot_above, .. } = &group.shared.kind;
         let (make_server, snapshot_above) = (submission.make_server, *snapshot_above);
-        self.begin_incarnation(server, |_, _| {
+        group.begin_incarnation(server, |_, _| {
             move |peers, persister| {
                 let made = make_server(peers, server, persister, snapshot_above);
                 let services = made.services();
@@ -125,60 +84,36 @@ impl KvCluster {
         });
     }
 
-    pub fn connect_all(&self) {
-        self.divide(&[&self.everyone()]);
+    fn state(server: &dyn KvServer) -> State {
+        server.state()
     }
 
-    /// Connects the servers of each side only with each other. The connections of clients do not
-    /// change.
-    pub fn divide(&self, sides: &[&[usize]]) {
-        for (number, side) in sides.iter().enumerate() {
-            sides[..number].iter().for_each(|other| self.link(side, other, false));
-            self.link(side, side, true);
-            let majority = self.len() < 2 * side.len();
-            let standing = if majority { Standing::Connected } else { Standing::CutOff };
-            for server in *side {
-                self.referee().update(*server, |status| {
-                    if status.standing != Standing::Crashed {
-                        status.standing = standing;
-                    }
-                });
-            }
-        }
+    fn kill(server: &dyn KvServer) {
+        server.kill();
     }
+}
 
-    pub fn state(&self, server: usize) -> Option<State> {
-        self.ask_state(server, |server| server.state())
-    }
-
-    /// Waits up to five seconds for a leader among these servers. If several claim to lead, returns
-    /// the one with the highest term.
-    pub fn leader_among(&self, among: &[usize]) -> usize {
-        self.leader_within(ELECTION_LIMIT, among)
-    }
-
-    /// The same with another limit, for elections that not every server can win.
-    pub fn leader_within(&self, limit: Duration, among: &[usize]) -> usize {
-        self.wait_for(limit, 20, || self.leader_now(among)).unwrap_or_else(|| {
-            self.fail_after(
-                limit,
-                Breach::NO_LEADER,
-                format!("a leader among {} in under {}", servers(among), seconds(limit)),
-                "none of them claims to lead",
+impl Lab {
+    /// Makes a group of key/value servers, starts them, and connects them.
+    pub fn kv_cluster(&self, setup: KvSetup) -> KvCluster {
+        let Some(submission) = self.submission.kv else {
+            labrt_host::fail(
+                "this battery was built without a key/value service\n\
+                 `Submission::with_kv` in tests/tests/battery.rs binds one",
             )
-        })
-    }
-
-    /// The server with the highest term among those of `among` that claim to lead.
-    pub fn leader_now(&self, among: &[usize]) -> Option<usize> {
-        latest_leader(among, |server| self.state(server))
-    }
-
-    /// Asks all servers for their state. So a report can show it, and two leaders of one term are
-    /// found.
-    pub fn look_at_all(&self) {
-        for server in self.all() {
-            self.state(server);
-        }
+        };
+        let is_modelled = clock() == Some(Clock::Virtual) && setup.net == Net::Reliable;
+        let client_latency = is_modelled.then(|| {
+            let times =
+                setup.clients * setup.snapshot_above.map_or(SLOWER_WITHOUT_SNAPSHOTS, |_| 1);
+            Delay::uniform(LATENCY_MIN * times, LATENCY_MAX * times)
+        });
+        let kv = Kv { submission, client_latency, snapshot_above: setup.snapshot_above };
+        self.set_network(setup.net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
+        // The harness cannot see when the service makes a snapshot.
+        let cluster = self.add_group(kv, None, setup.servers, SnapshotSource::Submission);
+        cluster.all().for_each(|server| cluster.start_server(server));
+        cluster.connect_all();
+        cluster
     }
 }

@@ -15,6 +15,7 @@ use super::elections::Elections;
 use super::entries::Entries;
 use super::server::{KnownState, Server, ServerIncarnation};
 use super::snapshots::{SnapshotSource, Snapshots};
+use crate::quorum::Quorum;
 use crate::rules::Check;
 
 /// Everything that the harness can see of a cluster. Each event comes in here, and is compared with
@@ -49,6 +50,10 @@ impl Observations {
             refuses_entries: [false; 2],
             calls: BTreeMap::new(),
         }
+    }
+
+    pub(crate) fn quorum(&self) -> Quorum {
+        Quorum::of(self.servers.len())
     }
 
     pub(crate) fn known_state(&self, server: usize) -> KnownState {

@@ -8,6 +8,7 @@ use smallvec::SmallVec;
 use super::calls::Call;
 use super::entries::Entries;
 use crate::messages::EntryId;
+use crate::quorum::Quorum;
 use crate::rules::{Act, Breach, Check, Violation, seconds};
 
 /// Counts acknowledgements like a leader.
@@ -83,11 +84,12 @@ impl CommittedLog {
             return Ok(());
         }
         log.acknowledged.insert(server, index);
-        // This many followers and the leader are a majority.
         let mut held: SmallVec<[u64; 8]> = log.acknowledged.values().copied().collect();
         held.sort_unstable();
         let by_all = held.iter().rev().nth(self.servers - 2).copied().unwrap_or_default();
-        let held = held.iter().rev().nth(self.servers / 2 - 1).copied().unwrap_or_default();
+        // This many followers and the leader are a majority.
+        let followers = Quorum::of(self.servers).size() - 1;
+        let held = held.iter().rev().nth(followers - 1).copied().unwrap_or_default();
         if log.first_own.is_some_and(|first| first <= held) && log.committed < held {
             log.committed = held;
             let committed = self.commit(term, held, entries, at);
@@ -181,7 +183,7 @@ impl CommittedLog {
     /// must if the entry has its own term, and its followers alone are no majority.
     pub(super) fn counts_itself(&self, term: u64, index: u64) -> bool {
         self.entry_at(index) == Some(EntryId { index, term })
-            && self.followers(term, index).count() <= self.servers / 2
+            && !Quorum::of(self.servers).is_reached_by(self.followers(term, index).count())
     }
 
     /// If another entry was committed at the index of `entry` before `leader_term`, returns that

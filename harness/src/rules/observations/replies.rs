@@ -1,12 +1,11 @@
 //! Replies: what each shows of its sender, and what its receiver learns from it.
 
-use lab_picture::Role;
-
 use super::calls::{Call, Content};
 use super::cluster::Observations;
 use super::log_end::Reason;
 use super::server::{LateReply, Refusals, ServerIncarnation, ShortLog};
 use crate::messages::{EntryId, Reply};
+use crate::role::Role;
 use crate::rules::{Act, Breach, Check};
 
 impl Observations {

@@ -1,13 +1,12 @@
 //! Requests: what each shows of its sender, and what its receiver learns from it.
 
-use lab_picture::Role;
-
 use super::calls::{Arrival, Call, Content};
 use super::cluster::Observations;
 use super::commit_index::Heartbeat;
 use super::log_end::Reason;
 use super::server::ServerIncarnation;
 use crate::messages::{AppendArgs, EntryId, Request, SnapshotArgs, is_pre_vote};
+use crate::role::Role;
 use crate::rules::{Act, Breach, Check, Violation};
 
 impl Observations {

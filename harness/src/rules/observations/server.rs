@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lab_picture::Role;
-
 use super::commit_index::CommitIndex;
 use super::log_end::LogEnd;
 use super::shown_state::ShownState;
 use super::terms::Terms;
+use crate::role::Role;
 
 #[derive(Clone, Default)]
 pub(crate) struct Server {

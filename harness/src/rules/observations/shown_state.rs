@@ -1,10 +1,9 @@
 //! The state of a server, as its own messages and answers show it. The text of a failure and its
 //! picture both use this, so they say the same.
 
-use lab_picture::Role;
-
 use super::calls::{Call, Content};
 use crate::messages::{Reply, Request};
+use crate::role::Role;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ShownState {

@@ -1,0 +1,153 @@
+//! The things that all groups of a run share: the network, the clients with their history, the
+//! clock and the random numbers.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+
+use labrpc_host::{Delay, Network};
+use labrt::thread;
+use labrt::time::Duration;
+use labrt_host::{now, random};
+use parking_lot::Mutex;
+use rand::RngExt;
+use rand::distr::uniform::{SampleRange, SampleUniform};
+use rand::rngs::ChaCha8Rng;
+
+use super::referee::Referee;
+use crate::linearizability::History;
+use crate::party::Directory;
+use crate::rules::{Act, Breach, Check, Violation};
+
+/// The shared part of a run. A [`Lab`](super::Lab) and each [`Group`](super::Group) have its
+/// methods.
+pub struct World {
+    pub(crate) referee: Arc<Referee>,
+    pub(crate) directory: Arc<Directory>,
+    pub(super) history: Mutex<History>,
+    pub(super) client_count: AtomicUsize,
+    network: Network,
+    random: Mutex<ChaCha8Rng>,
+}
+
+impl World {
+    pub(super) fn new(referee: Arc<Referee>) -> Self {
+        let (network, directory) = (Network::new(), Arc::new(Directory::default()));
+        // The recorder comes before all checkers, so that the message that breaks a rule is in the
+        // trace.
+        referee.record(|recorder| recorder.attach(&network, &directory));
+        Self {
+            referee,
+            directory,
+            history: Mutex::default(),
+            client_count: AtomicUsize::new(0),
+            network,
+            random: Mutex::new(random::stream("scenario")),
+        }
+    }
+
+    /// The network of all groups and clients.
+    pub fn network(&self) -> &Network {
+        &self.network
+    }
+
+    pub(crate) fn referee(&self) -> &Referee {
+        &self.referee
+    }
+
+    /// The operations of all clients so far.
+    pub fn history(&self) -> History {
+        self.history.lock().clone()
+    }
+
+    /// Sets the time that messages between the parties with these two names take.
+    pub fn set_latency(&self, one: &str, other: &str, latency: Delay) {
+        self.network.set_link_latency(one, other, latency);
+        self.network.set_link_latency(other, one, latency);
+    }
+
+    /// Adds a note to the result of the run. It does not change the verdict.
+    pub fn warn(&self, note: String) {
+        self.referee.warn(note);
+    }
+
+    /// Notes that this scenario stalls threads to find a breach of `rule`.
+    pub fn suspect(&self, rule: &'static str) {
+        self.referee.note(|notes| notes.suspect = Some(rule));
+    }
+
+    /// Ends the test if the check has found a violation.
+    pub fn check(&self, check: Check) {
+        check.unwrap_or_else(|violation| self.referee.fail(violation));
+    }
+
+    /// Ends the test, because the submission broke a rule.
+    pub fn fail(&self, breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> ! {
+        self.referee.fail(Violation::new(breach, expected, seen))
+    }
+
+    /// Like [`fail`](Self::fail), if it is known which act broke the rule.
+    pub fn fail_by(
+        &self,
+        act: Act,
+        breach: Breach,
+        expected: impl Into<String>,
+        seen: impl Into<String>,
+    ) -> ! {
+        self.referee.fail(Violation::new(breach, expected, seen).by(act))
+    }
+
+    /// Like [`fail`](Self::fail), if something did not happen within `limit`.
+    pub fn fail_after(
+        &self,
+        limit: Duration,
+        breach: Breach,
+        expected: impl Into<String>,
+        seen: impl Into<String>,
+    ) -> ! {
+        self.referee.fail(Violation::new(breach, expected, seen).within(limit))
+    }
+
+    /// Calls the function again and again until it returns a value, or until `limit` is over.
+    pub fn wait_for<T>(
+        &self,
+        limit: Duration,
+        pause_ms: u64,
+        look: impl Fn() -> Option<T>,
+    ) -> Option<T> {
+        let begin = now();
+        loop {
+            let found = look();
+            if found.is_some() || limit <= now() - begin {
+                return found;
+            }
+            self.sleep_ms(pause_ms);
+        }
+    }
+
+    /// Like [`wait_for`](Self::wait_for), with a condition. Returns whether it became true.
+    pub fn wait_until(&self, limit: Duration, pause_ms: u64, is_so: impl Fn() -> bool) -> bool {
+        self.wait_for(limit, pause_ms, || is_so().then_some(())).is_some()
+    }
+
+    /// Lets this many milliseconds pass.
+    pub fn sleep_ms(&self, millis: u64) {
+        let due = now() + Duration::from_millis(millis);
+        thread::sleep(Duration::from_millis(millis));
+        self.referee.overload.lock().waited(due, now());
+    }
+
+    /// A random value of this range. The seed of the run decides it.
+    pub fn random<T: SampleUniform>(&self, range: impl SampleRange<T>) -> T {
+        self.with_random(|random| random.random_range(range))
+    }
+
+    /// Draws from the random numbers of the run's seed.
+    pub fn with_random<T>(&self, draw: impl FnOnce(&mut ChaCha8Rng) -> T) -> T {
+        draw(&mut self.random.lock())
+    }
+
+    /// True with a probability of `of_1000` in a thousand.
+    pub fn chance(&self, of_1000: u32) -> bool {
+        self.random(0..1000) < of_1000
+    }
+}

@@ -1,0 +1,80 @@
+//! The parties of a run: servers in groups, clients, and the test itself.
+
+use std::collections::HashMap;
+
+use parking_lot::RwLock;
+
+/// A group of servers that run one Raft together. The first group of a run has number 0.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct GroupId(pub usize);
+
+/// A server, in all its incarnations.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ServerId {
+    /// Its group.
+    pub group: GroupId,
+    /// Its number in the group, from 0.
+    pub number: usize,
+}
+
+/// The sender or receiver of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Party {
+    /// A server of the submission.
+    Server(ServerId),
+    /// The client with this number.
+    Client(usize),
+    /// The scenario, for example when it repeats a request.
+    Test,
+}
+
+impl Party {
+    /// Its number, if it is a server of `group`.
+    pub fn number_in(self, group: GroupId) -> Option<usize> {
+        match self {
+            Self::Server(server) if server.group == group => Some(server.number),
+            _ => None,
+        }
+    }
+
+    /// Its number, if it is a client.
+    pub fn client(self) -> Option<usize> {
+        match self {
+            Self::Client(number) => Some(number),
+            _ => None,
+        }
+    }
+}
+
+/// The party behind each name in the network. A machine has the name of its party.
+#[derive(Default)]
+pub(crate) struct Directory(RwLock<HashMap<String, Party>>);
+
+impl Directory {
+    pub(crate) fn add(&self, name: String, party: Party) {
+        self.0.write().insert(name, party);
+    }
+
+    /// Every name that is not a server or a client belongs to the test.
+    pub(crate) fn party(&self, name: &str) -> Party {
+        self.0.read().get(name).copied().unwrap_or(Party::Test)
+    }
+}
+
+/// The members of a group.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Members {
+    pub(crate) group: GroupId,
+    /// The name of the group in reports. `None` if it is the only group of its run.
+    pub(crate) label: Option<String>,
+    /// The names of its servers in the network.
+    pub(crate) names: Vec<String>,
+    /// The number of servers in all earlier groups. Reports list all servers of a run in one row.
+    pub(crate) offset: usize,
+}
+
+impl Members {
+    pub(crate) fn len(&self) -> usize {
+        self.names.len()
+    }
+}
