@@ -19,6 +19,7 @@ const OTHERS_LIMIT: Duration = Duration::from_millis(20);
 const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
 impl Cluster {
+    /// The command at `index`, and the servers that have applied it.
     pub fn committed(&self, index: u64) -> Committed {
         self.applied().committed(index)
     }

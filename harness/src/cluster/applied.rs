@@ -9,6 +9,7 @@ use smallvec::SmallVec;
 
 use crate::rules::{Act, Breach, Check, ServerIncarnation, Violation, shown};
 
+/// The bytes of a command.
 pub type Command = Arc<[u8]>;
 
 /// The service of all servers. It records which server applied which command.
@@ -34,9 +35,12 @@ struct Progress {
     reached: u64,
 }
 
+/// The state of one index of the log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Committed {
+    /// The servers that have applied it.
     pub servers: SmallVec<[usize; 8]>,
+    /// Its command; `None` if no server has applied it.
     pub command: Option<Command>,
 }
 
@@ -174,6 +178,7 @@ impl AppliedLog {
         (progress.incarnation == who.incarnation).then_some(progress.last_applied)
     }
 
+    /// The highest index that any server has applied.
     pub fn max_index(&self) -> u64 {
         self.0.lock().log.len() as u64
     }

@@ -28,6 +28,7 @@ impl Cluster {
         Some(started)
     }
 
+    /// Gives `count` random commands to `server`, and does not wait for them.
     pub fn start_many(&self, server: usize, count: u64) {
         for _ in 0..count {
             self.start(server, &self.random_command());
@@ -89,6 +90,7 @@ impl Cluster {
     }
 }
 
+/// The command with this text.
 pub fn command(content: impl ToString) -> Command {
     content.to_string().into_bytes().into()
 }

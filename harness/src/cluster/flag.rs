@@ -13,6 +13,7 @@ impl Flag {
         self.0.swap(true, Ordering::Relaxed)
     }
 
+    /// Whether any clone has been set.
     pub fn is_set(&self) -> bool {
         self.0.load(Ordering::Relaxed)
     }

@@ -123,6 +123,7 @@ impl Cluster {
         }
     }
 
+    /// Each connected server with its term.
     pub fn terms(&self) -> Vec<(usize, u64)> {
         let connected = self.connected().into_iter();
         connected.filter_map(|server| Some((server, self.state(server)?.term))).collect()

@@ -103,10 +103,12 @@ impl Cluster {
         std::array::from_fn(|place| self.after(server, place + 1))
     }
 
+    /// The deliveries of all servers.
     pub fn applied(&self) -> &AppliedLog {
         &self.shared.kind.applied
     }
 
+    /// Crashes `server` if it runs, starts it again, and connects it.
     pub fn restart(&self, server: usize) {
         self.start_server(server);
         self.connect(server);
@@ -128,10 +130,12 @@ impl Cluster {
         });
     }
 
+    /// The servers that are connected.
     pub fn connected(&self) -> Vec<usize> {
         self.all().filter(|server| self.is_connected(*server)).collect()
     }
 
+    /// Whether `server` is up and connected.
     pub fn is_connected(&self, server: usize) -> bool {
         self.status(server).standing == Standing::Connected
     }
@@ -149,6 +153,7 @@ impl Cluster {
         self.check_raft_state_bytes(BYTES_MAX - 1, Breach::LOG_TOO_LARGE, &expected);
     }
 
+    /// Crashes all servers, and then restarts them.
     pub fn crash_and_restart_all(&self) {
         self.all().for_each(|server| self.crash(server));
         self.all().for_each(|server| self.restart(server));

@@ -31,8 +31,10 @@ const TERM_STEP: u64 = 1000;
 /// clock, a play is shorter than an election timeout.
 const TRIES: u64 = 8;
 
+/// The reply of the subject to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Answer {
+    /// The term of the subject.
     pub term: u64,
     /// Whether the subject granted its vote or accepted the entries.
     pub yes: bool,
@@ -54,9 +56,12 @@ struct History {
     committed: u64,
 }
 
+/// A cluster in which the scenario plays all servers but one.
 pub struct ScriptedPeers {
     cluster: Cluster,
+    /// The server under test.
     pub subject: usize,
+    /// All messages since the cluster started.
     pub wiretap: Wiretap,
     history: Mutex<History>,
     vote: RecordedMessage,
@@ -136,10 +141,12 @@ impl ScriptedPeers {
         self.fail_by(act, breach, expected, seen)
     }
 
+    /// The scripted peer that comes `steps` after the subject.
     pub fn peer(&self, steps: usize) -> usize {
         self.after(self.subject, steps)
     }
 
+    /// The scripted peers that follow the subject.
     pub fn peers<const COUNT: usize>(&self) -> [usize; COUNT] {
         self.next_servers(self.subject)
     }
@@ -365,6 +372,7 @@ fn with_command(recorded: Value<'_>, command: &[u8]) -> Vec<u8> {
     with_fields(recorded, &fields)
 }
 
+/// The bytes of a number or a command, as a field of a message.
 pub fn encoded<T: Serialize + ?Sized>(content: &T) -> Vec<u8> {
     labgob::to_bytes(content).expect("numbers and bytes can be encoded")
 }

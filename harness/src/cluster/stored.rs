@@ -16,6 +16,7 @@ const LOG_FACTOR_MAX: usize = 8;
 const LATER: Duration = Duration::from_secs(1);
 
 impl Client {
+    /// Reads `key`, which must have this value.
     pub fn check_value(&mut self, key: &str, expected: &str) {
         let called = now();
         let value = self.get(key);
@@ -102,6 +103,7 @@ impl World {
 }
 
 impl<K: GroupKind> Group<K> {
+    /// The saved logs must be small, since the servers make snapshots above this size.
     pub fn check_log_bytes(&self, snapshot_above: usize) {
         let most = LOG_FACTOR_MAX * snapshot_above;
         let expected =
@@ -109,11 +111,13 @@ impl<K: GroupKind> Group<K> {
         self.check_raft_state_bytes(most, Breach::LOG_NOT_TRIMMED, &expected);
     }
 
+    /// No server may have saved a snapshot.
     pub fn check_no_snapshot(&self) {
         let expected = "no snapshot, since the servers were told to make none";
         self.check_snapshots(0, Breach::UNWANTED_SNAPSHOT, expected);
     }
 
+    /// No saved snapshot may have more than `most` bytes. `holding` names its contents.
     pub fn check_snapshot_bytes(&self, most: usize, holding: &str) {
         let expected = format!("a snapshot of at most {most} bytes, which holds {holding}");
         self.check_snapshots(most, Breach::SNAPSHOT_TOO_LARGE, &expected);

@@ -16,24 +16,32 @@ use crate::messages::{EntryId, Kind, is_plain};
 pub struct RecordedMessage {
     /// The RPC, its term, and whether the request has only fields of the paper.
     pub kind: Kind,
+    /// The term in the request.
     pub term: Option<u64>,
+    /// Whether the request has only fields of the paper.
     pub is_plain: bool,
+    /// The called method.
     pub method: MethodName,
     /// The number of the call. A request and its reply have the same one.
     pub call: CallId,
     /// The calling server, unless a client called, and the called one.
     pub from: Option<usize>,
+    /// The called server.
     pub to: usize,
+    /// The content.
     pub bytes: Vec<u8>,
+    /// When it reached its stage.
     pub at: Duration,
     stage: Stage,
 }
 
 impl RecordedMessage {
+    /// The content, for reading it by field names.
     pub fn value(&self) -> Value<'_> {
         Value::new(&self.bytes)
     }
 
+    /// The value of this field, if it is a number.
     pub fn number(&self, field: &str) -> Option<u64> {
         self.value().field(field)?.as_u64()
     }
@@ -43,6 +51,7 @@ impl RecordedMessage {
         self.value().field(field)?.as_bool()
     }
 
+    /// The entries of an AppendEntries.
     pub fn entries(&self) -> Vec<EntryId> {
         let first = self.number("prev_log_index").unwrap_or_default() + 1;
         let entries = self.value().field("entries").and_then(Value::elements);
@@ -94,6 +103,7 @@ impl Wiretap {
         tap
     }
 
+    /// The wanted messages that have reached this stage, in order.
     pub fn all(
         &self,
         stage: Stage,
@@ -103,6 +113,7 @@ impl Wiretap {
         messages.iter().filter(|it| it.stage == stage && wanted(it)).cloned().collect()
     }
 
+    /// The wanted requests, in the order in which they were sent.
     pub fn requests(&self, wanted: impl Fn(&RecordedMessage) -> bool) -> Vec<RecordedMessage> {
         self.all(Stage::RequestSent, wanted)
     }

@@ -7,7 +7,9 @@ use labgob::Value;
 /// An index of the log (the first is 1), and the term of the entry there.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct EntryId {
+    /// The index.
     pub index: u64,
+    /// The term.
     pub term: u64,
 }
 

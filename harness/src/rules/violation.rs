@@ -94,6 +94,7 @@ impl Act {
 }
 
 impl Violation {
+    /// A violation with its two facts. `expected` continues the word "expected".
     pub fn new(breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> Self {
         let (expected, seen) = (expected.into().into(), seen.into());
         Self { breach, expected, seen, limit: None, suspect: None, act: None, group: None }
@@ -154,10 +155,12 @@ pub fn check_at_most(most: u64, count: u64, breach: Breach, what: &str) -> Check
     Err(Violation::new(breach, format!("at most {most} {what}"), format!("there were {count}")))
 }
 
+/// A time for a message, such as "1.250 s".
 pub fn seconds(duration: Duration) -> String {
     format!("{:.3} s", duration.as_secs_f64())
 }
 
+/// A command for a message. Shows only the beginning of a long one.
 pub fn shown(command: &[u8]) -> String {
     const MOST: usize = 24;
     let text = String::from_utf8_lossy(&command[..command.len().min(MOST)]);

@@ -10,7 +10,7 @@ use lab_tests::RULES;
 const LETTERS: &str = "LSEACRPBNK";
 
 fn guide() -> &'static str {
-    include_str!("../../../../docs/student-guide.md")
+    include_str!("../../../docs/student-guide.md")
 }
 
 /// The rules that the guide explains. Each has its own anchor.

@@ -11,8 +11,10 @@ use super::client::Client;
 use crate::cluster::world::World;
 use crate::rules::{Act, Breach, seconds};
 
+/// An operation of a client that runs while the scenario goes on.
 pub struct Background {
     done: Receiver<Duration>,
+    /// The number of its client.
     pub client: usize,
     what: String,
     world: Arc<World>,
@@ -34,6 +36,7 @@ impl Background {
         Self { done, client: number, what: format!("{what} of client {number}"), world }
     }
 
+    /// Whether the operation has ended.
     pub fn is_done(&self) -> bool {
         !self.done.is_empty()
     }

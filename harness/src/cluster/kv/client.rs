@@ -73,14 +73,17 @@ impl KvCluster {
 }
 
 impl Client {
+    /// Reads the value of `key`.
     pub fn get(&mut self, key: &str) -> String {
         self.operate(KvInput::get(key)).unwrap_or_default()
     }
 
+    /// Replaces the value of `key`.
     pub fn put(&mut self, key: &str, value: &str) {
         self.operate(KvInput::put(key, value));
     }
 
+    /// Appends to the value of `key`.
     pub fn append(&mut self, key: &str, value: &str) {
         self.operate(KvInput::append(key, value));
     }

@@ -20,6 +20,7 @@ const LATENCY_MAX: Duration = Duration::from_millis(2);
 /// growing log.
 const SLOWER_WITHOUT_SNAPSHOTS: u32 = 4;
 
+/// The key that a client of [`KvSetup::run`] works on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keys {
     /// Its own key, so the client knows the expected value.
@@ -31,14 +32,19 @@ pub enum Keys {
 /// The options of a cluster, and the faults in [`KvSetup::run`].
 #[derive(Clone, Copy, Debug)]
 pub struct KvSetup {
+    /// The number of servers.
     pub servers: usize,
+    /// The network.
     pub net: Net,
     /// A service makes a snapshot if its saved Raft state is larger than this, in bytes.
     pub snapshot_above: Option<usize>,
+    /// The number of clients that work at the same time.
     pub clients: u32,
+    /// Their keys.
     pub keys: Keys,
     /// Whether all servers crash after each iteration.
     pub crashes: bool,
+    /// Whether the servers are divided into two random sides every second.
     pub partitions: bool,
 }
 
