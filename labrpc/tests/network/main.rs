@@ -1,8 +1,7 @@
-//! The tests of labrpc: its stubs, their codec labgob, and the network that carries their calls.
+//! The tests of labrpc: its stubs, and the network that carries their calls.
 #![allow(missing_docs, unreachable_pub)]
 
 mod classic;
-mod codec;
 mod common;
 mod crash;
 mod determinism;

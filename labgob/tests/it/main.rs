@@ -1,5 +1,6 @@
 //! The promises of labgob to servers that save and send, and to the battery that reads their
 //! messages.
+#![allow(missing_docs, unreachable_pub)]
 
 mod common;
 mod fields;
