@@ -10,10 +10,9 @@ pub fn answer<A: Message, R: Message>(
     args: &[u8],
     handler: impl FnOnce(A) -> R,
 ) -> Result<Vec<u8>, DispatchError> {
-    let args = labgob::from_bytes(args)
-        .map_err(|why| DispatchError(format!("the arguments of {method} cannot be read: {why}")))?;
-    labgob::to_bytes(&handler(args))
-        .map_err(|why| DispatchError(format!("the reply to {method} cannot be sent: {why}")))
+    let args =
+        labgob::from_bytes(args).map_err(|source| DispatchError::Decode { method, source })?;
+    labgob::to_bytes(&handler(args)).map_err(|source| DispatchError::Encode { method, source })
 }
 
 /// The error for a method that does not exist.
@@ -22,6 +21,5 @@ pub fn unknown(
     method: &str,
     known: &'static [&'static str],
 ) -> Result<Vec<u8>, DispatchError> {
-    let known = known.join("`, `");
-    Err(DispatchError(format!("service `{service}` has no method `{method}`; it has `{known}`")))
+    Err(DispatchError::UnknownMethod { service, method: method.to_owned(), known })
 }

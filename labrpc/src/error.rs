@@ -33,5 +33,31 @@ pub enum RpcError {
 /// method's types. The mistake is in the program, not in the network. The network ends the run with
 /// this text.
 #[derive(Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct DispatchError(pub(crate) String);
+pub enum DispatchError {
+    /// The service has no method of this name.
+    #[error("service `{service}` has no method `{method}`; it has `{}`", .known.join("`, `"))]
+    UnknownMethod {
+        /// The name of the service.
+        service: &'static str,
+        /// The method of the request.
+        method: String,
+        /// The methods that the service has.
+        known: &'static [&'static str],
+    },
+    /// The bytes of the request are not the method's argument type.
+    #[error("the arguments of {method} cannot be read: {source}")]
+    Decode {
+        /// The method of the request.
+        method: MethodName,
+        /// labgob's reason.
+        source: labgob::DecodeError,
+    },
+    /// The handler's reply cannot be encoded.
+    #[error("the reply to {method} cannot be sent: {source}")]
+    Encode {
+        /// The method of the request.
+        method: MethodName,
+        /// labgob's reason.
+        source: labgob::EncodeError,
+    },
+}

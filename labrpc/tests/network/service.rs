@@ -127,6 +127,7 @@ fn a_reply_that_cannot_be_read_is_another_error_than_no_reply() {
 fn an_unknown_method_is_an_error_that_lists_the_known_ones() {
     let service = Arc::new(MirrorServer::default()).into_service();
     let error = service.dispatch("mirrored", &[]).expect_err("no such method");
+    assert!(matches!(error, labrpc::DispatchError::UnknownMethod { service: "Mirror", .. }));
     assert_eq!(
         error.to_string(),
         "service `Mirror` has no method `mirrored`; it has `mirror`, `tell`, `crooked`"
@@ -139,6 +140,7 @@ fn bytes_of_another_type_are_an_error_before_the_handler_runs() {
     let service = Arc::clone(&glass).into_service();
     let bytes = labgob::to_bytes("no point").expect("a string can be written");
     let error = service.dispatch("mirror", &bytes).expect_err("a string is no point");
+    assert!(matches!(error, labrpc::DispatchError::Decode { .. }));
     let text = error.to_string();
     assert!(text.starts_with("the arguments of Mirror.mirror cannot be read: "), "{text}");
     assert_eq!(glass.handled.load(Ordering::SeqCst), 0, "not handled");
