@@ -1,31 +1,50 @@
-//! Turns bytes into values.
+//! Turns bytes into values, with `rmp-serde`.
 
 use std::any::type_name;
-use std::fmt::Display;
 
+use rmp_serde::decode::Error;
 use serde::Deserialize;
 
-use crate::deserializer::Reader;
-use crate::error::{DecodeError, is_same_type, short_name};
-use crate::value::{Item, Value};
+use crate::decode_error::{DecodeError, DecodeErrorKind};
+use crate::type_name::{fields_of, is_same_shape, is_same_type, loses_a_field, short_name};
+use crate::value::Value;
+use crate::{locate, type_tag};
 
 /// Reads the values of a buffer, in the order in which [`Encoder`](crate::Encoder) wrote them.
 ///
-/// Read each value as the type that was saved. References don't matter: a saved `&T` can be read as
-/// `T`, a slice as a `Vec`, and a `str` as a `String`.
+/// Read each value as the type that was saved, or as one of the same shape. A saved `&T` can be
+/// read as `T`, a slice as a `Vec`, an integer as any integer that can hold it, and a struct as
+/// another one with the same fields.
 #[derive(Clone, Debug)]
 pub struct Decoder<'de> {
     rest: &'de [u8],
+    total_bytes: usize,
     /// How many values it has read.
     count: usize,
-    /// The saved type of the last value, and the type that it was read as.
-    types: (&'de str, &'static str),
+    /// The type that the last value was saved as, if the buffer names it.
+    saved_as: Option<&'de str>,
+    /// The last two names that were found to mean the same type.
+    same_types: (&'de str, &'static str),
+}
+
+/// The next value of a decoder, which has not moved yet.
+struct Next<'de> {
+    value: Value<'de>,
+    saved_as: Option<&'de str>,
+    after: &'de [u8],
 }
 
 impl<'de> Decoder<'de> {
     /// Creates a decoder for `bytes`.
+    #[inline]
     pub fn new(bytes: &'de [u8]) -> Self {
-        Self { rest: bytes, count: 0, types: ("", "") }
+        Self {
+            rest: bytes,
+            total_bytes: bytes.len(),
+            count: 0,
+            saved_as: None,
+            same_types: ("", ""),
+        }
     }
 
     /// Reads the next value.
@@ -34,73 +53,145 @@ impl<'de> Decoder<'de> {
     /// If the next value was saved as another type, or if there is none. The decoder does not move
     /// then, so you may try another type.
     pub fn decode<T: Deserialize<'de>>(&mut self) -> Result<T, DecodeError> {
-        let mut next = self.clone();
-        next.expect_type(type_name::<T>())?;
-        let value = read(&mut next.rest)?;
-        *self = next;
-        Ok(value)
+        let read_as = type_name::<T>();
+        let next = self.peek(read_as)?;
+        if let Some(saved_as) = next.saved_as {
+            self.check_type(&next, saved_as, read_as, fields_of::<T>)?;
+        }
+        match deserialize(next.value.bytes()) {
+            Ok(value) => {
+                self.pass(&next);
+                Ok(value)
+            }
+            Err(error) => {
+                Err(self.unreadable(&next, read_as, &error, |bytes| deserialize::<T>(bytes).err()))
+            }
+        }
+    }
+
+    /// Reads the next value without knowing its type.
+    ///
+    /// # Errors
+    /// If there is none, or if its bytes are damaged. The decoder does not move then.
+    pub fn value(&mut self) -> Result<Value<'de>, DecodeError> {
+        let next = self.peek("")?;
+        self.pass(&next);
+        Ok(next.value)
+    }
+
+    /// Whether all values have been read.
+    #[inline]
+    pub fn is_at_end(&self) -> bool {
+        self.rest.is_empty()
+    }
+
+    /// How many bytes have been read.
+    pub fn position(&self) -> usize {
+        self.total_bytes - self.rest.len()
     }
 
     /// Ends decoding.
     ///
     /// # Errors
     /// If not all values were read.
-    pub fn finish(mut self) -> Result<(), DecodeError> {
-        if self.rest.is_empty() {
-            return Ok(());
-        }
-        let saved = short_name(self.next_type());
-        let value = self.count + 1;
-        Err(DecodeError(format!("value {value} was saved as `{saved}`, but never read")))
+    pub fn finish(self) -> Result<(), DecodeError> {
+        if self.is_at_end() { Ok(()) } else { Err(self.left_over("")) }
     }
 
-    /// Takes the name of the next value's type, which must fit `read`.
-    fn expect_type(&mut self, read: &'static str) -> Result<(), DecodeError> {
-        let (types, value) = ((self.next_type(), read), self.count + 1);
-        if types == self.types || is_same_type(types.0, read) {
-            (self.types, self.count) = (types, value);
-            return Ok(());
+    /// Finds the end of the next value. This also checks its lengths and its depth, because
+    /// `rmp-serde` follows nested enums without a limit.
+    fn peek(&self, read_as: &str) -> Result<Next<'de>, DecodeError> {
+        if self.is_at_end() {
+            return Err(self.error(DecodeErrorKind::NoValueLeft, read_as));
         }
-        let [saved, read] = [types.0, read].map(short_name);
-        Err(DecodeError(match saved.is_empty() {
-            true => format!("value {value} was read as `{read}`, but no `Encoder` saved it"),
-            false => format!(
-                "value {value} was saved as `{saved}` and read as `{read}`: read the same types in \
-                 the same order"
-            ),
-        }))
+        let mut after = self.rest;
+        let saved_as = type_tag::read(&mut after, self.saved_as);
+        match Value::next(&mut after) {
+            Some(value) => Ok(Next { value, saved_as, after }),
+            None => Err(self.error(locate::damage(after), read_as)),
+        }
     }
 
-    /// Takes the name of the next value's type; empty if there is no value.
-    fn next_type(&mut self) -> &'de str {
-        match Item::read(&mut self.rest) {
-            Some(Item::Str(b"")) => self.types.0,
-            Some(Item::Str(name)) => str::from_utf8(name).unwrap_or_default(),
-            _ => "",
+    #[inline]
+    fn pass(&mut self, next: &Next<'de>) {
+        self.rest = next.after;
+        self.saved_as = next.saved_as;
+        self.count += 1;
+    }
+
+    /// Refuses another type if `rmp-serde` might not notice the difference.
+    fn check_type(
+        &mut self,
+        next: &Next<'de>,
+        saved_as: &'de str,
+        read_as: &'static str,
+        fields: fn() -> Option<&'static [&'static str]>,
+    ) -> Result<(), DecodeError> {
+        if self.same_types == (saved_as, read_as) || is_same_type(saved_as, read_as) {
+            self.same_types = (saved_as, read_as);
+            return Ok(());
         }
+        let is_lossy = fields().is_some_and(|known| loses_a_field(next.value, known));
+        if is_same_shape(saved_as, read_as) && !is_lossy {
+            return Ok(());
+        }
+        let found = short_name(saved_as);
+        let kind = DecodeErrorKind::Type { expected: short_name(read_as), found: found.clone() };
+        let mut error = self.error(kind, read_as);
+        error.0.saved_as = Some(found);
+        Err(error)
+    }
+
+    /// An error in the next value.
+    #[cold]
+    fn error(&self, kind: DecodeErrorKind, read_as: &str) -> DecodeError {
+        let mut error = DecodeError::new(kind);
+        error.0.value = self.count + 1;
+        error.0.position = self.position();
+        error.0.decoding = short_name(read_as);
+        error
+    }
+
+    #[cold]
+    fn unreadable(
+        &self,
+        next: &Next<'de>,
+        read_as: &str,
+        cause: &Error,
+        decode: fn(&'de [u8]) -> Option<Error>,
+    ) -> DecodeError {
+        let mut error = self.error(DecodeErrorKind::of_rmp_serde(cause), read_as);
+        let (path, offset) = locate::wrong_part(next.value, error.kind(), decode);
+        let start = self.total_bytes - next.after.len() - next.value.bytes().len();
+        error.0.path = path;
+        error.0.position = start + offset;
+        error.0.saved_as = next.saved_as.filter(|it| !is_same_type(it, read_as)).map(short_name);
+        error
+    }
+
+    #[cold]
+    fn left_over(&self, read_as: &str) -> DecodeError {
+        let mut error = self.error(DecodeErrorKind::LeftOver(self.rest.len()), read_as);
+        error.0.saved_as = type_tag::read(&mut { self.rest }, self.saved_as).map(short_name);
+        error
     }
 }
 
-/// Decodes a buffer with a single value, which [`to_bytes`](crate::to_bytes) wrote.
+/// Decodes a buffer with a single value, such as [`to_bytes`](crate::to_bytes) writes.
 ///
 /// # Errors
 /// If the bytes are not a `T`, or if they contain more than a `T`.
-pub fn from_bytes<'de, T: Deserialize<'de>>(mut bytes: &'de [u8]) -> Result<T, DecodeError> {
-    let value = read(&mut bytes)?;
-    if !bytes.is_empty() {
-        return Err(unreadable(type_name::<T>(), &format!("{} bytes are left over", bytes.len())));
+pub fn from_bytes<'de, T: Deserialize<'de>>(bytes: &'de [u8]) -> Result<T, DecodeError> {
+    let mut decoder = Decoder::new(bytes);
+    let value = decoder.decode()?;
+    if !decoder.is_at_end() {
+        return Err(decoder.left_over(type_name::<T>()));
     }
     Ok(value)
 }
 
-fn read<'de, T: Deserialize<'de>>(rest: &mut &'de [u8]) -> Result<T, DecodeError> {
-    // This checks the lengths and the depth first. `rmp-serde` follows nested enums without a limit.
-    let damaged = || unreadable(type_name::<T>(), &"the bytes are damaged or cut short");
-    let value = Value::next(rest).ok_or_else(damaged)?;
-    T::deserialize(Reader(value)).map_err(|error| unreadable(type_name::<T>(), &error))
-}
-
-#[cold]
-fn unreadable(read: &str, reason: &dyn Display) -> DecodeError {
-    DecodeError(format!("no `{}` can be read from these bytes: {reason}", short_name(read)))
+/// Not inlined, so that the code for `T` exists only once.
+#[inline(never)]
+fn deserialize<'de, T: Deserialize<'de>>(bytes: &'de [u8]) -> Result<T, Error> {
+    rmp_serde::from_slice(bytes)
 }

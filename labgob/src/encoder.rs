@@ -4,8 +4,9 @@ use std::any::type_name;
 
 use serde::Serialize;
 
-use crate::error::{EncodeError, short_name};
-use crate::serializer::Writer;
+use crate::encode_error::EncodeError;
+use crate::serializer::write;
+use crate::type_tag;
 
 /// Writes one value after another into a buffer, each with the name of its type.
 ///
@@ -13,7 +14,7 @@ use crate::serializer::Writer;
 #[derive(Clone, Debug, Default)]
 pub struct Encoder {
     bytes: Vec<u8>,
-    /// The end of each value, and the name of its type.
+    /// The beginning of each value, and the name of its type.
     values: Vec<(usize, &'static str)>,
 }
 
@@ -23,27 +24,45 @@ impl Encoder {
         Self::default()
     }
 
+    /// Creates an encoder whose empty buffer has room for `capacity_bytes`.
+    pub fn with_capacity(capacity_bytes: usize) -> Self {
+        Self::appending_to(Vec::with_capacity(capacity_bytes))
+    }
+
+    /// Creates an encoder that keeps the bytes of `buffer`, and writes after them.
+    ///
+    /// ```
+    /// let mut encoder = labgob::Encoder::appending_to(labgob::to_bytes(&1_u64)?);
+    /// encoder.encode(&2_u64)?;
+    /// let mut decoder = labgob::Decoder::new(encoder.as_bytes());
+    /// assert_eq!([decoder.decode::<u64>()?, decoder.decode()?], [1, 2]);
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub fn appending_to(buffer: Vec<u8>) -> Self {
+        Self { bytes: buffer, values: Vec::new() }
+    }
+
     /// Appends one value.
     ///
     /// # Errors
     /// The error of the value's own `Serialize`. The buffer does not change then.
     pub fn encode<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), EncodeError> {
         let (start, name) = (self.bytes.len(), type_name::<T>());
-        // An empty name means the same type as before: a log has many entries of one type.
-        let is_known = self.values.last().is_some_and(|(_, before)| *before == name);
-        let written = write(&mut self.bytes, if is_known { "" } else { name })
-            .and_then(|()| write(&mut self.bytes, value));
-        match written {
-            Ok(()) => self.values.push((self.bytes.len(), name)),
-            Err(_) => self.bytes.truncate(start),
+        type_tag::write(&mut self.bytes, name, self.values.last().map(|(_, before)| *before));
+        if let Err(error) = write(&mut self.bytes, value) {
+            self.bytes.truncate(start);
+            return Err(error.in_value(self.values.len() + 1, name));
         }
-        written
+        self.values.push((start, name));
+        Ok(())
     }
 
-    /// Keeps the first `count` values, and removes the others.
+    /// Keeps the first `count` values that this encoder wrote, and removes the later ones.
     pub fn truncate(&mut self, count: usize) {
-        self.values.truncate(count);
-        self.bytes.truncate(self.values.last().map_or(0, |(end, _)| *end));
+        if let Some(&(start, _)) = self.values.get(count) {
+            self.bytes.truncate(start);
+            self.values.truncate(count);
+        }
     }
 
     /// The bytes written so far.
@@ -70,16 +89,8 @@ impl Encoder {
 pub fn to_bytes<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, EncodeError> {
     // This is enough for a request with an entry or two, so most messages need one allocation.
     let mut bytes = Vec::with_capacity(256);
-    write(&mut bytes, value)?;
-    Ok(bytes)
-}
-
-fn write<T: Serialize + ?Sized>(bytes: &mut Vec<u8>, value: &T) -> Result<(), EncodeError> {
-    let written = value.serialize(&mut Writer { bytes, is_dry: false });
-    written.map(|_| ()).map_err(|error| unwritable(type_name::<T>(), error))
-}
-
-#[cold]
-fn unwritable(name: &str, reason: rmp_serde::encode::Error) -> EncodeError {
-    EncodeError(format!("a `{}` cannot be encoded: {reason}", short_name(name)))
+    match write(&mut bytes, value) {
+        Ok(()) => Ok(bytes),
+        Err(error) => Err(error.in_value(1, type_name::<T>())),
+    }
 }

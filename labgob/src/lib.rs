@@ -6,7 +6,7 @@
 //! * [`Encoder`] and [`Decoder`] put several values into one buffer. Servers use them for the state
 //!   that they save. The name of its type comes before each value.
 //! * [`to_bytes`] and [`from_bytes`] are for one value whose type both sides know: a message, a
-//!   command, a snapshot.
+//!   command, a snapshot. Each of the two pairs can read what the other one wrote.
 //! * [`Value`] reads a message by the names of its fields, without its type.
 //!
 //! ```
@@ -38,24 +38,34 @@
 //!
 //! * A decoded value is equal to the encoded one, with these exceptions. `Some(None)` and
 //!   `Some(())` become `None`, and a field with `#[serde(skip)]` becomes its default.
-//! * labgob cannot notice two values of the same type in swapped order. Put values that belong
-//!   together into one struct.
+//! * labgob cannot notice two values of the same shape in swapped order, such as a term and an
+//!   index. Put values that belong together into one struct.
 //! * Equal values give equal bytes, except that a `HashMap` or a `HashSet` has no fixed order.
 //! * Bytes from another source give an error, never a panic. labgob allocates no memory for
 //!   elements that the bytes cannot contain.
 //!
-//! The bytes are MessagePack.
+//! Each value is MessagePack.
 
 #![forbid(unsafe_code)]
 
+mod byte;
+mod decode_error;
 mod decoder;
-mod deserializer;
+mod encode_error;
 mod encoder;
-mod error;
+mod item;
+mod locate;
+mod output;
+mod parts;
 mod serializer;
+mod type_name;
+mod type_tag;
 mod value;
 
+pub use decode_error::{DecodeError, DecodeErrorKind};
 pub use decoder::{Decoder, from_bytes};
+pub use encode_error::{EncodeError, EncodeErrorKind};
 pub use encoder::{Encoder, to_bytes};
-pub use error::{DecodeError, EncodeError};
-pub use value::Value;
+pub use item::MAX_DEPTH;
+pub use parts::{Elements, Fields};
+pub use value::{Raw, Value};

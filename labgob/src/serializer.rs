@@ -1,137 +1,156 @@
 //! Writes MessagePack for `rmp-serde` to read, and copies a `Vec<u8>` at once.
 //!
 //! `rmp-serde` writes commands byte by byte, which is too slow for servers that save their whole log
-//! after each change. So this serializer walks through the containers, and `rmp` writes the rest.
+//! after each change (`docs/design/codec.md`).
 
-use std::any::type_name;
+use std::mem::take;
 
-use rmp::{Marker, encode};
-use rmp_serde::encode::Error;
+use rmp::Marker;
 use serde::Serialize;
 use serde::ser::{self, Serializer};
 
-type Result<T> = std::result::Result<T, Error>;
+use crate::byte::{byte_of, is_byte};
+use crate::encode_error::{EncodeError, EncodeErrorKind};
+use crate::output::{Output, fitting};
 
-/// Writes values to the end of `bytes`.
-pub(crate) struct Writer<'a> {
-    pub(crate) bytes: &'a mut Vec<u8>,
-    /// Writes nothing, and only returns the value.
-    pub(crate) is_dry: bool,
+type Written = Result<(), EncodeError>;
+
+/// A sequence reserves at most this much for each element, in case its first one is unusually large.
+const RESERVED_BYTES_MAX: usize = 128;
+
+/// Appends `value` to `bytes`. After an error, a part of it may be there.
+#[inline]
+pub(crate) fn write<T: Serialize + ?Sized>(bytes: &mut Vec<u8>, value: &T) -> Written {
+    let mut writer = Writer { output: Output::new(take(bytes)) };
+    let written = value.serialize(&mut writer);
+    *bytes = take(writer.output.bytes());
+    written
 }
 
-macro_rules! by_rmp_serde {
-    ($($method:ident($($arg:ident: $type:ty),*);)*) => {
-        $(#[inline]
-        fn $method(self, $($arg: $type),*) -> Result<u8> {
-            rmp_serde::Serializer::new(&mut *self.bytes).$method($($arg),*).map(|()| 0)
-        })*
-    };
+struct Writer {
+    output: Output,
 }
 
-macro_rules! parts {
-    ($($kind:ident::$method:ident($($name:ident)?);)*) => {
-        $(impl ser::$kind for Parts<'_, '_> {
-            type Ok = u8;
-            type Error = Error;
-
-            #[inline(always)]
-            fn $method<T: Serialize + ?Sized>(
-                &mut self,
-                $($name: &'static str,)?
-                value: &T,
-            ) -> Result<()> {
-                $(self.writer.name($name)?;)?
-                self.part(value)
-            }
-
-            #[inline(always)]
-            fn end(self) -> Result<u8> {
-                self.finish()
-            }
-        })*
-    };
-}
-
-impl<'a> Writer<'a> {
-    /// Begins a sequence or a map. An unknown number of parts gets four bytes, to be filled later.
+impl Writer {
+    /// Begins a sequence. An unknown number of parts gets four bytes, to be filled later.
     #[inline(always)]
-    fn parts(&mut self, count: Option<usize>, is_map: bool) -> Result<Parts<'_, 'a>> {
-        let write = if is_map { encode::write_map_len } else { encode::write_array_len };
-        write(self.bytes, count.map_or(u32::MAX, |count| count as u32))?;
-        let count_ends = if count.is_none() { self.bytes.len() } else { 0 };
-        Ok(Parts { writer: self, count_ends, count: 0 })
+    fn array(&mut self, announced: Option<usize>) -> Result<Parts<'_>, EncodeError> {
+        self.output.array_length(announced.unwrap_or(u32::MAX as usize))?;
+        Ok(Parts { start: self.output.bytes().len(), writer: self, announced, written: 0 })
     }
 
-    /// Writes the name of a field or a variant. Its length is a constant, so this needs no call.
+    /// The same for a map or a struct.
     #[inline(always)]
-    fn name(&mut self, name: &str) -> Result<()> {
-        match name.len() {
-            length @ ..32 => self.bytes.push(Marker::FixStr(length as u8).to_u8()),
-            length => _ = encode::write_str_len(self.bytes, length as u32)?,
-        }
-        self.bytes.extend_from_slice(name.as_bytes());
-        Ok(())
+    fn map(&mut self, announced: Option<usize>) -> Result<Parts<'_>, EncodeError> {
+        self.output.map_length(announced.unwrap_or(u32::MAX as usize))?;
+        Ok(Parts { start: self.output.bytes().len(), writer: self, announced, written: 0 })
     }
 
     /// A variant with data is a map from its name to the data.
-    fn variant(&mut self, name: &str) -> Result<&mut Self> {
-        self.bytes.push(Marker::FixMap(1).to_u8());
-        self.name(name)?;
+    #[inline]
+    fn variant(&mut self, name: &'static str) -> Result<&mut Self, EncodeError> {
+        self.output.map_length(1)?;
+        self.output.string(name)?;
         Ok(self)
+    }
+
+    /// Writes `count` items of type `u8` as bytes. The compiler turns the loop into a copy.
+    #[inline(always)]
+    fn binary(&mut self, count: usize, items: impl Iterator<Item: Serialize>) -> Written {
+        self.output.binary_length(count)?;
+        let bytes = self.output.bytes();
+        let start = bytes.len();
+        bytes.extend(items.map(byte_of));
+        check_count(count, bytes.len() - start)
     }
 }
 
-/// `Ok` is the value if it is a `u8`, so that [`Serializer::collect_seq`] can copy many at once.
-impl<'w, 'a> Serializer for &'w mut Writer<'a> {
-    type Ok = u8;
-    type Error = Error;
-    type SerializeSeq = Parts<'w, 'a>;
-    type SerializeTuple = Parts<'w, 'a>;
-    type SerializeTupleStruct = Parts<'w, 'a>;
-    type SerializeTupleVariant = Parts<'w, 'a>;
-    type SerializeMap = Parts<'w, 'a>;
-    type SerializeStruct = Parts<'w, 'a>;
-    type SerializeStructVariant = Parts<'w, 'a>;
+/// Defines methods that write one item, which cannot fail.
+macro_rules! scalars {
+    ($($method:ident($type:ty) = $write:ident;)*) => {
+        $(#[inline(always)]
+        fn $method(self, value: $type) -> Written {
+            self.output.$write(value.into());
+            Ok(())
+        })*
+    };
+}
+
+impl<'w> Serializer for &'w mut Writer {
+    type Ok = ();
+    type Error = EncodeError;
+    type SerializeSeq = Parts<'w>;
+    type SerializeTuple = Parts<'w>;
+    type SerializeTupleStruct = Parts<'w>;
+    type SerializeTupleVariant = Parts<'w>;
+    type SerializeMap = Parts<'w>;
+    type SerializeStruct = Parts<'w>;
+    type SerializeStructVariant = Parts<'w>;
 
     fn is_human_readable(&self) -> bool {
         false
     }
 
-    by_rmp_serde! {
-        serialize_bool(value: bool);
-        serialize_u16(value: u16);
-        serialize_u32(value: u32);
-        serialize_u64(value: u64);
-        serialize_u128(value: u128);
-        serialize_i8(value: i8);
-        serialize_i16(value: i16);
-        serialize_i32(value: i32);
-        serialize_i64(value: i64);
-        serialize_i128(value: i128);
-        serialize_f32(value: f32);
-        serialize_f64(value: f64);
-        serialize_char(value: char);
-        serialize_str(value: &str);
-        serialize_bytes(value: &[u8]);
-        serialize_none();
-        serialize_unit();
-        serialize_unit_struct(name: &'static str);
-        serialize_unit_variant(name: &'static str, index: u32, variant: &'static str);
+    scalars! {
+        serialize_bool(bool) = boolean;
+        serialize_u8(u8) = unsigned;
+        serialize_u16(u16) = unsigned;
+        serialize_u32(u32) = unsigned;
+        serialize_u64(u64) = unsigned;
+        serialize_i8(i8) = signed;
+        serialize_i16(i16) = signed;
+        serialize_i32(i32) = signed;
+        serialize_i64(i64) = signed;
+        serialize_f32(f32) = float;
+        serialize_f64(f64) = double;
     }
 
-    #[inline(always)]
-    fn serialize_u8(self, value: u8) -> Result<u8> {
-        if !self.is_dry {
-            self.serialize_u64(value.into())?;
-        }
-        Ok(value)
+    fn serialize_u128(self, value: u128) -> Written {
+        self.serialize_bytes(&value.to_be_bytes())
     }
 
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<u8> {
+    fn serialize_i128(self, value: i128) -> Written {
+        self.serialize_bytes(&value.to_be_bytes())
+    }
+
+    fn serialize_char(self, value: char) -> Written {
+        self.serialize_str(value.encode_utf8(&mut [0; 4]))
+    }
+
+    #[inline]
+    fn serialize_str(self, value: &str) -> Written {
+        self.output.string(value)
+    }
+
+    #[inline]
+    fn serialize_bytes(self, value: &[u8]) -> Written {
+        self.output.binary(value)
+    }
+
+    #[inline]
+    fn serialize_none(self) -> Written {
+        self.serialize_unit()
+    }
+
+    #[inline]
+    fn serialize_unit(self) -> Written {
+        self.output.marker(Marker::Null);
+        Ok(())
+    }
+
+    fn serialize_unit_struct(self, _: &str) -> Written {
+        self.output.array_length(0)
+    }
+
+    fn serialize_unit_variant(self, _: &str, _: u32, name: &'static str) -> Written {
+        self.serialize_str(name)
+    }
+
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Written {
         value.serialize(self)
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &str, value: &T) -> Result<u8> {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &str, value: &T) -> Written {
         value.serialize(self)
     }
 
@@ -139,124 +158,184 @@ impl<'w, 'a> Serializer for &'w mut Writer<'a> {
         self,
         _: &str,
         _: u32,
-        name: &str,
+        name: &'static str,
         value: &T,
-    ) -> Result<u8> {
-        value.serialize(self.variant(name)?)
+    ) -> Written {
+        value.serialize(self.variant(name)?).map_err(|error| error.in_field(name))
     }
 
-    fn serialize_seq(self, count: Option<usize>) -> Result<Parts<'w, 'a>> {
-        self.parts(count, false)
+    #[inline(always)]
+    fn serialize_seq(self, count: Option<usize>) -> Result<Parts<'w>, EncodeError> {
+        self.array(count)
     }
 
-    fn serialize_tuple(self, count: usize) -> Result<Parts<'w, 'a>> {
-        self.serialize_seq(Some(count))
+    #[inline(always)]
+    fn serialize_tuple(self, count: usize) -> Result<Parts<'w>, EncodeError> {
+        self.array(Some(count))
     }
 
-    fn serialize_tuple_struct(self, _: &str, count: usize) -> Result<Parts<'w, 'a>> {
-        self.serialize_seq(Some(count))
+    #[inline(always)]
+    fn serialize_tuple_struct(self, _: &str, count: usize) -> Result<Parts<'w>, EncodeError> {
+        self.array(Some(count))
     }
 
+    #[inline]
     fn serialize_tuple_variant(
         self,
         _: &str,
         _: u32,
-        name: &str,
+        name: &'static str,
         count: usize,
-    ) -> Result<Parts<'w, 'a>> {
-        self.variant(name)?.serialize_seq(Some(count))
+    ) -> Result<Parts<'w>, EncodeError> {
+        self.variant(name)?.array(Some(count))
     }
 
-    fn serialize_map(self, count: Option<usize>) -> Result<Parts<'w, 'a>> {
-        self.parts(count, true)
+    #[inline]
+    fn serialize_map(self, count: Option<usize>) -> Result<Parts<'w>, EncodeError> {
+        self.map(count)
     }
 
-    fn serialize_struct(self, _: &str, count: usize) -> Result<Parts<'w, 'a>> {
-        self.serialize_map(Some(count))
+    #[inline(always)]
+    fn serialize_struct(self, _: &str, count: usize) -> Result<Parts<'w>, EncodeError> {
+        self.map(Some(count))
     }
 
+    #[inline]
     fn serialize_struct_variant(
         self,
         _: &str,
         _: u32,
-        name: &str,
+        name: &'static str,
         count: usize,
-    ) -> Result<Parts<'w, 'a>> {
-        self.variant(name)?.serialize_map(Some(count))
+    ) -> Result<Parts<'w>, EncodeError> {
+        self.variant(name)?.map(Some(count))
     }
 
     /// Writes a sequence of `u8` as bytes. Commands are such sequences.
     #[inline(always)]
-    fn collect_seq<I: IntoIterator<Item: Serialize>>(self, items: I) -> Result<u8> {
+    fn collect_seq<I: IntoIterator<Item: Serialize>>(self, items: I) -> Written {
         let items = items.into_iter();
-        let count = items.size_hint();
-        if matches!(type_name::<I::Item>(), "u8" | "&u8") && Some(count.0) == count.1 {
-            encode::write_bin_len(self.bytes, count.0 as u32)?;
-            let mut nothing = Vec::new();
-            // With a new writer for each byte, the compiler knows that it is dry.
-            let byte = |item: I::Item| {
-                let mut dry = Writer { bytes: &mut nothing, is_dry: true };
-                item.serialize(&mut dry).unwrap_or_default()
-            };
-            self.bytes.extend(items.map(byte));
-            return Ok(0);
+        let (least, most) = items.size_hint();
+        let count = (most == Some(least)).then_some(least);
+        if let Some(count) = count
+            && is_byte::<I::Item>()
+        {
+            return self.binary(count, items);
         }
-        let mut parts = self.serialize_seq((Some(count.0) == count.1).then_some(count.0))?;
+        let mut parts = self.array(count)?;
         for item in items {
-            parts.part(&item)?;
+            parts.element(&item)?;
+            if parts.written == 1 {
+                parts.reserve_like_the_first();
+            }
         }
         parts.finish()
     }
 }
 
 /// The elements or fields of a value.
-pub(crate) struct Parts<'w, 'a> {
-    writer: &'w mut Writer<'a>,
-    /// Where the bytes for their number end, if it was not known; otherwise 0.
-    count_ends: usize,
-    count: u32,
+struct Parts<'w> {
+    writer: &'w mut Writer,
+    /// Where the first part begins.
+    start: usize,
+    announced: Option<usize>,
+    written: usize,
 }
 
-impl Parts<'_, '_> {
+impl Parts<'_> {
     #[inline(always)]
-    fn part<T: Serialize + ?Sized>(&mut self, part: &T) -> Result<()> {
-        self.count += 1;
-        part.serialize(&mut *self.writer).map(|_| ())
+    fn element<T: Serialize + ?Sized>(&mut self, element: &T) -> Written {
+        let index = self.written;
+        self.written = index.wrapping_add(1);
+        element.serialize(&mut *self.writer).map_err(|error| error.in_element(index))
     }
 
     #[inline(always)]
-    fn finish(self) -> Result<u8> {
-        if self.count_ends != 0 {
-            let count = &mut self.writer.bytes[self.count_ends - 4..self.count_ends];
-            count.copy_from_slice(&self.count.to_be_bytes());
+    fn field<T>(&mut self, name: &'static str, value: &T) -> Written
+    where
+        T: Serialize + ?Sized,
+    {
+        self.written = self.written.wrapping_add(1);
+        self.writer.output.name(name)?;
+        value.serialize(&mut *self.writer).map_err(|error| error.in_field(name))
+    }
+
+    /// The entries of a log have similar sizes. So a long log is not moved while the buffer grows.
+    #[inline]
+    fn reserve_like_the_first(&mut self) {
+        let bytes = self.writer.output.bytes();
+        let each = (bytes.len() - self.start + 2).min(RESERVED_BYTES_MAX);
+        let others = self.announced.unwrap_or_default().saturating_sub(1);
+        let _only_a_guess = bytes.try_reserve(each.saturating_mul(others));
+    }
+
+    #[inline(always)]
+    fn finish(self) -> Written {
+        if let Some(announced) = self.announced {
+            return check_count(announced, self.written);
         }
-        Ok(0)
+        let length = &mut self.writer.output.bytes()[self.start - 4..self.start];
+        length.copy_from_slice(&fitting(self.written)?.to_be_bytes());
+        Ok(())
     }
 }
 
-impl ser::SerializeMap for Parts<'_, '_> {
-    type Ok = u8;
-    type Error = Error;
-
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<()> {
-        self.part(key)
+#[inline(always)]
+fn check_count(announced: usize, written: usize) -> Written {
+    if announced != written {
+        return Err(EncodeError::new(EncodeErrorKind::WrongLength { announced, written }));
     }
+    Ok(())
+}
 
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<()> {
-        value.serialize(&mut *self.writer).map(|_| ())
-    }
+/// Implements serde's traits for sequences and structs, which differ only in their names.
+macro_rules! parts {
+    ($($kind:ident::$method:ident($($name:ident)?) = $write:ident;)*) => {
+        $(impl ser::$kind for Parts<'_> {
+            type Ok = ();
+            type Error = EncodeError;
 
-    #[inline(always)]
-    fn end(self) -> Result<u8> {
-        self.finish()
-    }
+            #[inline(always)]
+            fn $method<T: Serialize + ?Sized>(
+                &mut self,
+                $($name: &'static str,)?
+                value: &T,
+            ) -> Written {
+                self.$write($($name,)? value)
+            }
+
+            #[inline(always)]
+            fn end(self) -> Written {
+                self.finish()
+            }
+        })*
+    };
 }
 
 parts! {
-    SerializeSeq::serialize_element();
-    SerializeTuple::serialize_element();
-    SerializeTupleStruct::serialize_field();
-    SerializeTupleVariant::serialize_field();
-    SerializeStruct::serialize_field(name);
-    SerializeStructVariant::serialize_field(name);
+    SerializeSeq::serialize_element() = element;
+    SerializeTuple::serialize_element() = element;
+    SerializeTupleStruct::serialize_field() = element;
+    SerializeTupleVariant::serialize_field() = element;
+    SerializeStruct::serialize_field(name) = field;
+    SerializeStructVariant::serialize_field(name) = field;
+}
+
+impl ser::SerializeMap for Parts<'_> {
+    type Ok = ();
+    type Error = EncodeError;
+
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Written {
+        self.written += 1;
+        key.serialize(&mut *self.writer).map_err(|error| error.in_field("[key]"))
+    }
+
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
+        value.serialize(&mut *self.writer).map_err(|error| error.in_field("[value]"))
+    }
+
+    #[inline]
+    fn end(self) -> Written {
+        self.finish()
+    }
 }

@@ -1,8 +1,13 @@
 //! Reads a message without knowing its type.
 
-/// How deeply sequences, maps and structs may nest. The limit protects the stack from damaged
-/// bytes.
-const MAX_DEPTH: usize = 128;
+use std::fmt;
+
+use crate::item::{Item, value_bytes};
+use crate::parts::{Elements, Fields};
+use crate::{DecodeError, Decoder, from_bytes};
+
+/// Another name for [`Value`].
+pub type Raw<'a> = Value<'a>;
 
 /// An encoded value, which you read by the names of its fields, without knowing its type.
 ///
@@ -26,17 +31,20 @@ pub struct Value<'a> {
 
 impl<'a> Value<'a> {
     /// The value at the beginning of `bytes`, which [`to_bytes`](crate::to_bytes) wrote.
+    #[inline]
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { bytes }
     }
 
     /// The value's bytes. Two values of one type are equal if their bytes are.
     /// [`from_bytes`](crate::from_bytes) can read them.
+    #[inline]
     pub fn bytes(self) -> &'a [u8] {
         self.bytes
     }
 
     /// An integer that is not negative.
+    #[inline]
     pub fn as_u64(self) -> Option<u64> {
         match self.item()? {
             Item::Unsigned(value) => Some(value),
@@ -45,6 +53,7 @@ impl<'a> Value<'a> {
     }
 
     /// A boolean.
+    #[inline]
     pub fn as_bool(self) -> Option<bool> {
         match self.item()? {
             Item::Bool(value) => Some(value),
@@ -53,11 +62,13 @@ impl<'a> Value<'a> {
     }
 
     /// Whether it is an option without a value.
+    #[inline]
     pub fn is_none(self) -> bool {
         matches!(self.item(), Some(Item::Nil))
     }
 
     /// A sequence of `u8`.
+    #[inline]
     pub fn as_bytes(self) -> Option<&'a [u8]> {
         match self.item()? {
             Item::Bytes(value) => Some(value),
@@ -67,34 +78,70 @@ impl<'a> Value<'a> {
     }
 
     /// The elements of a sequence, unless they are `u8`. Stops early if the bytes are damaged.
-    pub fn elements(self) -> Option<impl Iterator<Item = Self>> {
-        let mut rest = self.bytes;
-        let Item::Seq(count) = Item::read(&mut rest)? else { return None };
-        Some((0..count).map_while(move |_| Self::next(&mut rest)))
+    #[inline]
+    pub fn elements(self) -> Option<Elements<'a>> {
+        Elements::of(self.bytes)
     }
 
     /// The names and values of a struct's fields. A variant with data has one field, named after
     /// the variant. Stops early if the bytes are damaged.
-    pub fn fields(self) -> Option<impl Iterator<Item = (&'a [u8], Self)>> {
-        let mut rest = self.bytes;
-        let Item::Map(count) = Item::read(&mut rest)? else { return None };
-        Some((0..count).map_while(move |_| match Item::read(&mut rest)? {
-            Item::Str(name) => Some((name, Self::next(&mut rest)?)),
-            _ => None,
-        }))
+    #[inline]
+    pub fn fields(self) -> Option<Fields<'a>> {
+        Fields::of(self.bytes)
     }
 
-    /// The field with this name.
+    /// The field with this name. Reads only the fields up to it.
     pub fn field(self, name: &str) -> Option<Self> {
         self.fields()?.find(|(field, _)| *field == name.as_bytes()).map(|(_, value)| value)
+    }
+
+    /// An integer that fits an `i64`.
+    pub fn as_i64(self) -> Option<i64> {
+        from_bytes(Self::next(&mut { self.bytes })?.bytes).ok()
+    }
+
+    /// A string, a character, or the name of a variant without data.
+    pub fn as_str(self) -> Option<&'a str> {
+        match self.item()? {
+            Item::Str(text) => str::from_utf8(text).ok(),
+            _ => None,
+        }
+    }
+
+    /// The name of a variant. A string, and a struct with one field, look like variants too.
+    pub fn variant(self) -> Option<&'a str> {
+        match self.item()? {
+            Item::Map(1) => str::from_utf8(self.fields()?.next()?.0).ok(),
+            _ => self.as_str(),
+        }
+    }
+
+    /// The value as an option. `Some(x)` has the bytes of `x`, so only damaged bytes are no option.
+    pub fn as_option(self) -> Option<Option<Self>> {
+        match self.item()? {
+            Item::Nil => Some(None),
+            _ => Some(Some(self)),
+        }
+    }
+
+    /// All [`elements`](Self::elements) of a sequence.
+    pub fn as_seq(self) -> Option<Vec<Self>> {
+        self.elements().map(Iterator::collect)
+    }
+
+    /// The keys and values of a map or a struct.
+    pub fn as_map(self) -> Option<Vec<(Self, Self)>> {
+        let mut rest = self.bytes;
+        let Item::Map(count) = Item::read(&mut rest)? else { return None };
+        (0..count).map(|_| Some((Self::next(&mut rest)?, Self::next(&mut rest)?))).collect()
     }
 
     /// Takes the first value of `rest`, if it is complete.
     #[inline(always)]
     pub(crate) fn next(rest: &mut &'a [u8]) -> Option<Self> {
-        let bytes = *rest;
-        skip(rest, MAX_DEPTH)?;
-        Some(Self { bytes: &bytes[..bytes.len() - rest.len()] })
+        let (bytes, after) = rest.split_at(value_bytes(rest)?);
+        *rest = after;
+        Some(Self { bytes })
     }
 
     #[inline(always)]
@@ -103,85 +150,71 @@ impl<'a> Value<'a> {
     }
 }
 
-/// The beginning of a value: the whole value, or the number of its parts.
-pub(crate) enum Item<'a> {
-    Nil,
-    Bool(bool),
-    Unsigned(u64),
-    /// A negative or a floating-point number.
-    OtherNumber,
-    Str(&'a [u8]),
-    Bytes(&'a [u8]),
-    Seq(usize),
-    /// Each entry is a key and a value.
-    Map(usize),
-}
+impl<'a> Value<'a> {
+    /// Another name for [`Value::new`].
+    pub fn of(bytes: &'a [u8]) -> Self {
+        Self::new(bytes)
+    }
 
-impl<'a> Item<'a> {
-    /// Takes an item from `rest`. The numbers come from the MessagePack specification.
-    #[inline(always)]
-    pub(crate) fn read(rest: &mut &'a [u8]) -> Option<Self> {
-        let marker = *rest.split_off_first()?;
-        // Most items are names and small numbers. Two tests are faster than the table of a `match`.
-        if let 0xa0..=0xbf = marker {
-            return Some(Self::Str(rest.split_off(..usize::from(marker & 0x1f))?));
-        } else if marker < 0x80 {
-            return Some(Self::Unsigned(marker.into()));
+    /// Another name for [`Value::bytes`].
+    pub fn encoded(self) -> &'a [u8] {
+        self.bytes
+    }
+
+    /// The only value of `bytes`. Unlike [`Value::new`], this checks the bytes.
+    ///
+    /// # Errors
+    /// If the bytes are damaged, or have no value, or more than one.
+    pub fn parse(bytes: &'a [u8]) -> Result<Self, DecodeError> {
+        let mut decoder = Decoder::new(bytes);
+        let value = decoder.value()?;
+        decoder.finish()?;
+        Ok(value)
+    }
+
+    /// All values that an [`Encoder`](crate::Encoder) wrote.
+    ///
+    /// # Errors
+    /// If the bytes are damaged.
+    pub fn parse_all(bytes: &'a [u8]) -> Result<Vec<Self>, DecodeError> {
+        let mut decoder = Decoder::new(bytes);
+        let mut values = Vec::new();
+        while !decoder.is_at_end() {
+            values.push(decoder.value()?);
         }
-        Some(match marker {
-            0x80..=0x8f => Self::Map((marker & 0x0f).into()),
-            0x90..=0x9f => Self::Seq((marker & 0x0f).into()),
-            0xc0 => Self::Nil,
-            0xc2 | 0xc3 => Self::Bool(marker == 0xc3),
-            0xc4 => Self::Bytes(with_length::<1>(rest)?),
-            0xc5 => Self::Bytes(with_length::<2>(rest)?),
-            0xc6 => Self::Bytes(with_length::<4>(rest)?),
-            0xca | 0xcb => rest.split_off(..4 << (marker - 0xca)).and(Some(Self::OtherNumber))?,
-            0xcc => Self::Unsigned(number::<1>(rest)?),
-            0xcd => Self::Unsigned(number::<2>(rest)?),
-            0xce => Self::Unsigned(number::<4>(rest)?),
-            0xcf => Self::Unsigned(number::<8>(rest)?),
-            0xd0..=0xd3 => rest.split_off(..1 << (marker - 0xd0)).and(Some(Self::OtherNumber))?,
-            0xd9 => Self::Str(with_length::<1>(rest)?),
-            0xda => Self::Str(with_length::<2>(rest)?),
-            0xdb => Self::Str(with_length::<4>(rest)?),
-            0xdc => Self::Seq(number::<2>(rest)? as usize),
-            0xdd => Self::Seq(number::<4>(rest)? as usize),
-            0xde => Self::Map(number::<2>(rest)? as usize),
-            0xdf => Self::Map(number::<4>(rest)? as usize),
-            0xe0..=0xff => Self::OtherNumber,
-            _ => return None, // labgob writes no others
-        })
+        Ok(values)
     }
 }
 
-/// A number of `WIDTH` bytes.
-#[inline(always)]
-fn number<const WIDTH: usize>(rest: &mut &[u8]) -> Option<u64> {
-    let (bytes, after) = rest.split_first_chunk::<WIDTH>()?;
-    *rest = after;
-    Some(bytes.iter().fold(0, |number, byte| number << 8 | u64::from(*byte)))
-}
-
-/// The number of bytes that the length before them gives.
-#[inline(always)]
-fn with_length<'a, const WIDTH: usize>(rest: &mut &'a [u8]) -> Option<&'a [u8]> {
-    let length = number::<WIDTH>(rest)? as usize;
-    rest.split_off(..length)
-}
-
-/// Skips a value that nests at most `depth` levels deep.
-#[inline(always)]
-fn skip(rest: &mut &[u8], depth: usize) -> Option<()> {
-    let parts = match Item::read(rest)? {
-        Item::Seq(length) => length,
-        Item::Map(length) => length.checked_mul(2)?,
-        _ => return Some(()),
-    };
-    skip_parts(rest, parts, depth.checked_sub(1)?)
-}
-
-/// The recursion is in a function of its own, so that skipping a number needs no call.
-fn skip_parts(rest: &mut &[u8], parts: usize, depth: usize) -> Option<()> {
-    (0..parts).try_for_each(|_| skip(rest, depth))
+/// On one line, with the number of bytes instead of the bytes:
+/// `{term: 3, entries: [{term: 3, command: <7 bytes>}]}`. Damaged bytes are `?`.
+impl fmt::Display for Value<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Some(value) = Self::next(&mut { self.bytes }) else { return f.write_str("?") };
+        match value.item() {
+            None => f.write_str("?"),
+            Some(Item::Nil) => f.write_str("none"),
+            Some(Item::Bool(truth)) => write!(f, "{truth}"),
+            Some(Item::Unsigned(number)) => write!(f, "{number}"),
+            Some(Item::OtherNumber) => match value.as_i64() {
+                Some(number) => write!(f, "{number}"),
+                None => write!(f, "{:?}", from_bytes(value.bytes).unwrap_or(f64::NAN)),
+            },
+            Some(Item::Str(text)) => write!(f, "{:?}", String::from_utf8_lossy(text)),
+            Some(Item::Bytes(bytes)) => write!(f, "<{} bytes>", bytes.len()),
+            Some(Item::Seq(_)) => {
+                let elements = value.elements().into_iter().flatten();
+                let elements: Vec<_> = elements.map(|element| element.to_string()).collect();
+                write!(f, "[{}]", elements.join(", "))
+            }
+            Some(Item::Map(_)) => {
+                let entry = |(key, value): (Self, Self)| match key.as_str() {
+                    Some(name) => format!("{}: {value}", name.escape_debug()),
+                    None => format!("{key} => {value}"),
+                };
+                let entries: Vec<_> = value.as_map().into_iter().flatten().map(entry).collect();
+                write!(f, "{{{}}}", entries.join(", "))
+            }
+        }
+    }
 }

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use rand::rngs::ChaCha8Rng;
-use rand::{RngExt, SeedableRng};
+use proptest::collection::{btree_map, vec};
+use proptest::option;
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -41,77 +43,71 @@ pub enum Tree {
     Named { left: Option<Box<Tree>>, right: Vec<Tree> },
 }
 
-/// Makes random values. The same seed gives the same values.
-pub struct Dice(pub ChaCha8Rng);
-
-/// Calls `check` with `count` seeds. The output of a failed test ends with the seed that failed.
-pub fn with_seeds(count: u64, check: impl Fn(&mut Dice)) {
-    for seed in 0..count {
-        println!("seed {seed}");
-        check(&mut Dice(ChaCha8Rng::seed_from_u64(seed)));
+/// The same cases in every run, and no file of failures.
+pub fn seeded(cases: u32) -> ProptestConfig {
+    ProptestConfig {
+        cases,
+        rng_seed: RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..Default::default()
     }
 }
 
-impl Dice {
-    /// Fewer than `limit` values from `make`.
-    pub fn several<T>(&mut self, limit: usize, make: impl Fn(&mut Self) -> T) -> Vec<T> {
-        (0..self.0.random_range(0..limit)).map(|_| make(self)).collect()
-    }
+/// Each width is equally likely, because each has its own encoding. A cast to a smaller type gives
+/// all of that type's widths.
+fn number() -> impl Strategy<Value = i64> {
+    (any::<i64>(), 0..64).prop_map(|(bits, shift)| bits >> shift)
+}
 
-    fn option<T>(&mut self, make: impl Fn(&mut Self) -> T) -> Option<T> {
-        self.0.random::<bool>().then(|| make(self))
-    }
+fn text() -> impl Strategy<Value = String> {
+    vec(any::<char>(), 0..32).prop_map(String::from_iter)
+}
 
-    /// Each width is equally likely, because each has its own encoding. A cast to a smaller type
-    /// gives all of that type's widths.
-    fn number(&mut self) -> i64 {
-        self.0.random::<i64>() >> self.0.random_range(0..64)
-    }
+fn tree() -> impl Strategy<Value = Tree> {
+    prop_oneof![Just(Tree::Leaf), number().prop_map(Tree::Number)].prop_recursive(
+        5,
+        16,
+        3,
+        |below| {
+            let boxed = below.clone().prop_map(Box::new);
+            prop_oneof![
+                (boxed.clone(), any::<u8>()).prop_map(|(tree, byte)| Tree::Pair(tree, byte)),
+                (option::of(boxed), vec(below, 0..3))
+                    .prop_map(|(left, right)| Tree::Named { left, right }),
+            ]
+        },
+    )
+}
 
-    fn text(&mut self) -> String {
-        self.several(32, |dice| dice.0.random::<char>()).into_iter().collect()
+prop_compose! {
+    fn entry()(term in number(), command in vec(any::<u8>(), 0..300)) -> Entry {
+        Entry { term: term as u64, command }
     }
+}
 
-    fn tree(&mut self, depth: u32) -> Tree {
-        let below = |dice: &mut Self| dice.tree(depth - 1);
-        match self.0.random_range(0..if depth == 0 { 2 } else { 4 }) {
-            0 => Tree::Leaf,
-            1 => Tree::Number(self.number()),
-            2 => Tree::Pair(Box::new(below(self)), self.0.random()),
-            _ => Tree::Named {
-                left: self.option(below).map(Box::new),
-                right: self.several(3, below),
-            },
-        }
-    }
-
-    pub fn everything(&mut self) -> Everything {
-        let [a, b, c, d, e] = [(); 5].map(|()| self.number());
-        let entry = |dice: &mut Self| Entry {
-            term: dice.number() as u64,
-            command: dice.several(300, |dice| dice.0.random()),
-        };
-        let map = |dice: &mut Self| {
-            dice.several(3, |dice| (dice.number() as i32, dice.text())).into_iter().collect()
-        };
-        // NaN does not equal itself.
-        let float = Some(f64::from_bits(self.0.random())).filter(|it| !it.is_nan()).unwrap_or(0.0);
-        let narrow = Some(f32::from_bits(self.0.random())).filter(|it| !it.is_nan()).unwrap_or(0.0);
+prop_compose! {
+    pub fn everything()(
+        [a, b, c, d, e] in [number(), number(), number(), number(), number()],
+        // These are never NaN, which does not equal itself.
+        floats in (any::<f32>(), any::<f64>()),
+        others in (any::<bool>(), any::<char>(), text(), Just(())),
+        vote in option::of(number()),
+        log in vec(entry(), 0..20),
+        small in (vec(any::<u8>().prop_map(Newtype), 0..3), any::<[u8; 3]>(), any::<Vec<Option<u8>>>()),
+        store in btree_map(text(), btree_map(any::<i32>(), text(), 0..3), 0..3),
+        tree in tree(),
+    ) -> Everything {
         Everything {
             numbers: (a as u8, b as u16, c as u32, d as u64, e as usize),
             unit: Unit,
             signed: (a as i8, b as i16, c as i32, d, e as isize),
-            floats: (narrow, float),
-            others: (self.0.random(), self.0.random(), self.text(), ()),
-            vote: self.option(|dice| dice.number() as usize),
-            log: self.several(20, entry),
-            small: (
-                self.several(3, |dice| Newtype(dice.0.random())),
-                self.0.random(),
-                self.several(100, |dice| dice.option(|dice| dice.0.random())),
-            ),
-            store: self.several(3, |dice| (dice.text(), map(dice))).into_iter().collect(),
-            tree: self.tree(5),
+            floats,
+            others,
+            vote: vote.map(|vote| vote as usize),
+            log,
+            small,
+            store,
+            tree,
         }
     }
 }

@@ -4,6 +4,7 @@
 
 mod common;
 mod fields;
+mod released;
 mod round_trip;
 mod saved_values;
 mod wrong_bytes;

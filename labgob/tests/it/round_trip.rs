@@ -3,18 +3,20 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use labgob::{Value, from_bytes, to_bytes};
+use proptest::proptest;
 use serde::de::{Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
-use super::common::{Entry, Everything, with_seeds};
+use super::common::{Entry, Everything, everything, seeded};
 
 #[test]
 fn a_decoded_value_equals_the_encoded_one() {
-    with_seeds(256, |dice| {
-        let value = dice.everything();
+    proptest!(seeded(128), |(value in everything())| {
         let bytes = to_bytes(&value).expect("it can be encoded");
         assert_eq!(from_bytes::<Everything>(&bytes), Ok(value.clone()));
         assert_eq!(to_bytes(&value.clone()), Ok(bytes.clone()), "equal values give equal bytes");
+
+        assert_eq!(rmp_serde::from_slice::<Everything>(&bytes).ok().as_ref(), Some(&value), "MessagePack");
 
         let saved = Value::new(&bytes).field("vote").expect("each field can be found by its name");
         assert_eq!(saved.as_u64(), value.vote.map(|vote| vote as u64));
@@ -117,9 +119,10 @@ fn elements_of_unknown_number_are_complete() {
     impl Serialize for Odd {
         fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
             let odd = (0..self.below).filter(|number| number % 2 == 1);
-            match self.as_map {
-                true => serializer.collect_map(odd.map(|number| (number, number))),
-                false => serializer.collect_seq(odd),
+            if self.as_map {
+                serializer.collect_map(odd.map(|number| (number, number)))
+            } else {
+                serializer.collect_seq(odd)
             }
         }
     }

@@ -1,6 +1,6 @@
 //! `Encoder` and `Decoder`: several values in one buffer, as a server saves them.
 
-use labgob::{DecodeError, Decoder, Encoder, to_bytes};
+use labgob::{DecodeError, Decoder, Encoder};
 use serde::Serialize;
 
 use super::common::Entry;
@@ -74,10 +74,6 @@ fn an_error_names_both_types_and_the_place() {
         text(decoder.decode::<u64>().err()),
         "value 4 was read as `u64`, but no `Encoder` saved it"
     );
-    assert_eq!(
-        text(Decoder::new(&to_bytes(&7).expect("a number")).decode::<i32>().err()),
-        "value 1 was read as `i32`, but no `Encoder` saved it"
-    );
 }
 
 #[test]
@@ -108,6 +104,6 @@ fn a_value_that_cannot_be_encoded_leaves_the_others() {
     encoder.encode(&3_u64).expect("a term");
     let before = encoder.as_bytes().to_vec();
     let error = encoder.encode(&("half", Secret)).expect_err("the second half cannot be encoded");
-    assert_eq!(error.to_string(), "a `(str, Secret)` cannot be encoded: it is secret");
+    assert_eq!(error.to_string(), "a `(str, Secret)` cannot be encoded: it is secret, in [1]");
     assert_eq!(encoder.as_bytes(), before);
 }

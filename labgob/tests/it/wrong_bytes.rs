@@ -3,22 +3,26 @@
 use std::collections::HashMap;
 
 use labgob::{DecodeError, Decoder, Value, from_bytes, to_bytes};
-use rand::RngExt;
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, Deserializer, Error as _, IgnoredAny, SeqAccess, Visitor};
 
-use super::common::{Dice, Entry, Everything, Tree, with_seeds};
+use super::common::{Entry, Everything, Tree, everything, seeded};
 
 #[test]
 fn a_value_of_another_shape_is_an_error() {
     let text = |error: DecodeError| error.to_string();
     assert_eq!(
         from_bytes::<Entry>(&[7]).map_err(text),
-        Err("no `Entry` can be read from these bytes: no struct or sequence".to_owned())
+        Err("no `Entry` can be read from these bytes: expected struct Entry, found integer `7`"
+            .to_owned())
     );
     assert_eq!(
         from_bytes::<Vec<u64>>(&[7]).map_err(text),
-        Err("no `Vec<u64>` can be read from these bytes: no struct or sequence".to_owned())
+        Err("no `Vec<u64>` can be read from these bytes: expected a sequence, found integer `7`"
+            .to_owned())
     );
 }
 
@@ -35,35 +39,30 @@ fn decode_into_all(bytes: &[u8]) {
     decode::<HashMap<Option<i8>, f64>>(bytes);
     decode::<u128>(bytes);
     let value = Value::new(bytes);
+    assert_ne!(value.to_string(), "");
     let fields = value.fields().into_iter().flatten().map(|(_, field)| field);
     let parts = fields.chain(value.elements().into_iter().flatten());
     assert!(parts.map(|part| part.bytes().len()).sum::<usize>() <= bytes.len(), "{bytes:?}");
 }
 
 /// A random byte, often a marker or a small length, so that the decoder gets beyond the first header.
-fn likely_byte(Dice(rng): &mut Dice) -> u8 {
-    let names = b"LeafNumberPairNamedleftright";
-    match rng.random_range(0..5) {
-        0 => rng.random(),
-        1 => rng.random_range(0x80..=0xa6),
-        2 => rng.random_range(0xc0..=0xdf),
-        3 => rng.random_range(0..=4),
-        _ => names[rng.random_range(0..names.len())],
-    }
+fn likely_byte() -> impl Strategy<Value = u8> {
+    let names = &b"LeafNumberPairNamedleftright"[..];
+    prop_oneof![any::<u8>(), 0x80..=0xa6_u8, 0xc0..=0xdf_u8, 0..=4_u8, select(names)]
 }
 
 #[test]
 fn random_bytes_do_not_panic() {
-    with_seeds(1_000, |dice| decode_into_all(&dice.several(60, likely_byte)));
+    proptest!(seeded(1_000), |(bytes in vec(likely_byte(), 0..60))| decode_into_all(&bytes));
 }
 
 #[test]
 fn a_changed_or_shortened_message_does_not_panic() {
-    with_seeds(256, |dice| {
-        let mut bytes = to_bytes(&dice.everything()).expect("it can be encoded");
-        let [end, changed] = [(); 2].map(|()| dice.0.random_range(0..bytes.len()));
+    proptest!(seeded(128), |(value in everything(), end in any::<Index>(), changed in any::<(Index, u8)>())| {
+        let mut bytes = to_bytes(&value).expect("it can be encoded");
+        let (end, place) = (end.index(bytes.len()), changed.0.index(bytes.len()));
         from_bytes::<Everything>(&bytes[..end]).expect_err("a part of a message is no message");
-        bytes[changed] = dice.0.random();
+        bytes[place] = changed.1;
         decode_into_all(&bytes);
     });
 }
