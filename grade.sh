@@ -17,16 +17,46 @@ END
     exit 120
 fi
 
-export LAB_WORKSPACE="$root" CARGO_TARGET_DIR="${CARGO_TARGET_DIR:-$root/target}"
-grader="$CARGO_TARGET_DIR/debug/grader"
+# Cargo and rustup obey settings in the folder where they start, and in all folders above it. The
+# caller's folder may be a student's, so cargo starts in the lab's, which must not lie below such settings.
+here=$(pwd -P) above=$(cd "$root/.." && pwd -P)
+while [ "$here" != / ] && [ "${above#"$here"/}" != "$above" -o "$above" = "$here" ]; do
+    for file in .cargo/config .cargo/config.toml rust-toolchain rust-toolchain.toml; do
+        [ -e "$above/$file" ] || continue
+        [ "$above" -ef "$HOME" ] || [ "$above/.cargo" -ef "${CARGO_HOME:-}" ] && continue
+        cat >&2 <<END
+error[usage]: the lab is inside this folder, and cargo would obey $above/$file
+run     the same command in the lab's own folder if that file is yours; otherwise move the lab out
+means   nothing was built or run; exit code 3
+END
+        exit 3
+    done
+    above=$(dirname "$above")
+done
+case "${CARGO_TARGET_DIR:-/}" in /*) ;; *) export CARGO_TARGET_DIR="$here/$CARGO_TARGET_DIR" ;; esac
+case "${CARGO_HOME:-/}" in /*) ;; *) export CARGO_HOME="$here/$CARGO_HOME" ;; esac
+export LAB_WORKSPACE="$root"
 
 # Cargo shows its progress only the first time. After that, there is nothing to build.
 quiet=--quiet
-if [ ! -x "$grader" ]; then
-    echo "build   the grader and the framework, once: about a minute" >&2
+if [ ! -e "$root/target/.grader-built" ]; then
+    echo "build   the grader, once: about a minute" >&2
     quiet=
 fi
-if ! cargo build $quiet -p grader -p lab-tests --manifest-path "$root/Cargo.toml"; then
+
+# Builds the grader, and asks cargo where it is.
+build() {
+    grader=$(cd "$root" && cargo build $quiet -p grader --message-format json-render-diagnostics |
+        sed -n -E 's/.*"executable":"(([^"\\]|\\.)*)".*/\1/p' | sed 's/\\\(.\)/\1/g')
+    [ -x "$grader" ]
+}
+# The user's settings may name another target than this machine.
+build_for_this_machine() {
+    CARGO_BUILD_TARGET=$(cd "$root" && rustc --print host-tuple) && export CARGO_BUILD_TARGET || return 1
+    echo "build   the grader again, for $CARGO_BUILD_TARGET" >&2
+    build
+}
+if ! build && ! build_for_this_machine; then
     cat >&2 <<'END'
 error[grader]: the grader itself does not build; see cargo's messages above
 run     cargo build -p grader
@@ -34,5 +64,6 @@ means   no test was run, and this says nothing about the code under test; exit c
 END
     exit 120
 fi
+{ mkdir -p "$root/target" && true >"$root/target/.grader-built"; } 2>/dev/null
 
 exec "$grader" "$@"

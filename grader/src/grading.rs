@@ -11,6 +11,7 @@ use toml::Spanned;
 
 use crate::error::{GradeError, Indented};
 use crate::sandbox::Limits;
+use crate::student_crates;
 
 /// The checked contents of the file: the points add up, and so do the weights.
 #[derive(Debug)]
@@ -124,6 +125,9 @@ pub(crate) struct Part {
     pub(crate) title: String,
     points: Spanned<u32>,
     pub(crate) curve: Curve,
+    /// The crate that its tests need, for a part that the lab itself does not have.
+    #[serde(rename = "crate")]
+    krate: Option<Spanned<String>>,
     runs: Option<PerClock<NonZeroU32>>,
     /// The tests that also run under the real clock if a grading uses both. `None` means all.
     real_tests: Option<Spanned<Vec<String>>>,
@@ -222,7 +226,14 @@ impl Grading {
     }
 
     fn check_part(&self, name: &str, part: &Spanned<Part>) -> Result<(), GradeError> {
-        let Part { points, curve, tests, real_tests, .. } = part.get_ref();
+        let Part { points, curve, tests, real_tests, krate, .. } = part.get_ref();
+        if let Some(krate) = krate
+            && !student_crates::has(krate.get_ref())
+        {
+            let what = format!("part {name} needs the crate `{}`", krate.get_ref());
+            let fact = format!("submissions only have {}", student_crates::folders());
+            return Err(self.wrong(what, krate.span().start, &fact));
+        }
         if let Some(named) = real_tests
             && let Some(test) = named.get_ref().iter().find(|test| !tests.contains_key(*test))
         {
@@ -290,6 +301,14 @@ impl Grading {
                 )),
                 mend: format!("add part {part_name} (hint: `points = 0` runs it without scoring)"),
             },
+        }
+    }
+
+    /// The student's crate that the tests of `part` are about.
+    pub(crate) fn crate_of(&self, part: &str) -> &str {
+        match self.file.part.get(part).and_then(|part| part.get_ref().krate.as_ref()) {
+            Some(krate) => krate.get_ref(),
+            None => student_crates::of_part(part),
         }
     }
 

@@ -45,10 +45,9 @@ mod scratch;
 mod session;
 mod source;
 mod stress;
+mod student_crates;
 mod view;
 
-/// The crates that a student writes; each comes before those that depend on it.
-const STUDENT_CRATES: [&str; 2] = ["raft", "kvraft"];
 use std::process::ExitCode;
 
 /// Parses the command line, grades, and answers with one of the documented exit codes.

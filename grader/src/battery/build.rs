@@ -1,6 +1,5 @@
 //! Builds a battery binary from a submission's sources, and checks that it may run.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -8,12 +7,43 @@ use lab_bans::{Forbidden, find_hole};
 
 use super::{foreign, statics};
 use crate::battery::compile::Diagnosis;
-use crate::battery::workspace::{Battery, Framework, NotBuilt, libraries};
+use crate::battery::workspace::{Battery, Framework, NotBuilt, target_of};
 use crate::files::set_mode;
 use crate::intake::Sources;
 use crate::run::runner::Runner;
+use crate::student_crates::{self, BASE};
+
+/// A battery with those crates of a submission that compile.
+pub(crate) struct Built {
+    pub(crate) battery: PathBuf,
+    /// The services that do not compile, each with the reason.
+    pub(crate) left_out: Vec<(&'static str, Diagnosis)>,
+}
 
 impl Framework {
+    /// Does the same as [`Framework::build_checked`], but leaves out the services that do not
+    /// compile.
+    pub(crate) fn build_what_compiles(
+        &self,
+        sources: &Sources,
+        home: &Path,
+        runner: &Runner,
+    ) -> Result<Built, NotBuilt> {
+        let build = |sources: &Sources| self.build_checked(sources, home, runner);
+        let (mut kept, mut left_out) = (sources.clone(), Vec::new());
+        loop {
+            match build(&kept) {
+                Ok(battery) => return Ok(Built { battery, left_out }),
+                Err(NotBuilt::DoesNotCompile(why)) => {
+                    let (service, why) = broken_service(&kept, why, build)?;
+                    kept = kept.only(|krate| krate != service);
+                    left_out.push((service, why));
+                }
+                Err(other) => return Err(other),
+            }
+        }
+    }
+
     /// Builds `sources`, checks the compiled code, and puts the binary into `home`, where runs can
     /// reach it. Returns its path.
     ///
@@ -51,22 +81,51 @@ impl Framework {
     ) -> Result<PathBuf, NotBuilt> {
         let folder = self.copy(sources)?;
         let folder = folder.path();
-        let built = self.build(folder, runner);
-        let objections = match &built {
-            Ok(battery) => objections(battery, sources, folder)?,
-            Err(NotBuilt::DoesNotCompile(why)) => quotes(&why.crates, sources, folder)?,
-            Err(_) => String::new(),
+        let battery = match self.build(sources, folder, runner) {
+            Err(NotBuilt::DoesNotCompile(why)) => {
+                return Err(without_quotes(&why, sources, folder)?);
+            }
+            built => built?,
         };
+        let objections = objections(&battery, sources, folder)?;
         if !objections.is_empty() {
             return Err(NotBuilt::Refused(objections));
         }
         fs::create_dir_all(home)?;
         set_mode(home, 0o755)?;
         let to = home.join("battery");
-        fs::copy(built?.path, &to)?;
+        fs::copy(battery.path, &to)?;
         set_mode(&to, 0o755)?;
         Ok(to)
     }
+}
+
+/// Finds a service that keeps `sources` from compiling. An error means that no service is the cause.
+fn broken_service(
+    sources: &Sources,
+    why: Diagnosis,
+    build: impl Fn(&Sources) -> Result<PathBuf, NotBuilt>,
+) -> Result<(&'static str, Diagnosis), NotBuilt> {
+    let services: Vec<_> = student_crates::services().filter(|it| sources.has_crate(it)).collect();
+    let Some((last, others)) = services.split_last() else {
+        return Err(NotBuilt::DoesNotCompile(why));
+    };
+    if why.crates.contains(BASE) {
+        return Err(NotBuilt::DoesNotCompile(why));
+    }
+    if let Some(named) = services.iter().find(|service| why.crates.contains(**service)) {
+        return Ok((named, why));
+    }
+    // The compiler was stopped, or the error is in the battery because a crate lacks a type.
+    build(&sources.only(|krate| krate == BASE))?;
+    for service in others {
+        match build(&sources.only(|krate| krate == BASE || krate == *service)) {
+            Ok(_) => {}
+            Err(NotBuilt::DoesNotCompile(why)) => return Ok((service, why)),
+            Err(other) => return Err(other),
+        }
+    }
+    Ok((last, why))
 }
 
 /// The reasons why the binary must not run. Empty if there are none.
@@ -78,9 +137,9 @@ fn objections(battery: &Battery, sources: &Sources, root: &Path) -> io::Result<S
         let found = statics::find(&library.path)?;
         forbidden.extend(found.forbidden);
         if !sources.has_crate(&library.krate) {
-            continue; // this crate comes from the reference
+            continue; // an empty crate is in its place
         }
-        let files = foreign::find(&library.krate, &libraries(root), root)?;
+        let files = foreign::find(&library.krate, &target_of(root), root)?;
         for file in files.ok_or_else(|| io::Error::other("it has no notes"))? {
             lines.push(not_own(&library.krate, &file));
         }
@@ -106,28 +165,34 @@ fn place(forbidden: &Forbidden, sources: &Sources) -> String {
     sources.files.iter().find_map(line).unwrap_or_else(|| "it".to_owned())
 }
 
-/// The reasons why the author of `crates`, which do not compile, must not see the compiler's
-/// messages: these may quote files of other people, such as the reference's.
-fn quotes(crates: &BTreeSet<String>, sources: &Sources, root: &Path) -> io::Result<String> {
-    let mut lines = Vec::new();
-    for krate in crates.iter().map(String::as_str).filter(|krate| sources.has_crate(krate)) {
-        match foreign::find(krate, &libraries(root), root)? {
-            Some(files) => lines.extend(files.iter().map(|file| not_own(krate, file))),
-            None => lines.extend(
-                sources
-                    .files
-                    .iter()
-                    .filter(|(name, text)| name.starts_with(krate) && foreign::may_read_files(text))
-                    .map(|(name, _)| {
-                        format!(
-                            "it does not compile, and `{name}` may read other files: the \
-                             compiler's messages are not shown, because they may quote these files"
-                        )
-                    }),
-            ),
+/// The result for sources that do not compile. Their author must not see the compiler's messages if
+/// these may quote files of other people, such as the reference's.
+fn without_quotes(why: &Diagnosis, sources: &Sources, root: &Path) -> io::Result<NotBuilt> {
+    let (mut certain, mut suspected) = (Vec::new(), Vec::new());
+    for krate in why.crates.iter().filter(|krate| sources.has_crate(krate)) {
+        if let Some(files) = foreign::find(krate, &target_of(root), root)? {
+            certain.extend(files.iter().map(|file| not_own(krate, file)));
+            continue;
+        }
+        for (name, text) in &sources.only(|other| other == krate).files {
+            if foreign::may_read_files(text) {
+                suspected.push(format!(
+                    "it does not compile, and `{name}` may read other files: the compiler's \
+                     messages are not shown, because they may quote these files"
+                ));
+            }
         }
     }
-    Ok(lines.join("\n"))
+    Ok(if !certain.is_empty() {
+        NotBuilt::Refused(certain.join("\n"))
+    } else if suspected.is_empty() {
+        NotBuilt::DoesNotCompile(why.clone())
+    } else if why.crates.contains(BASE) {
+        NotBuilt::Refused(suspected.join("\n"))
+    } else {
+        // A mere suspicion of a service must not cost the other parts.
+        NotBuilt::DoesNotCompile(why.hidden(suspected.join("\n")))
+    })
 }
 
 fn not_own(krate: &str, file: &Path) -> String {

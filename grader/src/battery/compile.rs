@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::STUDENT_CRATES;
 use crate::error::{GradeError, Indented};
 use crate::print::remark;
 use crate::run::supervise::{EndedRun, RunEnd};
 use crate::run::verdict::clean;
+use crate::student_crates;
 
 /// How often the grader reports the progress of a long build, if cargo does not show it.
 const TELL_EVERY: Duration = Duration::from_secs(15);
@@ -27,22 +27,22 @@ pub(crate) fn build(
     target: Option<&Path>,
 ) -> Result<PathBuf, GradeError> {
     let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    // The command also names the grader, so that cargo compiles the common dependencies once. Cargo
-    // compiles a dependency again for each set of features, and these depend on the named packages.
-    let battery = "test --no-run -p grader -p lab-tests --test battery --message-format json";
-    cargo.current_dir(workspace).args(battery.split(' ')).stdin(Stdio::null());
+    // It names no package, like a plain `cargo test`. So cargo chooses the same features of all
+    // dependencies, and the two commands share their build.
+    cargo.args(["test", "--no-run", "--test", "battery", "--message-format=json"]);
+    cargo.current_dir(workspace).stdin(Stdio::null());
     if is_optimised {
         cargo.arg("--release");
     }
     if let Some(target) = target {
-        cargo.env("CARGO_TARGET_DIR", target);
+        cargo.env("CARGO_TARGET_DIR", target).env("CARGO_BUILD_BUILD_DIR", target);
     }
-    run(cargo, "the battery")
+    run(cargo, "the battery").map(|(binary, _)| binary)
 }
 
-/// Runs cargo, which must build the battery and report in JSON. Returns the path of the binary.
-/// `what` names the things that cargo builds.
-pub(crate) fn run(mut cargo: Command, what: &str) -> Result<PathBuf, GradeError> {
+/// Runs cargo, which must build the battery and report in JSON. Returns the path of the binary,
+/// and cargo's report. `what` names the things that cargo builds.
+pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoReport), GradeError> {
     cargo.stdout(Stdio::piped());
     // On a terminal, cargo shows its own progress.
     let shows_progress = std::io::stderr().is_terminal();
@@ -67,8 +67,8 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<PathBuf, GradeError>
     let mut text = String::new();
     let _ = said.rewind().and_then(|()| said.read_to_string(&mut text)); // for a message only
 
-    match built.binary {
-        Some(binary) if status.success() => Ok(binary),
+    match built.binary.take() {
+        Some(binary) if status.success() => Ok((binary, built)),
         _ if !built.errors.is_empty() => Err(GradeError::Compile(not_compiled(&built.errors))),
         _ => Err(GradeError::CargoFailed { said: Indented(last_lines(&text, status)) }),
     }
@@ -161,6 +161,11 @@ impl Diagnosis {
         Diagnosis { short: clean(&short), full, crates }
     }
 
+    /// The same diagnosis, with `why` in place of the compiler's messages.
+    pub(crate) fn hidden(&self, why: String) -> Self {
+        Diagnosis { short: why.clone(), full: why, crates: self.crates.clone() }
+    }
+
     /// For sources that cannot be built, although the compiler names no error in them.
     pub(crate) fn of_crash(why: String) -> Self {
         let first = why.lines().next().unwrap_or_default();
@@ -181,6 +186,8 @@ pub(crate) struct CargoReport {
     pub(crate) binary: Option<PathBuf>,
     /// The compiled libraries of the students' crates.
     pub(crate) libraries: Vec<Library>,
+    /// All compiled files of these crates and of the battery.
+    pub(crate) with_student_code: Vec<PathBuf>,
     pub(crate) errors: Vec<CodeError>,
 }
 
@@ -188,11 +195,14 @@ impl CargoReport {
     /// Takes a line of cargo's JSON. The Cargo Book describes it, under "External Tools".
     pub(crate) fn add_line(&mut self, line: &str) {
         let line: Value = serde_json::from_str(line).unwrap_or_default();
+        let files = || items(&line["filenames"]).map(text).map(PathBuf::from);
         match (text(&line["reason"]), text(&line["target"]["name"])) {
             ("compiler-artifact", "battery") => {
                 self.binary = line["executable"].as_str().map(PathBuf::from);
+                self.with_student_code.extend(files());
             }
-            ("compiler-artifact", krate) if STUDENT_CRATES.contains(&krate) => {
+            ("compiler-artifact", krate) if student_crates::has(krate) => {
+                self.with_student_code.extend(files());
                 let path = items(&line["filenames"]).map(text).find(|it| it.ends_with(".rlib"));
                 let library = path.map(|path| Library { krate: krate.into(), path: path.into() });
                 self.libraries.extend(library);
@@ -210,8 +220,10 @@ impl CodeError {
         let span = items(&message["spans"]).find(|span| span["is_primary"] == true);
         let is_count = span.is_none() && headline.starts_with("aborting due to");
         // This headline only says that types differ. The label says which types.
-        let label =
-            span.and_then(|it| it["label"].as_str()).filter(|_| headline == "mismatched types");
+        let label = match span {
+            Some(span) if headline == "mismatched types" => span["label"].as_str(),
+            _ => None,
+        };
         let place = |it: &Value| {
             format!("{}:{}:{}", text(&it["file_name"]), it["line_start"], it["column_start"])
         };

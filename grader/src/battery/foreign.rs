@@ -7,22 +7,25 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use crate::files::files_below;
+
 /// The files outside its own sources from which `krate` was compiled, in the workspace at `root`.
-/// The notes are in `folder`. `None` if the compiler stopped before it wrote any.
-pub(crate) fn find(krate: &str, folder: &Path, root: &Path) -> io::Result<Option<Vec<PathBuf>>> {
+/// The notes are somewhere in `target`. `None` if the compiler stopped before it wrote any.
+pub(crate) fn find(krate: &str, target: &Path, root: &Path) -> io::Result<Option<Vec<PathBuf>>> {
+    let crate_root = Path::new(krate).join("src/lib.rs");
     let mut noted = None;
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        let name = entry.file_name();
-        let name = name.to_string_lossy();
-        if name.strip_prefix(krate).is_some_and(|rest| rest.starts_with('-'))
-            && name.ends_with(".d")
-        {
-            let files = foreign(&fs::read_to_string(entry.path())?, krate, root)?;
-            noted.get_or_insert_with(Vec::new).extend(files);
+    for file in files_below(target)?.iter().filter(|file| is_dep_info(file)) {
+        let notes = String::from_utf8_lossy(&fs::read(file)?).into_owned();
+        if files(&notes).any(|file| file.ends_with(&crate_root)) {
+            noted.get_or_insert_with(Vec::new).extend(foreign(&notes, krate, root)?);
         }
     }
     Ok(noted)
+}
+
+/// Whether `file` has such notes. `rustc --emit=dep-info` writes them.
+pub(super) fn is_dep_info(file: &Path) -> bool {
+    file.extension().is_some_and(|extension| extension == "d")
 }
 
 /// Whether `source` may read other files. Used when there are no notes. Text in a string counts

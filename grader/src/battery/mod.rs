@@ -1,10 +1,13 @@
 //! The battery for the runs. It is given, built in the working tree, or built in a copy of the
 //! framework with a submission's sources.
 
+mod bans;
 pub(crate) mod build;
 pub(crate) mod compile;
 mod foreign;
+mod shared;
 mod statics;
+mod toolchain;
 pub(crate) mod workspace;
 
 use std::path::{Path, PathBuf};

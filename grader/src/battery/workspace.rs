@@ -9,30 +9,40 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
 use tempfile::TempDir;
 
-use crate::STUDENT_CRATES;
+use super::shared::SharedBuild;
+use super::toolchain::Toolchain;
+use super::{bans, compile};
 use crate::battery::compile::{CargoReport, Diagnosis, Library};
 use crate::error::{GradeError, Indented};
-use crate::files::{copy, copy_file, files_below};
+use crate::files::{copy, files_below};
 use crate::grading::{self, BuildLimits};
 use crate::intake::Sources;
 use crate::run::runner::Runner;
 use crate::run::supervise::{EndedRun, Limit, RunEnd};
-use crate::sandbox::{AllowedPaths, Job, Limits};
+use crate::sandbox::Limits;
 use crate::scratch::Scratch;
 use crate::source::seeds::digest;
+use crate::student_crates;
 
 const PROFILE: &str = "grade";
 
-/// Cargo keeps the compiler's answers in this file. Without it, each build starts the compiler three
-/// more times.
-const ANSWERS: &str = ".rustc_info.json";
+/// The battery's own object, from the root of a workspace. Cargo starts the compiler there.
+const OBJECT: &str = "target/battery.o";
 
-/// Smaller files are copied, because cargo may change them in place.
-const LINKED_BYTES_MIN: u64 = 64 << 10;
+/// Cargo's arguments for the battery.
+const BATTERY: [&str; 8] = [
+    "--locked",
+    "--package",
+    "lab-tests",
+    "--test",
+    "battery",
+    "--profile",
+    PROFILE,
+    "--message-format=json",
+];
 
 /// The framework's own workspace, with the built parts that submissions share.
 #[derive(Debug)]
@@ -43,18 +53,11 @@ pub(crate) struct Framework {
     limits: Limits,
     pieces: BTreeSet<PathBuf>,
     toolchain: Toolchain,
+    shared: SharedBuild,
     /// The folder with the copies.
     copies: Scratch,
     /// The framework's own battery, with the reference.
     pub(crate) battery: PathBuf,
-}
-
-#[derive(Debug)]
-struct Toolchain {
-    sysroot: PathBuf,
-    cargo: PathBuf,
-    rustc: PathBuf,
-    cargo_home: PathBuf,
 }
 
 /// The result of building a submission.
@@ -86,9 +89,9 @@ impl From<io::Error> for NotBuilt {
 
 pub(crate) fn sources_in(workspace: &Path) -> io::Result<Sources> {
     let mut sources = Sources::default();
-    let crates = STUDENT_CRATES.map(|krate| workspace.join(krate).join("src"));
-    for folder in crates.iter().filter(|folder| folder.is_dir()) {
-        for file in files_below(folder)? {
+    let crates = student_crates::names().map(|krate| workspace.join(krate).join("src"));
+    for folder in crates.filter(|folder| folder.is_dir()) {
+        for file in files_below(&folder)? {
             let name = file.strip_prefix(workspace).unwrap_or(&file);
             let name = name.to_string_lossy().replace('\\', "/");
             sources.files.insert(name, fs::read_to_string(&file)?);
@@ -103,10 +106,36 @@ impl Framework {
         let root = fs::canonicalize(workspace).map_err(no_files)?;
         let toolchain = Toolchain::find(&root)?;
         let pieces = pieces(&root).map_err(no_files)?;
-        let battery = build_shared(&root, &toolchain)?;
-        let copies = Scratch::new_in(&shared_folder(&root)).map_err(no_files)?;
-        let limits = limits.limits();
-        Ok(Framework { root, opt_level: None, limits, pieces, toolchain, copies, battery })
+        let target = grading_folder(&root).join("shared");
+        let what =
+            if target.exists() { "the framework" } else { "the framework, once: some minutes" };
+        let mut cargo = toolchain.command(&root, &target);
+        cargo.arg("build").args(BATTERY);
+        let (battery, built) = compile::run(cargo, what)?;
+        Ok(Framework {
+            opt_level: None,
+            limits: limits.limits(),
+            pieces,
+            toolchain,
+            shared: SharedBuild::new(target, &built.with_student_code),
+            copies: Scratch::new_in(&grading_folder(&root)).map_err(no_files)?,
+            battery,
+            root,
+        })
+    }
+
+    /// A sentence for each ban that does not work with this toolchain.
+    pub(crate) fn broken_bans(&self) -> Result<Vec<String>, GradeError> {
+        let broken =
+            bans::broken(&self.toolchain, &grading_folder(&self.root)).map_err(no_files)?;
+        let version = &self.toolchain.version;
+        let sentence = |ban| {
+            format!(
+                "with {version}, the grader cannot see whether a submission uses {ban}; update the \
+                 lab, or grade with an earlier toolchain"
+            )
+        };
+        Ok(broken.into_iter().map(sentence).collect())
     }
 
     /// The sources of the reference, in the form of a submission.
@@ -136,26 +165,32 @@ impl Framework {
 
     /// Makes a workspace with `sources`, on the same file system as the shared parts.
     ///
-    /// If the submission lacks a crate, the copy has the reference's, so that the battery can be
-    /// linked. Don't run tests of that crate.
+    /// If the submission lacks a crate, the copy has an empty one in its place.
     pub(crate) fn copy(&self, sources: &Sources) -> io::Result<TempDir> {
         let own = tempfile::tempdir_in(self.copies.path())?;
         let folder = own.path();
         for piece in &self.pieces {
             copy(&self.root.join(piece), &folder.join(piece))?;
         }
-        sources.write(folder)?;
-        let (shared, target) = (shared_folder(&self.root), folder.join("target"));
-        seed_target(&shared.join(PROFILE), &target.join(PROFILE))?;
-        let _ = fs::copy(shared.join(ANSWERS), target.join(ANSWERS)); // it only saves time
+        let mut all = sources.clone();
+        for krate in sources.missing_crates() {
+            all.files.insert(format!("{krate}/src/lib.rs"), "//! Not submitted.\n".to_owned());
+        }
+        all.write(folder)?;
+        self.shared.copy_to(&target_of(folder))?;
         Ok(own)
     }
 
-    /// Builds the battery of the workspace in `folder`, in the runner's sandbox, and offline.
-    pub(crate) fn build(&self, folder: &Path, runner: &Runner) -> Result<Battery, NotBuilt> {
-        let temporary = folder.join("target").join("tmp");
-        fs::create_dir_all(&temporary)?;
-        let job = self.toolchain.job(folder, &temporary, self.opt_level, self.limits);
+    /// Builds the battery of the copy with `sources` in `folder`, in the runner's sandbox.
+    pub(crate) fn build(
+        &self,
+        sources: &Sources,
+        folder: &Path,
+        runner: &Runner,
+    ) -> Result<Battery, NotBuilt> {
+        let object = folder.join(OBJECT);
+        let job =
+            self.toolchain.job(folder, &target_of(folder), self.args(sources), self.limits)?;
         let ended = runner.supervise(&job, None)?;
         let mut built = CargoReport::default();
         String::from_utf8_lossy(&ended.record).lines().for_each(|line| built.add_line(line));
@@ -164,14 +199,28 @@ impl Framework {
         }
         let succeeded = matches!(&ended.end, RunEnd::ByItself(status) if status.success());
         match built.binary.take() {
-            Some(path) if succeeded => {
-                Ok(Battery { object: path.with_extension("o"), path, libraries: built.libraries })
-            }
+            Some(path) if succeeded => Ok(Battery { object, path, libraries: built.libraries }),
             _ if is_fault_of_machine(&built, &ended) => {
                 Err(NotBuilt::ByMachine(Diagnosis::new(built, &ended).short))
             }
             _ => Err(NotBuilt::DoesNotCompile(Diagnosis::new(built, &ended))),
         }
+    }
+
+    /// Cargo's arguments for the battery of a submission.
+    fn args(&self, sources: &Sources) -> Vec<String> {
+        let mut args = vec!["rustc".to_owned()];
+        args.extend(BATTERY.map(str::to_owned));
+        if let Some(level) = self.opt_level {
+            for krate in student_crates::names().filter(|krate| sources.has_crate(krate)) {
+                args.push(format!("--config=profile.{PROFILE}.package.{krate}.opt-level={level}"));
+            }
+        }
+        // The compiler keeps the battery's own object, for the search for forbidden calls.
+        args.extend(["--", "-Ccodegen-units=1"].map(str::to_owned));
+        args.push(format!("--emit=obj={OBJECT}"));
+        args.extend(sources.missing_crates().map(|krate| format!("--cfg=without=\"{krate}\"")));
+        args
     }
 }
 
@@ -188,115 +237,13 @@ pub(crate) fn no_files(source: io::Error) -> GradeError {
     GradeError::Framework { what: "its files cannot be read", said: Indented(source.to_string()) }
 }
 
-/// The folder of the compiled crates of the workspace in `folder`.
-pub(crate) fn libraries(folder: &Path) -> PathBuf {
-    folder.join("target").join(PROFILE).join("deps")
+/// The target folder of the copy in `folder`.
+pub(super) fn target_of(folder: &Path) -> PathBuf {
+    folder.join("target")
 }
 
-fn shared_folder(root: &Path) -> PathBuf {
+fn grading_folder(root: &Path) -> PathBuf {
     root.join("target").join("grading")
-}
-
-fn build_shared(root: &Path, toolchain: &Toolchain) -> Result<PathBuf, GradeError> {
-    let mut cargo = Command::new(&toolchain.cargo);
-    cargo
-        .current_dir(root)
-        .arg("build")
-        .args(BATTERY)
-        .args(["--profile", PROFILE])
-        .args(["--target-dir", &shared_folder(root).to_string_lossy()])
-        .stdin(Stdio::null());
-    // Settings of this shell only would make cargo build everything again in the copies. The copies
-    // do get the settings of profiles.
-    let of_cargo = |name: &str| {
-        (name.starts_with("CARGO") && name != "CARGO_HOME" && !name.starts_with(PROFILE_SETTING))
-            || name.starts_with("RUSTC")
-            || ["RUSTFLAGS", "RUSTUP_TOOLCHAIN"].contains(&name)
-    };
-    for (name, _) in std::env::vars_os() {
-        if name.to_str().is_some_and(of_cargo) {
-            cargo.env_remove(name);
-        }
-    }
-    cargo.env("RUSTC", &toolchain.rustc);
-    let is_known = shared_folder(root).join(PROFILE).join("deps").exists();
-    let what = if is_known { "the framework" } else { "the framework, once: about 2 minutes" };
-    crate::battery::compile::run(cargo, what)
-}
-
-/// The beginning of variables that change a profile.
-const PROFILE_SETTING: &str = "CARGO_PROFILE_";
-
-const BATTERY: [&str; 7] =
-    ["--locked", "-p", "lab-tests", "--test", "battery", "--message-format", "json"];
-
-/// Makes the compiler keep the battery's own object.
-const LEAVE_OBJECT: [&str; 3] = ["--", "--emit=obj", "-Ccodegen-units=1"];
-
-impl Toolchain {
-    fn find(root: &Path) -> Result<Self, GradeError> {
-        let said = Command::new("rustc")
-            .args(["--print", "sysroot"])
-            .current_dir(root)
-            .stderr(Stdio::inherit())
-            .output()
-            .map_err(|source| GradeError::NoToolchain { source })?;
-        let sysroot = PathBuf::from(String::from_utf8_lossy(&said.stdout).trim());
-        let of_sysroot = |name| Some(sysroot.join("bin").join(name)).filter(|it| it.exists());
-        let cargo = of_sysroot("cargo").or_else(|| std::env::var_os("CARGO").map(PathBuf::from));
-        let cargo = cargo.unwrap_or_else(|| "cargo".into());
-        let rustc = of_sysroot("rustc").unwrap_or_else(|| "rustc".into());
-        let home = std::env::home_dir().unwrap_or_default();
-        let cargo_home = std::env::var_os("CARGO_HOME").map_or(home.join(".cargo"), PathBuf::from);
-        Ok(Toolchain { sysroot, cargo, rustc, cargo_home })
-    }
-
-    /// A job in which cargo builds the battery of the workspace in `folder`.
-    fn job(&self, folder: &Path, temporary: &Path, opt_level: Option<u8>, limits: Limits) -> Job {
-        let text = |path: &Path| path.to_string_lossy().into_owned();
-        let programs = [self.sysroot.join("bin"), "/usr/local/bin".into(), "/usr/bin".into()];
-        let path: Vec<String> = programs.iter().map(|path| text(path)).collect();
-        let env = [
-            ("PATH", format!("{}:/bin", path.join(":"))),
-            ("RUSTC", text(&self.rustc)),
-            ("HOME", text(temporary)),
-            ("CARGO_HOME", text(&self.cargo_home)),
-            ("CARGO_TARGET_DIR", text(&folder.join("target"))),
-            ("CARGO_NET_OFFLINE", "true".to_owned()),
-            ("CARGO_TERM_COLOR", "never".to_owned()),
-            // A build uses at most two cores, because several run at the same time.
-            ("CARGO_BUILD_JOBS", "2".to_owned()),
-            ("TMPDIR", text(temporary)),
-        ];
-        let levels = STUDENT_CRATES.map(|krate| {
-            Some(format!("--config=profile.{PROFILE}.package.{krate}.opt-level={}", opt_level?))
-        });
-        let args = ["rustc", "--offline", "--profile", PROFILE]
-            .into_iter()
-            .chain(levels.iter().filter_map(Option::as_deref))
-            .chain(BATTERY)
-            .chain(LEAVE_OBJECT);
-        let system = ["/usr", "/bin", "/opt", "/nix/store"].map(PathBuf::from);
-        Job {
-            program: Some(self.cargo.clone()),
-            args: args.map(str::to_owned).collect(),
-            env: env
-                .into_iter()
-                .map(|(name, value)| (name.to_owned(), value))
-                .chain(std::env::vars().filter(|(name, _)| name.starts_with(PROFILE_SETTING)))
-                .collect(),
-            folder: folder.to_owned(),
-            reach: AllowedPaths {
-                read: ["registry", "git", "config.toml", "config"]
-                    .map(|name| self.cargo_home.join(name))
-                    .to_vec(),
-                execute: system.into_iter().chain([self.sysroot.clone()]).collect(),
-                write: vec![folder.join("target")],
-            },
-            limits,
-            ..Job::default()
-        }
-    }
 }
 
 /// The root's own files, and the members of the workspace.
@@ -308,29 +255,6 @@ fn pieces(root: &Path) -> io::Result<BTreeSet<PathBuf>> {
     // A member inside another one is copied with it.
     let tops = members.filter_map(|member| member.as_str()?.split('/').next());
     Ok(tops.chain(["Cargo.toml", "Cargo.lock"]).map(PathBuf::from).collect())
-}
-
-/// Creates a target folder with everything that does not depend on student code.
-fn seed_target(shared: &Path, own: &Path) -> io::Result<()> {
-    fs::create_dir_all(own)?;
-    for entry in fs::read_dir(shared)? {
-        let entry = entry?;
-        let (name, path) = (entry.file_name(), entry.path());
-        let (name, to) = (name.to_string_lossy(), own.join(&name));
-        let is_of_students = STUDENT_CRATES.iter().any(|krate| {
-            name.starts_with(&format!("{krate}-")) || name.starts_with(&format!("lib{krate}"))
-        });
-        if is_of_students || name.starts_with("battery-") || name == "incremental" {
-            continue;
-        }
-        let about = entry.metadata()?;
-        if about.is_dir() {
-            seed_target(&path, &to)?;
-        } else if about.len() < LINKED_BYTES_MIN || fs::hard_link(&path, &to).is_err() {
-            copy_file(&path, &to)?;
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -126,14 +126,8 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
 /// The CPU time that each submission needed, so that a course can plan the next grading. `None` if
 /// no submission was built.
 fn cpu_text(runner: &Runner, built_count: usize) -> Option<String> {
-    // The reference was built too.
-    let counts = [
-        (None, built_count + 1),
-        (Some(Clock::Virtual), built_count),
-        (Some(Clock::Real), built_count),
-    ];
-    let [build, of_virtual, of_real] =
-        counts.map(|(clock, count)| runner.cpu_of(clock).as_secs_f64() / count as f64);
+    let [build, of_virtual, of_real] = [None, Some(Clock::Virtual), Some(Clock::Real)]
+        .map(|clock| runner.cpu_of(clock).as_secs_f64() / built_count as f64);
     (0 < built_count).then(|| {
         format!(
             "CPU seconds for each submission: {build:.1} to build, {of_virtual:.1} under the virtual clock, \
@@ -201,17 +195,29 @@ fn build(
         return Ok(0); // the logs already have all runs
     }
     let count = tasks.len();
-    remark!("build   the reference, then {count} more, about ten seconds each");
-    check_builder(framework, runner)?;
+    for sentence in framework.broken_bans()? {
+        remark!("warning {sentence}");
+    }
+    remark!("build   {count} of the submissions, about ten seconds each");
+    // If a submission cannot be built, the reference shows whether the submission is the cause.
+    let (mut is_builder_checked, mut trouble) = (false, None);
     let (began, mut built_count) = (Instant::now(), 0);
     let build = |(index, sources): (usize, Arc<Sources>)| {
         let home = runner.scratch().join(format!("battery-{index}"));
-        (!interrupted()).then(|| (index, framework.build_checked(&sources, &home, runner)))
+        (!interrupted()).then(|| (index, framework.build_what_compiles(&sources, &home, runner)))
     };
     let width = plan.widths.of_virtual;
     in_parallel(width, tasks.into_iter(), build, |(index, result)| {
+        let has_errors = !result.as_ref().is_ok_and(|built| built.left_out.is_empty());
+        if has_errors && !is_builder_checked {
+            is_builder_checked = true;
+            trouble = check_builder(framework, runner).err();
+        }
+        if trouble.is_some() {
+            return false;
+        }
         let submission = &mut submissions[index];
-        submission.built(result);
+        submission.built(result, &plan.grading);
         let name = &submission.report.submission;
         let result = match submission.report.status {
             status if status.is_of_runs() && submission.battery.is_none() => return true, // interrupted
@@ -224,7 +230,7 @@ fn build(
         remark!("{name:30} {result:17} {built_count} of {count}{left}");
         true
     })?;
-    Ok(count)
+    trouble.map_or(Ok(count), Err)
 }
 
 /// Builds the reference in the same way. If that fails, a failed build says nothing about a

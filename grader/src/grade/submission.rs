@@ -6,9 +6,11 @@ use std::time::Instant;
 
 use lab_picture::{Picture, View};
 
+use crate::battery::build::Built;
+use crate::battery::compile::Diagnosis;
 use crate::battery::workspace::NotBuilt;
 use crate::error::GradeError;
-use crate::grading::part_of;
+use crate::grading::{Grading, part_of};
 use crate::intake::{self, Entry, Sources};
 use crate::interrupt::interrupted;
 use crate::log::{self, Head, LatePenalty, Log, LoggedRun, PictureLink, Report, Status};
@@ -117,13 +119,10 @@ impl Submission {
         };
         if let Some(sources) = &sources {
             report.remarks.extend(sources.remarks.iter().cloned());
-            // If it lacks a crate, the tests of that crate do not run.
-            let has_kv = sources.has_crate("kvraft");
-            for part in &mut report.parts {
-                let is_missing = is_of_kvraft(&part.part) && !has_kv;
-                part.tests.iter_mut().for_each(|test| test.is_missing = is_missing);
+            for krate in sources.missing_crates() {
+                mark_missing(report, &plan.grading, krate, None);
+                open.retain(|run| !needs(run, krate, &plan.grading));
             }
-            open.retain(|run| has_kv || !is_of_kvraft(part_of(&run.test)));
             if open.is_empty() {
                 report.status = Status::Graded; // there is nothing to run
             }
@@ -176,17 +175,17 @@ impl Submission {
     }
 
     /// Handles the result of building it.
-    pub(crate) fn built(&mut self, result: Result<PathBuf, NotBuilt>) {
+    pub(crate) fn built(&mut self, result: Result<Built, NotBuilt>, grading: &Grading) {
         match result {
-            Ok(path) => {
-                self.battery = Some(path);
+            Ok(Built { battery, left_out }) => {
+                self.battery = Some(battery);
                 self.note(self.pictures_due().map_or(Ok(()), |file| files::write_text("", &file)));
+                if !left_out.is_empty() {
+                    self.leave_out(&left_out, grading);
+                }
             }
             Err(NotBuilt::DoesNotCompile(why)) => {
-                if let Some(results) = &self.results {
-                    let written = files::write_text(&why.full, &results.folder.join("build.txt"));
-                    self.note(written);
-                }
+                self.write_build_errors(&why.full);
                 self.end(Status::DoesNotCompile, why.short);
             }
             Err(NotBuilt::Refused(why)) => self.end(Status::Refused, clean(&why)),
@@ -194,6 +193,34 @@ impl Submission {
             Err(NotBuilt::Interrupted) => {}
         }
         self.write();
+    }
+
+    /// Drops the runs that need a crate which does not compile.
+    fn leave_out(&mut self, crates: &[(&str, Diagnosis)], grading: &Grading) {
+        let texts: Vec<&str> = crates.iter().map(|(_, why)| why.full.as_str()).collect();
+        self.write_build_errors(&texts.join("\n"));
+        for (krate, why) in crates {
+            mark_missing(&mut self.report, grading, krate, Some(&why.short));
+            self.open.retain(|run| !needs(run, krate, grading));
+            if let Some(results) = &mut self.results {
+                results.head.planned.retain(|run| !needs(run, krate, grading));
+            }
+            let remark = format!("{krate} does not compile, so its tests get no points");
+            self.report.remarks.push(remark);
+        }
+        if self.report.parts.iter().flat_map(|part| &part.tests).all(|test| test.is_missing) {
+            let reasons: Vec<&str> = crates.iter().map(|(_, why)| why.short.as_str()).collect();
+            self.end(Status::DoesNotCompile, reasons.join("\n"));
+        } else {
+            self.write_head();
+        }
+    }
+
+    fn write_build_errors(&mut self, text: &str) {
+        if let Some(results) = &self.results {
+            let written = files::write_text(text, &results.folder.join("build.txt"));
+            self.note(written);
+        }
     }
 
     /// Handles a pass in a run that nothing can pass. The submission has changed the harness, or
@@ -212,8 +239,13 @@ impl Submission {
     /// Records why there is nothing more to grade. The next grading will find the same reason
     /// again.
     fn end(&mut self, status: Status, message: String) {
-        (self.report.status, self.report.message) = (status, message);
+        self.report.status = status;
+        self.report.message = message;
         self.open.clear();
+        self.write_head();
+    }
+
+    fn write_head(&mut self) {
         if let Some(results) = &mut self.results {
             results.head.report = Some(self.report.without_runs());
             let written = results.log.head(results.head.clone());
@@ -325,7 +357,15 @@ fn open_log(folder: &Path, head: &Head) -> Result<(Log, Vec<RunReport>), GradeEr
     }
 }
 
-/// Parts 3A and 3B test the service on top of Raft.
-fn is_of_kvraft(part: &str) -> bool {
-    part.starts_with('3')
+fn needs(run: &Run, krate: &str, grading: &Grading) -> bool {
+    grading.crate_of(part_of(&run.test)) == krate
+}
+
+/// Notes that the tests of `krate` cannot run. With `errors`, the crate does not compile.
+fn mark_missing(report: &mut Report, grading: &Grading, krate: &str, errors: Option<&str>) {
+    let parts = report.parts.iter_mut().filter(|part| grading.crate_of(&part.part) == krate);
+    for test in parts.flat_map(|part| &mut part.tests) {
+        test.is_missing = true;
+        test.build_errors = errors.map(str::to_owned);
+    }
 }

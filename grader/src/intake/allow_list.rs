@@ -1,7 +1,7 @@
 //! Decides by the name of an entry whether the grader takes it.
 
 use super::refusal::Refusal;
-use crate::STUDENT_CRATES;
+use crate::student_crates;
 
 /// Folders that tools fill. The grader does not look into them.
 const FILLED_BY_TOOLS: [&str; 2] = ["target", ".git"];
@@ -12,7 +12,7 @@ const LITTER: [&str; 4] = ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini"];
 /// The use of an entry, by its name.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Place {
-    /// A file below `raft/src` or `kvraft/src`. `root` is the folder around these.
+    /// A file in the `src` of a student's crate. `root` is the folder around the crate.
     Inside { root: String, path: String },
     /// Another file.
     Other,
@@ -41,8 +41,7 @@ pub(super) fn place(name: &str) -> Result<Place, Refusal> {
     if parts.iter().any(|part| is_litter(part)) {
         return Ok(Place::Litter);
     }
-    let is_sources =
-        |pair: &[&str]| matches!(pair, [krate, "src"] if STUDENT_CRATES.contains(krate));
+    let is_sources = |pair: &[&str]| matches!(pair, [krate, "src"] if student_crates::has(krate));
     let sources = parts.windows(2).position(is_sources).filter(|at| at + 2 < parts.len());
     // A student's module can be called `target`.
     let around = &parts[..sources.unwrap_or(parts.len())];

@@ -10,7 +10,7 @@ use super::format::without_ending;
 use super::refusal::Refusal;
 use super::remarks::remarks;
 use super::sources::{Content, Sources, read};
-use crate::STUDENT_CRATES;
+use crate::student_crates::{self, BASE};
 
 /// The limit for files and folders of any kind. A project with its `target` folder has some ten
 /// thousand.
@@ -30,7 +30,7 @@ pub(super) enum Kind {
 /// Everything in a folder or an archive, except for the files that tools have made.
 #[derive(Default)]
 pub(super) struct Contents {
-    /// Files below `raft/src` and `kvraft/src` whose names end with `.rs`.
+    /// Files in the `src` of a student's crate whose names end with `.rs`.
     sources: Vec<Source>,
     /// All other files; those whose names end with `.rs` with their content.
     others: Vec<(String, Option<Content>)>,
@@ -48,7 +48,7 @@ pub(super) struct Contents {
 }
 
 struct Source {
-    /// The folder around `raft` or `kvraft`: `lab/`.
+    /// The folder around the crate: `lab/`.
     root: String,
     /// Its name in a workspace: `raft/src/lib.rs`.
     path: String,
@@ -109,17 +109,17 @@ impl Contents {
         Ok(false)
     }
 
-    /// Finds the only `raft/src`, and the only `kvraft/src` if there is one. Without them, the only
+    /// Finds the only `raft/src`, and at most one copy of each service. Without them, the only
     /// crate counts as `raft`. Without a crate, the only archive is searched next.
     pub(super) fn choose(mut self) -> Result<Choice, Refusal> {
-        for krate in STUDENT_CRATES {
+        for krate in student_crates::names() {
             let is_of_crate = |source: &&Source| source.path.split('/').next() == Some(krate);
             let roots: BTreeSet<&str> =
                 self.sources.iter().filter(is_of_crate).map(|source| &*source.root).collect();
             let mut folders = roots.iter().map(|root| format!("{root}{krate}/src"));
             match (folders.next(), folders.next()) {
                 (Some(first), Some(second)) => return Err(Refusal::TwoCopies { first, second }),
-                (None, _) if krate == "raft" => return self.choose_without_raft(),
+                (None, _) if krate == BASE => return self.choose_without_raft(),
                 _ => {}
             }
         }
@@ -136,7 +136,7 @@ impl Contents {
             return Err(Refusal::Link(link.clone()));
         }
         if !self.sources.is_empty() {
-            return Err(Refusal::NoSources); // only `kvraft`
+            return Err(Refusal::NoSources); // only a service
         }
         if let Some(root) = self.only_crate() {
             let is_source = |file: &mut (String, Option<Content>)| {
@@ -165,7 +165,7 @@ impl Contents {
         let roots = roots.filter_map(|name| name.strip_suffix("lib.rs"));
         let mut roots = roots.filter(|root| root.is_empty() || root.ends_with('/'));
         match (roots.next(), roots.next()) {
-            (Some(root), None) if !parts(root).contains(&"kvraft") => Some(root.to_owned()),
+            (Some(root), None) if !is_service(root) => Some(root.to_owned()),
             _ => None,
         }
     }
@@ -195,6 +195,10 @@ impl Contents {
             Ordering::Less => Err(Refusal::Escapes(first.clone())),
         }
     }
+}
+
+fn is_service(folder: &str) -> bool {
+    student_crates::services().any(|service| parts(folder).contains(&service))
 }
 
 fn is_archive(name: &str) -> bool {

@@ -3,6 +3,7 @@
 use std::io::{self, ErrorKind};
 
 use super::names::shown;
+use crate::student_crates::folders;
 
 /// A reason to refuse a submission. Its text also tells the student or the instructor what to do.
 #[derive(Debug, thiserror::Error)]
@@ -32,9 +33,9 @@ pub(crate) enum Refusal {
     TooLargeTogether { limit_bytes: u64 },
     #[error("it has more than {limit} source files")]
     TooManySources { limit: usize },
-    #[error("it has more than {limit} files and folders; hand in only `raft/src` and `kvraft/src`")]
+    #[error("it has more than {limit} files and folders; hand in only {}", folders())]
     TooManyEntries { limit: usize },
-    #[error("its folders are more than {limit} deep; hand in only `raft/src` and `kvraft/src`")]
+    #[error("its folders are more than {limit} deep; hand in only {}", folders())]
     TooDeep { limit: usize },
     #[error("`{}` is not UTF-8 text; save it as UTF-8", shown(.0))]
     NotText(String),
@@ -51,7 +52,7 @@ pub(crate) enum Refusal {
         shown(.second)
     )]
     TwoArchives { first: String, second: String },
-    #[error("there is no file `raft/src/*.rs` in it; hand in the folders `raft` and `kvraft`")]
+    #[error("there is no file `raft/src/*.rs` in it; hand in the folders {}", folders())]
     NoSources,
     #[error("`{}` is locked with a password; pack it again without one", shown(.0))]
     Locked(String),
@@ -64,9 +65,7 @@ pub(crate) enum Refusal {
     UnknownKind,
     #[error("it is an empty file; upload it again")]
     Empty,
-    #[error(
-        "it unpacks to more than {limit_bytes} bytes; hand in only `raft/src` and `kvraft/src`"
-    )]
+    #[error("it unpacks to more than {limit_bytes} bytes; hand in only {}", folders())]
     Bomb { limit_bytes: u64 },
     #[error("it describes a file with more than {limit_bytes} bytes")]
     LongHeader { limit_bytes: u64 },

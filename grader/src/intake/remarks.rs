@@ -1,6 +1,7 @@
 //! Tells the instructor how the sources were found.
 
 use super::names::shown;
+use crate::student_crates;
 
 const SHOWN_MAX: usize = 8;
 /// If a folder has more files than this, only its own name is shown.
@@ -17,7 +18,7 @@ pub(super) fn remarks(root: &str, instead: Option<&str>, ignored_files: &[String
     });
     let ignored_files = (!ignored_files.is_empty()).then(|| {
         let names = short(ignored_files, root);
-        format!("only raft/src and kvraft/src are taken; passed over: {names}")
+        format!("only {} are taken; passed over: {names}", student_crates::folders())
     });
     instead.into_iter().chain(ignored_files).collect()
 }

@@ -7,13 +7,14 @@ use std::path::Path;
 use super::allow_list::check_writable;
 use super::refusal::Refusal;
 use crate::source::seeds::digest;
+use crate::student_crates;
 
 /// Sources of one crate and another, together.
 const FILES_MAX: usize = 256;
 const FILE_BYTES_MAX: u64 = 1 << 20;
 const ALL_BYTES_MAX: u64 = 8 << 20;
 
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Sources {
     /// By their names in a workspace: `raft/src/raft.rs`.
     pub(crate) files: BTreeMap<String, String>,
@@ -26,6 +27,17 @@ impl Sources {
         self.files.keys().any(|path| path.split('/').next() == Some(name))
     }
 
+    pub(crate) fn missing_crates(&self) -> impl Iterator<Item = &'static str> {
+        student_crates::names().filter(|krate| !self.has_crate(krate))
+    }
+
+    /// The sources of the crates for which `is_kept` is true.
+    pub(crate) fn only(&self, is_kept: impl Fn(&str) -> bool) -> Self {
+        let mut kept = self.clone();
+        kept.files.retain(|path, _| path.split('/').next().is_some_and(&is_kept));
+        kept
+    }
+
     /// A hash of the names and texts of all files.
     pub(crate) fn digest(&self) -> String {
         digest(self.files.iter().map(|(name, text)| (name.as_str(), text.as_bytes())))
@@ -33,7 +45,7 @@ impl Sources {
 
     /// Writes the files below `folder`. They replace all earlier sources of their crates.
     pub(crate) fn write(&self, folder: &Path) -> std::io::Result<()> {
-        for krate in crate::STUDENT_CRATES.into_iter().filter(|krate| self.has_crate(krate)) {
+        for krate in student_crates::names().filter(|krate| self.has_crate(krate)) {
             match std::fs::remove_dir_all(folder.join(krate).join("src")) {
                 Err(error) if error.kind() != std::io::ErrorKind::NotFound => return Err(error),
                 _ => {}

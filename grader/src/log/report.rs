@@ -148,8 +148,12 @@ pub(crate) struct TestReport {
     #[serde(rename = "real")]
     pub(crate) real_clock: Passes,
     pub(crate) runs: Vec<RunReport>,
-    /// Its crate is missing in the submission, so it has no runs and no points.
+    /// Its crate is missing in the submission or does not compile, so it has no runs and no points.
+    #[serde(default)]
     pub(crate) is_missing: bool,
+    /// The errors of its crate, if that does not compile.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) build_errors: Option<String>,
     /// The picture of its first failure.
     #[serde(skip)]
     pub(crate) picture: Option<PictureLink>,

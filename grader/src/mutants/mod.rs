@@ -14,7 +14,6 @@ use std::time::Instant;
 
 use lab_mutants::{Catalogue, apply, without_assertions};
 
-use crate::STUDENT_CRATES;
 use crate::battery;
 use crate::battery::workspace::{Framework, NotBuilt};
 use crate::cli::MutantsArgs;
@@ -29,6 +28,7 @@ use crate::run::pool::in_parallel;
 use crate::run::runner::Runner;
 use crate::sandbox::Sandbox;
 use crate::source::plan::default_widths;
+use crate::student_crates;
 use crate::view::files;
 use candidate::Candidate;
 use matrix::{Matrix, Row};
@@ -87,7 +87,7 @@ fn measure(
     let changed = apply(candidate.changes, &options.place.workspace);
     let mut sources = framework.reference()?;
     sources.files.extend(changed.map_err(|source| candidate.does_not_fit(source))?);
-    for krate in STUDENT_CRATES {
+    for krate in student_crates::names() {
         if let Some(root) = sources.files.get_mut(&format!("{krate}/src/lib.rs")) {
             *root = without_assertions(root);
         }
@@ -97,7 +97,7 @@ fn measure(
         said: Indented(why),
     };
     let folder = framework.copy(&sources).map_err(|error| not_built(error.to_string()))?;
-    match framework.build(folder.path(), runner) {
+    match framework.build(&sources, folder.path(), runner) {
         Ok(battery) => {
             let took = began.elapsed();
             let results = hunt::hunt(candidate, options, tests, &battery.path, runner);

@@ -98,6 +98,9 @@ pub(crate) fn headline(report: &Report) -> String {
 /// The text about a test with failed runs: the first failure, and a list of the others. `None` if
 /// all its runs passed.
 pub(crate) fn of_test(test: &TestReport) -> Option<String> {
+    if let Some(errors) = &test.build_errors {
+        return Some(format!("The crate that this test needs does not compile: {errors}"));
+    }
     if test.is_missing {
         return Some("The submission does not have the crate that this test needs.".to_owned());
     }

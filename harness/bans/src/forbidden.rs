@@ -16,6 +16,8 @@ pub struct Forbidden {
     pub name: &'static str,
     /// Why it is forbidden, and what to do instead.
     pub reason: &'static str,
+    /// Expressions that use it. The grader compiles them, to see that it still finds the symbols.
+    pub uses: &'static [&'static str],
     /// Parts of its names in compiled code.
     symbols: &'static [&'static str],
     /// Parts of a source line that uses it, without blanks.
@@ -27,37 +29,53 @@ pub const FORBIDDEN: [Forbidden; 6] = [
     Forbidden {
         name: "the panic hook",
         reason: "all servers share it; keep the state in the server's own struct",
+        uses: &["std::panic::set_hook(Box::new(|_| {}))", "std::panic::take_hook()"],
         symbols: &["std::panicking::set_hook", "std::panicking::take_hook"],
         words: &["set_hook", "take_hook"],
     },
     Forbidden {
         name: "the arguments of the process",
         reason: "they are the battery's; for a switch of your own, read an environment variable",
+        uses: &["std::env::args()", "std::env::args_os()"],
         symbols: &["std::env::args", "std::env::Args"],
         words: &["env::args", "env::{args", "args_os"],
     },
     Forbidden {
         name: "stdin",
         reason: "all servers share it, and it is the battery's",
+        uses: &["std::io::stdin()"],
         symbols: &["std::io::stdio::stdin", "std::io::stdio::Stdin"],
         words: &["stdin("],
     },
     Forbidden {
         name: "a socket",
         reason: "servers talk by `labrpc` only, whose network can lose and delay",
+        uses: &[
+            "std::net::TcpListener::bind((std::net::Ipv4Addr::LOCALHOST, 0))",
+            "std::net::TcpStream::connect((std::net::Ipv4Addr::LOCALHOST, 0))",
+            "std::net::UdpSocket::bind((std::net::Ipv4Addr::LOCALHOST, 0))",
+            "std::os::unix::net::UnixStream::pair()",
+            "std::os::unix::net::UnixListener::bind(\"socket\")",
+            "std::os::unix::net::UnixDatagram::unbound()",
+        ],
         symbols: &["std::net::tcp", "std::net::udp", "std::sys::net", "std::os::unix::net"],
         words: &["std::net::", "unix::net::", "TcpListener::", "TcpStream::", "UdpSocket::"],
     },
     Forbidden {
         name: "the lock of a file",
         reason: "other servers can see it; use `labrt::sync::Mutex`",
+        uses: &[
+            "std::fs::File::open(\"file\").map(|file| file.lock())",
+            "std::fs::File::open(\"file\").map(|file| file.try_lock_shared())",
+        ],
         symbols: &["std::fs::File::lock", "std::fs::File::try_lock", "std::fs::File::unlock"],
         words: &[], // too many types have a `lock`, and a line does not show which one it is
     },
     Forbidden {
         name: "a change of the working folder",
         reason: "all servers share it; name files by their whole path",
-        symbols: &["std::env::set_current_dir", "os::chdir"],
+        uses: &["std::env::set_current_dir(\"..\")"],
+        symbols: &["std::env::set_current_dir", "::os::chdir", "::unix::chdir", "::paths::chdir"],
         words: &["set_current_dir"],
     },
 ];

@@ -1,0 +1,185 @@
+//! The toolchain that builds submissions, and the settings that it gets.
+//!
+//! The user's cargo settings still say where crates come from. The settings that decide what the
+//! compiler does, and where its output goes, are fixed here. So a submission is built in the same
+//! way on every machine, and its build finds the shared parts up to date.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use crate::error::GradeError;
+use crate::sandbox::{AllowedPaths, Job, Limits, how_it_ended};
+
+/// The folders in which a build finds the linker.
+const SYSTEM_PROGRAMS: [&str; 3] = ["/usr/local/bin", "/usr/bin", "/bin"];
+/// Variables with these beginnings reach every build.
+const KEPT_EVERYWHERE: [&str; 2] = ["CARGO_PROFILE_", "CARGO_UNSTABLE_"];
+/// Variables with these beginnings only say how cargo downloads crates.
+const KEPT_FOR_DOWNLOADS: [&str; 4] = ["CARGO_HOME", "CARGO_HTTP_", "CARGO_NET_", "CARGO_REGISTR"];
+
+#[derive(Debug)]
+pub(super) struct Toolchain {
+    sysroot: PathBuf,
+    cargo: PathBuf,
+    pub(super) rustc: PathBuf,
+    cargo_home: PathBuf,
+    /// The target of this machine, such as `x86_64-unknown-linux-gnu`.
+    host: String,
+    /// For example `rustc 1.95.0 (59807616e 2026-04-14)`.
+    pub(super) version: String,
+}
+
+impl Toolchain {
+    /// Finds the toolchain that cargo uses in the folder `root`.
+    pub(super) fn find(root: &Path) -> Result<Self, GradeError> {
+        let sysroot = PathBuf::from(ask_rustc(root, "--print=sysroot")?);
+        let of_sysroot = |name| Some(sysroot.join("bin").join(name)).filter(|it| it.exists());
+        let cargo = of_sysroot("cargo").or_else(|| std::env::var_os("CARGO").map(PathBuf::from));
+        let home = std::env::home_dir().unwrap_or_default();
+        let cargo_home = std::env::var_os("CARGO_HOME").map_or(home.join(".cargo"), PathBuf::from);
+        Ok(Toolchain {
+            cargo: cargo.unwrap_or_else(|| "cargo".into()),
+            rustc: of_sysroot("rustc").unwrap_or_else(|| "rustc".into()),
+            cargo_home: std::path::absolute(&cargo_home).unwrap_or(cargo_home),
+            host: ask_rustc(root, "--print=host-tuple")?,
+            version: ask_rustc(root, "--version")?,
+            sysroot,
+        })
+    }
+
+    /// The variables that overrule the user's files of settings, for a build into `target`.
+    fn settings(&self, target: &Path) -> Vec<(String, String)> {
+        let fixed = [
+            ("RUSTC", text(&self.rustc)),
+            ("CARGO_HOME", text(&self.cargo_home)),
+            ("CARGO_TARGET_DIR", text(target)),
+            ("CARGO_BUILD_BUILD_DIR", text(target)),
+            ("CARGO_BUILD_TARGET", self.host.clone()),
+            ("CARGO_BUILD_WARNINGS", "warn".to_owned()),
+            ("CARGO_INCREMENTAL", "0".to_owned()),
+            // An empty value switches the setting off. A wrapper such as sccache would compile
+            // outside the sandbox.
+            ("RUSTC_WRAPPER", String::new()),
+            ("RUSTC_WORKSPACE_WRAPPER", String::new()),
+            ("CARGO_ENCODED_RUSTFLAGS", String::new()),
+        ];
+        let mut settings = fixed.map(|(name, value)| (name.to_owned(), value)).to_vec();
+        // The user's own linker may be in a folder that the sandbox hides.
+        if SYSTEM_PROGRAMS.iter().any(|folder| Path::new(folder).join("cc").exists()) {
+            let host = self.host.to_uppercase().replace(['-', '.'], "_");
+            settings.push((format!("CARGO_TARGET_{host}_LINKER"), "cc".to_owned()));
+        }
+        settings.extend(variables().filter(|(name, _)| begins_with_any(name, &KEPT_EVERYWHERE)));
+        settings
+    }
+
+    /// Cargo for the framework's own workspace in `root`, outside the sandbox.
+    pub(super) fn command(&self, root: &Path, target: &Path) -> Command {
+        let mut cargo = Command::new(&self.cargo);
+        cargo.current_dir(root).stdin(Stdio::null());
+        // Settings of this shell only would make cargo build everything again in the copies.
+        for (name, _) in variables() {
+            let is_setting = begins_with_any(&name, &["CARGO", "RUSTC", "RUSTFLAGS"]);
+            if is_setting && !begins_with_any(&name, &KEPT_FOR_DOWNLOADS) {
+                cargo.env_remove(name);
+            }
+        }
+        cargo.envs(self.settings(target));
+        cargo
+    }
+
+    /// A job in which cargo builds in the workspace in `folder`, offline, into `target`.
+    pub(super) fn job(
+        &self,
+        folder: &Path,
+        target: &Path,
+        args: Vec<String>,
+        limits: Limits,
+    ) -> io::Result<Job> {
+        let temporary = target.join("tmp");
+        fs::create_dir_all(&temporary)?;
+        let path = format!("{}:{}", text(&self.sysroot.join("bin")), SYSTEM_PROGRAMS.join(":"));
+        let of_job = [
+            ("PATH", path),
+            ("HOME", text(&temporary)),
+            ("TMPDIR", text(&temporary)),
+            ("CARGO_NET_OFFLINE", "true".to_owned()),
+            ("CARGO_TERM_COLOR", "never".to_owned()),
+            // A build uses at most two cores, because several run at the same time.
+            ("CARGO_BUILD_JOBS", "2".to_owned()),
+        ];
+        let mut env = self.settings(target);
+        env.extend(of_job.map(|(name, value)| (name.to_owned(), value)));
+
+        let mut read = vec![self.cargo_home.join("registry"), self.cargo_home.join("git")];
+        let above = folder.ancestors().map(|folder| folder.join(".cargo"));
+        for place in above.chain([self.cargo_home.clone()]) {
+            add_settings_file(place.join("config.toml"), &mut read);
+            add_settings_file(place.join("config"), &mut read);
+        }
+        let mut execute = ["/usr", "/bin", "/opt", "/nix/store"].map(PathBuf::from).to_vec();
+        execute.push(self.sysroot.clone());
+        Ok(Job {
+            program: Some(self.cargo.clone()),
+            args,
+            env,
+            folder: folder.to_owned(),
+            reach: AllowedPaths { read, execute, write: vec![target.to_owned()] },
+            limits,
+            ..Job::default()
+        })
+    }
+}
+
+/// Adds a file of cargo's settings to `paths`, with the files that it includes and the folders of
+/// vendored crates that it names. Cargo stops if it cannot read one of them.
+fn add_settings_file(file: PathBuf, paths: &mut Vec<PathBuf>) {
+    let Ok(file) = file.canonicalize() else { return };
+    if paths.contains(&file) {
+        return;
+    }
+    paths.push(file.clone());
+    let text = fs::read_to_string(&file).unwrap_or_default();
+    let Ok(settings) = toml::from_str::<toml::Table>(&text) else { return };
+    let Some(folder) = file.parent() else { return };
+
+    for entry in settings.get("include").and_then(toml::Value::as_array).into_iter().flatten() {
+        if let Some(path) = entry.get("path").unwrap_or(entry).as_str() {
+            add_settings_file(folder.join(path), paths);
+        }
+    }
+    let sources = settings.get("source").and_then(toml::Value::as_table);
+    for source in sources.into_iter().flat_map(toml::Table::values) {
+        let place = source.get("directory").or(source.get("local-registry"));
+        if let Some(path) = place.and_then(toml::Value::as_str) {
+            paths.push(folder.join("..").join(path));
+        }
+    }
+}
+
+fn ask_rustc(root: &Path, question: &str) -> Result<String, GradeError> {
+    let mut rustc = Command::new("rustc");
+    rustc.arg(question).current_dir(root).stderr(Stdio::inherit());
+    let said = rustc.output().map_err(|source| GradeError::NoToolchain { source })?;
+    if !said.status.success() {
+        let why = format!("`rustc {question}` ended with {}", how_it_ended(said.status));
+        return Err(GradeError::NoToolchain { source: io::Error::other(why) });
+    }
+    Ok(String::from_utf8_lossy(&said.stdout).trim().to_owned())
+}
+
+/// The environment, without the variables that are not text.
+fn variables() -> impl Iterator<Item = (String, String)> {
+    let all = std::env::vars_os();
+    all.filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
+}
+
+fn begins_with_any(name: &str, beginnings: &[&str]) -> bool {
+    beginnings.iter().any(|beginning| name.starts_with(beginning))
+}
+
+fn text(path: &Path) -> String {
+    path.to_string_lossy().into_owned()
+}

@@ -1,0 +1,45 @@
+//! The crates that students write, and the parts of the lab that test each of them.
+//!
+//! To add a crate, add a line to [`ALL`], and bind the crate in `tests/tests/battery.rs`.
+
+struct StudentCrate {
+    name: &'static str,
+    /// A part of the file of points can name another crate with its key `crate`.
+    parts: &'static [&'static str],
+}
+
+/// Every other crate needs this one, and no other.
+pub(crate) const BASE: &str = "raft";
+
+const ALL: &[StudentCrate] = &[
+    StudentCrate { name: BASE, parts: &["2A", "2B", "2C", "2D", "2X", "2R"] },
+    StudentCrate { name: "kvraft", parts: &["3A", "3B", "3X", "3R"] },
+];
+
+/// The names of all crates. [`BASE`] is first.
+pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+    ALL.iter().map(|krate| krate.name)
+}
+
+/// The crates on top of [`BASE`]. A submission can do without any of them.
+pub(crate) fn services() -> impl Iterator<Item = &'static str> {
+    names().filter(|name| *name != BASE)
+}
+
+pub(crate) fn has(name: &str) -> bool {
+    names().any(|known| known == name)
+}
+
+/// The crate that the tests of `part` need in addition to [`BASE`], or that crate itself.
+pub(crate) fn of_part(part: &str) -> &'static str {
+    ALL.iter().find(|krate| krate.parts.contains(&part)).map_or(BASE, |krate| krate.name)
+}
+
+/// The folders that a submission has, for a message: `raft/src and kvraft/src`.
+pub(crate) fn folders() -> String {
+    let folders: Vec<String> = names().map(|name| format!("{name}/src")).collect();
+    match folders.split_last() {
+        Some((last, others)) if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        _ => folders.concat(),
+    }
+}
