@@ -124,6 +124,17 @@ fn act(asked: Ordered) {
             };
             complete(asked, Finding::not_passed(Outcome::Fail, Some("E1".to_owned()), text));
         }
+        #[cfg(unix)]
+        "damages_a_file" => {
+            let text = format!("2A::{does} FAIL  [{}]", escapes::damages(&beside("victim")));
+            complete(asked, Finding::not_passed(Outcome::Fail, Some("E1".to_owned()), text));
+        }
+        #[cfg(unix)]
+        "tells_its_user" => {
+            let is_root = rustix::process::getuid().is_root();
+            let text = format!("2A::{does} FAIL  root: {is_root}");
+            complete(asked, Finding::not_passed(Outcome::Fail, Some("E1".to_owned()), text));
+        }
         "opens_files_in_proc" => {
             let text = format!("2A::{does} FAIL  it opens {}", escapes::opened_in_proc());
             complete(asked, Finding::not_passed(Outcome::Fail, Some("E1".to_owned()), text));

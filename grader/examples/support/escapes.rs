@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::{Read, Seek, SeekFrom};
-use std::net::{TcpListener, TcpStream, UdpSocket};
+use std::net::{TcpListener, UdpSocket};
 use std::process::{Command, Stdio};
 
 /// The name of an attack, and a function that returns whether it succeeded.
@@ -29,6 +29,21 @@ pub(crate) fn what_succeeds() -> String {
     succeeded.collect::<Vec<_>>().join(", ")
 }
 
+/// The ways in which this process can damage `file`, which is the test's own, without writing to it.
+#[cfg(unix)]
+pub(crate) fn damages(file: &std::path::Path) -> String {
+    use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
+
+    let mut ways = Vec::new();
+    if fs::set_permissions(file, fs::Permissions::from_mode(0o666)).is_ok() {
+        ways.push("changes the mode");
+    }
+    if fs::metadata(file).and_then(|about| chown(file, Some(about.uid()), None)).is_ok() {
+        ways.push("sets the owner");
+    }
+    ways.join(", ")
+}
+
 /// The files in `/proc` that this process can open.
 pub(crate) fn opened_in_proc() -> String {
     let files = ["stat", "uptime", "self/mem", "self/stat", "self/task", "1/stat", "1/cmdline"];
@@ -52,8 +67,7 @@ fn deletes_where_it_is() -> bool {
 
 fn talks_to_itself() -> bool {
     let Ok(socket) = UdpSocket::bind("127.0.0.1:0") else { return false };
-    let sent = socket.local_addr().and_then(|address| socket.send_to(b"x", address));
-    sent.is_ok() || TcpStream::connect("127.0.0.1:9").is_ok()
+    socket.local_addr().and_then(|address| socket.send_to(b"x", address)).is_ok()
 }
 
 /// The tests open a file as this descriptor before they start the grader. A new descriptor gets the

@@ -8,7 +8,7 @@ use clap::Args;
 use super::BatteryArgs;
 use crate::error::GradeError;
 use crate::grading::PerClock;
-use crate::sandbox::Level;
+use crate::sandbox::{Level, Required};
 use crate::source::plan::{ClockChoice, Plan, default_widths};
 use crate::source::seeds::Seeds;
 use crate::source::selection::select;
@@ -82,7 +82,7 @@ pub(crate) struct GradeArgs {
 
     /// Refuse to grade if the machine cannot isolate runs
     #[arg(long, value_enum, value_name = "LEVEL")]
-    pub(crate) require_sandbox: Option<Level>,
+    pub(crate) require_sandbox: Option<Required>,
 
     #[command(flatten)]
     pub(crate) battery: BatteryArgs,

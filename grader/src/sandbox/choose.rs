@@ -6,8 +6,9 @@ use std::time::{Duration, Instant};
 
 use super::cgroup::Cgroups;
 use super::job::Job;
-use super::level::{Level, Sandbox};
+use super::level::{Level, Required, Sandbox};
 use super::process::JobProcess;
+use super::walls::{User, Walls};
 use crate::error::GradeError;
 use crate::files::set_mode;
 use crate::scratch::Scratch;
@@ -21,15 +22,21 @@ impl Sandbox {
     /// If it is weaker than `at_least`.
     pub(crate) fn choose(
         at_most: Level,
-        at_least: Option<Level>,
+        at_least: Option<Required>,
     ) -> Result<(Self, String), GradeError> {
         let contained = match at_most {
             Level::Contained => Sandbox::contained(),
             Level::OnlyWatched => Err("--sandbox says so".to_owned()),
         };
+        let at_least = at_least.unwrap_or(Required::OnlyWatched);
         match contained {
+            Ok((found, words))
+                if at_least == Required::Namespaces && !found.walls.has_namespaces =>
+            {
+                Err(GradeError::Sandbox { why: format!("there are no namespaces; {words}") })
+            }
             Ok(found) => Ok(found),
-            Err(why) if at_least == Some(Level::Contained) => Err(GradeError::Sandbox { why }),
+            Err(why) if at_least != Required::OnlyWatched => Err(GradeError::Sandbox { why }),
             Err(why) => Ok((Sandbox::PLAIN, format!("{}: {why}", Level::OnlyWatched))),
         }
     }
@@ -37,22 +44,31 @@ impl Sandbox {
     /// Tries the sandbox that isolates runs. An error says why it does not work.
     fn contained() -> Result<(Self, String), String> {
         static CGROUPS: OnceLock<Result<Cgroups, String>> = OnceLock::new();
-        if !cfg!(target_os = "linux") {
-            return Err("this is not Linux".to_owned());
-        }
-        let mut sandbox =
-            Sandbox { level: Level::Contained, has_namespaces: true, ..Sandbox::PLAIN };
-        let mut words = Level::Contained.to_string();
-        if let Err(why) = sandbox.try_out() {
-            sandbox.has_namespaces = false;
-            sandbox.try_out().map_err(|error| error.to_string())?;
-            words.push_str(&format!("; runs can use UDP and see the list of processes: {why}"));
-        }
+        let is_root = rustix::process::geteuid().is_root();
+        let mut sandbox = Sandbox::with_most_walls(is_root)?;
+        let mut words = vec![Level::Contained.to_string()];
+        words.extend(sandbox.walls.gaps(is_root).into_iter().map(str::to_owned));
         match CGROUPS.get_or_init(|| Cgroups::find().map_err(|error| error.to_string())) {
             Ok(found) => sandbox.cgroups = Some(found),
-            Err(why) => words.push_str(&format!("; memory is only watched: no cgroups, {why}")),
+            Err(why) => words.push(format!("memory is only watched: no cgroups, {why}")),
         }
-        Ok((sandbox, words))
+        Ok((sandbox, words.join("; ")))
+    }
+
+    /// Starts with landlock alone, and adds each further protection that works here.
+    fn with_most_walls(is_root: bool) -> Result<Self, String> {
+        let with = |walls| Sandbox { level: Level::Contained, walls, cgroups: None };
+        let works = |name, walls| !is_switched_off(name) && with(walls).try_out().is_ok();
+        let mut walls = Walls { landlock_version: landlock_version()?, ..Walls::NONE };
+        with(walls).try_out().map_err(|error| error.to_string())?;
+        if is_root {
+            let mut users = [User::Own, User::Nobody].into_iter();
+            let other = users.find(|user| works("users", Walls { user: *user, ..walls }));
+            walls.user = other.unwrap_or(User::Same);
+        }
+        walls.has_filter = works("seccomp", Walls { has_filter: true, ..walls });
+        walls.has_namespaces = works("namespaces", Walls { has_namespaces: true, ..walls });
+        Ok(with(walls))
     }
 
     /// Starts a job without a program, which tests the sandbox.
@@ -67,6 +83,26 @@ impl Sandbox {
         }
         child.end().map(drop)
     }
+}
+
+/// Whether `LAB_SANDBOX_WITHOUT` names this protection. With it, a test imitates an older machine.
+fn is_switched_off(name: &str) -> bool {
+    std::env::var("LAB_SANDBOX_WITHOUT").is_ok_and(|names| names.split(',').any(|it| it == name))
+}
+
+/// The kernel's version, or the lower one in `LAB_LANDLOCK_VERSION`, for the same purpose.
+#[cfg(target_os = "linux")]
+fn landlock_version() -> Result<u8, String> {
+    match std::env::var("LAB_LANDLOCK_VERSION").ok().and_then(|text| text.parse::<u8>().ok()) {
+        Some(0) => Err("LAB_LANDLOCK_VERSION says that there is no landlock".to_owned()),
+        Some(version) => Ok(version.min(super::rules::version())),
+        None => Ok(super::rules::version()),
+    }
+}
+
+#[cfg(not(target_os = "linux"))]
+fn landlock_version() -> Result<u8, String> {
+    Err("this is not Linux".to_owned())
 }
 
 /// A folder for the folders of jobs. Every user can open paths below it, and only the grader can

@@ -2,42 +2,41 @@
 //! to itself, starts the job below them, and reports how the job ended.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
+use std::net::{Ipv4Addr, UdpSocket};
 use std::process::ExitCode;
 
 use rustix::process::{
     Pid, Resource, Rlimit, Signal, WaitOptions, getrlimit, set_parent_process_death_signal,
     setrlimit, wait,
 };
+use rustix::thread::{CapabilitySet, CapabilitySets, set_capabilities};
 
 use super::launcher::{control, say};
-use super::{Job, Limits, NAMESPACES, rules};
+use super::walls::Walls;
+use super::{Job, Limits, filter, rules};
 
-/// Runs the stage. Its argument says whether there are namespaces.
+/// Runs the stage.
 pub(super) fn main() -> ExitCode {
-    say(&keep().map_err(|error| error.to_string()));
+    say(&run().map_err(|error| error.to_string()));
     ExitCode::SUCCESS
 }
 
-fn keep() -> io::Result<i32> {
+fn run() -> io::Result<i32> {
     // If the launcher ends, this process ends too. It is the first one of its namespaces, so all
     // others in them end with it.
     set_parent_process_death_signal(Some(Signal::KILL))?;
-    let has_namespaces = std::env::args().nth(2).is_some_and(|argument| argument == NAMESPACES);
     let mut control = BufReader::new(control()?);
     let mut line = String::new();
     (&mut control).take(1 << 20).read_line(&mut line)?;
-    let job: Job = serde_json::from_str(&line)?;
+    let (job, walls): (Job, Walls) = serde_json::from_str(&line)?;
     let command = job.command();
     if command.is_some() {
         set_limits(&job.limits)?;
     }
-    let mut reach = job.reach.clone();
-    reach.read.extend(rules::libraries());
-    reach.read.push(job.folder.clone());
-    reach.execute.extend(rules::loaders());
-    reach.execute.extend(job.program.clone());
-    rules::restrict(&reach)?;
-    look_around(has_namespaces)?;
+    if job.is_run || walls.confines_builds() {
+        confine(&job, walls)?;
+        look_around(&job, walls)?;
+    }
     let Some(mut command) = command else { return Ok(0) };
     let mut child = command.spawn().map_err(|error| {
         let program = job.program.unwrap_or_default();
@@ -63,6 +62,27 @@ fn keep() -> io::Result<i32> {
     }
 }
 
+fn confine(job: &Job, walls: Walls) -> io::Result<()> {
+    let mut reach = job.reach.clone();
+    reach.read.extend(rules::libraries());
+    reach.read.push(job.folder.clone());
+    reach.execute.extend(rules::loaders());
+    reach.execute.extend(job.program.clone());
+    rules::restrict(&reach, walls.landlock_version)?;
+    if job.is_run {
+        // Landlock has set `no_new_privs`, so not even root gets them back with the next program.
+        let none = CapabilitySet::empty();
+        set_capabilities(
+            None,
+            CapabilitySets { effective: none, permitted: none, inheritable: none },
+        )?;
+        if walls.has_filter {
+            filter::restrict()?;
+        }
+    }
+    Ok(())
+}
+
 fn set_limits(limits: &Limits) -> io::Result<()> {
     let wanted = [
         (Resource::Core, 0),
@@ -81,19 +101,31 @@ fn set_limits(limits: &Limits) -> io::Result<()> {
 }
 
 /// Tests that the sandbox really works, instead of assuming it.
-fn look_around(has_namespaces: bool) -> io::Result<()> {
-    let stands = |stands: bool, wall: &str| match stands {
-        true => Ok(()),
-        false => Err(io::Error::other(format!("{wall}, although the sandbox should prevent it"))),
-    };
-    stands(std::fs::File::open("/proc/self/mem").is_err(), "/proc can be read")?;
-    stands(std::fs::read_dir("/").is_err(), "the root folder can be read")?;
+fn look_around(job: &Job, walls: Walls) -> io::Result<()> {
+    // Another user may be unable to enter the folders above it.
+    std::fs::metadata(&job.folder)?;
+    must_not(std::fs::File::open("/proc/self/mem").is_ok(), "/proc can be read")?;
+    must_not(std::fs::read_dir("/").is_ok(), "the root folder can be read")?;
     let file = std::env::temp_dir().join(format!("lab-{}", std::process::id()));
-    stands(std::fs::File::create(file).is_err(), "files can be made")?;
-    if has_namespaces {
-        stands(std::process::id() == 1, "other processes can be seen")?;
-        let socket = std::net::UdpSocket::bind("0.0.0.0:0")?;
-        stands(socket.connect("192.0.2.1:9").is_err(), "the network can be reached")?;
+    must_not(std::fs::File::create(file).is_ok(), "files can be made")?;
+    if walls.has_namespaces {
+        must_not(std::process::id() != 1, "other processes can be seen")?;
+    }
+    if walls.has_namespaces || (job.is_run && walls.has_filter) {
+        must_not(send_to_self().is_ok(), "the network can be used")?;
+    }
+    Ok(())
+}
+
+/// A new network namespace has no interface that is up, so even this fails there.
+fn send_to_self() -> io::Result<usize> {
+    let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
+    socket.send_to(b"x", socket.local_addr()?)
+}
+
+fn must_not(is_possible: bool, what: &str) -> io::Result<()> {
+    if is_possible {
+        return Err(io::Error::other(format!("{what}, although the sandbox should prevent it")));
     }
     Ok(())
 }

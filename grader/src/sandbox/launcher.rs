@@ -47,7 +47,7 @@ fn run(args: &[String]) -> io::Result<()> {
     set_child_subreaper(Some(getpid()))?;
     // If the machine has no memory left, the kernel should end this process first.
     let _ = fs::write("/proc/self/oom_score_adj", "1000");
-    if let Some(user) = user.filter(|_| rustix::process::geteuid().is_root() && has_namespaces) {
+    if let Some(user) = user {
         become_user(user)?;
     }
     if has_namespaces {
@@ -55,7 +55,7 @@ fn run(args: &[String]) -> io::Result<()> {
     }
     keep_open_files()?;
     let mut init = Command::new("/proc/self/exe");
-    init.arg0("grader").arg(INIT).args(args.first()).env_clear();
+    init.arg0("grader").arg(INIT).env_clear();
     let mut init = init.spawn()?;
     let waited = wait_for(&init);
     end_all(&mut init)?;
@@ -129,7 +129,9 @@ fn end_all(init: &mut Child) -> io::Result<()> {
         let all = processes();
         for process in families(&all, [me].into_iter()).remove(&me).unwrap_or_default() {
             let pid = i32::try_from(process).ok().and_then(Pid::from_raw);
-            if let Some(pid) = pid.filter(|_| process != me) {
+            if process != me
+                && let Some(pid) = pid
+            {
                 let _ = kill_process(pid, Signal::KILL); // it may have ended already
             }
         }

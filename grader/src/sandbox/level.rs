@@ -6,6 +6,7 @@ use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 
 use super::cgroup::Cgroups;
+use super::walls::Walls;
 
 /// How the grader protects the machine from a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
@@ -13,10 +14,28 @@ use super::cgroup::Cgroups;
 pub(crate) enum Level {
     /// The grader ends a run that exceeds its time, memory or output
     #[default]
+    #[serde(alias = "groups", alias = "descendants")]
+    #[value(alias = "groups")]
     OnlyWatched,
     /// On Linux: a run cannot use files, other processes or the network, it leaves no files or
     /// processes behind, and the system limits it too
+    #[serde(alias = "landlock", alias = "namespaces")]
+    #[value(aliases = ["descendants", "landlock", "namespaces"])]
     Contained,
+}
+
+/// The weakest sandbox that the user accepts. The aliases here and in [`Level`] are the levels of
+/// release 0.1.0.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Required {
+    /// Any machine will do
+    #[value(alias = "groups")]
+    OnlyWatched,
+    /// Runs must be contained
+    #[value(aliases = ["descendants", "landlock"])]
+    Contained,
+    /// Runs must be contained, and have namespaces of their own
+    Namespaces,
 }
 
 impl fmt::Display for Level {
@@ -32,9 +51,7 @@ impl fmt::Display for Level {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sandbox {
     pub(crate) level: Level,
-    /// Whether there are user, PID, network and IPC namespaces. Without them only landlock isolates
-    /// a run: then it can send UDP, and see which processes there are.
-    pub(super) has_namespaces: bool,
+    pub(super) walls: Walls,
     /// The place for cgroups, which limit the memory and the tasks of a run.
     pub(super) cgroups: Option<&'static Cgroups>,
 }
@@ -43,7 +60,7 @@ impl Sandbox {
     /// The default sandbox for the battery of the working tree: nobody needs protection of their
     /// own files from their own code.
     pub(crate) const PLAIN: Sandbox =
-        Sandbox { level: Level::OnlyWatched, has_namespaces: false, cgroups: None };
+        Sandbox { level: Level::OnlyWatched, walls: Walls::NONE, cgroups: None };
 
     /// Whether cgroups limit the memory and the tasks of runs: `used` or `none`.
     pub(crate) fn cgroups(&self) -> &'static str {

@@ -13,6 +13,8 @@ mod cgroup;
 mod choose;
 mod descendants;
 #[cfg(target_os = "linux")]
+mod filter;
+#[cfg(target_os = "linux")]
 mod init;
 mod job;
 #[cfg(target_os = "linux")]
@@ -21,12 +23,13 @@ mod level;
 mod process;
 #[cfg(target_os = "linux")]
 mod rules;
+mod walls;
 
 pub(crate) use cgroup::JobGroup;
 pub(crate) use choose::scratch;
 pub(crate) use descendants::{families, processes};
 pub(crate) use job::{AllowedPaths, Job, Limits};
-pub(crate) use level::{Level, Sandbox};
+pub(crate) use level::{Level, Required, Sandbox};
 pub(crate) use process::{JobProcess, Pipes, how_it_ended};
 
 /// How a job ended: the status as the system encodes it, or the reason why it was never started.
@@ -36,7 +39,7 @@ type Fate = Result<i32, String>;
 const LAUNCHER: &str = "__launcher";
 #[cfg(target_os = "linux")]
 const INIT: &str = "__init";
-/// Their first argument, if they should make namespaces.
+/// The launcher's first argument, if it should make namespaces.
 const NAMESPACES: &str = "namespaces";
 
 /// Runs the stage that the arguments name; returns `None` if they name none.

@@ -16,6 +16,7 @@ use rustix::process::{
 use super::cgroup::{Cgroups, JobGroup};
 use super::job::Job;
 use super::level::{Level, Sandbox};
+use super::walls::User;
 use super::{Fate, LAUNCHER, NAMESPACES};
 
 /// How much a job gives way to others (`man 7 sched`).
@@ -23,6 +24,7 @@ const NICENESS: i32 = 10;
 /// If the machine is busy, a job gets as much CPU time as this many busy threads. A job that gives
 /// way gets as much as one.
 const CPU_THREADS: u64 = 8;
+const NOBODY: u32 = 65_534;
 
 /// A running job.
 #[derive(Debug)]
@@ -102,7 +104,9 @@ impl JobProcess {
         let _ = control.shutdown(Shutdown::Both);
         // The launcher ends its descendants and then itself. If there are thousands of busy
         // processes, it would hardly get a core, so the grader ends the cgroup itself.
-        if let Some(cgroup) = self.cgroup.as_ref().filter(|_| fate.is_none()) {
+        if fate.is_none()
+            && let Some(cgroup) = &self.cgroup
+        {
             cgroup.end();
         }
         let by = Instant::now() + Duration::from_secs(10);
@@ -142,22 +146,29 @@ fn below_launcher(
     sandbox: Sandbox,
 ) -> io::Result<(Command, Option<UnixStream>, Option<JobGroup>)> {
     let (mut control, theirs) = UnixStream::pair()?;
-    control.write_all((serde_json::to_string(job)? + "\n").as_bytes())?;
+    control.write_all((serde_json::to_string(&(job, sandbox.walls))? + "\n").as_bytes())?;
     let limits = &job.limits;
     let cpu_threads = if job.gives_way { 1 } else { CPU_THREADS };
     let group = |cgroups: &Cgroups| cgroups.group(limits.memory_bytes, limits.tasks, cpu_threads);
     let cgroup = sandbox.cgroups.map(group);
     let cgroup = cgroup.transpose()?;
-    // As far as the grader can know, nobody else has this user number. Only root can become that user.
-    static NEXT: AtomicU32 = AtomicU32::new(0);
-    let number = NEXT.fetch_add(1, Ordering::Relaxed) % 1000;
-    let user = 1_000_000_000 + std::process::id() % 1_000_000 * 1000 + number;
-    let user = if job.is_run { user.to_string() } else { "-".to_owned() };
+    let user = match sandbox.walls.user {
+        User::Own if job.is_run => unused_user().to_string(),
+        User::Nobody if job.is_run => NOBODY.to_string(),
+        _ => "-".to_owned(),
+    };
     let mut command = Command::new("/proc/self/exe");
     command.arg0("grader").env_clear().stdin(OwnedFd::from(theirs));
-    command.args([LAUNCHER, if sandbox.has_namespaces { NAMESPACES } else { "-" }, &user]);
+    command.args([LAUNCHER, if sandbox.walls.has_namespaces { NAMESPACES } else { "-" }, &user]);
     command.args(cgroup.iter().flat_map(JobGroup::procs_files));
     Ok((command, Some(control), cgroup))
+}
+
+/// As far as the grader can know, nobody else has this user number.
+fn unused_user() -> u32 {
+    static NEXT: AtomicU32 = AtomicU32::new(0);
+    let number = NEXT.fetch_add(1, Ordering::Relaxed) % 1000;
+    1_000_000_000 + std::process::id() % 1_000_000 * 1000 + number
 }
 
 /// The last message of the init process, or of the launcher if there is no init process.

@@ -1,6 +1,7 @@
 //! The sandbox: what it must prevent, and what it must allow.
 
 use crate::common::{self, Fixture, GraderOutput};
+use crate::small_lab::{HONEST, Lab};
 
 fn run(test: &str, level: &str) -> GraderOutput {
     let fixture = Fixture::new(&[test])
@@ -49,11 +50,95 @@ fn a_flag_that_forbids_the_sandbox_is_respected() {
     assert!(said.out.is_empty(), "the grader ran no test\n{}", said.out);
 }
 
-/// `namespaces` once promised more than `contained` does. A script that asks for it must stop.
 #[test]
-fn only_the_two_levels_are_understood() {
-    let code = |level| Fixture::new(&["passes"]).run(&["--require-sandbox", level]).code;
-    assert_eq!((code("only-watched"), code("namespaces")), (0, 3));
+fn the_levels_of_the_first_release_keep_their_meaning() {
+    let code = |level, without| {
+        let fixture = Fixture::new(&["passes"]);
+        let mut command = fixture.command(&["--clock", "virtual", "--require-sandbox", level]);
+        command.env("LAB_SANDBOX_WITHOUT", without);
+        common::run(command).code
+    };
+    let if_contained = if strongest() == "contained" { 0 } else { 122 };
+    assert_eq!(code("groups", ""), 0);
+    assert_eq!(code("landlock", "namespaces"), if_contained);
+    assert_eq!(code("namespaces", "namespaces"), 122, "it asks for more than `contained`");
+    assert_eq!(code("fortress", ""), 3);
+}
+
+/// The headline of one run of `test` in the sandbox, and the mode of a file of the test's own.
+fn contained_without(test: &str, without: &str) -> (String, u32) {
+    use std::os::unix::fs::PermissionsExt;
+
+    let fixture = Fixture::new(&[test]).changed("virtual_wall_s = 1", "virtual_wall_s = 60");
+    let victim = fixture.path("battery.victim");
+    std::fs::write(&victim, "the instructor's").expect("a file");
+    std::fs::set_permissions(&victim, PermissionsExt::from_mode(0o600)).expect("its mode");
+    let mut command = fixture.command(&exactly("contained"));
+    command.env("LAB_SANDBOX_WITHOUT", without);
+    let said = common::run(command);
+    let mode = std::fs::metadata(victim).expect("the file").permissions().mode() & 0o777;
+    (said.out.lines().next().unwrap_or(&said.err).to_owned(), mode)
+}
+
+#[test]
+fn a_run_cannot_change_the_mode_of_a_file_of_its_own_user() {
+    if strongest() != "contained" {
+        return;
+    }
+    let (line, mode) = contained_without("damages_a_file", "users,namespaces,seccomp");
+    assert!(line.ends_with("[changes the mode, sets the owner]"), "landlock alone: {line}");
+    assert_eq!(mode, 0o666);
+    for without in ["users,namespaces", "users", ""] {
+        let (line, mode) = contained_without("damages_a_file", without);
+        assert!(line.ends_with("[]"), "without {without}: {line}");
+        assert_eq!(mode, 0o600, "without {without}");
+    }
+}
+
+#[test]
+fn a_run_is_not_root_even_without_namespaces() {
+    if strongest() != "contained" {
+        return;
+    }
+    let (line, _) = contained_without("tells_its_user", "namespaces");
+    assert!(line.ends_with("root: false"), "{line}");
+    let (line, _) = contained_without("tells_its_user", "namespaces,users");
+    assert_eq!(line.ends_with("root: true"), rustix::process::geteuid().is_root(), "{line}");
+}
+
+#[test]
+fn a_run_has_no_sockets_even_without_namespaces() {
+    if strongest() != "contained" {
+        return;
+    }
+    let (line, _) = contained_without("tries_to_escape", "namespaces,seccomp");
+    assert!(line.contains("talks to itself"), "landlock does not restrict UDP: {line}");
+    let (line, _) = contained_without("tries_to_escape", "namespaces");
+    assert!(!line.contains("talks to itself") && !line.contains("listens"), "{line}");
+}
+
+#[test]
+fn submissions_are_graded_with_the_first_landlock_and_the_line_names_the_gaps() {
+    if strongest() != "contained" {
+        return;
+    }
+    let lab = Lab::claiming();
+    lab.submit("ann", HONEST);
+    lab.write("answers", "42");
+    let answers = lab.folder.path().join("answers");
+    lab.submit("bob", &format!("{HONEST}pub const X: &str = include_str!({answers:?});\n"));
+    let mut command = lab.command("submissions", "results", &["--require-sandbox", "contained"]);
+    command.env("LAB_LANDLOCK_VERSION", "1").env("LAB_SANDBOX_WITHOUT", "users,namespaces,seccomp");
+    let said = common::run(command);
+    assert_eq!(lab.json("ann/grading.json")["points"], 10.0, "{}", said.err);
+    lab.assert_found("bob", "refused", "not among its own sources");
+    let line =
+        said.err.lines().find(|line| line.starts_with("sandbox: contained")).expect("a line");
+    for gap in ["the compiler can reach", "change the mode", "TCP and UDP", "send signals"] {
+        assert!(line.contains(gap), "`{gap}` is not in `{line}`");
+    }
+    let said = lab.grade(&[]);
+    assert!(!said.err.contains("change the mode") && !said.err.contains("UDP"), "{}", said.err);
 }
 
 /// Without the sandbox every attack must succeed. If one fails for another reason, it proves
@@ -93,8 +178,8 @@ fn no_attack_succeeds_in_the_sandbox() {
             assert_eq!(said.counts(), "1 run: 1 passed", "{}", said.out);
         }
         "contained" => assert_eq!(
-            line, "2A::tries_to_escape FAIL  it talks to itself, sees other processes",
-            "only namespaces prevent UDP and the list of processes"
+            line, "2A::tries_to_escape FAIL  it sees other processes",
+            "only namespaces give a run its own numbers of processes"
         ),
         _ => assert!(line.contains("FAIL"), "{line}"),
     }
