@@ -39,6 +39,15 @@ fn act(asked: Ordered) {
     let (_, does) = test.split_once("::").expect("a part before the name");
     match does {
         "passes" | "passes_too" => complete(asked, pass()),
+        "draws" => {
+            let event = r#"{"at":1,"lane":0,"words":"wakes up"}"#;
+            let format = lab_picture::FORMAT;
+            let picture = format!(
+                r#"{{"format":{format},"failure":"","servers":3,"others":"","events":[{event}]}}"#
+            );
+            let picture = asked.order().picture.then_some(picture);
+            complete(asked, Finding { picture, ..pass() });
+        }
         "remembers_earlier_runs" => {
             static EARLIER: AtomicU32 = AtomicU32::new(0);
             let is_first = EARLIER.fetch_add(1, Ordering::Relaxed) == 0;

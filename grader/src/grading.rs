@@ -267,7 +267,7 @@ impl Grading {
         })
     }
 
-    /// Checks that the file and the battery name the same tests.
+    /// Checks that the battery has every test that the file names.
     pub(crate) fn check_against(&self, listed: &[String]) -> Result<(), GradeError> {
         for (part_name, part) in &self.file.part {
             for (test, entry) in &part.get_ref().tests {
@@ -281,27 +281,33 @@ impl Grading {
                 }
             }
         }
-        let missing = listed.iter().find(|name| self.test(name).is_none());
-        missing.map_or(Ok(()), |name| Err(self.missing(name)))
+        Ok(())
     }
 
-    fn missing(&self, name: &str) -> GradeError {
-        let part_name = part_of(name);
-        let what = format!("test `{name}` of the battery has no line in the file of points");
-        match self.file.part.get(part_name) {
-            Some(part) => {
-                let fact = format!("part {part_name} begins here and does not name it");
-                self.wrong(what, part.span().start, &fact)
+    /// A sentence about the tests of the battery that the file does not name, if there are any.
+    pub(crate) fn unnamed(&self, listed: &[String]) -> Option<String> {
+        let tests: Vec<&String> = listed.iter().filter(|name| self.test(name).is_none()).collect();
+        let mut names = Vec::new();
+        for test in &tests {
+            let part = part_of(test);
+            let name = if self.file.part.contains_key(part) {
+                (*test).clone()
+            } else {
+                format!("part {part}")
+            };
+            if !names.contains(&name) {
+                names.push(name);
             }
-            None => GradeError::Config {
-                what,
-                facts: Indented(format!(
-                    "{}  there is no `[part.{part_name}]`",
-                    self.path.display()
-                )),
-                mend: format!("add part {part_name} (hint: `points = 0` runs it without scoring)"),
-            },
         }
+        if names.is_empty() {
+            return None;
+        }
+        Some(format!(
+            "`{}` does not name {} of the battery's tests, so they do not run and do not count: {}",
+            self.path.display(),
+            tests.len(),
+            names.join(", ")
+        ))
     }
 
     /// The student's crate that the tests of `part` are about.

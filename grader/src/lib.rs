@@ -46,6 +46,7 @@ mod session;
 mod source;
 mod stress;
 mod student_crates;
+mod version;
 mod view;
 
 use std::process::ExitCode;

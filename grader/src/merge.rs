@@ -32,6 +32,11 @@ fn merge_stress_runs(args: &MergeArgs) -> Result<u8, GradeError> {
         })?;
         let (one, known) = first.get_or_insert_with(|| (path, head.clone()));
         known.check(one, &head, path)?;
+        for earlier in head.earlier {
+            if !known.earlier.contains(&earlier) {
+                known.earlier.push(earlier);
+            }
+        }
     }
     let Some((_, head)) = first else { return Ok(exit_code::NOTHING_SELECTED) };
     // In the order of the battery, as far as the file of points names the tests; otherwise by name.

@@ -1,5 +1,7 @@
 //! Repeats one run, and compares it with the first time.
 
+use std::path::Path;
+
 use colored::control::SHOULD_COLORIZE;
 use lab_picture::{Picture, View};
 use lab_record::Clock;
@@ -7,7 +9,7 @@ use lab_record::Clock;
 use crate::battery;
 use crate::cli::ReplayArgs;
 use crate::error::GradeError;
-use crate::log::{self, Head};
+use crate::log::{self, Entry, Head};
 use crate::run::report::RunReport;
 use crate::run::runner::{Purpose, Runner};
 use crate::run::verdict::Verdict;
@@ -23,6 +25,52 @@ const ROOM_FOR_FAILURE: usize = 14;
 /// The smallest number of lines for a story, however low the terminal is.
 const LINES_MIN: usize = 20;
 
+/// The number of columns in the file of `--trace`.
+const TRACE_WIDTH: usize = 240;
+
+/// What is known about the first time.
+struct Expected {
+    hash: Option<String>,
+    /// A log has no hash for a process that died, or for a stress run that passed.
+    verdict: Option<Verdict>,
+}
+
+impl Expected {
+    fn in_log(results: &Path, run: &Run) -> Result<Self, GradeError> {
+        let (mut found, mut has_passed) = (None, false);
+        let head = log::read(results, |entry| match entry {
+            Entry::Run(logged) if logged.run.run() == *run => found = Some(logged.run),
+            Entry::Passed(test, seeds) => {
+                has_passed |= test == run.test && seeds.contains(run.seed)
+            }
+            Entry::Run(_) => {}
+        })?;
+        match found {
+            Some(found) => Ok(Expected { hash: found.event_hash, verdict: Some(found.verdict) }),
+            None if has_passed && head.clock == Some(run.clock) => {
+                Ok(Expected { hash: None, verdict: Some(Verdict::Pass) })
+            }
+            None => {
+                let Run { test, clock, seed } = run;
+                let why =
+                    format!("it has no run of {test} with seed {seed} under the {clock} clock");
+                Err(GradeError::NotRead { path: results.to_owned(), why })
+            }
+        }
+    }
+
+    /// The expectation that `result` does not meet, as text.
+    fn contradicted_by(&self, result: &RunReport) -> Option<String> {
+        match (&self.hash, self.verdict) {
+            (Some(hash), _) if result.event_hash != self.hash => Some(format!("event hash {hash}")),
+            (_, Some(verdict)) if verdict != result.verdict => {
+                Some(format!("the verdict {verdict}"))
+            }
+            _ => None,
+        }
+    }
+}
+
 /// Repeats the run that the flags name, prints its result, and compares its event hash with the
 /// expected one.
 pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
@@ -35,27 +83,38 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
         return Err(GradeError::usage(why, "the same command with the full name of one of them"));
     };
     let run = Run { test: test.clone(), clock: args.clock, seed: args.seed };
-    let expected = args.expect.map(hash_text);
+    args.edition.note();
+    let expected = match &args.results {
+        Some(results) => Expected::in_log(results, &run)?,
+        None => Expected { hash: args.expect.map(hash_text), verdict: None },
+    };
     let battery = battery::open(&args.battery, &grading, false)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
-    let head = Head::of_battery(&battery, args.clock)?;
+    let head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
     let Some(finished) = runner.make_alone(&battery, &run, Purpose::Verdict) else {
         return Ok(exit_code::INTERRUPTED);
     };
-    let (description, code) = describe(&finished.report, expected.as_deref(), &head.version());
+    let (description, code) = describe(&finished.report, &expected, &head.version());
     let folder = log::latest(&args.battery.place.workspace, "replay");
     log::write(&folder, head, std::slice::from_ref(&finished.report));
+    let is_told = finished.report.verdict != Verdict::Pass || args.all || args.picture.is_some();
     let mut text = String::new();
-    if finished.report.verdict != Verdict::Pass || args.all || args.picture.is_some() {
-        text = match runner.picture(&battery, &finished.report) {
+    if is_told || args.trace.is_some() {
+        match runner.picture(&battery, &finished.report) {
             Ok(mut picture) => {
                 if args.battery.battery.is_none() {
                     picture.add_sources_of(&args.battery.place.workspace);
                 }
-                as_story(&picture, args)?
+                if is_told {
+                    text = as_story(&picture, args)?;
+                }
+                if let Some(file) = &args.trace {
+                    text.push_str(&write_trace(&picture, file)?);
+                }
             }
-            Err(why) => format!("story   none: {why}\n"),
-        };
+            Err(why) if args.trace.is_some() => text = format!("trace   none: {why}\n"),
+            Err(why) => text = format!("story   none: {why}\n"),
+        }
     }
     text.push_str(&description);
     print::out(text);
@@ -85,16 +144,33 @@ fn as_story(picture: &Picture, args: &ReplayArgs) -> Result<String, GradeError> 
     Ok(text)
 }
 
+/// Writes the whole story to `file`, and returns the line that says so.
+fn write_trace(picture: &Picture, file: &Path) -> Result<String, GradeError> {
+    let view = View {
+        width: TRACE_WIDTH,
+        lines_max: None,
+        every_message: true,
+        server: None,
+        term: None,
+        index: None,
+        is_colored: false,
+    };
+    let text = lab_picture::story(picture, &view);
+    files::write_text(&text, file)?;
+    Ok(format!("trace   {}, {} bytes\n", file.display(), text.len()))
+}
+
 /// The text about the run, and the exit code.
-fn describe(result: &RunReport, expected: Option<&str>, version: &str) -> (String, u8) {
+fn describe(result: &RunReport, expected: &Expected, version: &str) -> (String, u8) {
     let hash = result.event_hash.as_deref();
     let of_run = format!("event hash {}, {version}", hash.unwrap_or("none"));
-    let same = match (expected, result.clock) {
-        (Some(expected), _) if hash != Some(expected) => {
-            return (not_reproduced(result, expected, &of_run), exit_code::NOT_REPRODUCED);
-        }
+    if let Some(fact) = expected.contradicted_by(result) {
+        return (not_reproduced(result, &fact, &of_run), exit_code::NOT_REPRODUCED);
+    }
+    let same = match (&expected.hash, result.clock) {
         (Some(_), _) => "as expected: every event of the run is the same",
-        (None, Clock::Virtual) => "not known: say what it was with --expect",
+        (None, _) if expected.verdict.is_some() => "as expected: the run ends as it did before",
+        (None, Clock::Virtual) => "not known: say what it was with --expect or --results",
         (None, Clock::Real) => "not known: runs under the real clock differ",
     };
     let headline = match result.verdict {
@@ -118,7 +194,7 @@ fn not_reproduced(result: &RunReport, expected: &str, of_run: &str) -> String {
     };
     format!(
         "{} did not reproduce: {why}\n  {} clock, seed {}\n  \
-         expected event hash {expected}\n  this run {of_run}\n\
+         expected {expected}\n  this run {of_run}\n\
          run     the same command with the build that made the report\n\
          means   this says nothing about the earlier run\n",
         result.test, result.clock, result.seed,

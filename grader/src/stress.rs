@@ -29,13 +29,15 @@ const SEEDS: u64 = 1000;
 
 /// Runs the tests that the flags name, and prints a table of all results.
 pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
+    args.edition.note();
     let grading = args.battery.grading()?;
     let tests = select(&args.selection, &grading)?;
     let (shard, source) = shard::find(args.shard, args.shards, |name| std::env::var(name).ok())?;
     let battery = battery::open(&args.battery, &grading, true)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
-    let head = Head::of_battery(&battery, args.clock)?.of_share(Some(shard));
-    let mut results = Results::open(args, &head)?;
+    let head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
+    let mut head = head.of_share(Some(shard));
+    let mut results = Results::open(args, &mut head)?;
 
     let width = args.jobs.map_or(default_widths().of(args.clock), usize::from);
     let by = source.map_or(String::new(), |source| format!(" ({source})"));
@@ -98,6 +100,27 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     }
 }
 
+/// Continues the log in `folder`, whose head is `known`.
+///
+/// Its runs must be of the same battery. No update can build the battery of another release, so the
+/// runs of one stay, and `head` says where they come from.
+fn resume(folder: &Path, known: Head, head: &mut Head) -> Result<Log, GradeError> {
+    head.earlier.clone_from(&known.earlier);
+    if known.framework_version == head.framework_version || known.clock != head.clock {
+        known.check(folder, head, Path::new("this command"))?;
+        return Log::go_on(folder);
+    }
+    let version = Head { earlier: Vec::new(), ..known }.version();
+    remark!(
+        "note    the runs in `{}` are of {version}; they stay and count, but may not replay",
+        folder.display()
+    );
+    head.earlier.push(version);
+    let mut log = Log::go_on(folder)?;
+    log.head(head.clone())?;
+    Ok(log)
+}
+
 pub(crate) fn worst_code(tally: &Tally) -> u8 {
     let there_are = Verdict::ALL.into_iter().filter(|verdict| 0 < tally.count(*verdict));
     exit_code::worst(there_are.map(exit_code::of_verdict)).unwrap_or(exit_code::NOTHING_SELECTED)
@@ -114,7 +137,7 @@ struct Results {
 impl Results {
     /// Opens the folder that the user names; with `--resume`, also reads the results that are in
     /// it.
-    fn open(args: &StressArgs, head: &Head) -> Result<Self, GradeError> {
+    fn open(args: &StressArgs, head: &mut Head) -> Result<Self, GradeError> {
         let workspace = &args.battery.place.workspace;
         let mut free = (1_u64..).map(|number| workspace.join(format!("results/stress-{number}")));
         let folder = args.out.clone().or_else(|| free.find(|folder| !folder.exists()));
@@ -124,8 +147,7 @@ impl Results {
             let known = log::read(&folder, |entry| {
                 tally.add(&entry);
             })?;
-            known.check(&folder, head, Path::new("this command"))?;
-            Log::go_on(&folder)?
+            resume(&folder, known, head)?
         } else {
             Log::begin(&folder, head.clone())?
         };

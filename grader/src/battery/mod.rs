@@ -16,6 +16,7 @@ use std::process::{Command, Stdio};
 use crate::cli::BatteryArgs;
 use crate::error::GradeError;
 use crate::grading::Grading;
+use crate::print::remark;
 use crate::sandbox::how_it_ended;
 
 /// The battery in the flags, or the one of the working tree, which is built first.
@@ -28,9 +29,20 @@ pub(crate) fn open(
         None => compile::build(&args.place.workspace, is_optimised, None)?,
         Some(path) => path.clone(),
     };
-    grading.check_against(&tests(&path)?)?;
+    check_points(&path, grading)?;
     // The path must be absolute, because processes start in another folder.
     std::path::absolute(&path).map_err(GradeError::NoProcess)
+}
+
+/// Compares the tests of `battery` with the file of points. The battery may have further tests,
+/// because an instructor's file must survive an update.
+pub(crate) fn check_points(battery: &Path, grading: &Grading) -> Result<(), GradeError> {
+    let listed = tests(battery)?;
+    grading.check_against(&listed)?;
+    if let Some(sentence) = grading.unnamed(&listed) {
+        remark!("note    {sentence}");
+    }
+    Ok(())
 }
 
 pub(crate) fn tests(battery: &Path) -> Result<Vec<String>, GradeError> {

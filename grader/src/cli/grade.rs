@@ -93,6 +93,7 @@ impl GradeArgs {
     pub(crate) fn plan(&self, words: &[String], seeds: Seeds) -> Result<Plan, GradeError> {
         let grading = self.battery.grading()?;
         let tests = select(words, &grading)?;
+        let framework_hash = self.battery.framework_hash();
         let mut widths = default_widths();
         if self.clock == ClockChoice::Both {
             // The tests that need much CPU time run only under the virtual clock.
@@ -102,7 +103,15 @@ impl GradeArgs {
             of_virtual: self.jobs.map_or(widths.of_virtual, usize::from),
             of_real: self.real_jobs.map_or(widths.of_real, usize::from),
         };
-        Ok(Plan { grading, tests, clocks: self.clock, runs: self.runs, seeds, widths })
+        Ok(Plan {
+            grading,
+            tests,
+            clocks: self.clock,
+            runs: self.runs,
+            seeds,
+            widths,
+            framework_hash,
+        })
     }
 
     /// The strongest sandbox to use.

@@ -13,6 +13,8 @@ use clap::{Args, Parser, Subcommand};
 
 use crate::error::GradeError;
 use crate::grading::Grading;
+use crate::print::remark;
+use crate::version;
 
 pub(crate) use grade::GradeArgs;
 pub(crate) use mutants::{MutantsArgs, Until};
@@ -107,6 +109,29 @@ impl BatteryArgs {
         match &self.grading {
             Some(file) => Grading::read(file, file),
             None => Grading::of_project(&self.place.workspace),
+        }
+    }
+
+    /// Empty for a battery that the user names, because it may come from another framework.
+    pub(crate) fn framework_hash(&self) -> String {
+        match self.battery {
+            Some(_) => String::new(),
+            None => version::framework_hash(&self.place.workspace),
+        }
+    }
+}
+
+/// A flag of release 0.1.0. Scripts may still have it.
+#[derive(Debug, Args)]
+pub(crate) struct EditionArgs {
+    #[arg(long, value_name = "NAME", hide = true)]
+    edition: Option<String>,
+}
+
+impl EditionArgs {
+    pub(crate) fn note(&self) {
+        if let Some(name) = &self.edition {
+            remark!("note    --edition {name} has no effect: the tests have only one edition now");
         }
     }
 }

@@ -68,6 +68,8 @@ pub(crate) struct MutantsArgs {
 pub(crate) enum Until {
     /// When a test has failed
     Caught,
+    /// When a classic test has failed, and also one of the X parts
+    Columns,
     /// When all tests have run
     Over,
 }

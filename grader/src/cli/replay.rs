@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use lab_record::Clock;
 
-use super::BatteryArgs;
+use super::{BatteryArgs, EditionArgs};
 
 /// Repeats one run, tells its story, and says whether the result is the same.
 ///
@@ -32,6 +32,14 @@ pub(crate) struct ReplayArgs {
     #[arg(long, value_name = "HASH", value_parser = event_hash)]
     pub(crate) expect: Option<u64>,
 
+    /// Take the expected result from the log in DIR: of a stress run, a merge, or one submission
+    #[arg(long, value_name = "DIR", conflicts_with = "expect")]
+    pub(crate) results: Option<PathBuf>,
+
+    /// Write the story with every message to FILE, as plain text; only under the virtual clock
+    #[arg(long, value_name = "FILE")]
+    pub(crate) trace: Option<PathBuf>,
+
     /// Tell the whole story, even if it does not fit on the screen
     #[arg(long)]
     pub(crate) all: bool,
@@ -55,6 +63,9 @@ pub(crate) struct ReplayArgs {
     /// Also write the story to FILE: as a page if its name ends with .html, otherwise as JSON
     #[arg(long, value_name = "FILE")]
     pub(crate) picture: Option<PathBuf>,
+
+    #[command(flatten)]
+    pub(crate) edition: EditionArgs,
 
     #[command(flatten)]
     pub(crate) battery: BatteryArgs,

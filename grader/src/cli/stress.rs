@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::Args;
 use lab_record::Clock;
 
-use super::BatteryArgs;
+use super::{BatteryArgs, EditionArgs};
 use crate::source::shard::Shard;
 
 /// Repeats tests over seeds, in parallel, and prints how often they fail.
@@ -69,6 +69,9 @@ pub(crate) struct StressArgs {
     /// How many failing runs of one kind keep their text
     #[arg(long, value_name = "N", default_value_t = 5)]
     pub(crate) keep: u64,
+
+    #[command(flatten)]
+    pub(crate) edition: EditionArgs,
 
     #[command(flatten)]
     pub(crate) battery: BatteryArgs,

@@ -80,7 +80,7 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     let (sandbox, words) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
     remark!("sandbox: {words}");
     let framework = Framework::prepare(&args.battery.place.workspace, plan.grading.file.build)?;
-    plan.grading.check_against(&battery::tests(&framework.battery)?)?;
+    battery::check_points(&framework.battery, &plan.grading)?;
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
 
     // Other values of the file only decide what a run is worth.

@@ -74,6 +74,7 @@ impl Submission {
     pub(crate) fn new(name: &str, battery: Option<PathBuf>, plan: &Plan, sandbox: Sandbox) -> Self {
         let open = plan.runs_of(name);
         let mut report = Report::new(&plan.grading, &open, name, sandbox, &plan.seeds);
+        report.framework_hash.clone_from(&plan.framework_hash);
         report.began = battery.as_ref().map(|_| Instant::now());
         let planned = open.clone();
         Submission { report, battery, open, planned, ..Submission::default() }

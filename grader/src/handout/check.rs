@@ -18,7 +18,7 @@ use crate::run::verdict::Verdict;
 use crate::sandbox::Sandbox;
 use crate::source::plan::{ClockChoice, Plan, default_widths};
 use crate::source::seeds::Seeds;
-use crate::{exit_code, interrupt};
+use crate::{exit_code, interrupt, version};
 
 /// The message of a missing part, and so of every test.
 const UNWRITTEN: &str = "not implemented yet";
@@ -80,6 +80,7 @@ fn run_all(
         runs: Some(NonZeroU32::MIN),
         seeds: Seeds::Counted(1),
         widths: default_widths(),
+        framework_hash: version::framework_hash(folder),
     };
     let runner = Runner::open(plan.grading.file.limits, Sandbox::PLAIN)?;
     let mut submissions = [Submission::new(name, Some(battery), &plan, Sandbox::PLAIN)];

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
-use std::hash::{DefaultHasher, Hasher};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -11,6 +10,7 @@ use std::time::{Duration, Instant};
 use lab_record::Clock;
 use serde::{Deserialize, Serialize};
 
+use super::format_1::{self, NotPassed};
 use super::report::Report;
 use super::seed_set::{SeedSet, Span};
 use crate::error::{GradeError, Indented};
@@ -19,6 +19,7 @@ use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
 use crate::source::plan::Run;
 use crate::source::shard::Shard;
+use crate::version;
 
 /// The version of the file. Raise it whenever the meaning of a line changes.
 const FORMAT: u32 = 2;
@@ -36,6 +37,8 @@ enum Line {
     Passed {
         seeds: BTreeMap<String, Vec<Span>>,
     },
+    /// Only in format 1.
+    NotPassed(Box<NotPassed>),
 }
 
 /// The facts that are the same for all runs in a file.
@@ -43,6 +46,8 @@ enum Line {
 pub(crate) struct Head {
     pub(crate) format: u32,
     pub(crate) framework_version: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(crate) framework_hash: String,
     /// Identifies the code that ran: a hash of the battery. For a submission, the hash covers
     /// everything that its results depend on, except its own sources.
     pub(crate) build: String,
@@ -59,7 +64,17 @@ pub(crate) struct Head {
     /// For a submission: its report before its first run, and the runs that the grading needs. The
     /// log may have further runs.
     pub(crate) report: Option<Report>,
+    #[serde(default)]
     pub(crate) planned: Vec<Run>,
+    /// The versions of earlier releases that did some of the runs of a stress run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) earlier: Vec<String>,
+    /// Release 0.1.0 had several editions of the tests.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) edition: Option<String>,
+    /// Whether `report` already has its runs and its points, as with format 1.
+    #[serde(skip)]
+    pub(crate) is_scored: bool,
 }
 
 /// A run, with its test; and the folder with its other files, as a path from the folder of the log.
@@ -74,23 +89,40 @@ pub(crate) struct LoggedRun {
 
 impl Head {
     /// The head for stress runs of the battery at this path.
-    pub(crate) fn of_battery(battery: &Path, clock: Clock) -> Result<Self, GradeError> {
+    pub(crate) fn of_battery(
+        battery: &Path,
+        clock: Clock,
+        framework_hash: String,
+    ) -> Result<Self, GradeError> {
         let bytes = std::fs::read(battery).map_err(|source| GradeError::NotRead {
             path: battery.to_owned(),
             why: source.to_string(),
         })?;
-        let mut hasher = DefaultHasher::new(); // it distinguishes builds, and need not stop attacks
-        hasher.write(&bytes);
-        Ok(Head { clock: Some(clock), ..Head::new(format!("{:016x}", hasher.finish())) })
+        // It distinguishes builds, and need not stop attacks.
+        let build = format!("{:08x}{:08x}", crc32fast::hash(&bytes), bytes.len());
+        Ok(Head { clock: Some(clock), framework_hash, ..Head::new(build) })
     }
 
     /// The head for results of this build.
     pub(crate) fn new(build: String) -> Self {
         Head {
             format: FORMAT,
-            framework_version: env!("CARGO_PKG_VERSION").to_owned(),
+            framework_version: version::VERSION.to_owned(),
             build,
             platform: format!("{}-{}", std::env::consts::ARCH, std::env::consts::OS),
+            ..Head::default()
+        }
+    }
+
+    /// The head for a report of format 1, which does not say on which build it depends.
+    fn of_scored(report: Report) -> Self {
+        Head {
+            format: FORMAT,
+            framework_version: report.framework_version.clone(),
+            build: format!("unknown, {} seeds, {}", report.seeds, report.sandbox),
+            platform: "unknown".to_owned(),
+            report: Some(report),
+            is_scored: true,
             ..Head::default()
         }
     }
@@ -102,8 +134,12 @@ impl Head {
 
     /// The version of the code that ran, as text.
     pub(crate) fn version(&self) -> String {
-        let Head { framework_version, build, platform, .. } = self;
-        format!("framework {framework_version}, build {build}, {platform}")
+        let framework = version::text(&self.framework_version, &self.framework_hash);
+        let mut text = format!("framework {framework}, build {}, {}", self.build, self.platform);
+        for earlier in &self.earlier {
+            text.push_str(&format!("; with runs of {earlier}"));
+        }
+        text
     }
 
     /// Returns an error if the results in `one`, which has this head, and in `other` cannot be
@@ -121,16 +157,18 @@ impl Head {
                 "the same command after you have deleted the outdated one, or graded it again",
             ),
         };
+        let sources = |head: &Head| match &head.sources {
+            Some(sources) if is_same_submission => sources.clone(),
+            _ => String::new(),
+        };
         let facts = |head: &Head| {
             [
                 ("framework version", head.framework_version.clone()),
                 (build, head.build.clone()),
                 ("platform", head.platform.clone()),
                 ("clock", head.clock.map_or("both".to_owned(), |clock| clock.to_string())),
-                (
-                    "sources of the submission",
-                    head.sources.clone().filter(|_| is_same_submission).unwrap_or_default(),
-                ),
+                ("edition", head.edition.clone().unwrap_or_default()),
+                ("sources of the submission", sources(head)),
                 ("file of points", head.points.clone().unwrap_or_default()),
             ]
         };
@@ -274,18 +312,35 @@ pub(crate) fn read(path: &Path, mut hear: impl FnMut(Entry)) -> Result<Head, Gra
     let wrong = |why: String| GradeError::NotRead { path: file.clone(), why };
     let bytes = std::fs::read(&file).map_err(|error| wrong(error.to_string()))?;
     let text = String::from_utf8_lossy(&bytes); // the last line may be cut within a character
+    if text.lines().next().is_some_and(format_1::begins_submission) {
+        let report = format_1::report(&file).map_err(wrong)?;
+        for run in report.runs() {
+            let logged = LoggedRun { test: run.test.clone(), kept: None, run: run.clone() };
+            hear(Entry::Run(Box::new(logged)));
+        }
+        return Ok(Head::of_scored(report));
+    }
     let mut known: Option<Box<Head>> = None;
     for (number, line) in text.lines().enumerate() {
         let at = |why: String| wrong(format!("line {}: {why}", number + 1));
         match serde_json::from_str(line) {
-            Ok(Line::Head(head)) if head.format == FORMAT => known = Some(head),
+            Ok(Line::Head(head)) if (1..=FORMAT).contains(&head.format) => {
+                known = Some(Box::new(Head { format: FORMAT, ..*head }));
+            }
             Ok(Line::Head(head)) => {
-                return Err(wrong(format!("its format is {}, and not {FORMAT}", head.format)));
+                let (format, release) = (head.format, head.framework_version);
+                return Err(wrong(format!(
+                    "release {release} wrote it in format {format}, and this one reads 1 to {FORMAT}"
+                )));
             }
             _ if known.is_none() => break,
             Ok(Line::Run(mut run)) => {
                 run.run.test.clone_from(&run.test);
                 hear(Entry::Run(run));
+            }
+            Ok(Line::NotPassed(run)) => {
+                let clock = known.as_ref().and_then(|head| head.clock).unwrap_or_default();
+                hear(Entry::of(run.report(clock), run.kept));
             }
             Ok(Line::Passed { seeds }) => {
                 for (test, spans) in seeds {

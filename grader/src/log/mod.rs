@@ -11,6 +11,7 @@
 //! these.
 
 mod file;
+mod format_1;
 mod report;
 mod reports;
 mod score;

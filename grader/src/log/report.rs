@@ -17,6 +17,7 @@ use crate::run::verdict::{Verdict, clean};
 use crate::sandbox::{Level, Sandbox};
 use crate::source::plan::Run;
 use crate::source::seeds::Seeds;
+use crate::version;
 
 const FORMAT: u32 = 1;
 
@@ -29,6 +30,9 @@ const HOPELESS: usize = 5;
 pub(crate) struct Report {
     format: u32,
     pub(crate) framework_version: String,
+    /// Empty if it is not known.
+    #[serde(default)]
+    pub(crate) framework_hash: String,
     pub(crate) submission: String,
     pub(crate) status: Status,
     pub(crate) message: String,
@@ -38,6 +42,9 @@ pub(crate) struct Report {
     pub(crate) cgroups: String,
     /// `counted`, or `secret`.
     pub(crate) seeds: String,
+    /// Whether Gradescope may show secret seeds to the student.
+    #[serde(skip)]
+    pub(crate) shows_seeds: bool,
     pub(crate) exit_code: u8,
     pub(crate) interrupted: bool,
     pub(crate) runs_planned: usize,
@@ -205,7 +212,7 @@ impl Report {
         });
         Report {
             format: FORMAT,
-            framework_version: env!("CARGO_PKG_VERSION").to_owned(),
+            framework_version: version::VERSION.to_owned(),
             submission: submission.to_owned(),
             sandbox: sandbox.level,
             cgroups: sandbox.cgroups().to_owned(),
@@ -217,6 +224,11 @@ impl Report {
             parts: parts.collect(),
             ..Report::default()
         }
+    }
+
+    /// The version and the hash of the framework, as text.
+    pub(crate) fn framework(&self) -> String {
+        version::text(&self.framework_version, &self.framework_hash)
     }
 
     /// The part with this name, if it was selected.

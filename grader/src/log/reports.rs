@@ -56,6 +56,9 @@ pub(crate) fn report(folder: &Path) -> Result<Report, GradeError> {
         path: folder.join(FILE),
         why: "it belongs to a stress run, and not to a submission".to_owned(),
     })?;
+    if head.is_scored {
+        return Ok(report);
+    }
     let planned: BTreeSet<&Run> = head.planned.iter().collect();
     runs.into_iter().filter(|run| planned.contains(&run.run())).for_each(|run| report.add(run));
     let tests: BTreeSet<&str> = head.planned.iter().map(|run| run.test.as_str()).collect();

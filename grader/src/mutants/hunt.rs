@@ -4,6 +4,7 @@ use std::path::Path;
 
 use super::candidate::Candidate;
 use crate::cli::{MutantsArgs, Until};
+use crate::grading::part_of;
 use crate::run::report::RunReport;
 use crate::run::runner::{Purpose, Runner};
 use crate::source::plan::Run;
@@ -27,13 +28,21 @@ pub(crate) fn hunt(
     let mut results = Vec::new();
     for number in 0..u64::from(options.seeds.get()) {
         let seed = options.first_seed.wrapping_add(number);
+        // Whether a classic test has caught it with this seed, and whether an aimed one has.
+        let (mut by_classic, mut by_aimed) = (false, false);
         for (test, catches) in &mut tests {
+            let by_column =
+                if part_of(test).ends_with('X') { &mut by_aimed } else { &mut by_classic };
+            if *by_column && options.until == Until::Columns {
+                continue;
+            }
             let run = Run { test: (*test).clone(), clock: options.clock, seed };
             let Some(finished) = runner.make(battery, &run, Purpose::Verdict) else {
                 return results;
             };
             let is_caught = candidate.is_caught_by(&finished.report);
             *catches += u32::from(is_caught);
+            *by_column |= is_caught;
             results.push(finished.report);
             if is_caught && options.until == Until::Caught {
                 break;

@@ -93,6 +93,12 @@ impl RunReport {
         }
     }
 
+    /// The report about a run of which only the verdict is known.
+    pub(crate) fn of_verdict(run: &Run, verdict: Verdict) -> Self {
+        let judgement = Judgement { verdict, text: String::new(), record: None };
+        RunReport::new(run, judgement, &EndedRun::default())
+    }
+
     pub(crate) fn run(&self) -> Run {
         Run { test: self.test.clone(), clock: self.clock, seed: self.seed }
     }

@@ -59,6 +59,8 @@ pub(crate) struct Plan {
     pub(crate) seeds: Seeds,
     /// How many runs happen at once.
     pub(crate) widths: PerClock<usize>,
+    /// For the reports.
+    pub(crate) framework_hash: String,
 }
 
 /// How many runs happen at once if no flag says otherwise: one for each core; under the real clock,

@@ -8,6 +8,7 @@ use super::{late_penalty_text, number, part_names};
 use crate::log::{Report, Score, worst_code};
 use crate::print;
 use crate::run::verdict::Verdict;
+use crate::version;
 
 const FORMAT: u32 = 1;
 
@@ -33,7 +34,8 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
     let first = reports.first();
     json!({
         "format": FORMAT,
-        "framework_version": env!("CARGO_PKG_VERSION"),
+        "framework_version": first.map_or(version::VERSION, |report| &report.framework_version),
+        "framework_hash": first.map(|report| &report.framework_hash),
         "exit_code": worst_code(reports),
         "interrupted": reports.iter().any(|report| report.interrupted),
         "sandbox": first.map(|report| report.sandbox),

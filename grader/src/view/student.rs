@@ -56,7 +56,8 @@ pub(crate) fn markdown(report: &Report) -> String {
         text,
         "\nFramework {}, runs were {}. A run with the same seed and the same build has the same events, \
          and the same event hash.",
-        report.framework_version, report.sandbox
+        report.framework(),
+        report.sandbox
     );
     text
 }

@@ -30,6 +30,9 @@ pub(crate) fn text(report: &Report) -> String {
         let _ = writeln!(text, "{}", table(part));
     }
     notes(report, &mut text);
+    if !report.framework_hash.is_empty() {
+        let _ = writeln!(text, "version framework {}", report.framework());
+    }
     let _ = writeln!(text, "{}", total(report).bold());
     text
 }

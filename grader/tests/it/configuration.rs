@@ -116,30 +116,28 @@ means   nothing was graded and no result was changed; exit code 3",
 }
 
 #[test]
-fn a_test_without_a_line_is_named() {
-    let fixture = two_tests().changed("points = 20", "points = 10");
-    assert_refused(
-        &fixture.changed("fails = 10\n", ""),
-        "
-error[config]: test `2A::fails` of the battery has no line in the file of points
-  points.toml:15  part 2A begins here and does not name it
-run     mend line 15, then the same command again
-means   nothing was graded and no result was changed; exit code 3",
-    );
+fn tests_and_parts_without_a_line_do_not_count_and_get_one_note() {
+    let fixture = Fixture::new(&["passes"]);
+    let said = fixture.run(&["--clock", "virtual"]);
+    assert!(!said.err.contains("note"), "the file names every test\n{}", said.err);
+    let tests = "2A::passes\n2A::fails\n3A::fails\n3A::aborts\n";
+    std::fs::write(fixture.path("battery.tests"), tests).expect("the list");
+    let said = fixture.run(&["--clock", "virtual"]);
+    assert_eq!((said.code, said.counts().as_str()), (0, "2 runs: 2 passed"), "{}", said.err);
+    let notes: Vec<&str> = said.err.lines().filter(|line| line.starts_with("note")).collect();
+    let note = "note    `points.toml` does not name 3 of the battery's tests, so they do not run and \
+                do not count: 2A::fails, part 3A";
+    assert_eq!(notes, [note]);
 }
 
 #[test]
-fn a_part_without_an_entry_is_named() {
-    let fixture = Fixture::new(&["passes"]);
-    std::fs::write(fixture.path("battery.tests"), "2A::passes\n3A::speed\n").expect("the list");
-    assert_refused(
-        &fixture,
-        "
-error[config]: test `3A::speed` of the battery has no line in the file of points
-  points.toml  there is no `[part.3A]`
-run     add part 3A (hint: `points = 0` runs it without scoring), then the same command again
-means   nothing was graded and no result was changed; exit code 3",
-    );
+fn a_crate_that_students_do_not_write_is_named() {
+    let with_crate =
+        |name| two_tests().changed("points = 20", &format!("points = 20\ncrate = {name:?}"));
+    assert_eq!(with_crate("kvraft").run(&["--clock", "virtual"]).code, 1);
+    let said = with_crate("kvrat").run(&["--clock", "virtual"]);
+    assert_eq!(said.code, 3, "{}", said.err);
+    assert!(said.err.contains("part 2A needs the crate `kvrat`"), "{}", said.err);
 }
 
 #[test]

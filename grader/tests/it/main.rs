@@ -12,6 +12,7 @@ mod latest;
 mod modules;
 mod mutants;
 mod pictures;
+mod releases;
 mod replay;
 mod results;
 mod roster;

@@ -55,3 +55,37 @@ fn a_word_is_either_a_command_or_a_selection() {
     let said = fixture.run(&["--runs", "3", "replay"]);
     assert_eq!(said.code, 3, "a command refuses the flags of a grading\n{}", said.err);
 }
+
+#[test]
+fn the_expected_result_can_come_from_a_log() {
+    let fixture = Fixture::new(&["fails_on_odd_seeds"]);
+    run(fixture.subcommand("stress", &["--runs", "2", "--out", "night"]));
+    let again = |seed| replay(&fixture, &["2A", "--seed", seed, "--results", "night"]);
+    for (seed, code) in [("1", 1), ("2", 0)] {
+        let said = again(seed);
+        assert!(said.code == code && said.out.contains("as expected"), "{}{}", said.out, said.err);
+    }
+    assert!(again("3").err.contains("it has no run of 2A::fails_on_odd_seeds with seed 3"));
+
+    let path = fixture.path("night/runs.jsonl");
+    let log = std::fs::read_to_string(&path).expect("the log");
+    std::fs::write(path, log.replace("0bad", "1bad")).expect("the log");
+    assert_eq!(again("1").code, 6, "the log has another hash");
+}
+
+#[test]
+fn a_trace_has_the_events_even_of_a_run_that_passed() {
+    let fixture = Fixture::new(&["draws"]);
+    let said = replay(&fixture, &["draws", "--seed", "1", "--trace", "trace.txt"]);
+    assert!(
+        said.code == 0 && said.out.starts_with("trace   trace.txt, "),
+        "{}{}",
+        said.out,
+        said.err
+    );
+    let trace = std::fs::read_to_string(fixture.path("trace.txt")).expect("a trace");
+    assert!(trace.contains("wakes up"), "{trace}");
+    let said =
+        replay(&fixture, &["draws", "--seed", "1", "--clock", "real", "--trace", "real.txt"]);
+    assert!(said.out.starts_with("trace   none: "), "{}", said.out);
+}
