@@ -17,9 +17,10 @@ use crate::{exit_code, print};
 
 /// Reads all results, refuses them if they do not belong together, and prints one table.
 pub(crate) fn merge(args: &MergeArgs) -> Result<u8, GradeError> {
-    match args.results.iter().any(|results| results.join(FILE).exists()) {
-        true => merge_stress_runs(args),
-        false => merge_class(args),
+    if args.results.iter().any(|results| results.join(FILE).exists()) {
+        merge_stress_runs(args)
+    } else {
+        merge_class(args)
     }
 }
 

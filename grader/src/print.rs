@@ -46,9 +46,10 @@ pub(crate) fn table(rows: &[Vec<String>], left_count: usize) -> String {
         let mut line = " ".to_owned();
         for (column, cell) in row.iter().enumerate() {
             let width = width(column);
-            line.push_str(&match column < left_count {
-                true => format!(" {cell:width$} "),
-                false => format!(" {cell:>width$} "),
+            line.push_str(&if column < left_count {
+                format!(" {cell:width$} ")
+            } else {
+                format!(" {cell:>width$} ")
             });
         }
         text.push_str(line.trim_end());

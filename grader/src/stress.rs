@@ -82,7 +82,9 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
         |finished| {
             progress.tell("", &finished.report);
             failures += u64::from(finished.report.verdict.is_failure());
-            trouble = trouble.take().or(results.take(finished, again).err());
+            if let Err(error) = results.take(finished, again) {
+                trouble.get_or_insert(error);
+            }
             trouble.is_none() && failures_max.is_none_or(|max| failures < max)
         },
     );
@@ -94,9 +96,10 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     trouble.map_or(Ok(()), Err)?;
     written?;
     ended?;
-    match interrupt::interrupted() {
-        true => Ok(exit_code::INTERRUPTED),
-        false => Ok(worst_code(&results.tally)),
+    if interrupt::interrupted() {
+        Ok(exit_code::INTERRUPTED)
+    } else {
+        Ok(worst_code(&results.tally))
     }
 }
 

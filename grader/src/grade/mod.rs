@@ -157,14 +157,16 @@ fn entries(
         }
     }
     // A job that names a single submission has already chosen its work.
-    let variable = |name: &str| std::env::var(name).ok().filter(|_| 1 < entries.len());
+    let variable = |name: &str| if 1 < entries.len() { std::env::var(name).ok() } else { None };
     let (shard, source) = shard::find(args.shard, args.shards, variable)?;
     if let Some(source) = source {
         remark!("share   {shard} ({source}); `--shard 1/1` grades all submissions");
     }
     let is_named = folder.canonicalize().is_ok_and(|it| entries.iter().any(|one| one.path == it));
-    let mut numbers = 0..;
-    entries.retain(|_| is_named || numbers.next().is_some_and(|number| shard.takes(number)));
+    if !is_named {
+        let taken = (0..).zip(entries).filter(|(number, _)| shard.takes(*number));
+        entries = taken.map(|(_, entry)| entry).collect();
+    }
     let shard = (shard != Shard::ALL).then_some(shard);
     if entries.is_empty() {
         let share = shard.map_or(String::new(), |shard| format!(" for share {shard}"));

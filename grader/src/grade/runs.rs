@@ -44,7 +44,9 @@ pub(crate) fn make_runs(
     submissions.iter_mut().for_each(|submission| submission.report.finish(interrupted()));
     ended?;
     draw_pictures(submissions, &batteries, plan.widths.of(Clock::Virtual), runner)?;
-    submissions.iter().filter(|_| !interrupted()).for_each(Submission::pictures_drawn);
+    if !interrupted() {
+        submissions.iter().for_each(Submission::pictures_drawn);
+    }
     submissions.iter_mut().for_each(Submission::write);
     Ok(())
 }
@@ -93,7 +95,9 @@ fn run_under(
             };
             let is_planned = task.purpose == Purpose::Verdict && attempts == 1;
             for run in needless.iter().chain(is_planned.then_some(&task.run)) {
-                virtual_count = virtual_count.saturating_sub((run.clock == Clock::Virtual).into());
+                if run.clock == Clock::Virtual {
+                    virtual_count = virtual_count.saturating_sub(1);
+                }
                 real_time = real_time.saturating_sub(plan.real_time(run));
             }
             progress.expect(virtual_count, real_time);

@@ -109,10 +109,8 @@ impl Submission {
         let sources = match intake::take(&entry.path) {
             Ok(sources) => Some(Arc::new(sources)),
             Err(refusal) => {
-                report.status = match refusal.is_fault_of_machine() {
-                    true => Status::NotGraded,
-                    false => Status::Refused,
-                };
+                report.status =
+                    if refusal.is_fault_of_machine() { Status::NotGraded } else { Status::Refused };
                 report.message = clean(&refusal.to_string());
                 open.clear();
                 None
@@ -300,9 +298,10 @@ impl Submission {
                 None => return,
             },
         };
-        let path = match self.is_controlled {
-            true => format!("{PICTURES}/{file}"),
-            false => path.display().to_string(),
+        let path = if self.is_controlled {
+            format!("{PICTURES}/{file}")
+        } else {
+            path.display().to_string()
         };
         let story = lab_picture::story(&picture, &STORY);
         self.report.add_picture(test, PictureLink::Page { path, story });
@@ -319,7 +318,9 @@ impl Submission {
     }
 
     fn note(&mut self, done: Result<(), GradeError>) {
-        self.trouble = self.trouble.take().or(done.err());
+        if self.trouble.is_none() {
+            self.trouble = done.err();
+        }
     }
 }
 

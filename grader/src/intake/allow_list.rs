@@ -80,9 +80,10 @@ pub(super) fn is_hidden(parts: &[&str]) -> bool {
 pub(super) fn check_writable(path: &str) -> Result<(), Refusal> {
     let is_long =
         NAME_BYTES_MAX < path.len() || path.split('/').any(|part| PART_BYTES_MAX < part.len());
-    match is_long || path.contains(char::is_control) {
-        true => Err(Refusal::Unwritable(path.to_owned())),
-        false => Ok(()),
+    if is_long || path.contains(char::is_control) {
+        Err(Refusal::Unwritable(path.to_owned()))
+    } else {
+        Ok(())
     }
 }
 

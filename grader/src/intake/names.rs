@@ -8,9 +8,12 @@ const SHOWN_MAX: usize = 80;
 pub(crate) fn shown(name: &str) -> String {
     let symbols: Vec<char> = name.chars().collect();
     let escaped = |symbols: &[char]| -> String {
-        let shown = |symbol: &char| match symbol.is_control() || is_invisible(*symbol) {
-            true => symbol.escape_unicode().to_string(),
-            false => symbol.to_string(),
+        let shown = |symbol: &char| {
+            if symbol.is_control() || is_invisible(*symbol) {
+                symbol.escape_unicode().to_string()
+            } else {
+                symbol.to_string()
+            }
         };
         symbols.iter().map(shown).collect()
     };

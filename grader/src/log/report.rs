@@ -397,7 +397,8 @@ impl TestReport {
     }
 
     fn finish(&mut self, weights: PerClock<u32>, curve: Curve, status: Status) {
-        (self.virtual_clock, self.real_clock) = <(Passes, Passes)>::default();
+        self.virtual_clock = Passes::default();
+        self.real_clock = Passes::default();
         self.score = Score { points_max: self.score.points_max, ..Score::default() };
         self.runs.sort_by_key(|run| (run.clock, run.seed));
         for run in &self.runs {

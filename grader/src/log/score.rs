@@ -43,7 +43,13 @@ impl Curve {
     /// The share of the points for this share of passed runs; both are from 0 to 1.
     pub(crate) fn share(self, passed: f64) -> f64 {
         match self {
-            Curve::AllOrNothing => f64::from(u8::from(1.0 <= passed)),
+            Curve::AllOrNothing => {
+                if passed < 1.0 {
+                    0.0
+                } else {
+                    1.0
+                }
+            }
             Curve::LinearAbove(percent) => {
                 let from = f64::from(percent) / 100.0;
                 ((passed - from) / (1.0 - from)).max(0.0)

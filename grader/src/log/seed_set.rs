@@ -62,7 +62,7 @@ impl SeedSet {
         let mut spans: Vec<Span> = Vec::new();
         for seed in seeds {
             match spans.last_mut() {
-                Some(span) if span.0 == span.1 => (span.1, span.2) = (seed, seed - span.0),
+                Some(span) if span.0 == span.1 => *span = Span(span.0, seed, seed - span.0),
                 Some(span) if span.1.checked_add(span.2) == Some(seed) => span.1 = seed,
                 _ => spans.push(Span(seed, seed, 1)),
             }

@@ -237,16 +237,18 @@ impl Matrix {
         if self.rows.iter().any(|row| row.does_not_compile.is_some()) {
             return exit_code::DOES_NOT_COMPILE;
         }
-        match self.rows.iter().all(|row| self.is_good(row)) {
-            true => exit_code::ALL_PASSED,
-            false => exit_code::FAILED,
+        if self.rows.iter().all(|row| self.is_good(row)) {
+            exit_code::ALL_PASSED
+        } else {
+            exit_code::FAILED
         }
     }
 
     fn is_good(&self, row: &Row) -> bool {
-        match self.variants {
-            true => row.caught + row.panicked == 0,
-            false => 0 < row.caught || (row.panics && 0 < row.panicked),
+        if self.variants {
+            row.caught + row.panicked == 0
+        } else {
+            0 < row.caught || (row.panics && 0 < row.panicked)
         }
     }
 }

@@ -53,7 +53,8 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
 
     let mut framework = Framework::prepare(workspace, grading.file.build)?;
     // A few short runs take less time than optimising the code for them.
-    framework.opt_level = Some(u8::from(options.variants || 30 < options.seeds.get()));
+    let has_many_runs = options.variants || 30 < options.seeds.get();
+    framework.opt_level = Some(if has_many_runs { 1 } else { 0 });
     let tests = battery::tests(&framework.battery)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let mut matrix = Matrix::new(options);
@@ -65,7 +66,10 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let mut trouble = None;
     let width = options.jobs.map_or(default_widths().of_virtual, usize::from);
     in_parallel(width, candidates.iter(), measure, |row| {
-        trouble = row.map(|row| matrix.add(row)).err().or(trouble.take());
+        match row {
+            Ok(row) => matrix.add(row),
+            Err(error) => trouble = Some(error),
+        }
         trouble.is_none()
     })?;
     trouble.map_or(Ok(()), Err)?;

@@ -47,7 +47,7 @@ pub(crate) fn in_parallel<T: Send, R: Send>(
     mut take: impl FnMut(R) -> bool,
 ) -> Result<(), GradeError> {
     let tasks = Mutex::new(Some(tasks));
-    let next = || tasks.lock().as_mut().filter(|_| !interrupted()).and_then(Iterator::next);
+    let next = || if interrupted() { None } else { tasks.lock().as_mut()?.next() };
     // A worker waits until somebody takes its result. So it stops soon after the last one that is
     // taken.
     let (results, inbox) = sync_channel(0);
@@ -56,8 +56,11 @@ pub(crate) fn in_parallel<T: Send, R: Send>(
             let start = || {
                 let (work, results) = (&work, results.clone());
                 std::thread::Builder::new().spawn_scoped(scope, move || {
-                    let tell = |result| results.send(result).is_ok();
-                    while next().and_then(work).is_some_and(tell) {}
+                    while let Some(result) = next().and_then(work) {
+                        if results.send(result).is_err() {
+                            break;
+                        }
+                    }
                 })
             };
             if number == 0 {

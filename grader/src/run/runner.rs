@@ -75,9 +75,13 @@ impl Runner {
     /// Does one run in a process of its own, and judges it. Returns `None` if the user interrupted
     /// it.
     pub(crate) fn make(&self, battery: &Path, run: &Run, purpose: Purpose) -> Option<FinishedRun> {
-        let has_series = run.clock == Clock::Virtual && !interrupted();
-        let in_series = has_series.then(|| self.make_in_series(battery, run, purpose));
-        in_series.flatten().or_else(|| self.make_alone(battery, run, purpose))
+        if run.clock == Clock::Virtual
+            && !interrupted()
+            && let Some(finished) = self.make_in_series(battery, run, purpose)
+        {
+            return Some(finished);
+        }
+        self.make_alone(battery, run, purpose)
     }
 
     /// Does the same in a sandbox of its own. Only then the result has what the run printed.

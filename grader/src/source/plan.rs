@@ -91,8 +91,10 @@ impl Plan {
 
     /// The time that `run` adds to a grading, if it is under the real clock. Several run at once.
     pub(crate) fn real_time(&self, run: &Run) -> Duration {
-        let test = self.grading.test(&run.test).filter(|_| run.clock == Clock::Real);
-        test.map_or(Duration::ZERO, |test| test.real_time) / self.widths.of_real as u32
+        match self.grading.test(&run.test) {
+            Some(test) if run.clock == Clock::Real => test.real_time / self.widths.of_real as u32,
+            _ => Duration::ZERO,
+        }
     }
 
     fn count(&self, test: &str, clock: Clock) -> u64 {

@@ -62,9 +62,10 @@ pub(crate) fn tally(Passes { passed, counted, left_out }: Passes) -> String {
 
 /// The tally for both clocks together, in front of "runs passed".
 pub(crate) fn tallies(test: &TestReport) -> String {
-    match test.runs.is_empty() {
-        true => "no".to_owned(),
-        false => tally(Passes::sum([test.virtual_clock, test.real_clock].into_iter())),
+    if test.runs.is_empty() {
+        "no".to_owned()
+    } else {
+        tally(Passes::sum([test.virtual_clock, test.real_clock].into_iter()))
     }
 }
 
