@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use csv::{ReaderBuilder, Trim};
+
 use super::listing::{Cell, Entry, ROSTER, name};
 use crate::error::{GradeError, Indented};
 
@@ -28,7 +30,8 @@ pub(crate) fn join(path: &Path, entries: &mut [Entry]) -> Result<Vec<String>, Gr
         .map_err(|error| GradeError::NotRead { path: path.to_owned(), why: error.to_string() })?;
     let text = String::from_utf8(bytes)
         .map_err(|_| wrong(1, "it is not UTF-8; in Excel, save it as \"CSV UTF-8\""))?;
-    let mut rows = rows(text.trim_start_matches('\u{feff}')).into_iter();
+    let rows = rows(text.trim_start_matches('\u{feff}'));
+    let mut rows = rows.map_err(|error| wrong(1, &error.to_string()))?.into_iter();
     let Some(head) = rows.next() else { return Err(wrong(1, "it is empty")) };
     let mut unknown = Vec::new();
     for Row { line, cells } in rows {
@@ -65,36 +68,39 @@ fn days(text: &str) -> Option<u32> {
 
 /// The lines of a table as spreadsheets write it: a cell in quotes can contain anything, and where
 /// the comma is the decimal point, semicolons separate the cells.
-fn rows(text: &str) -> Vec<Row> {
-    let head = text.lines().next().unwrap_or_default();
-    let separator = [',', ';', '\t'].into_iter().max_by_key(|it| head.matches(*it).count());
-    let (mut line, mut is_quoted) = (1, false);
-    let mut rows = vec![Row { line, cells: vec![String::new()] }];
-    let mut symbols = text.chars().peekable();
-    while let Some(symbol) = symbols.next() {
-        line += usize::from(symbol == '\n');
-        let Some(row) = rows.last_mut() else { break };
-        match symbol {
-            '"' if is_quoted && symbols.next_if_eq(&'"').is_some() => row.push('"'),
-            '"' => is_quoted = !is_quoted,
-            '\n' if !is_quoted => rows.push(Row { line, cells: vec![String::new()] }),
-            _ if !is_quoted && Some(symbol) == separator => row.cells.push(String::new()),
-            _ => row.push(symbol),
+fn rows(text: &str) -> Result<Vec<Row>, csv::Error> {
+    let head = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
+    let count = |separator: &u8| head.matches(char::from(*separator)).count();
+    let separator = [b'\t', b';', b','].into_iter().max_by_key(count).unwrap_or(b',');
+    let text = without_blanks_before_quotes(text);
+    let mut reader = ReaderBuilder::new();
+    reader.delimiter(separator).has_headers(false).flexible(true).trim(Trim::All);
+
+    let mut rows = Vec::new();
+    for record in reader.from_reader(text.as_bytes()).records() {
+        let record = record?;
+        if record.iter().all(str::is_empty) {
+            continue;
         }
+        // The position of a record is in front of the empty lines above it.
+        let start = record.position().map_or(0, |position| position.byte() as usize);
+        let rest = text[start..].trim_start_matches(['\r', '\n']);
+        let line = text[..text.len() - rest.len()].matches('\n').count() + 1;
+        rows.push(Row { line, cells: record.iter().map(str::to_owned).collect() });
     }
-    for cell in rows.iter_mut().flat_map(|row| &mut row.cells) {
-        *cell = cell.trim().to_owned();
-    }
-    rows.retain(|row| row.cells.iter().any(|cell| !cell.is_empty()));
-    rows
+    Ok(rows)
 }
 
-impl Row {
-    fn push(&mut self, symbol: char) {
-        if let Some(cell) = self.cells.last_mut() {
-            cell.push(symbol);
+/// People write `ann, "Doe, Ann"`. In CSV, a quote only counts at the very beginning of a cell.
+fn without_blanks_before_quotes(text: &str) -> String {
+    let mut pieces: Vec<&str> = text.split('"').collect();
+    for outside in pieces.iter_mut().step_by(2) {
+        let trimmed = outside.trim_end_matches(' ');
+        if trimmed.ends_with([',', ';', '\t', '\n']) {
+            *outside = trimmed;
         }
     }
+    pieces.join("\"")
 }
 
 #[cfg(test)]
@@ -120,6 +126,7 @@ mod tests {
     fn a_spreadsheet_is_read_whatever_its_separator_is() {
         for roster in [
             "file,id,Days late\nbob b.tar.gz,7,\n\nann,\"1,\n\"\"2\"\"\",1.2\ncleo,,\n",
+            "file, id, Days late\nbob b.tar.gz, 7\nann, \"1,\n\"\"2\"\"\" , 1.2\ncleo\n",
             "\u{feff}file;id;Days late\r\nbob b.tar.gz;7;\r\nann;\"1,\n\"\"2\"\"\";1,2\r\ncleo;;\r\n",
         ] {
             let (entries, unknown) = joined(roster).expect("a roster");
@@ -151,6 +158,7 @@ mod tests {
         for (roster, fact) in [
             ("", "roster.csv:1  it is empty"),
             ("name,days_late\nann,two\n", "roster.csv:2  `two` is not a number of days"),
+            ("name,id\r\n\r\nann,1\r\nann,3\r\n", "roster.csv:4  `ann` is in it twice"),
             ("name,id\nann,1\n\nbob b,2\nann,3\n", "roster.csv:5  `ann` is in it twice"),
         ] {
             let said = joined(roster).expect_err("no roster").to_string();

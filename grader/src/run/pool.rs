@@ -1,7 +1,6 @@
 //! The pool of workers that does all runs, and repeats undecided ones.
 
-use std::sync::mpsc::sync_channel;
-
+use crossbeam_channel::bounded;
 use parking_lot::Mutex;
 
 use crate::error::GradeError;
@@ -50,7 +49,7 @@ pub(crate) fn in_parallel<T: Send, R: Send>(
     let next = || if interrupted() { None } else { tasks.lock().as_mut()?.next() };
     // A worker waits until somebody takes its result. So it stops soon after the last one that is
     // taken.
-    let (results, inbox) = sync_channel(0);
+    let (results, inbox) = bounded(0);
     std::thread::scope(|scope| {
         for number in 0..width {
             let start = || {

@@ -3,9 +3,9 @@
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::ExitStatus;
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::time::{Duration, Instant};
 
+use crossbeam_channel::{Receiver, RecvTimeoutError, Sender, bounded};
 use lab_record::{MissedLimit, RECORD_BYTES_MAX};
 use parking_lot::Mutex;
 
@@ -149,7 +149,7 @@ impl Process {
         let (child, Pipes { input, record, output: mut printed }) =
             JobProcess::start(job, sandbox)?;
         let used = watch.watch(child.id());
-        let (tell, lines) = sync_channel(LINES_MAX);
+        let (tell, lines) = bounded(LINES_MAX);
         let output = Arc::new(Mutex::<Output>::default());
         let (to, is_open) = (output.clone(), tell.clone());
         std::thread::Builder::new().spawn(move || read_lines(record, &tell))?;
@@ -293,7 +293,7 @@ fn keep(record: &mut Vec<u8>, line: &[u8]) {
     record.extend_from_slice(&line[..line.len().min(room)]);
 }
 
-fn read_lines(pipe: impl Read, tell: &SyncSender<Vec<u8>>) {
+fn read_lines(pipe: impl Read, tell: &Sender<Vec<u8>>) {
     let mut pipe = BufReader::new(pipe);
     loop {
         let mut line = Vec::new();

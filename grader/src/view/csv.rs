@@ -1,5 +1,7 @@
 //! The CSV table: a line for each submission, with its points for each part.
 
+use csv::{Terminator, WriterBuilder};
+
 use super::{number, part_names, roster_columns};
 use crate::log::Report;
 
@@ -16,7 +18,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
     if has_late_policy {
         head.extend(["percent_off", "final"]);
     }
-    let mut text = line(head.into_iter().map(str::to_owned));
+    let mut rows = vec![head.into_iter().map(str::to_owned).collect()];
     for report in reports {
         let score = report.score;
         let mut cells = vec![report.submission.clone(), report.status.name().to_owned()];
@@ -34,25 +36,26 @@ pub(crate) fn table(reports: &[Report]) -> String {
             let points = number(report.after_late_penalty(score.points));
             cells.extend([percent_off.unwrap_or_default(), points]);
         }
-        text += &line(cells.into_iter());
+        rows.push(cells);
     }
-    text
+    text(&rows)
 }
 
-/// Writes a line in the format of RFC 4180. If a spreadsheet would read a cell as a formula, the
-/// cell begins with a quote.
-fn line(cells: impl Iterator<Item = String>) -> String {
-    let cells: Vec<String> = cells.map(|cell| quoted(&cell)).collect();
-    cells.join(",") + "\r\n"
+/// The rows in the format of RFC 4180.
+fn text(rows: &[Vec<String>]) -> String {
+    let mut writer = WriterBuilder::new().terminator(Terminator::CRLF).from_writer(Vec::new());
+    for row in rows {
+        let cells = row.iter().map(|cell| as_text(cell));
+        writer.write_record(cells).expect("all rows have the columns of the head");
+    }
+    let bytes = writer.into_inner().expect("a vector takes all bytes");
+    String::from_utf8_lossy(&bytes).into_owned()
 }
 
-fn quoted(cell: &str) -> String {
+/// If a spreadsheet would read the cell as a formula, it begins with a quote.
+fn as_text(cell: &str) -> String {
     let is_formula = cell.starts_with(['=', '+', '-', '@', '\t']) && cell.parse::<f64>().is_err();
-    let cell = if is_formula { format!("'{cell}") } else { cell.to_owned() };
-    match cell.contains([',', '"', '\n', '\r']) {
-        true => format!("\"{}\"", cell.replace('"', "\"\"")),
-        false => cell,
-    }
+    if is_formula { format!("'{cell}") } else { cell.to_owned() }
 }
 
 #[cfg(test)]
@@ -61,7 +64,7 @@ mod tests {
 
     #[test]
     fn no_text_makes_a_second_cell_or_a_formula() {
-        let cells = ["a", "b,c", "say \"no\"", "=1+1", "-2.5"].map(str::to_owned).into_iter();
-        assert_eq!(line(cells), "a,\"b,c\",\"say \"\"no\"\"\",'=1+1,-2.5\r\n");
+        let cells = ["a", "b,c", "say \"no\"", "=1+1", "-2.5"].map(str::to_owned).to_vec();
+        assert_eq!(text(&[cells]), "a,\"b,c\",\"say \"\"no\"\"\",'=1+1,-2.5\r\n");
     }
 }

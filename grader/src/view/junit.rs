@@ -1,70 +1,58 @@
 //! JUnit XML: a suite for each part, a case for each test.
 
-use std::fmt::Write;
+use std::time::Duration;
+
+use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 
 use super::{student, tallies};
-use crate::log::{PartReport, Report, Status, TestReport};
+use crate::log::{Report, Status, TestReport};
 use crate::run::report::wall_s;
 use crate::run::verdict::{Verdict, clean};
 
 pub(crate) fn document(report: &Report) -> String {
-    let suites: String = report.parts.iter().map(|part| suite(report, part)).collect();
-    let (name, seconds) = (escaped(&report.submission), report.wall_s);
-    format!(
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
-         <testsuites name=\"lab: {name}\" time=\"{seconds:.3}\">\n{suites}</testsuites>\n"
-    )
-}
-
-fn suite(report: &Report, part: &PartReport) -> String {
-    let elements: Vec<Option<&str>> = part.tests.iter().map(|test| element(report, test)).collect();
-    let count = |name| elements.iter().filter(|element| **element == Some(name)).count();
-    let mut text = format!(
-        "  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">\n",
-        escaped(&part.part),
-        elements.len(),
-        count("failure"),
-        count("error"),
-        count("skipped"),
-    );
-    for (test, element) in part.tests.iter().zip(elements) {
-        let seconds: f64 = wall_s(&test.runs);
-        let (name, class) = (escaped(&test.test), escaped(&part.part));
-        let _ = write!(
-            text,
-            "    <testcase name=\"{name}\" classname=\"{class}\" time=\"{seconds:.3}\">"
-        );
-        if let Some(element) = element {
-            let (message, summary) = match report.status {
-                Status::Graded => (format!("{} runs passed", tallies(test)), String::new()),
-                status => (format!("the submission: {}", status.name()), student::summary(report)),
-            };
-            let details = student::of_test(test).unwrap_or(summary);
-            let (message, details) = (escaped(&message), escaped(&details));
-            let _ = write!(text, "<{element} message=\"{message}\">{details}</{element}>");
+    let mut document = quick_junit::Report::new(format!("lab: {}", report.submission));
+    document.set_time(time(report.wall_s));
+    for part in &report.parts {
+        let mut suite = TestSuite::new(&part.part);
+        for test in &part.tests {
+            let mut case = TestCase::new(&test.test, status(report, test));
+            case.set_classname(&part.part).set_time(time(wall_s(&test.runs)));
+            suite.add_test_case(case);
         }
-        text.push_str("</testcase>\n");
+        document.add_test_suite(suite);
     }
-    text + "  </testsuite>\n"
+    document.to_string().expect("a string takes all text")
 }
 
-/// The XML element for the result of a test; `None` for a test that passed.
-fn element(report: &Report, test: &TestReport) -> Option<&'static str> {
+fn status(report: &Report, test: &TestReport) -> TestCaseStatus {
     let has = |verdict| test.runs.iter().any(|run| run.verdict == verdict);
-    if report.status != Status::Graded || test.is_missing {
+    let mut status = if report.status != Status::Graded || test.is_missing {
         // This is not `skipped`, because a reader of the file would then think that nothing is
         // wrong.
-        Some("error")
+        TestCaseStatus::non_success(NonSuccessKind::Error)
     } else if has(Verdict::Fail) {
-        Some("failure")
+        TestCaseStatus::non_success(NonSuccessKind::Failure)
     } else if has(Verdict::Aborted) || has(Verdict::FrameworkError) {
-        Some("error")
+        TestCaseStatus::non_success(NonSuccessKind::Error)
+    } else if has(Verdict::Inconclusive) || test.runs.is_empty() {
+        TestCaseStatus::skipped()
     } else {
-        (has(Verdict::Inconclusive) || test.runs.is_empty()).then_some("skipped")
-    }
+        return TestCaseStatus::success();
+    };
+    let (message, summary) = match report.status {
+        Status::Graded => (format!("{} runs passed", tallies(test)), String::new()),
+        status => (format!("the submission: {}", status.name()), student::summary(report)),
+    };
+    let details = student::of_test(test).unwrap_or(summary);
+    status.set_message(message).set_description(xml_text(&details));
+    status
 }
 
-fn escaped(text: &str) -> String {
-    let entities = [("&", "&amp;"), ("<", "&lt;"), (">", "&gt;"), ("\"", "&quot;")];
-    entities.into_iter().fold(clean(text), |text, (symbol, entity)| text.replace(symbol, entity))
+/// XML forbids these two characters, and quick-junit lets them through.
+fn xml_text(text: &str) -> String {
+    clean(text).replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}")
+}
+
+fn time(seconds: f64) -> Duration {
+    Duration::try_from_secs_f64(seconds).unwrap_or_default()
 }

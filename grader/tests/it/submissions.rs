@@ -387,6 +387,15 @@ fn a_crate_that_is_not_submitted_has_no_runs_and_no_points() {
 }
 
 #[test]
+fn no_text_of_a_submission_breaks_the_xml() {
+    let lab = Lab::new();
+    lab.submit("ann", "pub fn make() { panic!(\"a\\u{ffff}b ]]> <c> \\u{1}\") }");
+    lab.grade(&[]);
+    let junit = lab.read("ann/junit.xml");
+    assert!(junit.contains("a\u{fffd}b ]]&gt; &lt;c&gt; \u{fffd}"), "{junit}");
+}
+
+#[test]
 fn empty_and_missing_folders_are_errors() {
     let lab = Lab::new();
     let said = lab.grade(&[]);

@@ -15,12 +15,10 @@ fn assert_run(test: &str, code: i32, counts: &str) -> String {
     said.steady()
 }
 
-/// Like [`assert_run`], and compares the whole output with the test's file in `tests/expected`.
+/// Like [`assert_run`], and compares the whole output with the test's snapshot.
 fn assert_output(test: &str, code: i32, counts: &str) {
-    let path = format!("{}/tests/expected/{test}.txt", env!("CARGO_MANIFEST_DIR"));
-    let expected = std::fs::read_to_string(&path).expect("the expected output");
     let out = assert_run(test, code, counts);
-    assert!(out == expected, "the output differs from {path}:\n{out}");
+    insta::assert_snapshot!(test, out);
 }
 
 #[test]
