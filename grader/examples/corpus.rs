@@ -1,9 +1,9 @@
 //! Grades the hostile and broken submissions of `selftest/hostile/`, together with correct ones.
 //!
 //! ```text
-//! cargo run --release -p grader --example corpus                     all, under both clocks
-//! cargo run --release -p grader --example corpus -- aborts is_empty  these, and an innocent one
-//! cargo run --release -p grader --example corpus -- --quick          one of each kind: for CI
+//! cargo run -p grader --example corpus                     all, under both clocks
+//! cargo run -p grader --example corpus -- aborts is_empty  these, and an innocent one
+//! cargo run -p grader --example corpus -- --quick          one of each kind: for CI
 //! ```
 //!
 //! Each file there describes a change of the reference, and the result that it must get: the
@@ -52,10 +52,9 @@ fn main() -> ExitCode {
     }
     let out = folder.path().join("results");
     let points = points(&root, folder.path());
-    let mut grader = Command::new(grader());
+    let mut grader = Command::new(root.join("grade.sh"));
     grader.arg(&submissions).args(TESTS).arg("--out").arg(&out).arg("--grading").arg(&points);
     grader.args(["--runs", "1", "--require-sandbox", "contained"]);
-    grader.env("LAB_WORKSPACE", &root);
     let status = grader.status().expect("the grader runs");
 
     let mut wrong = Vec::new();
@@ -106,18 +105,4 @@ fn points(root: &Path, folder: &Path) -> PathBuf {
     let path = folder.join("points.toml");
     std::fs::write(&path, text).expect("a file");
     path
-}
-
-/// The grader's binary is in the folder above this example. Cargo builds it for tests, but not for
-/// examples.
-fn grader() -> PathBuf {
-    let own = std::env::current_exe().expect("the path of this program");
-    let folder = own.parent().and_then(Path::parent).expect("the folder of the build");
-    let profile = if folder.ends_with("release") { "release" } else { "dev" };
-    let built = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
-        .current_dir(env!("CARGO_MANIFEST_DIR"))
-        .args(["build", "--quiet", "--bin", "grader", "--profile", profile])
-        .status();
-    assert!(built.expect("cargo runs").success(), "the grader builds");
-    folder.join(format!("grader{}", std::env::consts::EXE_SUFFIX))
 }

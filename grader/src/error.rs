@@ -81,6 +81,13 @@ pub(crate) enum GradeError {
     )]
     NoProcess(io::Error),
     #[error(
+        "error[machine]: the framework cannot be unpacked to `{}`: {source}\n\
+         run     the same command with XDG_CACHE_HOME=FOLDER, a folder that can be written to\n\
+         means   no test was run; exit code 121",
+        folder.display()
+    )]
+    NoCache { folder: PathBuf, source: io::Error },
+    #[error(
         "error[sandbox]: the grader can only watch runs here, and not isolate them\n  {why}\n\
          run     the same command without --require-sandbox, or on another machine\n\
          means   no test was run; exit code 122"

@@ -31,6 +31,7 @@ pub(crate) fn of_error(error: &GradeError) -> u8 {
         GradeError::Compile(_) => DOES_NOT_COMPILE,
         GradeError::NoToolchain { .. } => NO_TOOLCHAIN,
         GradeError::CargoFailed { .. }
+        | GradeError::NoCache { .. }
         | GradeError::NoListing { .. }
         | GradeError::Framework { .. } => NO_BATTERY,
         GradeError::NoProcess(_) | GradeError::Sandbox { .. } => NO_PROCESS,

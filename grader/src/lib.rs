@@ -13,12 +13,13 @@
 //! * `view`: tables, and the files that other programs read.
 //!
 //! `session` calls the command: `grade` if the command line names none, `stress`, `merge`,
-//! `mutants`, `replay`, `handout`. `cli` has their flags, `grading` the file of points. `error` lists
+//! `mutants`, `replay`, `handout`. `installed` finds the lab outside a checkout.
+//! `cli` has their flags, `grading` the file of points. `error` lists
 //! all errors, and `exit_code` has one match that gives each error its code.
 //!
 //! The grader deliberately does not depend on student code, or on the runtime that executes it. It
-//! must be able to distrust both, so it shares only two crates with a battery process:
-//! `lab-record`, and `lab-picture` for the format of pictures. And the grader never accepts an exit
+//! must be able to distrust both, so it shares only three crates with a battery process:
+//! `lab-record`, `lab-bans`, and `lab-picture` for the format of pictures. And the grader never accepts an exit
 //! code or a line of output as proof that a run passed.
 
 #![cfg(unix)] // a battery can hand back its record only there
@@ -32,6 +33,7 @@ mod files;
 mod grade;
 mod grading;
 mod handout;
+mod installed;
 mod intake;
 mod interrupt;
 mod log;

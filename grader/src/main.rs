@@ -1,4 +1,4 @@
-//! The grader behind `./grade.sh`.
+//! `raftlab`, the program behind `./grade.sh`.
 
 #[cfg(unix)]
 fn main() -> std::process::ExitCode {

@@ -1,28 +1,27 @@
 //! Calls the command that the command line names, and makes an exit code of its errors.
 
-use clap::Parser;
+use std::path::PathBuf;
+
+use clap::error::ErrorKind;
+use clap::{CommandFactory, FromArgMatches};
 
 use crate::cli::{Cli, Command};
-use crate::print::remark;
-use crate::{exit_code, grade, handout, interrupt, merge, mutants, replay, stress};
+use crate::error::GradeError;
+use crate::print::{remark, say};
+use crate::{
+    exit_code, grade, handout, installed, interrupt, merge, mutants, replay, stress, version,
+};
 
 pub(crate) fn run() -> u8 {
-    let cli = match Cli::try_parse() {
-        Ok(cli) => cli,
+    let matches = Cli::command().bin_name(installed::command()).try_get_matches();
+    let done = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
+        Ok(cli) => call(cli),
+        Err(answer) if answer.kind() == ErrorKind::DisplayVersion => print_version(),
         Err(answer) => {
             let is_mistake = answer.use_stderr();
             let _ = answer.print(); // if this fails, nobody reads the output
             return if is_mistake { exit_code::USAGE } else { exit_code::ALL_PASSED };
         }
-    };
-    interrupt::watch();
-    let done = match cli.command {
-        None => grade::grade(&cli.grade),
-        Some(Command::Stress(args)) => stress::stress(&args),
-        Some(Command::Merge(args)) => merge::merge(&args),
-        Some(Command::Mutants(args)) => mutants::run(&args),
-        Some(Command::Handout(args)) => handout::handout(&args),
-        Some(Command::Replay(args)) => replay::replay(&args),
     };
     match done {
         Ok(code) => code,
@@ -31,8 +30,33 @@ pub(crate) fn run() -> u8 {
             exit_code::INTERRUPTED
         }
         Err(error) => {
-            remark!("{error}");
+            let command = format!("run     {}", installed::command());
+            remark!("{}", error.to_string().replace("run     ./grade.sh", &command));
             exit_code::of_error(&error)
         }
     }
+}
+
+fn call(mut cli: Cli) -> Result<u8, GradeError> {
+    interrupt::watch();
+    cli.find_workspace()?;
+    match cli.command {
+        None => grade::grade(&cli.grade),
+        Some(Command::Stress(args)) => stress::stress(&args),
+        Some(Command::Merge(args)) => merge::merge(&args),
+        Some(Command::Mutants(args)) => mutants::run(&args),
+        Some(Command::Handout(args)) => handout::handout(&args),
+        Some(Command::Replay(args)) => replay::replay(&args),
+    }
+}
+
+fn print_version() -> Result<u8, GradeError> {
+    let workspace = if installed::is_installed() {
+        installed::unpacked()?
+    } else {
+        std::env::var_os("LAB_WORKSPACE").map_or(".".into(), PathBuf::from)
+    };
+    let hash = version::framework_hash(&workspace);
+    say!("raftlab {}", version::text(version::VERSION, &hash));
+    Ok(exit_code::ALL_PASSED)
 }

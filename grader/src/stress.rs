@@ -141,7 +141,8 @@ impl Results {
     /// Opens the folder that the user names; with `--resume`, also reads the results that are in
     /// it.
     fn open(args: &StressArgs, head: &mut Head) -> Result<Self, GradeError> {
-        let workspace = &args.battery.place.workspace;
+        let place = &args.battery.place;
+        let workspace = if place.is_cached { Path::new(".") } else { &place.workspace };
         let mut free = (1_u64..).map(|number| workspace.join(format!("results/stress-{number}")));
         let folder = args.out.clone().or_else(|| free.find(|folder| !folder.exists()));
         let folder = folder.expect("numbers do not end");

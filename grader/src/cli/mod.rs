@@ -13,6 +13,7 @@ use clap::{Args, Parser, Subcommand};
 
 use crate::error::GradeError;
 use crate::grading::Grading;
+use crate::installed;
 use crate::print::remark;
 use crate::version;
 
@@ -25,7 +26,7 @@ pub(crate) use stress::StressArgs;
 /// processes of its own, and prints a score table.
 #[derive(Debug, Parser)]
 #[command(
-    name = "grade.sh",
+    name = "raftlab",
     bin_name = "./grade.sh",
     version,
     after_help = AFTER_HELP,
@@ -104,6 +105,19 @@ pub(crate) struct BatteryArgs {
 }
 
 impl BatteryArgs {
+    /// Finds the lab whose code the command tests. With `--battery`, the framework is enough.
+    fn find_working_tree(&mut self) -> Result<(), GradeError> {
+        if self.place.named.is_none() && installed::is_installed() {
+            self.place.named = installed::lab_around_here();
+            if self.place.named.is_none() && self.battery.is_none() {
+                let why = "this folder is not in a lab, so there is no code to test";
+                let instead = "raftlab handout DIR        or raftlab SUBMISSIONS --out DIR";
+                return Err(GradeError::usage(why, instead));
+            }
+        }
+        self.place.find_framework()
+    }
+
     /// The file of points in the flags, or the project's own.
     pub(crate) fn grading(&self) -> Result<Grading, GradeError> {
         match &self.grading {
@@ -141,8 +155,44 @@ impl EditionArgs {
 pub(crate) struct PlaceArgs {
     /// The folder of the workspace. grade.sh sets it with a variable, so that the command line need
     /// not begin with it
-    #[arg(long, value_name = "DIR", hide = true, default_value = ".", env = "LAB_WORKSPACE")]
+    #[arg(long = "workspace", value_name = "DIR", hide = true, env = "LAB_WORKSPACE")]
+    named: Option<PathBuf>,
+
+    /// The folder of the workspace, after [`Cli::find_workspace`].
+    #[arg(skip)]
     pub(crate) workspace: PathBuf,
+
+    /// Whether that is the installed program's own copy, where the user would not look for results.
+    #[arg(skip)]
+    pub(crate) is_cached: bool,
+}
+
+impl Cli {
+    /// Decides which copy of the lab the command uses.
+    pub(crate) fn find_workspace(&mut self) -> Result<(), GradeError> {
+        match &mut self.command {
+            // The current folder may be a student's, with tests that the student has changed.
+            None if self.grade.out.is_some() => self.grade.battery.place.find_framework(),
+            None => self.grade.battery.find_working_tree(),
+            Some(Command::Stress(args)) => args.battery.find_working_tree(),
+            Some(Command::Replay(args)) => args.battery.find_working_tree(),
+            Some(Command::Merge(args)) => args.place.find_framework(),
+            Some(Command::Mutants(args)) => args.place.find_framework(),
+            Some(Command::Handout(args)) => args.place.find_framework(),
+        }
+    }
+}
+
+impl PlaceArgs {
+    fn find_framework(&mut self) -> Result<(), GradeError> {
+        self.is_cached = self.named.is_none() && installed::is_installed();
+        self.workspace = match &self.named {
+            Some(folder) => folder.clone(),
+            None if self.is_cached => installed::unpacked()?,
+            None => PathBuf::from("."),
+        };
+        Ok(())
+    }
 }
 
 const AFTER_HELP: &str = "\

@@ -29,6 +29,7 @@ const FRAMEWORK: &[&str] = &[
     "docs/platforms.md",
     "docs/design/lateness.md",
     "grader/Cargo.toml",
+    "grader/build.rs",
     "grader/help",
     "grader/src",
     "kvraft/Cargo.toml",
@@ -50,16 +51,16 @@ const FRAMEWORK: &[&str] = &[
 
 /// Writes the hand-out of `project` to `folder`, which must be empty. Returns the number of files.
 pub(super) fn write(project: &Path, folder: &Path) -> Result<usize, GradeError> {
+    if !project.join(SKELETONS).exists() {
+        let why = format!("`{}` is not in this project", project.join(SKELETONS).display());
+        let instead = "the same command in the project itself; a hand-out has no hand-outs";
+        return Err(GradeError::usage(why, instead));
+    }
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     let mut entries = fs::read_dir(folder).map_err(GradeError::not_written(folder))?;
     if entries.next().is_some() {
         let why = format!("`{}` is not empty", folder.display());
         return Err(GradeError::usage(why, "the same command with another DIR"));
-    }
-    if !project.join(SKELETONS).exists() {
-        let why = format!("`{}` is not in this project", project.join(SKELETONS).display());
-        let instead = "the same command in the project itself; a hand-out has no hand-outs";
-        return Err(GradeError::usage(why, instead));
     }
     let mut file_count = replace_sources(&project.join(SKELETONS), folder)?;
     for path in FRAMEWORK {

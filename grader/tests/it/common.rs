@@ -25,7 +25,7 @@ pub(crate) struct GraderOutput {
 }
 
 /// The grader under test.
-pub(crate) const GRADER: &str = env!("CARGO_BIN_EXE_grader");
+pub(crate) const GRADER: &str = env!("CARGO_BIN_EXE_raftlab");
 
 const HEAD: &str = "
 [runs]
@@ -151,6 +151,15 @@ impl GraderOutput {
     }
 }
 
+/// Puts `#!/bin/sh` in front of a file, and makes it executable. Another process writes the result,
+/// for the reason that [`Fixture::with_points`] gives.
+pub(crate) fn make_script(path: &Path) {
+    let convert =
+        r#"{ echo '#!/bin/sh'; cat "$0"; } >"$0.new" && chmod +x "$0.new" && mv "$0.new" "$0""#;
+    let status = Command::new("sh").args(["-c", convert]).arg(path).status();
+    assert!(status.is_ok_and(|status| status.success()), "{} is a script", path.display());
+}
+
 fn fake_battery() -> &'static Path {
     static PATH: OnceLock<PathBuf> = OnceLock::new();
     PATH.get_or_init(|| example("fake_battery"))
@@ -159,6 +168,7 @@ fn fake_battery() -> &'static Path {
 /// An example that cargo builds together with the tests. If you run a single test file, cargo does
 /// not build the examples; then this function does.
 pub(crate) fn example(name: &str) -> PathBuf {
+    // The Cargo Book promises this place: `examples`, next to the binaries.
     let folder = Path::new(GRADER).parent().expect("the folder of the binary");
     let path = folder.join("examples").join(name);
     if !path.exists() {

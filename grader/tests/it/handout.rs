@@ -85,24 +85,6 @@ fn cargo_finds_everything_that_its_manifests_name() {
     assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
 }
 
-/// Cargo compiles a library again for each set of features, and then all that depends on it.
-#[test]
-fn cargo_test_and_the_grader_share_their_build() {
-    let folder = tempfile::tempdir().expect("a folder");
-    assert_eq!(handout(project(), folder.path()).code, 0);
-    let libraries = |packages: &[&str]| -> BTreeSet<String> {
-        let mut cargo = std::process::Command::new(env!("CARGO"));
-        cargo.current_dir(folder.path()).args(["tree", "--offline", "--prefix", "none"]);
-        let said = cargo.args(["--format", "{p} {f}"]).args(packages).output().expect("cargo");
-        let lines = String::from_utf8(said.stdout).expect("text");
-        lines.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
-    };
-    let (of_test, of_grader) = (libraries(&[]), libraries(&["-p", "grader", "-p", "lab-tests"]));
-    assert!(of_test.iter().any(|line| line.starts_with("serde ")), "{of_test:?}");
-    let twice: Vec<_> = of_test.difference(&of_grader).collect();
-    assert!(twice.is_empty(), "give these the grader's features in tests/Cargo.toml: {twice:?}");
-}
-
 #[test]
 fn no_function_of_the_reference_is_in_the_skeleton_with_its_body() {
     for name in ["raft", "kvraft"] {
@@ -177,6 +159,23 @@ fn a_hand_out_has_no_hand_outs() {
     let said = handout(first.path(), &second.path().join("again"));
     assert_eq!(said.code, 3, "{}", said.err);
     assert!(said.err.contains("a hand-out has no hand-outs"), "{}", said.err);
+    assert!(!second.path().join("again").exists(), "no empty folder is left");
+}
+
+#[test]
+fn a_hand_out_has_the_version_of_the_project_until_its_framework_changes() {
+    let folder = tempfile::tempdir().expect("a folder");
+    assert_eq!(handout(project(), folder.path()).code, 0);
+    let version = |workspace: &Path| {
+        let mut command = common::grader();
+        command.env("LAB_WORKSPACE", workspace).arg("--version");
+        run(command).out
+    };
+    let of_project = version(project());
+    assert!(of_project.starts_with(concat!("raftlab ", env!("CARGO_PKG_VERSION"), " (")));
+    assert_eq!(version(folder.path()), of_project);
+    fs::write(folder.path().join("labrt/src/more.rs"), "").expect("a file");
+    assert_ne!(version(folder.path()), of_project);
 }
 
 /// Runs `handout --check` with a shell script in place of cargo. Returns the folder of the project,

@@ -31,7 +31,7 @@ fn grade_sh_prints_the_same_help() {
         assert!(
             said.out == text,
             "{} is not the grader's help; write it again with\n  \
-             target/debug/grader {} > grader/help/{command}.txt",
+             cargo run -q -p grader -- {} > grader/help/{command}.txt",
             file.display(),
             words.join(" ")
         );
@@ -207,6 +207,42 @@ fn a_workspace_that_compiles_is_tested() {
     let said = grade(folder.path());
     // The battery lists its test, and sends no record.
     assert_eq!((said.code, said.counts().as_str()), (1, "3 runs: 0 passed, 3 aborted"));
+}
+
+#[test]
+fn a_grading_and_a_short_stress_run_use_the_build_of_cargo_test() {
+    let folder = workspace("pub fn make() {}\n");
+    // Every compilation leaves a line in this file.
+    let wrapper = folder.path().join("wrapper");
+    std::fs::write(&wrapper, "case $* in *.rs*) echo >>compiled ;; esac\nexec \"$@\"\n")
+        .expect("a file");
+    common::make_script(&wrapper);
+    let points = Fixture::new(&["passes"]);
+    let compiled = |mut command: Command| {
+        command.current_dir(&folder).env("RUSTC_WRAPPER", &wrapper).env_remove("CARGO_TARGET_DIR");
+        let said = run(command);
+        (std::fs::remove_file(folder.path().join("compiled")).is_ok(), said.err)
+    };
+    let grade = |args: &[&str]| {
+        let mut command = grader();
+        command.args(args).arg("--grading").arg(points.path("points.toml"));
+        compiled(command)
+    };
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["test", "--no-run"]);
+    assert!(compiled(cargo).0, "the first build compiles");
+    assert!(!grade(&["--clock", "virtual"]).0);
+    assert!(!grade(&["stress", "--runs", "2", "--out", "short"]).0);
+
+    let (has_compiled, err) =
+        grade(&["stress", "--duration", "1h", "--runs", "900000", "--until-fail", "--out", "a"]);
+    assert!(!has_compiled, "the first failure may come at once\n{err}");
+    let (has_compiled, err) =
+        grade(&["stress", "--runs", "100000", "--shard", "1/50000", "--out", "b"]);
+    assert!(has_compiled && err.contains("an optimised build"), "{err}");
+    let (_, err) =
+        grade(&["stress", "--runs", "100000", "--shard", "1/50000", "--out", "short", "--resume"]);
+    assert!(err.contains("resumed 2 runs"), "it keeps the build of the earlier runs\n{err}");
 }
 
 #[test]
