@@ -17,7 +17,7 @@ use crate::{exit_code, print};
 
 /// Reads all results, refuses them if they do not belong together, and prints one table.
 pub(crate) fn merge(args: &MergeArgs) -> Result<u8, GradeError> {
-    if args.results.iter().any(|results| results.join(FILE).exists()) {
+    if args.results.iter().any(|results| results.is_file() || results.join(FILE).exists()) {
         merge_stress_runs(args)
     } else {
         merge_class(args)

@@ -1,14 +1,15 @@
 //! Runs tests with many seeds, and reports how often they fail, and in which ways.
 
 use std::fs;
-use std::path::Path;
-use std::time::Instant;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 use lab_record::Clock;
 
 use crate::battery;
-use crate::cli::StressArgs;
+use crate::cli::{Profile, StressArgs};
 use crate::error::GradeError;
+use crate::grading::Grading;
 use crate::log::{self, Entry, FILE, Head, Log, Tally};
 use crate::print::{self, remark};
 use crate::run::pool::in_parallel;
@@ -26,6 +27,9 @@ use crate::{exit_code, interrupt};
 
 /// Seeds per test, if the user set no other end.
 const SEEDS: u64 = 1000;
+/// From this many runs, or from this duration, an optimised build saves more time than it takes.
+const LONG_RUN_COUNT: u64 = 100_000;
+const LONG_DURATION: Duration = Duration::from_secs(600);
 
 /// Runs the tests that the flags name, and prints a table of all results.
 pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
@@ -33,9 +37,11 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let grading = args.battery.grading()?;
     let tests = select(&args.selection, &grading)?;
     let (shard, source) = shard::find(args.shard, args.shards, |name| std::env::var(name).ok())?;
-    let battery = battery::open(&args.battery, &grading, true)?;
+    let has_other_end = args.until_fail || args.max_failures.is_some() || args.duration.is_some();
+    let seed_count = args.runs.map(u64::from).or((!has_other_end).then_some(SEEDS));
+    let run_count = seed_count.map(|count| count.saturating_mul(tests.len() as u64));
+    let (battery, head) = open_battery(args, &grading, run_count)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
-    let head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
     let mut head = head.of_share(Some(shard));
     let mut results = Results::open(args, &mut head)?;
 
@@ -53,8 +59,6 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
         remark!("resumed {} runs are already done", thousands(known.run_count()));
     }
 
-    let has_other_end = args.until_fail || args.max_failures.is_some() || args.duration.is_some();
-    let seed_count = args.runs.map(u64::from).or((!has_other_end).then_some(SEEDS));
     let planned = seed_count.map(|count| {
         let seeds = count.saturating_sub(shard.index).div_ceil(shard.count);
         seeds.saturating_mul(tests.len() as u64).saturating_sub(known.run_count())
@@ -101,6 +105,41 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     } else {
         Ok(worst_code(&results.tally))
     }
+}
+
+/// Builds the battery, and returns it with the head for its runs. `run_count` is that of all shares
+/// together, so that they choose the same profile and can be merged.
+fn open_battery(
+    args: &StressArgs,
+    grading: &Grading,
+    run_count: Option<u64>,
+) -> Result<(PathBuf, Head), GradeError> {
+    let earlier = match &args.out {
+        Some(folder) if args.resume => log::read(folder, drop).ok(),
+        _ => None,
+    };
+    let is_optimised = match (args.profile, earlier.and_then(|head| head.is_optimised)) {
+        (Some(profile), _) => profile == Profile::Release,
+        (None, Some(was_optimised)) => was_optimised,
+        (None, None) => is_long(args, run_count),
+    };
+    let is_built_here = args.battery.battery.is_none();
+    if is_optimised && is_built_here {
+        remark!("note    this run gets an optimised build; with `--profile dev` it starts at once");
+    }
+    let battery = battery::open(&args.battery, grading, is_optimised)?;
+    let mut head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
+    head.is_optimised = is_built_here.then_some(is_optimised);
+    Ok((battery, head))
+}
+
+fn is_long(args: &StressArgs, run_count: Option<u64>) -> bool {
+    // Runs under the real clock mostly sleep, and a failure may come at once.
+    if args.clock == Clock::Real || args.until_fail || args.max_failures.is_some() {
+        return false;
+    }
+    run_count.is_none_or(|count| LONG_RUN_COUNT <= count)
+        && args.duration.is_none_or(|duration| LONG_DURATION <= duration)
 }
 
 /// Continues the log in `folder`, whose head is `known`.

@@ -20,7 +20,7 @@ use crate::version;
 pub(crate) use grade::GradeArgs;
 pub(crate) use mutants::{MutantsArgs, Until};
 pub(crate) use replay::ReplayArgs;
-pub(crate) use stress::StressArgs;
+pub(crate) use stress::{Profile, StressArgs};
 
 /// Grades the working tree, or a folder of submissions: builds the battery, runs each test in
 /// processes of its own, and prints a score table.

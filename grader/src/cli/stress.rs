@@ -4,7 +4,7 @@ use std::num::{NonZeroU64, NonZeroUsize};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use lab_record::Clock;
 
 use super::{BatteryArgs, EditionArgs};
@@ -21,7 +21,7 @@ pub(crate) struct StressArgs {
     #[arg(value_name = "PART|TEST")]
     pub(crate) selection: Vec<String>,
 
-    /// The clock. Under the real one, every run has a process of its own
+    /// The clock to run under. Every run has a process of its own
     #[arg(long, value_name = "CLOCK", default_value = "virtual")]
     pub(crate) clock: Clock,
 
@@ -33,7 +33,7 @@ pub(crate) struct StressArgs {
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub(crate) seed: u64,
 
-    /// How many processes run at once [default: one per core; under the real clock, six]
+    /// How many runs happen at once [default: one per core; under the real clock, six]
     #[arg(long, value_name = "N")]
     pub(crate) jobs: Option<NonZeroUsize>,
 
@@ -66,6 +66,11 @@ pub(crate) struct StressArgs {
     #[arg(long, requires = "out")]
     pub(crate) resume: bool,
 
+    /// How to build the battery [default: `dev`; `release` for 100,000 runs or more, or for a
+    /// --duration of ten minutes or more]
+    #[arg(long, value_enum, value_name = "PROFILE", conflicts_with = "battery")]
+    pub(crate) profile: Option<Profile>,
+
     /// How many failing runs of one kind keep their text
     #[arg(long, value_name = "N", default_value_t = 5)]
     pub(crate) keep: u64,
@@ -75,6 +80,14 @@ pub(crate) struct StressArgs {
 
     #[command(flatten)]
     pub(crate) battery: BatteryArgs,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Profile {
+    /// The build of `cargo test`, which starts at once
+    Dev,
+    /// An optimised build, which takes minutes and then runs faster
+    Release,
 }
 
 fn duration(text: &str) -> Result<Duration, String> {

@@ -54,6 +54,9 @@ pub(crate) struct Head {
     pub(crate) platform: String,
     /// The clock of a stress run.
     pub(crate) clock: Option<Clock>,
+    /// Whether a stress run has optimised its battery. `None` if it has built none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) is_optimised: Option<bool>,
     /// The share of the runs, or of the submissions: `3/8`. Merged results have none.
     pub(crate) shard: Option<String>,
     /// For a submission: a hash of its sources.
