@@ -56,6 +56,11 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "FILE", requires = "out")]
     pub(crate) secret: Option<PathBuf>,
 
+    /// Name the secret seeds in Gradescope's results.json too. This is safe if each upload is
+    /// graded under a new name
+    #[arg(long, requires = "secret")]
+    pub(crate) show_seeds: bool,
+
     /// A table with the course's data about each submission; its first column has the submission's
     /// name [default: roster.csv among the submissions]
     #[arg(long, value_name = "FILE", requires = "out")]
@@ -110,6 +115,7 @@ impl GradeArgs {
             runs: self.runs,
             seeds,
             widths,
+            shows_seeds: self.show_seeds,
             framework_hash,
         })
     }

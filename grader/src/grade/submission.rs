@@ -75,6 +75,7 @@ impl Submission {
         let open = plan.runs_of(name);
         let mut report = Report::new(&plan.grading, &open, name, sandbox, &plan.seeds);
         report.framework_hash.clone_from(&plan.framework_hash);
+        report.shows_seeds = plan.shows_seeds;
         report.began = battery.as_ref().map(|_| Instant::now());
         let planned = open.clone();
         Submission { report, battery, open, planned, ..Submission::default() }

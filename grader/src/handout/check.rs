@@ -80,6 +80,7 @@ fn run_all(
         runs: Some(NonZeroU32::MIN),
         seeds: Seeds::Counted(1),
         widths: default_widths(),
+        shows_seeds: false,
         framework_hash: version::framework_hash(folder),
     };
     let runner = Runner::open(plan.grading.file.limits, Sandbox::PLAIN)?;

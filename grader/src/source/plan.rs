@@ -59,7 +59,8 @@ pub(crate) struct Plan {
     pub(crate) seeds: Seeds,
     /// How many runs happen at once.
     pub(crate) widths: PerClock<usize>,
-    /// For the reports.
+    /// These two are for the reports.
+    pub(crate) shows_seeds: bool,
     pub(crate) framework_hash: String,
 }
 

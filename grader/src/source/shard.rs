@@ -53,7 +53,7 @@ type Variables = (&'static str, &'static str, &'static str, Option<&'static str>
 
 #[rustfmt::skip]
 const KNOWN: [Variables; 7] = [
-    ("Slurm array", "SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_MIN", Some("SLURM_ARRAY_TASK_COUNT")),
+    ("Slurm array", SLURM_INDEX, "SLURM_ARRAY_TASK_MIN", Some("SLURM_ARRAY_TASK_COUNT")),
     ("Kubernetes indexed job", "JOB_COMPLETION_INDEX", "0", None),
     ("AWS Batch array", "AWS_BATCH_JOB_ARRAY_INDEX", "0", Some("AWS_BATCH_JOB_ARRAY_SIZE")),
     ("GitLab CI", "CI_NODE_INDEX", "1", Some("CI_NODE_TOTAL")),
@@ -61,9 +61,7 @@ const KNOWN: [Variables; 7] = [
     ("Buildkite", "BUILDKITE_PARALLEL_JOB", "0", Some("BUILDKITE_PARALLEL_JOB_COUNT")),
     ("Azure Pipelines", "SYSTEM_JOBPOSITIONINPHASE", "1", Some("SYSTEM_TOTALJOBSINPHASE")),
 ];
-/// The distance from one index to the next; other services have none. Some versions of Slurm do not
-/// set the variable if the distance is 1.
-const SLURM_STEP: &str = "SLURM_ARRAY_TASK_STEP";
+const SLURM_INDEX: &str = "SLURM_ARRAY_TASK_ID";
 
 /// The share that flags or variables name, and the service whose variables these are. Without them
 /// it is the whole.
@@ -103,9 +101,17 @@ fn from_variables(
         }
     };
     let index = number(of_index)?;
-    let first = first.parse().or_else(|_| number(first))?;
-    let has_step = *of_index == "SLURM_ARRAY_TASK_ID" && variable(SLURM_STEP).is_some();
-    let step = if has_step { number(SLURM_STEP)?.max(1) } else { 1 };
+    let mut first = first.parse().or_else(|_| number(first))?;
+    if *of_index == SLURM_INDEX {
+        if shards.is_none() && !is_whole_slurm_array(&variable) {
+            return Err(wrong(format!(
+                "{of_index} is {index}, and the array is not 1-N or 0-N: it may repeat some jobs \
+                 of a larger one"
+            )));
+        }
+        // The lowest index of a repetition is not that of the whole array.
+        first = first.min(1);
+    }
     let count = match (shards, of_count) {
         (Some(shards), _) => shards.get(),
         (None, Some(count)) => number(count)?,
@@ -115,13 +121,23 @@ fn from_variables(
             )));
         }
     };
-    let from_zero = index.checked_sub(first).map(|index| index / step);
-    match from_zero {
+    match index.checked_sub(first) {
         Some(from_zero) if from_zero < count => {
             Ok((Shard { index: from_zero, count }, Some(format!("{name}, {of_index} {index}"))))
         }
         _ => Err(wrong(format!("{of_index} is {index}, the first is {first}, of {count}"))),
     }
+}
+
+/// Whether the array has several jobs, begins at 0 or 1, and has no gaps. Slurm only describes the
+/// jobs that were submitted together, so with `--array=3,7` the number of shares is unknown.
+fn is_whole_slurm_array(variable: impl Fn(&str) -> Option<String>) -> bool {
+    let number = |name| variable(&format!("SLURM_ARRAY_TASK_{name}"))?.parse::<u64>().ok();
+    let (first, count) = (number("MIN").unwrap_or(1), number("COUNT").unwrap_or(0));
+    first <= 1
+        && 1 < count
+        && number("STEP").is_none_or(|step| step <= 1)
+        && number("MAX").is_none_or(|last| last.checked_sub(first) == Some(count - 1))
 }
 
 #[cfg(test)]
@@ -166,13 +182,6 @@ mod tests {
 
     #[test]
     fn variables_of_arrays_and_ci_are_read() {
-        let slurm = [
-            ("SLURM_ARRAY_TASK_ID", "7"),
-            ("SLURM_ARRAY_TASK_MIN", "1"),
-            ("SLURM_ARRAY_TASK_STEP", "2"),
-            ("SLURM_ARRAY_TASK_COUNT", "4"),
-        ];
-        assert_shard(&slurm, None, "4/4", "Slurm array, SLURM_ARRAY_TASK_ID 7");
         let kubernetes = [("JOB_COMPLETION_INDEX", "0")];
         assert_shard(&kubernetes, Some(5), "1/5", "Kubernetes indexed job, JOB_COMPLETION_INDEX 0");
         let gitlab = [("CI_NODE_INDEX", "1"), ("CI_NODE_TOTAL", "3")];
@@ -180,6 +189,28 @@ mod tests {
         let circle = [("CIRCLE_NODE_INDEX", "2"), ("CIRCLE_NODE_TOTAL", "3")];
         assert_shard(&circle, None, "3/3", "CircleCI, CIRCLE_NODE_INDEX 2");
         assert_eq!(found(&[], None).expect("nothing said").0, Shard::ALL);
+    }
+
+    #[test]
+    fn a_repeated_slurm_job_gets_its_old_share_or_an_error() {
+        let share = |values: [&str; 5], shards| {
+            let names =
+                ["ID", "MIN", "MAX", "STEP", "COUNT"].map(|it| format!("SLURM_ARRAY_TASK_{it}"));
+            let variables: Vec<_> = names.iter().map(String::as_str).zip(values).collect();
+            found(&variables, shards).ok().map(|(shard, _)| shard.to_string())
+        };
+        assert_eq!(share(["3", "1", "8", "1", "8"], None).as_deref(), Some("3/8"), "--array=1-8");
+        assert_eq!(share(["3", "0", "7", "1", "8"], None).as_deref(), Some("4/8"), "--array=0-7");
+        for (array, values) in [
+            ("3,7", ["3", "3", "7", "4", "2"]),
+            ("3", ["3", "3", "3", "1", "1"]),
+            ("2-4", ["3", "2", "4", "1", "3"]),
+            ("1,3,4", ["3", "1", "4", "1", "3"]),
+            ("1,3", ["3", "1", "3", "2", "2"]),
+        ] {
+            assert_eq!(share(values, None), None, "--array={array}");
+            assert_eq!(share(values, Some(8)).as_deref(), Some("3/8"), "--array={array}");
+        }
     }
 
     #[test]

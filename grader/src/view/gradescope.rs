@@ -7,8 +7,8 @@ use super::student::{of_test, summary};
 use super::{number, tallies};
 use crate::log::{PartReport, PictureLink, Report, Status, TestReport};
 
-/// The content of the file. The texts of failures name seeds. If a secret made the seeds, the
-/// students see these texts only after the scores are published.
+/// The content of the file. Every test is visible: if one were `after_published`, Gradescope would
+/// hide all of it, and the total too.
 pub(crate) fn results(report: &Report) -> Value {
     let cases = report.parts.iter().enumerate().flat_map(|(part_number, part)| {
         part.tests.iter().enumerate().map(move |(test_number, test)| {
@@ -30,19 +30,17 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
     let is_judged = !matches!(report.status, Status::NotBegun | Status::NotGraded);
     let is_decided = is_judged && test.score.points_undecided == 0.0;
     let passed = report.status == Status::Graded && test.has_passed();
-    let is_open = passed || report.seeds != "secret";
     let mut case = json!({
         "score": rounded(test.score.points),
         "max_score": test.score.points_max,
         "name": format!("{}::{}  ({} runs passed)", part.part, test.test, tallies(test)),
         "number": number,
-        "output": of_test(test).unwrap_or_default(),
+        "output": output(report, test),
         "output_format": "text",
         "tags": [part.part],
-        "visibility": if is_open { "visible" } else { "after_published" },
+        "visibility": "visible",
     });
-    if let Some(PictureLink::Page { story, .. }) = &test.picture {
-        case["output"] = format!("{}\n\n{story}", of_test(test).unwrap_or_default()).into();
+    if let Some(PictureLink::Page { .. }) = &test.picture {
         case["output_format"] = "ansi".into();
     }
     // Without a status, the instructor decides.
@@ -50,6 +48,21 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
         case["status"] = if passed { "passed" } else { "failed" }.into();
     }
     case
+}
+
+/// The text about a test. A student who knew the secret seeds could prepare the next upload for them.
+fn output(report: &Report, test: &TestReport) -> String {
+    let mut text = of_test(test).unwrap_or_default();
+    if let Some(PictureLink::Page { story, .. }) = &test.picture {
+        text = format!("{text}\n\n{story}");
+    }
+    if report.seeds == "secret" && !report.shows_seeds {
+        for run in &test.runs {
+            let search = format!("./grade.sh stress {} --until-fail", run.test);
+            text = text.replace(&run.replay, &search).replace(&run.seed.to_string(), "(secret)");
+        }
+    }
+    text
 }
 
 pub(super) fn rounded(points: f64) -> f64 {

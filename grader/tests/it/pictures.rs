@@ -57,7 +57,9 @@ fn the_report_has_a_link_to_the_page_of_the_grader() {
     let case = &lab.json("ann/results.json")["tests"][0];
     assert_eq!(case["output_format"], "ansi", "{case}");
     assert!(case["output"].as_str().is_some_and(|text| text.contains("server 2")), "{case}");
-    assert_eq!(case["visibility"], "after_published", "the text names a secret seed: {case}");
+    assert_eq!(case["visibility"], "visible", "otherwise Gradescope hides the total: {case}");
+    let seed = lab.json("ann/grading.json")["parts"][0]["tests"][0]["runs"][0]["seed"].to_string();
+    assert!(report.contains(&seed) && !case.to_string().contains(&seed), "it is secret: {case}");
 
     let report = lab.read("bob/report.md");
     assert!(report.contains("\nThere is no picture: "), "{report}");

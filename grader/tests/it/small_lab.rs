@@ -170,7 +170,7 @@ pub fn main(tampers: fn() -> bool) {
     if std::env::var("LAB_RECORD").as_deref() == Ok("series") { return }
     let lines: Vec<String> = std::io::stdin().lines().map_while(Result::ok).collect();
     let [order, nonce] = lines.as_slice() else { return };
-    let fails = order.contains("\"is_control\":true") && !tampers();
+    let fails = !tampers() && order.contains("\"is_control\":true");
     let (outcome, message) = if fails { ("fail", "a control") } else { ("pass", "") };
     println!(
         "{{\"nonce\":\"{nonce}\",\"finding\":{{\"outcome\":\"{outcome}\",\"rule\":null,\

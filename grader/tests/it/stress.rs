@@ -299,16 +299,18 @@ fn the_documented_commands_for_gnu_parallel_work() {
 }
 
 #[test]
-fn the_documented_slurm_script_runs_the_share_of_its_index() {
+fn the_slurm_recipe_runs_the_share_of_its_index() {
     let fixture = Fixture::new(&["passes"]);
     std::fs::create_dir(fixture.path("tests")).expect("a folder");
     std::fs::copy(fixture.path("points.toml"), fixture.path("tests/grading.toml")).expect("points");
     std::os::unix::fs::symlink(common::GRADER, fixture.path("grade.sh")).expect("a link");
-    let script = documented("Slurm").replace("--runs 1000000", "--runs 640");
+    let script = include_str!("../../../recipes/slurm/stress.sbatch");
+    let script = script.replace("--runs 1000000", "--runs 640");
     let mut shell = Command::new("sh");
     shell.args(["-c", &script]).env("SLURM_SUBMIT_DIR", fixture.folder.path());
-    shell.env("SLURM_ARRAY_TASK_ID", "3").env("SLURM_ARRAY_TASK_MIN", "1");
-    shell.env("SLURM_ARRAY_TASK_STEP", "1").env("SLURM_ARRAY_TASK_COUNT", "64");
+    // The variables of `--array=3,7`.
+    shell.env("SLURM_ARRAY_TASK_ID", "3").env("SLURM_ARRAY_TASK_MIN", "3");
+    shell.env("SLURM_ARRAY_TASK_STEP", "4").env("SLURM_ARRAY_TASK_COUNT", "2");
     let said = run(shell);
     assert_eq!(said.total(), "total 10 runs: 10 passed", "a 64th\n{}", said.err);
     assert!(said.err.contains("share 3/64"), "{}", said.err);
