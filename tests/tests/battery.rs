@@ -1,8 +1,14 @@
 //! The battery, bound to the submission. Run it with `cargo test`; see `lab_tests` for more.
+//!
+//! If a submission lacks a service, or the service does not compile, the grader builds this file
+//! with `--cfg without="CRATE"`.
+#![allow(unexpected_cfgs, reason = "only the grader sets `without`")]
 
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
     let submission = lab_tests::Submission::of::<raft::Raft>();
-    lab_tests::main(submission.with_kv::<kvraft::KvServer, kvraft::Clerk>())
+    #[cfg(not(without = "kvraft"))]
+    let submission = submission.with_kv::<kvraft::KvServer, kvraft::Clerk>();
+    lab_tests::main(submission)
 }
