@@ -14,6 +14,7 @@ const SKELETONS: &str = "handout";
 /// grader needs it. The catalogue of mutants is not in the list.
 const FRAMEWORK: &[&str] = &[
     ".gitignore",
+    "CHANGELOG.md",
     "Cargo.lock",
     "LICENSE-APACHE",
     "LICENSE-MIT",
@@ -27,6 +28,7 @@ const FRAMEWORK: &[&str] = &[
     "docs/picture.md",
     "docs/results.md",
     "docs/platforms.md",
+    "docs/stability.md",
     "docs/design/lateness.md",
     "grader/Cargo.toml",
     "grader/build.rs",
