@@ -8,9 +8,6 @@ use std::sync::OnceLock;
 
 use backtrace::Symbol;
 
-use crate::engine::safety_net;
-use crate::wait::report_progress;
-
 /// How many frames of a thread are read, innermost first. A recursion has many more.
 const FRAMES_MAX: usize = 256;
 /// How many lines a printed backtrace may have. A longer one loses its middle, and says how many
@@ -29,11 +26,7 @@ pub(crate) struct LabFrame {
 
 /// The frames of the calling thread that belong to neither std nor the framework, innermost first.
 pub(crate) fn capture() -> Vec<LabFrame> {
-    safety_net::framework(|| {
-        let frames = lab_frames(&addresses_here(FRAMES_MAX));
-        report_progress(); // reading the line tables is slow, and no fault of the thread
-        frames
-    })
+    lab_frames(&addresses_here(FRAMES_MAX))
 }
 
 /// The first `count_max` return addresses of the calling thread, innermost first.

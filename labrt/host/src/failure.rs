@@ -5,7 +5,8 @@ use std::fmt;
 use std::time::Duration;
 
 use crate::Place;
-use crate::watch::ThreadReport;
+use crate::operation::Operation;
+use crate::thread_report::{ThreadReport, of_machine};
 
 /// Why a run ended before its main function returned.
 ///
@@ -88,11 +89,6 @@ impl Failure {
     }
 }
 
-/// The words after the name of a thread, if it has a machine.
-pub(crate) fn of_machine(machine: &Option<String>) -> String {
-    machine.as_ref().map_or(String::new(), |machine| format!(" of machine '{machine}'"))
-}
-
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.kind.title())?;
@@ -116,52 +112,6 @@ impl fmt::Display for Failure {
             }
         }
         Ok(())
-    }
-}
-
-/// The operation in which a lab thread waited.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Operation {
-    /// `Mutex::lock`.
-    Lock,
-    /// `RwLock::read`.
-    Read,
-    /// `RwLock::write`.
-    Write,
-    /// `Condvar::wait` and similar calls.
-    ConditionWait,
-    /// `Receiver::recv` and similar calls, and `Select`.
-    Receive,
-    /// A send on a bounded channel.
-    Send,
-    /// `thread::sleep`.
-    Sleep,
-    /// `JoinHandle::join`.
-    Join,
-    /// A remote procedure call.
-    Rpc,
-    /// Something of the host.
-    Host,
-    /// The engine stalls the thread ([`crate::Machine::stall`]).
-    Stall,
-}
-
-impl Operation {
-    /// The operation as a verb: "waits for a lock".
-    pub fn verb(self) -> &'static str {
-        match self {
-            Self::Lock => "waits for the Mutex",
-            Self::Read => "waits to read the RwLock",
-            Self::Write => "waits to write the RwLock",
-            Self::ConditionWait => "waits on the Condvar",
-            Self::Receive => "receives",
-            Self::Send => "sends on a bounded channel",
-            Self::Sleep => "sleeps",
-            Self::Join => "joins a thread",
-            Self::Rpc => "waits for an RPC reply",
-            Self::Host => "waits for the host",
-            Self::Stall => "is stalled",
-        }
     }
 }
 

@@ -12,6 +12,11 @@
 //! Underneath, [`dispatch`] says which clock a thread is under; [`engine`] is the virtual clock,
 //! and [`real`] the real one. `labrt` calls these two directly.
 //!
+//! The modules have three layers, and a test refuses any circle of imports:
+//! 1. plain data, such as settings, failures and reports
+//! 2. the two clocks, which do not know each other
+//! 3. [`dispatch`], and all that works under both clocks
+//!
 //! ```
 //! use labrt_host::{RunConfig, now, run};
 //! use std::time::Duration;
@@ -32,19 +37,24 @@ mod failure;
 mod kill;
 mod machine;
 pub mod oneshot;
+mod operation;
 mod outcome;
+mod panic_hook;
 mod panics;
 pub mod random;
 pub mod real;
 mod run;
+mod seeds;
 pub mod thread;
+mod thread_report;
 pub mod wait;
 pub mod watch;
 
 pub use clock::{clock, moment, moment_after, now};
 pub use config::{Clock, Limits, LockWatch, Policy, RunConfig};
-pub use failure::{Failure, FailureKind, Finding, FindingKind, Operation};
+pub use failure::{Failure, FailureKind, Finding, FindingKind};
 pub use machine::{Machine, Stalls};
+pub use operation::Operation;
 pub use outcome::{Outcome, RunReport};
 pub use run::{fail, run, stop};
 pub use wait::{check, is_alive, point, sleep};

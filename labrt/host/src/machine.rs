@@ -6,11 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::{Relaxed, SeqCst};
 use std::time::Duration;
 
-use crate::dispatch::{Current, current};
+use crate::dispatch::{Current, OUTSIDE, current};
 use crate::domain::Domain;
-use crate::failure::Operation;
+use crate::operation::Operation;
 use crate::real;
 use crate::thread::{JoinHandle, spawn_on};
+use crate::wait::{is_alive, sleep};
 
 /// A machine of the simulated world: the threads started on it, and the threads that they start.
 ///
@@ -32,9 +33,6 @@ use crate::thread::{JoinHandle, spawn_on};
 /// ```
 #[derive(Clone)]
 pub struct Machine(Arc<Domain>);
-
-pub(crate) const OUTSIDE: &str =
-    "a machine belongs to a run: use it between the begin and the end of `run`";
 
 impl Machine {
     /// A machine of the current run, without threads.
@@ -95,10 +93,10 @@ impl Machine {
         let place = Location::caller();
         let thread = spawn_on(&self.0, Some(name.into()), place, body);
         let answer = thread.wait(Operation::Host, place).ok();
-        if answer.is_none() && !self.is_crashed() && crate::is_alive() {
+        if answer.is_none() && !self.is_crashed() && is_alive() {
             // `body` panicked, and the run ends when it has unwound. Until then the caller must not
             // go on: without an answer it would fail too, and hide the panic.
-            crate::sleep(Duration::MAX);
+            sleep(Duration::MAX);
         }
         answer
     }

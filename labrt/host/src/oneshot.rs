@@ -6,7 +6,7 @@ use parking_lot::Mutex;
 
 use crate::Place;
 use crate::dispatch::engine;
-use crate::failure::Operation;
+use crate::operation::Operation;
 use crate::wait::{Waiter, is_alive, may_wait, pause};
 
 /// Gives the value. If it is dropped without one, the waiter gets `None`.

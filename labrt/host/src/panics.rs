@@ -2,12 +2,10 @@
 //! fails the run.
 
 use std::any::Any;
-use std::panic::{self, PanicHookInfo};
-use std::sync::Once;
+use std::panic::PanicHookInfo;
 use std::time::Duration;
 
 use crate::backtraces;
-use crate::dispatch::{Current, current};
 
 /// A panic, as the panic hook saw it.
 pub(crate) struct PanicRecord {
@@ -23,20 +21,6 @@ pub(crate) struct PanicRecord {
 /// nothing else connects the two.
 pub(crate) fn find(panics: Vec<PanicRecord>, payload: &(dyn Any + Send)) -> Option<PanicRecord> {
     panics.into_iter().rfind(|record| record.text == payload_text(payload))
-}
-
-/// Installs the hook once for the process. The hook records the panics of lab threads, because the
-/// run's outcome reports them. It passes all others to the previous hook.
-pub(crate) fn install_hook() {
-    static INSTALLED: Once = Once::new();
-    INSTALLED.call_once(|| {
-        let before = panic::take_hook();
-        panic::set_hook(Box::new(move |info| match current() {
-            Current::Virtual(engine) if engine.current_uid() != 0 => engine.on_panic(info),
-            Current::Real(thread) => thread.on_panic(info, &before),
-            _ => before(info),
-        }));
-    });
 }
 
 /// The panic's message and place.

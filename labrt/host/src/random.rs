@@ -1,9 +1,11 @@
 //! Random numbers that the run's seed decides.
 
-use rand::SeedableRng;
 use rand::rngs::ChaCha8Rng;
 
 use crate::dispatch::{Current, current};
+use crate::seeds::seeded;
+
+pub use crate::seeds::unseeded;
 
 /// An independent stream of random numbers. The same seed and label give the same numbers, and
 /// draws from one stream do not change another.
@@ -16,20 +18,4 @@ pub fn stream(label: &str) -> ChaCha8Rng {
         Current::Virtual(engine) => engine.with(|s| s.config.seed),
     };
     seeded(seed, label)
-}
-
-pub(crate) fn seeded(seed: u64, label: &str) -> ChaCha8Rng {
-    let mut rng = ChaCha8Rng::seed_from_u64(seed);
-    // FNV-1a: there are few labels, they are short, and the stream numbers only have to differ.
-    let label_hash = label.bytes().fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    });
-    rng.set_stream(label_hash);
-    rng
-}
-
-/// A number that no seed decides, for threads that belong to no run, or run under the real clock.
-pub fn unseeded() -> u64 {
-    use std::hash::{BuildHasher, RandomState};
-    RandomState::new().hash_one(0)
 }

@@ -8,7 +8,7 @@ use crate::engine;
 use crate::failure::{Failure, FailureKind};
 use crate::kill;
 use crate::outcome::{Outcome, RunReport};
-use crate::panics;
+use crate::panic_hook;
 use crate::real::RealRun;
 use crate::thread::keeping_result;
 
@@ -36,7 +36,7 @@ pub fn run<T: Send + 'static>(
         matches!(current(), Current::Outside),
         "a run was started from a lab thread; runs do not nest"
     );
-    panics::install_hook();
+    panic_hook::install();
     // The engines know nothing about the type of the result, so they are compiled only once.
     let (main, value) = keeping_result(main);
     let Outcome { result, findings, report } = match config.clock {
@@ -61,19 +61,15 @@ pub fn run<T: Send + 'static>(
 /// # Panics
 /// With `message`, if called outside a run.
 pub fn fail(message: impl Into<String>) -> ! {
-    stop(message);
-    let again = std::thread::panicking();
-    match current() {
-        Current::Virtual(engine) if again => engine.freeze(),
-        Current::Real(_) if again => {
-            // A second unwinding would end the process. The run is over, so this OS thread can
-            // rest.
-            loop {
-                std::thread::park();
-            }
-        }
-        _ => kill::die(),
+    if let Current::Virtual(engine) = current() {
+        engine.fail_and_unwind(message.into());
     }
+    stop(message);
+    // A second unwinding would end the process. The run is over, so this OS thread can rest.
+    while std::thread::panicking() {
+        std::thread::park();
+    }
+    kill::die()
 }
 
 /// Like [`fail`], but returns: the caller goes on until its next scheduling point. For taps,

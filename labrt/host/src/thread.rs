@@ -10,13 +10,13 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 
 use crate::Place;
-use crate::dispatch::{Current, current};
+use crate::dispatch::{Current, OUTSIDE, current};
 use crate::domain::Domain;
 use crate::engine::task::{Name, TaskHandle};
-use crate::failure::Operation;
-use crate::machine::OUTSIDE;
 use crate::oneshot::{Completion, oneshot};
+use crate::operation::Operation;
 use crate::real;
+use crate::thread_report::place_name;
 
 /// Lets its owner wait for a thread. If it is dropped, the thread goes on.
 pub struct JoinHandle<T> {
@@ -88,13 +88,13 @@ pub(crate) fn keeping_result<T: Send + 'static>(
 #[inline(never)]
 fn keep<T>(value: T, slot: Arc<Mutex<Option<T>>>) {
     // Nobody gets the result of a killed thread.
-    if crate::is_alive() {
+    if crate::wait::is_alive() {
         *slot.lock() = Some(value);
     }
 }
 
 fn start(domain: &Arc<Domain>, name: Name, place: Place, body: Body) -> Thread {
-    crate::point(place);
+    crate::wait::point(place);
     match current() {
         Current::Outside => panic!("{OUTSIDE}"),
         Current::Real(thread) => {
@@ -107,13 +107,6 @@ fn start(domain: &Arc<Domain>, name: Name, place: Place, body: Body) -> Thread {
             Thread::Virtual(engine.spawn(domain.clone(), name, place, body))
         }
     }
-}
-
-/// The name of a thread without a name in reports: the place that spawned it.
-pub(crate) fn place_name(place: Place) -> String {
-    let file = place.file();
-    let file = file.rsplit(['/', '\\']).next().unwrap_or(file);
-    format!("{file}:{}", place.line())
 }
 
 impl<T: Send + 'static> JoinHandle<T> {

@@ -16,9 +16,10 @@ use crate::Place;
 use crate::clock::{moment, moment_after};
 use crate::dispatch::{Current, current, engine};
 use crate::engine::deadlock::Receivers;
+use crate::engine::lock::LockCell;
 use crate::engine::policy::below;
 use crate::engine::task::{Needs, TaskWait, Wake};
-use crate::failure::Operation;
+use crate::operation::Operation;
 
 /// The longest pause of a thread that is being ended, where a living thread would wait.
 const PAUSE: Duration = Duration::from_millis(1);
@@ -122,11 +123,21 @@ impl Waiter {
         }
     }
 
-    /// The wait, if the thread is under the virtual clock.
-    pub(crate) fn task_wait(&self) -> Option<TaskWait> {
-        match self.0 {
-            WaiterKind::Task { wait, .. } => Some(wait),
-            WaiterKind::Thread(_) => None,
+    /// Like [`Waiter::wait`], on a condition variable whose `lock` the thread has released. Under
+    /// the virtual clock, other threads call `has_come_true` meanwhile. It must not wait.
+    #[inline(always)] // see `kill::die`
+    pub fn wait_for_condition(
+        &self,
+        lock: &LockCell,
+        has_come_true: &mut dyn FnMut() -> bool,
+        place: Place,
+        deadline: Option<u64>,
+    ) -> bool {
+        match (&self.0, engine()) {
+            (WaiterKind::Task { wait, .. }, Some(engine)) => {
+                lock.wait_until(engine, *wait, has_come_true, place, deadline)
+            }
+            _ => self.wait(Operation::ConditionWait, place, deadline, None),
         }
     }
 
@@ -196,11 +207,6 @@ impl WaitQueue {
         position.map(|position| self.0.remove(position)).is_some()
     }
 
-    /// The threads here that are under the virtual clock. Some may no longer wait.
-    pub(crate) fn task_waits(&self) -> impl Iterator<Item = TaskWait> {
-        self.0.iter().filter_map(Waiter::task_wait)
-    }
-
     /// Wakes one thread, if any waits: a random one under the virtual clock, otherwise the one that
     /// has waited longest.
     pub fn wake_one(&mut self) -> bool {
@@ -226,7 +232,7 @@ impl WaitQueue {
 pub fn choose(count: usize) -> usize {
     match engine() {
         Some(engine) => engine.with(|s| below(&mut s.rng, count)),
-        None => (crate::random::unseeded() % count as u64) as usize,
+        None => (crate::seeds::unseeded() % count as u64) as usize,
     }
 }
 
@@ -235,6 +241,9 @@ pub fn choose(count: usize) -> usize {
 #[track_caller]
 pub fn sleep(duration: Duration) {
     let place = std::panic::Location::caller();
+    if let Some(engine) = engine() {
+        return engine.sleep(duration, place);
+    }
     if !may_wait(Operation::Sleep, place) {
         return pause(moment_after(duration));
     }

@@ -1,44 +1,8 @@
-//! Reports what each lab thread holds, and what it waits for.
+//! Lets the host watch the threads of a run.
 
-use std::fmt;
-use std::time::Duration;
-
-use crate::Place;
 use crate::dispatch;
-use crate::failure::{Operation, of_machine};
 
-/// The state of one live lab thread when a run ended.
-#[derive(Clone, Debug)]
-pub struct ThreadReport {
-    /// A number that no other thread of the run has.
-    pub number: u64,
-    /// The thread's name.
-    pub name: String,
-    /// The machine's name, if the thread belongs to one.
-    pub machine: Option<String>,
-    /// Where it was spawned.
-    pub spawned_at: Place,
-    /// Where the thread took each lock that it holds, in that order.
-    pub holds: Vec<Place>,
-    /// The thread's wait, if it waits.
-    pub waits: Option<WaitReport>,
-}
-
-/// A lab thread's wait.
-#[derive(Clone, Debug)]
-pub struct WaitReport {
-    /// The operation.
-    pub operation: Operation,
-    /// Where it waits.
-    pub place: Place,
-    /// When the wait began, since the start of the run.
-    pub since: Duration,
-    /// Which thread must act first, in words: the holder of the lock, a writer that waits for it, or
-    /// the thread that is joined.
-    pub needs: Option<String>,
-    /// The numbers of these threads.
-    pub needs_threads: Vec<u64>,
-}
+pub use crate::thread_report::{ThreadReport, WaitReport};
 
 /// From now on, calls `hook` after each turn of a lab thread, with the name of the thread's
 /// machine. Only works under the virtual clock. Without a hook a turn costs no more than before.
@@ -48,24 +12,5 @@ pub struct WaitReport {
 pub fn after_turns(hook: impl FnMut(Option<&str>) + 'static) {
     if let Some(engine) = dispatch::engine() {
         engine.with(|s| s.after_turns = Some(Box::new(hook)));
-    }
-}
-
-impl fmt::Display for ThreadReport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "  '{}'{}", self.name, of_machine(&self.machine))?;
-        match &self.waits {
-            Some(wait) => {
-                write!(f, " {} at {} since {:?}", wait.operation.verb(), wait.place, wait.since)?;
-                if let Some(needs) = &wait.needs {
-                    write!(f, ", {needs}")?;
-                }
-            }
-            None => write!(f, " can run")?,
-        }
-        for place in &self.holds {
-            write!(f, "; holds the lock taken at {place}")?;
-        }
-        writeln!(f, " (spawned at {})", self.spawned_at)
     }
 }

@@ -137,7 +137,9 @@ impl Condvar {
                 }
             });
             let is_notified = match has_come_true {
-                Some(has_come_true) => lock.wait_until(&waiter, has_come_true, place, deadline),
+                Some(has_come_true) => {
+                    waiter.wait_for_condition(lock, has_come_true, place, deadline)
+                }
                 None => waiter.wait(Operation::ConditionWait, place, deadline, None),
             };
             ScopeGuard::into_inner(pass_on);

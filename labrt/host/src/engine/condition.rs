@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use super::lock::LockCell;
 use super::state::{Engine, State};
-use super::task::TaskWait;
+use super::task::{Needs, TaskWait, Wake};
 use super::timers::Effect;
 use crate::Place;
-use crate::failure::{FindingKind, Operation};
-use crate::wait::Waiter;
+use crate::failure::FindingKind;
+use crate::operation::Operation;
 
 /// How long a condition may be true before a missing notification is a finding.
 const FORGOTTEN_NANOS: u64 = 1_000_000_000;
@@ -34,28 +34,27 @@ pub(crate) struct Condition {
 }
 
 impl LockCell {
-    /// Releases this lock and waits on a condition variable. The wait ends when `has_come_true`
-    /// returns true, at `deadline`, or when somebody notifies it anyway. Returns whether the thread
-    /// was woken. `has_come_true` must not wait.
+    /// Waits on a condition variable, after the task has released this lock. The wait ends at
+    /// `deadline`, or when somebody notifies it. Meanwhile other tasks call `has_come_true`, which
+    /// must not wait. Returns whether the task was notified.
     #[inline(always)] // see `kill::die`
-    pub fn wait_until(
+    pub(crate) fn wait_until(
         &self,
-        waiter: &Waiter,
+        engine: &Engine,
+        wait: TaskWait,
         has_come_true: &mut dyn FnMut() -> bool,
         place: Place,
         deadline: Option<u64>,
     ) -> bool {
-        if let (Some(wait), Some(engine)) = (waiter.task_wait(), crate::dispatch::engine()) {
-            // SAFETY: only the lifetime changes. `ask_conditions` uses the pointer only during this
-            // wait, and the borrow lasts as long.
-            let has_come_true = unsafe {
-                std::mem::transmute::<*mut dyn FnMut() -> bool, *mut (dyn FnMut() -> bool + 'static)>(
-                    has_come_true,
-                )
-            };
-            self.with(engine, |lock| lock.conditions.push(Condition { wait, has_come_true }));
-        }
-        waiter.wait(Operation::ConditionWait, place, deadline, None)
+        // SAFETY: only the lifetime changes. `ask_conditions` uses the pointer only during this
+        // wait, and the borrow lasts as long.
+        let has_come_true = unsafe {
+            std::mem::transmute::<*mut dyn FnMut() -> bool, *mut (dyn FnMut() -> bool + 'static)>(
+                has_come_true,
+            )
+        };
+        self.with(engine, |lock| lock.conditions.push(Condition { wait, has_come_true }));
+        engine.block(Operation::ConditionWait, Needs::Anybody, place, deadline) != Wake::TimedOut
     }
 
     /// A thread has just released the lock: checks the conditions that others wait for.

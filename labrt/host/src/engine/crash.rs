@@ -3,10 +3,10 @@
 use std::any::Any;
 use std::sync::Arc;
 
+use super::current;
 use super::state::{Engine, State};
 use super::task::{NOBODY, RunState};
 use crate::Place;
-use crate::dispatch;
 use crate::domain::Domain;
 use crate::kill;
 
@@ -41,7 +41,7 @@ impl Engine {
     pub(crate) fn discard(&self, value: Box<dyn Any>, place: Place) {
         let body = Box::new(move || {
             let _dropped_while_unwinding = value;
-            if let Some(engine) = dispatch::engine() {
+            if let Some(engine) = current::get() {
                 engine.with(|s| {
                     s.running_is_thrown();
                     s.attention = true;

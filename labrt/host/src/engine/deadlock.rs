@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use smallvec::smallvec;
 
+use super::current;
 use super::state::{Engine, State};
 use super::task::{Needs, RunState, Task, TaskWait, Tasks};
 use super::timers::Effect;
 use crate::Place;
 use crate::config::LockWatch;
-use crate::dispatch;
-use crate::failure::{FailureKind, FindingKind, Operation};
+use crate::failure::{FailureKind, FindingKind};
+use crate::operation::Operation;
 
 /// How long a likely cycle must last before it can end the run.
 const CONFIRMATION_NANOS: u64 = 1_000_000_000;
@@ -39,7 +40,7 @@ impl Default for Receivers {
 impl Receivers {
     /// Notes that the calling thread receives.
     pub fn note_caller(&self) {
-        let Some(engine) = dispatch::engine() else { return };
+        let Some(engine) = current::get() else { return };
         let caller = engine.with(|s| s.tasks.get(s.running as usize).map(|it| (it.uid, s.running)));
         if let Some((uid, slot)) = caller {
             let caller = uid << 32 | u64::from(slot);

@@ -12,9 +12,9 @@ use super::condition::{Condition, Release};
 use super::safety_net;
 use super::state::{Engine, State};
 use super::task::{HeldLock, NOBODY, Needs, Tasks};
+use super::task_queue::TaskQueue;
 use crate::Place;
-use crate::failure::Operation;
-use crate::wait::WaitQueue;
+use crate::operation::Operation;
 
 /// The runs of this process that have not ended.
 pub(super) static LIVE_RUNS: Mutex<Vec<u64>> = Mutex::new(Vec::new());
@@ -46,8 +46,8 @@ pub(crate) struct LockState {
     holder: u32,
     readers: Vec<u32>,
     /// The tasks that want it alone.
-    waiting: WaitQueue,
-    waiting_to_read: WaitQueue,
+    waiting: TaskQueue,
+    waiting_to_read: TaskQueue,
     /// The conditions of threads that have released this lock and wait for a notification.
     pub(super) conditions: Vec<Condition>,
 }
@@ -56,8 +56,8 @@ const fn empty() -> LockState {
     LockState {
         holder: NOBODY,
         readers: Vec::new(),
-        waiting: WaitQueue::new(),
-        waiting_to_read: WaitQueue::new(),
+        waiting: TaskQueue::new(),
+        waiting_to_read: TaskQueue::new(),
         conditions: Vec::new(),
     }
 }
@@ -90,9 +90,10 @@ impl LockCell {
         let owner = self.owner.load(Ordering::Acquire);
         if live.contains(&owner) {
             drop(live);
-            crate::fail(
+            engine.fail_and_unwind(
                 "a lock of another run was used: is it in a `static`? \
-                 Lab code must not share memory between servers or runs",
+                 Lab code must not share memory between servers or runs"
+                    .to_owned(),
             );
         }
         // SAFETY: the owner's run is over, and LIVE_RUNS is locked, which keeps every other run
@@ -127,12 +128,12 @@ impl LockCell {
 
     fn wait(&self, engine: &Engine, operation: Operation, place: Place) {
         self.with(engine, |lock| match operation {
-            Operation::Read => lock.waiting_to_read.enter(),
-            _ => lock.waiting.enter(),
+            Operation::Read => engine.with(|s| lock.waiting_to_read.enter(s)),
+            _ => engine.with(|s| lock.waiting.enter(s)),
         });
         // If the task is killed here, another task needs the wake-up that this one may have
         // received.
-        let pass_on = guard((), |()| self.with(engine, LockState::wake));
+        let pass_on = guard((), |()| self.with(engine, |lock| engine.with(|s| lock.wake(s))));
         engine.block(operation, Needs::Lock(self, operation), place, None);
         ScopeGuard::into_inner(pass_on);
     }
@@ -146,10 +147,7 @@ impl LockCell {
         let lock = unsafe { &*self.state.get() };
         match operation {
             _ if lock.holder != NOBODY => smallvec![lock.holder],
-            Operation::Read => {
-                let writers = lock.waiting.task_waits().filter(|wait| s.still_waits(*wait));
-                writers.map(|wait| wait.task).collect()
-            }
+            Operation::Read => lock.waiting.tasks(s).collect(),
             _ => lock.readers.as_slice().into(),
         }
     }
@@ -167,7 +165,7 @@ impl LockCell {
                 let reads = operation == Operation::Read;
                 let is_free = lock.holder == NOBODY
                     && match reads {
-                        true => !lock.waiting.task_waits().any(|wait| s.still_waits(wait)),
+                        true => lock.waiting.tasks(s).next().is_none(),
                         false => lock.readers.is_empty(),
                     };
                 if is_free && s.running != NOBODY {
@@ -201,7 +199,7 @@ impl LockCell {
                 // If `attention` is set, the caller may be unwinding.
                 (!s.attention).then_some(Release { locked_at, nanos: s.now })
             });
-            lock.wake();
+            engine.with(|s| lock.wake(s));
             release.filter(|_| !lock.conditions.is_empty())
         });
         if let Some(release) = asks {
@@ -213,10 +211,10 @@ impl LockCell {
 impl LockState {
     /// Wakes one task that wants the lock alone, and all that want to read. The first to run takes
     /// it.
-    fn wake(&mut self) {
+    fn wake(&mut self, s: &mut State) {
         if self.holder == NOBODY {
-            self.waiting.wake_one();
-            self.waiting_to_read.wake_all();
+            self.waiting.wake_one(s);
+            self.waiting_to_read.wake_all(s);
         }
     }
 }

@@ -16,6 +16,7 @@
 
 mod condition;
 mod crash;
+pub(crate) mod current;
 pub mod deadlock;
 pub mod lock;
 mod panics;
@@ -33,6 +34,7 @@ mod stall;
 mod state;
 mod step;
 pub(crate) mod task;
+mod task_queue;
 mod timers;
 mod turns;
 

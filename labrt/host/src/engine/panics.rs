@@ -6,6 +6,7 @@ use std::cell::Cell;
 use std::panic::PanicHookInfo;
 use std::time::Duration;
 
+use super::safety_net;
 use super::state::Engine;
 use crate::failure::FailureKind;
 use crate::panics;
@@ -48,7 +49,12 @@ impl Engine {
             }
             return;
         }
-        let record = panics::record(Duration::from_nanos(self.now_nanos()), info);
+        let now = Duration::from_nanos(self.now_nanos());
+        let record = safety_net::framework(|| {
+            let record = panics::record(now, info);
+            self.heartbeat.beat(); // reading the line tables is slow, and no fault of the thread
+            record
+        });
         self.with(|s| {
             s.tasks[s.running as usize].panics.push(record);
             s.attention = true;

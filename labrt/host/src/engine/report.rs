@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::state::State;
 use super::task::{Needs, RunState, Task};
-use crate::watch::{ThreadReport, WaitReport};
+use crate::thread_report::{ThreadReport, WaitReport};
 
 impl State {
     pub(crate) fn names_of(&self, task: u32) -> (String, Option<String>) {

@@ -3,13 +3,13 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use super::current::enter;
 use super::lock::LIVE_RUNS;
 use super::safety_net;
 use super::stack::Resume;
 use super::state::Engine;
 use crate::Place;
 use crate::config::RunConfig;
-use crate::dispatch::{Current, enter};
 use crate::failure::{Failure, FailureKind};
 use crate::outcome::{Outcome, RunReport};
 
@@ -43,7 +43,7 @@ fn simulate(config: &RunConfig, main: Box<dyn FnOnce() + Send>, place: Place) ->
     LIVE_RUNS.lock().push(id);
     let engine = Engine::new(config, id);
     // SAFETY: `engine` lives to the end of this function, and the guard is dropped before it.
-    let entered = unsafe { enter(Current::Virtual(&engine)) };
+    let entered = unsafe { enter(&engine) };
     let watched = safety_net::begin(&engine);
 
     engine.spawn(engine.current_domain(), Some("main".into()), place, main);

@@ -4,10 +4,10 @@ use std::cell::Cell;
 
 use corosensei::{Coroutine, CoroutineResult, Yielder};
 
+use super::current;
 use super::stack_memory::StackMemory;
 use super::state::Engine;
 use super::task::task_main;
-use crate::dispatch;
 
 /// The engine's order to a task that gets its turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,7 +71,7 @@ impl Carrier {
 fn run_tasks(yielder: &Yielder<Resume, TaskStatus>, first: Resume) {
     let mut turn = first;
     while turn == Resume::Run
-        && let Some(engine) = dispatch::engine()
+        && let Some(engine) = current::get()
     {
         YIELDER.set(yielder);
         let body = engine.with(|s| s.tasks[s.running as usize].body.take());

@@ -9,7 +9,7 @@ use super::policy::below;
 use super::state::{Engine, State};
 use super::task::{NOBODY, Needs};
 use crate::Place;
-use crate::failure::Operation;
+use crate::operation::Operation;
 
 impl Engine {
     /// The running task is about to begin, to take a lock, or to send. This may make it wait for no

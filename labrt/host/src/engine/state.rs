@@ -18,7 +18,7 @@ use crate::config::{Limits, RunConfig};
 use crate::domain::Domain;
 use crate::failure::{Failure, FailureKind, Finding, FindingKind};
 use crate::outcome::RunReport;
-use crate::random;
+use crate::seeds::seeded;
 
 /// Virtual nanoseconds that one step costs, so that time passes in a loop that spins.
 pub(crate) const STEP_COST_NANOS: u64 = 100;
@@ -99,15 +99,15 @@ pub(crate) type TurnHook = Box<dyn FnMut(Option<&str>)>;
 
 impl Engine {
     pub(crate) fn new(config: &RunConfig, id: u64) -> Self {
-        let mut rng = random::seeded(config.seed, "scheduling");
+        let mut rng = seeded(config.seed, "scheduling");
         let interruptions = Interruptions::new(config.policy, &mut rng);
         let heartbeat = Arc::new(Heartbeat::new(config));
         Self {
             id,
             heartbeat: heartbeat.clone(),
             net: Net::new(config.seed),
-            students_rng: RefCell::new(random::seeded(config.seed, "student")),
-            dead_rng: RefCell::new(random::seeded(config.seed, "dead")),
+            students_rng: RefCell::new(seeded(config.seed, "student")),
+            dead_rng: RefCell::new(seeded(config.seed, "dead")),
             state: UnsafeCell::new(State {
                 config: config.clone(),
                 now: 0,

@@ -10,8 +10,9 @@ use super::state::{Engine, State};
 use super::task::{NOBODY, Needs, RunState, TaskWait, Wait, Wake};
 use super::timers::Effect;
 use crate::Place;
-use crate::failure::Operation;
+use crate::failure::FailureKind;
 use crate::kill;
+use crate::operation::Operation;
 
 /// If a killed thread's clean-up code does this many operations, it counts as an endless loop.
 const INERT_OPERATIONS_MAX: u32 = 100_000;
@@ -212,9 +213,33 @@ impl Engine {
         }
     }
 
+    /// Makes the task wait for `duration`.
+    #[inline(always)] // see `kill::die`
+    pub(crate) fn sleep(&self, duration: Duration, place: Place) {
+        if !self.point(place) {
+            self.freeze();
+        }
+        self.watch_wait(Operation::Sleep, place);
+        self.block(Operation::Sleep, Needs::Anybody, place, self.moment_after(duration));
+    }
+
+    /// The moment `duration` from now, if it fits a `u64`.
+    fn moment_after(&self, duration: Duration) -> Option<u64> {
+        self.now_nanos().checked_add(u64::try_from(duration.as_nanos()).ok()?)
+    }
+
+    /// Ends the run with a failure of the host, and the running task with it.
+    pub(crate) fn fail_and_unwind(&self, message: String) -> ! {
+        self.with(|s| s.fail(FailureKind::Host, message, None));
+        if std::thread::panicking() {
+            self.freeze(); // a second unwinding would end the process
+        }
+        kill::die()
+    }
+
     /// Runs `action` after `delay`, outside every task.
     pub fn after(&self, delay: Duration, action: Box<dyn FnOnce()>) {
-        let at = crate::clock::moment_after(delay).unwrap_or(u64::MAX);
+        let at = self.moment_after(delay).unwrap_or(u64::MAX);
         if !self.with(|s| s.ending) {
             self.with(|s| s.timers.arm(at, Effect::Action(action)));
         }

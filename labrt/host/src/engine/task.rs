@@ -16,10 +16,11 @@ use super::state::{Engine, State};
 use crate::Place;
 use crate::config::LockWatch;
 use crate::domain::Domain;
-use crate::failure::{FailureKind, Operation};
+use crate::failure::FailureKind;
 use crate::kill::Killed;
+use crate::operation::Operation;
 use crate::panics::PanicRecord;
-use crate::thread::place_name;
+use crate::thread_report::place_name;
 
 /// A few tasks. The engine asks for such lists at nearly every wait, so they need no allocation.
 pub(crate) type Tasks = SmallVec<[u32; 8]>;

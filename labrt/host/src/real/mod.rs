@@ -18,6 +18,7 @@
 //! carries many lab threads, so a `thread_local!` may hold a value that another lab thread left
 //! there.
 
+pub(crate) mod current;
 mod panics;
 mod pool;
 mod run;

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Condvar, Mutex};
 
+use super::current::enter;
 use super::thread::{RealThread, crash, launch};
 use crate::config::RunConfig;
-use crate::dispatch::{Current, enter};
 use crate::domain::Domain;
 use crate::failure::{Failure, FailureKind};
 use crate::outcome::{Outcome, RunReport};
@@ -66,7 +66,7 @@ impl RealRun {
         });
         let host = RealThread::new(run.clone(), Arc::default(), "host".into(), u64::MAX);
         // SAFETY: `_entered` is dropped at the end of this function, before `host`.
-        let _entered = unsafe { enter(Current::Real(&host)) };
+        let _entered = unsafe { enter(&host) };
         let late = run.clone();
         run.after(config.limits.wall, move || {
             let message = format!("the run took {:?} of wall time", late.config.limits.wall);

@@ -9,9 +9,9 @@ use std::sync::atomic::Ordering::SeqCst;
 use rand::SeedableRng;
 use rand::rngs::ChaCha8Rng;
 
+use super::current::{self, enter};
 use super::pool;
 use super::run::RealRun;
-use crate::dispatch::{Current, enter};
 use crate::domain::Domain;
 use crate::failure::{Failure, FailureKind};
 use crate::kill;
@@ -114,7 +114,9 @@ pub(crate) fn discard(run: &Arc<RealRun>, value: impl Send + 'static) {
     let bury = move || {
         let _dropped_while_unwinding = value;
         crash(&here);
-        crate::check();
+        if let Some(thread) = current::get() {
+            thread.check();
+        }
     };
     launch(run, &grave, "discard".into(), Box::new(bury), drop);
 }
@@ -167,7 +169,7 @@ fn live(
     finish: impl FnOnce(std::thread::Result<()>),
 ) {
     // SAFETY: `entered` is dropped at the end of this function, and `thread` is borrowed longer.
-    let entered = unsafe { enter(Current::Real(thread)) };
+    let entered = unsafe { enter(thread) };
     thread.domain.enter();
     // The values that `f` owns are dropped in here too, so that they can use labrt.
     let result = catch_unwind(AssertUnwindSafe(|| {

@@ -150,7 +150,7 @@ mod tests {
 
     #[test]
     fn a_thread_that_answers_too_late_goes_on() {
-        let heartbeat = Heartbeat::new(&crate::RunConfig::virtual_time(1));
+        let heartbeat = Heartbeat::new(&crate::config::RunConfig::virtual_time(1));
         heartbeat.mailbox.stand_still(STANDS_STILL, &heartbeat, 0);
         assert_eq!(heartbeat.mailbox.state.load(Ordering::Acquire), IDLE, "it can be asked again");
     }

@@ -11,7 +11,7 @@ use std::mem::MaybeUninit;
 
 use super::in_framework;
 use super::mailbox::{OVERFLOWED, STANDS_STILL};
-use crate::dispatch;
+use crate::engine::current;
 use crate::engine::stack;
 
 /// The signal that carries the question.
@@ -76,7 +76,7 @@ unsafe fn handle(signal: c_int, handler: Handler, flags: c_int) {
 }
 
 extern "C" fn on_question(_signal: c_int, _info: *mut libc::siginfo_t, context: *mut c_void) {
-    let Some(engine) = dispatch::engine() else { return };
+    let Some(engine) = current::get() else { return };
     let mailbox = &engine.heartbeat.mailbox;
     if !mailbox.is_asked() {
         return;
@@ -98,7 +98,7 @@ extern "C" fn on_fault(signal: c_int, info: *mut libc::siginfo_t, context: *mut 
     let (address, registers) = unsafe { ((*info).si_addr() as usize, registers(context)) };
     let is_overflow =
         stack::is_on_a_coroutine() && address.abs_diff(registers.stack_pointer) < NEAR_BYTES;
-    match dispatch::engine() {
+    match current::get() {
         Some(engine) if is_overflow => {
             let heartbeat = &engine.heartbeat;
             heartbeat.mailbox.stand_still(OVERFLOWED, heartbeat, registers.instruction);

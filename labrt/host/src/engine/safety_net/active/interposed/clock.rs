@@ -1,7 +1,7 @@
 //! std's clocks and `sleep` inside a virtual run: they use virtual time, and cause a finding.
 
 use std::ffi::c_int;
-use std::panic::catch_unwind;
+use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 use std::time::Duration;
 
 use super::system;
@@ -114,7 +114,7 @@ fn duration_of(time: libc::timespec) -> Duration {
 /// not pass on its caller; the finding names the lab code.
 fn sleep(engine: &Engine, duration: Duration) {
     super::record(engine, SLEEP.0, SLEEP.1);
-    if catch_unwind(|| crate::sleep(duration)).is_err() {
+    if catch_unwind(AssertUnwindSafe(|| engine.sleep(duration, Location::caller()))).is_err() {
         engine.freeze();
     }
 }

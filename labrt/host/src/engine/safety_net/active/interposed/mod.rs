@@ -17,7 +17,7 @@ use rand::rngs::ChaCha8Rng;
 
 use super::{IS_ACTIVE, framework, in_framework};
 use crate::backtraces;
-use crate::dispatch;
+use crate::engine::current;
 use crate::engine::state::Engine;
 use crate::failure::FindingKind;
 
@@ -43,7 +43,7 @@ struct Places {
 impl Net {
     pub(crate) fn new(seed: u64) -> Self {
         Self {
-            entropy: RefCell::new(crate::random::seeded(seed, "foreign")),
+            entropy: RefCell::new(crate::seeds::seeded(seed, "foreign")),
             places: RefCell::default(),
         }
     }
@@ -65,7 +65,7 @@ pub(super) fn install() {
 
 /// The engine of the calling thread's run, if the safety net watches that run.
 fn watched_engine<'a>() -> Option<&'a Engine> {
-    let engine = dispatch::engine()?;
+    let engine = current::get()?;
     (IS_ACTIVE.load(Ordering::Relaxed) && !in_framework()).then_some(engine)
 }
 

@@ -64,7 +64,7 @@ pub(super) unsafe extern "C" fn syscall(
 /// The buffer must have this length. Length zero only asks whether random numbers are available,
 /// and then the buffer may be anything.
 unsafe fn fill(buffer: *mut c_void, length: usize) -> Option<usize> {
-    let engine = crate::dispatch::engine()?;
+    let engine = crate::engine::current::get()?;
     if !super::IS_ACTIVE.load(std::sync::atomic::Ordering::Relaxed) {
         return None;
     }

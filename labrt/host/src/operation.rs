@@ -1,0 +1,47 @@
+//! The operations in which a lab thread can wait.
+
+/// The operation in which a lab thread waited.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Operation {
+    /// `Mutex::lock`.
+    Lock,
+    /// `RwLock::read`.
+    Read,
+    /// `RwLock::write`.
+    Write,
+    /// `Condvar::wait` and similar calls.
+    ConditionWait,
+    /// `Receiver::recv` and similar calls, and `Select`.
+    Receive,
+    /// A send on a bounded channel.
+    Send,
+    /// `thread::sleep`.
+    Sleep,
+    /// `JoinHandle::join`.
+    Join,
+    /// A remote procedure call.
+    Rpc,
+    /// Something of the host.
+    Host,
+    /// The engine stalls the thread ([`crate::Machine::stall`]).
+    Stall,
+}
+
+impl Operation {
+    /// The operation as a verb: "waits for a lock".
+    pub fn verb(self) -> &'static str {
+        match self {
+            Self::Lock => "waits for the Mutex",
+            Self::Read => "waits to read the RwLock",
+            Self::Write => "waits to write the RwLock",
+            Self::ConditionWait => "waits on the Condvar",
+            Self::Receive => "receives",
+            Self::Send => "sends on a bounded channel",
+            Self::Sleep => "sleeps",
+            Self::Join => "joins a thread",
+            Self::Rpc => "waits for an RPC reply",
+            Self::Host => "waits for the host",
+            Self::Stall => "is stalled",
+        }
+    }
+}

@@ -1,0 +1,20 @@
+//! Gives each panic to the clock of its thread.
+
+use std::panic;
+use std::sync::Once;
+
+use crate::dispatch::{Current, current};
+
+/// Installs the hook once for the process. The hook records the panics of lab threads, because the
+/// run's outcome reports them. It passes all others to the previous hook.
+pub(crate) fn install() {
+    static INSTALLED: Once = Once::new();
+    INSTALLED.call_once(|| {
+        let before = panic::take_hook();
+        panic::set_hook(Box::new(move |info| match current() {
+            Current::Virtual(engine) if engine.current_uid() != 0 => engine.on_panic(info),
+            Current::Real(thread) => thread.on_panic(info, &before),
+            _ => before(info),
+        }));
+    });
+}
