@@ -12,7 +12,9 @@ pub(crate) fn install() {
     INSTALLED.call_once(|| {
         let before = panic::take_hook();
         panic::set_hook(Box::new(move |info| match current() {
-            Current::Virtual(engine) if engine.current_uid() != 0 => engine.on_panic(info),
+            Current::Virtual(engine) if !engine.is_in_use() && engine.current_uid() != 0 => {
+                engine.on_panic(info)
+            }
             Current::Real(thread) => thread.on_panic(info, &before),
             _ => before(info),
         }));

@@ -1,6 +1,6 @@
 //! The state of a simulation, and the one function that gives access to it.
 
-use std::cell::{RefCell, UnsafeCell};
+use std::cell::RefCell;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
@@ -28,7 +28,7 @@ const LOOK_EVERY_STEPS: u64 = 1 << 10;
 
 /// A simulation. Only the OS thread that simulates the run reaches it, through [`crate::dispatch`].
 pub struct Engine {
-    state: UnsafeCell<State>,
+    state: RefCell<State>,
     /// A number that no other run of the process has.
     pub id: u64,
     /// The part that the safety net may read from other threads.
@@ -108,7 +108,7 @@ impl Engine {
             net: Net::new(config.seed),
             students_rng: RefCell::new(seeded(config.seed, "student")),
             dead_rng: RefCell::new(seeded(config.seed, "dead")),
-            state: UnsafeCell::new(State {
+            state: RefCell::new(State {
                 config: config.clone(),
                 now: 0,
                 report: RunReport {
@@ -146,11 +146,18 @@ impl Engine {
 
     /// Gives `f` the state. `f` must not switch stacks and must not run code from outside the
     /// engine.
+    ///
+    /// # Panics
+    /// If `f` of another call has not returned.
     #[inline(always)]
     pub(crate) fn with<R>(&self, f: impl FnOnce(&mut State) -> R) -> R {
-        // SAFETY: only the OS thread that simulates reaches an engine (`Engine` is not `Sync`), and
-        // `f` cannot call this function again: that is the module's first rule.
-        f(unsafe { &mut *self.state.get() })
+        let Ok(mut state) = self.state.try_borrow_mut() else { entered_twice() };
+        f(&mut state)
+    }
+
+    /// Whether a call of [`Engine::with`] has not returned. Code that interrupts the engine asks this.
+    pub(crate) fn is_in_use(&self) -> bool {
+        self.state.try_borrow_mut().is_err()
     }
 
     /// Nanoseconds of virtual time since the start of the run.
@@ -164,6 +171,11 @@ impl Engine {
         let rng = if is_killed { &self.dead_rng } else { &self.students_rng };
         f(&mut rng.borrow_mut())
     }
+}
+
+#[cold]
+fn entered_twice() -> ! {
+    panic!("the engine's state is already in use; this is a mistake in labrt")
 }
 
 impl State {
@@ -242,5 +254,19 @@ impl State {
             );
             self.fail(FailureKind::WallLimit, message, None);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    #[should_panic(expected = "the engine's state is already in use")]
+    fn a_second_entry_is_refused() {
+        let engine = Engine::new(&RunConfig::virtual_time(1), 1);
+        assert_eq!(engine.with(|_| (engine.is_in_use(), 1)), (true, 1));
+        assert!(!engine.is_in_use(), "one entry may follow another");
+        engine.with(|_| engine.now_nanos());
     }
 }

@@ -10,7 +10,7 @@ use crate::engine::task::NOBODY;
 use crate::failure::{Failure, FailureKind};
 
 /// Prints what the thread that stands still did, with these calls, and ends the process. The
-/// message names the thread if `engine` is given; no other call may be using the engine's state.
+/// message names the thread if `engine` is given, and the thread was not stopped inside it.
 pub(super) fn end_process(
     heartbeat: &Heartbeat,
     engine: Option<&Engine>,
@@ -20,7 +20,9 @@ pub(super) fn end_process(
 ) -> ! {
     let mut failure = Failure::of_the_run(kind, message);
     failure.backtrace = (!frames.is_empty()).then(|| backtraces::in_lines(frames));
-    if let Some(engine) = engine {
+    if let Some(engine) = engine
+        && !engine.is_in_use()
+    {
         engine.with(|s| {
             let (thread, machine) = s.names_of(s.running);
             failure.thread = (s.running != NOBODY).then_some(thread);
