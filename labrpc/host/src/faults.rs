@@ -3,9 +3,9 @@
 //! All random decisions about a call are drawn when it is made, under one lock, in the order of the
 //! calls. So one seed gives one history, even if the calls later end in another order.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use litemap::LiteMap;
 use rand::RngExt;
 use rand::rngs::ChaCha8Rng;
 
@@ -92,7 +92,7 @@ pub(crate) struct Faults {
     pub(crate) crashed_traffic_arrives: bool,
     pub(crate) latency: Delay,
     pub(crate) duplicates: Option<Duplicates>,
-    pub(crate) links: LiteMap<(PartyId, PartyId), Link>,
+    pub(crate) links: BTreeMap<(PartyId, PartyId), Link>,
 }
 
 /// The decisions about a call to a server that can be reached, drawn in advance. The request or the

@@ -1,11 +1,11 @@
 //! Holds single messages back, and releases them on command.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use litemap::LiteMap;
 use parking_lot::Mutex;
 
 use crate::delivery::Call;
@@ -18,7 +18,7 @@ type Predicate = dyn Fn(&Message<'_>) -> bool + Send + Sync;
 /// The network's part of a hold.
 pub(crate) struct HoldFilter {
     pub(crate) predicate: Box<Predicate>,
-    pub(crate) held: Mutex<LiteMap<CallId, Call>>,
+    pub(crate) held: Mutex<BTreeMap<CallId, Call>>,
 }
 
 /// How often [`Hold::wait`] checks.

@@ -1,10 +1,9 @@
 //! Knows all ends and servers, and where each end leads. Settings use names; calls use numbers,
 //! which are faster.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-
-use litemap::LiteMap;
 
 use crate::server::Server;
 
@@ -43,9 +42,9 @@ pub(crate) struct End {
 #[derive(Default)]
 pub(crate) struct Registry {
     parties: Vec<Party>,
-    party_by_name: LiteMap<String, PartyId>,
+    party_by_name: BTreeMap<String, PartyId>,
     ends: Vec<End>,
-    end_by_name: LiteMap<String, EndId>,
+    end_by_name: BTreeMap<String, EndId>,
     /// Servers that have lost their name. They stay here while a request may still use them: a
     /// timer event must not drop the last handle, because that can run a `Drop` in student code.
     retired: Vec<Arc<Server>>,

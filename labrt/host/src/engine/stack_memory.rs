@@ -8,11 +8,14 @@ use std::sync::Arc;
 
 use corosensei::stack::{MIN_STACK_SIZE, Stack, StackPointer};
 use parking_lot::Mutex;
+use rustix::mm::{self, Advice, MapFlags, MprotectFlags, ProtFlags};
+use rustix::param::page_size;
 
 const STACKS_A_MAPPING: usize = 64;
 
 /// Makes pages inaccessible, and leaves the mapping in one piece. This is several times cheaper than
-/// `mprotect`, but needs Linux 6.13. The number is from the kernel's `mman-common.h`.
+/// `mprotect`, but needs Linux 6.13. The number is from the kernel's `mman-common.h`; rustix
+/// does not have it.
 const MADV_GUARD_INSTALL: libc::c_int = 102;
 const UNKNOWN_ADVICE: libc::c_int = -1;
 
@@ -54,8 +57,8 @@ struct Mapping {
 impl StackSource {
     /// Each stack has at least `usable_bytes`.
     pub(crate) fn new(usable_bytes: usize) -> Self {
-        let usable_bytes = usable_bytes.max(MIN_STACK_SIZE).next_multiple_of(page_bytes());
-        Self { stack_bytes: usable_bytes + page_bytes(), latest: None }
+        let usable_bytes = usable_bytes.max(MIN_STACK_SIZE).next_multiple_of(page_size());
+        Self { stack_bytes: usable_bytes + page_size(), latest: None }
     }
 
     /// Returns a stack that nobody uses. An error means that the system refuses the memory.
@@ -91,17 +94,14 @@ unsafe impl Stack for StackMemory {
 
 impl Mapping {
     fn new(bytes: usize) -> io::Result<Self> {
-        let access = libc::PROT_READ | libc::PROT_WRITE;
-        let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_STACK | libc::MAP_NORESERVE;
+        let access = ProtFlags::READ | ProtFlags::WRITE;
+        let flags = MapFlags::PRIVATE | MapFlags::STACK | MapFlags::NORESERVE;
         // SAFETY: a new mapping at a place of the system's choice takes nobody's memory.
-        let start = unsafe { libc::mmap(std::ptr::null_mut(), bytes, access, flags, -1, 0) };
-        if start == libc::MAP_FAILED {
-            return Err(io::Error::last_os_error());
-        }
+        let start = unsafe { mm::mmap_anonymous(std::ptr::null_mut(), bytes, access, flags) }?;
         // One huge page would cost more than a hundred stacks. A system without them refuses this.
         // SAFETY: neither call changes contents.
         let checks_advice = unsafe {
-            libc::madvise(start, bytes, libc::MADV_NOHUGEPAGE);
+            let _ = mm::madvise(start, bytes, Advice::LinuxNoHugepage);
             libc::madvise(start, bytes, UNKNOWN_ADVICE) != 0
         };
         Ok(Self { start: start as usize, bytes, checks_advice })
@@ -109,26 +109,22 @@ impl Mapping {
 
     /// Makes the page at `start` inaccessible.
     fn guard(&self, start: usize) -> io::Result<()> {
-        let (page, bytes) = (start as *mut libc::c_void, page_bytes());
+        let (page, bytes) = (start as *mut libc::c_void, page_size());
         // SAFETY: the page is the lowest one of a new stack, and nothing is stored in it.
-        let is_guarded = unsafe {
-            self.checks_advice && libc::madvise(page, bytes, MADV_GUARD_INSTALL) == 0
-                || libc::mprotect(page, bytes, libc::PROT_NONE) == 0
-        };
-        if is_guarded { Ok(()) } else { Err(io::Error::last_os_error()) }
+        unsafe {
+            if !self.checks_advice || libc::madvise(page, bytes, MADV_GUARD_INSTALL) != 0 {
+                mm::mprotect(page, bytes, MprotectFlags::empty())?;
+            }
+        }
+        Ok(())
     }
 }
 
 impl Drop for Mapping {
     fn drop(&mut self) {
         // SAFETY: no stack is left in it.
-        unsafe { libc::munmap(self.start as *mut _, self.bytes) };
+        let _ = unsafe { mm::munmap(self.start as *mut _, self.bytes) };
     }
-}
-
-fn page_bytes() -> usize {
-    // SAFETY: it only asks the system for a number.
-    usize::try_from(unsafe { libc::sysconf(libc::_SC_PAGESIZE) }).unwrap_or(4096)
 }
 
 #[cfg(test)]
@@ -152,9 +148,9 @@ mod tests {
         for stack in stacks {
             let stack = stack.expect("the system has memory");
             let (limit, base) = (stack.limit().get(), stack.base().get());
-            let guard = [limit, limit + page_bytes() - 1].map(is_readable);
+            let guard = [limit, limit + page_size() - 1].map(is_readable);
             assert_eq!(guard, [false, false], "the lowest page at {limit:#x}");
-            let usable = [limit + page_bytes(), base - 1].map(is_readable);
+            let usable = [limit + page_size(), base - 1].map(is_readable);
             assert_eq!(usable, [true, true], "the stack up to {base:#x}");
         }
     }

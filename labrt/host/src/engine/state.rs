@@ -1,11 +1,11 @@
 //! The state of a simulation, and the one function that gives access to it.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
-use litemap::LiteMap;
 use rand::rngs::ChaCha8Rng;
 
 use super::policy::Interruptions;
@@ -89,7 +89,7 @@ pub(crate) struct State {
     pub(crate) findings: Vec<Finding>,
     /// See [`State::note_served_lock`]. The locks, by machine and address, that such threads have
     /// taken (`None`), and the first waits under others.
-    pub(crate) watched_locks: LiteMap<(u32, usize), Option<FindingKind>>,
+    pub(crate) watched_locks: BTreeMap<(u32, usize), Option<FindingKind>>,
     /// Called after each turn of a task, with the name of its machine.
     pub(crate) after_turns: Option<TurnHook>,
 }
@@ -138,7 +138,7 @@ impl Engine {
                 live: 0,
                 failure: None,
                 findings: Vec::new(),
-                watched_locks: LiteMap::new(),
+                watched_locks: BTreeMap::new(),
                 after_turns: None,
             }),
         }

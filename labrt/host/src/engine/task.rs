@@ -1,11 +1,11 @@
 //! A lab thread under the virtual clock: its life, its waits, and the threads that join it.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
-use litemap::LiteMap;
 use smallvec::SmallVec;
 
 use super::condition::Release;
@@ -240,7 +240,7 @@ impl State {
     #[cold]
     fn too_many_threads(&mut self, place: Place) {
         // The new thread is not in the table yet.
-        let mut counts = LiteMap::new_vec();
+        let mut counts = BTreeMap::new();
         counts.insert(place, 1);
         for task in self.tasks.iter().filter(|task| task.state != RunState::Done) {
             *counts.entry(task.spawned_at).or_default() += 1;

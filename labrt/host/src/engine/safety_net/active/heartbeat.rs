@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rustix::thread::{Pid, gettid};
 
 use super::mailbox::Mailbox;
 use crate::config::RunConfig;
@@ -24,7 +25,7 @@ pub(crate) struct Heartbeat {
 #[derive(Clone, Copy)]
 struct Thread {
     handle: libc::pthread_t,
-    id: libc::pid_t,
+    id: Pid,
 }
 
 impl Heartbeat {
@@ -51,8 +52,8 @@ impl Heartbeat {
     }
 
     pub(super) fn watch_this_thread(&self) {
-        // SAFETY: both calls only return the caller's own identity.
-        let this = unsafe { Thread { handle: libc::pthread_self(), id: libc::gettid() } };
+        // SAFETY: it only returns the caller's own identity.
+        let this = Thread { handle: unsafe { libc::pthread_self() }, id: gettid() };
         *self.thread.lock() = Some(this);
     }
 
@@ -71,7 +72,8 @@ impl Heartbeat {
     /// waits for a processor, or if a debugger has stopped it.
     pub(super) fn is_asleep(&self) -> bool {
         let Some(thread) = *self.thread.lock() else { return false };
-        let stat = std::fs::read_to_string(format!("/proc/self/task/{}/stat", thread.id));
+        let stat =
+            std::fs::read_to_string(format!("/proc/self/task/{}/stat", thread.id.as_raw_nonzero()));
         // The thread's name is in parentheses, and may contain any character.
         let stat = stat.unwrap_or_default();
         stat.rsplit_once(") ").is_some_and(|(_, rest)| rest.starts_with('S'))

@@ -9,6 +9,8 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use rustix::event::{Timespec, poll};
+
 use super::heartbeat::{Heartbeat, cpu_time_of};
 use super::{report, signals};
 
@@ -134,8 +136,8 @@ fn wait(
 ) -> bool {
     let (mut used, mut idle_ms) = (None, 0);
     while !is_done() && idle_ms < idle_ms_max {
-        // SAFETY: this waits a millisecond for no descriptor; a signal handler may call it.
-        unsafe { libc::poll(std::ptr::null_mut(), 0, 1) };
+        // A signal handler may call `poll`.
+        let _ = poll(&mut [], Some(&Timespec { tv_sec: 0, tv_nsec: 1_000_000 }));
         let before = std::mem::replace(&mut used, cpu_time());
         idle_ms = if before == used { idle_ms + 1 } else { 0 };
     }

@@ -58,9 +58,6 @@ pub(super) fn end_process_unnamed(heartbeat: &Heartbeat, has_overflowed: bool) -
 
 fn abort_with(text: &[u8]) -> ! {
     // Not through std: the thread may hold its lock on stderr.
-    // SAFETY: the kernel only reads the text; `abort` does not return.
-    unsafe {
-        libc::write(2, text.as_ptr().cast(), text.len());
-        libc::abort()
-    }
+    let _ = rustix::io::write(rustix::stdio::stderr(), text);
+    std::process::abort()
 }

@@ -10,9 +10,9 @@ mod spawn;
 mod system;
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 
-use litemap::LiteMap;
 use rand::rngs::ChaCha8Rng;
 
 use super::{IS_ACTIVE, framework, in_framework};
@@ -37,7 +37,7 @@ pub(crate) struct Net {
 struct Places {
     looks: u32,
     /// For each call and its return addresses, the place in lab code that they lead to, if any.
-    known: LiteMap<(&'static str, Vec<usize>), Option<String>>,
+    known: BTreeMap<(&'static str, Vec<usize>), Option<String>>,
 }
 
 impl Net {
