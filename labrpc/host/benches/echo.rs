@@ -90,9 +90,10 @@ const PINNED: &str = "pinned";
 
 fn main() {
     if std::env::args().any(|argument| argument == PINNED) {
-        return match pin_to_one_core() {
-            true => real_clock("pinned to one core"),
-            false => println!("  pinned to one core: not on this platform"),
+        return if pin_to_one_core() {
+            real_clock("pinned to one core")
+        } else {
+            println!("  pinned to one core: not on this platform")
         };
     }
     virtual_clock();

@@ -37,10 +37,10 @@ impl State {
         let Self { registry, faults, random, .. } = self;
         let (source, to) = (packet.source, packet.destination);
         let is_open = registry.get_end(packet.end).enabled && !faults.is_cut(source, to);
-        match registry.server(to).filter(|_| is_open) {
-            None => Err(self.no_answer_after(source)),
-            Some(server) => Ok((Arc::clone(server), faults.plan(source, to, random))),
+        if is_open && let Some(server) = registry.server(to) {
+            return Ok((Arc::clone(server), faults.plan(source, to, random)));
         }
+        Err(self.no_answer_after(source))
     }
 
     /// How long a call from `source` waits if it reaches no server.
@@ -113,9 +113,12 @@ impl Shared {
             self.dispatch(call);
         } else {
             let shared = Arc::clone(self);
-            event::after(delay, move || match shared.has_sender(&call.packet) {
-                true => shared.dispatch(call),
-                false => shared.show_dropped(Cause::Crashed, &call.packet),
+            event::after(delay, move || {
+                if shared.has_sender(&call.packet) {
+                    shared.dispatch(call)
+                } else {
+                    shared.show_dropped(Cause::Crashed, &call.packet)
+                }
             });
         }
     }
@@ -206,9 +209,10 @@ impl Shared {
             let shared = Arc::clone(self);
             event::after(call.plan.reply_delay, move || {
                 let arrives = shared.state.lock().faults.crashed_traffic_arrives;
-                match arrives || !call.server.machine.is_crashed() {
-                    true => shared.deliver(call),
-                    false => shared.show_dropped(Cause::Crashed, &call.packet),
+                if arrives || !call.server.machine.is_crashed() {
+                    shared.deliver(call)
+                } else {
+                    shared.show_dropped(Cause::Crashed, &call.packet)
                 }
             });
         }

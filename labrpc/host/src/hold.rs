@@ -94,8 +94,8 @@ impl Hold {
         let calls = std::mem::take(&mut *self.filter.held.lock());
         // Outside a run, or if this thread is being killed, nothing can arrive any more.
         let possible = labrt_host::clock().is_some() && !std::thread::panicking();
-        if let Some(shared) = self.shared.upgrade().filter(|_| possible) {
-            calls.into_iter().for_each(|(_, call)| shared.release(call));
+        if possible && let Some(shared) = self.shared.upgrade() {
+            calls.into_values().for_each(|call| shared.release(call));
         }
     }
 }

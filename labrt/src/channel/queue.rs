@@ -61,9 +61,10 @@ impl<T> Channel<T> {
         patience: Patience,
         place: Place,
     ) -> Result<(), SendTimeoutError<T>> {
-        let is_alive = match self.capacity == usize::MAX || patience == Patience::None {
-            true => point(place),
-            false => may_wait(Operation::Send, place),
+        let is_alive = if self.capacity == usize::MAX || patience == Patience::None {
+            point(place)
+        } else {
+            may_wait(Operation::Send, place)
         };
         if !is_alive {
             return Ok(());

@@ -106,10 +106,7 @@ impl Condvar {
     /// Wakes all waiting threads. Returns how many there were.
     #[track_caller]
     pub fn notify_all(&self) -> usize {
-        match point(Location::caller()) {
-            true => self.0.lock().wake_all(),
-            false => 0,
-        }
+        if point(Location::caller()) { self.0.lock().wake_all() } else { 0 }
     }
 
     /// Waits for a notification, or until `deadline`. Returns whether there was a notification.

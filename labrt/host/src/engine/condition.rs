@@ -79,7 +79,10 @@ impl Engine {
     /// Runs a check of the program's own code. No operation in it is a scheduling point, and if one
     /// would have to wait, the answer is `false`.
     fn undisturbed(&self, f: impl FnOnce() -> bool) -> bool {
-        self.with(|s| (s.undisturbed, s.attention) = (true, true));
+        self.with(|s| {
+            s.undisturbed = true;
+            s.attention = true;
+        });
         let answer = catch_unwind(AssertUnwindSafe(f));
         self.with(|s| {
             s.undisturbed = false;
@@ -102,9 +105,11 @@ impl State {
 
     /// The condition of this wait came true a second ago.
     pub(super) fn look_for_a_notification(&mut self, wait: TaskWait) {
+        if !self.still_waits(wait) {
+            return;
+        }
         let task = &self.tasks[wait.task as usize];
-        let came_true = task.wait.as_ref().and_then(|waits| waits.came_true);
-        let Some(release) = came_true.filter(|_| self.still_waits(wait)) else { return };
+        let Some(release) = task.wait.and_then(|waits| waits.came_true) else { return };
         if release.nanos + FORGOTTEN_NANOS <= self.now {
             let kind = FindingKind::ForgottenNotify {
                 waits_at: task.place,

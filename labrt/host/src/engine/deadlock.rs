@@ -154,7 +154,7 @@ impl State {
 
     /// Whether the task will act again, even if no other task of its machine does.
     fn goes_on(&self, task: &Task) -> bool {
-        let Some(wait) = task.wait.filter(|_| task.state == RunState::Blocked) else {
+        let Some(wait) = task.present_wait() else {
             return matches!(task.state, RunState::Runnable | RunState::Running);
         };
         let comes_from_outside = match wait.needs {

@@ -164,14 +164,16 @@ impl LockCell {
             engine.with(|s| {
                 let reads = operation == Operation::Read;
                 let is_free = lock.holder == NOBODY
-                    && match reads {
-                        true => lock.waiting.tasks(s).next().is_none(),
-                        false => lock.readers.is_empty(),
+                    && if reads {
+                        lock.waiting.tasks(s).next().is_none()
+                    } else {
+                        lock.readers.is_empty()
                     };
                 if is_free && s.running != NOBODY {
-                    match reads {
-                        true => lock.readers.push(s.running),
-                        false => lock.holder = s.running,
+                    if reads {
+                        lock.readers.push(s.running)
+                    } else {
+                        lock.holder = s.running
                     }
                     let task = &mut s.tasks[s.running as usize];
                     task.held.push(HeldLock { address, place });
@@ -200,7 +202,7 @@ impl LockCell {
                 (!s.attention).then_some(Release { locked_at, nanos: s.now })
             });
             engine.with(|s| lock.wake(s));
-            release.filter(|_| !lock.conditions.is_empty())
+            if lock.conditions.is_empty() { None } else { release }
         });
         if let Some(release) = asks {
             self.ask_conditions(engine, release);

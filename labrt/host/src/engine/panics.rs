@@ -18,10 +18,7 @@ thread_local! {
 
 /// Whether the OS thread is unwinding; `None` if that is no longer known.
 pub(crate) fn is_unwinding() -> Option<bool> {
-    match NEVER_ENDS.get() {
-        true => None,
-        false => Some(std::thread::panicking()),
-    }
+    if NEVER_ENDS.get() { None } else { Some(std::thread::panicking()) }
 }
 
 /// The running task is being frozen.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::state::State;
-use super::task::{Needs, RunState, Task};
+use super::task::{Needs, Task};
 use crate::thread_report::{ThreadReport, WaitReport};
 
 impl State {
@@ -16,7 +16,7 @@ impl State {
 
     /// Describes a task: the locks that it holds, and its wait.
     pub(crate) fn thread_report(&self, task: &Task) -> ThreadReport {
-        let waits = task.wait.filter(|_| task.state == RunState::Blocked).map(|wait| {
+        let waits = task.present_wait().map(|wait| {
             let needed = self.needed_tasks(wait.needs).into_iter();
             let needed: Vec<_> = needed.filter_map(|it| self.tasks.get(it as usize)).collect();
             let names: Vec<_> = needed.iter().map(|it| format!("'{}'", it.name())).collect();

@@ -89,10 +89,7 @@ impl Engine {
                 s.attention = !s.crashes.is_empty();
             }
             if s.crashes.is_empty() && s.now < s.timers.next_due {
-                return match s.preempt() {
-                    true => Decision::Leave,
-                    false => Decision::Stay,
-                };
+                return if s.preempt() { Decision::Leave } else { Decision::Stay };
             }
             // Timers fire and machines crash in the loop, not on a task's stack.
             s.tasks[running as usize].state = RunState::Runnable;

@@ -179,6 +179,11 @@ impl Engine {
 }
 
 impl Task {
+    /// Its wait, unless it has been woken.
+    pub(crate) fn present_wait(&self) -> Option<Wait> {
+        if self.state == RunState::Blocked { self.wait } else { None }
+    }
+
     /// Its name, as in reports.
     pub(crate) fn name(&self) -> String {
         self.name.as_deref().map_or_else(|| place_name(self.spawned_at), str::to_owned)

@@ -205,9 +205,10 @@ impl RealRun {
     pub(crate) fn new_machine(&self, name: String) -> Arc<Domain> {
         let mut progress = self.progress.lock();
         let machine = Arc::new(Domain::of_machine(progress.machines.len() as u32, name));
-        match progress.over {
-            false => progress.machines.push(machine.clone()),
-            true => crash(&machine),
+        if progress.over {
+            crash(&machine)
+        } else {
+            progress.machines.push(machine.clone())
         }
         machine
     }

@@ -37,9 +37,10 @@ pub(super) fn end_process(
 /// Does the same on the thread itself, because the watchdog waits for a lock that the thread holds.
 /// Runs in a signal handler, so it allocates nothing.
 pub(super) fn end_process_unnamed(heartbeat: &Heartbeat, has_overflowed: bool) -> ! {
-    let (kind, fact) = match has_overflowed {
-        true => (FailureKind::StackOverflow, "a lab thread's stack is used up"),
-        false => (FailureKind::Stuck, "a lab thread loops or waits forever"),
+    let (kind, fact) = if has_overflowed {
+        (FailureKind::StackOverflow, "a lab thread's stack is used up")
+    } else {
+        (FailureKind::Stuck, "a lab thread loops or waits forever")
     };
     let mut text = [0; 512];
     let mut rest = &mut text[..];

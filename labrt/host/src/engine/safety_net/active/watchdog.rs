@@ -139,9 +139,10 @@ fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
     let began = Instant::now();
     let pulse = heartbeat.pulse();
     loop {
-        let addresses = match heartbeat.mailbox.has_overflowed() {
-            true => Some(heartbeat.mailbox.addresses()),
-            false => Mailbox::ask(heartbeat),
+        let addresses = if heartbeat.mailbox.has_overflowed() {
+            Some(heartbeat.mailbox.addresses())
+        } else {
+            Mailbox::ask(heartbeat)
         };
         if let Some(addresses) = addresses {
             let place = Place::of(&addresses);
@@ -183,9 +184,10 @@ impl Place {
                 is_in_std_io |= file.contains("/library/std/src/io/");
                 // std, dependencies and the safety net may work for lab code or for the engine.
                 if in_engine.is_none() && !backtraces::is_safety_net(&file) {
-                    in_engine = match backtraces::is_framework(&file) {
-                        true => Some(file.contains("labrt/host/src/engine/")),
-                        false => backtraces::is_lab_code(&file).then_some(false),
+                    in_engine = if backtraces::is_framework(&file) {
+                        Some(file.contains("labrt/host/src/engine/"))
+                    } else {
+                        backtraces::is_lab_code(&file).then_some(false)
                     };
                 }
             });
@@ -196,9 +198,10 @@ impl Place {
 
 fn tell(heartbeat: &Heartbeat, engine: Option<&Engine>, why: Suspicion, frames: &[LabFrame]) -> ! {
     let has_overflowed = heartbeat.mailbox.has_overflowed();
-    let frame = match has_overflowed {
-        true => backtraces::recurring_frame(frames),
-        false => backtraces::frame_to_name(frames),
+    let frame = if has_overflowed {
+        backtraces::recurring_frame(frames)
+    } else {
+        backtraces::frame_to_name(frames)
     };
     let place = frame.map_or("in code whose lines are not known".to_owned(), LabFrame::in_words);
     let message = match why {
