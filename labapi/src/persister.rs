@@ -119,11 +119,11 @@ impl Persister {
     /// persister has no observer.
     ///
     /// ```
-    /// let first_life = labapi::Persister::default();
-    /// first_life.save(b"term 3", b"");
-    /// let second_life = first_life.hand_over();
-    /// first_life.save(b"term 4", b""); // too late
-    /// assert_eq!(second_life.raft_state(), b"term 3");
+    /// let first = labapi::Persister::default();
+    /// first.save(b"term 3", b"");
+    /// let second = first.hand_over();
+    /// first.save(b"term 4", b""); // too late
+    /// assert_eq!(second.raft_state(), b"term 3");
     /// ```
     pub fn hand_over(&self) -> Self {
         let mut saved = self.saved.lock();

@@ -73,7 +73,7 @@ pub(crate) struct Link {
 
 /// Requests that arrive a second time. The handler runs again, and its second reply is dropped. The
 /// network looks up the destination when the duplicate arrives. So a late duplicate can reach a
-/// later life of the server. It is lost if the end is disabled or the link is cut at that time.
+/// later incarnation of the server. It is lost if the end is disabled or the link is cut at that time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Duplicates {
     /// How many of 1000 delivered requests arrive twice.

@@ -61,7 +61,7 @@ impl Registry {
         let is_new = !self.end_by_name.contains_key(name);
         assert!(
             is_new,
-            "an end named `{name}` exists already: each life of a server needs fresh names"
+            "an end named `{name}` exists already: each incarnation of a server needs fresh names"
         );
         let id = EndId(self.ends.len() as u32);
         let names = Arc::new(Names { caller: source.to_owned(), called: destination.to_owned() });

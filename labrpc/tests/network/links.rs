@@ -114,11 +114,11 @@ both_clocks! {
 fn a_link_keeps_its_settings_after_a_restart() {
     common::passes(&labrt_host::RunConfig::virtual_time(1), || {
         let mut lab = Lab::new();
-        lab.network.make_end_on(&Machine::new("a"), "a, life 1", "server99");
+        lab.network.make_end_on(&Machine::new("a"), "a, incarnation 1", "server99");
         lab.network.cut("a", "server99");
         lab.restart();
-        let end = lab.network.make_end_on(&Machine::new("a"), "a, life 2", "server99");
-        lab.network.enable("a, life 2", true);
+        let end = lab.network.make_end_on(&Machine::new("a"), "a, incarnation 2", "server99");
+        lab.network.enable("a, incarnation 2", true);
         assert!(JunkClient::new(end).handler2(&1).is_err(), "the link from a is still cut");
     });
 }
