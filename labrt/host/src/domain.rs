@@ -1,10 +1,14 @@
 //! Threads that live and die together: the threads of one machine, or the threads of a run that
 //! belong to no machine.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering::SeqCst};
 use std::thread::Thread;
 
 use parking_lot::{Mutex, ReentrantMutex};
+
+use crate::thread_report::ThreadReport;
 
 type Hook = Box<dyn FnOnce() + Send>;
 
@@ -26,6 +30,8 @@ pub(crate) struct Domain {
     crashing: ReentrantMutex<()>,
     /// Under the real clock, the OS threads that now carry a thread of this domain.
     carriers: Mutex<Vec<Thread>>,
+    /// Under the real clock, its live threads by number. Each keeps its own report up to date.
+    pub(crate) reports: Mutex<BTreeMap<u64, Arc<Mutex<ThreadReport>>>>,
     /// Under the virtual clock, how many scheduling points its threads have passed.
     pub(crate) steps: AtomicU64,
     /// At which of these points the machine crashes; 0 for none.

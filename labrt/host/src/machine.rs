@@ -11,6 +11,7 @@ use crate::domain::Domain;
 use crate::operation::Operation;
 use crate::real;
 use crate::thread::{JoinHandle, spawn_on};
+use crate::thread_report::ThreadReport;
 use crate::wait::{is_alive, sleep};
 
 /// A machine of the simulated world: the threads started on it, and the threads that they start.
@@ -75,7 +76,9 @@ impl Machine {
         let (domain, name, place) = (&self.0, name.into(), Location::caller());
         match current() {
             Current::Outside => panic!("{OUTSIDE}"),
-            Current::Real(thread) => real::launch(&thread.run, domain, name, Box::new(body), drop),
+            Current::Real(thread) => {
+                real::launch(&thread.run, domain, name, place, Box::new(body), drop)
+            }
             Current::Virtual(engine) => {
                 engine.spawn(domain.clone(), Some(name), place, Box::new(body));
             }
@@ -113,7 +116,7 @@ impl Machine {
             // The run is over, so the destructors cannot affect anything.
             Current::Outside => drop(value),
             _ if !self.is_crashed() => self.dispatch("discard", move || drop(value)),
-            Current::Real(thread) => real::discard(&thread.run, value),
+            Current::Real(thread) => real::discard(&thread.run, value, Location::caller()),
             Current::Virtual(engine) => engine.discard(Box::new(value), Location::caller()),
         }
     }
@@ -159,6 +162,15 @@ impl Machine {
     /// How many of its lab threads have not ended.
     pub fn live_threads(&self) -> usize {
         self.0.live.load(SeqCst)
+    }
+
+    /// Its lab threads that have not ended, in the order in which they were spawned. Each report has
+    /// the thread's name, where it was spawned, and where it waits. This is no scheduling point.
+    pub fn thread_reports(&self) -> Vec<ThreadReport> {
+        match current() {
+            Current::Virtual(engine) => engine.thread_reports(&self.0),
+            _ => self.0.reports.lock().values().map(|report| report.lock().clone()).collect(),
+        }
     }
 
     /// The machine's name.

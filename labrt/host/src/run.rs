@@ -41,7 +41,7 @@ pub fn run<T: Send + 'static>(
     let (main, value) = keeping_result(main);
     let Outcome { result, findings, report } = match config.clock {
         Clock::Virtual => engine::run::run(config, main, Location::caller()),
-        Clock::Real => RealRun::start(config, main),
+        Clock::Real => RealRun::start(config, main, Location::caller()),
     };
     let result = match (result, value.lock().take()) {
         (Err(failure), _) => Err(failure),

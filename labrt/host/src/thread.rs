@@ -100,7 +100,9 @@ fn start(domain: &Arc<Domain>, name: Name, place: Place, body: Body) -> Thread {
         Current::Real(thread) => {
             let name = name.unwrap_or_else(|| place_name(place).into());
             let (completer, completion) = oneshot();
-            real::launch(&thread.run, domain, name, body, |result| completer.complete(result));
+            real::launch(&thread.run, domain, name, place, body, |result| {
+                completer.complete(result)
+            });
             Thread::Real(completion)
         }
         Current::Virtual(engine) => {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::Place;
 use crate::operation::Operation;
 
-/// The state of one live lab thread when a run ended.
+/// The state of one live lab thread at one moment.
 #[derive(Clone, Debug)]
 pub struct ThreadReport {
     /// A number that no other thread of the run has.
@@ -17,7 +17,7 @@ pub struct ThreadReport {
     pub machine: Option<String>,
     /// Where it was spawned.
     pub spawned_at: Place,
-    /// Where the thread took each lock that it holds, in that order.
+    /// Where the thread took each lock that it holds, in that order. Empty under the real clock.
     pub holds: Vec<Place>,
     /// The thread's wait, if it waits.
     pub waits: Option<WaitReport>,

@@ -117,7 +117,7 @@ impl Waiter {
     ) -> bool {
         let needs = receivers.map_or(Needs::Anybody, |receivers| Needs::Receiver(receivers));
         match (&self.0, engine()) {
-            (WaiterKind::Thread(parked), _) => parked.wait(deadline),
+            (WaiterKind::Thread(parked), _) => parked.wait(operation, place, deadline),
             (_, Some(engine)) => engine.block(operation, needs, place, deadline) != Wake::TimedOut,
             (_, None) => unreachable!("a thread never leaves the virtual clock"),
         }
@@ -151,7 +151,7 @@ impl Waiter {
 }
 
 impl ParkedThread {
-    fn wait(&self, deadline: Option<u64>) -> bool {
+    fn wait(&self, operation: Operation, place: Place, deadline: Option<u64>) -> bool {
         let thread = match current() {
             Current::Real(thread) => Some(thread),
             _ => None,
@@ -159,6 +159,7 @@ impl ParkedThread {
         // This also happens when a crash unwinds the thread. Then `wake` returns `false`, and its
         // caller wakes another thread.
         let _over = scopeguard::guard((), |()| self.is_over.store(true, Ordering::Release));
+        let _waiting = thread.map(|thread| thread.show_wait(operation, place));
         loop {
             if let Some(thread) = thread {
                 thread.before_wait();

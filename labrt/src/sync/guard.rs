@@ -38,6 +38,10 @@ impl<'a, G> Guard<'a, G> {
         }
         // Usually the lock is free, and then a second check of the machine is not necessary.
         let real = try_now().unwrap_or_else(|| {
+            let _waiting = match dispatch::current() {
+                Current::Real(thread) => Some(thread.show_wait(operation, place)),
+                _ => None,
+            };
             let real = wait();
             // If the thread was killed while it waited, this unwinds it and releases the lock.
             labrt_host::check();

@@ -2,9 +2,21 @@
 
 use std::time::Duration;
 
-use super::state::State;
-use super::task::{Needs, Task};
+use super::state::{Engine, State};
+use super::task::{Needs, RunState, Task};
+use crate::domain::Domain;
 use crate::thread_report::{ThreadReport, WaitReport};
+
+impl Engine {
+    /// Describes the live tasks of a machine, in the order in which they were spawned.
+    pub(crate) fn thread_reports(&self, machine: &Domain) -> Vec<ThreadReport> {
+        let is_wanted = |task: &&Task| task.domain.id == machine.id && task.state != RunState::Done;
+        let mut reports: Vec<_> =
+            self.with(|s| s.tasks.iter().filter(is_wanted).map(|it| s.thread_report(it)).collect());
+        reports.sort_by_key(|report| report.number);
+        reports
+    }
+}
 
 impl State {
     pub(crate) fn names_of(&self, task: u32) -> (String, Option<String>) {

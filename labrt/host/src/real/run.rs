@@ -9,6 +9,7 @@ use parking_lot::{Condvar, Mutex};
 
 use super::current::enter;
 use super::thread::{RealThread, crash, launch};
+use crate::Place;
 use crate::config::RunConfig;
 use crate::domain::Domain;
 use crate::failure::{Failure, FailureKind};
@@ -55,7 +56,11 @@ impl RealRun {
     /// [`after`](Self::after). Then ends all machines and threads of the run. Only main's result
     /// counts. The other threads no longer matter, except for a panic that had already begun: this
     /// waits for it.
-    pub(crate) fn start(config: &RunConfig, main: Box<dyn FnOnce() + Send>) -> Outcome<()> {
+    pub(crate) fn start(
+        config: &RunConfig,
+        main: Box<dyn FnOnce() + Send>,
+        place: Place,
+    ) -> Outcome<()> {
         let run = Arc::new(Self {
             config: config.clone(),
             begin: Instant::now(),
@@ -64,7 +69,7 @@ impl RealRun {
             changed: Condvar::new(),
             panicked: Mutex::default(),
         });
-        let host = RealThread::new(run.clone(), Arc::default(), "host".into(), u64::MAX);
+        let host = RealThread::new(run.clone(), Arc::default(), "host".into(), u64::MAX, place);
         // SAFETY: `_entered` is dropped at the end of this function, before `host`.
         let _entered = unsafe { enter(&host) };
         let late = run.clone();
@@ -73,7 +78,7 @@ impl RealRun {
             late.stop_at_limit(FailureKind::WallLimit, message);
         });
         let run_of_main = run.clone();
-        launch(&run, &run.domain, "main".into(), main, move |_| {
+        launch(&run, &run.domain, "main".into(), place, main, move |_| {
             run_of_main.progress.lock().over = true;
             run_of_main.changed.notify_all();
         });

@@ -6,16 +6,20 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::SeqCst;
 
+use parking_lot::Mutex;
 use rand::SeedableRng;
 use rand::rngs::ChaCha8Rng;
 
 use super::current::{self, enter};
 use super::pool;
 use super::run::RealRun;
+use crate::Place;
 use crate::domain::Domain;
 use crate::failure::{Failure, FailureKind};
 use crate::kill;
+use crate::operation::Operation;
 use crate::panics::PanicRecord;
+use crate::thread_report::{ThreadReport, WaitReport};
 
 /// A lab thread under the real clock. It is not `Sync`: only its own OS thread uses it.
 pub struct RealThread {
@@ -27,6 +31,7 @@ pub struct RealThread {
     pub name: Cow<'static, str>,
     /// The thread's number in its run, in order of creation.
     pub ordinal: u64,
+    report: Arc<Mutex<ThreadReport>>,
     rng: RefCell<Option<Box<ChaCha8Rng>>>,
     /// Those that may be unwinding it, in order.
     pub(super) panics: RefCell<Vec<PanicRecord>>,
@@ -40,8 +45,18 @@ impl RealThread {
         domain: Arc<Domain>,
         name: Cow<'static, str>,
         ordinal: u64,
+        spawned_at: Place,
     ) -> Self {
+        let report = ThreadReport {
+            number: ordinal,
+            name: name.to_string(),
+            machine: domain.machine.clone(),
+            spawned_at,
+            holds: Vec::new(),
+            waits: None,
+        };
         Self {
+            report: Arc::new(Mutex::new(report)),
             run,
             domain,
             name,
@@ -96,6 +111,20 @@ impl RealThread {
         }))
     }
 
+    /// Reports show that the thread waits here, until the returned guard is dropped.
+    pub fn show_wait(&self, operation: Operation, place: Place) -> impl Sized {
+        let since = self.run.now();
+        let wait = WaitReport { operation, place, since, needs: None, needs_threads: Vec::new() };
+        self.report.lock().waits = Some(wait);
+        scopeguard::guard((), |()| self.report.lock().waits = None)
+    }
+
+    /// [`before_wait`](Self::before_wait), and then [`show_wait`](Self::show_wait).
+    pub(crate) fn begin_wait(&self, operation: Operation, place: Place) -> impl Sized {
+        self.before_wait();
+        self.show_wait(operation, place)
+    }
+
     /// Called before each wait. If the thread has panicked and is not unwinding, the program caught
     /// the panic.
     pub(crate) fn before_wait(&self) {
@@ -108,7 +137,7 @@ impl RealThread {
 }
 
 /// Drops `value` on a thread that is being unwound, so its destructors are inert.
-pub(crate) fn discard(run: &Arc<RealRun>, value: impl Send + 'static) {
+pub(crate) fn discard(run: &Arc<RealRun>, value: impl Send + 'static, place: Place) {
     let grave = Arc::new(Domain::of_run());
     let here = grave.clone();
     let bury = move || {
@@ -118,7 +147,7 @@ pub(crate) fn discard(run: &Arc<RealRun>, value: impl Send + 'static) {
             thread.check();
         }
     };
-    launch(run, &grave, "discard".into(), Box::new(bury), drop);
+    launch(run, &grave, "discard".into(), place, Box::new(bury), drop);
 }
 
 /// Ends a machine. First its hooks run, on the calling thread. Then each of its threads unwinds, at
@@ -140,6 +169,7 @@ pub(crate) fn launch(
     run: &Arc<RealRun>,
     domain: &Arc<Domain>,
     name: Cow<'static, str>,
+    place: Place,
     f: Box<dyn FnOnce() + Send>,
     finish: impl FnOnce(std::thread::Result<()>) + Send + 'static,
 ) {
@@ -147,7 +177,8 @@ pub(crate) fn launch(
         return;
     }
     let Some(ordinal) = run.announce_thread() else { return };
-    let thread = RealThread::new(run.clone(), domain.clone(), name, ordinal);
+    let thread = RealThread::new(run.clone(), domain.clone(), name, ordinal, place);
+    domain.reports.lock().insert(ordinal, thread.report.clone());
     domain.live.fetch_add(1, SeqCst);
     let job = Box::new(move || {
         live(&thread, f, finish);
@@ -155,6 +186,7 @@ pub(crate) fn launch(
         thread.run.retire_thread();
     });
     if let Err(refusal) = pool::submit(run.config.limits.stack_bytes, job) {
+        domain.reports.lock().remove(&ordinal);
         domain.live.fetch_sub(1, SeqCst);
         run.retire_thread();
         let message = format!("the system refused another thread: {refusal}");
@@ -181,6 +213,7 @@ fn live(
     }
     // Count the thread as ended before anybody gets its result: a thread that has joined it must
     // not find it alive.
+    thread.domain.reports.lock().remove(&thread.ordinal);
     thread.domain.live.fetch_sub(1, SeqCst);
     // If nobody wants the result or the payload, it is dropped here, and its destructor may panic.
     if let Err(another) = catch_unwind(AssertUnwindSafe(|| finish(result))) {

@@ -9,6 +9,7 @@ mod channels;
 mod condvars;
 mod locks;
 mod rand;
+mod reports;
 mod rwlocks;
 mod select;
 mod threads;
