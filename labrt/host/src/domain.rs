@@ -2,10 +2,12 @@
 //! belong to no machine.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering::SeqCst};
 use std::thread::Thread;
 
+use crossbeam_channel::{Receiver, Sender};
 use parking_lot::{Mutex, ReentrantMutex};
 
 use crate::thread_report::ThreadReport;
@@ -22,6 +24,7 @@ pub(crate) struct Domain {
     is_crashed: AtomicBool,
     /// Under the real clock, the threads must die. This becomes true after the hooks have run.
     is_dead: AtomicBool,
+    kill_channel: KillChannel,
     /// The threads that have not ended. Threads that have not begun count too.
     pub(crate) live: AtomicUsize,
     hooks: Mutex<Vec<Hook>>,
@@ -39,6 +42,19 @@ pub(crate) struct Domain {
     /// See [`crate::Stalls`]. 0 if its threads do not stall.
     pub(crate) stalls_one_in: AtomicU32,
     pub(crate) stalls_longest_nanos: AtomicU64,
+}
+
+/// A channel without messages. Closing it wakes all threads that wait in a channel of crossbeam.
+struct KillChannel {
+    sender: Mutex<Option<Sender<Infallible>>>,
+    receiver: Receiver<Infallible>,
+}
+
+impl Default for KillChannel {
+    fn default() -> Self {
+        let (sender, receiver) = crossbeam_channel::bounded(0);
+        Self { sender: Mutex::new(Some(sender)), receiver }
+    }
 }
 
 impl Domain {
@@ -100,7 +116,13 @@ impl Domain {
     /// wait. A thread that is about to wait notices too, because its OS thread is already unparked.
     pub(crate) fn kill(&self) {
         self.is_dead.store(true, SeqCst);
+        *self.kill_channel.sender.lock() = None;
         self.carriers.lock().iter().for_each(Thread::unpark);
+    }
+
+    /// Closed by [`Domain::kill`].
+    pub(crate) fn killed(&self) -> &Receiver<Infallible> {
+        &self.kill_channel.receiver
     }
 
     /// From now on, the calling OS thread carries a thread of this domain.

@@ -44,6 +44,15 @@ impl Patience {
         }
     }
 
+    /// How long the operation may still wait; `None` means forever.
+    pub fn left(self) -> Option<Duration> {
+        match self {
+            Self::None => Some(Duration::ZERO),
+            Self::Until(deadline) => Some(Duration::from_nanos(deadline.saturating_sub(moment()))),
+            Self::Endless => None,
+        }
+    }
+
     /// Whether the operation must not wait any longer.
     pub fn is_over(self) -> bool {
         self == Self::None || self.deadline().is_some_and(|deadline| deadline <= moment())

@@ -1,4 +1,5 @@
-//! Channels with the methods and error types of crossbeam-channel.
+//! Channels with the methods and error types of crossbeam-channel. Under the real clock they are
+//! crossbeam's; the virtual clock has a queue that behaves the same.
 //!
 //! [`unbounded`] never makes a sender wait. With [`bounded`], a sender waits while the channel is
 //! full. If the capacity is 0, it waits until a receiver takes the message. All clones of a sender
@@ -19,9 +20,12 @@ mod sender;
 
 use std::sync::Arc;
 
-use labrt_host::wait::Patience;
+use labrt_host::wait::{Patience, may_wait, pause};
+use labrt_host::{Clock, Operation, Place, point, real};
 
 use self::queue::Channel;
+use self::receiver::Receiving;
+use self::sender::Sending;
 use crate::time::Duration;
 
 pub use crossbeam_channel::{
@@ -31,6 +35,9 @@ pub use receiver::{Iter, Receiver, TryIter};
 pub use select::{ReadyTimeoutError, Select, TryReadyError};
 pub use sender::Sender;
 
+/// crossbeam allocates the whole buffer at once. A larger channel uses the queue, which grows.
+const ALLOCATED_CAPACITY_MAX: usize = 1 << 16;
+
 /// A channel that holds any number of messages.
 pub fn unbounded<T>() -> (Sender<T>, Receiver<T>) {
     bounded(usize::MAX)
@@ -38,11 +45,32 @@ pub fn unbounded<T>() -> (Sender<T>, Receiver<T>) {
 
 /// A channel that holds at most `capacity` messages. With 0, a send waits for a receiver.
 pub fn bounded<T>(capacity: usize) -> (Sender<T>, Receiver<T>) {
+    let limit = (capacity != usize::MAX).then_some(capacity);
+    if labrt_host::clock() == Some(Clock::Real)
+        && limit.is_none_or(|limit| limit <= ALLOCATED_CAPACITY_MAX)
+    {
+        let (sender, receiver) = real::channel::new(limit);
+        return (Sender(Sending::Crossbeam(sender)), Receiver(Receiving::Crossbeam(receiver)));
+    }
+    // A channel from outside a run may later be used under either clock, and the queue can do both.
     let channel = Arc::new(Channel::new(capacity));
-    (Sender(channel.clone()), Receiver(channel))
+    (Sender(Sending::Queue(channel.clone())), Receiver(Receiving::Queue(channel)))
 }
 
 /// This timeout as a `Patience`. If it is too long for a `u64`, there is no deadline.
 fn patience_for(timeout: Duration) -> Patience {
     labrt_host::moment_after(timeout).map_or(Patience::Endless, Patience::Until)
+}
+
+/// A scheduling point before a receive or a select. Returns whether the caller is alive. If not,
+/// and if it was ready to wait, it has paused.
+fn begin_receive(patience: Patience, place: Place) -> bool {
+    if patience == Patience::None {
+        return point(place);
+    }
+    let is_alive = may_wait(Operation::Receive, place);
+    if !is_alive {
+        pause(patience.deadline());
+    }
+    is_alive
 }

@@ -1,12 +1,11 @@
-//! The part of a channel that both ends share: its messages, and the threads that wait at either
-//! end.
+//! The channel of the virtual clock: its messages, and the threads that wait at either end.
 
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::SeqCst;
 
 use crossbeam_channel::{RecvTimeoutError, SendTimeoutError};
 use labrt_host::engine::deadlock::Receivers;
-use labrt_host::wait::{Patience, WaitQueue, Waiter, may_wait, pause, stall};
+use labrt_host::wait::{Patience, WaitQueue, Waiter, may_wait, stall};
 use labrt_host::{Operation, Place, point};
 use parking_lot::Mutex;
 use scopeguard::{ScopeGuard, guard};
@@ -109,14 +108,8 @@ impl<T> Channel<T> {
         }
     }
 
-    /// Receives a message. A dead thread receives nothing.
+    /// Receives a message, after the caller's scheduling point.
     pub(super) fn receive(&self, patience: Patience, place: Place) -> Result<T, RecvTimeoutError> {
-        if !begin_receive(patience, place) {
-            return Err(match patience {
-                Patience::None => RecvTimeoutError::Timeout,
-                _ => RecvTimeoutError::Disconnected,
-            });
-        }
         loop {
             let mut queue = self.queue.lock();
             self.receivers.note_caller();
@@ -144,6 +137,21 @@ impl<T> Channel<T> {
                 self.queue.lock().receiving.leave(&waiter);
             }
         }
+    }
+
+    /// Adds a message to an unbounded channel. This is no scheduling point, so an event may call it.
+    pub(super) fn push(&self, value: T) {
+        let mut queue = self.queue.lock();
+        queue.offered += 1;
+        let number = queue.offered;
+        queue.offers.push_back(Offer { number, sender: None, value });
+        queue.receiving.wake_one();
+        queue.selecting.wake_all();
+    }
+
+    /// Takes a message, if there is one. This is no scheduling point.
+    pub(super) fn pop(&self) -> Option<T> {
+        self.queue.lock().take(self.capacity)
     }
 
     /// The number of messages in the buffer. Messages that wait for room don't count.
@@ -203,19 +211,6 @@ impl<T> Queue<T> {
         let position = self.offers.iter().position(waits)?;
         self.offers.remove(position).map(|offer| offer.value)
     }
-}
-
-/// A scheduling point before a receive or a select. Returns whether the caller is alive. If not,
-/// and if it was ready to wait, it has paused.
-pub(super) fn begin_receive(patience: Patience, place: Place) -> bool {
-    if patience == Patience::None {
-        return point(place);
-    }
-    let is_alive = may_wait(Operation::Receive, place);
-    if !is_alive {
-        pause(patience.deadline());
-    }
-    is_alive
 }
 
 /// The operations that a select needs from a channel with any type of message.

@@ -7,13 +7,19 @@ use std::sync::atomic::Ordering::SeqCst;
 
 use crossbeam_channel::{RecvError, RecvTimeoutError, TryRecvError};
 use labrt_host::wait::Patience;
+use labrt_host::{Place, real};
 
-use super::patience_for;
 use super::queue::Channel;
+use super::{begin_receive, patience_for};
 use crate::time::{Duration, Instant};
 
 /// The receiving end of a channel. Clones are the same end: each message goes to one of them.
-pub struct Receiver<T>(pub(super) Arc<Channel<T>>);
+pub struct Receiver<T>(pub(super) Receiving<T>);
+
+pub(super) enum Receiving<T> {
+    Crossbeam(Arc<real::channel::Receiver<T>>),
+    Queue(Arc<Channel<T>>),
+}
 
 impl<T> Receiver<T> {
     /// Waits for a message. Under a lock this breaks rule L4.
@@ -22,7 +28,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left.
     #[track_caller]
     pub fn recv(&self) -> Result<T, RecvError> {
-        self.0.receive(Patience::Endless, Location::caller()).map_err(|_| RecvError)
+        self.receive(Patience::Endless, Location::caller()).map_err(|_| RecvError)
     }
 
     /// Like [`Receiver::recv`], but waits for at most `timeout`.
@@ -31,7 +37,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left, or if the time is over.
     #[track_caller]
     pub fn recv_timeout(&self, timeout: Duration) -> Result<T, RecvTimeoutError> {
-        self.0.receive(patience_for(timeout), Location::caller())
+        self.receive(patience_for(timeout), Location::caller())
     }
 
     /// Like [`Receiver::recv`], but waits until `deadline` at the latest.
@@ -40,7 +46,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left, or if the time is over.
     #[track_caller]
     pub fn recv_deadline(&self, deadline: Instant) -> Result<T, RecvTimeoutError> {
-        self.0.receive(Patience::Until(deadline.nanos), Location::caller())
+        self.receive(Patience::Until(deadline.nanos), Location::caller())
     }
 
     /// Takes a message, if there is one. Never waits.
@@ -49,7 +55,7 @@ impl<T> Receiver<T> {
     /// If there is no message. The error says whether one can still come.
     #[track_caller]
     pub fn try_recv(&self) -> Result<T, TryRecvError> {
-        self.0.receive(Patience::None, Location::caller()).map_err(|error| match error {
+        self.receive(Patience::None, Location::caller()).map_err(|error| match error {
             RecvTimeoutError::Disconnected => TryRecvError::Disconnected,
             RecvTimeoutError::Timeout => TryRecvError::Empty,
         })
@@ -67,25 +73,57 @@ impl<T> Receiver<T> {
 
     /// How many messages are in the channel.
     pub fn len(&self) -> usize {
-        self.0.len()
+        match &self.0 {
+            Receiving::Crossbeam(receiver) => receiver.messages().len(),
+            Receiving::Queue(channel) => channel.len(),
+        }
     }
 
     /// Whether there is no message in the channel.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
+
+    /// Receives a message. A dead thread receives nothing.
+    fn receive(&self, patience: Patience, place: Place) -> Result<T, RecvTimeoutError> {
+        if !begin_receive(patience, place) {
+            return Err(match patience {
+                Patience::None => RecvTimeoutError::Timeout,
+                _ => RecvTimeoutError::Disconnected,
+            });
+        }
+        match &self.0 {
+            Receiving::Crossbeam(receiver) => receiver.receive(patience.left(), place),
+            Receiving::Queue(channel) => channel.receive(patience, place),
+        }
+    }
+
+    /// Takes a message, if there is one. This is no scheduling point.
+    pub(crate) fn pop(&self) -> Option<T> {
+        match &self.0 {
+            Receiving::Crossbeam(receiver) => receiver.messages().try_recv().ok(),
+            Receiving::Queue(channel) => channel.pop(),
+        }
+    }
 }
 
 impl<T> Clone for Receiver<T> {
     fn clone(&self) -> Self {
-        self.0.receivers.count.fetch_add(1, SeqCst);
-        Self(self.0.clone())
+        Self(match &self.0 {
+            Receiving::Crossbeam(receiver) => Receiving::Crossbeam(receiver.clone()),
+            Receiving::Queue(channel) => {
+                channel.receivers.count.fetch_add(1, SeqCst);
+                Receiving::Queue(channel.clone())
+            }
+        })
     }
 }
 
 impl<T> Drop for Receiver<T> {
     fn drop(&mut self) {
-        self.0.drop_receiver();
+        if let Receiving::Queue(channel) = &self.0 {
+            channel.drop_receiver();
+        }
     }
 }
 
@@ -109,7 +147,7 @@ impl<T> Iterator for Iter<'_, T> {
     type Item = T;
     #[track_caller]
     fn next(&mut self) -> Option<T> {
-        self.receiver.0.receive(self.patience, Location::caller()).ok()
+        self.receiver.receive(self.patience, Location::caller()).ok()
     }
 }
 

@@ -4,13 +4,17 @@ use std::fmt;
 use std::panic::Location;
 
 use labrt_host::wait::{Patience, Waiter, choose};
-use labrt_host::{Operation, Place};
+use labrt_host::{Operation, Place, real};
 
-use super::queue::{Selectable, begin_receive};
-use super::{Receiver, patience_for};
+use super::queue::Selectable;
+use super::receiver::Receiving;
+use super::{Receiver, begin_receive, patience_for};
 use crate::time::Duration;
 
 pub use crossbeam_channel::{ReadyTimeoutError, TryReadyError};
+
+/// How often a `Select` looks at crossbeam's channels, if it also has a queue to wait for.
+const LOOK_EVERY: Duration = Duration::from_millis(1);
 
 /// Waits until one of several receivers is ready, like crossbeam's `Select` with `ready`. The
 /// result is an index. Then call `try_recv` on that receiver to take the message. Another thread
@@ -31,7 +35,20 @@ pub use crossbeam_channel::{ReadyTimeoutError, TryReadyError};
 /// ```
 #[derive(Default)]
 pub struct Select<'a> {
-    channels: Vec<&'a dyn Selectable>,
+    /// The channels of each kind, with their indices.
+    crossbeams: Vec<(usize, &'a dyn Crossbeam)>,
+    queues: Vec<(usize, &'a dyn Selectable)>,
+}
+
+/// A receiver of crossbeam with any type of message.
+trait Crossbeam {
+    fn add_to<'a>(&'a self, select: &mut crossbeam_channel::Select<'a>);
+}
+
+impl<T> Crossbeam for crossbeam_channel::Receiver<T> {
+    fn add_to<'a>(&'a self, select: &mut crossbeam_channel::Select<'a>) {
+        select.recv(self);
+    }
 }
 
 impl<'a> Select<'a> {
@@ -42,8 +59,12 @@ impl<'a> Select<'a> {
 
     /// Adds a receiver and returns its index, counted from 0.
     pub fn recv<T>(&mut self, receiver: &'a Receiver<T>) -> usize {
-        self.channels.push(&*receiver.0);
-        self.channels.len() - 1
+        let index = self.len();
+        match &receiver.0 {
+            Receiving::Crossbeam(receiver) => self.crossbeams.push((index, receiver.messages())),
+            Receiving::Queue(channel) => self.queues.push((index, &**channel)),
+        }
+        index
     }
 
     /// Waits until one of the receivers has a message, or has lost all its senders, and returns its
@@ -53,7 +74,7 @@ impl<'a> Select<'a> {
     /// If no receiver was added, because that would wait forever.
     #[track_caller]
     pub fn ready(&mut self) -> usize {
-        assert!(!self.channels.is_empty(), "a Select without receivers would wait forever");
+        assert!(self.len() != 0, "a Select without receivers would wait forever");
         let place = Location::caller();
         loop {
             if let Some(index) = self.ready_with(Patience::Endless, place) {
@@ -84,13 +105,43 @@ impl<'a> Select<'a> {
         if !begin_receive(patience, place) {
             return None;
         }
+        if self.crossbeams.is_empty() {
+            return self.ready_queue(patience, place);
+        }
+        if self.queues.is_empty() {
+            return self.ready_crossbeam(patience, place);
+        }
+        loop {
+            let ready = self.ready_crossbeam(Patience::None, place);
+            let slice = patience.left().map_or(LOOK_EVERY, |left| left.min(LOOK_EVERY));
+            let ready = ready.or_else(|| self.ready_queue(patience_for(slice), place));
+            if ready.is_some() || patience.is_over() {
+                return ready;
+            }
+        }
+    }
+
+    fn len(&self) -> usize {
+        self.crossbeams.len() + self.queues.len()
+    }
+
+    fn ready_crossbeam(&self, patience: Patience, place: Place) -> Option<usize> {
+        let mut select = crossbeam_channel::Select::new();
+        for (_, receiver) in &self.crossbeams {
+            receiver.add_to(&mut select);
+        }
+        let position = real::channel::ready(select, patience.left(), place)?;
+        Some(self.crossbeams[position].0)
+    }
+
+    fn ready_queue(&self, patience: Patience, place: Place) -> Option<usize> {
         loop {
             let waiter = Waiter::new();
             let _forget = scopeguard::guard((), |()| {
-                self.channels.iter().for_each(|channel| channel.forget(&waiter));
+                self.queues.iter().for_each(|(_, channel)| channel.forget(&waiter));
             });
-            let is_ready = |index: &usize| self.channels[*index].watch(&waiter);
-            let ready: Vec<usize> = (0..self.channels.len()).filter(is_ready).collect();
+            let ready = self.queues.iter().filter(|(_, channel)| channel.watch(&waiter));
+            let ready: Vec<usize> = ready.map(|(index, _)| *index).collect();
             if !ready.is_empty() {
                 return Some(ready[choose(ready.len())]);
             }
@@ -104,6 +155,6 @@ impl<'a> Select<'a> {
 
 impl fmt::Debug for Select<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Select of {} receivers", self.channels.len())
+        write!(f, "Select of {} receivers", self.len())
     }
 }

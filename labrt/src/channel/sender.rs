@@ -6,13 +6,19 @@ use std::sync::Arc;
 
 use crossbeam_channel::{SendError, SendTimeoutError, TrySendError};
 use labrt_host::wait::Patience;
+use labrt_host::{Place, point, real};
 
 use super::patience_for;
 use super::queue::Channel;
 use crate::time::Duration;
 
 /// The sending end of a channel. Clones are the same end.
-pub struct Sender<T>(pub(super) Arc<Channel<T>>);
+pub struct Sender<T>(pub(super) Sending<T>);
+
+pub(super) enum Sending<T> {
+    Crossbeam(real::channel::Sender<T>),
+    Queue(Arc<Channel<T>>),
+}
 
 impl<T> Sender<T> {
     /// Sends a message. On a bounded channel this waits for room, which breaks rule L4 under a
@@ -22,7 +28,7 @@ impl<T> Sender<T> {
     /// If all receivers are gone. The error contains the message.
     #[track_caller]
     pub fn send(&self, message: T) -> Result<(), SendError<T>> {
-        let sent = self.0.send(message, Patience::Endless, Location::caller());
+        let sent = self.send_at(message, Patience::Endless, Location::caller());
         sent.map_err(|error| SendError(error.into_inner()))
     }
 
@@ -32,7 +38,7 @@ impl<T> Sender<T> {
     /// If all receivers are gone, or if the time is over. The error contains the message.
     #[track_caller]
     pub fn send_timeout(&self, message: T, timeout: Duration) -> Result<(), SendTimeoutError<T>> {
-        self.0.send(message, patience_for(timeout), Location::caller())
+        self.send_at(message, patience_for(timeout), Location::caller())
     }
 
     /// Sends a message if there is room. Never waits.
@@ -41,24 +47,55 @@ impl<T> Sender<T> {
     /// If all receivers are gone, or if there is no room. The error contains the message.
     #[track_caller]
     pub fn try_send(&self, message: T) -> Result<(), TrySendError<T>> {
-        let sent = self.0.send(message, Patience::None, Location::caller());
+        let sent = self.send_at(message, Patience::None, Location::caller());
         sent.map_err(|error| match error {
             SendTimeoutError::Disconnected(message) => TrySendError::Disconnected(message),
             SendTimeoutError::Timeout(message) => TrySendError::Full(message),
         })
     }
+
+    /// Sends a message. If the calling thread is dead, the message is dropped.
+    fn send_at(
+        &self,
+        message: T,
+        patience: Patience,
+        place: Place,
+    ) -> Result<(), SendTimeoutError<T>> {
+        match &self.0 {
+            Sending::Crossbeam(sender) if point(place) => {
+                sender.send(message, patience.left(), place)
+            }
+            Sending::Crossbeam(_) => Ok(()),
+            Sending::Queue(channel) => channel.send(message, patience, place),
+        }
+    }
+
+    /// Sends on an unbounded channel. This is no scheduling point, so an event may call it.
+    pub(crate) fn push(&self, message: T) {
+        match &self.0 {
+            Sending::Crossbeam(sender) => drop(sender.send(message, None, Location::caller())),
+            Sending::Queue(channel) => channel.push(message),
+        }
+    }
 }
 
 impl<T> Clone for Sender<T> {
     fn clone(&self) -> Self {
-        self.0.queue.lock().senders += 1;
-        Self(self.0.clone())
+        Self(match &self.0 {
+            Sending::Crossbeam(sender) => Sending::Crossbeam(sender.clone()),
+            Sending::Queue(channel) => {
+                channel.queue.lock().senders += 1;
+                Sending::Queue(channel.clone())
+            }
+        })
     }
 }
 
 impl<T> Drop for Sender<T> {
     fn drop(&mut self) {
-        self.0.drop_sender();
+        if let Sending::Queue(channel) = &self.0 {
+            channel.drop_sender();
+        }
     }
 }
 

@@ -4,6 +4,7 @@
 //! These files add what a run needs. Start at `RealRun::start`.
 //! * `run`: from the main function to the last thread, and what is to happen later
 //! * `thread`: lab threads and their start; `pool`: the OS threads that carry them
+//! * [`channel`]: crossbeam's channels, with waits that a crash ends
 //! * `panics`: how a panic fails the run
 //!
 //! **Death.** When a machine crashes or a run ends, each of its threads unwinds at its next labrt
@@ -18,6 +19,7 @@
 //! carries many lab threads, so a `thread_local!` may hold a value that another lab thread left
 //! there.
 
+pub mod channel;
 pub(crate) mod current;
 mod panics;
 mod pool;

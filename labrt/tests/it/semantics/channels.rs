@@ -367,6 +367,15 @@ both_clocks! {
         drop(sender);
     }
 
+    fn a_request_that_nobody_will_receive_closes_its_reply_channel() {
+        for (requests, receiver) in [bounded(1), unbounded()] {
+            let (reply, replies) = bounded::<u32>(1);
+            requests.send(reply).expect("there is room");
+            drop(receiver);
+            assert!(replies.recv().is_err(), "the sender of requests is still there");
+        }
+    }
+
     fn messages_are_dropped_with_the_channel() {
         for (sender, receiver) in [bounded(2), unbounded()] {
             let message = Arc::new(());

@@ -88,6 +88,22 @@ both_clocks! {
         thread.join().expect("the sender returns");
     }
 
+    fn a_huge_channel_is_selected_together_with_a_small_one() {
+        let ((huge, from_huge), (small, from_small)) = (bounded::<u32>(1 << 40), bounded::<u32>(1));
+        let mut select = Select::new();
+        select.recv(&from_huge);
+        select.recv(&from_small);
+        assert!(select.ready_timeout(SHORT).is_err(), "nobody sends");
+        for (index, sender, receiver) in [(1, &small, &from_small), (0, &huge, &from_huge)] {
+            let sender = sender.clone();
+            thread::spawn(move || {
+                thread::sleep(SHORT);
+                sender.send(5)
+            });
+            assert_eq!((select.ready(), receiver.try_recv()), (index, Ok(5)));
+        }
+    }
+
     fn a_timed_select_ends_at_its_time() {
         let (_sender, receiver) = unbounded::<u32>();
         let mut select = Select::new();
