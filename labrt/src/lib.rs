@@ -12,6 +12,7 @@
 //! | `std::sync::atomic` | [`sync::atomic`] |
 //! | `std::sync::mpsc`, `crossbeam` | [`channel`] |
 //! | `std::time::Instant`, `std::thread::sleep` | [`time`], [`thread::sleep`] |
+//! | Go's `time.Timer` | [`time::Timer`] |
 //! | `rand::rng()` | [`rand`] |
 //!
 //! labrt has no function that starts a run, crashes a machine or reads the seed: only the tests do
@@ -50,3 +51,4 @@ pub mod rand;
 pub mod sync;
 pub mod thread;
 pub mod time;
+mod timer;

@@ -5,6 +5,8 @@ use std::ops::{Add, AddAssign, Sub, SubAssign};
 
 pub use std::time::Duration;
 
+pub use crate::timer::Timer;
+
 /// A moment, like `std::time::Instant`. Under the virtual clock, time passes when all threads wait.
 ///
 /// ```

@@ -10,6 +10,7 @@ mod condvars;
 mod locks;
 mod rand;
 mod reports;
+mod resettable_timer;
 mod rwlocks;
 mod select;
 mod threads;
