@@ -70,9 +70,10 @@ impl LabFrame {
 
     /// The place, and the function if it has a name of its own.
     pub(crate) fn in_words(&self) -> String {
-        match self.name.starts_with('{') {
-            true => format!("at {}", self.place), // a closure has only the path of its parent
-            false => format!("at {}, in {}", self.place, self.name),
+        if self.name.starts_with('{') {
+            format!("at {}", self.place) // a closure has only the path of its parent
+        } else {
+            format!("at {}, in {}", self.place, self.name)
         }
     }
 }
