@@ -9,11 +9,14 @@
 //! | [`Persister`] | keeps state that survives a crash |
 //! | `Vec<ClientEnd>` (`labrpc`) | calls each peer, by server number, from 0 |
 //! | `Sender<ApplyMsg>` (`labrt`) | delivers committed commands and snapshots to the service |
+//! | [`Controller`], [`Directory`] | in part 4B: tell each [`Config`], and lead to other groups by name |
 //!
 //! | a submission must have | methods |
 //! |---|---|
 //! | [`Raft`] | make, start, state, snapshot, kill |
 //! | [`KvServer`], [`KvClerk`] | for a replicated key/value service and its client |
+//! | [`CtrlerServer`], [`CtrlerClerk`] | for the shard controller and its client |
+//! | [`ShardKvServer`], [`ShardKvClerk`] | for one group of a sharded service, and its client |
 //!
 //! **Server numbers begin at 0, log indexes begin at 1**: the first command that a new cluster
 //! commits has index 1.
@@ -27,11 +30,17 @@
 #![forbid(unsafe_code)]
 
 mod apply_msg;
+mod config;
+mod ctrler;
 mod kv;
 mod persister;
 mod raft;
+mod shardkv;
 
 pub use apply_msg::ApplyMsg;
+pub use config::{Config, GroupId, Groups, NO_GROUP, SHARD_COUNT, shard_of};
+pub use ctrler::{CtrlerClerk, CtrlerServer};
 pub use kv::{KvClerk, KvServer};
 pub use persister::{Persister, SaveObserver};
 pub use raft::{NotLeader, Raft, Started, State};
+pub use shardkv::{Controller, Directory, ShardKvClerk, ShardKvServer};
