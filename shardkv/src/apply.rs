@@ -1,0 +1,53 @@
+//! The apply loop (part 4B). Rules M1, M3, M9, K2, K9.
+
+use labapi::ApplyMsg;
+use labrt::channel::Receiver;
+use labrt::sync::Arc;
+
+use crate::command::Command;
+use crate::rpc::Reply;
+use crate::server::Server;
+
+impl Server {
+    /// Applies the deliveries of Raft in the order of the log. Only this loop writes the store
+    /// (M1). It ends when Raft does.
+    pub(crate) fn run_apply_loop(self: Arc<Self>, deliveries: &Receiver<ApplyMsg>) {
+        for message in deliveries {
+            match message {
+                ApplyMsg::Command { index, command } => {
+                    // A Raft may append a blank entry when it becomes the leader.
+                    if !command.is_empty() {
+                        self.apply(&command);
+                    }
+                    // M9: an entry that changed nothing takes room in the log too.
+                    self.snapshot_if_due(index, deliveries.len());
+                }
+                ApplyMsg::Snapshot { data, .. } => self.restore(&data),
+            }
+        }
+        let mut state = self.state.lock();
+        state.waiters.dismiss_all();
+        state.led_terms = None; // ends the other threads
+        self.progressed.notify_all();
+    }
+
+    /// Applies a command, and then answers the threads that wait for exactly this command (K2, K9).
+    fn apply(&self, command: &[u8]) {
+        let command: Command = labgob::from_bytes(command).expect("what `submit` has encoded");
+        let id = command.id();
+        let mut state = self.state.lock();
+        match command {
+            Command::Operate(request) => {
+                let reply = state.store.operate(request); // M3: this decides, not the handler
+                state.waiters.answer(id, &reply);
+                return;
+            }
+            Command::Adopt(config) => state.store.adopt(config, self.group),
+            Command::Install(transfer) => state.store.install(transfer),
+            Command::Forget(finished) => state.store.forget(finished),
+            Command::NewTerm => {}
+        }
+        state.waiters.answer(id, &Reply::Applied { value: String::new() });
+        self.progressed.notify_all();
+    }
+}

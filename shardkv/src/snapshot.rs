@@ -1,0 +1,48 @@
+//! Snapshots of a group (part 4B). Rules M9, M12, L7.
+
+use labapi::Raft as _;
+
+use crate::server::Server;
+use crate::store::Store;
+
+/// While deliveries wait, the server applies one more command for each of these bytes in the saved
+/// state before it takes the next snapshot. If it saved all entries that are not applied yet after
+/// every command, it would never catch up.
+const BYTES_PER_COMMAND: u64 = 1000;
+
+impl Server {
+    /// Takes a snapshot if the saved Raft state has reached its limit (M9).
+    ///
+    /// `index` is the index of the last applied command. The apply loop calls this between two
+    /// commands, and no other thread writes the store. So the store matches `index` exactly.
+    pub(crate) fn snapshot_if_due(&self, index: u64, waiting_count: usize) {
+        let saved_bytes = self.persister.raft_state_bytes();
+        if self.snapshot_above.is_none_or(|above| saved_bytes < above) {
+            return;
+        }
+        let mut state = self.state.lock();
+        // The last delivery is never put off: it may be a whole shard, or delete one (M12).
+        let is_early = index < state.snapshot_index + saved_bytes as u64 / BYTES_PER_COMMAND;
+        if is_early && 0 < waiting_count {
+            return;
+        }
+        state.snapshot_index = index;
+        let data = labgob::to_bytes(&state.store).expect("a store can be encoded");
+        drop(state); // L7: Raft takes its own lock next, and ours is no longer needed
+        self.raft.snapshot(index, data);
+    }
+
+    /// Replaces the whole store: the configuration, the request table, and the shards with their
+    /// open moves. A merge would keep shards that the group has given away since (M9).
+    pub(crate) fn restore(&self, data: &[u8]) {
+        self.state.lock().store = decode(data);
+    }
+}
+
+/// Decodes the store from a snapshot. Without a snapshot, the store is empty.
+pub(crate) fn decode(data: &[u8]) -> Store {
+    match data {
+        [] => Store::default(),
+        data => labgob::from_bytes(data).expect("M9: what `snapshot_if_due` has encoded"),
+    }
+}
