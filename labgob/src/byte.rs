@@ -1,9 +1,26 @@
-//! Gets the `u8` out of a value that is only known to be `Serialize`.
+//! Gets the bytes out of a sequence whose items are only known to be `Serialize`.
 
-use std::any::type_name;
+use std::any::{TypeId, type_name};
 use std::fmt::Error;
+use std::{ptr, slice};
 
 use serde::{Serialize, Serializer};
+
+/// The bytes of `items`, if it iterates over a slice of them.
+///
+/// A loop over the items is only as fast as a copy if the compiler inlines it. In an incremental
+/// build, such as a student's, it does not.
+#[inline(always)]
+#[allow(unsafe_code)]
+pub(crate) fn as_slice<I>(items: &I) -> Option<&[u8]> {
+    if typeid::of::<I>() != TypeId::of::<slice::Iter<'static, u8>>() {
+        return None;
+    }
+    // SAFETY: `I` is `slice::Iter<'x, u8>` for some `'x`, which outlives the borrow of `items`. The
+    // type is covariant, so it is also an iterator with the lifetime of that borrow.
+    let items = unsafe { &*ptr::from_ref(items).cast::<slice::Iter<'_, u8>>() };
+    Some(items.as_slice())
+}
 
 /// Whether `T` is `u8`, or a reference to one. The compiler knows the answer.
 #[inline(always)]

@@ -46,7 +46,8 @@
 //!
 //! Each value is MessagePack.
 
-#![forbid(unsafe_code)]
+// `byte::as_slice` has the only exception.
+#![deny(unsafe_code)]
 
 mod byte;
 mod decode_error;

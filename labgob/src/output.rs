@@ -1,5 +1,8 @@
 //! Writes the items of MessagePack. Small numbers, names and short lengths are nearly all of a log,
 //! so they take a short cut; `rmp` writes the rest.
+//!
+//! A dev build calls these methods, and does not inline them. A student's crate is compiled
+//! incrementally, and there each step inside them would be a call of its own.
 
 use rmp::Marker;
 use rmp::encode::{self, ByteBuf};
@@ -46,7 +49,7 @@ impl Output {
         self.bytes().push(marker.to_u8());
     }
 
-    #[inline(always)]
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn unsigned(&mut self, value: u64) {
         match value {
             0..128 => self.bytes().push(value as u8),
@@ -54,7 +57,7 @@ impl Output {
         }
     }
 
-    #[inline(always)]
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn array_length(&mut self, length: usize) -> Result<(), EncodeError> {
         match length {
             0..16 => self.marker(Marker::FixArray(length as u8)),
@@ -63,7 +66,7 @@ impl Output {
         Ok(())
     }
 
-    #[inline(always)]
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn map_length(&mut self, length: usize) -> Result<(), EncodeError> {
         match length {
             0..16 => self.marker(Marker::FixMap(length as u8)),
@@ -72,23 +75,24 @@ impl Output {
         Ok(())
     }
 
-    #[inline(always)]
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn binary_length(&mut self, length: usize) -> Result<(), EncodeError> {
         match u8::try_from(length) {
-            Ok(length) => self.bytes().extend([Marker::Bin8.to_u8(), length]),
+            Ok(length) => self.bytes().extend_from_slice(&[Marker::Bin8.to_u8(), length]),
             Err(_) => self.large_binary_length(fitting(length)?),
         }
         Ok(())
     }
 
     /// For the name of a field, the compiler turns this into a few stores.
-    #[inline(always)]
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn name(&mut self, name: &'static str) -> Result<(), EncodeError> {
         if 32 <= name.len() {
             return self.string(name);
         }
         let marker = Marker::FixStr(name.len() as u8).to_u8();
-        self.bytes().extend(std::iter::once(marker).chain(name.bytes()));
+        self.bytes().push(marker);
+        self.bytes().extend_from_slice(name.as_bytes());
         Ok(())
     }
 
@@ -98,6 +102,7 @@ impl Output {
         Ok(())
     }
 
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn binary(&mut self, bytes: &[u8]) -> Result<(), EncodeError> {
         self.binary_length(bytes.len())?;
         self.bytes().extend_from_slice(bytes);

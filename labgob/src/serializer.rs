@@ -1,4 +1,4 @@
-//! Writes MessagePack for `rmp-serde` to read, and copies a `Vec<u8>` at once.
+//! Writes MessagePack as `rmp-serde` does, and copies a `Vec<u8>` at once.
 //!
 //! `rmp-serde` writes commands byte by byte, which is too slow for servers that save their whole log
 //! after each change (`docs/design/codec.md`).
@@ -9,7 +9,7 @@ use rmp::Marker;
 use serde::Serialize;
 use serde::ser::{self, Serializer};
 
-use crate::byte::{byte_of, is_byte};
+use crate::byte::{as_slice, byte_of, is_byte};
 use crate::encode_error::{EncodeError, EncodeErrorKind};
 use crate::output::{Output, fitting};
 
@@ -54,7 +54,7 @@ impl Writer {
         Ok(self)
     }
 
-    /// Writes `count` items of type `u8` as bytes. The compiler turns the loop into a copy.
+    /// Writes `count` items of type `u8` as bytes.
     #[inline(always)]
     fn binary(&mut self, count: usize, items: impl Iterator<Item: Serialize>) -> Written {
         self.output.binary_length(count)?;
@@ -215,6 +215,9 @@ impl<'w> Serializer for &'w mut Writer {
     #[inline(always)]
     fn collect_seq<I: IntoIterator<Item: Serialize>>(self, items: I) -> Written {
         let items = items.into_iter();
+        if let Some(bytes) = as_slice(&items) {
+            return self.output.binary(bytes);
+        }
         let (least, most) = items.size_hint();
         let count = (most == Some(least)).then_some(least);
         if let Some(count) = count
