@@ -28,6 +28,9 @@ impl Server {
     /// Applies a request, and then answers the handlers that wait for exactly this request (K2,
     /// K9). After a restart, or on a server that did not start the request, no handler waits.
     fn apply(&self, command: &[u8]) {
+        if command.is_empty() {
+            return; // a blank entry of Raft (paper §8)
+        }
         let request: Request = labgob::from_bytes(command).expect("what `submit` has encoded");
         let id = request.id;
         let mut state = self.state.lock();

@@ -11,7 +11,9 @@ pub enum ApplyMsg {
     Command {
         /// Its index in the log. The first is 1.
         index: u64,
-        /// The bytes that were given to [`Raft::start`](crate::Raft::start).
+        /// The bytes that were given to [`Raft::start`](crate::Raft::start). They are empty for a
+        /// blank entry, which a leader may append when its term begins (paper §8). A service skips
+        /// it, and never gives an empty command to `start`.
         command: Vec<u8>,
     },
     /// A snapshot that came from the leader, or that the server found at its restart. The service
