@@ -5,6 +5,7 @@
 //! shows how to write one.
 //!
 //! * [`cluster`] starts, connects, crashes and calls servers. Start here.
+//! * [`random`] draws faults from the seed, for random runs.
 //! * [`rules`] has the rules, and the checkers that watch every cluster.
 //! * [`messages`] reads the messages of a submission without knowing their types.
 //! * [`linearizability`] judges the answers of a service.
@@ -20,6 +21,7 @@ pub mod linearizability;
 pub mod messages;
 mod party;
 mod quorum;
+pub mod random;
 mod role;
 pub mod rules;
 mod runner;
@@ -32,4 +34,4 @@ pub use lab_record::Outcome as Verdict;
 pub use party::{GroupId, Party, ServerId};
 pub use quorum::Quorum;
 pub use runner::{TestRun, main, run_test, run_with_picture};
-pub use test::Test;
+pub use test::{Approach, Battery, Test};

@@ -4,7 +4,19 @@ use labrt_host::RunConfig;
 
 use crate::cluster::Lab;
 
-/// One test of the battery.
+/// One test of a battery.
+///
+/// ```
+/// use lab_harness::Test;
+/// use lab_harness::cluster::{Lab, Net};
+///
+/// fn agrees(lab: &Lab) {
+///     lab.cluster(3, Net::Reliable).agree(3);
+/// }
+///
+/// const TEST: Test = Test::new("2H::agrees", "three servers agree", &["C2"], agrees);
+/// assert_eq!(TEST.part, "2H");
+/// ```
 #[derive(Clone, Copy)]
 pub struct Test {
     /// Its name: the part, `::`, and the scenario.
@@ -13,13 +25,101 @@ pub struct Test {
     pub part: &'static str,
     /// The title, mostly from the classic battery.
     pub title: &'static str,
-    /// The rules that the test is about. A breach of another rule also fails it.
+    /// The rules that the test is about, the main one first. A hazard fails it only if it is about
+    /// one of these. Harm always does.
     pub rules: &'static [&'static str],
     /// The steps of the test.
     pub scenario: fn(&Lab),
+    /// How it looks for mistakes.
+    pub approach: Approach,
+    /// Whether it can only judge messages with the field names of Figure 2.
+    pub needs_figure2: bool,
     /// Whether the run is a control: it fails at its end, even if the servers are correct. A
     /// submission cannot find out that it is one.
     pub is_control: bool,
     /// Sets options that only this test needs.
     pub configure: fn(&mut RunConfig),
+}
+
+/// How a test looks for mistakes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Approach {
+    /// It follows a test of MIT's lab.
+    Classic,
+    /// It causes a critical situation on purpose.
+    Aimed,
+    /// The seed draws the whole run, and every hazard fails it.
+    Random {
+        /// How many short trials are one run under the virtual clock. The real clock has one.
+        trials: u32,
+    },
+}
+
+impl Test {
+    /// An aimed test. Its `name` begins with its part and `::`.
+    pub const fn new(
+        name: &'static str,
+        title: &'static str,
+        rules: &'static [&'static str],
+        scenario: fn(&Lab),
+    ) -> Self {
+        let mut part_bytes = 0;
+        while part_bytes < name.len() && name.as_bytes()[part_bytes] != b':' {
+            part_bytes += 1;
+        }
+        Self {
+            name,
+            part: name.split_at(part_bytes).0,
+            title,
+            rules,
+            scenario,
+            approach: Approach::Aimed,
+            needs_figure2: false,
+            is_control: false,
+            configure: |_| {},
+        }
+    }
+
+    /// The same test with another approach.
+    pub const fn with_approach(self, approach: Approach) -> Self {
+        Self { approach, ..self }
+    }
+
+    /// The same test, which reads or writes messages by the field names of Figure 2.
+    pub const fn needing_figure2(self) -> Self {
+        Self { needs_figure2: true, ..self }
+    }
+
+    /// The same test, whose runs get these options.
+    pub const fn configured(self, configure: fn(&mut RunConfig)) -> Self {
+        Self { configure, ..self }
+    }
+
+    pub(crate) fn is_random(&self) -> bool {
+        matches!(self.approach, Approach::Random { .. })
+    }
+}
+
+/// A list of tests that one binary runs.
+#[derive(Clone, Copy)]
+pub struct Battery<'a> {
+    /// All tests, in their order.
+    pub tests: &'a [Test],
+    /// The points of the test with this name, if they are known. Only summaries show them.
+    pub points: fn(&str) -> Option<f64>,
+}
+
+impl<'a> Battery<'a> {
+    /// A battery whose points are not known.
+    pub const fn of(tests: &'a [Test]) -> Self {
+        Self { tests, points: |_| None }
+    }
+
+    /// The first aimed test that is mainly about `rule`, or else the first that is about it at all.
+    pub(crate) fn test_about(&self, rule: &str) -> Option<&'a Test> {
+        let aimed = || self.tests.iter().filter(|test| test.approach == Approach::Aimed);
+        aimed()
+            .find(|test| test.rules.first() == Some(&rule))
+            .or_else(|| aimed().find(|test| test.rules.contains(&rule)))
+    }
 }

@@ -1,6 +1,6 @@
 //! The table of all tests, in their order.
 
-use lab_harness::Test;
+use lab_harness::{Approach, Test};
 use labrt_host::{LockWatch, Policy, RunConfig};
 
 use crate::scenarios::*;
@@ -18,32 +18,54 @@ fn interrupt_everywhere(config: &mut RunConfig) {
     }
 }
 
+const fn classic(test: Test) -> Test {
+    test.with_approach(Approach::Classic)
+}
+
+const fn aimed(test: Test) -> Test {
+    test
+}
+
+/// An aimed test that reads and writes the messages of Raft.
+const fn aimed_at_messages(test: Test) -> Test {
+    test.needing_figure2()
+}
+
+/// A grading has ten runs of each test, so it has ten times this many trials.
+const fn random<const TRIALS: u32>(test: Test) -> Test {
+    test.with_approach(Approach::Random { trials: TRIALS })
+}
+
+/// A random test with scripted peers. Its trials are short.
+const fn random_script(test: Test) -> Test {
+    random::<20>(test).needing_figure2()
+}
+
 macro_rules! tests {
-    ($($part:literal { $(
+    ($($part:literal $kind:path { $(
         $file:ident::$scenario:ident $title:literal [$($rule:ident)+] $(+ $more:ident)?,
     )+ })+) => {
         /// All tests.
-        pub const TESTS: &[Test] = &[$($(Test {
-            name: concat!($part, "::", stringify!($scenario)),
-            part: $part,
-            title: $title,
-            rules: &[$(stringify!($rule)),+],
-            scenario: $file::$scenario,
-            is_control: false,
-            configure: |_config| { $($more(_config))? },
-        },)+)+];
+        pub const TESTS: &[Test] = &[$($($kind(
+            Test::new(
+                concat!($part, "::", stringify!($scenario)),
+                $title,
+                &[$(stringify!($rule)),+],
+                $file::$scenario,
+            )$(.configured($more))?
+        ),)+)+];
     };
 }
 
-// Scenario, title, and rules. Each test also needs points in `tests/grading.toml`. Parts 2A to 2D,
-// 3A and 3B have exactly the classic tests, so new tests belong into parts 2X and 3X.
+// Part and kind; then scenario, title, and rules. Each test also needs points in
+// `tests/grading.toml`. The classic parts have exactly the tests of MIT's lab.
 tests! {
-    "2A" {
+    "2A" classic {
         part_2a::initial_election "initial election" [E1 E2 E4 E7 E9],
         part_2a::re_election "election after network failure" [E2 E3 E7 E10 E11],
         part_2a::many_elections "multiple elections" [E2 E3 E4 E7],
     }
-    "2B" {
+    "2B" classic {
         part_2b::basic_agree "basic agreement" [C2 C3 C4 C7],
         part_2b_limits::rpc_bytes "RPC byte count" [B4 R3],
         part_2b::follower_failure "progressive failure of followers" [C2 C4 R3],
@@ -55,7 +77,7 @@ tests! {
         part_2b::backup "leader backs up quickly over incorrect follower logs" [A2 B1 B2 B3],
         part_2b_limits::count "RPC counts aren't too high" [E9 R3],
     }
-    "2C" {
+    "2C" classic {
         part_2c::persist1 "basic persistence" [P1 P2 P3 E5],
         part_2c::persist2 "more persistence" [P1 P2 E5 E6],
         part_2c::persist3 "partitioned leader and one follower crash, leader restarts" [P1 P2 C1],
@@ -65,7 +87,7 @@ tests! {
         part_2c_churn::reliable_churn "churn" [P1 C1 C3 E5 E6],
         part_2c_churn::unreliable_churn "unreliable churn" [P1 C1 C3 R3 S4],
     }
-    "2D" {
+    "2D" classic {
         part_2d::snapshot_basic "snapshots basic" [N1 N9 N10 L4],
         part_2d::snapshot_install "install snapshots (disconnect)" [N4 N5 N6 N8],
         part_2d::snapshot_install_unreliable "install snapshots (disconnect+unreliable)"
@@ -76,7 +98,7 @@ tests! {
         part_2d::snapshot_all_crash "crash and restart all servers" [N2 N3 P1],
         part_2d::snapshot_init "snapshot initialization after crash" [N2 N3],
     }
-    "2X" {
+    "2X" aimed_at_messages {
         part_2x_votes::one_vote "one vote in each term, even after a crash" [E5 E8 E3 P1],
         part_2x_votes::votes_at_once "vote requests at the same moment"
             [E5 L2 L3] + interrupt_everywhere,
@@ -135,7 +157,16 @@ tests! {
             [N8 S2 C3],
         part_2x_stalls::stalled_threads "servers whose threads are stalled all the time" [L2 L3 L5],
     }
-    "3A" {
+    "2R" random::<15> {
+        part_2r::faults "random faults" [C1 C2 E5 E6 A2 P1],
+        part_2r::faults_with_snapshots "random faults, snapshots" [N1 N2 N3 N4 N5 N6 N7 N8],
+    }
+    "2R" random_script {
+        part_2r::scripted "one server in a random history" [A2 A3 A4 A5 E5 E6 E10 P1],
+        part_2r::scripted_with_snapshots "one server in a random history, snapshots"
+            [N2 N3 N4 N5 N7],
+    }
+    "3A" classic {
         part_3a::basic "one client" [K1 K9 K10],
         part_3a::speed "ops complete fast enough" [K10 K2 K7],
         part_3a::concurrent "many clients" [K2 K4 K5],
@@ -155,7 +186,7 @@ tests! {
         part_3a::persist_partition_unreliable_linearizable
             "unreliable net, restarts, partitions, random keys, many clients" [K1 K2 K3 K4],
     }
-    "3B" {
+    "3B" classic {
         part_3b::snapshot_rpc "InstallSnapshot RPC" [K8 K3 N6],
         part_3b::snapshot_size "snapshot size is reasonable" [K6 K8 N10],
         part_3b::speed "ops complete fast enough, with snapshots" [K10 K8],
@@ -170,7 +201,7 @@ tests! {
             "unreliable net, restarts, partitions, snapshots, random keys, many clients"
             [K1 K2 K3 K4 K8],
     }
-    "3X" {
+    "3X" aimed {
         part_3x_leaders::reused_index "an index that `start` returns twice" [K4 K2],
         part_3x_leaders::deposed_leader "operations that wait at a leader that was replaced"
             [K2 K7],
@@ -187,5 +218,9 @@ tests! {
         part_3x_storms::no_wait_under_lock "no lock of the service held across a wait" [L4],
         part_3x_stalls::stalled_handlers "handlers that are stalled between two critical sections"
             [K2 K5 K8 L5],
+    }
+    "3R" random::<25> {
+        part_3r::faults "random faults and clients" [K1 K2 K3 K4 K7 K9],
+        part_3r::faults_with_snapshots "random faults and clients, snapshots" [K3 K8 K2],
     }
 }

@@ -17,9 +17,10 @@
 //! LAB_CLOCK=real cargo test 2A          under the real clock
 //! ```
 //!
-//! The tests of the parts 2X and 3X cause critical situations on purpose, which the classic tests only
-//! meet by chance. They read and change messages by the field names of Figure 2 and Figure 13, so a
-//! submission that renames these fields fails all of them. `docs/your-own-raft.md` explains this.
+//! The tests of the X parts cause critical situations on purpose, which the classic tests only meet
+//! by chance. In the R parts, the seed draws the whole run. Part 2X and two tests of 2R read and write
+//! messages by the field names of Figure 2 and Figure 13, so a submission that renames these fields
+//! fails them. `docs/your-own-raft.md` explains this.
 //!
 //! # Not in this crate
 //! Points: they are in `grading.toml`. This crate reads no state of a submission, except through
@@ -28,17 +29,32 @@
 #![forbid(unsafe_code)]
 
 mod battery;
+mod points;
 mod scenarios;
 
 use std::process::ExitCode;
+
+use lab_harness::Battery;
+use labrt_host::RunConfig;
 
 pub use battery::TESTS;
 /// The former name of [`Act`].
 pub use lab_harness::rules::Act as Deed;
 pub use lab_harness::rules::{Act, Breach, RULES, Rule, Violation, rule};
-pub use lab_harness::{Submission, Test, TestRun, Verdict, linearizability, run_test};
+pub use lab_harness::{Submission, Test, TestRun, Verdict, linearizability};
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
 pub fn main(submission: Submission) -> ExitCode {
-    lab_harness::main(TESTS, submission)
+    main_with(submission, &[])
+}
+
+/// Like [`main`], with tests of your own after those of the battery.
+pub fn main_with(submission: Submission, own: &[Test]) -> ExitCode {
+    let tests = &[TESTS, own].concat();
+    lab_harness::main(Battery { tests, points: points::of_test }, submission)
+}
+
+/// Runs `test` against `submission` in this process, as `config` says.
+pub fn run_test(test: &Test, submission: Submission, config: &RunConfig) -> TestRun {
+    lab_harness::run_test(Battery::of(TESTS), test, submission, config)
 }

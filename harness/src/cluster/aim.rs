@@ -3,6 +3,7 @@
 use labrpc_host::Hold;
 use labrt::time::Duration;
 
+use super::group::{Group, GroupKind};
 use super::rafts::Cluster;
 use crate::messages::Kind;
 use crate::rules::{Breach, seconds};
@@ -22,14 +23,7 @@ pub fn drop_all(hold: &Hold) {
     }
 }
 
-impl Cluster {
-    /// Connects these servers with each other, and disconnects all others.
-    pub fn connect_only(&self, servers: &[usize]) {
-        let others = self.all().filter(|server| !servers.contains(server));
-        others.for_each(|server| self.disconnect(server));
-        servers.iter().for_each(|server| self.connect(*server));
-    }
-
+impl<K: GroupKind> Group<K> {
     /// Holds the vote requests of all servers except `candidate`, so no other server can win.
     pub fn only_candidate(&self, candidate: usize) -> Hold {
         self.hold(move |message| {
@@ -37,6 +31,15 @@ impl Cluster {
                 && matches!(message.kind(), Some(Kind::RequestVote | Kind::PreVote))
                 && message.caller().is_some_and(|other| other != candidate)
         })
+    }
+}
+
+impl Cluster {
+    /// Connects these servers with each other, and disconnects all others.
+    pub fn connect_only(&self, servers: &[usize]) {
+        let others = self.all().filter(|server| !servers.contains(server));
+        others.for_each(|server| self.disconnect(server));
+        servers.iter().for_each(|server| self.connect(*server));
     }
 
     /// Makes `server` the leader, and returns its term. The server must be connected, and its log

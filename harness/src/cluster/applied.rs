@@ -104,6 +104,11 @@ impl AppliedLog {
         Ok(())
     }
 
+    /// A scripted `leader` commits the next command. A server that applies this index must apply it.
+    pub(crate) fn commit_scripted(&self, leader: usize, command: Command) {
+        self.0.lock().log.push((command, leader));
+    }
+
     /// A server delivers a snapshot in this incarnation. It replaces the commands of the service.
     /// Fails if the service did not make this snapshot for `index`, or if the index is lower than the
     /// last one.
@@ -143,7 +148,7 @@ impl AppliedLog {
     }
 
     /// The last index of this snapshot, if the service made it from applied commands.
-    fn index_of(&self, data: &[u8]) -> Option<u64> {
+    pub(crate) fn index_of(&self, data: &[u8]) -> Option<u64> {
         let (_, index) = Value::new(data).fields()?.next()?;
         let index = index.as_u64().filter(|index| *index <= self.max_index())?;
         (self.snapshot(index) == data).then_some(index)
@@ -176,6 +181,13 @@ impl AppliedLog {
     pub(crate) fn last_applied_in(&self, who: ServerIncarnation) -> Option<u64> {
         let progress = &self.0.lock().servers[who.server];
         (progress.incarnation == who.incarnation).then_some(progress.last_applied)
+    }
+
+    /// The number of blank entries that were applied before `index`.
+    pub fn blanks_before(&self, index: u64) -> u64 {
+        let records = self.0.lock();
+        let before = records.log.iter().take(index.saturating_sub(1) as usize);
+        before.filter(|(command, _)| command.is_empty()).count() as u64
     }
 
     /// The highest index that any server has applied.

@@ -7,7 +7,7 @@ use rand::distr::Alphanumeric;
 use super::applied::Command;
 use super::rafts::Cluster;
 use crate::messages::EntryId;
-use crate::rules::{Act, Breach, KnownState, shown};
+use crate::rules::{Act, Breach, KnownState, Observations, shown};
 
 impl Cluster {
     /// Gives `command` to `server`. `None` if it is down or says that it does not lead.
@@ -41,23 +41,30 @@ impl Cluster {
         self.all().filter(accepts).collect()
     }
 
-    /// Gives `command` to the leader `server`, which must put it at one of `indexes`.
-    pub fn start_at(&self, server: usize, command: &Command, indexes: &[u64]) {
-        let Some(started) = self.start(server, command) else {
+    /// Gives `command` to the leader `server`, and returns its index. It must be one of these
+    /// `numbers` among the commands of the log. Only blank entries may move it to a later index.
+    pub fn start_at(&self, server: usize, command: &Command, numbers: &[u64]) -> u64 {
+        let Some(Started { index, term }) = self.start(server, command) else {
             self.fail(
                 Breach::LEADER_REFUSED,
                 format!("leader {server} to accept command {}", shown(command)),
                 "its `start` said that it does not lead",
             );
         };
-        if !indexes.contains(&started.index) {
+        let applied = self.applied().blanks_before(index);
+        let indexes: Vec<u64> = numbers.iter().map(|number| number + applied).collect();
+        // Each term may have brought a blank entry that nobody has applied yet.
+        let has_blanks = self.checkers().look_up(Observations::has_blank_entries);
+        let unapplied = if has_blanks { term.saturating_sub(applied) } else { 0 };
+        if !indexes.iter().any(|first| (*first..=first + unapplied).contains(&index)) {
             self.fail_by(
                 Act::Now(server),
                 Breach::WRONG_INDEX,
                 format!("leader {server} to put {} at one of {indexes:?}", shown(command)),
-                format!("its `start` said index {}", started.index),
+                format!("its `start` said index {index}"),
             );
         }
+        index
     }
 
     /// Tells the Raft of `server` that the service has a snapshot up to `index`.

@@ -1,14 +1,16 @@
 //! What a server with scripted peers must do with entries.
 
+use labrt::time::Duration;
+
 use super::scripted_peers::{PlayResult, PlayedEntry, ScriptedPeers};
 use crate::messages::EntryId;
-use crate::rules::Breach;
+use crate::rules::{Act, Breach};
 
 impl ScriptedPeers {
     /// With `crash`, the subject crashes and starts again. It stays cut off.
     pub fn restart_if(&self, crash: bool) {
         if crash {
-            self.start_server(self.subject);
+            self.restart_subject();
         }
     }
 
@@ -23,7 +25,11 @@ impl ScriptedPeers {
         // A server may refuse a message that begins before its commit index.
         if !self.append(term, prev, sent, commit)? && self.base().index <= prev.index {
             self.fail(
-                Breach::ENTRIES_LOST,
+                if self.has_restarted(self.subject) {
+                    Breach::ENTRIES_FORGOTTEN
+                } else {
+                    Breach::ENTRIES_LOST
+                },
                 format!("server {} to hold {prev}, which it acknowledged", self.subject),
                 "it refused the entries after it",
             );
@@ -49,5 +55,41 @@ impl ScriptedPeers {
             );
         }
         Ok(())
+    }
+
+    /// The subject must apply `index` soon, without another message.
+    pub fn must_apply(&self, index: u64) {
+        let expected =
+            format!("server {} to apply index {index} without new messages", self.subject);
+        self.must_reach(index, Breach::NOT_APPLIED_IN_SILENCE, expected);
+    }
+
+    /// The subject has acknowledged a snapshot up to `index`, so it must soon have applied that much.
+    pub fn must_apply_snapshot(&self, index: u64) {
+        let expected = format!("server {} to deliver a snapshot up to index {index}", self.subject);
+        self.must_reach(index, Breach::SNAPSHOT_IGNORED, expected);
+    }
+
+    fn must_reach(&self, index: u64, breach: Breach, expected: String) {
+        const LIMIT: Duration = Duration::from_secs(1);
+        if !self.wait_until(LIMIT, 1, || index <= self.last_applied()) {
+            let applied = self.last_applied();
+            let seen = format!("it has applied up to index {applied} {LIMIT:?} later");
+            self.fail_after(LIMIT, breach, expected, seen);
+        }
+    }
+
+    /// The subject must not apply entries after `index`; `why` gives the reason.
+    pub fn must_not_apply_beyond(&self, index: u64, broken: Breach, why: &str) {
+        self.sleep_ms(30);
+        let applied = self.last_applied();
+        if index < applied {
+            self.fail_by(
+                Act::Applied { server: self.subject, index: index + 1 },
+                broken,
+                format!("nothing applied beyond index {index}: {why}"),
+                format!("server {} applied up to index {applied}", self.subject),
+            );
+        }
     }
 }

@@ -46,7 +46,11 @@ impl ScriptedPeers {
         let answer = self.ask_vote(term, candidate, EntryId::BEST);
         if answer.is_some_and(|answer| answer.yes) {
             self.fail(
-                Breach::TWO_VOTES,
+                if self.has_restarted(self.subject) {
+                    Breach::VOTE_FORGOTTEN
+                } else {
+                    Breach::TWO_VOTES
+                },
                 format!("one vote of server {} in term {term}: {first}", self.subject),
                 format!("it voted for server {candidate} too"),
             );
@@ -60,7 +64,11 @@ impl ScriptedPeers {
         let answer = self.ask_vote(1, self.peer(1), EntryId::default());
         if let Some(answer) = answer.filter(|answer| answer.term < term) {
             self.fail(
-                Breach::TERM_FELL,
+                if self.has_restarted(self.subject) {
+                    Breach::TERM_FORGOTTEN
+                } else {
+                    Breach::TERM_FELL
+                },
                 format!("server {} in term {term} or a later one", self.subject),
                 format!("it answered with term {}", answer.term),
             );
@@ -68,20 +76,37 @@ impl ScriptedPeers {
     }
 
     /// Waits until the subject stands for election in a term after `term`, and returns that term.
-    /// `None` if it does not, because it uses pre-votes.
-    pub fn next_candidacy(&self, term: u64) -> Option<u64> {
+    pub fn next_candidacy(&self, term: u64) -> u64 {
         let stood = || self.wiretap.last_candidacy(self.subject).filter(|later| term < *later);
-        self.wait_for(Duration::from_secs(5), 1, stood)
+        let awaited = format!(
+            "server {}, which hears from no leader, to stand for election within 5 s",
+            self.subject
+        );
+        self.reached(self.wait_for(Duration::from_secs(5), 1, stood), &awaited)
     }
 
-    /// The time that the subject waits before each of its next `count` elections. Returns fewer if
-    /// the subject stands less often, because it uses pre-votes.
+    /// Lets the subject adopt `term` without giving its vote: the candidate has an empty log. A
+    /// server that has heard from a leader may ignore candidates for a while.
+    pub fn teach_term(&self, term: u64) {
+        let has_adopted = || {
+            let answer = self.ask_vote(term, self.peer(2), EntryId::default());
+            answer.is_some_and(|answer| term <= answer.term)
+        };
+        if !self.wait_until(Duration::from_secs(5), PAUSE_MS, has_adopted) {
+            self.not_reached(format!(
+                "server {} to adopt term {term} from a candidate within 5 s",
+                self.subject
+            ));
+        }
+    }
+
+    /// The time that the subject waits before each of its next `count` elections.
     pub fn waits(&self, count: usize) -> Vec<Duration> {
         let mut waits = Vec::new();
         let mut last = self.wiretap.last_candidacy(self.subject).unwrap_or_default();
         let mut since = None;
         while waits.len() < count {
-            let Some(term) = self.next_candidacy(last) else { break };
+            let term = self.next_candidacy(last);
             let now = Instant::now();
             waits.extend(since.map(|since| now - since));
             (last, since) = (term, Some(now));
@@ -90,8 +115,8 @@ impl ScriptedPeers {
     }
 
     /// The maximum time before the subject stands for election, with a wide margin.
-    pub fn patience(&self) -> Option<Duration> {
-        Some(*self.waits(3).iter().max()? * PATIENCE)
+    pub fn patience(&self) -> Duration {
+        self.waits(3).into_iter().max().unwrap_or_default() * PATIENCE
     }
 
     /// The subject hears from a leader once. Then `speak` sends it `others`, and gets the leader's

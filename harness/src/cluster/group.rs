@@ -8,16 +8,17 @@ use labapi::{Persister, State};
 use labrpc::ClientEnd;
 use labrpc_host::Server;
 use labrt::time::Duration;
+use labrt_host::watch::ThreadReport;
 use labrt_host::{Machine, Stalls, now};
 use parking_lot::Mutex;
 
 use super::referee::ServerStatus;
-use super::server::{Incarnation, ServerParts, keep};
+use super::server::{Incarnation, ServerParts, is_of_harness, keep};
 use super::world::World;
 use crate::party::{GroupId, Members};
 use crate::quorum::Quorum;
 use crate::rules::{
-    Act, Breach, Check, Checkers, ServerIncarnation, SnapshotSource, Violation, seconds,
+    Act, Breach, Check, Checkers, Occasion, ServerIncarnation, SnapshotSource, Violation, seconds,
 };
 
 /// The kind of servers in a group, with the data that only this kind needs.
@@ -125,9 +126,20 @@ impl<K: GroupKind> Group<K> {
         self.all().filter(|other| *other != server).collect()
     }
 
+    /// Whether a server has sent a pre-vote.
+    pub fn uses_pre_votes(&self) -> bool {
+        self.checkers().pre_votes().are_used()
+    }
+
     /// The name of `server` in the network. Its machines have the same name.
     pub fn name(&self, server: usize) -> &str {
         &self.shared.members.names[server]
+    }
+
+    /// These words, and the name of the group if the run has several.
+    pub(crate) fn with_label(&self, words: &str) -> String {
+        let label = self.shared.members.label.as_ref();
+        label.map_or_else(|| words.to_owned(), |label| format!("{label}: {words}"))
     }
 
     /// The place of `server` among all servers of the run.
@@ -198,8 +210,30 @@ impl<K: GroupKind> Group<K> {
         let incarnation = self.incarnation(server)?;
         let asked = self.checkers().ask(server);
         let state = incarnation.ask("state", K::state)?;
-        self.state_returned(asked, state);
+        if self.is_serving(server) {
+            self.state_returned(asked, state);
+        }
         Some(state)
+    }
+
+    /// Calls `kill` of `server`. Its peers and clients can still call it.
+    pub fn kill(&self, server: usize) {
+        if let Some(incarnation) = self.incarnation(server) {
+            self.checkers().kills(server);
+            incarnation.ask("kill", K::kill);
+        }
+    }
+
+    /// Whether `server` runs, and `kill` was not called.
+    pub fn is_serving(&self, server: usize) -> bool {
+        self.is_running(server) && !self.checkers().look_up(|known| known.servers[server].is_killed)
+    }
+
+    /// Waits for the next such occasion, at most for `limit`. Returns its server. Only one thread may
+    /// wait at a time.
+    #[track_caller]
+    pub fn wait_for_occasion(&self, occasion: Occasion, limit: Duration) -> Option<usize> {
+        self.checkers().wait_for(occasion, limit)
     }
 
     /// Stops the checkers. Then calls `kill` on every server, one after the other.
@@ -321,6 +355,11 @@ impl<K: GroupKind> Group<K> {
         }
     }
 
+    /// Whether `server` has started more than once.
+    pub fn has_restarted(&self, server: usize) -> bool {
+        1 < self.shared.slots.lock()[server].incarnations
+    }
+
     /// Whether the machine of `server` is up.
     pub fn is_running(&self, server: usize) -> bool {
         self.incarnation(server).is_some_and(|incarnation| !incarnation.machine.is_crashed())
@@ -338,6 +377,14 @@ impl<K: GroupKind> Group<K> {
         if let Some(incarnation) = self.incarnation(server) {
             self.checkers().crash_at_new_snapshot(server, &incarnation.machine);
         }
+    }
+
+    /// The threads that the submission runs on `server`.
+    pub fn threads_of(&self, server: usize) -> Vec<ThreadReport> {
+        let mut threads =
+            self.machine(server).map_or(Vec::new(), |machine| machine.thread_reports());
+        threads.retain(|thread| !is_of_harness(thread));
+        threads
     }
 
     /// The machine of `server`; `None` if the server is down.

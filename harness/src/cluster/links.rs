@@ -66,8 +66,10 @@ impl<K: GroupKind> Group<K> {
     #[must_use = "dropping the hold ends it"]
     pub fn hold(&self, is_held: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static) -> Hold {
         let (group, directory) = (self.id(), self.directory.clone());
+        let pre_votes = self.checkers().pre_votes().clone();
         self.network().hold(move |message| {
-            let envelope = Envelope { message, group, directory: &directory };
+            let envelope =
+                Envelope { message, group, directory: &directory, pre_votes: &pre_votes };
             envelope.concerns_group() && is_held(&envelope)
         })
     }
@@ -75,8 +77,14 @@ impl<K: GroupKind> Group<K> {
     /// Calls `see` at each stage of each message from or to this group, from now on.
     pub fn tap(&self, see: impl Fn(Stage, &Envelope<'_>) + Send + Sync + 'static) {
         let (group, directory) = (self.id(), self.directory.clone());
+        let pre_votes = self.checkers().pre_votes().clone();
         self.network().tap(move |event: &Event<'_>| {
-            let envelope = Envelope { message: &event.message, group, directory: &directory };
+            let envelope = Envelope {
+                message: &event.message,
+                group,
+                directory: &directory,
+                pre_votes: &pre_votes,
+            };
             if envelope.concerns_group() {
                 see(event.stage, &envelope);
             }

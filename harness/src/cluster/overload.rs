@@ -1,5 +1,5 @@
 //! Measures how much time other processes take from a run under the real clock.
-//! [`Lateness::excuses`] decides whether that excuses a breach.
+//! [`Overload::excuses`] decides whether that excuses a breach.
 
 use std::fs::File;
 use std::io::{Read, Seek};
@@ -9,7 +9,7 @@ use std::time::Duration;
 
 #[cfg(unix)]
 pub(crate) use lab_record::system::cpu_time;
-use lab_record::{Lateness, MissedLimit, SPIKE};
+use lab_record::{MissedLimit, Overload, SPIKE};
 use labrt_host::{Clock, RunReport, clock, event, now};
 use parking_lot::Mutex;
 
@@ -45,7 +45,7 @@ pub(crate) struct OverloadMeter {
     taken: Vec<Range<Duration>>,
     /// Whether a rule is broken. The first breach counts.
     is_over: bool,
-    result: Lateness,
+    result: Overload,
 }
 
 /// Checks again and again how late a timer of the harness is. Timers of the submission would not
@@ -60,7 +60,7 @@ pub(super) fn watch(meter: Arc<Mutex<OverloadMeter>>) {
 impl OverloadMeter {
     /// A thread of the harness was ready to run, but got no core during this time.
     ///
-    /// The run itself can cause this, if it keeps all cores busy. So [`Lateness::excuses`] does not
+    /// The run itself can cause this, if it keeps all cores busy. So [`Overload::excuses`] does not
     /// excuse a run that has used much CPU time.
     pub(super) fn waited(&mut self, from: Duration, to: Duration) {
         if !self.checks.is_empty() && ON_TIME < to.saturating_sub(from) {
@@ -91,10 +91,10 @@ impl OverloadMeter {
         MissedLimit { limit, lost, own_cpu: last.own_cpu.saturating_sub(before.own_cpu) }
     }
 
-    /// The lateness of a run with this report; `None` under the virtual clock.
-    pub(crate) fn lateness(&self, report: &RunReport, own_cpu: Duration) -> Option<Lateness> {
-        let lateness = Lateness { own_cpu, elapsed: report.elapsed, ..self.result };
-        (report.clock == Clock::Real).then_some(lateness)
+    /// The overload of a run with this report; `None` under the virtual clock.
+    pub(crate) fn overload(&self, report: &RunReport, own_cpu: Duration) -> Option<Overload> {
+        let overload = Overload { own_cpu, elapsed: report.elapsed, ..self.result };
+        (report.clock == Clock::Real).then_some(overload)
     }
 
     /// Checks the timer. CPU time of this process since the last check does not count. Otherwise a
@@ -220,7 +220,7 @@ mod tests {
         }
         meter.taken.push(end - LIMIT..end);
         let missed = Some(meter.missed(LIMIT, end));
-        Lateness { own_cpu, elapsed: end, missed, ..Lateness::default() }.excuses()
+        Overload { own_cpu, elapsed: end, missed, ..Overload::default() }.excuses()
     }
 
     #[test]

@@ -12,7 +12,7 @@ use super::applied::AppliedLog;
 use super::group::{Group, GroupKind};
 use super::lab::{Lab, Net};
 use super::submission::Submission;
-use crate::rules::{Breach, Check, Observations, ServerIncarnation, SnapshotSource, Violation};
+use crate::rules::{Breach, Check, Observations, ServerIncarnation, SnapshotSource};
 
 /// The delay of a message under the virtual clock. Without it, a command would be committed at the
 /// moment when a client gives it, and time would stand still while a client never waits.
@@ -232,17 +232,15 @@ impl Applier {
                     .tell(|trace| trace.applied(cluster.lane(server), index, &command));
                 cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
                 let recorded = cluster.applied().record(*who, index, command);
-                recorded.map_err(|violation| {
+                recorded.map_err(|mut violation| {
                     match (violation.breach, self.lower_commit(index)) {
                         (Breach::OUT_OF_ORDER, Some(commit)) => {
                             let why =
                                 format!("; a leader's message had the lower commit index {commit}");
-                            let seen = violation.seen + &why;
-                            Violation { breach: Breach::COMMIT_WENT_BACK, seen, ..violation }
+                            violation.seen += &why;
+                            violation.seen_as(Breach::COMMIT_WENT_BACK)
                         }
-                        (Breach::OUT_OF_ORDER, None) => {
-                            Violation { breach: self.out_of_order(index), ..violation }
-                        }
+                        (Breach::OUT_OF_ORDER, None) => violation.seen_as(self.out_of_order(index)),
                         _ => violation,
                     }
                 })?;

@@ -1,6 +1,7 @@
 //! Collects the results of a run: the first violation, the figures, and the last known state of
 //! each server. `runner/one.rs` decides the verdict.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lab_picture::Standing;
@@ -9,9 +10,10 @@ use labrt_host::now;
 use parking_lot::Mutex;
 
 use super::overload::OverloadMeter;
+use super::steps::Steps;
 use crate::linearizability::Evidence;
 use crate::party::Members;
-use crate::rules::{Breach, Checkers, ShownState, Violation};
+use crate::rules::{Breach, Checkers, Severity, ShownState, Situation, Violation};
 use crate::trace::{Recorder, Trace};
 
 /// Collects the data for the verdict. The run and its caller share it.
@@ -21,6 +23,28 @@ pub(crate) struct Referee {
     checkers: Mutex<Vec<(Arc<Members>, Checkers)>>,
     pub(crate) overload: Arc<Mutex<OverloadMeter>>,
     recorder: Option<Recorder>,
+    stakes: Stakes,
+}
+
+/// The hazards that fail a test.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Stakes {
+    /// The rules that the test is about.
+    pub(crate) rules: &'static [&'static str],
+    pub(crate) is_every_hazard: bool,
+}
+
+impl Stakes {
+    fn include(self, violation: &Violation) -> bool {
+        match violation.breach.severity {
+            Severity::Harm | Severity::Limit => true,
+            Severity::Hazard => {
+                self.is_every_hazard
+                    || violation.likely_rules().iter().any(|rule| self.rules.contains(rule))
+            }
+            Severity::Letter => false,
+        }
+    }
 }
 
 #[derive(Clone, Default)]
@@ -35,7 +59,16 @@ pub(crate) struct Notes {
     pub(crate) groups: Vec<Arc<Members>>,
     /// The servers of all groups, one group after the other.
     pub(crate) servers: Vec<ServerStatus>,
-    pub(crate) warnings: Vec<String>,
+    /// The breaches that did not fail this test, each kind once.
+    pub(crate) warnings: Vec<Violation>,
+    /// Other facts that belong to every verdict.
+    pub(crate) remarks: Vec<String>,
+    pub(crate) steps: Steps,
+    pub(crate) situations: BTreeSet<Situation>,
+    pub(crate) has_clients: bool,
+    /// Whether any server has saved a snapshot, and whether any has restarted.
+    pub(crate) has_snapshots: bool,
+    pub(crate) has_restarts: bool,
     /// The reason why no order explains the answers of the clients.
     pub(crate) evidence: Option<Evidence>,
 }
@@ -48,8 +81,8 @@ pub(crate) struct ServerStatus {
 }
 
 impl Referee {
-    pub(crate) fn with_recorder(recorder: Option<Recorder>) -> Self {
-        Self { recorder, ..Self::default() }
+    pub(crate) fn new(stakes: Stakes, recorder: Option<Recorder>) -> Self {
+        Self { recorder, stakes, ..Self::default() }
     }
 
     pub(crate) fn record(&self, tell: impl FnOnce(&Recorder)) {
@@ -68,13 +101,27 @@ impl Referee {
         labrt_host::fail(self.found(violation))
     }
 
-    /// Like [`Referee::fail`], but returns. Observers need this, because they must not unwind.
+    /// A checker has found a breach. It ends the run if the test is about it, and is a warning
+    /// otherwise. Unlike [`Referee::fail`], this returns: observers must not unwind.
     pub(crate) fn report(&self, violation: Violation) {
-        labrt_host::stop(self.found(violation));
+        let (suspect, is_over) = self.note(|notes| (notes.suspect, notes.violation.is_some()));
+        if is_over {
+            return;
+        }
+        if self.stakes.include(&violation.clone().suspecting(suspect)) {
+            return labrt_host::stop(self.found(violation));
+        }
+        let is_known =
+            |notes: &mut Notes| notes.warnings.iter().any(|known| known.breach == violation.breach);
+        if !self.note(is_known) {
+            self.tell(|trace| trace.warns(&violation));
+            self.note(|notes| notes.warnings.push(violation.at(now())));
+        }
     }
 
     fn found(&self, violation: Violation) -> String {
-        let suspect = self.note(|notes| notes.suspect).filter(|_| violation.breach.is_safety());
+        let suspect =
+            if violation.breach.is_safety() { self.note(|notes| notes.suspect) } else { None };
         let violation = violation.at(now()).suspecting(suspect);
         let text = violation.to_string();
         self.overload.lock().breach(violation.limit);
@@ -101,7 +148,7 @@ impl Referee {
 
     /// Adds a note that is part of every report.
     pub(crate) fn warn(&self, warning: String) {
-        self.note(|notes| notes.warnings.push(warning));
+        self.note(|notes| notes.remarks.push(warning));
     }
 
     pub(crate) fn note<T>(&self, change: impl FnOnce(&mut Notes) -> T) -> T {
@@ -147,7 +194,15 @@ impl Referee {
         let mut notes = self.notes.lock().clone();
         // The referee lets go of the checkers, because they refer to it.
         for (_, checkers) in std::mem::take(&mut *self.checkers.lock()) {
-            notes.warnings.extend(checkers.look_up(|known| known.coverage.gaps()));
+            checkers.look_up(|known| {
+                notes.remarks.extend(known.coverage.gaps());
+                notes.situations.extend(&known.situations);
+                notes.has_snapshots |= known
+                    .servers
+                    .iter()
+                    .any(|it| 0 < it.saved.snapshot_bytes || !it.own_snapshots.is_empty());
+                notes.has_restarts |= known.servers.iter().any(|it| 1 < it.incarnation);
+            });
         }
         notes
     }

@@ -11,18 +11,20 @@
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
-use labgob::Value;
+use labrpc::MethodName;
 use labrpc_host::Delay;
+use labrt::thread;
 use labrt::time::Duration;
 use parking_lot::Mutex;
-use serde::Serialize;
 
+use super::aim::drop_all;
 use super::applied::Command;
 use super::calls::command;
 use super::rafts::Cluster;
+use super::samples::Samples;
 use super::wiretap::{RecordedMessage, Wiretap};
-use crate::messages::{EntryId, Kind, sequence, with_fields};
-use crate::rules::{Act, Breach, ServerIncarnation, servers};
+use crate::messages::{EntryId, Field, Kind, Reply};
+use crate::rules::{Act, Breach, servers};
 
 const END: &str = "scripted peers";
 /// Each new play begins in a much higher term, so elections of the subject cannot reach it.
@@ -36,6 +38,8 @@ const TRIES: u64 = 8;
 pub struct Answer {
     /// The term of the subject.
     pub term: u64,
+    /// The term in the reply. It differs from `term` only if it is 0.
+    pub told_term: u64,
     /// Whether the subject granted its vote or accepted the entries.
     pub yes: bool,
 }
@@ -64,9 +68,9 @@ pub struct ScriptedPeers {
     /// All messages since the cluster started.
     pub wiretap: Wiretap,
     history: Mutex<History>,
-    vote: RecordedMessage,
-    append: RecordedMessage,
-    snapshot: Option<RecordedMessage>,
+    samples: Samples,
+    /// The number of blank entries that the subject's deliveries leave out.
+    hidden_count: u64,
 }
 
 impl Deref for ScriptedPeers {
@@ -88,49 +92,58 @@ impl ScriptedPeers {
         Self::of(cluster, wiretap, subject, index)
     }
 
-    /// Cuts off `subject`. Its log ends with the committed index `index`.
-    pub fn of(cluster: Cluster, wiretap: Wiretap, subject: usize, index: u64) -> Self {
-        // An additional field may name the receiver, so a request to the subject is best.
-        let best = |all: Vec<RecordedMessage>| all.into_iter().max_by_key(|it| it.to == subject);
-        let found = |kind| best(wiretap.requests(|it| it.kind == kind && is_whole(it)));
-        // Finds the real vote requests. Requests of a pre-vote look similar, but no server leads in
-        // their term yet.
-        let place = |request: &RecordedMessage| (request.from, request.term);
-        let append = found(Kind::AppendEntries);
-        let led = append.as_ref().map(place);
-        let won = |request: &RecordedMessage| {
-            request.kind == Kind::RequestVote && is_whole(request) && led == Some(place(request))
-        };
-        let vote = best(wiretap.requests(won)).or_else(|| found(Kind::RequestVote));
-        let (Some(vote), Some(append)) = (vote, append) else {
+    /// Cuts off `subject`. All servers have applied `index`, and `wiretap` has recorded all messages.
+    pub fn of(cluster: Cluster, wiretap: Wiretap, subject: usize, mut index: u64) -> Self {
+        let mut samples = Samples::of(&cluster, &wiretap, subject);
+        if samples.is_none() {
+            // A request about an empty log may lack some fields, so the cluster elects again.
+            cluster.make_leader(cluster.after(subject, 1));
+            cluster.restart(cluster.after(subject, 1));
+            cluster.make_leader(cluster.after(subject, 1));
+            index = cluster.agree(cluster.len());
+            samples = Samples::of(&cluster, &wiretap, subject);
+        }
+        let Some(samples) = samples else {
             cluster.fail(
                 Breach::UNREADABLE_MESSAGE,
                 "RequestVote and AppendEntries with the field names of Figure 2, in snake case",
                 "a leader was elected and replicated without them",
             )
         };
-        let snapshot = found(Kind::InstallSnapshot);
-        let sent = wiretap.requests(|request| request.kind == Kind::AppendEntries);
-        let mut entries = sent.iter().rev().flat_map(RecordedMessage::entries);
-        let term = entries.find(|entry| entry.index == index).map_or(0, |entry| entry.term);
+        let base = cluster.settle_after(index, &wiretap);
+        let hidden_count = base.index.saturating_sub(cluster.applied().max_index());
         cluster.connect_only(&[]);
         // The checkers would take the scripted peers for servers. So the scenario checks by itself.
         cluster.checkers().close();
 
-        let played: Vec<_> = cluster.all().filter(|server| *server != subject).collect();
         cluster.referee().note(|notes| {
             notes.stage = Some(format!(
                 "the test plays {}: it sends requests in their names to server {subject}, which is \
                  cut off from them",
-                servers(&played)
+                servers(&cluster.all_but(subject))
             ));
         });
+        if cluster.uses_pre_votes() {
+            cluster.answer_pre_votes_of(subject);
+        }
         cluster.make_extra_end(END, subject);
         cluster.set_latency(END, cluster.name(subject), Delay::NONE);
-        let mut history = History { terms: BTreeMap::new(), committed: index };
-        history.terms.insert(index, term);
-        let history = Mutex::new(history);
-        Self { cluster, subject, wiretap, history, vote, append, snapshot }
+        let terms = BTreeMap::from([(base.index, base.term)]);
+        let history = Mutex::new(History { terms, committed: base.index });
+        Self { cluster, subject, wiretap, history, samples, hidden_count }
+    }
+
+    /// Starts the subject again with its saved state. If it still runs, it crashes first.
+    pub fn restart_subject(&self) {
+        self.start_server(self.subject);
+        if self.uses_pre_votes() {
+            self.link(&[self.subject], &self.all_but(self.subject), true);
+        }
+    }
+
+    /// The last index of its log that the subject has applied in this incarnation.
+    pub fn last_applied(&self) -> u64 {
+        self.applied().last_applied(self.subject) + self.hidden_count
     }
 
     /// Ends the test, because the subject broke a rule with its last answer, or because it did not
@@ -158,6 +171,21 @@ impl ScriptedPeers {
         EntryId { index: history.committed, term }
     }
 
+    /// The entries that the real cluster has committed, from index 1. Call this before any request.
+    pub(crate) fn base_entries(&self) -> Vec<PlayedEntry> {
+        let sent = self.wiretap.requests(|request| request.kind == Kind::AppendEntries);
+        let mut log: Vec<PlayedEntry> = vec![(0, command("")); self.base().index as usize];
+        for (id, bytes) in sent.iter().flat_map(RecordedMessage::entries) {
+            // If an entry was replaced, the later term has won.
+            if let Some(entry) =
+                log.get_mut(id.index as usize - 1).filter(|(term, _)| *term < id.term)
+            {
+                *entry = (id.term, bytes.into());
+            }
+        }
+        log
+    }
+
     /// Plays `play` in a much higher term. Repeats it if the subject stood for election meanwhile.
     pub fn play(&self, play: impl Fn(u64) -> PlayResult) {
         let over = (1..=TRIES).any(|attempt| {
@@ -175,17 +203,8 @@ impl ScriptedPeers {
 
     /// Asks the subject for its vote. `None` if there is no answer.
     pub fn ask_vote(&self, term: u64, candidate: usize, last: EntryId) -> Option<Answer> {
-        let reply = self.send(
-            &self.vote,
-            &[
-                ("term", encoded(&term)),
-                ("candidate_id", encoded(&candidate)),
-                ("last_log_index", encoded(&last.index)),
-                // Each entry of a candidate is older than its candidacy.
-                ("last_log_term", encoded(&last.term.min(term.saturating_sub(1)))),
-            ],
-        )?;
-        Some(self.read(&reply, "vote_granted"))
+        let reply = self.send(self.samples.vote(term, candidate, last))?;
+        Some(self.read(&reply, Field::VoteGranted))
     }
 
     /// Sends entries with these terms, as the `leader` of `term`. `None` if there is no answer.
@@ -197,28 +216,8 @@ impl ScriptedPeers {
         entries: &[PlayedEntry],
         commit: u64,
     ) -> Option<Answer> {
-        let entry = self.append.value().field("entries")?.elements()?.next()?;
-        let recorded = entry.field("command")?;
-        let entries = (prev.index + 1..).zip(entries).map(|(index, (term, command))| {
-            let command = with_command(recorded, command);
-            with_fields(
-                entry,
-                &[("term", encoded(term)), ("index", encoded(&index)), ("command", command)],
-            )
-        });
-        let entries: Vec<_> = entries.collect();
-        let reply = self.send(
-            &self.append,
-            &[
-                ("term", encoded(&term)),
-                ("leader_id", encoded(&leader)),
-                ("prev_log_index", encoded(&prev.index)),
-                ("prev_log_term", encoded(&prev.term)),
-                ("entries", sequence(&entries)),
-                ("leader_commit", encoded(&commit)),
-            ],
-        )?;
-        Some(self.read(&reply, "success"))
+        let reply = self.send(self.samples.append(term, leader, prev, entries, commit)?)?;
+        Some(self.read(&reply, Field::Success))
     }
 
     /// Like [`ScriptedPeers::ask_append`], but the subject must not refuse the term. Returns whether it
@@ -246,23 +245,31 @@ impl ScriptedPeers {
         Ok(answer.yes)
     }
 
+    /// Sends a snapshot as the `leader` of `term`. `None` if there is no answer. The subject accepts
+    /// unless its term is later, or its reply says otherwise.
+    pub fn ask_install(
+        &self,
+        term: u64,
+        leader: usize,
+        last: EntryId,
+        data: &[u8],
+    ) -> Option<Answer> {
+        let reply = Reply::read(&self.send(self.samples.snapshot(term, leader, last, data)?)?);
+        let told_term = reply.term.unwrap_or_default();
+        let own = self.true_term(told_term);
+        Some(Answer { term: own, told_term, yes: own <= term && reply.success != Some(false) })
+    }
+
     /// Sends the service's snapshot of `last` as the leader of `term`, which is not to be refused.
     pub fn install(&self, term: u64, last: EntryId, data: &[u8]) -> PlayResult {
-        let fields = [
-            ("term", encoded(&term)),
-            ("leader_id", encoded(&self.peer(1))),
-            ("last_included_index", encoded(&last.index)),
-            ("last_included_term", encoded(&last.term)),
-            ("data", encoded(data)),
-        ];
-        let template = self.snapshot.as_ref().ok_or(Overtaken)?;
         let is_installed = || {
-            let reply = self.send(template, &fields).unwrap_or_default();
-            let field = |name| Value::new(&reply).field(name);
-            let is_in_term = field("term").and_then(Value::as_u64).is_some_and(|told| told <= term);
+            let Some(answer) = self.ask_install(term, self.peer(1), last, data) else {
+                return Some(false);
+            };
+            let is_in_term = answer.term <= term;
             // A server may refuse an old snapshot, and a new one while it is busy with another.
             let is_new = is_in_term && self.base().index < last.index;
-            let is_busy = is_new && field("success").and_then(Value::as_bool) == Some(false);
+            let is_busy = is_new && !answer.yes;
             (!is_busy).then_some(is_in_term)
         };
         if self.wait_for(Duration::from_secs(1), 20, is_installed) != Some(true) {
@@ -285,94 +292,83 @@ impl ScriptedPeers {
     /// The scripted leader applies all entries up to `id`. Returns the last one. Its command depends
     /// only on the index, so a play can be repeated.
     pub fn committed_entry(&self, id: EntryId) -> PlayedEntry {
-        let leader = ServerIncarnation { server: self.peer(1), incarnation: 1 }; // The leader never crashes here.
         let at = |index| command(format!("entry {index}"));
-        for index in self.applied().last_applied(leader.server) + 1..=id.index {
-            self.check(self.applied().record(leader, index, at(index).to_vec()));
+        for index in self.applied().max_index() + self.hidden_count + 1..=id.index {
+            self.applied().commit_scripted(self.peer(1), at(index));
         }
         (id.term, at(id.index))
     }
 
-    fn send(&self, template: &RecordedMessage, fields: &[(&str, Vec<u8>)]) -> Option<Vec<u8>> {
-        let bytes = with_fields(template.value(), fields);
-        self.is_running(self.subject).then(|| self.network().call(END, template.method, bytes))?
+    fn send(&self, (method, bytes): (MethodName, Vec<u8>)) -> Option<Vec<u8>> {
+        self.is_running(self.subject).then(|| self.network().call(END, method, bytes))?
     }
 
-    fn read(&self, reply: &[u8], yes: &str) -> Answer {
-        let field = |name| Value::new(reply).field(name);
-        let answer = (field("term").and_then(Value::as_u64), field(yes).and_then(Value::as_bool));
-        let (Some(term), Some(yes)) = answer else {
+    fn read(&self, bytes: &[u8], yes: Field) -> Answer {
+        let reply = Reply::read(bytes);
+        let (name, yes) = match yes {
+            Field::VoteGranted => ("vote_granted", reply.vote_granted),
+            _ => ("success", reply.success),
+        };
+        let (Some(told_term), Some(yes)) = (reply.term, yes) else {
             self.fail(
                 Breach::UNREADABLE_MESSAGE,
-                format!("a reply with the fields `term` and `{yes}` of Figure 2"),
+                format!("a reply with the fields `term` and `{name}` of Figure 2"),
                 format!("server {} replied without them", self.subject),
             )
         };
-        Answer { term, yes }
+        Answer { term: self.true_term(told_term), told_term, yes }
+    }
+
+    /// A reply with term 0 hides the subject's term. Only one test is about that.
+    fn true_term(&self, told: u64) -> u64 {
+        if 0 < told {
+            return told;
+        }
+        self.state(self.subject).map_or(0, |state| state.term)
     }
 
     /// A random command that no client has submitted.
     pub fn entry(&self, term: u64) -> PlayedEntry {
         (term, command(format!("{term}-{}", self.random(0..1_u64 << 32))))
     }
+}
 
-    /// The subject must apply `index` soon, without another message.
-    pub fn must_apply(&self, index: u64) {
-        let expected =
-            format!("server {} to apply index {index} without new messages", self.subject);
-        self.must_reach(index, Breach::NOT_APPLIED_IN_SILENCE, expected);
-    }
-
-    /// The subject has acknowledged a snapshot up to `index`, so it must soon have applied that much.
-    pub fn must_apply_snapshot(&self, index: u64) {
-        let expected = format!("server {} to deliver a snapshot up to index {index}", self.subject);
-        self.must_reach(index, Breach::SNAPSHOT_IGNORED, expected);
-    }
-
-    fn must_reach(&self, index: u64, breach: Breach, expected: String) {
-        const LIMIT: Duration = Duration::from_secs(1);
-        if !self.applies_within(self.subject, index, LIMIT) {
-            let applied = self.applied().last_applied(self.subject);
-            let seen = format!("it has applied up to index {applied} {LIMIT:?} later");
-            self.fail_after(LIMIT, breach, expected, seen);
+impl Cluster {
+    /// The last entry of the log, once all servers have applied it. The command that they applied at
+    /// `index` is the last one; only blank entries of new leaders can follow it.
+    fn settle_after(&self, index: u64, wiretap: &Wiretap) -> EntryId {
+        let last_sent = || {
+            let sent = wiretap.requests(|request| request.kind == Kind::AppendEntries);
+            let last = |request: &RecordedMessage| Some(request.entries().last()?.0);
+            sent.iter()
+                .filter_map(last)
+                .max_by_key(|entry| (entry.term, entry.index))
+                .unwrap_or_default()
+        };
+        let delivers_blanks =
+            self.checkers().look_up(|known| known.coverage.delivers_blank_entries);
+        if index < last_sent().index && delivers_blanks {
+            self.wait(last_sent().index, self.len(), None);
         }
+        last_sent()
     }
 
-    /// The subject must not apply entries after `index`; `why` gives the reason.
-    pub fn must_not_apply_beyond(&self, index: u64, broken: Breach, why: &str) {
-        self.sleep_ms(30);
-        let applied = self.applied().last_applied(self.subject);
-        if index < applied {
-            self.fail_by(
-                Act::Applied { server: self.subject, index: index + 1 },
-                broken,
-                format!("nothing applied beyond index {index}: {why}"),
-                format!("server {} applied up to index {applied}", self.subject),
-            );
-        }
+    /// Lets only the pre-votes of `subject` reach its real peers, so that it can stand for election.
+    /// They restart first, because a server that follows a leader refuses pre-votes.
+    fn answer_pre_votes_of(&self, subject: usize) {
+        let peers = self.all_but(subject);
+        peers.iter().for_each(|peer| self.start_server(*peer));
+        let others = self.hold(move |message| {
+            let is_own_pre_vote =
+                message.caller() == Some(subject) && message.kind() == Some(Kind::PreVote);
+            message.is_request() && message.caller().is_some() && !is_own_pre_vote
+        });
+        self.link(&[subject], &peers, true);
+        thread::spawn(move || {
+            loop {
+                thread::sleep(Duration::from_millis(50));
+                drop_all(&others);
+            }
+        });
     }
-}
-
-/// Whether a request has all fields that the scripted peers set, and an entry to copy.
-fn is_whole(request: &RecordedMessage) -> bool {
-    match request.kind {
-        Kind::RequestVote => request.number("last_log_term").is_some(),
-        Kind::AppendEntries => !request.entries().is_empty() && request.term.is_some(),
-        Kind::PreVote | Kind::InstallSnapshot => true,
-    }
-}
-
-/// Replaces the bytes of a recorded command. They may be inside an enum or a struct.
-fn with_command(recorded: Value<'_>, command: &[u8]) -> Vec<u8> {
-    if recorded.as_bytes().is_some() {
-        return encoded(command);
-    }
-    let changed = |(name, value)| Some((str::from_utf8(name).ok()?, with_command(value, command)));
-    let fields: Vec<_> = recorded.fields().into_iter().flatten().filter_map(changed).collect();
-    with_fields(recorded, &fields)
-}
-
-/// The bytes of a number or a command, as a field of a message.
-pub fn encoded<T: Serialize + ?Sized>(content: &T) -> Vec<u8> {
-    labgob::to_bytes(content).expect("numbers and bytes can be encoded")
 }

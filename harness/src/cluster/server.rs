@@ -7,6 +7,7 @@ use labapi::Persister;
 use labrpc::Service;
 use labrt::channel::bounded;
 use labrt::thread;
+use labrt_host::watch::ThreadReport;
 use labrt_host::{Machine, now};
 use parking_lot::Mutex;
 
@@ -38,6 +39,11 @@ pub(super) fn keep<S: ?Sized + Send + Sync + 'static>(
     });
     owner.expect("a run gives threads");
     (known, services)
+}
+
+/// Whether this is the thread that [`keep`] has started.
+pub(super) fn is_of_harness(thread: &ThreadReport) -> bool {
+    thread.spawned_at.file() == file!()
 }
 
 impl<S: ?Sized + Send + Sync + 'static> Incarnation<S> {

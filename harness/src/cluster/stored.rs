@@ -8,7 +8,7 @@ use labrt_host::now;
 use crate::cluster::{Client, Group, GroupKind, World};
 use crate::linearizability::{Budget, Conclusion, check};
 use crate::rules::k_service::{self, breach_of_wrong_value, excerpt, markers};
-use crate::rules::{Act, Breach, seconds};
+use crate::rules::{Act, Breach, k_diagnosis, seconds};
 
 /// The saved Raft state may be this many times as large as the size that causes a snapshot.
 const LOG_FACTOR_MAX: usize = 8;
@@ -82,12 +82,14 @@ impl World {
     /// If the search runs out of its budget, the test is inconclusive. The classic battery counts
     /// that as a pass.
     pub fn check_linearizable(&self) {
-        let (broken, seen) = match check(self.history().operations(), Budget::default()).0 {
+        let history = self.history();
+        let (broken, seen) = match check(history.operations(), Budget::default()).0 {
             Conclusion::Linearizable => return,
             Conclusion::NotLinearizable(evidence) => {
-                let seen = evidence.to_string();
+                let (breach, fact) = k_diagnosis::symptom(history.operations(), &evidence);
+                let seen = fact.map_or(String::new(), |fact| fact + "\n") + &evidence.to_string();
                 self.referee().note(|notes| notes.evidence = Some(evidence));
-                (Breach::NOT_LINEARIZABLE, seen)
+                (breach, seen)
             }
             Conclusion::GaveUp(gave_up) => (Breach::NOT_DECIDED, gave_up),
         };
@@ -105,6 +107,8 @@ impl World {
 impl<K: GroupKind> Group<K> {
     /// The saved logs must be small, since the servers make snapshots above this size.
     pub fn check_log_bytes(&self, snapshot_above: usize) {
+        // A missing snapshot is a matter of the rules about snapshots, too.
+        self.referee.note(|notes| notes.has_snapshots = true);
         let most = LOG_FACTOR_MAX * snapshot_above;
         let expected =
             format!("at most {most} bytes of log, with snapshots above {snapshot_above}");

@@ -9,17 +9,15 @@ use labrpc_host::{CallId, Stage};
 use parking_lot::Mutex;
 
 use super::rafts::Cluster;
-use crate::messages::{EntryId, Kind, is_plain};
+use crate::messages::{EntryId, Field, Fields, Kind, Request};
 
 /// A request between two servers, or the reply to one.
 #[derive(Clone, Debug)]
 pub struct RecordedMessage {
-    /// The RPC, its term, and whether the request has only fields of the paper.
+    /// The RPC.
     pub kind: Kind,
     /// The term in the request.
     pub term: Option<u64>,
-    /// Whether the request has only fields of the paper.
-    pub is_plain: bool,
     /// The called method.
     pub method: MethodName,
     /// The number of the call. A request and its reply have the same one.
@@ -36,30 +34,37 @@ pub struct RecordedMessage {
 }
 
 impl RecordedMessage {
-    /// The content, for reading it by field names.
-    pub fn value(&self) -> Value<'_> {
-        Value::new(&self.bytes)
+    /// The value of this field.
+    pub fn value(&self, field: Field) -> Option<Value<'_>> {
+        Fields::of(&self.bytes).value(field)
+    }
+
+    /// Whether it has fields that the paper does not have.
+    pub fn has_extras(&self) -> bool {
+        Fields::of(&self.bytes).has_extras()
     }
 
     /// The value of this field, if it is a number.
-    pub fn number(&self, field: &str) -> Option<u64> {
-        self.value().field(field)?.as_u64()
+    pub fn number(&self, field: Field) -> Option<u64> {
+        Fields::of(&self.bytes).number(field)
     }
 
     /// The value of this field, if it is a boolean.
-    pub fn says(&self, field: &str) -> Option<bool> {
-        self.value().field(field)?.as_bool()
+    pub fn says(&self, field: Field) -> Option<bool> {
+        Fields::of(&self.bytes).says(field)
     }
 
-    /// The entries of an AppendEntries.
-    pub fn entries(&self) -> Vec<EntryId> {
-        let first = self.number("prev_log_index").unwrap_or_default() + 1;
-        let entries = self.value().field("entries").and_then(Value::elements);
-        let entries = (first..).zip(entries.into_iter().flatten());
-        let id = |(index, entry): (u64, Value<'_>)| {
-            Some(EntryId { index, term: entry.field("term")?.as_u64()? })
+    /// The entries of an AppendEntries, each with the bytes of its command.
+    pub fn entries(&self) -> Vec<(EntryId, &[u8])> {
+        let Request::Append(args) = Request::read(self.method.method, &self.bytes) else {
+            return Vec::new();
         };
-        entries.filter_map(id).collect()
+        let entries = (args.prev.index + 1..).zip(args.entries);
+        entries
+            .filter_map(|(index, entry)| {
+                Some((EntryId { index, term: entry?.term }, entry?.command.bytes()))
+            })
+            .collect()
     }
 }
 
@@ -90,7 +95,6 @@ impl Wiretap {
             messages.lock().push(RecordedMessage {
                 kind,
                 term: envelope.request_term(),
-                is_plain: is_plain(message.request_value()),
                 method: message.method(),
                 call: message.call(),
                 from,
@@ -118,6 +122,13 @@ impl Wiretap {
         self.all(Stage::RequestSent, wanted)
     }
 
+    /// The requests that were sent after `begin`, in order.
+    pub fn requests_after(&self, begin: Duration) -> Vec<RecordedMessage> {
+        let messages = self.messages.lock();
+        let later = &messages[messages.partition_point(|message| message.at <= begin)..];
+        later.iter().filter(|it| it.stage == Stage::RequestSent).cloned().collect()
+    }
+
     /// When `from` has sent requests after `begin`: to `to`, or to anybody. A follower sends some only
     /// when it asks for votes.
     pub fn sent_since(&self, begin: Duration, from: usize, to: Option<usize>) -> Vec<Duration> {
@@ -127,15 +138,14 @@ impl Wiretap {
         sent.map(|(.., at)| *at).collect()
     }
 
-    /// The highest term in which `server` stood for election. A request with additional fields may
-    /// be a pre-vote, so it does not count.
+    /// The highest term in which `server` stood for election.
     pub fn last_candidacy(&self, server: usize) -> Option<u64> {
         let messages = self.messages.lock();
         let is_own = |it: &&RecordedMessage| {
             it.stage == Stage::RequestSent
                 && (it.kind, it.from) == (Kind::RequestVote, Some(server))
-                && it.is_plain
         };
-        messages.iter().filter(is_own).filter_map(|request| request.term).max()
+        // The requests of a term leave together, so the last few have the highest one.
+        messages.iter().rev().filter(is_own).take(16).filter_map(|request| request.term).max()
     }
 }

@@ -75,6 +75,22 @@ impl World {
         self.referee.note(|notes| notes.suspect = Some(rule));
     }
 
+    /// Ends a run that did not get into the situation that its test is about. `awaited` continues
+    /// the words "it waited for". The runner tries other seeds, and the test fails if none gets
+    /// there.
+    pub fn not_reached(&self, awaited: impl Into<String>) -> ! {
+        self.referee.fail(Violation::new(
+            Breach::NOT_REACHED,
+            "a run that gets into the situation of this test",
+            format!("it waited in vain for {}", awaited.into()),
+        ))
+    }
+
+    /// The value, or [`not_reached`](Self::not_reached) if there is none.
+    pub fn reached<T>(&self, value: Option<T>, awaited: &str) -> T {
+        value.unwrap_or_else(|| self.not_reached(awaited))
+    }
+
     /// Ends the test if the check has found a violation.
     pub fn check(&self, check: Check) {
         check.unwrap_or_else(|violation| self.referee.fail(violation));

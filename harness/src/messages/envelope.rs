@@ -1,9 +1,10 @@
 //! A message with its parties, as one group sees it.
 
-use labgob::Value;
 use labrpc_host::{Direction, Message};
 
-use super::figure2::is_pre_vote;
+use super::fields::{Field, Fields};
+use super::figure2::Request;
+use super::pre_votes::PreVotes;
 use crate::party::{Directory, GroupId, Party};
 
 /// The RPCs of the paper.
@@ -19,6 +20,20 @@ pub enum Kind {
     InstallSnapshot,
 }
 
+impl Kind {
+    pub(crate) fn of(request: &Request<'_>) -> Option<Self> {
+        match request {
+            Request::Vote { .. } | Request::PreVote { may_be_vote: Some(_) } => {
+                Some(Self::RequestVote)
+            }
+            Request::PreVote { may_be_vote: None } => Some(Self::PreVote),
+            Request::Append(_) => Some(Self::AppendEntries),
+            Request::Snapshot(_) => Some(Self::InstallSnapshot),
+            Request::Other(_) => None,
+        }
+    }
+}
+
 /// A request or a reply in the network. The numbers of servers are those of one group.
 #[derive(Clone, Copy)]
 pub struct Envelope<'a> {
@@ -26,6 +41,7 @@ pub struct Envelope<'a> {
     pub message: &'a Message<'a>,
     pub(crate) group: GroupId,
     pub(crate) directory: &'a Directory,
+    pub(crate) pre_votes: &'a PreVotes,
 }
 
 impl Envelope<'_> {
@@ -65,7 +81,13 @@ impl Envelope<'_> {
 
     /// The RPC; `None` if it is not one of the paper's.
     pub fn kind(&self) -> Option<Kind> {
-        kind(self.message)
+        let (method, bytes) = (self.message.method().method, self.message.request_value().bytes());
+        Kind::of(&self.pre_votes.read(method, bytes))
+    }
+
+    /// The value of this field of the message, if it is a boolean.
+    pub fn says(&self, field: Field) -> Option<bool> {
+        Fields::of(self.message.bytes()).says(field)
     }
 
     /// The term in the request.
@@ -81,21 +103,7 @@ impl Envelope<'_> {
     }
 }
 
-/// The RPC of this message; `None` if it is not one of the paper's.
-pub(crate) fn kind(message: &Message<'_>) -> Option<Kind> {
-    let has = |field| message.request_value().field(field).is_some();
-    if has("candidate_id") && !is_pre_vote(message.method().method) {
-        Some(Kind::RequestVote)
-    } else if has("prev_log_index") {
-        Some(Kind::AppendEntries)
-    } else if has("last_included_index") {
-        Some(Kind::InstallSnapshot)
-    } else {
-        is_pre_vote(message.method().method).then_some(Kind::PreVote)
-    }
-}
-
 /// The term in the request of this call.
 pub fn request_term(message: &Message<'_>) -> Option<u64> {
-    message.request_value().field("term").and_then(Value::as_u64)
+    Fields::of(message.request_value().bytes()).number(Field::Term)
 }

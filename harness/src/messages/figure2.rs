@@ -4,6 +4,9 @@ use std::fmt;
 
 use labgob::Value;
 
+use super::fields::{Field, Fields, find, first_bytes, number, unwrapped};
+use super::pre_votes::is_named_pre_vote;
+
 /// An index of the log (the first is 1), and the term of the entry there.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct EntryId {
@@ -14,8 +17,9 @@ pub struct EntryId {
 }
 
 impl EntryId {
-    /// A log with this end is at least as up to date as any other.
-    pub const BEST: Self = Self { index: 1 << 40, term: 1 << 40 };
+    /// A log with this end is at least as up to date as any other. The index fits every integer
+    /// type that a submission may use, and a request never has a term above its own.
+    pub const BEST: Self = Self { index: 30_000, term: u64::MAX };
 
     /// Whether a log with this end is less up to date than one with the end `other`. The last terms
     /// are compared first, then the lengths. Paper §5.4.1.
@@ -40,11 +44,12 @@ pub(crate) enum Request<'a> {
     },
     Append(AppendArgs<'a>),
     Snapshot(SnapshotArgs<'a>),
-    /// A vote request with other fields than those of Figure 2, and its method. It may be a
-    /// pre-vote.
-    PreVote(&'a str),
-    /// Another request, and its method.
-    Other(&'a str),
+    /// A pre-vote. With `may_be_vote`, it may also be a real vote request of this term.
+    PreVote {
+        may_be_vote: Option<u64>,
+    },
+    /// A request that the paper does not have.
+    Other(OtherArgs<'a>),
 }
 
 #[derive(Clone, Debug)]
@@ -52,8 +57,8 @@ pub(crate) struct AppendArgs<'a> {
     pub(crate) term: u64,
     pub(crate) prev: EntryId,
     pub(crate) leader_commit: u64,
-    /// Whether it has more than the six fields of Figure 2.
-    pub(crate) has_more: bool,
+    /// The highest number in its additional fields, if it has any. It may be a sequence number.
+    pub(crate) extra_number: Option<u64>,
     /// `None` for an entry that cannot be read.
     pub(crate) entries: Vec<Option<Entry<'a>>>,
 }
@@ -62,8 +67,31 @@ pub(crate) struct AppendArgs<'a> {
 pub(crate) struct SnapshotArgs<'a> {
     pub(crate) term: u64,
     pub(crate) last: EntryId,
-    /// `None` if this may be only a piece of the snapshot.
     pub(crate) data: Option<&'a [u8]>,
+    /// Whether the fields show that `data` is the whole snapshot. `None` if they do not tell.
+    pub(crate) is_whole: Option<bool>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct OtherArgs<'a> {
+    pub(crate) method: &'a str,
+    pub(crate) term: Option<u64>,
+    /// The highest number in it. It may be a commit index, or the last index that its sender holds.
+    pub(crate) index_max: u64,
+    pub(crate) reach: Reach,
+}
+
+/// What a request that the paper does not have can do to its receiver.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reach {
+    /// It can only bring numbers, such as a term or a commit index.
+    Numbers,
+    /// It may ask for a vote.
+    Votes,
+    /// It may change the log.
+    Log,
+    /// It has the fields of one of the paper's requests, with values that mean something else.
+    Everything,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,7 +102,7 @@ pub(crate) struct Entry<'a> {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Command<'a> {
-    /// The bytes that were given to `start`.
+    /// The bytes that were given to `start`. A blank entry has none.
     Plain(&'a [u8]),
     /// The bytes of another type. They can only be compared with bytes of the same type.
     Wrapped(&'a [u8]),
@@ -90,152 +118,159 @@ pub(crate) struct Reply {
     pub(crate) index_max: u64,
 }
 
+const VOTE: [Field; 4] = [Field::Term, Field::CandidateId, Field::LastLogIndex, Field::LastLogTerm];
+const APPEND: [Field; 4] =
+    [Field::Term, Field::PrevLogIndex, Field::PrevLogTerm, Field::LeaderCommit];
+const SNAPSHOT: [Field; 3] = [Field::Term, Field::LastIncludedIndex, Field::LastIncludedTerm];
+
 impl<'a> Request<'a> {
     /// Reads a request by the names of its fields. The method's name only says whether the request
     /// is a pre-vote, which can look like a vote request.
     pub(crate) fn read(method: &'a str, bytes: &'a [u8]) -> Self {
-        let Some(fields) = Fields::of(Value::new(bytes)) else { return Self::Other(method) };
-        fields
-            .vote(method)
-            .or_else(|| fields.append())
-            .or_else(|| fields.snapshot())
-            .unwrap_or_else(|| match is_pre_vote(method) {
-                true => Self::PreVote(method),
-                false => Self::Other(method),
-            })
+        Self::of(method, &Fields::of(bytes))
     }
-}
 
-/// Whether a request has only fields of the paper. Other fields may have any meaning. For example,
-/// a vote request with other fields may be a pre-vote, which changes nothing.
-pub fn is_plain(request: Value<'_>) -> bool {
-    Fields::of(request).is_some_and(|fields| !fields.has_others)
-}
-
-/// The fields of a request that have a name from the paper.
-#[derive(Default)]
-struct Fields<'a> {
-    term: Option<u64>,
-    prev_log_index: Option<u64>,
-    prev_log_term: Option<u64>,
-    entries: Option<Value<'a>>,
-    leader_commit: Option<u64>,
-    has_candidate_id: bool,
-    last_log_index: Option<u64>,
-    last_log_term: Option<u64>,
-    last_included_index: Option<u64>,
-    last_included_term: Option<u64>,
-    data: Option<&'a [u8]>,
-    /// Figure 13: a snapshot can be sent in pieces. The first has `offset` 0, and the last is `done`.
-    is_first_piece: bool,
-    is_last_piece: bool,
-    /// Whether it has the fields of a piece, or fields that are not in the paper.
-    has_others: bool,
-    count: usize,
-}
-
-impl<'a> Fields<'a> {
-    #[inline]
-    fn of(request: Value<'a>) -> Option<Self> {
-        let mut read = Self::default();
-        for (name, value) in request.fields()? {
-            read.count += 1;
-            match name {
-                b"term" => read.term = value.as_u64(),
-                b"leader_id" => {}
-                b"prev_log_index" => read.prev_log_index = value.as_u64(),
-                b"prev_log_term" => read.prev_log_term = value.as_u64(),
-                b"entries" => read.entries = Some(value),
-                b"leader_commit" => read.leader_commit = value.as_u64(),
-                b"candidate_id" => read.has_candidate_id = true,
-                b"last_log_index" => read.last_log_index = value.as_u64(),
-                b"last_log_term" => read.last_log_term = value.as_u64(),
-                b"last_included_index" => read.last_included_index = value.as_u64(),
-                b"last_included_term" => read.last_included_term = value.as_u64(),
-                b"data" => read.data = value.as_bytes(),
-                _ => {
-                    read.has_others = true;
-                    read.is_first_piece |= name == b"offset" && value.as_u64() == Some(0);
-                    read.is_last_piece |= name == b"done" && value.as_bool() == Some(true);
-                }
-            }
+    pub(super) fn of(method: &'a str, fields: &Fields<'a>) -> Self {
+        if let Some(request) = append(fields).or_else(|| snapshot(fields)) {
+            return request;
         }
-        Some(read)
-    }
-
-    fn vote(&self, method: &'a str) -> Option<Request<'a>> {
-        let term = self.term.filter(|_| self.has_candidate_id)?;
-        let last = EntryId { index: self.last_log_index?, term: self.last_log_term? };
-        let is_vote = !self.has_others && !is_pre_vote(method);
-        Some(if is_vote { Request::Vote { term, last } } else { Request::PreVote(method) })
-    }
-
-    fn append(&self) -> Option<Request<'a>> {
-        Some(Request::Append(AppendArgs {
-            term: self.term?,
-            prev: EntryId { index: self.prev_log_index?, term: self.prev_log_term? },
-            leader_commit: self.leader_commit?,
-            has_more: 6 < self.count,
-            entries: self.entries?.elements()?.map(Entry::read).collect(),
-        }))
-    }
-
-    fn snapshot(&self) -> Option<Request<'a>> {
-        let is_whole = !self.has_others || self.is_first_piece && self.is_last_piece;
-        Some(Request::Snapshot(SnapshotArgs {
-            term: self.term?,
-            last: EntryId { index: self.last_included_index?, term: self.last_included_term? },
-            data: self.data.filter(|_| is_whole),
-        }))
+        if is_named_pre_vote(method, fields) {
+            return Self::PreVote { may_be_vote: None };
+        }
+        vote(fields).unwrap_or_else(|| Self::Other(other(method, fields)))
     }
 }
 
-/// Whether a method is a pre-vote, by its name.
-pub(crate) fn is_pre_vote(method: &str) -> bool {
-    let method = method.to_ascii_lowercase();
-    method.contains("prevote")
-        || method.split('_').any(|word| ["pre", "canvass", "poll"].contains(&word))
+fn entry_id(fields: &Fields<'_>, index: Field, term: Field) -> Option<EntryId> {
+    Some(EntryId { index: fields.number(index)?, term: fields.number(term)? })
+}
+
+fn vote<'a>(fields: &Fields<'a>) -> Option<Request<'a>> {
+    fields.value(Field::CandidateId)?;
+    let last = entry_id(fields, Field::LastLogIndex, Field::LastLogTerm)?;
+    Some(Request::Vote { term: fields.number(Field::Term)?, last })
+}
+
+fn append<'a>(fields: &Fields<'a>) -> Option<Request<'a>> {
+    let prev = entry_id(fields, Field::PrevLogIndex, Field::PrevLogTerm)?;
+    let entries = match fields.value(Field::Entries).map(unwrapped) {
+        Some(entries) if entries.is_none() => Vec::new(),
+        Some(entries) => entries.elements()?.map(Entry::read).collect(),
+        None if has_payload(fields) => return None,
+        // A heartbeat may have a type of its own.
+        None => Vec::new(),
+    };
+    Some(Request::Append(AppendArgs {
+        term: fields.number(Field::Term)?,
+        prev,
+        leader_commit: fields.number(Field::LeaderCommit)?,
+        extra_number: fields.has_extras().then(|| fields.extra_number_max()),
+        entries,
+    }))
+}
+
+fn snapshot<'a>(fields: &Fields<'a>) -> Option<Request<'a>> {
+    let last = entry_id(fields, Field::LastIncludedIndex, Field::LastIncludedTerm)?;
+    // Figure 13: a snapshot can be sent in pieces. The first has `offset` 0, and the last is `done`.
+    let extra = |wanted: &[u8]| fields.extras.iter().find(|(name, _)| *name == wanted);
+    let is_whole = match (extra(b"offset"), extra(b"done")) {
+        (Some((_, offset)), Some((_, done))) => {
+            Some(number(*offset) == Some(0) && done.as_bool() == Some(true))
+        }
+        _ if fields.has_extras() => None,
+        _ => Some(true),
+    };
+    let data = fields.value(Field::Data).and_then(|data| unwrapped(data).as_bytes());
+    Some(Request::Snapshot(SnapshotArgs {
+        term: fields.number(Field::Term)?,
+        last,
+        data,
+        is_whole,
+    }))
+}
+
+fn other<'a>(method: &'a str, fields: &Fields<'a>) -> OtherArgs<'a> {
+    let has_all = |wanted: &[Field]| wanted.iter().all(|field| fields.has(*field));
+    let names_a_term =
+        fields.has(Field::Term) || fields.extras.iter().any(|(name, _)| name.ends_with(b"term"));
+    let reach = if has_all(&VOTE) || has_all(&APPEND) && !has_payload(fields) || has_all(&SNAPSHOT)
+    {
+        Reach::Everything
+    } else if fields.has(Field::PrevLogIndex) || names_a_term && has_payload(fields) {
+        Reach::Log
+    } else if fields.has(Field::CandidateId) {
+        Reach::Votes
+    } else {
+        Reach::Numbers
+    };
+    let indexes = [Field::LeaderCommit, Field::LastLogIndex, Field::LastIncludedIndex];
+    let named = indexes.into_iter().filter_map(|field| fields.number(field));
+    let index_max = named.fold(fields.extra_number_max(), u64::max);
+    OtherArgs { method, term: fields.number(Field::Term), index_max, reach }
+}
+
+/// Whether a message has bytes, or a list of anything but numbers. Entries and snapshots need these.
+fn has_payload(fields: &Fields<'_>) -> bool {
+    let is_payload = |value: Value<'_>| {
+        let bytes = first_bytes(value).and_then(Value::as_bytes);
+        let first_element = value.elements().and_then(|mut elements| elements.next());
+        bytes.is_some_and(|bytes| !bytes.is_empty())
+            || first_element.is_some_and(|it| it.as_u64().is_none())
+    };
+    let named = [Field::Entries, Field::Data].into_iter().filter_map(|field| fields.value(field));
+    named.chain(fields.extras.iter().map(|(_, value)| *value)).any(is_payload)
 }
 
 /// The server that sends a request: its `candidate_id` or `leader_id`.
 pub(crate) fn sender(bytes: &[u8]) -> Option<usize> {
-    let mut fields = Value::new(bytes).fields()?;
-    let (_, number) = fields.find(|(name, _)| matches!(*name, b"candidate_id" | b"leader_id"))?;
-    usize::try_from(number.as_u64()?).ok()
-}
-
-/// The highest index that a value can contain. If it is not a simple number, this can be any index.
-fn index_max(value: Value<'_>) -> u64 {
-    match value.as_u64() {
-        Some(number) => number,
-        None if value.is_none() || value.as_bool().is_some() => 0,
-        None => u64::MAX,
-    }
+    let fields = Fields::of(bytes);
+    let number = fields.number(Field::CandidateId).or_else(|| fields.number(Field::LeaderId))?;
+    usize::try_from(number).ok()
 }
 
 impl<'a> Entry<'a> {
+    #[inline]
     fn read(entry: Value<'a>) -> Option<Self> {
         let (mut term, mut command) = (None, None);
         for (name, value) in entry.fields()? {
             match name {
-                b"term" => term = value.as_u64(),
+                b"term" => term = Some(value),
                 b"command" => command = Some(value),
                 _ => {}
             }
         }
-        // A leader may begin its term with a blank entry. Then the indexes of the log are not those
-        // that `start` returns.
-        let command = command.filter(|command| !command.is_none())?;
-        let command = command.as_bytes().map_or(Command::Wrapped(command.bytes()), Command::Plain);
-        if command.bytes().is_empty() {
-            return None;
-        }
-        Some(Self { term: term?, command })
+        let term = number(term.or_else(|| find(entry, "term"))?)?;
+        let command = match command.or_else(|| find(entry, "command")) {
+            Some(command) => Command::read(command),
+            // A blank entry may be a variant of its own.
+            None if entry.field("term").is_none() && first_bytes(entry).is_none() => {
+                Command::Plain(&[])
+            }
+            None => return None,
+        };
+        Some(Self { term, command })
     }
 }
 
-impl Command<'_> {
-    pub(crate) fn bytes(&self) -> &[u8] {
+impl<'a> Command<'a> {
+    #[inline]
+    fn read(command: Value<'a>) -> Self {
+        match command.as_bytes() {
+            Some(bytes) => Self::Plain(bytes),
+            None if command.is_none() => Self::Plain(&[]),
+            None => Self::Wrapped(command.bytes()),
+        }
+    }
+
+    /// Whether it can be the blank entry with which a leader begins its term. Paper §8.
+    pub(crate) fn is_blank(&self) -> bool {
+        match self {
+            Self::Plain(bytes) => bytes.is_empty(),
+            Self::Wrapped(bytes) => first_bytes(Value::new(bytes)).is_none(),
+        }
+    }
+
+    pub(crate) fn bytes(&self) -> &'a [u8] {
         let (Self::Plain(bytes) | Self::Wrapped(bytes)) = self;
         bytes
     }
@@ -243,16 +278,19 @@ impl Command<'_> {
 
 impl Reply {
     pub(crate) fn read(bytes: &[u8]) -> Self {
-        let mut reply = Self::default();
-        let Some(fields) = Value::new(bytes).fields() else { return reply };
-        for (name, value) in fields {
-            match name {
-                b"term" => reply.term = value.as_u64(),
-                b"success" => reply.success = value.as_bool(),
-                b"vote_granted" => reply.vote_granted = value.as_bool(),
-                _ => reply.index_max = reply.index_max.max(index_max(value)),
-            }
+        let fields = Fields::of(bytes);
+        let named = [
+            Field::LeaderCommit,
+            Field::LastLogIndex,
+            Field::LastIncludedIndex,
+            Field::PrevLogIndex,
+        ];
+        let named = named.into_iter().filter_map(|field| fields.number(field));
+        Self {
+            term: fields.number(Field::Term),
+            vote_granted: fields.says(Field::VoteGranted),
+            success: fields.says(Field::Success),
+            index_max: named.fold(fields.extra_number_max(), u64::max),
         }
-        reply
     }
 }

@@ -1,13 +1,23 @@
 //! Messages between servers, read by the field names of Figure 2 and Figure 13. The types of a
-//! submission's messages do not matter.
+//! submission's messages do not matter, and neither do additional fields and methods.
 
 mod contents;
 mod envelope;
+mod fields;
 mod figure2;
+mod pre_votes;
+mod template;
+#[cfg(test)]
+mod tests;
 
-pub use contents::{in_one_line, sequence, with_fields};
+pub(crate) use contents::in_one_line;
 pub use envelope::{Envelope, Kind, request_term};
+pub use fields::Field;
+pub(crate) use fields::Fields;
+pub use figure2::EntryId;
 pub(crate) use figure2::{
-    AppendArgs, Command, Entry, Reply, Request, SnapshotArgs, is_pre_vote, sender,
+    AppendArgs, Command, Entry, OtherArgs, Reach, Reply, Request, SnapshotArgs, sender,
 };
-pub use figure2::{EntryId, is_plain};
+pub(crate) use pre_votes::PreVotes;
+pub use template::Zeros;
+pub(crate) use template::{encoded, is_complete, rewrite_entry, sample_entry, sequence};

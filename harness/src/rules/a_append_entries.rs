@@ -25,23 +25,42 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    ENTRIES_DIFFER: Safety ["A4", "A2", "A3", "P2", "C7"],
-    LEADER_REWROTE_LOG: Safety ["A2", "L3", "A6", "C7"],
-    SUCCESS_BEYOND_END: Safety ["A3", "A1", "A4"],
-    SUCCESS_AT_OTHER_TERM: Safety ["A4", "A1", "A3"],
-    HEARTBEAT_UNCHECKED: Safety ["A1", "A4", "A3"],
-    VOTE_WITH_WRONG_LOG: Safety ["A2", "E6", "L5"],
-    REPLACED_ENTRY_KEPT: Safety ["A2", "A4"],
-    STALE_LEADER_ACCEPTED: Safety ["A6", "E10"],
-    ENTRIES_LOST: Safety ["A2", "N5", "L5"],
-    CONFLICT_KEPT: Safety ["A2", "P1"],
-    NEW_ENTRY_LOST: Safety ["A2"],
-    APPLIED_UNVERIFIED: Safety ["A5", "A6", "A1"],
-    ENTRY_MOVED: Safety ["A3", "A1", "C3"],
-    STALE_COMMIT_ADOPTED: Safety ["A6", "A5", "E10"],
-    STALE_LEADER_OBEYED: Safety ["A6", "E10"],
-    STALE_ENTRIES_STORED: Safety ["A6", "A2", "E10"],
-    COMMIT_WENT_BACK: Safety ["A7", "C3", "S2"],
+    ENTRIES_DIFFER: Hazard, suggests ["A4", "A2", "A3", "P2", "C7"],
+        "two different entries have the same index and term";
+    LEADER_REWROTE_LOG: Hazard, suggests ["A2", "L3", "A6", "C7"],
+        "a leader changes an entry that it has sent";
+    SUCCESS_BEYOND_END: Hazard, proves ["A3", "A1", "A4"],
+        "a follower accepts entries after one that it does not have";
+    SUCCESS_AT_OTHER_TERM: Hazard, proves ["A4", "A1", "A3"],
+        "a follower accepts entries after one of another term";
+    ACCEPTS_WITHOUT_MATCH: Hazard, suggests ["A4", "A3", "A2", "A1", "N5", "P1"],
+        "a follower accepts entries after one that is not in its log";
+    HEARTBEAT_UNCHECKED: Hazard, proves ["A1", "A4", "A3"],
+        "a follower accepts a heartbeat that does not match its log";
+    VOTE_WITH_WRONG_LOG: Hazard, suggests ["A2", "E6", "L5"],
+        "a server votes for a log that lacks entries which it has acknowledged";
+    REPLACED_ENTRY_KEPT: Hazard, proves ["A2", "A4"],
+        "a follower keeps entries that a leader has replaced";
+    STALE_LEADER_ACCEPTED: Hazard, proves ["E10", "A6"],
+        "a server accepts entries from the leader of an earlier term";
+    ENTRIES_LOST: Hazard, suggests ["A2", "N5", "L5"],
+        "a follower loses entries that it has acknowledged";
+    CONFLICT_KEPT: Hazard, suggests ["A2", "P1"],
+        "a follower acknowledges a conflicting entry, and saves nothing";
+    NEW_ENTRY_LOST: Hazard, proves ["A2"],
+        "a follower acknowledges an entry that it does not store";
+    APPLIED_UNVERIFIED: Hazard, suggests ["A5", "A6", "A1"],
+        "a follower applies an entry that no message has confirmed";
+    ENTRY_MOVED: Hazard, suggests ["A3", "A1", "C3"],
+        "a server applies a command at another index than the one it was sent for";
+    STALE_COMMIT_ADOPTED: Hazard, suggests ["A6", "A5", "E10"],
+        "a server applies an entry that only a former leader has called committed";
+    STALE_LEADER_OBEYED: Hazard, proves ["A6", "E10"],
+        "a refused request changes a server's log or commit index";
+    STALE_ENTRIES_STORED: Hazard, suggests ["A6", "A2", "E10"],
+        "a follower loses acknowledged entries after a request of a former leader";
+    COMMIT_WENT_BACK: Harm, suggests ["A7", "C3", "S2"],
+        "a server delivers entries again after an old message";
 }
 
 impl Observations {
@@ -107,7 +126,8 @@ impl Observations {
             breach,
             format!("server {server} to refuse {what} after {prev}, which it never received"),
             format!("it replied success to leader {from} of term {term}{other}{why}"),
-        ))
+        )
+        .unproven_if(self.may_be_damaged(server)))
     }
 
     /// Checks A2, N5 and P1 when `server` refuses entries after `prev` from the leader of its own
@@ -118,8 +138,11 @@ impl Observations {
         // Some servers refuse messages that begin before their commit index, and reply where to
         // continue.
         let goes_on_later = prev.index < call.index_max.min(self.servers[server].commit.possible());
-        let is_covered =
-            goes_on_later || prev.index <= self.snapshots.index_max(self.committed.max);
+        let mut covered = self.snapshots.index_max(self.committed.max);
+        if self.coverage.may_hide_blank_entries() {
+            covered = self.committed.max;
+        }
+        let is_covered = goes_on_later || prev.index <= covered;
         let Some(held) = held.filter(|held| !is_covered && prev.index <= held.entry.index) else {
             return Ok(());
         };

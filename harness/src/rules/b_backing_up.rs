@@ -17,11 +17,16 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    SHORT_LOG_IGNORED: Timing ["B1", "B3", "B2", "B4"],
-    REFUSED_AGAIN: Timing ["B3", "A3", "B1", "R3"],
-    TOO_MANY_BYTES: Timing ["B4", "R3"],
-    CONFLICT_COSTS_TOO_MUCH: Timing ["B2", "B3", "B4", "B1"],
-    BACK_UP_TOO_SLOW: Timing ["B3", "B2", "B1"],
+    SHORT_LOG_IGNORED: Limit, suggests ["B1", "B3", "B2", "B4"],
+        "a leader sends much more than a short log lacks";
+    REFUSED_AGAIN: Limit, suggests ["B3", "C5", "A3", "B1", "R3"],
+        "no agreement: a follower refuses the same entries again and again";
+    TOO_MANY_BYTES: Limit, suggests ["B4", "R3"],
+        "agreement costs too many bytes";
+    CONFLICT_COSTS_TOO_MUCH: Limit, suggests ["B2", "B3", "B4", "B1"],
+        "the repair of a follower's log costs too many bytes";
+    BACK_UP_TOO_SLOW: Limit, suggests ["B3", "B2", "B1"],
+        "a leader needs too many steps to find where two logs differ";
 }
 
 /// Checks B4: the network has carried `bytes`, and one copy of each command for each server has
@@ -59,14 +64,10 @@ impl Observations {
     pub(crate) fn check_repair(&self, follower: usize, most: u64, bytes: u64, what: &str) -> Check {
         let check = check_at_most(most, bytes, Breach::CONFLICT_COSTS_TOO_MUCH, what);
         let Some((end, after)) = self.servers[follower].sent_too_much else { return check };
-        check.map_err(|violation| Violation {
-            breach: Breach::SHORT_LOG_IGNORED,
-            seen: format!(
-                "there were {bytes}: its log ends at index {end}, and the leader continued after \
-                 index {after}"
-            ),
-            ..violation
-        })
+        check.map_err(|violation| {
+ let seen = format!("there were {bytes}: its log ends at index {end}, and the leader continued after index {after}");
+ Violation::new(Breach::SHORT_LOG_IGNORED, violation.expected, seen)
+})
     }
 }
 

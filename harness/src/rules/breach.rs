@@ -19,54 +19,88 @@ pub(super) const fn r(id: &'static str, text: &'static str, hint: &'static str) 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Breach {
     pub(super) name: &'static str,
-    pub(super) kind: Kind,
-    /// The rules that may be broken: first the most likely one, then others whose breach can look
-    /// the same.
+    /// What the run shows, without a guess at the cause. It is the first line of a failure.
+    pub symptom: &'static str,
+    /// How bad it is.
+    pub severity: Severity,
+    /// The rules that may be broken, the most likely one first.
     pub rules: &'static [&'static str],
+    /// Whether the symptom itself is a breach of the first rule. The other rules are then its
+    /// possible causes.
+    pub is_proof: bool,
 }
 
-/// Whether a slow machine can excuse a breach.
+/// How bad a breach is. That decides which tests it fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
-    /// No: the submission did something that no correct one does.
-    Safety,
-    /// Yes: something did not happen in time, or cost too much.
-    Timing,
+pub enum Severity {
+    /// The service or a client could see it. It fails every test.
+    Harm,
+    /// The run missed a limit of time or cost that its test states. This is harm too, but an
+    /// overloaded machine can excuse it.
+    Limit,
+    /// It leads to harm in some run with correct peers. It fails the tests that are about its rule,
+    /// and the random runs.
+    Hazard,
+    /// It breaks only the letter of a rule. It fails only the aimed test that checks it.
+    Letter,
 }
 
 macro_rules! breaches {
-    ($($name:ident: $kind:ident [$($rule:literal),+],)+) => {
-        #[allow(missing_docs)]
+    (@is_proof proves) => { true };
+    (@is_proof suggests) => { false };
+    ($($name:ident: $severity:ident, $verb:ident [$($rule:literal),*], $symptom:literal;)+) => {
         impl super::Breach {
-            $(pub const $name: Self = Self {
+            $(#[doc = $symptom]
+            pub const $name: Self = Self {
                 name: stringify!($name),
-                kind: super::breach::Kind::$kind,
-                rules: &[$($rule),+],
+                symptom: $symptom,
+                severity: super::Severity::$severity,
+                rules: &[$($rule),*],
+                is_proof: breaches!(@is_proof $verb),
             };)+
         }
     };
 }
 pub(super) use breaches;
 
+breaches! {
+    NOT_REACHED: Limit, suggests [],
+        "the test did not reach its situation with any seed";
+}
+
 impl Breach {
     /// Whether nothing can excuse the breach: it depends on the submission's actions, not on their
     /// time.
     pub fn is_safety(self) -> bool {
-        self.kind == Kind::Safety
+        self.severity != Severity::Limit
     }
 
-    /// A rule of the lab and a hint, for a breach that has no rule of Raft.
-    pub(crate) fn lab_rule(self) -> Option<(&'static str, &'static str)> {
+    /// A hint for a breach that has no rule of Raft.
+    pub(crate) fn hint(self) -> Option<&'static str> {
         match self {
-            Self::UNREADABLE_MESSAGE => Some((
-                "not applicable: messages without the field names of Figure 2",
-                "restore the names in raft/src/rpc.rs; additional fields do no harm",
-            )),
-            Self::TEST_TOO_LONG => Some((
-                "a test ends within its limit",
-                "which of the servers above has stopped, and what does it wait for?",
-            )),
+            Self::UNREADABLE_MESSAGE => {
+                Some("restore the names in raft/src/rpc.rs; additional fields do no harm")
+            }
+            Self::TEST_TOO_LONG => {
+                Some("which of the servers above has stopped, and what does it wait for?")
+            }
+            Self::NOT_REACHED => Some(
+                "a test earns its points only if it gets to its check; look at other failures first",
+            ),
             _ => None,
         }
+    }
+
+    /// Whether the checkers still know the state of the servers after this breach. A missing save
+    /// changes nothing until a server restarts.
+    pub(crate) fn keeps_facts(self) -> bool {
+        let unsaved = [
+            Self::UNSAVED_TERM,
+            Self::UNSAVED_VOTE,
+            Self::UNSAVED_ENTRIES,
+            Self::UNSAVED_SNAPSHOT,
+            Self::SNAPSHOT_LOST,
+        ];
+        self.severity == Severity::Letter || unsaved.contains(&self)
     }
 }

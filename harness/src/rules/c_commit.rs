@@ -6,9 +6,8 @@
 
 use super::breach::{Rule, breaches, r};
 use super::observations::Observations;
-use super::{Breach, Check, KnownState, ServerIncarnation, Violation, servers, shown};
+use super::{Breach, Check, ServerIncarnation, Violation, shown};
 use crate::messages::EntryId;
-use crate::role::Role;
 
 #[rustfmt::skip]
 pub(super) const RULES: &[Rule] = &[
@@ -29,25 +28,44 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    LEADER_REFUSED: Timing ["C7", "E9"],
-    WRONG_INDEX: Safety ["C7", "C3"],
-    HELD_AND_NOT_COMMITTED: Timing ["C2", "C6", "C5", "C4"],
-    NOT_APPLIED_BY_ALL: Timing ["C4", "R3", "B3", "A5", "N6"],
-    COMMITTED_BY_MINORITY: Safety ["C2", "E7", "C3"],
-    DIFFERENT_COMMANDS: Safety ["C2", "C1", "A2", "A4", "A5", "E6", "E7", "P1"],
-    OUT_OF_ORDER: Safety ["C3", "S2", "N8", "N3"],
-    DELIVERED_AGAIN: Safety ["C3", "N4", "N8", "S2"],
-    COMMIT_WITHOUT_MAJORITY: Safety ["C2", "C5", "C6", "R1"],
-    COMMIT_UNACKNOWLEDGED: Safety ["C6", "C5", "C2", "R1"],
-    COMMIT_OF_OLD_TERM: Safety ["C1"],
-    COMMITTED_OVERWRITTEN: Safety ["C1", "E6", "A2", "P1"],
-    APPLIED_UNCOMMITTED: Safety ["C3", "C2", "C1"],
-    APPLIED_FROM_NOWHERE: Safety ["C3", "L1"],
-    REFUSED_COMMAND_APPLIED: Safety ["C7", "C3"],
-    START_MISPLACED: Safety ["C7", "L3"],
-    NOT_APPLIED_IN_SILENCE: Timing ["C4", "S2", "N8"],
-    CALL_HANGS: Timing ["C7", "L4", "S3"],
-    FOLLOWER_APPENDED: Safety ["C7", "P2"],
+    LEADER_REFUSED: Limit, suggests ["C7", "E9"],
+        "a leader refuses a command";
+    WRONG_INDEX: Harm, suggests ["C7", "C3"],
+        "a command has another index than it should";
+    HELD_AND_NOT_COMMITTED: Limit, suggests ["C2", "C6", "C5", "C4"],
+        "no agreement: a majority holds the command, and nobody commits it";
+    NOT_APPLIED_BY_ALL: Limit, suggests ["C4", "R3", "B3", "A5", "N6"],
+        "some servers do not apply a committed command";
+    COMMITTED_BY_MINORITY: Harm, suggests ["C2", "E7", "C3"],
+        "a command is applied that no majority can hold";
+    DIFFERENT_COMMANDS: Harm, suggests ["C2", "C1", "A2", "A4", "A5", "E6", "E7", "P1"],
+        "two servers apply different commands at one index";
+    OUT_OF_ORDER: Harm, proves ["C3", "S2", "N8", "N3"],
+        "a server delivers entries out of order";
+    DELIVERED_AGAIN: Harm, proves ["C3", "N4", "N8", "S2"],
+        "a server delivers an entry again";
+    COMMIT_WITHOUT_MAJORITY: Hazard, proves ["C2", "C5", "C6", "R1"],
+        "a leader commits an entry that no majority has acknowledged";
+    COMMIT_UNACKNOWLEDGED: Hazard, proves ["C2", "C6", "C5", "R1"],
+        "a leader commits an entry that no follower has acknowledged";
+    COMMIT_OF_OLD_TERM: Hazard, proves ["C1"],
+        "a leader commits an entry of an older term by counting its copies";
+    COMMITTED_OVERWRITTEN: Hazard, suggests ["C1", "E6", "A2", "P1"],
+        "a committed entry is replaced";
+    APPLIED_UNCOMMITTED: Hazard, suggests ["C3", "C2", "C1"],
+        "a server applies an entry that it cannot know to be committed";
+    APPLIED_FROM_NOWHERE: Hazard, suggests ["C3", "L1"],
+        "a server delivers something that it never received";
+    REFUSED_COMMAND_APPLIED: Hazard, proves ["C7", "C3"],
+        "a server applies a command that its `start` has refused";
+    START_MISPLACED: Hazard, suggests ["C7", "L3"],
+        "a leader sends another command than `start` promised for that index";
+    NOT_APPLIED_IN_SILENCE: Limit, suggests ["C4", "S2", "N8"],
+        "a server does not apply an entry that it knows to be committed";
+    CALL_HANGS: Limit, suggests ["C7", "L4", "S3"],
+        "a call to a server does not return";
+    FOLLOWER_APPENDED: Hazard, suggests ["C7", "P2"],
+        "a log has an entry that no leader has accepted";
 }
 
 impl Observations {
@@ -69,127 +87,31 @@ impl Observations {
         ))
     }
 
-    /// The reason why leader `server` of `term` cannot know that `index` is committed.
-    fn why_uncommitted(&self, server: usize, term: u64, index: u64) -> (Breach, String) {
-        if index <= self.committed.majority_max {
-            let why = "a majority holds it, but no entry of the leader's own term";
-            return (Breach::COMMIT_OF_OLD_TERM, why.to_owned());
-        }
-        let holders = self.committed.holders(server, term, index);
-        let breach = match holders.len() {
-            1 => Breach::COMMIT_UNACKNOWLEDGED,
-            _ => Breach::COMMIT_WITHOUT_MAJORITY,
-        };
-        let all = self.servers.len();
-        let why = format!("of {all} servers, these have the entry: {}", servers(&holders));
-        if let Some(late) = self.late_reply_counted(server, term, index, holders.len()) {
-            return (Breach::LATE_REPLY_COUNTED, format!("{why}\n{late}"));
-        }
-        let led = |term| self.elections.leader(term);
-        if let Some((before, old)) = self.committed.holders_before(server, term, index, led) {
-            let counted = (0..all).filter(|it| holders.contains(it) || old.contains(it)).count();
-            if self.quorum().is_reached_by(counted) {
-                let old = servers(&old);
-                let old = format!(
-                    "{old} acknowledged index {index} when server {server} led term {before}; this \
-                     does not count in term {term}"
-                );
-                return (Breach::OLD_COPIES_COUNTED, format!("{why}\n{old}"));
-            }
-        }
-        (breach, why)
-    }
-
     /// Checks C2, C3, A5 and N3 when `server` applies a command: the server must have received it,
     /// and must be able to know that it is committed.
-    pub(crate) fn applied(&self, who: ServerIncarnation, index: u64, command: &[u8]) -> Check {
+    pub(crate) fn applied(&mut self, who: ServerIncarnation, index: u64, command: &[u8]) -> Check {
+        self.coverage.delivers_blank_entries |= command.is_empty();
         if !self.can_judge(who) || self.servers.len() == 1 {
             return Ok(());
         }
         let (server, known) = (who.server, &self.servers[who.server]);
-        let applied = || format!("it applied {} at index {index}", shown(command));
         let given = || known.started.iter().find(|(given, _)| **given == *command);
         if self.entries.command_reached(index, command, server) == Some(false) && given().is_none()
         {
-            // If a snapshot covers one entry too many, all later entries have wrong indexes.
-            let follows_snapshot = known.own_snapshots.first().is_some_and(|last| *last < index);
-            let was_refused = known.refused.iter().any(|given| **given == *command);
-            let (breach, why) = match self.entries.index_of(command, server) {
-                Some(other) if follows_snapshot => (
-                    Breach::LOG_MOVED_BY_SNAPSHOT,
-                    format!("; this is the entry of index {other}: a snapshot has moved its log"),
-                ),
-                Some(other) => {
-                    (Breach::ENTRY_MOVED, format!("; it received this entry for index {other}"))
-                }
-                None if was_refused => {
-                    let why = "; its `start` refused this command, because it did not lead";
-                    (Breach::REFUSED_COMMAND_APPLIED, why.to_owned())
-                }
-                None => (Breach::APPLIED_FROM_NOWHERE, String::new()),
-            };
-            return Err(Violation::new(
-                breach,
-                format!(
-                    "server {server} to apply a command that it received for this index, or from `start`"
-                ),
-                applied() + &why,
-            )
-            .suspecting(follows_snapshot.then_some("N1")));
+            return Err(self.applied_from_elsewhere(server, index, command));
         }
         let possible = known.commit.possible();
-        if index <= possible {
-            return Ok(());
+        if possible < index {
+            return Err(self.applied_too_early(server, index, command, possible));
         }
-        let named = known.commit.named;
-        // Whether only heartbeats can have brought such a high commit index: no message with
-        // entries has, and none from the leader of an earlier term.
-        let is_by_heartbeat =
-            known.commit.named_with_entries.max(known.commit.named_too_late) < index;
-        let (breach, why) = if known.commit.is_alone {
-            let why = "; it has not heard from a leader since its restart";
-            (Breach::APPLIED_AFTER_RESTART, why.to_owned())
-        } else if index <= named {
-            let what = if is_by_heartbeat { "heartbeat" } else { "message" };
-            let why = format!("; the {what} with commit index {named} did not confirm this entry");
-            (Breach::APPLIED_UNVERIFIED, why)
-        } else if index <= known.commit.named_too_late {
-            let named = known.commit.named_too_late;
-            let why = format!("; commit index {named} came from the leader of an earlier term");
-            (Breach::STALE_COMMIT_ADOPTED, why)
-        } else if let KnownState { role: Some(Role::Leader), term, .. } = known.known_state() {
-            let given = given().filter(|(_, successes)| *successes == known.successes);
-            let (breach, why) = match given {
-                // It has not counted copies wrongly, because there was nothing to count.
-                Some(_) => {
-                    let why = "nobody has acknowledged anything since `start` got this command";
-                    (Breach::APPLIED_UNCOMMITTED, why.to_owned())
-                }
-                None => self.why_uncommitted(server, term, index),
-            };
-            (breach, format!(" as the leader of term {term}; {why}"))
-        } else {
-            (Breach::APPLIED_UNCOMMITTED, String::new())
-        };
-        let suspect = match breach {
-            Breach::APPLIED_UNVERIFIED if is_by_heartbeat => Some("A1"),
-            // If nobody else has the entry, the leader may not wait for a commit at all.
-            Breach::COMMIT_UNACKNOWLEDGED => Some("C3"),
-            _ => None,
-        };
-        Err(Violation::new(
-            breach,
-            format!(
-                "server {server} to apply no entry after index {possible}: it knows of no later commit"
-            ),
-            applied() + &why,
-        )
-        .suspecting(suspect))
+        Ok(())
     }
 
     /// Whether all messages could be read, and the server is still in this incarnation.
     fn can_judge(&self, who: ServerIncarnation) -> bool {
-        self.coverage.is_whole() && self.present(who.server) == who
+        self.coverage.is_whole()
+            && !self.coverage.may_hide_blank_entries()
+            && self.present(who.server) == who
     }
 
     /// Checks C3 when `server` applies a snapshot: a leader must have sent it, or its own service
@@ -234,7 +156,8 @@ impl Observations {
     pub(crate) fn check_place(&self, server: usize, place: EntryId, command: &[u8]) -> Check {
         let entry = self.entries.get(place);
         let sent = entry.and_then(|entry| Some((entry, entry.plain()?)));
-        let is_other = |sent: &(_, &[u8])| self.coverage.is_whole() && sent.1 != command;
+        let can_compare = self.coverage.is_whole() && !self.coverage.may_hide_blank_entries();
+        let is_other = |sent: &(_, &[u8])| can_compare && sent.1 != command;
         let Some((entry, sent)) = sent.filter(is_other) else { return Ok(()) };
         let snapshot = self.servers[server].own_snapshots.range(..place.index).next_back();
         let (breach, why) = match snapshot {

@@ -1,17 +1,19 @@
 //! Attaches the checks to a cluster. All events of the cluster come in here.
 
 use std::collections::BTreeMap;
+use std::panic::Location;
 use std::sync::Arc;
 use std::time::Duration;
 
 use labapi::{Persister, SaveObserver};
 use labrpc_host::{Cause, Event, Network, Stage};
-use labrt_host::{Machine, now};
+use labrt_host::oneshot::oneshot;
+use labrt_host::{Machine, Operation, now};
 use parking_lot::Mutex;
 
-use super::observations::{Observations, ServerIncarnation, ShownState, SnapshotSource};
-use super::{Act, Check, Violation};
-use crate::messages::{Request, sender};
+use super::observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
+use super::{Act, Check, Severity, Violation};
+use crate::messages::{PreVotes, sender};
 use crate::party::{Directory, GroupId, Members, Party};
 
 /// All checks of one cluster. Clones share them.
@@ -21,12 +23,14 @@ pub(crate) struct Checkers {
 }
 
 struct Shared {
+    pre_votes: Arc<PreVotes>,
     cluster: Mutex<WatchedCluster>,
     report: Box<dyn Fn(Violation) + Send + Sync>,
 }
 
 struct WatchedCluster {
     group: GroupId,
+    pre_votes: Arc<PreVotes>,
     directory: Arc<Directory>,
     observations: Observations,
     /// The server that runs on each machine, by the number of the machine.
@@ -35,15 +39,25 @@ struct WatchedCluster {
     crash_at_snapshot: BTreeMap<usize, Machine>,
     /// For each server: whether its service has made a snapshot since its last save.
     handed_in: Vec<bool>,
-    /// Whether checking has ended, because of a violation or because the test is over. The text of a
-    /// later failure still needs the observations.
+    /// Whether checking has ended. The text of a later failure still needs the observations.
     is_closed: bool,
+    trust: Trust,
+}
+
+/// How far the observations hold after the breaches so far.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Trust {
+    Full,
+    /// A server has not saved what it has sent.
+    UntilRestart,
+    /// Further hazards may be mere consequences, so only harm is reported.
+    Spoilt,
 }
 
 impl Checkers {
     /// Attaches all checks to a new group on `network`. They see only the messages between its
-    /// servers, and those that the scenario sends to them. The first violation
-    /// goes to `report`. Each server must be announced with [`Checkers::begin_incarnation`].
+    /// servers, and those that the scenario sends to them. Violations
+    /// go to `report`. Each server must be announced with [`Checkers::begin_incarnation`].
     pub(crate) fn attach(
         network: &Network,
         directory: &Arc<Directory>,
@@ -51,17 +65,20 @@ impl Checkers {
         snapshots: SnapshotSource,
         report: impl Fn(Violation) + Send + Sync + 'static,
     ) -> Self {
-        let servers = members.len();
+        let (servers, pre_votes) = (members.len(), Arc::new(PreVotes::default()));
         let cluster = Mutex::new(WatchedCluster {
             group: members.group,
+            pre_votes: pre_votes.clone(),
             directory: directory.clone(),
             observations: Observations::new(servers, snapshots),
             machines: Vec::new(),
             crash_at_snapshot: BTreeMap::new(),
             handed_in: vec![false; servers],
             is_closed: false,
+            trust: Trust::Full,
         });
-        let checkers = Self { shared: Arc::new(Shared { cluster, report: Box::new(report) }) };
+        let checkers =
+            Self { shared: Arc::new(Shared { pre_votes, cluster, report: Box::new(report) }) };
         let watching = checkers.clone();
         network.tap(move |event| watching.watch(|cluster| cluster.see(event)));
         checkers
@@ -79,6 +96,9 @@ impl Checkers {
             let mut cluster = self.shared.cluster.lock();
             let who = cluster.observations.begin_incarnation(server);
             cluster.crash_at_snapshot.remove(&server);
+            if cluster.trust == Trust::UntilRestart {
+                cluster.trust = Trust::Spoilt;
+            }
             let (machines, number) = (&mut cluster.machines, machine.id() as usize);
             machines.resize(machines.len().max(number + 1), None);
             machines[number] = Some(who);
@@ -95,6 +115,28 @@ impl Checkers {
     /// since its service made one. The crash comes at the next step of the server.
     pub(crate) fn crash_at_new_snapshot(&self, server: usize, machine: &Machine) {
         self.shared.cluster.lock().crash_at_snapshot.insert(server, machine.clone());
+    }
+
+    /// Waits for the next such occasion, at most for `limit`. Returns its server.
+    #[track_caller]
+    pub(crate) fn wait_for(&self, occasion: Occasion, limit: Duration) -> Option<usize> {
+        let (completer, completion) = oneshot();
+        let number =
+            self.shared.cluster.lock().observations.occasions.begin_wait(occasion, completer);
+        let checkers = self.clone();
+        labrt_host::event::after(limit, move || {
+            checkers.shared.cluster.lock().observations.occasions.end_wait(number)
+        });
+        completion.wait(Operation::Host, Location::caller())
+    }
+
+    /// The scenario is about to call `kill` of `server`.
+    pub(crate) fn kills(&self, server: usize) {
+        self.shared.cluster.lock().observations.servers[server].is_killed = true;
+    }
+
+    pub(crate) fn pre_votes(&self) -> &Arc<PreVotes> {
+        &self.shared.pre_votes
     }
 
     pub(crate) fn look_up<T>(&self, question: impl FnOnce(&Observations) -> T) -> T {
@@ -131,7 +173,7 @@ impl Checkers {
     fn watch(&self, event: impl FnOnce(&mut WatchedCluster) -> Check) {
         let mut cluster = self.shared.cluster.lock();
         if let Err(violation) = event(&mut cluster)
-            && !std::mem::replace(&mut cluster.is_closed, true)
+            && cluster.admit(&violation)
         {
             drop(cluster);
             (self.shared.report)(violation);
@@ -140,6 +182,26 @@ impl Checkers {
 }
 
 impl WatchedCluster {
+    /// Whether the observations can be trusted enough to report this violation.
+    fn admit(&mut self, violation: &Violation) -> bool {
+        let breach = violation.breach;
+        if self.is_closed || self.observations.coverage.is_misleading() {
+            return false;
+        }
+        if breach.severity == Severity::Harm {
+            return true;
+        }
+        if self.trust == Trust::Spoilt {
+            return false;
+        }
+        if !breach.keeps_facts() {
+            self.trust = Trust::Spoilt;
+        } else if breach.severity == Severity::Hazard {
+            self.trust = Trust::UntilRestart;
+        }
+        true
+    }
+
     fn saved(&mut self, server: usize, snapshot: &[u8]) -> Check {
         let is_handed_in = std::mem::take(&mut self.handed_in[server]);
         if (is_handed_in || !self.observations.has_saved(server, snapshot))
@@ -153,16 +215,19 @@ impl WatchedCluster {
 
     fn see(&mut self, event: &Event<'_>) -> Check {
         let (message, number) = (&event.message, event.message.call().0);
-        let request = || Request::read(message.method().method, message.bytes());
+        let method = message.method().method;
+        let request = || self.pre_votes.read(method, message.bytes());
         let runs_on = |machine: Option<u32>| *self.machines.get(machine? as usize)?;
         let (from, to) = (runs_on(message.caller_machine()), runs_on(message.called_machine()));
         let known = &mut self.observations;
         known.at = event.at;
         match (event.stage, from, to) {
-            (Stage::RequestSent, Some(from), _)
-                if self.directory.party(message.called()).number_in(self.group).is_some() =>
-            {
-                return known.sent(from, number, &request());
+            (Stage::RequestSent, Some(from), _) => {
+                if let Some(to) = self.directory.party(message.called()).number_in(self.group) {
+                    let request =
+                        self.pre_votes.read_sent(from.server, to, method, message.bytes());
+                    return known.sent(from, number, &request);
+                }
             }
             (Stage::RequestDispatched, Some(_), Some(to)) => known.dispatched(to.server, number),
             (Stage::RequestDispatched, None, Some(to))
@@ -177,7 +242,15 @@ impl WatchedCluster {
             (Stage::DuplicateDispatched, Some(from), Some(to)) => {
                 known.duplicate(to.server, from.server, number, &request());
             }
-            (Stage::ReplySent, _, Some(to)) => return known.replied(to, number, message.bytes()),
+            (Stage::RequestDispatched | Stage::DuplicateDispatched, None, Some(to)) => {
+                known.client_called(to.server, number, event.stage == Stage::DuplicateDispatched);
+            }
+            (Stage::ReplySent, from, Some(to)) => {
+                if from.is_none() {
+                    known.client_answered(to.server, number);
+                }
+                return known.replied(to, number, message.bytes());
+            }
             (Stage::ReplyDelivered, ..) => known.delivered(number),
             // This does not mean that the caller has its answer: the first reply may still arrive.
             (Stage::ReplyDropped(Cause::Duplicate), ..) => known.settle(number),

@@ -37,39 +37,72 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    TWO_LEADERS: Safety ["E5", "E7", "L5", "P1"],
-    NO_LEADER: Timing ["E2", "E1", "E3", "E4", "E9", "S1", "S3"],
-    NOBODY_STANDS: Timing ["E9", "S1", "E1", "E2"],
-    VOTES_SPLIT: Timing ["E4", "E9", "E2"],
-    VOTES_KEPT: Timing ["E3", "E6", "E5"],
-    LEADER_NOT_DEPOSED: Timing ["E3", "R2", "E10"],
-    LEADER_OF_MINORITY: Safety ["E7"],
-    OLD_COPIES_COUNTED: Safety ["E12", "C2", "R1", "C5"],
-    NO_TERM: Safety ["E2"],
-    TERMS_DISAGREE: Timing ["E3", "E9", "E10"],
-    TERM_CHANGES_TOO_OFTEN: Timing ["E1", "E4", "E9", "E11"],
-    NOBODY_ACCEPTS: Timing ["E2", "E9", "C7", "E6"],
-    LEADER_REPLACED: Timing ["E9", "S3", "S1", "R3", "E1", "L4"],
-    TWO_VOTES: Safety ["E5", "E8", "L2", "L5"],
-    VOTE_IN_OLD_TERM: Safety ["E10", "E3"],
-    VOTE_FOR_STALE_LOG: Safety ["E6", "N7"],
-    LEADER_WITHOUT_VOTES: Safety ["E7", "L5", "E8"],
-    TERM_FELL: Safety ["E10", "E3", "L3"],
-    TERM_NOT_ADOPTED: Safety ["E3", "E10"],
-    DEPOSED_LEADER_SPEAKS: Safety ["E3", "E10", "R2"],
-    CANDIDACY_HIDES_ENTRIES: Safety ["E6", "A2", "N7"],
-    COMMITTED_MISSING: Safety ["E6", "C1", "P1", "A2", "N7"],
-    VOTE_WITHHELD: Safety ["E3", "E6"],
-    STALE_TERM_ACCEPTED: Safety ["E10", "A6"],
-    TERM_HIDDEN: Safety ["E10"],
-    HIGHER_TERM_IGNORED: Timing ["E3", "R2"],
-    ELECTION_TIMER_RESTARTED: Timing ["E1", "E2"],
-    VOTE_WITHOUT_WAIT: Timing ["E1", "E5"],
-    NEVER_STANDS_AGAIN: Timing ["E1", "E2", "S1"],
-    TIMEOUTS_NOT_RANDOM: Timing ["E4"],
-    LEADER_NOT_FOLLOWED: Timing ["E11", "E1"],
-    TOO_MANY_IDLE_RPCS: Timing ["E9", "R3"],
-    TOO_FEW_RPCS: Safety ["E7"],
+    TWO_LEADERS: Harm, suggests ["E5", "E7", "L5", "P1"],
+        "two servers lead one term";
+    NO_LEADER: Limit, suggests ["E2", "E1", "E3", "E4", "E9", "S1", "S3"],
+        "no leader is elected";
+    NOBODY_STANDS: Limit, suggests ["E9", "S1", "E1", "E2"],
+        "no leader is elected: nobody stands for election in time";
+    VOTES_SPLIT: Limit, suggests ["E4", "E9", "E2"],
+        "no leader is elected: the votes are split again and again";
+    VOTES_KEPT: Limit, suggests ["E3", "E6", "E5"],
+        "no leader is elected: a server refuses the only candidate";
+    LEADER_NOT_DEPOSED: Limit, proves ["E3", "R2", "E10"],
+        "no agreement: a leader stays in office after it has heard of a later term";
+    LEADER_OF_MINORITY: Harm, proves ["E7"],
+        "a minority elects a leader";
+    OLD_COPIES_COUNTED: Hazard, proves ["C2", "E12", "R1", "C5"],
+        "a leader commits an entry that no majority has acknowledged in this term";
+    NO_TERM: Harm, suggests ["E2"],
+        "a leader is elected in term 0";
+    TERMS_DISAGREE: Limit, suggests ["E3", "E9", "E10"],
+        "connected servers stay in different terms";
+    TERM_CHANGES_TOO_OFTEN: Limit, suggests ["E1", "E4", "E9", "E11"],
+        "the term changes although nothing disturbs the leader";
+    NOBODY_ACCEPTS: Limit, suggests ["E2", "E9", "C7", "E6"],
+        "no agreement: no server accepts a command";
+    LEADER_REPLACED: Limit, suggests ["E9", "S3", "S1", "R3", "E1", "L4"],
+        "no agreement: the leader is replaced";
+    TWO_VOTES: Hazard, proves ["E5", "E8", "L2", "L5"],
+        "a server votes twice in one term";
+    VOTE_IN_OLD_TERM: Hazard, proves ["E10", "E3"],
+        "a server votes in a term that it has left";
+    VOTE_FOR_STALE_LOG: Hazard, suggests ["E6", "N7"],
+        "a server votes for a log that is behind its own";
+    LEADER_WITHOUT_VOTES: Hazard, proves ["E7", "L5", "E8"],
+        "a server leads without the votes of a majority";
+    TERM_FELL: Hazard, suggests ["E10", "E3", "L3"],
+        "a server goes back to an earlier term";
+    TERM_NOT_ADOPTED: Letter, proves ["E3", "E10"],
+        "a server answers its new leader with an earlier term";
+    DEPOSED_LEADER_SPEAKS: Hazard, suggests ["E3", "E10", "R2"],
+        "a replaced leader sends another log in its old term";
+    CANDIDACY_HIDES_ENTRIES: Hazard, suggests ["E6", "A2", "N7"],
+        "a candidate names a shorter log than it has acknowledged";
+    COMMITTED_MISSING: Hazard, suggests ["E6", "C1", "P1", "A2", "N7"],
+        "a leader lacks a committed entry";
+    VOTE_WITHHELD: Hazard, suggests ["E6", "E3"],
+        "a server refuses the first candidate of a term, whose log is up to date";
+    STALE_TERM_ACCEPTED: Hazard, proves ["E10", "A6"],
+        "a server accepts a request of an earlier term";
+    TERM_HIDDEN: Letter, proves ["E10"],
+        "a reply does not have the current term of its server";
+    HIGHER_TERM_IGNORED: Limit, proves ["E3", "R2"],
+        "a server ignores a later term in a reply";
+    ELECTION_TIMER_RESTARTED: Limit, suggests ["E1", "E2"],
+        "a server without a leader does not stand for election";
+    VOTE_WITHOUT_WAIT: Limit, suggests ["E1", "E5"],
+        "a server stands for election right after it has voted";
+    NEVER_STANDS_AGAIN: Limit, suggests ["E1", "E2", "S1"],
+        "a former leader never stands for election again";
+    TIMEOUTS_NOT_RANDOM: Limit, proves ["E4"],
+        "a server waits equally long before each election";
+    LEADER_NOT_FOLLOWED: Limit, suggests ["E11", "E1"],
+        "a server stands for election although it hears from its leader";
+    TOO_MANY_IDLE_RPCS: Limit, suggests ["E9", "R3"],
+        "an idle cluster sends too many messages";
+    TOO_FEW_RPCS: Harm, proves ["E7"],
+        "a leader is elected without a message";
 }
 
 impl Observations {
@@ -140,13 +173,7 @@ impl Observations {
         }
         let terms = &self.servers[server].terms;
         let is_forgotten = term < terms.before_this_incarnation;
-        let breach = if term == 0 && 0 < terms.in_this_incarnation {
-            Breach::TERM_HIDDEN
-        } else if is_forgotten {
-            Breach::TERM_FORGOTTEN
-        } else {
-            Breach::TERM_FELL
-        };
+        let breach = if is_forgotten { Breach::TERM_FORGOTTEN } else { Breach::TERM_FELL };
         Err(Violation::new(
             breach,
             format!(
@@ -164,7 +191,9 @@ impl Observations {
     /// later incarnation.
     pub(super) fn check_sender(&mut self, server: usize, term: u64, how: &'static str) -> Check {
         self.check_term(server, term, self.servers[server].terms.before_this_incarnation, how)?;
-        self.check_term_saved(server, term, how)
+        let saved = self.check_term_saved(server, term, how);
+        self.check_aside(saved);
+        Ok(())
     }
 
     /// Checks E10 and A6 when `server` accepts a request: before the request arrived, the server
@@ -319,7 +348,10 @@ impl Observations {
         if self.elections.last_leader == Some((term, who)) {
             return Ok(());
         }
-        let (at, has_all_votes) = (self.at, self.elections.has_all_votes());
+        if self.elections.leader(term).is_none() {
+            self.note_new_leader(who.server, term);
+        }
+        let (at, has_all_votes) = (self.at, self.elections.has_all_votes(term));
         let election = self.elections.of(term);
         let first = *election.leader.get_or_insert(Leader { server: who.server, at, how });
         if first.server != who.server {

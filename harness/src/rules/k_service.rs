@@ -40,25 +40,50 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    WRONG_VALUE: Safety ["K1", "K3", "K2", "K5", "K8", "K9"],
-    STATE_DIFFERS: Safety ["K5", "K3", "K8", "K2"],
-    STALE_READ: Safety ["K1", "K9"],
-    APPEND_LOST: Safety ["K9", "K2", "K4"],
-    APPEND_SKIPPED: Safety ["K3", "K8", "K5", "K2"],
-    APPEND_FORGOTTEN: Safety ["K8", "K5", "K3", "N2", "N3"],
-    APPLIED_TWICE: Safety ["K3", "K7"],
-    APPENDS_REORDERED: Safety ["K3", "K9", "K4"],
-    MINORITY_SERVES: Safety ["K1", "K9", "C2"],
-    REUSED_INDEX_HANGS: Timing ["K4", "K2", "K7"],
-    OPERATION_HANGS: Timing ["K2", "K7", "C4", "R3"],
-    OPERATIONS_TOO_SLOW: Timing ["K10", "K7"],
-    LEADER_NOT_REMEMBERED: Timing ["K7"],
-    LOG_NOT_TRIMMED: Timing ["K8", "N10", "N1"],
-    UNWANTED_SNAPSHOT: Safety ["K8"],
-    SNAPSHOT_TOO_LARGE: Safety ["K6", "K8"],
-    ANSWERED_FOR_ANOTHER: Safety ["K4", "K2", "K9"],
-    NOT_LINEARIZABLE: Safety ["K1", "K3", "K2", "K4", "K5", "K8", "K9"],
-    NOT_DECIDED: Timing ["K1"],
+    WRONG_VALUE: Harm, suggests ["K3", "K2", "K5", "K1", "K8", "K9"],
+        "a read returns a wrong value";
+    STATE_DIFFERS: Harm, suggests ["K5", "K3", "K8", "K2"],
+        "a key keeps a wrong value";
+    STALE_READ: Harm, suggests ["K1", "K9"],
+        "a read misses a write that was acknowledged before it";
+    APPEND_LOST: Harm, suggests ["K9", "K2", "K4"],
+        "an acknowledged append is lost";
+    APPEND_SKIPPED: Harm, suggests ["K3", "K8", "K5", "K2"],
+        "an acknowledged append is in the log, but not in the value";
+    APPEND_FORGOTTEN: Harm, suggests ["K8", "K5", "K3", "N2", "N3"],
+        "an append that was read disappears";
+    APPLIED_TWICE: Harm, suggests ["K3", "K7", "K8"],
+        "a write takes effect twice";
+    APPENDS_REORDERED: Harm, suggests ["K3", "K9", "K4"],
+        "the appends of one client are out of order";
+    MINORITY_SERVES: Harm, suggests ["K1", "K9", "C2"],
+        "a server without a majority completes an operation";
+    REUSED_INDEX_HANGS: Limit, suggests ["K4", "K2", "K7"],
+        "an operation hangs at an index that `start` returned twice";
+    OPERATION_HANGS: Limit, suggests ["K2", "K7", "C4", "R3"],
+        "an operation does not end";
+    OPERATIONS_TOO_SLOW: Limit, proves ["K10", "K7"],
+        "operations take too long";
+    LEADER_NOT_REMEMBERED: Limit, proves ["K7"],
+        "clients ask other servers although they know the leader";
+    LOG_NOT_TRIMMED: Limit, suggests ["K8", "N10", "N1"],
+        "the saved log grows beyond the limit";
+    UNWANTED_SNAPSHOT: Harm, proves ["K8"],
+        "a service makes a snapshot although it was told not to";
+    SNAPSHOT_TOO_LARGE: Harm, suggests ["K6", "K8"],
+        "a snapshot is too large";
+    ANSWERED_FOR_ANOTHER: Harm, suggests ["K4", "K2", "K9"],
+        "an append is acknowledged although another operation took its index";
+    NOT_LINEARIZABLE: Harm, suggests ["K3", "K2", "K1", "K4", "K5", "K8", "K9"],
+        "no order of the operations explains what a client has read";
+    NOT_DECIDED: Limit, suggests ["K1"],
+        "the history was too hard to check";
+    STAYS_WITH_SERVER: Harm, proves ["K7"],
+        "a client stays with a server that cannot help it";
+    FOREIGN_VALUE: Harm, suggests ["K5", "K2", "K4"],
+        "a read returns text that no client has written to that key";
+    WRITE_MISSING: Harm, suggests ["K9", "K2", "K1", "K3", "K4", "K8"],
+        "a read lacks a write that was acknowledged before it";
 }
 
 /// Reads a key again, and returns the breach that explains why the value lacks this append.

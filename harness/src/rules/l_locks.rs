@@ -28,10 +28,14 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    LEADS_OTHER_TERM: Safety ["L5", "E3", "E7"],
-    LATE_VOTE_COUNTED: Safety ["L5", "R1", "E7"],
-    CALL_WAITS: Timing ["L4", "C7", "S3"],
-    TEST_TOO_LONG: Timing ["L4", "B3"],
+    LEADS_OTHER_TERM: Hazard, proves ["E7", "L5", "E3"],
+        "a server leads a term in which it never stood for election";
+    LATE_VOTE_COUNTED: Hazard, proves ["E7", "L5", "R1"],
+        "a server leads with a vote of an earlier term";
+    CALL_WAITS: Limit, suggests ["L4", "C7", "S3"],
+        "`start` or `state` waits for the network";
+    TEST_TOO_LONG: Limit, suggests ["L4", "B3"],
+        "the test does not end within its limit";
 }
 
 /// Checks L4: whether a thread of a server holds a lock that another thread needs, and waits for

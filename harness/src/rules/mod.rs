@@ -12,16 +12,20 @@
 //! send messages in any order and number, may save later or earlier, may use pre-votes, may refuse
 //! all votes while it hears from a leader, and may send snapshots in pieces. The checkers read
 //! messages by the field names of Figure 2 and Figure 13. A vote is a reply that grants it, in the
-//! term of the request. A vote request with additional fields may be something else, so they ignore
-//! it.
+//! term of the request.
+//!
+//! A check detects a symptom. A file `*_diagnosis` looks for the cause only after that. The
+//! [`Severity`] of a breach decides whether it fails the test or is a warning.
 
 mod a_append_entries;
 pub mod b_backing_up;
 mod breach;
 mod c_commit;
+mod c_diagnosis;
 mod checkers;
 mod e_elections;
 mod guide;
+pub(crate) mod k_diagnosis;
 pub mod k_service;
 pub(crate) mod l_locks;
 mod n_snapshots;
@@ -33,12 +37,13 @@ pub mod s_structure;
 mod tests;
 mod violation;
 
-pub use breach::{Breach, Rule};
+pub use breach::{Breach, Rule, Severity};
 pub(crate) use checkers::Checkers;
 pub use guide::{RULES, rule};
 pub(crate) use observations::{
     KnownState, Observations, Question, Refusals, ServerIncarnation, ShownState, SnapshotSource,
 };
+pub use observations::{Occasion, Situation};
 use violation::before_crash;
 pub use violation::{Act, Violation};
 pub use violation::{check_at_most, seconds, servers, shown};

@@ -32,25 +32,44 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    APPLIED_SET_BACK: Safety ["N4", "C3", "N8"],
-    REFUSED_BEHIND_SNAPSHOT: Timing ["N7", "B3", "A3"],
-    SNAPSHOT_WITHHELD: Timing ["N6", "N7", "B3", "R3"],
-    SNAPSHOT_NOT_DELIVERED: Safety ["N8", "C3", "N3"],
-    SILENT_AFTER_RESTART: Timing ["N3", "C4", "N8"],
-    OUT_OF_ORDER_AFTER_RESTART: Safety ["N3", "N2", "C3", "N8"],
-    LOG_MOVED_BY_SNAPSHOT: Safety ["N1", "C3", "N2"],
-    WRONG_SNAPSHOT: Safety ["N1", "N2"],
-    STALE_SNAPSHOT: Safety ["N4", "N8"],
-    APPLIED_AFTER_RESTART: Safety ["N3", "C2", "P2"],
-    OTHER_HISTORY_KEPT: Safety ["N5", "N7", "A2"],
-    SNAPSHOT_IGNORED: Timing ["N8", "N4", "C4", "S2"],
-    SNAPSHOT_LOST: Safety ["N2", "P1"],
-    OLDER_SNAPSHOT_TAKEN: Safety ["N9", "N1", "N2"],
-    SNAPSHOT_WENT_BACK: Safety ["N4", "N9", "N2"],
-    SNAPSHOT_TERM: Safety ["N7", "N1"],
-    SNAPSHOT_CONTENT: Safety ["N1", "N2"],
-    SNAPSHOT_SENT_AGAIN: Timing ["N6"],
-    LOG_TOO_LARGE: Timing ["N10", "N1"],
+    APPLIED_SET_BACK: Harm, suggests ["N4", "C3", "N8"],
+        "a server delivers entries again after an old snapshot";
+    REFUSED_BEHIND_SNAPSHOT: Limit, suggests ["N7", "B3", "A3"],
+        "no agreement: a follower refuses entries that begin inside its snapshot";
+    SNAPSHOT_WITHHELD: Limit, suggests ["N6", "N7", "B3", "R3"],
+        "no agreement: a follower lacks entries that only a snapshot has";
+    SNAPSHOT_NOT_DELIVERED: Harm, suggests ["N8", "C3", "N3"],
+        "a server delivers the entries after a snapshot, but not the snapshot";
+    SILENT_AFTER_RESTART: Limit, suggests ["N3", "C4", "N8"],
+        "a server delivers nothing after a restart with a snapshot";
+    OUT_OF_ORDER_AFTER_RESTART: Harm, suggests ["N3", "N2", "C3", "N8"],
+        "a server delivers from a wrong index after a restart";
+    LOG_MOVED_BY_SNAPSHOT: Hazard, suggests ["N1", "C3", "N2"],
+        "entries have other indexes after a snapshot";
+    WRONG_SNAPSHOT: Harm, suggests ["N1", "N2"],
+        "a server delivers a snapshot that the service did not make for that index";
+    STALE_SNAPSHOT: Harm, suggests ["N4", "N8"],
+        "a server delivers a snapshot that is older than what it has applied";
+    APPLIED_AFTER_RESTART: Hazard, suggests ["N3", "C2", "P2"],
+        "a restarted server applies entries that it cannot know to be committed";
+    OTHER_HISTORY_KEPT: Hazard, proves ["N5", "N7", "A2"],
+        "a follower keeps entries that conflict with a snapshot";
+    SNAPSHOT_IGNORED: Limit, suggests ["N8", "N4", "C4", "S2"],
+        "a server does not deliver a snapshot that it has acknowledged";
+    SNAPSHOT_LOST: Hazard, proves ["N2", "P1"],
+        "a server saves its state without its snapshot";
+    OLDER_SNAPSHOT_TAKEN: Hazard, suggests ["N9", "N1", "N2"],
+        "a server replaces its snapshot by an older one";
+    SNAPSHOT_WENT_BACK: Hazard, suggests ["N4", "N9", "N2"],
+        "a follower replaces its snapshot by an older one";
+    SNAPSHOT_TERM: Hazard, suggests ["N7", "N1"],
+        "a server has a wrong term for the last entry of its snapshot";
+    SNAPSHOT_CONTENT: Hazard, proves ["N1", "N2"],
+        "a leader sends a snapshot with the index of another one";
+    SNAPSHOT_SENT_AGAIN: Limit, suggests ["N6"],
+        "a leader sends a snapshot again and again";
+    LOG_TOO_LARGE: Limit, proves ["N10", "N1"],
+        "the saved state stays large after a snapshot";
 }
 
 impl Observations {
@@ -88,8 +107,10 @@ impl Observations {
     pub(super) fn check_sent_snapshot(&self, server: usize, args: &SnapshotArgs<'_>) -> Check {
         let EntryId { index, term } = args.last;
 
-        let committed = self.committed.entry_at(index).filter(|_| self.coverage.is_whole());
-        if let Some(known) = committed.filter(|known| known.term != term) {
+        if self.coverage.is_whole()
+            && let Some(known) = self.committed.entry_at(index)
+            && known.term != term
+        {
             return Err(Violation::new(
                 Breach::SNAPSHOT_TERM,
                 format!("a snapshot up to {known}"),
@@ -97,7 +118,10 @@ impl Observations {
             ));
         }
         // A submission may send additional data or compress it. Then this cannot be checked.
-        let Some(data) = args.data else { return Ok(()) };
+        let Some(data) = self.whole_data(server, args) else { return Ok(()) };
+        if self.coverage.may_hide_blank_entries() {
+            return Ok(());
+        }
         let mut made_for = self.snapshots.indexes_of(data).peekable();
         let Some(other) = made_for.peek().copied() else { return Ok(()) };
         if made_for.any(|known| known == index) {

@@ -19,20 +19,34 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    COMMAND_LOST: Safety ["P1", "C1", "E6", "A2"],
-    VOTE_FORGOTTEN: Safety ["P1", "E5", "P3"],
-    STATE_FORGOTTEN: Safety ["P1", "P3", "P2", "E5"],
-    VOTE_AFTER_CRASH: Safety ["P1", "E6", "P2", "P3", "N7"],
-    UNSAVED_VOTE: Safety ["P1"],
-    LEADS_AFTER_RESTART: Safety ["P2"],
-    TERM_FORGOTTEN: Safety ["P1", "P2", "P3"],
-    UNSAVED_TERM: Safety ["P1"],
-    ENTRIES_FORGOTTEN: Safety ["P1", "N2", "P2"],
-    ENTRY_TERM_LOST: Safety ["P2", "P3", "P1"],
-    UNSAVED_ENTRIES: Safety ["P1", "A2"],
-    UNSAVED_SNAPSHOT: Safety ["P1", "N2"],
-    OTHER_HISTORY_SAVED: Safety ["P1", "N5", "N2"],
-    UNREADABLE_MESSAGE: Safety ["P3"],
+    COMMAND_LOST: Harm, suggests ["P1", "C1", "E6", "A2"],
+        "an applied command disappears from the log";
+    VOTE_FORGOTTEN: Hazard, proves ["E5", "P1", "P3"],
+        "a server votes twice in one term, before and after a crash";
+    STATE_FORGOTTEN: Hazard, suggests ["P1", "P3", "P2", "E5"],
+        "a server stands again in a term in which it voted before a crash";
+    VOTE_AFTER_CRASH: Hazard, suggests ["P1", "E6", "P2", "P3", "N7"],
+        "a restarted server votes for a log that lacks entries which it has acknowledged";
+    UNSAVED_VOTE: Hazard, proves ["P1"],
+        "a server grants a vote that it has not saved";
+    LEADS_AFTER_RESTART: Hazard, proves ["P2"],
+        "a restarted server leads without an election";
+    TERM_FORGOTTEN: Hazard, suggests ["P1", "P2", "P3"],
+        "a restarted server is in an earlier term than before";
+    UNSAVED_TERM: Hazard, proves ["P1"],
+        "a server sends a term that it has not saved";
+    ENTRIES_FORGOTTEN: Hazard, suggests ["P1", "A2", "N2", "P2"],
+        "a restarted server lacks entries that it has acknowledged";
+    ENTRY_TERM_LOST: Hazard, suggests ["P2", "P3", "P1"],
+        "a restarted server has a wrong term for an entry";
+    UNSAVED_ENTRIES: Hazard, suggests ["P1", "A2"],
+        "a follower acknowledges entries that it has not saved";
+    UNSAVED_SNAPSHOT: Hazard, suggests ["P1", "N2"],
+        "a follower acknowledges a snapshot that it has not saved";
+    OTHER_HISTORY_SAVED: Hazard, suggests ["P1", "N5", "N2"],
+        "a restarted follower has entries that conflict with its snapshot";
+    UNREADABLE_MESSAGE: Letter, suggests [],
+        "not applicable: messages without the field names of Figure 2";
 }
 
 impl Observations {

@@ -17,10 +17,14 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    NEVER_COMMITTED: Timing ["R3", "A3", "B3", "C2", "C4", "C6"],
-    NEVER_SENT: Timing ["R3", "K10", "S3", "A3"],
-    LATE_REPLY_COUNTED: Safety ["R1", "L5", "E12", "C2"],
-    TOO_MANY_RPCS: Timing ["R3", "E9"],
+    NEVER_COMMITTED: Limit, suggests ["R3", "A3", "B3", "C2", "C4", "C6"],
+        "no agreement: a command is not committed";
+    NEVER_SENT: Limit, suggests ["R3", "K10", "S3", "A3"],
+        "no agreement: no follower acknowledges the command";
+    LATE_REPLY_COUNTED: Hazard, proves ["C2", "R1", "L5", "E12"],
+        "a leader commits an entry that no majority has acknowledged, after a late reply";
+    TOO_MANY_RPCS: Limit, suggests ["R3", "E9"],
+        "agreement costs too many messages";
 }
 
 /// Checks R3: `count` requests have reached the `servers` while they agreed on this many `commands`.

@@ -5,6 +5,8 @@
 
 use std::time::Duration;
 
+use labrt_host::watch::ThreadReport;
+
 use super::breach::{Rule, breaches, r};
 use super::observations::Observations;
 use super::{Breach, Check, Violation};
@@ -19,16 +21,23 @@ pub(super) const RULES: &[Rule] = &[
         "a call to an unreachable peer takes seconds, and no other thread may wait for it"),
     r("S4", "a reply may answer a request from long ago",
         "check the term of the request, then use the values in it, not your log as it is now"),
-    r("S5", "after `kill`, all threads of the server end soon",
-        "every loop checks the flag, and `kill` wakes every waiting thread"),
+    r("S5", "after `kill`, the server does not lead, and all its threads end soon",
+        "`start`, `state` and every loop check the flag, and `kill` wakes every waiting thread"),
 ];
 
 breaches! {
-    LEADER_LOST_WITH_PEER: Timing ["S3", "S1", "E9", "R3", "E1", "L4"],
-    VOTES_ASKED_IN_TURN: Timing ["S3", "L4", "E9"],
-    PEER_DELAYS_OTHERS: Timing ["S3", "S1", "L4"],
-    SILENT_AFTER_ABSENCE: Timing ["S3", "R3", "E9"],
-    THREADS_LEFT: Timing ["S5"],
+    LEADER_LOST_WITH_PEER: Limit, suggests ["S3", "S1", "E9", "R3", "E1", "L4"],
+        "no agreement: the leader is replaced while a peer does not answer";
+    VOTES_ASKED_IN_TURN: Limit, suggests ["S3", "L4", "E9"],
+        "no leader is elected: candidates do not ask all their peers";
+    PEER_DELAYS_OTHERS: Limit, suggests ["S3", "S1", "L4"],
+        "a peer that does not answer costs the leader its office";
+    SILENT_AFTER_ABSENCE: Limit, suggests ["S3", "R3", "E9"],
+        "a leader stops sending to a peer whose call has no reply";
+    THREADS_LEFT: Limit, proves ["S5"],
+        "threads live on after `kill`";
+    LEADS_AFTER_KILL: Letter, proves ["S5"],
+        "a server acts as a leader after `kill`";
 }
 
 /// Checks S3: `leader` must stay in office while only the server `silent` does not answer. `disturbed`
@@ -42,14 +51,18 @@ pub fn check_undisturbed(leader: usize, silent: usize, disturbed: Option<u64>) -
     ))
 }
 
-/// Checks S5: `server` has this many `live` threads of its own, `limit` after `kill`.
-pub fn check_threads_ended(server: usize, live: usize, limit: Duration) -> Check {
-    if live == 0 {
+/// Checks S5: `server` has these `live` threads of its own, `limit` after `kill`.
+pub fn check_threads_ended(server: usize, live: &[ThreadReport], limit: Duration) -> Check {
+    const NAMED_MAX: usize = 6;
+    if live.is_empty() {
         return Ok(());
     }
+    let mut seen = format!("{} of them still live", live.len());
+    for thread in live.iter().take(NAMED_MAX) {
+        seen += &format!("\n{}", thread.to_string().trim());
+    }
     let expected = format!("all threads of server {server} to end in under {limit:?} after `kill`");
-    Err(Violation::new(Breach::THREADS_LEFT, expected, format!("{live} of them still live"))
-        .within(limit))
+    Err(Violation::new(Breach::THREADS_LEFT, expected, seen).within(limit))
 }
 
 impl Observations {

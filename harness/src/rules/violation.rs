@@ -22,6 +22,7 @@ pub struct Violation {
     pub suspect: Option<&'static str>,
     /// The act that broke the rule. `None` if nobody is known to have done it.
     pub act: Option<Box<Act>>,
+    is_proof: bool,
     /// The group whose servers it names by their numbers.
     pub(crate) group: Option<Arc<Members>>,
 }
@@ -97,7 +98,16 @@ impl Violation {
     /// A violation with its two facts. `expected` continues the word "expected".
     pub fn new(breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> Self {
         let (expected, seen) = (expected.into().into(), seen.into());
-        Self { breach, expected, seen, limit: None, suspect: None, act: None, group: None }
+        Self {
+            breach,
+            expected,
+            seen,
+            limit: None,
+            suspect: None,
+            act: None,
+            is_proof: breach.is_proof,
+            group: None,
+        }
     }
 
     /// The rules that may be broken, the most likely one first.
@@ -108,6 +118,26 @@ impl Violation {
             rules.insert(rules.len().min(1), suspect);
         }
         rules
+    }
+
+    /// The rules that a test must be about to fail for this hazard: its own, and its likeliest cause.
+    pub(crate) fn likely_rules(&self) -> Vec<&'static str> {
+        self.breach.rules.iter().copied().take(2).chain(self.suspect).collect()
+    }
+
+    /// The rule that this violation itself breaks, if there is one.
+    pub fn proven_rule(&self) -> Option<&'static str> {
+        if self.is_proof { self.breach.rules.first().copied() } else { None }
+    }
+
+    /// The same violation, in a run in which the symptom may have a cause that keeps its rule.
+    pub(crate) fn unproven_if(self, is_doubtful: bool) -> Self {
+        Self { is_proof: self.is_proof && !is_doubtful, ..self }
+    }
+
+    /// The same facts, as another breach.
+    pub(crate) fn seen_as(self, breach: Breach) -> Self {
+        Self { breach, is_proof: breach.is_proof, ..self }
     }
 
     /// This act broke the rule, unless another one is already named.

@@ -1,127 +1,111 @@
-//! The command line of the battery binary: the flags of Rust's own test harness, and the clock and
-//! seed of the runs.
+//! The command line of the battery binary: the flags of `libtest-mimic`, several filters, and the
+//! clock and seed of the runs.
 
 use std::ffi::OsString;
-use std::io::IsTerminal;
-use std::num::NonZeroUsize;
 
+use clap::Parser;
 use lab_record::Clock;
-use lexopt::{Arg, Error, Parser, ValueExt};
+use libtest_mimic::{Arguments, ColorSetting, FormatSetting};
 
-/// The text of `--help`. It explains each field of [`Args`].
-pub(crate) const HELP: &str = include_str!("help.txt");
+/// The text of `--help`.
+const HELP: &str = include_str!("help.txt");
 
-/// Environment variables, each with the flag that it replaces.
-const VARIABLES: [(&str, &str); 3] =
-    [("LAB_CLOCK", "--clock"), ("LAB_SEED", "--seed"), ("RUST_TEST_THREADS", "--test-threads")];
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Format {
-    #[default]
-    Pretty,
-    Terse,
-    Json,
+#[derive(Debug, Parser)]
+#[command(name = "battery", override_help = HELP, args_override_self = true)]
+pub(super) struct Args {
+    #[command(flatten)]
+    pub(super) libtest: Arguments,
+    /// The filters after the first one.
+    more_filters: Vec<String>,
+    #[arg(long)]
+    clock: Option<Clock>,
+    #[arg(long)]
+    pub(super) seed: Option<u64>,
+    #[arg(long)]
+    pub(super) in_process: bool,
+    /// Rust's own harness knows this spelling of `--nocapture`, too.
+    #[arg(long)]
+    no_capture: bool,
 }
 
-#[derive(Debug, Default)]
-pub(crate) struct Args {
-    filters: Vec<String>,
-    skipped: Vec<String>,
-    is_exact: bool,
-    /// Whether only ignored tests or benchmarks are wanted. The battery has neither.
-    selects_nothing: bool,
-    pub(crate) clock: Clock,
-    pub(crate) seed: Option<u64>,
-    pub(crate) in_process: bool,
-    pub(crate) list: bool,
-    pub(crate) help: bool,
-    pub(crate) no_capture: bool,
-    pub(crate) show_output: bool,
-    pub(crate) threads: Option<NonZeroUsize>,
-    pub(crate) format: Format,
-    pub(crate) is_colored: bool,
+/// Why no test is run.
+pub(super) enum NotRun {
+    Help,
+    Mistake(String),
 }
 
 impl Args {
     /// The arguments of this process. A flag wins over its variable.
-    pub(crate) fn of_process() -> Result<Self, Error> {
-        let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
-        let mut words = Vec::new();
-        for (name, flag) in VARIABLES {
-            let has_flag = std::env::args_os().any(|it| it.to_string_lossy().starts_with(flag));
-            if let Some(value) = variable(name).filter(|_| !has_flag) {
-                let word = OsString::from(format!("{flag}={value}"));
-                Self::parse(vec![word.clone()]).map_err(|error| format!("{name}: {error}"))?;
-                words.push(word);
-            }
+    pub(super) fn of_process() -> Result<Self, NotRun> {
+        let mut args = Self::of(std::env::args_os().skip(1))?;
+        let libtest = &mut args.libtest;
+        args.clock = or_variable(args.clock, "LAB_CLOCK", "")?;
+        args.seed = or_variable(args.seed, "LAB_SEED", "")?;
+        libtest.test_threads = or_variable(libtest.test_threads, "RUST_TEST_THREADS", THREADS)?;
+        if libtest.test_threads == Some(0) {
+            return Err(NotRun::Mistake(THREADS.to_owned()));
         }
-        if variable("RUST_TEST_NOCAPTURE").is_some_and(|value| value != "0") {
-            words.push("--no-capture".into());
-        }
+        libtest.nocapture |= variable("RUST_TEST_NOCAPTURE").is_some_and(|value| value != "0");
         if variable("NO_COLOR").is_some() {
-            words.push("--color=never".into());
-        }
-        words.extend(std::env::args_os().skip(1));
-        Self::parse(words)
-    }
-
-    fn parse(words: Vec<OsString>) -> Result<Self, Error> {
-        let is_terminal = std::io::stdout().is_terminal();
-        let mut args = Self { is_colored: is_terminal, ..Self::default() };
-        let mut words = Parser::from_args(words);
-        while let Some(word) = words.next()? {
-            match word {
-                Arg::Value(filter) => args.filters.push(filter.string()?),
-                Arg::Long("clock") => args.clock = words.value()?.string()?.parse()?,
-                Arg::Long("seed") => args.seed = Some(words.value()?.parse()?),
-                Arg::Long("in-process") => args.in_process = true,
-                Arg::Long("exact") => args.is_exact = true,
-                Arg::Long("skip") => args.skipped.push(words.value()?.string()?),
-                Arg::Long("list") => args.list = true,
-                Arg::Long("no-capture" | "nocapture") => args.no_capture = true,
-                Arg::Long("show-output") => args.show_output = true,
-                Arg::Long("test-threads") => {
-                    let threads = words.value()?.parse();
-                    args.threads = Some(threads.or(Err("the number of threads is 1 or more"))?);
-                }
-                Arg::Long("format") => {
-                    args.format = match words.value()?.to_str() {
-                        Some("pretty") => Format::Pretty,
-                        Some("terse") => Format::Terse,
-                        Some("json") => Format::Json,
-                        _ => return Err("the format is `pretty`, `terse` or `json`".into()),
-                    }
-                }
-                Arg::Short('q') | Arg::Long("quiet") => args.format = Format::Terse,
-                Arg::Long("color") => {
-                    args.is_colored = match words.value()?.to_str() {
-                        Some("auto") => is_terminal,
-                        Some("always") => true,
-                        Some("never") => false,
-                        _ => return Err("--color takes `auto`, `always` or `never`".into()),
-                    }
-                }
-                Arg::Short('h') | Arg::Long("help") => args.help = true,
-                // Cargo and editors pass the remaining flags to every test binary.
-                Arg::Long("ignored" | "bench") => args.selects_nothing = true,
-                Arg::Long("include-ignored" | "test") => {}
-                Arg::Short('Z') => drop(words.value()?),
-                _ => return Err(word.unexpected()),
-            }
+            libtest.color.get_or_insert(ColorSetting::Never);
         }
         Ok(args)
     }
 
-    /// Whether the test with this name is selected.
-    pub(crate) fn selects(&self, name: &str) -> bool {
-        let matches = |filter: &String| match self.is_exact {
-            true => name == filter,
-            false => name.contains(filter.as_str()),
-        };
-        (self.filters.is_empty() || self.filters.iter().any(matches))
-            && !self.skipped.iter().any(matches)
-            && !self.selects_nothing
+    fn of(words: impl Iterator<Item = OsString>) -> Result<Self, NotRun> {
+        match Self::try_parse_from(std::iter::once("battery".into()).chain(words)) {
+            Ok(mut args) => {
+                args.libtest.nocapture |= args.no_capture;
+                Ok(args)
+            }
+            Err(error) if error.kind() == clap::error::ErrorKind::DisplayHelp => Err(NotRun::Help),
+            Err(error) => {
+                let text = error.to_string();
+                let first_line = text.lines().next().unwrap_or_default();
+                Err(NotRun::Mistake(first_line.trim_start_matches("error: ").to_owned()))
+            }
+        }
     }
+
+    pub(super) fn help() -> &'static str {
+        HELP
+    }
+
+    pub(super) fn clock(&self) -> Clock {
+        self.clock.unwrap_or_default()
+    }
+
+    /// Whether the output is for people, with a line for each test.
+    pub(super) fn is_pretty(&self) -> bool {
+        !self.libtest.quiet && self.libtest.format.is_none_or(|it| it == FormatSetting::Pretty)
+    }
+
+    /// Whether the test with this name is selected. The battery has no ignored tests and no
+    /// benchmarks.
+    pub(super) fn selects(&self, name: &str) -> bool {
+        let Arguments { filter, skip, exact, ignored, bench, .. } = &self.libtest;
+        let matches = |filter: &String| if *exact { name == filter } else { name.contains(filter) };
+        let is_wanted = filter.is_none() || filter.iter().chain(&self.more_filters).any(matches);
+        is_wanted && !skip.iter().any(matches) && !ignored && !bench
+    }
+}
+
+const THREADS: &str = "the number of threads is 1 or more";
+
+fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
+/// The value of a flag, or else that of its variable. `hint` replaces the message of a wrong value.
+fn or_variable<T>(flag: Option<T>, name: &str, hint: &str) -> Result<Option<T>, NotRun>
+where
+    T: std::str::FromStr<Err: ToString>,
+{
+    let (None, Some(text)) = (&flag, variable(name)) else { return Ok(flag) };
+    text.parse().map(Some).map_err(|error: T::Err| {
+        let why = if hint.is_empty() { error.to_string() } else { hint.to_owned() };
+        NotRun::Mistake(format!("{name}: {why}"))
+    })
 }
 
 #[cfg(test)]
@@ -140,7 +124,7 @@ mod tests {
     ];
 
     fn parse(args: &[&str]) -> Args {
-        Args::parse(args.iter().map(OsString::from).collect()).expect("known flags")
+        Args::of(args.iter().map(OsString::from)).unwrap_or_else(|_| panic!("{args:?} are known"))
     }
 
     #[track_caller]
@@ -155,15 +139,15 @@ mod tests {
         let flags: Vec<&str> = flags.collect();
         assert!(flags.contains(&"--seed"), "the test finds the flags: {flags:?}");
         for flag in flags {
-            let error = Args::parse(vec![flag.into()]).err();
-            assert!(!matches!(error, Some(Error::UnexpectedOption(_))), "{flag} is unknown");
+            let error = Args::try_parse_from(["battery", flag]).err().map(|error| error.kind());
+            assert_ne!(error, Some(clap::error::ErrorKind::UnknownArgument), "{flag} is unknown");
         }
     }
 
     #[test]
     fn the_flags_of_editors_are_known() {
         let args = parse(&["--format=json", "-Z", "unstable-options", "--include-ignored"]);
-        assert_eq!((args.format, args.filters.len()), (Format::Json, 0));
+        assert_eq!((args.libtest.format, args.libtest.filter), (Some(FormatSetting::Json), None));
     }
 
     #[test]
@@ -214,7 +198,7 @@ mod tests {
     #[test]
     fn both_spellings_of_no_capture_are_known() {
         for spelling in ["--no-capture", "--nocapture"] {
-            assert!(parse(&[spelling]).no_capture, "{spelling} shows what tests print");
+            assert!(parse(&[spelling]).libtest.nocapture, "{spelling} shows what tests print");
         }
     }
 }

@@ -1,67 +1,64 @@
 //! The battery binary: reads the arguments, and returns the exit code.
 
-use std::path::Path;
 use std::process::ExitCode;
 
-use lab_record::{Clock, Outcome, find_forbidden};
+use lab_bans::find_forbidden;
+use lab_record::{Clock, Outcome};
 
-use super::args::{Args, Format, HELP};
-use super::one::{config, run_test};
+use super::args::{Args, NotRun};
+use super::failure::Replay;
 use super::ordered::answer;
-use super::process::{NOT_PASSED, PASSED, run_in_process};
-use super::{Replay, picture, suite};
+use super::process::{NOT_PASSED, PASSED};
+use super::series::SEED_LIMIT;
+use super::trial::{Runner, config};
+use super::{folders, picture, suite};
 use crate::cluster::Submission;
-use crate::test::Test;
+use crate::test::Battery;
 
 /// The exit code for a mistake in the arguments.
 const USAGE: u8 = 2;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
-pub fn main(all: &[Test], submission: Submission) -> ExitCode {
+pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
     // This must come first, so that no other code can read the order.
-    if let Some(answered) = answer(all, submission) {
+    if let Some(answered) = answer(battery, submission) {
         return answered;
     }
     let args = match Args::of_process() {
         Ok(args) => args,
-        Err(error) => {
+        Err(NotRun::Help) => {
+            print!("{}", Args::help());
+            return ExitCode::from(PASSED);
+        }
+        Err(NotRun::Mistake(error)) => {
             eprintln!("error[usage]: {error}\nrun     cargo test --test battery -- --help");
             return ExitCode::from(USAGE);
         }
     };
-    let tests: Vec<&Test> = all.iter().filter(|test| args.selects(test.name)).collect();
-    // A drawn seed is small, because people copy it.
-    let seed = args.seed.unwrap_or_else(|| labrt_host::random::unseeded() % 1_000_000_000);
-    let replay = Replay { clock: args.clock, seed };
-    let has_passed = if args.help {
-        print!("{HELP}");
-        true
-    } else if args.list {
-        tests.iter().for_each(|test| println!("{}: test", test.name));
-        true
-    } else if args.in_process {
-        run_here(&tests, &args, submission, replay)
+    let seed = args.seed.unwrap_or_else(|| labrt_host::random::unseeded() % SEED_LIMIT);
+    let replay = Replay { clock: args.clock(), seed };
+    let has_passed = if args.in_process && !args.libtest.list {
+        run_here(battery, &args, submission, replay)
     } else {
-        if args.format == Format::Pretty {
-            println!("\nbattery: {} clock, seed {seed}", args.clock);
+        if args.is_pretty() && !args.libtest.list {
+            println!("\nbattery: {} clock, seed {seed}", replay.clock);
             warn_of_forbidden();
         }
-        suite::run_all(all.len(), &tests, &args, &|test| {
-            run_in_process(test, replay, args.no_capture)
-        })
+        suite::run_all(battery, &args, replay)
     };
     ExitCode::from(if has_passed { PASSED } else { NOT_PASSED })
 }
 
-/// Runs the tests in this process, one after the other. Returns whether all passed.
-fn run_here(tests: &[&Test], args: &Args, submission: Submission, replay: Replay) -> bool {
-    let config = config(replay.clock, replay.seed);
+/// Runs the selected tests in this process, one after the other. Returns whether all passed.
+fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: Replay) -> bool {
+    let config = &config(replay.clock, replay.seed);
     let mut has_passed = true;
-    for test in tests {
+    for test in battery.tests.iter().filter(|test| args.selects(test.name)) {
         println!("Test ({}): {} ...", test.part, test.title);
-        let run = run_test(test, submission, &config);
+        let runner = Runner { battery, test, submission, config };
+        let run = runner.run();
         print!("{}", run.text);
-        if run.verdict != Outcome::Pass || args.show_output {
+        if run.verdict != Outcome::Pass || args.libtest.show_output {
             // With another framework or another hash, a replay is not the same run.
             let hash = match replay.clock {
                 Clock::Virtual => format!(", event hash {:016x}", run.event_hash),
@@ -70,8 +67,7 @@ fn run_here(tests: &[&Test], args: &Args, submission: Submission, replay: Replay
             println!("version framework {}{hash}", env!("CARGO_PKG_VERSION"));
         }
         if run.verdict != Outcome::Pass {
-            let place = picture::write(test, submission, &config, &run);
-            println!("picture {place}");
+            println!("picture {}", picture::write(&runner, &run));
             has_passed = false;
         }
     }
@@ -80,9 +76,9 @@ fn run_here(tests: &[&Test], args: &Args, submission: Submission, replay: Replay
 
 /// Warns of things in the sources of the working tree that a grading refuses.
 fn warn_of_forbidden() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    for krate in ["raft", "kvraft"] {
-        for line in find_forbidden(&root.join(krate).join("src")).unwrap_or_default() {
+    for krate in ["raft", "kvraft", "shardctrler", "shardkv"] {
+        let sources = folders::own_workspace().join(krate).join("src");
+        for line in find_forbidden(&sources).unwrap_or_default() {
             println!("warning {line}; ./grade.sh refuses the submission");
         }
     }

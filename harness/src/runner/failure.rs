@@ -1,16 +1,19 @@
-//! The text of a failure: the rule, the facts, the replay command, the servers, the locks and a
-//! hint.
+//! The text of a failure: the symptom, the facts, the replay command, the servers, the locks, and the
+//! rules to look at.
 
 use lab_picture::Standing;
-use lab_record::{Clock, Lateness, MissedLimit, Outcome as Verdict};
-use labrt_host::{Failure, FailureKind, Finding, FindingKind};
+use lab_record::{Clock, MissedLimit, Outcome as Verdict, Overload};
+use labrt_host::{Failure, FailureKind, Finding};
 
+use super::diagnosis::Diagnosis;
+use super::warnings;
 use crate::cluster::{Notes, ServerStatus};
-use crate::rules::l_locks::{rules_of_deadlock, waits_under_lock};
-use crate::rules::{Breach, Rule, ShownState, rule, seconds};
+use crate::rules::{Breach, ShownState, rule, seconds};
 use crate::test::Test;
 
 const FINDINGS_MAX: usize = 8;
+/// A failure lists only the last steps of a random run.
+const STEPS_MAX: usize = 20;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Replay {
@@ -23,9 +26,7 @@ impl Replay {
     pub(crate) fn command(self, test: &Test) -> String {
         // A build with other optimisations uses the same random numbers, but only the same binary
         // is guaranteed to take the same steps.
-        let binary = std::env::current_exe().unwrap_or_default();
-        let is_dev = binary.parent().is_some_and(|folder| folder.ends_with("debug/deps"));
-        let release = if is_dev { "" } else { "--release " };
+        let release = if env!("LAB_PROFILE") == "release" { "--release " } else { "" };
         format!(
             "cargo test {release}--test battery -- --exact {} --clock {} --seed {}",
             test.name, self.clock, self.seed
@@ -33,117 +34,110 @@ impl Replay {
     }
 }
 
-pub(crate) struct Report<'a> {
+pub(super) struct Report<'a> {
+    pub(super) diagnosis: Diagnosis,
     pub(crate) test: &'a Test,
     pub(crate) verdict: Verdict,
     pub(crate) replay: Replay,
     pub(crate) failure: &'a Failure,
     pub(crate) findings: &'a [Finding],
     pub(crate) notes: &'a Notes,
-    pub(crate) lateness: Option<Lateness>,
+    pub(crate) overload: Option<Overload>,
 }
 
 impl Report<'_> {
-    /// The most likely broken rule, if there is one, and others whose breach looks the same.
-    pub(crate) fn rules(&self) -> (Option<&'static Rule>, Vec<&'static str>) {
-        let Self { failure, findings, notes, .. } = self;
-        let mut rules = rules_of_the_run(failure).to_vec();
-        if let (FailureKind::Host, Some(violation)) = (failure.kind, &notes.violation) {
-            rules = violation.rules();
-            let is_wait =
-                |finding: &Finding| matches!(finding.kind, FindingKind::WaitUnderLock { .. });
-            if !violation.breach.is_safety() && waits_under_lock(failure) {
-                return (rule("L4"), rules);
-            }
-            if !violation.breach.is_safety() && findings.iter().any(is_wait) {
-                // Nobody needs such a lock at this moment, but it may have made a thread late.
-                rules.retain(|rule| *rule != "L4");
-                rules.insert(rules.len().min(1), "L4");
-            }
-            if violation.breach.lab_rule().is_some() {
-                return (None, rules);
-            }
-        }
-        let first = (!rules.is_empty()).then(|| rules.remove(0));
-        (first.and_then(rule), rules)
-    }
-
-    pub(crate) fn text(&self) -> String {
+    pub(super) fn text(&self) -> String {
         let Self { test, failure, notes, .. } = self;
-        let (rule, also) = self.rules();
-        let mut lines = vec![self.headline(rule)];
+        let mut lines = vec![self.headline()];
         lines.extend(facts(failure, notes));
         lines.extend(notes.stage.iter().map(|stage| format!("  {stage}")));
+        for warning in &notes.warnings {
+            let facts = format!("{}\nexpected {warning}", warnings::title(warning));
+            lines.extend(labelled("earlier", facts.lines().map(str::to_owned).collect()));
+        }
+        lines.extend(steps(notes));
         lines.push(format!("replay  {}", self.replay.command(test)));
         lines.extend(servers(notes));
         lines.extend(locks(failure));
         let findings = self.findings.iter().take(FINDINGS_MAX);
         lines.extend(findings.map(|finding| format!("        {finding}")));
-        lines.extend(notes.warnings.iter().map(|warning| format!("note    {warning}")));
-        lines.extend(self.meaning(rule, &also));
+        lines.extend(notes.remarks.iter().map(|remark| format!("note    {remark}")));
+        lines.extend(if self.verdict == Verdict::Inconclusive {
+            self.excuse()
+        } else {
+            self.advice()
+        });
         lines.join("\n") + "\n"
     }
 
-    fn headline(&self, rule: Option<&Rule>) -> String {
-        let Self { test, verdict, failure, .. } = self;
-        match (verdict, rule) {
-            (Verdict::Inconclusive, Some(rule)) if self.is_undecided() => {
-                format!("{} {verdict}  rule {} was not fully checked", test.name, rule.id)
+    fn headline(&self) -> String {
+        let Self {
+            test: Test { name, .. },
+            verdict,
+            diagnosis: Diagnosis { symptom, proven, .. },
+            ..
+        } = self;
+        match (verdict, self.breach(), proven) {
+            (Verdict::Inconclusive, Some(Breach::NOT_DECIDED | Breach::NOT_REACHED) | None, _) => {
+                format!("{name} {verdict}  {symptom}")
             }
-            (Verdict::Inconclusive, Some(rule)) => {
-                format!(
-                    "{} {verdict}  the machine was too late to judge rule {}",
-                    test.name, rule.id
-                )
-            }
-            (_, Some(rule)) => format!("{} {verdict}  rule {}: {}", test.name, rule.id, rule.text),
-            (_, None) => {
-                let title = self.lab_rule().map_or(failure.kind.title(), |(title, _)| title);
-                format!("{} {verdict}  {title}", test.name)
-            }
+            (Verdict::Inconclusive, ..) => format!(
+                "{name} {verdict}  the machine was overloaded, so this run tells you nothing about your code"
+            ),
+            (.., Some(rule)) => format!("{name} {verdict}  {symptom} (rule {rule})"),
+            (.., None) => format!("{name} {verdict}  {symptom}"),
         }
     }
 
-    fn lab_rule(&self) -> Option<(&'static str, &'static str)> {
-        let found =
-            self.notes.violation.as_ref().filter(|_| self.failure.kind == FailureKind::Host);
-        found.and_then(|violation| violation.breach.lab_rule())
-    }
-
-    fn is_undecided(&self) -> bool {
-        let found = self.notes.violation.as_ref();
-        found.is_some_and(|violation| violation.breach == Breach::NOT_DECIDED)
-    }
-
-    /// The reason why there is no verdict, or a hint where to look.
-    fn meaning(&self, broken: Option<&Rule>, also_rules: &[&str]) -> Vec<String> {
-        if self.verdict == Verdict::Inconclusive {
-            let undecided = "this is neither a pass nor a failure; another seed may be decided";
-            let undecided = self.is_undecided().then(|| undecided.to_owned());
-            let why = undecided.or_else(|| self.lateness.map(excuse_of));
-            return why.iter().map(|why| format!("means   {why}")).collect();
+    fn breach(&self) -> Option<Breach> {
+        match (self.failure.kind, &self.notes.violation) {
+            (FailureKind::Host, Some(violation)) => Some(violation.breach),
+            _ => None,
         }
-        let (hint, it_can_be) = match (broken, self.lab_rule()) {
-            (Some(Rule { id, hint, .. }), _) => {
-                (format!("hint {id} {hint} (student guide, {id})"), "it can also be")
+    }
+
+    /// The reason why there is no verdict.
+    fn excuse(&self) -> Vec<String> {
+        let why = match self.breach() {
+            Some(Breach::NOT_DECIDED | Breach::NOT_REACHED) => {
+                Some("this is neither a pass nor a failure; another seed may be decided".to_owned())
             }
-            (None, Some((_, hint))) => (format!("hint    {hint}"), "it can be"),
-            (None, None) => return Vec::new(),
+            _ => self.overload.map(excuse_of),
         };
-        // The reason why a missed limit counts under the real clock.
-        let late = self.lateness.filter(|lateness| lateness.missed.is_some());
-        let late = late.map(|lateness| format!("late    {}", excuse_of(lateness)));
-        let also = (!also_rules.is_empty())
-            .then(|| format!("        {it_can_be} a breach of {}", also_rules.join(", ")));
+        labelled("means", why.into_iter().collect())
+    }
+
+    /// The rules to look at, and a hint for the likeliest one.
+    fn advice(&self) -> Vec<String> {
+        let Diagnosis { proven, guesses, .. } = &self.diagnosis;
         // A reader compares these with the facts, so the IDs alone would not help.
-        let texts = also_rules.iter().filter_map(|id| rule(id));
-        let texts = texts.map(|rule| format!("          {} {}", rule.id, rule.text));
-        late.into_iter().chain([hint]).chain(also).chain(texts).collect()
+        let in_words = |id: &&str| Some(format!("{id} {}", rule(id)?.text));
+        // The reason why a missed limit counts under the real clock.
+        let late = self.overload.filter(|overload| overload.missed.is_some());
+        let mut lines = labelled("late", late.map(excuse_of).into_iter().collect());
+        lines.extend(labelled("broken", proven.iter().filter_map(in_words).collect()));
+        lines.extend(labelled("look at", guesses.iter().filter_map(in_words).collect()));
+        if let Some(hint) = self.breach().and_then(Breach::hint) {
+            lines.push(format!("hint    {hint}"));
+        } else if let Some(first) = proven.or(guesses.first().copied()).and_then(rule) {
+            lines.push(format!("hint {0} {1} (student guide, {0})", first.id, first.hint));
+        }
+        lines
     }
 }
 
-fn excuse_of(lateness: Lateness) -> String {
-    let Lateness { worst, own_cpu, elapsed, missed } = lateness;
+/// The drawn steps of a random run, in words.
+fn steps(notes: &Notes) -> Vec<String> {
+    let taken = &notes.steps.taken;
+    let earlier = taken.len().saturating_sub(STEPS_MAX);
+    let left_out = (0 < earlier).then(|| format!("{earlier} earlier steps are in the picture"));
+    let last =
+        taken[earlier..].iter().map(|step| format!("{:>8}  {}", seconds(step.at), step.words));
+    labelled("steps", left_out.into_iter().chain(last).collect())
+}
+
+fn excuse_of(overload: Overload) -> String {
+    let Overload { worst, own_cpu, elapsed, missed } = overload;
     let late = format!("a timer of the harness woke {} late", seconds(worst));
     match missed {
         Some(MissedLimit { limit, lost, own_cpu }) => format!(
@@ -157,29 +151,6 @@ fn excuse_of(lateness: Lateness) -> String {
             seconds(own_cpu),
             seconds(elapsed)
         ),
-    }
-}
-
-/// The rules for a failure that the runtime found, the most likely one first.
-fn rules_of_the_run(failure: &Failure) -> &'static [&'static str] {
-    match failure.kind {
-        // Assertions of a submission begin with the ID of their rule.
-        FailureKind::Panic => {
-            let message = &failure.message;
-            // `assert_eq` puts its own words before those of the assertion.
-            let own = message.strip_prefix("assertion `").and_then(|m| m.split_once("` failed: "));
-            let own = own.map_or(message.as_str(), |(_, own)| own).split_once(": ");
-            let rule = own.and_then(|(id, _)| rule(id));
-            rule.map_or(&[], |rule| std::slice::from_ref(&rule.id))
-        }
-        FailureKind::WaitUnderLock => {
-            // A thread that handles a request has the name of its method.
-            let method = failure.thread.as_deref().unwrap_or_default().to_lowercase();
-            if method.contains("snapshot") { &["L4", "N8"] } else { &["L4"] }
-        }
-        FailureKind::DeadlockCycle => rules_of_deadlock(failure),
-        FailureKind::StepLimit => &["R3"],
-        _ => &[],
     }
 }
 

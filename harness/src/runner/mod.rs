@@ -1,15 +1,24 @@
 //! Runs tests: one in this process, or each in its own process.
+//!
+//! `command` is the main function. `series` turns a seed into trials, `trial` runs one, `diagnosis`
+//! and `failure` explain it, and `shrink` and `picture` make it readable.
 
 mod args;
+mod causes;
 mod command;
+mod diagnosis;
 mod failure;
-mod one;
+mod folders;
 mod ordered;
 mod picture;
 mod process;
+mod series;
+mod shrink;
 mod suite;
+mod trial;
+mod warnings;
 
 pub use command::main;
-pub(crate) use failure::{Replay, Report};
-pub use one::{TestRun, run_test};
 pub use picture::run_with_picture;
+pub use series::run_test;
+pub use trial::TestRun;

@@ -4,17 +4,17 @@ use std::process::ExitCode;
 
 use lab_record::{Clock, Finding, Order, Ordered, Outcome};
 
-use super::one::{config, run_recorded};
-use super::picture;
+use super::picture::run_with_picture;
+use super::series::run_test;
+use super::trial::config;
 use crate::cluster::Submission;
-use crate::test::Test;
-use crate::trace::Recorder;
+use crate::test::{Battery, Test};
 
 /// If there is an order for this process, runs its test, and returns the record.
-pub(super) fn answer(all: &[Test], submission: Submission) -> Option<ExitCode> {
+pub(super) fn answer(battery: Battery<'_>, submission: Submission) -> Option<ExitCode> {
     let answered = match lab_record::accept() {
         Ok(None) => return None,
-        Ok(Some(ordered)) => complete(ordered, all, submission),
+        Ok(Some(ordered)) => complete(ordered, battery, submission),
         Err(error) => Err(format!("the order cannot be read: {error}")),
     };
     Some(answered.unwrap_or_else(|error| {
@@ -23,8 +23,12 @@ pub(super) fn answer(all: &[Test], submission: Submission) -> Option<ExitCode> {
     }))
 }
 
-fn complete(ordered: Ordered, all: &[Test], submission: Submission) -> Result<ExitCode, String> {
-    let finding = ordered.apart(|order| run(order, all, submission)).unwrap_or_else(|error| {
+fn complete(
+    ordered: Ordered,
+    battery: Battery<'_>,
+    submission: Submission,
+) -> Result<ExitCode, String> {
+    let finding = ordered.apart(|order| run(order, battery, submission)).unwrap_or_else(|error| {
         let message = format!("the system has no thread for the run: {error}");
         Finding::not_passed(Outcome::Inconclusive, None, message)
     });
@@ -33,20 +37,23 @@ fn complete(ordered: Ordered, all: &[Test], submission: Submission) -> Result<Ex
     Ok(if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-fn run(order: &Order, all: &[Test], submission: Submission) -> Finding {
-    let Some(test) = all.iter().find(|test| test.name == order.test) else {
+fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
+    let Some(test) = battery.tests.iter().find(|test| test.name == order.test) else {
         let message = format!("the battery has no test `{}`", order.test);
         return Finding::not_passed(Outcome::FrameworkError, None, message);
     };
     let test = Test { is_control: order.is_control, ..*test };
-    let recorder = order.picture.then(Recorder::new);
     let config = config(order.clock, order.seed);
-    let run = run_recorded(&test, submission, &config, recorder.clone());
-    let picture = recorder.map(|recorder| picture::of_recorded(&recorder, &run).to_json());
+    let (run, picture) = if order.picture {
+        let (run, picture) = run_with_picture(battery, &test, submission, &config);
+        (run, Some(picture.to_json()))
+    } else {
+        (run_test(battery, &test, submission, &config), None)
+    };
     let (passed, failed) = (run.verdict == Outcome::Pass, run.verdict == Outcome::Fail);
     Finding {
         outcome: run.verdict,
-        rule: run.rule.filter(|_| failed).map(str::to_owned),
+        rule: if failed { run.rule.map(str::to_owned) } else { None },
         panicked: run.panicked,
         message: if passed { String::new() } else { run.text },
         notes: run.notes,

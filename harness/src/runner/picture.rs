@@ -1,73 +1,81 @@
 //! The picture of a failure. The battery repeats the test with a recorder.
 
-use std::path::{Path, PathBuf};
+use std::fs;
 use std::time::Duration;
-use std::{env, fs, io};
 
 use lab_picture::{Event, Fit, History, Kind, Picture};
 use labrt_host::{Clock, RunConfig};
 
-use super::TestRun;
-use super::one::run_recorded;
+use super::folders::Folders;
+use super::trial::{Runner, TestRun, Trial};
 use crate::cluster::{Submission, cpu_time};
-use crate::test::Test;
+use crate::rules::Breach;
+use crate::test::{Battery, Test};
 use crate::trace::Recorder;
 
 /// If a trace has more events, the battery looks for a shorter one with the same failure.
 const READABLE: usize = 250;
 
-/// Runs the failed test again: with this seed, and with a recorder if there is one.
-type Rerun<'a> = &'a dyn Fn(u64, Option<Recorder>) -> TestRun;
-
 /// Writes the picture. Returns its path, or the reason why there is none.
-pub(super) fn write(
-    test: &Test,
-    submission: Submission,
-    config: &RunConfig,
-    failed: &TestRun,
-) -> String {
-    if config.clock == Clock::Real {
+pub(super) fn write(runner: &Runner<'_>, failed: &TestRun) -> String {
+    if runner.config.clock == Clock::Real {
         return "none: a run under the real clock cannot be repeated".to_owned();
     }
-    let rerun: Rerun<'_> = &|seed, recorder| {
-        run_recorded(test, submission, &RunConfig { seed, ..config.clone() }, recorder)
-    };
-    let Some(mut picture) = record(rerun, config.seed, failed) else {
+    let Some(mut picture) = record(runner, failed) else {
         return "none: the same seed took other steps when the run was repeated".to_owned();
     };
     let mut of_which_seed = String::new();
     let count = |picture: &Picture| picture.events.len() + picture.left_out;
+    // The failure of a random run is shrunk already.
     if READABLE < count(&picture)
-        && let Some((seed, run)) = find_shorter(rerun, config.seed, failed)
-        && let Some(shorter) = record(rerun, seed, &run)
+        && !runner.test.is_random()
+        && let Some(run) = find_shorter(runner, failed)
+        && let Some(shorter) = record(runner, &run)
         && count(&shorter) < count(&picture) / 2
     {
+        let seed = run.trial.seed;
         let note = format!(
-            "this is seed {seed}, which breaks the same rule in {} events; the failed run has {}",
+            "this is seed {seed}, which fails in the same way in {} events; the failed run has {}",
             count(&shorter),
             count(&picture)
         );
         of_which_seed = format!(", of seed {seed}, whose failure is shorter");
         picture = Picture { note, ..shorter };
     }
-    picture.add_sources_of(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
-    let written = folder().and_then(|folder| {
-        fs::create_dir_all(&folder)?;
-        let file = folder.join(format!("{}.html", test.name.replace("::", "-")));
-        fs::write(&file, lab_picture::page(&picture))?;
-        Ok(file.display().to_string() + &of_which_seed)
-    });
-    written.unwrap_or_else(|error| format!("none: the page cannot be written: {error}"))
+    let folders = Folders::find();
+    picture.add_sources_of(&folders.workspace);
+    let file = folders.pictures.join(format!("{}.html", runner.test.name.replace("::", "-")));
+    let written = fs::create_dir_all(&folders.pictures)
+        .and_then(|()| fs::write(&file, lab_picture::page(&picture)));
+    match written {
+        Ok(()) => file.display().to_string() + &of_which_seed,
+        Err(error) => format!("none: {} cannot be written: {error}", file.display()),
+    }
 }
 
-/// Runs `test` with a recorder. Returns the result and the picture of the whole run.
+/// Runs `test` like [`run_test`](crate::run_test). Also returns the picture of the trial that decided.
 pub fn run_with_picture(
+    battery: Battery<'_>,
     test: &Test,
     submission: Submission,
     config: &RunConfig,
 ) -> (TestRun, Picture) {
+    let runner = Runner { battery, test, submission, config };
+    if !test.is_random() {
+        // Nearly always, the first trial decides.
+        let (run, picture) = record_trial(&runner, Trial::of(config.seed));
+        if run.breach() != Some(Breach::NOT_REACHED) {
+            return (run, picture);
+        }
+    }
+    let run = runner.run();
+    let (_, picture) = record_trial(&runner, run.trial.clone());
+    (run, picture)
+}
+
+fn record_trial(runner: &Runner<'_>, trial: Trial) -> (TestRun, Picture) {
     let recorder = Recorder::new();
-    let run = run_recorded(test, submission, config, Some(recorder.clone()));
+    let run = runner.run_trial(trial, Some(recorder.clone()));
     let picture = of_recorded(&recorder, &run);
     (run, picture)
 }
@@ -76,34 +84,30 @@ pub fn run_with_picture(
 const CPU_MAX: Duration = Duration::from_millis(250);
 const SEEDS_MAX: u64 = 40;
 
-/// Looks for the shortest run of the next seeds that breaks the same rule as `failed`, in less than
-/// half as many steps.
-fn find_shorter(rerun: Rerun<'_>, seed: u64, failed: &TestRun) -> Option<(u64, TestRun)> {
+/// Looks for the shortest run of the next seeds that fails like `failed`, in less than half as many
+/// steps.
+fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
     let spent = |since: Duration| cpu_time().saturating_sub(since);
     let (began, mut longest) = (cpu_time(), Duration::ZERO);
-    let broken =
-        |run: &TestRun| (run.verdict, run.rule, run.violation.as_ref().map(|it| it.breach));
-    let mut best: Option<(u64, TestRun)> = None;
-    for seed in (1..=SEEDS_MAX).map(|number| seed.wrapping_add(number)) {
+    let mut best: Option<TestRun> = None;
+    for seed in (1..=SEEDS_MAX).map(|number| failed.trial.seed.wrapping_add(number)) {
         if CPU_MAX < spent(began) + longest {
             break;
         }
         let before = cpu_time();
-        let run = rerun(seed, None);
+        let run = runner.run_trial(Trial::of(seed), None);
         longest = longest.max(spent(before));
-        let steps_max = best.as_ref().map_or(failed.steps / 2, |(_, best)| best.steps);
-        if broken(&run) == broken(failed) && run.steps < steps_max {
-            best = Some((seed, run));
+        let steps_max = best.as_ref().map_or(failed.steps / 2, |best| best.steps);
+        if run.fails_like(failed) && run.steps < steps_max {
+            best = Some(run);
         }
     }
     best
 }
 
-/// Repeats the failed test with a recorder. `None` if it did not take the same steps.
-fn record(rerun: Rerun<'_>, seed: u64, failed: &TestRun) -> Option<Picture> {
-    let recorder = Recorder::new();
-    let again = rerun(seed, Some(recorder.clone()));
-    let picture = of_recorded(&recorder, &again);
+/// Repeats the failed trial with a recorder. `None` if it did not take the same steps.
+fn record(runner: &Runner<'_>, failed: &TestRun) -> Option<Picture> {
+    let (again, picture) = record_trial(runner, failed.trial.clone());
     (again.event_hash == failed.event_hash).then_some(picture)
 }
 
@@ -111,7 +115,7 @@ fn record(rerun: Rerun<'_>, seed: u64, failed: &TestRun) -> Option<Picture> {
 const OPERATIONS_MAX: usize = 60;
 
 /// The picture of a recorded run that has failed.
-pub(super) fn of_recorded(recorder: &Recorder, run: &TestRun) -> Picture {
+fn of_recorded(recorder: &Recorder, run: &TestRun) -> Picture {
     let mut picture = Picture { failure: run.text.clone(), ..recorder.end() };
     if let Some(evidence) = &run.evidence {
         let earlier = evidence.operations.len().saturating_sub(OPERATIONS_MAX);
@@ -145,11 +149,4 @@ fn end_with_the_operation(picture: &mut Picture, history: &History) {
         cause: Some(place),
         ..Event::default()
     });
-}
-
-/// The folder `failures` next to the binaries. It has one page for each test: its last failure.
-fn folder() -> io::Result<PathBuf> {
-    let binary = env::current_exe()?;
-    let built = binary.ancestors().find(|path| path.ends_with("deps")).unwrap_or(&binary);
-    Ok(built.parent().unwrap_or(built).with_file_name("failures"))
 }

@@ -9,8 +9,9 @@ use std::time::{Duration, Instant};
 
 use lab_record::Outcome;
 
+use super::failure::Replay;
 use super::suite::TestResult;
-use super::{Replay, one};
+use super::trial;
 use crate::test::Test;
 
 /// The exit code if all tests passed.
@@ -36,7 +37,7 @@ pub(super) fn run_in_process(test: &Test, replay: Replay, is_shown: bool) -> Tes
         return stopped(format!("its process did not end within {PROCESS_LIMIT:?}"));
     };
     match status.code().and_then(|code| u8::try_from(code).ok()) {
-        Some(PASSED) if output.lines().any(|line| line.starts_with(one::CLOSING_LINE)) => {
+        Some(PASSED) if output.lines().any(|line| line.starts_with(trial::CLOSING_LINE)) => {
             Ok(output)
         }
         Some(PASSED) => stopped("its process exited before the test was over".to_owned()),

@@ -5,7 +5,7 @@ use labrpc_host::Message;
 
 use super::events::{Call, Trace};
 use super::words::{Happening, Refusal, Span};
-use crate::messages::{AppendArgs, Entry, Reply, Request, sender};
+use crate::messages::{AppendArgs, Entry, OtherArgs, Reach, Reply, Request, sender};
 use crate::rules::Question;
 
 /// An event, and the entries that it is about.
@@ -19,7 +19,7 @@ impl Trace {
         if is_played || self.lanes[call.from].group == self.lanes[call.to].group {
             Request::read(method, message.request_value().bytes())
         } else {
-            Request::Other(method)
+            Request::Other(OtherArgs { method, term: None, index_max: 0, reach: Reach::Numbers })
         }
     }
 
@@ -47,7 +47,7 @@ impl Trace {
                 }
                 (Happening::Stands { term }, None)
             }
-            Request::PreVote(_) => (Happening::AsksForPreVotes, None),
+            Request::PreVote { .. } => (Happening::AsksForPreVotes, None),
             Request::Append(args) => {
                 let (terms, sends) = entries(&args);
                 let term = args.term;
@@ -64,7 +64,7 @@ impl Trace {
                 let last = args.last.index;
                 (Happening::SendsSnapshot { last }, Some((last, last)))
             }
-            Request::Other(method) => (
+            Request::Other(OtherArgs { method, .. }) => (
                 Happening::Calls { client: call.client, method: method.to_owned(), server: called },
                 None,
             ),
@@ -103,7 +103,7 @@ impl Trace {
                 };
                 (by_term(term).unwrap_or(what), None)
             }
-            Request::PreVote(_) => {
+            Request::PreVote { .. } => {
                 (Happening::AnswersPreVote { candidate: from, is_granted: accepts }, None)
             }
             Request::Append(args) => {
@@ -179,7 +179,8 @@ fn played(player: usize, request: &Request<'_>) -> Effect {
             let last = args.last.index;
             (Happening::SendsSnapshot { last }, Some((last, last)), None)
         }
-        Request::PreVote(method) | Request::Other(method) => (
+        Request::PreVote { .. } => (Happening::AsksForPreVotes, None, None),
+        Request::Other(OtherArgs { method, .. }) => (
             Happening::Calls { client: None, method: (*method).to_owned(), server: None },
             None,
             None,

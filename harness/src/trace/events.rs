@@ -231,7 +231,7 @@ impl Trace {
     pub(crate) fn started(&mut self, server: usize, started: Started) {
         let Started { index, term } = started;
         self.lanes[server].shown.act(Role::Leader, term);
-        self.add_leader_entries(server, index - 1, &[term]);
+        self.add_leader_entries(server, index.saturating_sub(1), &[term]);
     }
 
     /// The log of the leader `server` has these terms after `prev`.
@@ -274,6 +274,19 @@ impl Trace {
         let cause = act.and_then(|act| self.event_of(act));
         let server = act.and_then(Act::server);
         self.fails(server, cause, violation.seen.lines().next().unwrap_or_default());
+    }
+
+    /// A random run takes a drawn step.
+    pub(crate) fn step(&mut self, words: &str) {
+        self.say(self.others(), words, Kind::Fault);
+    }
+
+    /// A rule is broken, and the run goes on.
+    pub(crate) fn warns(&mut self, violation: &Violation) {
+        let offset = violation.group.as_ref().map_or(0, |members| members.offset);
+        let server = violation.act.as_deref().and_then(|act| act.shifted(offset).server());
+        let words = format!("warning: {}", violation.breach.symptom);
+        self.say(server.unwrap_or(self.others()), words, Kind::Fault);
     }
 
     /// The event that shows this act, if there is one.

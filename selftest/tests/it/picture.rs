@@ -1,6 +1,6 @@
 //! The picture of a run and the text of its failure agree.
 
-use lab_harness::{Submission, Test, run_with_picture};
+use lab_harness::{Battery, Submission, Test, run_with_picture};
 use lab_picture::{Picture, Role, Standing};
 use lab_tests::TESTS;
 use labrt_host::RunConfig;
@@ -39,7 +39,7 @@ fn the_text_and_the_picture_show_the_same_servers() {
         let test = Test { is_control: true, ..*test };
         let submission = Submission::of::<::raft::Raft>();
         let config = RunConfig::virtual_time(7);
-        let (run, picture) = run_with_picture(&test, submission, &config);
+        let (run, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
         for server in servers(&picture) {
             assert!(run.text.contains(&server), "the picture shows {server}:\n{}", run.text);
         }

@@ -11,6 +11,7 @@ pub(crate) mod part_2b_limits;
 pub(crate) mod part_2c;
 pub(crate) mod part_2c_churn;
 pub(crate) mod part_2d;
+pub(crate) mod part_2r;
 pub(crate) mod part_2x_crashes;
 pub(crate) mod part_2x_figure8;
 pub(crate) mod part_2x_follower;
@@ -26,6 +27,7 @@ pub(crate) mod part_2x_votes;
 pub(crate) mod part_2x_waits;
 pub(crate) mod part_3a;
 pub(crate) mod part_3b;
+pub(crate) mod part_3r;
 pub(crate) mod part_3x_leaders;
 pub(crate) mod part_3x_repeats;
 pub(crate) mod part_3x_stalls;
@@ -39,7 +41,7 @@ use labrt_host::{Clock, Machine, Stalls, clock, now};
 
 use lab_harness::Party;
 use lab_harness::cluster::*;
-use lab_harness::messages::{EntryId, Kind, is_plain, request_term};
+use lab_harness::messages::{EntryId, Field, Kind, request_term};
 use lab_harness::rules::k_service::marker;
 use lab_harness::rules::{
     Act, Breach, b_backing_up, check_at_most, k_service, r_replies, s_structure, seconds, shown,

@@ -2,12 +2,14 @@
 
 use super::*;
 
-/// Goal: three commands are committed one after the other, at the indexes 1, 2 and 3.
+/// Goal: three commands are committed one after the other, at the indexes 1, 2 and 3. Only
+/// blank entries may come between them.
 pub(crate) fn basic_agree(lab: &Lab) {
     let cluster = lab.cluster(3, Net::Reliable);
-    for index in 1..=3 {
-        cluster.check_not_committed(index, "no command was given for it");
-        cluster.one_at(index, &command(100 * index), 3);
+    let mut last = 0;
+    for number in 1..=3 {
+        cluster.check_not_committed(last + 1, "no command was given for it");
+        last = cluster.one_at(number, &command(100 * number), 3);
     }
 }
 
@@ -25,9 +27,9 @@ pub(crate) fn follower_failure(lab: &Lab) {
     let leader = cluster.check_one_leader();
     cluster.disconnect(cluster.after(leader, 1));
     cluster.disconnect(cluster.after(leader, 2));
-    cluster.start_at(leader, &command(104), &[4]);
+    let index = cluster.start_at(leader, &command(104), &[4]);
     cluster.sleep_ms(2000);
-    cluster.check_not_committed(4, "its leader reaches no follower");
+    cluster.check_not_committed(index, "its leader reaches no follower");
 }
 
 /// Goal: if the leader is disconnected, the other two servers continue. If their new leader is
@@ -39,14 +41,14 @@ pub(crate) fn leader_failure(lab: &Lab) {
     cluster.disconnect(cluster.check_one_leader());
     cluster.one(&command(102), 2);
     cluster.sleep_ms(1000);
-    cluster.one(&command(103), 2);
+    let last = cluster.one(&command(103), 2);
 
     cluster.disconnect(cluster.check_one_leader());
     for server in cluster.all() {
         cluster.start(server, &command(104));
     }
     cluster.sleep_ms(2000);
-    cluster.check_not_committed(4, "two of three servers are cut off");
+    cluster.check_not_committed(last + 1, "two of three servers are cut off");
 }
 
 /// Goal: a follower that was disconnected catches up when it returns.
@@ -77,9 +79,9 @@ pub(crate) fn fail_no_agree(lab: &Lab) {
     let leader = cluster.check_one_leader();
     let away = cluster.next_servers::<3>(leader);
     away.iter().for_each(|server| cluster.disconnect(*server));
-    cluster.start_at(leader, &command(20), &[2]);
+    let index = cluster.start_at(leader, &command(20), &[2]);
     cluster.sleep_ms(2000);
-    cluster.check_not_committed(2, "its leader reaches one follower of four");
+    cluster.check_not_committed(index, "its leader reaches one follower of four");
 
     away.iter().for_each(|server| cluster.connect(*server));
     // The three may have a new leader among them, which does not have command 20.

@@ -12,9 +12,9 @@ pub(crate) fn rpc_bytes(lab: &Lab) {
     cluster.one(&command(99), SERVERS);
 
     let before = cluster.network().total_bytes();
-    for index in 2..2 + COMMANDS {
+    for number in 2..2 + COMMANDS {
         let long = cluster.random_text(COMMAND_BYTES);
-        cluster.one_at(index, &long, SERVERS);
+        cluster.one_at(number, &long, SERVERS);
     }
 
     let sent = SERVERS as u64 * COMMANDS * COMMAND_BYTES as u64;

@@ -21,10 +21,10 @@ pub(crate) fn persist1(lab: &Lab) {
 
     let leader = cluster.check_one_leader();
     cluster.disconnect(leader);
-    cluster.one_with_retry(&command(14), 2);
+    let index = cluster.one_with_retry(&command(14), 2);
     cluster.restart(leader);
     // The server must catch up before another one is disconnected.
-    cluster.wait(4, 3, None);
+    cluster.wait(index, 3, None);
 
     let follower = cluster.after(cluster.check_one_leader(), 1);
     cluster.disconnect(follower);

@@ -13,22 +13,30 @@ fn steps_tried() -> u64 {
     if clock() == Some(Clock::Virtual) { 60 } else { 8 }
 }
 
-/// Goal: a server remembers a vote that it has sent, even if it crashes at the next steps.
+/// Goal: a server remembers a vote that it has sent, even if it crashes at the next steps. In half of
+/// the rounds it knows the term already, so that only the vote is new.
 pub(crate) fn crash_at_vote(lab: &Lab) {
+    /// A server that has just started may ignore candidates for a while. Then fewer rounds fit.
+    const TIME_MAX: Duration = Duration::from_secs(60);
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     let [one, other] = script.peers();
     script.network().set_crashed_traffic_arrives(true);
-    for steps in 1..=steps_tried() {
-        let term = 1000 * steps;
+    let mut vote_count = 0;
+    for (round, steps) in (1..).zip((1..=steps_tried()).rev()).take_while(|_| now() < TIME_MAX) {
+        let term = 1000 * round;
+        script.teach_term(if round % 2 == 0 { term } else { term - 100 });
         script.crash_in_steps(script.subject, steps);
         script.ask_vote(term, one, EntryId::BEST);
-        script.start_server(script.subject);
-        if !has_answered(&script, term, "vote_granted") {
-            continue;
+        script.restart_subject();
+        if has_answered(&script, term, Field::VoteGranted) {
+            vote_count += 1;
+            let first = format!("it voted for server {one}, and then crashed");
+            script.must_not_vote_again(term, other, &first);
+            script.must_not_be_below(term);
         }
-        let first = format!("it voted for server {one}, and then crashed");
-        script.must_not_vote_again(term, other, &first);
-        script.must_not_be_below(term);
+    }
+    if vote_count == 0 {
+        script.not_reached("a vote for a candidate whose log is up to date");
     }
 }
 
@@ -40,9 +48,9 @@ pub(crate) fn crash_at_candidacy(lab: &Lab) {
     for _ in 0..steps_tried() / 3 {
         let last = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
         *doomed.lock() = script.machine(script.subject).map(|machine| (last, machine));
-        let Some(term) = script.next_candidacy(last) else { return };
+        let term = script.next_candidacy(last);
         script.sleep_ms(1);
-        script.start_server(script.subject);
+        script.restart_subject();
         script.must_not_vote_again(term, other, "it stood for election itself, and then crashed");
     }
 }
@@ -54,25 +62,30 @@ pub(crate) fn crash_at_append(lab: &Lab) {
     let leader = script.peer(1);
     script.network().set_crashed_traffic_arrives(true);
     let base = script.base();
+    let mut acknowledged_count = 0;
     for steps in 1..=steps_tried() {
         // Each leader replaces the entries of the one before it.
         let term = 1000 * steps;
         let entries: Vec<_> = (0..3).map(|_| script.entry(term)).collect();
         script.crash_in_steps(script.subject, steps);
         script.ask_append(term, leader, base, &entries, base.index);
-        script.start_server(script.subject);
-        if !has_answered(&script, term, "success") {
+        script.restart_subject();
+        if !has_answered(&script, term, Field::Success) {
             continue;
         }
+        acknowledged_count += 1;
         let last = EntryId { index: base.index + 3, term };
         let kept = script.ask_append(term, leader, last, &[], base.index);
         if kept.is_some_and(|kept| kept.term <= term && !kept.yes) {
             script.fail(
-                Breach::ENTRIES_LOST,
+                Breach::ENTRIES_FORGOTTEN,
                 format!("server {} to hold {last}, which it acknowledged", script.subject),
                 "it crashed, and then refused the entries after it",
             );
         }
+    }
+    if acknowledged_count == 0 {
+        script.not_reached("an acknowledgement of entries that continue the log");
     }
 }
 
@@ -138,7 +151,7 @@ fn crash_at_vote_request(script: &ScriptedPeers) -> Arc<Mutex<Option<(u64, Machi
 }
 
 /// Whether the subject has sent a positive answer to a request of `term`.
-fn has_answered(script: &ScriptedPeers, term: u64, yes: &str) -> bool {
+fn has_answered(script: &ScriptedPeers, term: u64, yes: Field) -> bool {
     let is_it = |it: &RecordedMessage| (it.to, it.term) == (script.subject, Some(term));
     let answers = script.wiretap.all(Stage::ReplySent, is_it);
     answers.iter().any(|answer| answer.says(yes) == Some(true))

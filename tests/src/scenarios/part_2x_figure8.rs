@@ -12,7 +12,8 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     let first = cluster.check_one_leader();
     let second = cluster.after(first, 1);
     cluster.connect_only(&[first, second]);
-    let Some(started) = cluster.start(first, &command(101)) else { return };
+    let started =
+        cluster.reached(cluster.start(first, &command(101)), "the leader to accept a command");
     cluster.sleep_ms(300);
     cluster.crash(first);
     cluster.disconnect(second);
@@ -20,15 +21,14 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     // (b) Another server is elected. It accepts a different command, but is disconnected before it
     // can send it.
     let others = [2, 3, 4].map(|steps| cluster.after(first, steps));
+    let entries =
+        cluster.hold(|message| message.is_request() && message.kind() == Some(Kind::AppendEntries));
     others.iter().for_each(|server| cluster.connect(*server));
-    let fifth = cluster.check_one_leader();
-    let hold = cluster.hold(|message| message.is_request());
+    let fifth = cluster.leader_among(&others);
     let accepted = cluster.start(fifth, &command(102));
     cluster.crash(fifth);
-    discard(hold);
-    if accepted.is_none_or(|accepted| accepted.index != started.index) {
-        return; // It was not the leader any more.
-    }
+    discard(entries);
+    cluster.reached(accepted, "the second leader to accept a command");
 
     // (c) The first server returns. It or the second is elected, and sends the entry to a majority.
     let rest: Vec<usize> = others.into_iter().filter(|server| *server != fifth).collect();
@@ -38,12 +38,12 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     cluster.connect(second);
     cluster.check_one_leader();
     cluster.sleep_ms(1000);
-    // No client has submitted this. But some leaders begin their term with an own entry.
-    let is_later = |entry: &EntryId| started.term < entry.term;
+    // No client has submitted this. But some leaders begin their term with a blank entry.
+    let is_later = |(entry, _): &(EntryId, &[u8])| started.term < entry.term;
     let followed =
         !wiretap.requests(|request| request.entries().last().is_some_and(is_later)).is_empty();
     let committed = cluster.committed(started.index);
-    if let Some(by) = committed.servers.first().filter(|_| !followed) {
+    if !followed && let Some(by) = committed.servers.first() {
         cluster.fail_by(
             Act::Applied { server: *by, index: started.index },
             Breach::COMMIT_OF_OLD_TERM,

@@ -183,7 +183,7 @@ fn play_stale_leader(script: &ScriptedPeers, term: u64) -> PlayResult {
 
 /// Checks the answer to a request with a lower term. The subject is in `term` or a later one.
 fn must_refuse_stale(script: &ScriptedPeers, term: u64, answer: Option<Answer>, what: &str) {
-    let Some(answer) = answer else { return };
+    let answer = script.reached(answer, "an answer to a request of a lower term");
     if answer.yes {
         script.fail(
             Breach::STALE_TERM_ACCEPTED,
@@ -191,11 +191,11 @@ fn must_refuse_stale(script: &ScriptedPeers, term: u64, answer: Option<Answer>, 
             "it accepted the request",
         );
     }
-    if answer.term < term {
+    if answer.told_term < term {
         script.fail(
             Breach::TERM_HIDDEN,
             format!("an answer with term {term} or a later one to {what}"),
-            format!("server {} answered with term {}", script.subject, answer.term),
+            format!("server {} answered with term {}", script.subject, answer.told_term),
         );
     }
 }

@@ -33,13 +33,19 @@ pub(crate) fn half_a_leader(lab: &Lab) {
     others.iter().for_each(|other| cluster.cut(*other, leader));
     let term = cluster.state(leader).map(|state| state.term);
     cluster.start(leader, &cluster.random_command());
-    cluster.sleep_ms(1000);
-    let still_leads = others
-        .iter()
-        .all(|other| cluster.state(*other).is_some_and(|state| Some(state.term) == term));
-    if still_leads {
-        cluster
-            .check_not_committed(index + 1, "its leader does not know of a follower that has it");
+    for _ in 0..50 {
+        cluster.sleep_ms(20);
+        // A later leader may commit the command. A leader that gets no replies may stop sending.
+        let is_applied = index < cluster.applied().max_index();
+        if others.iter().any(|other| cluster.state(*other).map(|state| state.term) != term) {
+            break;
+        }
+        if is_applied {
+            cluster.check_not_committed(
+                index + 1,
+                "its leader does not know of a follower that has it",
+            );
+        }
     }
     cluster.network().mend_all();
     cluster.agree(3);

@@ -1,10 +1,9 @@
 //! Part 2X: replies that arrive late, when the state of the sender has changed.
 
-use labgob::Value;
+use lab_harness::messages::Zeros;
 use labrpc_host::Message;
 
 use super::*;
-use lab_harness::messages::with_fields;
 
 /// The time limit for elections and messages that must happen.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -12,6 +11,7 @@ const PATIENCE: Duration = Duration::from_secs(15);
 /// Goal: votes for one candidacy do not count in the next one.
 pub(crate) fn late_votes(lab: &Lab) {
     let cluster = lab.cluster(3, Net::Reliable);
+    cluster.agree(3);
     let candidate = cluster.random(cluster.all());
     let others = cluster.only_candidate(candidate);
     let votes = hold_votes_after_getting_ahead(&cluster, candidate);
@@ -20,14 +20,6 @@ pub(crate) fn late_votes(lab: &Lab) {
     let held = expect_held(&cluster, &votes, 2, "votes for the only server that stands");
     let term = held.iter().filter_map(request_term).max();
     let term = term.unwrap_or_default();
-
-    // With a pre-vote, it would not stand again, because it would not be elected.
-    if !held.iter().all(|held| is_plain(held.request_value())) {
-        discard(others);
-        drop(votes);
-        cluster.one_with_retry(&command(100), 3);
-        return;
-    }
 
     // It stands again, and reaches no server. Then the old votes arrive.
     let again = cluster.hold(move |message| {
@@ -48,6 +40,7 @@ pub(crate) fn late_votes(lab: &Lab) {
 pub(crate) fn last_vote(lab: &Lab) {
     let rounds = if clock() == Some(Clock::Virtual) { 12 } else { 4 };
     let cluster = lab.cluster(3, Net::Reliable);
+    cluster.agree(3);
     let candidate = cluster.random(cluster.all());
     let other = cluster.after(candidate, 1);
     let others = cluster.only_candidate(candidate);
@@ -57,15 +50,16 @@ pub(crate) fn last_vote(lab: &Lab) {
     for _ in 0..rounds {
         let votes = hold_votes_after_getting_ahead(&cluster, candidate);
         let held = expect_held(&cluster, &votes, 2, "votes for the only server that stands");
-        let Some(message) = held.last() else { return };
-        let Some(term) = request_term(message) else { return };
-        // Another candidate of the next term has an empty log. It needs no vote to show its term.
-        let fields = [
-            ("term", encoded(&(term + 1))),
-            ("candidate_id", encoded(&other)),
-            ("last_log_index", encoded(&0)),
+        let message = cluster.reached(held.last(), "a vote");
+        let term = cluster.reached(request_term(message), "a vote request with a term");
+        // Another candidate of the next term has a short log. It needs no vote to show its term.
+        let numbers = [
+            (Field::Term, term + 1),
+            (Field::CandidateId, other as u64),
+            (Field::LastLogIndex, 1),
+            (Field::LastLogTerm, 1),
         ];
-        let request = with_fields(message.request_value(), &fields);
+        let request = Zeros::default().rewrite(message.request_value().bytes(), &numbers, None);
         let (network, method) = (cluster.network().clone(), message.method());
         let asks = thread::spawn(move || network.call("outsider", method, request));
         for vote in &held {
@@ -93,9 +87,9 @@ pub(crate) fn sent_then(lab: &Lab) {
 
     // Both followers receive one command, but their acknowledgements are held.
     let acks = hold_acknowledgements(&cluster, leader, None);
-    let Some(first) = cluster.start(leader, &command(101)) else { return };
-    if first.index != index + 1 {
-        return; // Another leader was elected meanwhile.
+    let first = cluster.start(leader, &command(101));
+    if first.is_none_or(|first| first.index != index + 1) {
+        cluster.not_reached("a leader that stays in office while nothing disturbs it");
     }
     if acks.wait(2, PATIENCE).is_none() {
         // No limit: after one late heartbeat, another leader may have replaced this one.
@@ -169,7 +163,11 @@ fn lead_twice(cluster: &Cluster, late: bool) {
     }
     cluster.sleep_ms(300);
     let still_leads = cluster.state(leader).is_some_and(|state| state.term == term);
-    for index in accepted.iter().filter(|given| still_leads && committed < **given) {
+    if accepted.is_empty() || !still_leads {
+        cluster
+            .not_reached(format!("server {leader} to lead a second time, and to accept commands"));
+    }
+    for index in accepted.iter().filter(|given| committed < **given) {
         cluster.check_not_committed(*index, "its leader reaches one follower of four");
     }
     drop(acks);
@@ -198,7 +196,7 @@ fn check_leads_no_term_after(cluster: &Cluster, candidate: usize, term: u64) -> 
 fn hold_votes_after_getting_ahead(cluster: &Cluster, candidate: usize) -> Hold {
     let votes = cluster.hold(move |message| {
         message.is_of(Direction::Reply, Kind::RequestVote, candidate)
-            && message.message.field("vote_granted").and_then(Value::as_bool) == Some(true)
+            && message.says(Field::VoteGranted) == Some(true)
     });
     cluster.get_ahead(candidate);
     drop_all(&votes); // The others may have voted for it before.

@@ -3,63 +3,31 @@
 
 use std::sync::Arc;
 
-use labgob::Value;
-
 use super::*;
 
 /// Half of all locks are taken late, and half of all threads begin late. The delay is about as
 /// long as a few commands take.
 const STALLS: Stalls = Stalls { one_in: 2, longest: Duration::from_millis(20) };
 
-/// A cluster in which a server has received a snapshot.
-struct CaughtUp {
-    cluster: Cluster,
-    /// It has recorded all requests.
-    wiretap: Wiretap,
-    /// The server that was disconnected.
-    away: usize,
-    /// The last index that all servers have applied.
-    index: u64,
-}
-
-fn caught_up_by_snapshot(lab: &Lab) -> CaughtUp {
+/// A cluster with snapshots, its messages, and one of its followers.
+fn with_follower(lab: &Lab) -> (Cluster, Wiretap, usize) {
     let cluster = lab.snapshotting_cluster(3, Net::Reliable);
     let wiretap = Wiretap::on(&cluster);
     cluster.agree(3);
-    let away = cluster.after(cluster.check_one_leader(), 1);
-    cluster.disconnect(away);
-    cluster.agree_times(20, 2);
-    cluster.connect(away);
-    let index = cluster.agree(3);
-    CaughtUp { cluster, wiretap, away, index }
+    let follower = cluster.after(cluster.check_one_leader(), 1);
+    (cluster, wiretap, follower)
 }
 
 /// Goal: acknowledged entries after a snapshot stay in the log. The entries in a snapshot are
 /// delivered once and in order. An older snapshot changes nothing. All this is also true after a
 /// crash.
 pub(crate) fn partial_snapshot(lab: &Lab) {
-    let CaughtUp { cluster, wiretap, away, index } = caught_up_by_snapshot(lab);
-
-    // The test copies the message with the snapshot. It cannot do so if the leader sent several
-    // pieces, or still had the entries.
-    let sent = wiretap.requests(|it| it.kind == Kind::InstallSnapshot && it.to == away);
-    let is_whole = |request: &RecordedMessage| {
-        let data = request.value().field("data").and_then(Value::as_bytes);
-        data.is_some_and(|data| Value::new(data).field("commands").is_some())
-    };
-    let whole = !sent.is_empty() && sent.iter().all(is_whole);
-    let script = Arc::new(ScriptedPeers::of(cluster, wiretap, away, index));
-    // An additional field, such as a checksum, may not fit other data.
-    let accepts_other_data = || {
-        let term = script.base().term + 100;
-        script.install_up_to(term, next(script.base(), term)).is_ok()
-            && script.applies_within(away, index + 1, Duration::from_secs(1))
-    };
-    if !whole || !(sent.iter().all(|it| it.is_plain) || accepts_other_data()) {
-        let note = "this test cannot copy an InstallSnapshot, so it tried no partial snapshot";
-        script.warn(note.to_owned());
-        return;
+    let (cluster, wiretap, away) = with_follower(lab);
+    let (index, can_copy) = cluster.sample_snapshots(&wiretap, away, 20);
+    if !can_copy {
+        return repeat_own_snapshots(&cluster, &wiretap, away);
     }
+    let script = Arc::new(ScriptedPeers::of(cluster, wiretap, away, index));
     for crash in [false, true] {
         script.play(|term| play_partial_snapshot(&script, term, crash));
         // The replaced entries are older than the snapshot's last one, and then newer (Figure 8).
@@ -75,7 +43,7 @@ pub(crate) fn partial_snapshot(lab: &Lab) {
     script.stall(away, None);
     let last = script.base();
     let data = script.applied().snapshot(last.index);
-    let Some(limit) = script.patience() else { return };
+    let limit = script.patience();
     script.must_stand(limit, "snapshots from the leader of a lower term", |_| {
         let _ = script.install(1, last, &data);
     });
@@ -88,6 +56,31 @@ pub(crate) fn partial_snapshot(lab: &Lab) {
         }
         Ok(())
     });
+}
+
+/// The same goal if the test cannot write the submission's snapshots. Its own ones arrive again,
+/// when only this follower and its leader have the entries after them.
+fn repeat_own_snapshots(cluster: &Cluster, wiretap: &Wiretap, follower: usize) {
+    cluster.make_extra_end("repeater", follower);
+    for crash in [false, true] {
+        let [leader, other] = cluster.next_servers(follower);
+        cluster.make_leader(leader);
+        cluster.catch_up_by_snapshot(wiretap, follower, 20);
+        cluster.disconnect(other);
+        let committed = cluster.agree_times(3, 2);
+        cluster.disconnect(leader);
+        for request in wiretap.requests(|it| it.kind == Kind::InstallSnapshot && it.to == follower)
+        {
+            cluster.network().call("repeater", request.method, request.bytes);
+        }
+        if crash {
+            cluster.restart(follower);
+        }
+        cluster.connect(other);
+        cluster.check_follows(cluster.agree(2), committed);
+        cluster.connect(leader);
+        cluster.agree(3);
+    }
 }
 
 /// Three snapshots arrive while the subject installs or delivers another one, or makes its own.
@@ -109,7 +102,8 @@ fn snapshots_at_once(script: &Arc<ScriptedPeers>, term: u64) -> PlayResult {
 
 /// Goal: a peer that has the snapshot does not get it again.
 pub(crate) fn snapshot_once(lab: &Lab) {
-    let CaughtUp { cluster, wiretap, index, .. } = caught_up_by_snapshot(lab);
+    let (cluster, wiretap, away) = with_follower(lab);
+    let index = cluster.catch_up_by_snapshot(&wiretap, away, 20);
     cluster.sleep_ms(500);
 
     let sent = |request: &RecordedMessage| request.kind == Kind::InstallSnapshot;
@@ -117,11 +111,12 @@ pub(crate) fn snapshot_once(lab: &Lab) {
     cluster.sleep_ms(2000);
     let requests = wiretap.requests(sent);
     let more = requests.len() - before;
-    if let Some(last) = requests.last().filter(|_| 0 < more)
+    if 0 < more
+        && let Some(last) = requests.last()
         && let Some(sender) = last.from
     {
         cluster.fail_by(
-            Act::Sent { server: sender, index: last.number("last_included_index").unwrap_or(0) },
+            Act::Sent { server: sender, index: last.number(Field::LastIncludedIndex).unwrap_or(0) },
             Breach::SNAPSHOT_SENT_AGAIN,
             format!("no snapshot sent: all servers have applied index {index}"),
             format!("{more} were sent within two seconds"),
@@ -237,7 +232,9 @@ fn acknowledge_snapshot_late(cluster: &Cluster, leader: usize) {
     cluster.connect(follower);
     // A leader that keeps some entries of its snapshot sends these instead.
     let _ = replies.wait(1, Duration::from_secs(1));
-    let Some(started) = cluster.start(leader, &cluster.random_command()) else { return };
+    let started = cluster.start(leader, &cluster.random_command());
+    let started =
+        cluster.reached(started, "a leader that stays in office while a follower catches up");
     cluster.sleep_ms(20);
     drop(replies);
     cluster.wait(started.index, 3, Some(started.term));

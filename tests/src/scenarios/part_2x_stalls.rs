@@ -29,15 +29,13 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
     };
     let asking: Vec<_> = (0..ASKING).map(ask).collect();
     for _ in 0..CANDIDACIES {
-        let Some(state) = script.state(script.subject) else { break };
+        let state = script.reached(script.state(script.subject), "the server to tell its term");
         let term = state.term + 10;
         played.store(term, Ordering::Relaxed);
         // The subject votes for the server that asks again later. This vote does not count in the
         // next term.
         script.ask_vote(term, other, EntryId::BEST);
-        if script.next_candidacy(term).is_none() {
-            break; // With pre-votes, the subject does not begin new terms.
-        }
+        script.next_candidacy(term);
         script.sleep_ms(50);
     }
     over.set();
@@ -65,7 +63,7 @@ pub(crate) fn stalled_votes(lab: &Lab) {
         // Its last save must have its latest state.
         let has_vote = |number: &usize| answers[*number].is_some_and(|answer| answer.yes);
         if let Some(number) = [1, 3].into_iter().find(has_vote) {
-            script.start_server(script.subject);
+            script.restart_subject();
             script.stall(script.subject, often(20));
             let first = format!("it voted for server {}, and then crashed", candidates[number]);
             script.must_not_vote_again(terms[1], candidates[4 - number], &first);

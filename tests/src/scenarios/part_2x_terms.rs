@@ -14,7 +14,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     let wiretap = Wiretap::on(&cluster);
     cluster.one(&command(100), 3);
     let old = cluster.check_one_leader();
-    let Some(state) = cluster.state(old) else { return };
+    let state = cluster.reached(cluster.state(old), "the leader to tell its term");
 
     // The others elect a new leader, and commit.
     let apart = cluster.hold(move |message| {
@@ -41,14 +41,12 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     // The servers that answered its requests, and the terms in their replies.
     let told = || -> Vec<(usize, u64)> {
         let is_known = |it: &RecordedMessage| {
-            (it.from, it.is_plain) == (Some(old), true)
-                && it.kind != Kind::PreVote
-                && since <= it.at
+            it.from == Some(old) && it.kind != Kind::PreVote && since <= it.at
         };
         let asked: Vec<_> = wiretap.requests(is_known).iter().map(|request| request.call).collect();
         let is_new = |it: &RecordedMessage| is_known(it) && asked.contains(&it.call);
         let replies = wiretap.all(Stage::ReplyDelivered, is_new);
-        replies.iter().filter_map(|reply| Some((reply.to, reply.number("term")?))).collect()
+        replies.iter().filter_map(|reply| Some((reply.to, reply.number(Field::Term)?))).collect()
     };
     let deaf = cluster.hold(move |message| message.is_request() && message.called() == Some(old));
     discard(apart);
@@ -66,7 +64,11 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
             ),
         );
     }
-    let Some(highest) = told.iter().map(|(_, term)| *term).max() else { return };
+    // A leader may notice by itself that nobody answers. With pre-votes, it then sends nothing else.
+    if told.is_empty() && cluster.state(old).is_some_and(|now| now.is_leader) {
+        cluster.not_reached(format!("a request of server {old}, which still says that it leads"));
+    }
+    let highest = told.iter().map(|(_, term)| *term).max().unwrap_or_default();
     let is_behind = || cluster.state(old).filter(|now| now.term < highest);
     cluster.wait_until(at_once(), 5, || is_behind().is_none());
     if let Some(now) = is_behind() {

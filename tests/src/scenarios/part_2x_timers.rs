@@ -17,7 +17,8 @@ const PAUSE_MS: u64 = 20;
 pub(crate) fn random_timeouts(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     let waits = script.waits(WAITS);
-    let (Some(shortest), Some(longest)) = (waits.iter().min(), waits.iter().max()) else { return };
+    let (shortest, longest) =
+        script.reached(waits.iter().min().zip(waits.iter().max()), "an election");
     if longest.abs_diff(*shortest) < *longest / SPREAD_PART {
         script.fail(
             Breach::TIMEOUTS_NOT_RANDOM,
@@ -49,7 +50,7 @@ pub(crate) fn refused_candidates(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     let other = script.peer(2);
     let nothing = EntryId::default();
-    let Some(limit) = script.patience() else { return };
+    let limit = script.patience();
     script.must_stand(
         limit,
         "vote requests of its own term, from candidates with older logs",
@@ -75,7 +76,7 @@ pub(crate) fn refused_candidates(lab: &Lab) {
 pub(crate) fn deposed_leader(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     let other = script.peer(2);
-    let Some(limit) = script.patience() else { return };
+    let limit = script.patience();
     script.must_stand(limit, "heartbeats and entries from leaders of lower terms", |term| {
         script.ask_append(1, other, EntryId::default(), &[], 0);
         script.ask_append(term - 1, other, script.base(), &[script.entry(term - 1)], 0);
@@ -86,7 +87,7 @@ pub(crate) fn deposed_leader(lab: &Lab) {
 /// if its log is too short for these messages.
 pub(crate) fn hears_its_leader(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
-    let Some(limit) = script.patience() else { return };
+    let limit = script.patience();
     follow(&script, limit, 0);
     follow(&script, limit, 9);
 }
@@ -94,7 +95,7 @@ pub(crate) fn hears_its_leader(lab: &Lab) {
 /// The leader's messages continue this many entries after the end of the subject's log.
 fn follow(script: &ScriptedPeers, limit: Duration, missing: u64) {
     let last = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
-    let Some(term) = script.next_candidacy(last) else { return };
+    let term = script.next_candidacy(last);
 
     let (begin, base) = (Instant::now(), script.base());
     let prev = EntryId { index: base.index + missing, ..base };
@@ -102,8 +103,9 @@ fn follow(script: &ScriptedPeers, limit: Duration, missing: u64) {
     while begin.elapsed() < limit {
         match script.append(term, prev, &[], base.index) {
             Ok(_) => heard += 1,
-            // It was a candidate again before the first heartbeat arrived.
-            Err(_) if heard == 0 => return,
+            Err(_) if heard == 0 => {
+                script.not_reached("a candidacy that lasts until a heartbeat arrives")
+            }
             Err(_) => script.fail(
                 Breach::LEADER_NOT_FOLLOWED,
                 format!("server {} to follow the leader of term {term}", script.subject),

@@ -103,14 +103,14 @@ pub(crate) fn deep_conflict(lab: &Lab) {
     let other = cluster.all().find(|server| ![lonely, leader].contains(server));
     cluster.make_leader(other.unwrap_or(leader));
     if last < first + ENTRIES {
-        return; // Another leader was elected meanwhile.
+        cluster.not_reached("a leader that stays in office for two hundred commands");
     }
 
     let wiretap = Wiretap::on(&cluster);
     cluster.connect(lonely);
     cluster.applies_within(lonely, last, Duration::from_secs(20));
     let sent = wiretap.requests(|it| it.to == lonely);
-    let tried: Vec<_> = sent.iter().filter_map(|it| it.number("prev_log_index")).collect();
+    let tried: Vec<_> = sent.iter().filter_map(|it| it.number(Field::PrevLogIndex)).collect();
     cluster.check(b_backing_up::check_steps_back(lonely, ENTRIES, &tried));
     cluster.agree(SERVERS);
 }

@@ -18,23 +18,29 @@ pub(crate) fn one_vote(lab: &Lab) {
         script.must_grant(term, one, EntryId::BEST)?;
         let first = format!("it voted for server {one}");
         script.must_not_vote_again(term, other, &first);
-        script.start_server(script.subject);
+        script.restart_subject();
         script.must_not_vote_again(term, other, &format!("{first}, and then crashed"));
         script.must_not_be_below(term);
         // A vote only counts in its own term. A later term begins without a vote.
         let later = term + TERMS_APART;
         script.must_grant(later, other, EntryId::BEST)?;
         script.must_not_vote_again(later, one, &format!("it voted for server {other}"));
+        // The subject knows this term before it votes, so only the vote is new.
+        let known = later + TERMS_APART;
+        script.teach_term(known);
+        script.must_grant(known, one, EntryId::BEST)?;
+        script.restart_subject();
+        script.must_not_vote_again(known, other, &format!("{first}, and then crashed"));
         Ok(())
     });
 
     // When the subject stands for election, it votes for itself. It must remember this vote, too.
     for crash in [false, true] {
         let before = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
-        let Some(term) = script.next_candidacy(before) else { return };
+        let term = script.next_candidacy(before);
         let first = if crash {
             script.crash(script.subject);
-            script.start_server(script.subject);
+            script.restart_subject();
             "it stood for election itself, and then crashed"
         } else {
             "it stood for election itself"
@@ -130,9 +136,7 @@ pub(crate) fn up_to_date(lab: &Lab) {
 
     // A candidate has no leader, so it may not ignore the term of another candidate.
     let last = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
-    if let Some(stood) = script.next_candidacy(last) {
-        let later = stood + TERMS_APART;
-        script.ask_vote(later, candidate, EntryId::default());
-        script.must_not_be_below(later);
-    }
+    let later = script.next_candidacy(last) + TERMS_APART;
+    script.ask_vote(later, candidate, EntryId::default());
+    script.must_not_be_below(later);
 }

@@ -199,10 +199,8 @@ pub(crate) fn no_wait_under_lock(lab: &Lab) {
     cluster.agree(3);
 }
 
-/// Goal: after `kill`, all threads of a server end.
+/// Goal: after `kill`, all threads of a server end, and it does not act as a leader.
 pub(crate) fn kill_ends_threads(lab: &Lab) {
-    /// The number of the harness's threads on each machine: the service.
-    const OWN: usize = 1;
     /// This is longer than any call to a peer that does not exist any more.
     const LIMIT: Duration = Duration::from_secs(10);
     let cluster = lab.cluster(3, Net::Reliable);
@@ -218,10 +216,21 @@ pub(crate) fn kill_ends_threads(lab: &Lab) {
 
     cluster.kill_all();
     for server in cluster.all() {
-        let live_threads = || cluster.machine(server).map_or(0, |machine| machine.live_threads());
-        cluster.wait_until(LIMIT, 50, || live_threads() <= OWN);
-        let live = live_threads().saturating_sub(OWN);
-        cluster.check(s_structure::check_threads_ended(server, live, LIMIT));
+        cluster.wait_until(LIMIT, 50, || cluster.threads_of(server).is_empty());
+        cluster.check(s_structure::check_threads_ended(server, &cluster.threads_of(server), LIMIT));
+    }
+    let accepts = cluster.start(leader, &command(201)).is_some();
+    if accepts || cluster.state(leader).is_some_and(|state| state.is_leader) {
+        let seen = if accepts {
+            "its `start` accepted a command"
+        } else {
+            "its `state` says that it leads"
+        };
+        cluster.fail(
+            Breach::LEADS_AFTER_KILL,
+            format!("server {leader} not to act as a leader after `kill`"),
+            seen,
+        );
     }
     cluster.all().for_each(|server| cluster.crash(server));
 }

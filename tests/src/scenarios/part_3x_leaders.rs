@@ -31,35 +31,43 @@ const AFTER_HEALING: Duration = Duration::from_secs(4);
 /// ```
 pub(crate) fn reused_index(lab: &Lab) {
     let cluster = lab.kv_cluster(KvSetup::BASIC);
+    // A clerk may ask for something else before its first operation, such as a session.
+    let [first, second, third, fourth] = [(); 4].map(|()| {
+        let mut client = cluster.client(&cluster.everyone());
+        client.put("other", "");
+        client
+    });
+    cluster.sleep_ms(SPREAD_MS);
     let s1 = cluster.leader_among(&cluster.everyone());
-    let others: Vec<_> = cluster.all().filter(|server| *server != s1).collect();
+    let others = cluster.all_but(s1);
     let (s2, rest) = (others[0], &others[1..]);
 
     cluster.divide(&[&[s1, s2], rest]);
-    let (one, pause_one) = append_at(&cluster, s1, 1);
-    let (two, pause_two) = append_at(&cluster, s1, 2);
+    let (one, pause_one) = append_at(&cluster, first, s1, 1);
+    let (two, pause_two) = append_at(&cluster, second, s1, 2);
     cluster.sleep_ms(SPREAD_MS);
 
     let s3 = cluster.leader_among(rest);
     let voters: Vec<_> = rest.iter().copied().filter(|server| *server != s3).collect();
     cluster.divide(&[&[s1, s3], &[s2], &voters]);
-    let (three, pause_three) = append_at(&cluster, s3, 3);
+    let (three, pause_three) = append_at(&cluster, third, s3, 3);
     cluster.sleep_ms(SPREAD_MS);
 
-    // Only S1 can win: the voters have empty logs, and S1 has an entry.
+    // Only S1 can win: S1 has an entry that the voters lack.
     let entries =
         cluster.hold(move |message| message.is_of(Direction::Request, Kind::AppendEntries, s1));
     cluster.divide(&[&[s1, voters[0], voters[1]], &[s2], &[s3]]);
     let trio = [s1, voters[0], voters[1]];
     if cluster.leader_within(LONE_ELECTION_LIMIT, &trio) != s1 {
-        return; // S1 has no entry: this client asks something else before it appends.
+        cluster
+            .not_reached(format!("server {s1} to win with the entry that it got from server {s3}"));
     }
 
     cluster.divide(&[&[s2, voters[0], voters[1]], &[s1], &[s3]]);
     let mut client = cluster.client(&[s2, voters[0], voters[1]]);
     client.append("k", &marker(5, 0));
 
-    let (four, pause_four) = append_at(&cluster, s1, 4);
+    let (four, pause_four) = append_at(&cluster, fourth, s1, 4);
     // S1 learns of the new term only from the entries that it has to apply. A handler that checks
     // regularly whether S1 still leads learns it later.
     cluster.set_latency(cluster.name(s2), cluster.name(s1), Delay::NONE);
@@ -83,8 +91,13 @@ pub(crate) fn reused_index(lab: &Lab) {
 
 /// A client appends at one server, and cannot try again: all its requests after the first one are
 /// held.
-fn append_at(cluster: &KvCluster, server: usize, number: u32) -> (Background, labrpc_host::Hold) {
-    let client = cluster.client(&[server]);
+fn append_at(
+    cluster: &KvCluster,
+    client: Client,
+    server: usize,
+    number: u32,
+) -> (Background, labrpc_host::Hold) {
+    cluster.connect_client(client.number, &[server]);
     let (caller, arrived) = (client.number, Flag::default());
     let passed = arrived.clone();
     let pause = cluster.hold(move |message| {
@@ -150,14 +163,28 @@ pub(crate) fn deposed_leader(lab: &Lab) {
     }
 }
 
-/// Goal: a client first asks the server that answered its last request.
+/// Goal: a client first asks the server that answered its last request. It leaves that server if it
+/// no longer gets results from it.
 pub(crate) fn remembered_leader(lab: &Lab) {
+    let cluster = lab.kv_cluster(KvSetup::BASIC);
+    stay_with_leader(&cluster);
+
+    let mut client = cluster.client(&cluster.everyone());
+    client.put("k", "");
+    let leader = cluster.leader_among(&cluster.everyone());
+    cluster.divide(&[&[leader], &cluster.all_but(leader)]);
+    let put = Background::start(client, "the put", |client| client.put("k", "new"));
+    cluster.check_clients_move_on(leader, || put.is_done());
+    cluster.connect_all();
+    put.check_ends(AFTER_HEALING);
+}
+
+fn stay_with_leader(cluster: &KvCluster) {
     const CLIENTS: u32 = 8;
     const APPENDS: u32 = 10;
     /// One for two operations. A client that always begins with the same server needs two for each
     /// operation, on average.
     const STRAYS_MAX: u64 = (CLIENTS * APPENDS / 2) as u64;
-    let cluster = lab.kv_cluster(KvSetup::BASIC);
     let (count, leads) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicUsize::new(0)));
     let (counted, known) = (count.clone(), leads.clone());
     let last_called = parking_lot::Mutex::new(BTreeMap::new());
@@ -200,4 +227,5 @@ pub(crate) fn remembered_leader(lab: &Lab) {
         }
         return;
     }
+    cluster.not_reached("a leader that stays in office for eighty operations");
 }

@@ -27,6 +27,7 @@ impl World {
     /// The number and the machine of a new client.
     pub(in crate::cluster) fn add_client(&self) -> (usize, Machine) {
         let number = self.client_count.fetch_add(1, Ordering::Relaxed);
+        self.referee.note(|notes| notes.has_clients = true);
         let name = format!("client {number}");
         self.directory.add(name.clone(), Party::Client(number));
         (number, Machine::new(name))

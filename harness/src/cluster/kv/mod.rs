@@ -6,6 +6,7 @@
 mod background;
 mod client;
 mod cluster;
+mod retries;
 mod workload;
 
 pub use background::Background;

@@ -32,12 +32,17 @@ pub(super) enum Content {
     /// A pre-vote. It is not checked, but its reply may contain a commit index.
     #[default]
     PreVote,
+    /// A request that the paper does not have, and the highest number in it.
+    Other {
+        index_max: u64,
+    },
     Vote {
         last: EntryId,
     },
     Append {
         prev: EntryId,
         leader_commit: u64,
+        extra_number: Option<u64>,
         /// The terms of the entries; `None` if they cannot be read.
         entries: Option<SmallVec<[u64; 4]>>,
     },
@@ -56,26 +61,43 @@ pub(crate) struct Arrival {
     /// The number of its saves, if the request brings its last entry or snapshot for the first
     /// time.
     pub(crate) saves: Option<u64>,
+    /// Whether an additional field may tell the server that it has seen a newer request.
+    pub(crate) may_be_outdated: bool,
 }
 
 impl Call {
-    /// A call of server `from`. `None` if the paper has no such request.
-    pub(super) fn new(from: usize, request: &Request<'_>) -> Option<Self> {
+    /// A call of server `from`.
+    pub(super) fn new(from: usize, request: &Request<'_>) -> Self {
         let (term, content) = match request {
             Request::Vote { term, last } => (*term, Content::Vote { last: *last }),
             Request::Append(args) => {
                 let (prev, leader_commit) = (args.prev, args.leader_commit);
                 let entries = args.entries.iter().map(|entry| Some((*entry)?.term)).collect();
-                (args.term, Content::Append { prev, leader_commit, entries })
+                (
+                    args.term,
+                    Content::Append {
+                        prev,
+                        leader_commit,
+                        extra_number: args.extra_number,
+                        entries,
+                    },
+                )
             }
             Request::Snapshot(args) => {
-                let is_whole = args.data.is_some();
+                let is_whole = args.is_whole == Some(true);
                 (args.term, Content::Snapshot { last: args.last, is_whole })
             }
-            Request::PreVote(_) => (0, Content::PreVote),
-            Request::Other(_) => return None,
+            Request::PreVote { .. } => (0, Content::PreVote),
+            Request::Other(args) => {
+                (args.term.unwrap_or_default(), Content::Other { index_max: args.index_max })
+            }
         };
-        Some(Self { from, to: from, term, content, ..Self::default() })
+        Self { from, to: from, term, content, ..Self::default() }
+    }
+
+    /// Any call of this leader.
+    pub(super) fn of_leader(from: usize, term: u64) -> Self {
+        Self { from, term, ..Self::default() }
     }
 
     /// Whether it is an AppendEntries without entries.
@@ -86,7 +108,7 @@ impl Call {
     /// The last entry that a success confirms; `None` for a vote request.
     pub(crate) fn confirmed_entry(&self) -> Option<EntryId> {
         match &self.content {
-            Content::PreVote | Content::Vote { .. } => None,
+            Content::PreVote | Content::Other { .. } | Content::Vote { .. } => None,
             Content::Append { prev, entries, .. } => {
                 let entries = entries.as_deref()?;
                 let term = entries.last().copied().unwrap_or(prev.term);

@@ -2,7 +2,7 @@
 //! messages: a server starts, returns its state, gets a command, or saves, or its service makes a
 //! snapshot. `c_commit` handles the delivery of entries.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,10 +13,12 @@ use super::committed::CommittedLog;
 use super::coverage::Coverage;
 use super::elections::Elections;
 use super::entries::Entries;
+use super::occasions::{Occasion, Occasions};
 use super::server::{KnownState, Server, ServerIncarnation};
+use super::situations::Situation;
 use super::snapshots::{SnapshotSource, Snapshots};
 use crate::quorum::Quorum;
-use crate::rules::Check;
+use crate::rules::{Check, Violation};
 
 /// Everything that the harness can see of a cluster. Each event comes in here, and is compared with
 /// its rules.
@@ -29,9 +31,13 @@ pub(crate) struct Observations {
     pub(crate) committed: CommittedLog,
     pub(crate) snapshots: Snapshots,
     pub(crate) coverage: Coverage,
+    pub(crate) occasions: Occasions,
+    pub(crate) situations: BTreeSet<Situation>,
     /// Whether a server has refused entries because its log was too short, and because of another
     /// term at the previous index. Then it checks requests with entries.
     pub(crate) refuses_entries: [bool; 2],
+    /// A breach in the current message that keeps all facts, so the other checks go on.
+    side_finding: Option<Violation>,
     /// The calls between servers that are not over yet, by their numbers. Boxed, because a map moves
     /// its values often.
     pub(super) calls: BTreeMap<u64, Box<Call>>,
@@ -48,8 +54,31 @@ impl Observations {
             snapshots: Snapshots::new(snapshots),
             coverage: Coverage::default(),
             refuses_entries: [false; 2],
+            side_finding: None,
+            occasions: Occasions::default(),
+            situations: BTreeSet::new(),
             calls: BTreeMap::new(),
         }
+    }
+
+    /// Keeps the result of a check until the whole message is handled.
+    pub(crate) fn check_aside(&mut self, check: Check) {
+        self.side_finding = self.side_finding.take().or(check.err());
+    }
+
+    /// The result for a whole message.
+    pub(super) fn with_side_finding(&mut self, check: Check) -> Check {
+        check.and(self.side_finding.take().map_or(Ok(()), Err))
+    }
+
+    /// Whether the log of `server` has been through a snapshot or a restart. Then a wrong answer may
+    /// come from a damaged log, and not from the handler.
+    pub(crate) fn may_be_damaged(&self, server: usize) -> bool {
+        let known = &self.servers[server];
+        1 < known.incarnation
+            || 0 < known.saved.snapshot_bytes
+            || !known.own_snapshots.is_empty()
+            || 0 < known.snapshot_sent_max()
     }
 
     pub(crate) fn quorum(&self) -> Quorum {
@@ -58,6 +87,11 @@ impl Observations {
 
     pub(crate) fn known_state(&self, server: usize) -> KnownState {
         self.servers[server].known_state()
+    }
+
+    /// Whether a leader has begun its term with a blank entry. Paper §8.
+    pub(crate) fn has_blank_entries(&self) -> bool {
+        self.coverage.has_blank_entries || self.coverage.delivers_blank_entries
     }
 
     pub(crate) fn was_committed(&self, bytes: &[u8]) -> bool {
@@ -79,6 +113,10 @@ impl Observations {
         for (_, call) in self.calls.iter_mut().filter(|(_, call)| is_handled(call)) {
             call.running = 0;
         }
+        self.reach_if(
+            0 < self.servers[server].saved.snapshot_bytes,
+            Situation::RestartWithSnapshot,
+        );
         self.servers[server].begin_incarnation();
         self.present(server)
     }
@@ -94,9 +132,10 @@ impl Observations {
         self.servers[who.server].shown.tell(state);
         self.check_term(who.server, state.term, known, "what it told the test")?;
         self.servers[who.server].terms.tell(state.term, self.at);
-        match state.is_leader {
-            true => self.check_leader(state.term, who, "it told the test"),
-            false => Ok(()),
+        if state.is_leader {
+            self.check_leader(state.term, who, "it told the test")
+        } else {
+            Ok(())
         }
     }
 
@@ -118,10 +157,11 @@ impl Observations {
 
     pub(crate) fn saved(&mut self, server: usize, snapshot: &[u8]) -> Check {
         self.servers[server].saved.count += 1;
-        match self.has_saved(server, snapshot) {
-            true => Ok(()),
-            false => self.check_saved_snapshot(server, snapshot),
+        if self.has_saved(server, snapshot) {
+            return Ok(());
         }
+        self.occasions.notice(Occasion::Snapshot, server);
+        self.check_saved_snapshot(server, snapshot)
     }
 
     /// Whether `server` has saved this snapshot before. A snapshot of the same length counts as the

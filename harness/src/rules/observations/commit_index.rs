@@ -67,6 +67,11 @@ impl CommitIndex {
         if self.term == term { self.verified.max(handled) } else { handled }
     }
 
+    /// The term of the last leader that it has followed.
+    pub(super) fn leader_term(&self) -> u64 {
+        self.term
+    }
+
     /// A leader's message arrives. `shown_term` is the term of the server.
     pub(super) fn hear(&mut self, heartbeat: Heartbeat, shown_term: u64) {
         self.latest = Some(heartbeat.leader_commit);

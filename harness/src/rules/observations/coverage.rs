@@ -1,37 +1,45 @@
 //! Messages that cannot be read, and the checks that are off because of them.
+//!
+//! An additional field or method switches no check off, unless it can do the work of one of the
+//! paper's messages.
 
 use std::collections::BTreeSet;
 
 use super::calls::{Call, Content};
-use crate::messages::{Reply, Request};
+use crate::messages::{Reach, Reply, Request};
+
+/// The rules whose checks need all votes.
+const VOTE_RULES: &str = "E3, E5, E6, E7, E8, E10, L5, P1, P2";
+/// The rules whose checks need all entries and acknowledgements.
+const LOG_RULES: &str =
+    "A1, A2, A3, A4, A5, A6, C1, C2, C3, C5, C6, C7, E12, N1, N3, N5, N7, P1, R1";
 
 #[derive(Default)]
 pub(crate) struct Coverage {
-    requests: u64,
-    votes: u64,
-    pre_votes: u64,
-    appends: u64,
-    /// The number of AppendEntries with entries that could not be read.
-    pub(super) appends_without_entries: u64,
-    /// Whether AppendEntries has additional fields. A server may refuse because of them, for example if
-    /// a sequence number is old.
-    pub(super) has_more_fields: bool,
-    /// The methods of requests that are not in the paper, sorted.
-    unread: Vec<String>,
+    has_votes: bool,
+    has_appends: bool,
+    pub(super) has_unreadable_entries: bool,
+    /// Whether a leader has sent a blank entry, and whether a server has delivered one.
+    pub(super) has_blank_entries: bool,
+    pub(crate) delivers_blank_entries: bool,
+    /// The methods of requests that are not in the paper, each with what it can do.
+    others: Vec<(String, Reach)>,
     unread_replies: BTreeSet<&'static str>,
 }
 
 impl Coverage {
     pub(super) fn request(&mut self, request: &Request<'_>) {
-        self.requests += 1;
         match request {
-            Request::Vote { .. } => self.votes += 1,
-            Request::PreVote(_) => self.pre_votes += 1,
-            Request::Append(_) => self.appends += 1,
+            Request::Vote { .. } | Request::PreVote { .. } => self.has_votes = true,
+            Request::Append(_) => self.has_appends = true,
             Request::Snapshot(_) => {}
-            Request::Other(method) => {
-                if let Err(place) = self.unread.binary_search_by_key(method, String::as_str) {
-                    self.unread.insert(place, (*method).to_owned());
+            Request::Other(args) => {
+                if !self
+                    .others
+                    .iter()
+                    .any(|(method, reach)| method == args.method && *reach == args.reach)
+                {
+                    self.others.push((args.method.to_owned(), args.reach));
                 }
             }
         }
@@ -40,7 +48,7 @@ impl Coverage {
     /// Notes a reply. Returns whether it has the fields of Figure 2.
     pub(super) fn reply(&mut self, call: &Call, reply: &Reply) -> bool {
         let (is_whole, kind) = match call.content {
-            Content::PreVote => return false,
+            Content::PreVote | Content::Other { .. } => return false,
             Content::Vote { .. } => (reply.vote_granted.is_some(), "RequestVote"),
             Content::Append { .. } => (reply.success.is_some(), "AppendEntries"),
             Content::Snapshot { .. } => (true, "InstallSnapshot"),
@@ -52,82 +60,84 @@ impl Coverage {
         is_whole
     }
 
-    /// Whether all messages could be read. If not, no check may claim that a server never received
-    /// something: an unread message may have brought it.
+    fn methods_with(&self, wanted: Reach) -> impl Iterator<Item = &str> {
+        self.others.iter().filter(move |(_, reach)| *reach == wanted).map(|(method, _)| &**method)
+    }
+
+    /// Whether all messages that can change a log could be read. If not, no check may claim that a
+    /// server never received something: an unread message may have brought it.
     pub(crate) fn is_whole(&self) -> bool {
-        self.unread.is_empty()
+        let is_harmless = |(_, reach): &(_, Reach)| {
+            self.has_appends && matches!(reach, Reach::Numbers | Reach::Votes)
+        };
+        self.others.iter().all(is_harmless)
             && self.unread_replies.is_empty()
-            && self.appends_without_entries == 0
+            && !self.has_unreadable_entries
+    }
+
+    /// Whether the fields of the paper mean something else here. Then messages prove nothing.
+    pub(crate) fn is_misleading(&self) -> bool {
+        self.methods_with(Reach::Everything).next().is_some()
+    }
+
+    /// Whether the indexes of `start` and of the deliveries may leave out blank entries. Then they
+    /// cannot be compared with the indexes in messages.
+    pub(crate) fn may_hide_blank_entries(&self) -> bool {
+        self.has_blank_entries && !self.delivers_blank_entries
     }
 
     /// The messages of the paper that were not seen with its field names, each with the rules that
     /// are not checked. If all messages could be read, none is missing: nobody sent it.
-    fn missing(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        let is_one_unread = !self.unread.is_empty();
+    fn missing(&self) -> Vec<(&'static str, &'static str)> {
+        let is_unread = |is_seen: bool| self.is_misleading() || !is_seen && !self.others.is_empty();
         let messages = [
             (
-                is_one_unread && self.votes + self.pre_votes == 0,
+                is_unread(self.has_votes),
                 "RequestVote (term, candidate_id, last_log_index, last_log_term)",
-                "E5, E6, E7, E8, E10",
+                VOTE_RULES,
             ),
             (
-                is_one_unread && self.appends == 0,
+                is_unread(self.has_appends),
                 "AppendEntries (term, prev_log_index, prev_log_term, entries, leader_commit)",
-                "A1, A2, A3, A4, A5, A6, C1, C2, C3, N5, P1",
+                LOG_RULES,
             ),
-            (
-                0 < self.appends_without_entries,
-                "an entry (term, command)",
-                "A2, A4, C1, C2, C3, P1",
-            ),
+            (self.has_unreadable_entries, "an entry (term, command)", LOG_RULES),
             (
                 self.unread_replies.contains("RequestVote"),
                 "the reply to RequestVote (term, vote_granted)",
-                "E5, E6, E7, E8, E10",
+                VOTE_RULES,
             ),
             (
                 self.unread_replies.contains("AppendEntries"),
                 "the reply to AppendEntries (term, success)",
-                "A1, A3, A4, C1, C2, C3, P1",
+                LOG_RULES,
             ),
         ];
         let missing = messages.into_iter().filter(|(is_missing, ..)| *is_missing);
-        missing.map(|(_, message, rules)| (message, rules))
+        missing.map(|(_, message, rules)| (message, rules)).collect()
     }
 
     /// The messages whose fields were renamed: some messages cannot be read, and none has these
     /// names. Additional fields and messages do not matter.
     pub(crate) fn renamed(&self) -> Option<String> {
-        let missing = self.missing();
-        let messages: Vec<_> = missing.map(|(message, _)| message).collect();
+        let messages: Vec<_> = self.missing().into_iter().map(|(message, _)| message).collect();
         (!messages.is_empty()).then(|| messages.join("; "))
     }
 
     /// One line for each reason why checks are off, with their rules.
     pub(crate) fn gaps(&self) -> Vec<String> {
-        if self.requests == 0 {
-            return Vec::new();
-        }
         let gap = |(message, rules)| format!("checks off: {rules}: no message is {message}");
-        let mut gaps: Vec<_> = self.missing().map(gap).collect();
-        if self.votes == 0 && 0 < self.pre_votes {
-            let gap =
-                "checks off: E5, E6, E7, E8: requests for votes have more fields than Figure 2";
-            gaps.push(gap.to_owned());
-        }
-        if self.has_more_fields {
-            gaps.push(
-                "checks off: A2 for refusals: AppendEntries has more fields than Figure 2".into(),
+        let mut gaps: Vec<_> = self.missing().into_iter().map(gap).collect();
+        for (reach, rules) in [(Reach::Votes, "E5, E7, L5, P2"), (Reach::Log, LOG_RULES)] {
+            let unread = self.methods_with(reach);
+            gaps.extend(
+                unread.map(|method| {
+                    format!("checks off: {rules}: the checkers cannot read {method}")
+                }),
             );
         }
-        if !self.unread.is_empty() {
-            let methods = self.unread.join(", ");
-            gaps.push(format!(
-                "checks off: A1, A3, A4, C1, C2, C3, P1: the checkers cannot read {methods}"
-            ));
-        }
         if self.unread_replies.contains("InstallSnapshot") {
-            gaps.push("checks off: N5, P1: replies to InstallSnapshot have no term".to_owned());
+            gaps.push(format!("checks off: {LOG_RULES}: replies to InstallSnapshot have no term"));
         }
         gaps
     }

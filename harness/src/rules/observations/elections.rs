@@ -14,6 +14,8 @@ pub(crate) struct Elections {
     /// leaders are not checked any more.
     has_votes: bool,
     pub(super) has_unreadable_votes: bool,
+    /// Requests up to this term may have been pre-votes, so their votes are not known.
+    pub(super) unsure_up_to: u64,
 }
 
 #[derive(Default)]
@@ -46,8 +48,8 @@ pub(crate) struct Leader {
 }
 
 impl Elections {
-    pub(crate) fn has_all_votes(&self) -> bool {
-        self.has_votes && !self.has_unreadable_votes
+    pub(crate) fn has_all_votes(&self, term: u64) -> bool {
+        self.has_votes && !self.has_unreadable_votes && self.unsure_up_to < term
     }
 
     pub(crate) fn of(&mut self, term: u64) -> &mut Election {
@@ -92,6 +94,11 @@ impl Elections {
 
     pub(super) fn has_voted(&self, term: u64, server: usize) -> bool {
         self.by_term.get(&term).is_some_and(|election| election.votes.contains_key(&server))
+    }
+
+    /// The terms that had a leader, and their leaders. The last one is first.
+    pub(crate) fn leaders(&self) -> impl Iterator<Item = (u64, usize)> {
+        self.by_term.iter().rev().filter_map(|(term, it)| Some((*term, it.leader?.server)))
     }
 
     pub(crate) fn leader(&self, term: u64) -> Option<usize> {

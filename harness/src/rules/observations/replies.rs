@@ -3,10 +3,12 @@
 use super::calls::{Call, Content};
 use super::cluster::Observations;
 use super::log_end::Reason;
+use super::occasions::Occasion;
 use super::server::{LateReply, Refusals, ServerIncarnation, ShortLog};
+use super::situations::Situation;
 use crate::messages::{EntryId, Reply};
 use crate::role::Role;
-use crate::rules::{Act, Breach, Check};
+use crate::rules::{Act, Breach, Check, Violation};
 
 impl Observations {
     pub(crate) fn replied(&mut self, who: ServerIncarnation, number: u64, bytes: &[u8]) -> Check {
@@ -24,7 +26,7 @@ impl Observations {
         if 0 < call.running || !call.is_over {
             self.calls.insert(number, call);
         }
-        check.map_err(|violation| violation.by(Act::Now(who.server)))
+        self.with_side_finding(check).map_err(|violation| violation.by(Act::Now(who.server)))
     }
 
     fn check_reply(
@@ -35,6 +37,10 @@ impl Observations {
         reply: &Reply,
     ) -> Check {
         let server = who.server;
+        if let Content::Other { .. } = call.content {
+            self.elections.has_unreadable_votes |= reply.vote_granted.is_some();
+            return self.may_acknowledge(server, reply.index_max);
+        }
         if !self.coverage.reply(call, reply) {
             self.servers[server].commit.answer(number, true);
             if matches!(call.content, Content::Vote { .. }) {
@@ -42,10 +48,21 @@ impl Observations {
             }
             return Ok(());
         }
-        let term = reply.term.unwrap_or_default();
-        self.check_term(server, term, call.arrival.shown_term, "a reply")?;
-        self.check_term_saved(server, term, "a reply")?;
         self.servers[server].commit.answer(number, reply.success == Some(true));
+        let is_yes = reply.vote_granted.or(reply.success) == Some(true);
+        if self.servers[server].is_killed && !is_yes {
+            return Ok(()); // It may refuse everything, with any term.
+        }
+        let mut term = reply.term.unwrap_or_default();
+        if self.hides_term(server, call, term, is_yes) {
+            if !is_yes {
+                return Ok(()); // The caller learns as much as from a lost reply.
+            }
+            term = call.term.max(call.arrival.shown_term);
+        }
+        self.check_term(server, term, call.arrival.shown_term, "a reply")?;
+        let saved = self.check_term_saved(server, term, "a reply");
+        self.check_aside(saved);
         match &call.content {
             Content::Vote { last } if reply.vote_granted == Some(true) => {
                 self.granted(who, call, *last)
@@ -58,7 +75,7 @@ impl Observations {
                 }
                 Ok(())
             }
-            Content::PreVote => Ok(()),
+            Content::PreVote | Content::Other { .. } => Ok(()),
             Content::Append { prev, .. } if reply.success == Some(true) => {
                 self.accepted(server, call, *prev)
             }
@@ -71,17 +88,41 @@ impl Observations {
                 if !is_whole || reply.success == Some(false) {
                     return Ok(());
                 }
-                self.check_saved_since(server, call, Breach::UNSAVED_SNAPSHOT)?;
+                self.check_aside(self.check_saved_since(server, call, Breach::UNSAVED_SNAPSHOT));
                 self.acknowledged(server, call)
             }
         }
     }
 
+    /// Checks the letter of E10. Returns whether the reply has term 0, or is a refusal that only
+    /// repeats the term of its request.
+    fn hides_term(&mut self, server: usize, call: &Call, term: u64, is_yes: bool) -> bool {
+        let known = call.arrival.shown_term;
+        let is_echo = !is_yes
+            && term == call.term
+            && self.servers[server].terms.before_this_incarnation <= term;
+        if known <= term || (term != 0 && !is_echo) {
+            return false;
+        }
+        self.check_aside(Err(Violation::new(
+            Breach::TERM_HIDDEN,
+            format!(
+                "term {known} or more in each reply of server {server}, which had shown that term"
+            ),
+            format!("it replied to server {} with term {term}", call.from),
+        )));
+        true
+    }
+
     fn granted(&mut self, who: ServerIncarnation, call: &Call, last: EntryId) -> Check {
         self.servers[who.server].known_state.act(Role::Follower, call.term);
+        self.occasions.notice(Occasion::Vote, who.server);
+        let is_first = !self.elections.has_voted(call.term, who.server);
+        self.reach_if(is_first && call.arrival.shown_term == call.term, Situation::VoteInKnownTerm);
         self.check_term_not_over(who.server, call, Breach::VOTE_IN_OLD_TERM, "the candidacy")?;
         self.check_one_vote(call.term, who, call.from)?;
-        self.check_vote_saved(who.server, call)?;
+        let saved = self.check_vote_saved(who.server, call);
+        self.check_aside(saved);
         self.check_vote_for_log(who.server, call, last)
     }
 
@@ -94,7 +135,8 @@ impl Observations {
             self.check_success(server, call, prev)?;
         }
         let Some(last) = call.confirmed_entry() else { return Ok(()) };
-        if (1..last.index).contains(&call.index_max) {
+        let begins_before_commit = prev.index < self.servers[server].commit.possible();
+        if begins_before_commit && (prev.index + 1..last.index).contains(&call.index_max) {
             // Some servers store nothing from a message that begins before their commit index. They
             // reply success up to that index.
             return self.counted(server, call, last.index);
@@ -102,7 +144,7 @@ impl Observations {
         let is_known = last.index <= self.servers[server].snapshot_sent_max()
             || self.elections.leader(last.term) == Some(server);
         if !is_known {
-            self.check_saved_since(server, call, Breach::UNSAVED_ENTRIES)?;
+            self.check_aside(self.check_saved_since(server, call, Breach::UNSAVED_ENTRIES));
         }
         self.acknowledged(server, call)?;
         // The reply may contain the last index that the follower has from this leader, also from
@@ -114,6 +156,9 @@ impl Observations {
     /// `server` has told the leader that it holds the entries of the message.
     fn acknowledged(&mut self, server: usize, call: &Call) -> Check {
         let Some(last) = call.confirmed_entry() else { return Ok(()) };
+        if call.arrival.saves.is_some() {
+            self.occasions.notice(Occasion::Acknowledgement, server);
+        }
         self.hold(server, last, call.term, Reason::Acknowledged);
         self.counted(server, call, last.index)
     }
@@ -121,9 +166,27 @@ impl Observations {
     /// `server` has sent a reply that lets the leader count it as a holder of its log up to
     /// `index`.
     fn counted(&mut self, server: usize, call: &Call, index: u64) -> Check {
+        let before = self.committed.max;
         self.committed.acknowledge(call, server, index, &self.entries, self.at)?;
+        if before < self.committed.max {
+            self.occasions.notice(Occasion::Commit, call.from);
+        }
+        self.reach_if(
+            self.committed.max < self.committed.majority_max,
+            Situation::OldEntryOnMajority,
+        );
         self.servers[call.from].commit.raise(self.committed.by_leader_of(call.term));
         Ok(())
+    }
+
+    /// `server` sends a message that the paper does not have, with numbers up to `index_max`. It may
+    /// tell its leader in that way how much of the log it holds.
+    pub(super) fn may_acknowledge(&mut self, server: usize, index_max: u64) -> Check {
+        let commit = &self.servers[server].commit;
+        let term = commit.leader_term();
+        let index = index_max.min(commit.verified(term));
+        let Some(leader) = self.elections.leader(term) else { return Ok(()) };
+        self.counted(server, &Call::of_leader(leader, term), index)
     }
 
     fn refused(&mut self, server: usize, call: &Call, prev: EntryId, term: u64) -> Check {
@@ -138,7 +201,7 @@ impl Observations {
         let end = &mut known.reached_min;
         *end = self.entries.tail(*end, server).map_or(*end, |last| last.index);
         known.short_log = is_short.then_some(ShortLog { leader_term: term, end: *end });
-        if self.coverage.has_more_fields { Ok(()) } else { self.check_refusal(server, call, prev) }
+        if call.arrival.may_be_outdated { Ok(()) } else { self.check_refusal(server, call, prev) }
     }
 
     /// A reply arrives, and the caller continues.
@@ -148,11 +211,12 @@ impl Observations {
             let known = &mut self.servers[caller];
             known.terms.met = known.terms.met.max(call.answered_in);
             known.successes += u64::from(call.succeeded);
-            if call.granted && !matches!(call.content, Content::PreVote) {
+            if call.granted && matches!(call.content, Content::Vote { .. }) {
                 self.elections.receive(call.term, call.to, caller);
                 let led = self.servers[caller].shown.term;
                 if call.term < led {
                     let (from, term, at) = (call.to, call.term, self.at);
+                    self.situations.insert(Situation::LateVote);
                     self.servers[caller].late_vote =
                         Some(LateReply { led, from, index: 0, term, at });
                 }
@@ -173,6 +237,7 @@ impl Observations {
             && caller.shown.role == Role::Leader
             && call.term < led
         {
+            self.situations.insert(Situation::LateAcknowledgement);
             let LateReply { led: known, index, .. } = caller.late_reply.unwrap_or_default();
             if known < led || index < last.index {
                 let (from, term, at) = (call.to, call.term, self.at);
@@ -183,7 +248,7 @@ impl Observations {
 
     /// A reply may have told `server` a commit index up to `index_max`. Some servers send it to
     /// candidates that they refuse.
-    fn learn_commit_index(&mut self, server: usize, index_max: u64) {
+    pub(super) fn learn_commit_index(&mut self, server: usize, index_max: u64) {
         let index_max = index_max.min(self.committed.max);
         // Two logs are the same up to each entry that both have.
         let is_common = |index: &u64| {

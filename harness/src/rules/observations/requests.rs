@@ -4,10 +4,11 @@ use super::calls::{Arrival, Call, Content};
 use super::cluster::Observations;
 use super::commit_index::Heartbeat;
 use super::log_end::Reason;
+use super::occasions::Occasion;
 use super::server::ServerIncarnation;
-use crate::messages::{AppendArgs, EntryId, Request, SnapshotArgs, is_pre_vote};
+use crate::messages::{AppendArgs, EntryId, Reach, Request, SnapshotArgs};
 use crate::role::Role;
-use crate::rules::{Act, Breach, Check, Violation};
+use crate::rules::{Act, Breach, Check};
 
 impl Observations {
     /// `who` sends a request to another server.
@@ -23,22 +24,28 @@ impl Observations {
             Request::Vote { term, last } => self.sent_vote(who, *term, *last),
             Request::Append(args) => self.sent_append(who, args),
             Request::Snapshot(args) => self.sent_snapshot(who, args),
-            Request::PreVote(method) => {
-                // If the pre-vote uses the same method, its replies look like votes.
-                if !is_pre_vote(method) {
-                    self.elections.has_unreadable_votes = true;
-                }
+            Request::PreVote { may_be_vote } => {
+                let unsure = &mut self.elections.unsure_up_to;
+                *unsure = may_be_vote.unwrap_or_default().max(*unsure);
                 Ok(())
             }
-            Request::Other(_) => Ok(()),
+            Request::Other(args) => {
+                self.elections.has_unreadable_votes |= args.reach == Reach::Votes;
+                self.may_acknowledge(who.server, args.index_max)
+            }
         };
-        if let Some(call) = Call::new(who.server, request) {
-            self.calls.insert(number, Box::new(call));
+        let mut call = Call::new(who.server, request);
+        if let (Content::Snapshot { is_whole, .. }, Request::Snapshot(args)) =
+            (&mut call.content, request)
+        {
+            *is_whole = self.whole_data(who.server, args).is_some();
         }
-        check.map_err(|violation| violation.by(Act::Now(who.server)))
+        self.calls.insert(number, Box::new(call));
+        self.with_side_finding(check).map_err(|violation| violation.by(Act::Now(who.server)))
     }
 
     fn sent_vote(&mut self, who: ServerIncarnation, term: u64, last: EntryId) -> Check {
+        self.occasions.notice(Occasion::Candidacy, who.server);
         self.servers[who.server].known_state.act(Role::Candidate, term);
         let known = &mut self.servers[who.server];
         if 1 < who.incarnation && term == known.terms.before_this_incarnation {
@@ -53,7 +60,6 @@ impl Observations {
 
     fn sent_append(&mut self, who: ServerIncarnation, args: &AppendArgs<'_>) -> Check {
         let (server, term, commit) = (who.server, args.term, args.leader_commit);
-        self.coverage.has_more_fields |= args.has_more;
         let known_state = &mut self.servers[server].known_state;
         known_state.act(Role::Leader, term);
         known_state.commit = known_state.commit.max(Some(commit));
@@ -63,8 +69,7 @@ impl Observations {
         self.sent_entries(server, args).map_err(|violation| {
             // A leader that has seen a later term may have received another log since.
             let is_deposed = term < self.servers[server].terms.shown;
-            let breach = if is_deposed { Breach::DEPOSED_LEADER_SPEAKS } else { violation.breach };
-            Violation { breach, ..violation }
+            if is_deposed { violation.seen_as(Breach::DEPOSED_LEADER_SPEAKS) } else { violation }
         })?;
         if self.coverage.is_whole() {
             self.check_commit_index(server, term, commit)?;
@@ -77,6 +82,10 @@ impl Observations {
 
     fn sent_entries(&mut self, server: usize, args: &AppendArgs<'_>) -> Check {
         let term = args.term;
+        let end = EntryId { index: args.prev.index + args.entries.len() as u64, term };
+        if !args.entries.is_empty() && self.entries.get(end).is_none() {
+            self.occasions.notice(Occasion::NewEntry, server);
+        }
         let mut last = args.prev;
         self.check_complete(server, term, last)?;
         if 0 < last.index {
@@ -85,9 +94,10 @@ impl Observations {
         let mut has_own = false;
         for entry in &args.entries {
             let Some(entry) = entry else {
-                self.coverage.appends_without_entries += 1;
+                self.coverage.has_unreadable_entries = true;
                 return Ok(());
             };
+            self.coverage.has_blank_entries |= entry.command.is_blank();
             let id = EntryId { index: last.index + 1, term: entry.term };
             self.check_complete(server, term, id)?;
             self.check_same_entry(server, id, entry, last.term)?;
@@ -114,6 +124,18 @@ impl Observations {
         }
     }
 
+    /// The snapshot in a request of `server`, unless it may be only a piece.
+    pub(crate) fn whole_data<'a>(
+        &self,
+        server: usize,
+        args: &SnapshotArgs<'a>,
+    ) -> Option<&'a [u8]> {
+        let data = args.data?;
+        let is_known =
+            || self.has_saved(server, data) || self.snapshots.indexes_of(data).next().is_some();
+        args.is_whole.unwrap_or_else(is_known).then_some(data)
+    }
+
     /// `server` holds the log of the leader of `leader_term` up to `entry`. It can be this leader
     /// itself.
     pub(super) fn hold(&mut self, server: usize, entry: EntryId, leader_term: u64, reason: Reason) {
@@ -123,21 +145,35 @@ impl Observations {
 
     /// A request arrives at `server`, for the first time or again.
     pub(crate) fn dispatched(&mut self, server: usize, number: u64) {
+        self.note_arrival(server, number);
         let Some(call) = self.calls.get_mut(&number) else { return };
         call.running += 1;
         call.to = server;
         let known = &mut self.servers[server];
         let is_first = call.running == 1 && !call.is_over;
         if is_first {
-            call.arrival =
-                Arrival { shown_term: known.terms.shown, log_end: known.log_end, saves: None };
+            call.arrival = Arrival {
+                shown_term: known.terms.shown,
+                log_end: known.log_end,
+                ..Arrival::default()
+            };
         }
         let saves = known.saved.count;
         known.terms.hear(call.term, saves);
         match &call.content {
             Content::PreVote => {}
+            &Content::Other { index_max } => {
+                known.commit.is_alone = false;
+                self.learn_commit_index(server, index_max);
+            }
             Content::Vote { .. } => self.elections.ask(call.term, server, call.from, saves),
-            Content::Append { prev, leader_commit, entries } => {
+            Content::Append { prev, leader_commit, extra_number, entries } => {
+                if let Some(number) = extra_number {
+                    let newest = known.newest_extra_number;
+                    call.arrival.may_be_outdated =
+                        !is_first || (call.term, *number) < newest || *number == u64::MAX;
+                    known.newest_extra_number = newest.max((call.term, *number));
+                }
                 let verified = call.confirmed_entry().map_or(prev.index, |last| last.index);
                 let has_entries = entries.as_ref().is_some_and(|entries| !entries.is_empty());
                 let first_entry = has_entries.then_some(prev.index + 1);
@@ -165,6 +201,7 @@ impl Observations {
                     || self.elections.leader(last.term) == Some(server);
                 known.log_end.hear(call.term, last.index, None, self.at);
                 known.commit.raise(last.index);
+                self.occasions.notice(Occasion::SnapshotArrives, server);
                 known.snapshots_sent.insert(last.index);
                 if is_first && !may_hold {
                     call.arrival.saves = Some(saves);
@@ -179,11 +216,13 @@ impl Observations {
         if self.calls.contains_key(&number) {
             return self.dispatched(to, number);
         }
-        if let Some(call) = Call::new(from, request) {
-            self.calls.insert(number, call.into());
-            self.dispatched(to, number);
-            // No server waits for its reply.
-            self.over(number);
+        self.calls.insert(number, Call::new(from, request).into());
+        self.dispatched(to, number);
+        if let Some(call) = self.calls.get_mut(&number) {
+            call.arrival.may_be_outdated =
+                matches!(call.content, Content::Append { extra_number: Some(_), .. });
         }
+        // No server waits for its reply.
+        self.over(number);
     }
 }

@@ -14,6 +14,10 @@ use crate::role::Role;
 pub(crate) struct Server {
     /// The number of its current incarnation, from 1.
     pub(crate) incarnation: u32,
+    /// Whether the scenario has called `kill` in this incarnation.
+    pub(crate) is_killed: bool,
+    /// The calls of clients that it handles as a leader, each with its term at the beginning.
+    pub(super) handlers: Vec<(u64, u64)>,
     pub(crate) terms: Terms,
     pub(crate) log_end: LogEnd,
     pub(crate) commit: CommitIndex,
@@ -39,6 +43,8 @@ pub(crate) struct Server {
     pub(crate) late_reply: Option<LateReply>,
     /// The last vote that it got for an earlier term than its own.
     pub(crate) late_vote: Option<LateReply>,
+    /// The highest term and additional number in an AppendEntries that has reached it.
+    pub(super) newest_extra_number: (u64, u64),
     /// Its log, if it was too short for the last request that it refused.
     pub(super) short_log: Option<ShortLog>,
     /// It has sent or received entries for all indexes up to this one, so a search can begin here.
@@ -89,6 +95,8 @@ pub(crate) struct SavedState {
 impl Server {
     pub(super) fn begin_incarnation(&mut self) {
         self.incarnation += 1;
+        self.is_killed = false;
+        self.handlers.clear();
         self.terms.begin_incarnation();
         self.log_end.begin_incarnation();
         self.commit.begin_incarnation();

@@ -57,7 +57,7 @@ impl ShownState {
                 self.commit = self.commit.max(args.leader_commit);
             }
             Request::Snapshot(args) => self.act(Role::Leader, args.term),
-            Request::PreVote(_) | Request::Other(_) => {}
+            Request::PreVote { .. } | Request::Other(_) => {}
         }
     }
 
@@ -81,7 +81,7 @@ impl Call {
     pub(super) fn question(&self) -> Option<Question> {
         let confirmed = self.confirmed_entry().map(|last| last.index);
         let commit = match &self.content {
-            Content::PreVote => return None,
+            Content::PreVote | Content::Other { .. } => return None,
             Content::Vote { .. } => None,
             Content::Append { prev, leader_commit, .. } => {
                 Some(confirmed.unwrap_or(prev.index).min(*leader_commit))
@@ -95,7 +95,7 @@ impl Call {
 impl Question {
     /// `None` if the paper has no such request.
     pub(crate) fn of(request: &Request<'_>) -> Option<Self> {
-        Call::new(0, request)?.question()
+        Call::new(0, request).question()
     }
 }
 

@@ -12,8 +12,6 @@ pub(crate) struct Terms {
     pub(crate) how: &'static str,
     /// The highest term that it showed before its current incarnation.
     pub(crate) before_this_incarnation: u64,
-    /// The highest term that it showed in its current incarnation.
-    pub(crate) in_this_incarnation: u64,
     /// How many different terms it has sent to others, each higher than the one before.
     sent_count: u64,
     /// The highest term that it received, and the number of its saves before that.
@@ -27,7 +25,6 @@ pub(crate) struct Terms {
 impl Terms {
     pub(super) fn begin_incarnation(&mut self) {
         self.before_this_incarnation = self.shown;
-        self.in_this_incarnation = 0;
     }
 
     /// The server receives a term. `saves` is the number of its saves so far.
@@ -47,7 +44,6 @@ impl Terms {
         saves: u64,
         at: Duration,
     ) -> Option<u64> {
-        self.in_this_incarnation = self.in_this_incarnation.max(term);
         if term <= self.shown {
             return None;
         }

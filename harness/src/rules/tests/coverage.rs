@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::{History, command};
+use crate::rules::Breach;
 
 #[derive(Serialize)]
 struct Renamed {
@@ -40,7 +41,7 @@ fn renamed_messages_are_reported_and_not_checked() {
     h.apply(1, 1, &command(1, 1));
     let gaps = h.known.coverage.gaps();
     assert!(
-        gaps.iter().any(|gap| gap.starts_with("checks off: E5, E6, E7, E8, E10: no")),
+        gaps.iter().any(|gap| gap.starts_with("checks off: E3, E5, E6, E7, E8, E10")),
         "{gaps:?}"
     );
     let missing = h.known.coverage.renamed().expect("fields are missing");
@@ -48,7 +49,6 @@ fn renamed_messages_are_reported_and_not_checked() {
         missing.contains("RequestVote (term, candidate_id") && missing.contains("; AppendEntries")
     );
     assert!(gaps.iter().any(|gap| gap.contains("no message is AppendEntries")), "{gaps:?}");
-    assert!(gaps.iter().any(|gap| gap.ends_with("the checkers cannot read replicate")), "{gaps:?}");
     h.is_accepted();
 }
 
@@ -70,4 +70,25 @@ fn replies_without_the_fields_are_reported_and_not_checked() {
     let missing = h.known.coverage.renamed().expect("fields are missing");
     assert_eq!(missing, "the reply to RequestVote (term, vote_granted)");
     h.is_accepted();
+}
+
+#[test]
+fn an_additional_method_switches_no_check_off() {
+    #[derive(Serialize)]
+    struct Ping {
+        term: u64,
+        commit: u64,
+    }
+    let with_ping = |commit| {
+        let mut h = History::of(3);
+        h.elect(0, 1, (0, 0), &[1]);
+        h.replicate(0, 1, (0, 0), &[1, 1], 0, &[1]);
+        let ping = h.send(0, "ping", 1, &Ping { term: 1, commit });
+        h.arrive(ping, 1);
+        h.apply(1, 2, &command(2, 1));
+        assert_eq!(h.known.coverage.gaps(), [""; 0]);
+        h
+    };
+    with_ping(2).is_accepted();
+    with_ping(1).breaks(Breach::APPLIED_UNCOMMITTED);
 }

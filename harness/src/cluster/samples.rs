@@ -1,0 +1,98 @@
+//! Requests of the submission, from which scripted peers make their own.
+
+use labrpc::MethodName;
+
+use super::rafts::Cluster;
+use super::scripted_peers::PlayedEntry;
+use super::wiretap::{RecordedMessage, Wiretap};
+use crate::messages::{
+    EntryId, Field, Kind, Zeros, encoded, is_complete, rewrite_entry, sample_entry, sequence,
+};
+
+/// A method, and the bytes of its argument.
+type Call = (MethodName, Vec<u8>);
+
+/// One request of each kind.
+pub(super) struct Samples {
+    vote: RecordedMessage,
+    append: RecordedMessage,
+    snapshot: Option<RecordedMessage>,
+    zeros: Zeros,
+}
+
+impl Samples {
+    /// `None` if the submission has sent no vote request or no entry that can be copied.
+    pub(super) fn of(cluster: &Cluster, wiretap: &Wiretap, subject: usize) -> Option<Self> {
+        let all = wiretap.requests(|request| request.from.is_some());
+        let mut zeros = Zeros::default();
+        all.iter().for_each(|request| zeros.learn(&request.bytes));
+        // Only the first leader shows which of the requests before it were pre-votes.
+        let pre_votes = cluster.checkers().pre_votes();
+        let kind = |it: &RecordedMessage| Kind::of(&pre_votes.read(it.method.method, &it.bytes));
+        let best = |wanted: Kind| {
+            let fits = |it: &&RecordedMessage| {
+                let has_entry = wanted != Kind::AppendEntries || sample_entry(&it.bytes).is_some();
+                it.kind == wanted && kind(it) == Some(wanted) && is_complete(&it.bytes) && has_entry
+            };
+            // An additional field may name the receiver, so a request to the subject is best.
+            all.iter().filter(fits).max_by_key(|it| it.to == subject).cloned()
+        };
+        let (vote, append) = (best(Kind::RequestVote)?, best(Kind::AppendEntries)?);
+        Some(Self { vote, append, snapshot: best(Kind::InstallSnapshot), zeros })
+    }
+
+    pub(super) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> Call {
+        let numbers = [
+            (Field::Term, term),
+            (Field::CandidateId, candidate as u64),
+            (Field::LastLogIndex, last.index),
+            // Each entry of a candidate is older than its candidacy.
+            (Field::LastLogTerm, last.term.min(term.saturating_sub(1))),
+        ];
+        (self.vote.method, self.zeros.rewrite(&self.vote.bytes, &numbers, None))
+    }
+
+    pub(super) fn append(
+        &self,
+        term: u64,
+        leader: usize,
+        prev: EntryId,
+        entries: &[PlayedEntry],
+        commit: u64,
+    ) -> Option<Call> {
+        let sample = sample_entry(&self.append.bytes)?;
+        let entries = (prev.index + 1..).zip(entries);
+        let entries: Vec<_> = entries
+            .map(|(index, (term, command))| rewrite_entry(sample, index, *term, command))
+            .collect();
+        let numbers = [
+            (Field::Term, term),
+            (Field::LeaderId, leader as u64),
+            (Field::PrevLogIndex, prev.index),
+            (Field::PrevLogTerm, prev.term),
+            (Field::LeaderCommit, commit),
+        ];
+        let entries = Some((Field::Entries, sequence(&entries)));
+        Some((self.append.method, self.zeros.rewrite(&self.append.bytes, &numbers, entries)))
+    }
+
+    pub(super) fn snapshot(
+        &self,
+        term: u64,
+        leader: usize,
+        last: EntryId,
+        data: &[u8],
+    ) -> Option<Call> {
+        let sample = self.snapshot.as_ref()?;
+        let numbers = [
+            (Field::Term, term),
+            (Field::LeaderId, leader as u64),
+            (Field::LastIncludedIndex, last.index),
+            (Field::LastIncludedTerm, last.term),
+        ];
+        Some((
+            sample.method,
+            self.zeros.rewrite(&sample.bytes, &numbers, Some((Field::Data, encoded(data)))),
+        ))
+    }
+}

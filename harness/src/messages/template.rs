@@ -1,0 +1,119 @@
+//! Writes requests in the form of a submission: copies one that it has sent, and changes the fields
+//! of the paper. So additional fields stay valid.
+
+use labgob::Value;
+use serde::Serialize;
+
+use super::fields::{Field, Fields, find, first_bytes, unwrapped};
+
+/// How a submission writes 0 in each field, for example as `None` or as -1.
+#[derive(Clone, Default)]
+pub struct Zeros {
+    of_field: [Option<Vec<u8>>; Field::COUNT],
+    /// Whether the struct `{ index, term }` of this field is `None` when there is no entry.
+    is_pair_optional: [bool; Field::COUNT],
+}
+
+const OPTIONAL: [Field; 7] = [
+    Field::PrevLogIndex,
+    Field::PrevLogTerm,
+    Field::LeaderCommit,
+    Field::LastLogIndex,
+    Field::LastLogTerm,
+    Field::LastIncludedIndex,
+    Field::LastIncludedTerm,
+];
+
+impl Zeros {
+    /// Learns from a request of the submission.
+    pub fn learn(&mut self, request: &[u8]) {
+        let fields = Fields::of(request);
+        for field in OPTIONAL.into_iter().filter(|field| fields.number(*field) == Some(0)) {
+            let Some(found) = fields.found(field) else { continue };
+            if found.pair.is_some_and(Value::is_none) {
+                self.is_pair_optional[field as usize] = true;
+            } else {
+                self.of_field[field as usize] = Some(found.value.bytes().to_vec());
+            }
+        }
+    }
+
+    /// A copy of `request` with these numbers and, if there is one, these encoded entries or data.
+    pub fn rewrite(
+        &self,
+        request: &[u8],
+        numbers: &[(Field, u64)],
+        payload: Option<(Field, Vec<u8>)>,
+    ) -> Vec<u8> {
+        let (fields, mut changes) = (Fields::of(request), Vec::new());
+        for (field, number) in numbers {
+            let Some(found) = fields.found(*field) else { continue };
+            let zero = &self.of_field[*field as usize];
+            changes.push(match (found.pair, zero) {
+                (Some(pair), _) if pair.is_none() => continue,
+                (Some(pair), _) if *number == 0 && self.is_pair_optional[*field as usize] => {
+                    (pair, encoded(&None::<u64>))
+                }
+                (_, Some(zero)) if *number == 0 => (found.value, zero.clone()),
+                _ => (unwrapped(found.value), encoded(number)),
+            });
+        }
+        if let Some((field, content)) = payload {
+            changes.extend(fields.value(field).map(|old| (unwrapped(old), content)));
+        }
+        replaced(request, changes)
+    }
+}
+
+/// Whether every field of `request` has a place that [`Zeros::rewrite`] can write to.
+pub(crate) fn is_complete(request: &[u8]) -> bool {
+    let fields = Fields::of(request);
+    let mut found = OPTIONAL.into_iter().filter_map(|field| fields.found(field));
+    found.all(|found| !found.pair.is_some_and(Value::is_none))
+}
+
+/// An entry of this AppendEntries that is not blank.
+pub(crate) fn sample_entry(request: &[u8]) -> Option<Value<'_>> {
+    let has_command = |entry: &Value<'_>| {
+        let command = find(*entry, "command").and_then(first_bytes).and_then(Value::as_bytes);
+        command.is_some_and(|bytes| !bytes.is_empty())
+    };
+    unwrapped(Fields::of(request).value(Field::Entries)?).elements()?.find(has_command)
+}
+
+/// A copy of the `sample` entry with another place and command.
+pub(crate) fn rewrite_entry(sample: Value<'_>, index: u64, term: u64, command: &[u8]) -> Vec<u8> {
+    let changes = [
+        find(sample, "term").map(|old| (unwrapped(old), encoded(&term))),
+        find(sample, "index").map(|old| (unwrapped(old), encoded(&index))),
+        find(sample, "command").and_then(first_bytes).map(|old| (old, encoded(command))),
+    ];
+    replaced(sample.bytes(), changes.into_iter().flatten().collect())
+}
+
+/// `bytes` with new contents for some values inside them.
+fn replaced(bytes: &[u8], mut changes: Vec<(Value<'_>, Vec<u8>)>) -> Vec<u8> {
+    let start = |value: &Value<'_>| value.bytes().as_ptr().addr() - bytes.as_ptr().addr();
+    changes.sort_by_key(|(old, _)| start(old));
+    let (mut changed, mut copied) = (Vec::with_capacity(bytes.len()), 0);
+    for (old, content) in &changes {
+        // A value inside one that is replaced already needs no change.
+        if copied <= start(old) {
+            changed.extend_from_slice(&bytes[copied..start(old)]);
+            changed.extend_from_slice(content);
+            copied = start(old) + old.bytes().len();
+        }
+    }
+    changed.extend_from_slice(&bytes[copied..]);
+    changed
+}
+
+/// The bytes of a sequence of encoded elements: "array 32" in the MessagePack specification.
+pub(crate) fn sequence(elements: &[Vec<u8>]) -> Vec<u8> {
+    let length = u32::try_from(elements.len()).expect("a message has fewer elements");
+    [&[0xdd][..], &length.to_be_bytes(), &elements.concat()].concat()
+}
+
+pub(crate) fn encoded<T: Serialize + ?Sized>(content: &T) -> Vec<u8> {
+    labgob::to_bytes(content).expect("numbers and bytes can be encoded")
+}

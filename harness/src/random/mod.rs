@@ -1,0 +1,25 @@
+//! Random runs: the seed draws the faults, their targets and their moments.
+//!
+//! Each run uses only a few kinds of faults, targets and triggers, so that one kind does not hide
+//! another (swarm testing; Groce and others, 2012). No generator knows a particular mistake.
+//!
+//! * A [`Plan`] is a list of drawn steps, and a [`Nemesis`] applies them to a group.
+//! * A [`Workload`] is the drawn work of the clients of a service.
+//! * [`play_history`] tests one server against scripted peers.
+//!
+//! `docs/design/random-runs.md` explains the design.
+
+mod draw;
+mod history;
+mod model;
+mod nemesis;
+mod network_faults;
+mod plan;
+mod play;
+mod workload;
+
+pub use draw::{Random, millis_up_to, pick};
+pub use nemesis::Nemesis;
+pub use plan::{Features, Plan, Step};
+pub use play::play_history;
+pub use workload::Workload;

@@ -1,0 +1,334 @@
+//! Judges the answers of one server by Figure 2 and Figure 13.
+//!
+//! Correct servers differ: one cuts its log when it refuses, another ignores a request that begins
+//! before its commit index. So the model keeps bounds: the log that the server must have, and the
+//! logs that it may have.
+
+use std::collections::BTreeMap;
+
+use super::history::{Leader, Log, TERM_GAP, common_length, entry_at};
+use crate::cluster::Answer;
+use crate::messages::EntryId;
+use crate::rules::{Breach, Check, Violation};
+
+pub(super) struct Model {
+    server: usize,
+    /// The highest term that it has shown, and the highest one that it has been sent.
+    term: u64,
+    term_sent: u64,
+    votes: BTreeMap<u64, usize>,
+    /// Its log begins with these entries, because it has acknowledged them.
+    held: Log,
+    /// Its log is a first part of one of these.
+    possible: Vec<Log>,
+    /// It knows that this many entries are committed, until it restarts.
+    pub(super) commit_min: usize,
+    /// It cannot know that more than this many are.
+    pub(super) commit_max: usize,
+    /// The highest commit index of a leader whose request it has accepted.
+    told_commit: usize,
+    has_restarted: bool,
+}
+
+impl Model {
+    /// `server` is in `term`, and has applied its whole `log`.
+    pub(super) fn new(server: usize, term: u64, log: &Log) -> Self {
+        Self {
+            server,
+            term,
+            term_sent: term,
+            votes: BTreeMap::new(),
+            held: log.clone(),
+            possible: vec![log.clone()],
+            commit_min: 0,
+            commit_max: log.len(),
+            told_commit: 0,
+            has_restarted: false,
+        }
+    }
+
+    pub(super) fn restart(&mut self) {
+        self.commit_min = 0;
+        self.has_restarted = true;
+    }
+
+    /// The first breach before a restart, and the second after one.
+    fn either(&self, breach: Breach, after_restart: Breach) -> Breach {
+        if self.has_restarted { after_restart } else { breach }
+    }
+
+    fn last_held(&self) -> EntryId {
+        entry_at(&self.held, self.held.len())
+    }
+
+    /// The server asks for votes in `term`, with a log that ends at `last`.
+    pub(super) fn stands(&mut self, term: u64, last: EntryId) -> Check {
+        self.term = self.term.max(term);
+        self.votes_for(term, self.server)?;
+        if last.is_behind(self.last_held()) {
+            return Err(Violation::new(
+                self.either(Breach::CANDIDACY_HIDES_ENTRIES, Breach::ENTRIES_FORGOTTEN),
+                format!(
+                    "a log of server {} that reaches {}, which it acknowledged",
+                    self.server,
+                    self.last_held()
+                ),
+                format!("it asks for votes in term {term} with a log that ends at {last}"),
+            ));
+        }
+        Ok(())
+    }
+
+    fn votes_for(&mut self, term: u64, candidate: usize) -> Check {
+        let first = *self.votes.entry(term).or_insert(candidate);
+        if first == candidate {
+            return Ok(());
+        }
+        Err(Violation::new(
+            self.either(Breach::TWO_VOTES, Breach::VOTE_FORGOTTEN),
+            format!(
+                "one vote of server {} in term {term}: it gave it to server {first}",
+                self.server
+            ),
+            format!("it gave it to server {candidate} too"),
+        ))
+    }
+
+    /// Checks the term of an answer to a request of `term`.
+    fn check_term(&mut self, term: u64, answer: Answer) -> Check {
+        let (server, known) = (self.server, self.term);
+        // A reply with term 0, or with the term of its request, may only hide the true one.
+        let is_lower = answer.told_term < known && ![0, term].contains(&answer.told_term);
+        self.term = known.max(if answer.yes { term } else { 0 }).max(answer.told_term);
+        self.term_sent = self.term_sent.max(term);
+        if answer.yes && term < known {
+            return Err(Violation::new(
+                self.either(Breach::STALE_TERM_ACCEPTED, Breach::TERM_FORGOTTEN),
+                format!(
+                    "server {server}, which has shown term {known}, to refuse a request of term {term}"
+                ),
+                "it accepted the request",
+            ));
+        }
+        if is_lower {
+            return Err(Violation::new(
+                self.either(Breach::TERM_FELL, Breach::TERM_FORGOTTEN),
+                format!("server {server} in term {known} or a later one"),
+                format!("it answered with term {}", answer.told_term),
+            ));
+        }
+        Ok(())
+    }
+
+    /// The server may have voted in `term`, without an answer.
+    pub(super) fn may_vote(&mut self, term: u64) {
+        self.term_sent = self.term_sent.max(term);
+    }
+
+    /// The server has answered a `candidate` of `term`, whose log ends at `last`.
+    pub(super) fn answers_candidate(
+        &mut self,
+        term: u64,
+        candidate: usize,
+        last: EntryId,
+        answer: Answer,
+    ) -> Check {
+        let is_first = self.term.max(self.term_sent) + TERM_GAP / 2 < term;
+        self.check_term(term, answer)?;
+        let server = self.server;
+        if !answer.yes {
+            let is_good = self.possible.iter().all(|log| !last.is_behind(entry_at(log, log.len())));
+            // A server that hears from a leader may ignore candidates, but then also their terms.
+            if is_first && is_good && answer.term == term {
+                return Err(Violation::new(
+                    Breach::VOTE_WITHHELD,
+                    format!("server {server} to vote for the first candidate of term {term}"),
+                    format!(
+                        "it refused server {candidate}, whose log ends at {last} and is up to date"
+                    ),
+                ));
+            }
+            return Ok(());
+        }
+        self.votes_for(term, candidate)?;
+        if last.is_behind(self.last_held()) {
+            return Err(Violation::new(
+                self.either(Breach::VOTE_FOR_STALE_LOG, Breach::VOTE_AFTER_CRASH),
+                format!(
+                    "server {server} to vote only for a log that reaches {}, which it acknowledged",
+                    self.last_held()
+                ),
+                format!("it voted for server {candidate}, whose log ends at {last}"),
+            ));
+        }
+        Ok(())
+    }
+
+    /// A request of `leader` is about to arrive. From now on, the server may remove all entries that
+    /// this leader does not have.
+    pub(super) fn hears_from(&mut self, leader: &Leader) {
+        if self.term <= leader.term {
+            self.held.truncate(common_length(&self.held, &leader.log));
+        }
+    }
+
+    /// Whether the server must accept the entries after `prev` from the leader of its term. It may
+    /// refuse a request that begins before its commit index.
+    pub(super) fn must_accept(&self, leader: &Leader, prev: usize) -> bool {
+        self.term <= leader.term && (self.commit_max..=self.held.len()).contains(&prev)
+    }
+
+    /// The server may have taken the entries of `leader` after `prev` up to `last`, without an answer.
+    pub(super) fn may_take(&mut self, leader: &Leader, prev: usize, last: usize, commit: usize) {
+        self.term_sent = self.term_sent.max(leader.term);
+        let taken = self.logs_after(leader, prev, last);
+        if self.term <= leader.term && !taken.is_empty() {
+            self.possible.extend(taken);
+            self.learn_commit(leader, commit);
+        }
+    }
+
+    /// The logs that the server may have after it has taken these entries.
+    fn logs_after(&self, leader: &Leader, prev: usize, last: usize) -> Vec<Log> {
+        let after = |log: &Log| match common_length(log, &leader.log) {
+            common if common < prev => None,
+            common if common < last => Some(leader.log[..last].to_vec()),
+            _ => Some(log.clone()),
+        };
+        self.possible.iter().filter_map(after).collect()
+    }
+
+    fn learn_commit(&mut self, leader: &Leader, commit: usize) {
+        self.told_commit = self.told_commit.max(commit);
+        let verified = self.possible.iter().map(|log| common_length(log, &leader.log)).max();
+        self.commit_max = self.commit_max.max(self.told_commit.min(verified.unwrap_or_default()));
+    }
+
+    /// The server has answered the entries of `leader` after `prev` up to `last`.
+    pub(super) fn answers_entries(
+        &mut self,
+        leader: &Leader,
+        prev: usize,
+        last: usize,
+        commit: usize,
+        answer: Answer,
+    ) -> Check {
+        let must_accept = self.must_accept(leader, prev);
+        self.check_term(leader.term, answer)?;
+        let (server, entry) = (self.server, entry_at(&leader.log, prev));
+        if !answer.yes {
+            if must_accept && answer.term <= leader.term {
+                return Err(Violation::new(
+                    self.either(Breach::ENTRIES_LOST, Breach::ENTRIES_FORGOTTEN),
+                    format!("server {server} to hold {entry}, which it acknowledged"),
+                    "it refused the entries after it",
+                ));
+            }
+            return Ok(());
+        }
+        let taken = self.logs_after(leader, prev, last);
+        if taken.is_empty() {
+            return Err(Violation::new(
+                Breach::ACCEPTS_WITHOUT_MATCH,
+                format!("server {server} to refuse entries after {entry}, which is not in its log"),
+                format!("it accepted {} entries", last - prev),
+            ));
+        }
+        if prev < self.commit_max {
+            // Its success may cover only the entries up to its commit index.
+            self.possible.extend(taken);
+        } else {
+            self.possible = taken;
+            self.hold(leader, last);
+            self.commit_min = self.commit_min.max(commit.min(last));
+        }
+        self.possible.sort_unstable();
+        self.possible.dedup();
+        self.learn_commit(leader, commit);
+        Ok(())
+    }
+
+    /// The server has answered a snapshot of `leader` up to `last`.
+    pub(super) fn answers_snapshot(
+        &mut self,
+        leader: &Leader,
+        last: usize,
+        answer: Answer,
+    ) -> Check {
+        // Its reply may have only a term, which does not show whether it has refused.
+        let yes = answer.yes && self.term <= leader.term;
+        self.check_term(leader.term, Answer { yes, ..answer })?;
+        if !yes {
+            return Ok(());
+        }
+        // A server that has these entries may wait for their commit index (Figure 13, step 6).
+        if self.possible.iter().all(|log| common_length(log, &leader.log) < last) {
+            self.commit_min = self.commit_min.max(last);
+        }
+        self.possible = self.logs_after(leader, 0, last);
+        self.hold(leader, last);
+        self.learn_commit(leader, last);
+        Ok(())
+    }
+
+    fn hold(&mut self, leader: &Leader, last: usize) {
+        if self.held.len() < last {
+            self.held = leader.log[..last].to_vec();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn leader(term: u64, log: &[u64]) -> Leader {
+        Leader::with_log(term, log.to_vec())
+    }
+
+    fn answer(term: u64, yes: bool) -> Answer {
+        Answer { term, told_term: term, yes }
+    }
+
+    /// The server has acknowledged two entries of term 2.
+    fn follower() -> Model {
+        let mut model = Model::new(0, 1, &vec![1]);
+        assert_eq!(model.answers_entries(&leader(2, &[1, 2, 2]), 1, 3, 1, answer(2, true)), Ok(()));
+        model
+    }
+
+    fn breach(check: Check) -> Option<Breach> {
+        check.err().map(|violation| violation.breach)
+    }
+
+    #[test]
+    fn acknowledged_entries_stay_until_a_leader_lacks_them() {
+        let refuses_after_3 = |mut model: Model, leader: Leader| {
+            model.hears_from(&leader);
+            breach(model.answers_entries(&leader, 3, 3, 1, answer(leader.term, false)))
+        };
+        assert_eq!(refuses_after_3(follower(), leader(3, &[1, 2, 2])), Some(Breach::ENTRIES_LOST));
+        let mut cut = follower();
+        cut.hears_from(&leader(3, &[1, 2, 3]));
+        assert_eq!(refuses_after_3(cut, leader(4, &[1, 2, 2])), None);
+    }
+
+    #[test]
+    fn entries_need_a_matching_one_before_them() {
+        let accepts_after = |prev| {
+            breach(follower().answers_entries(&leader(3, &[1, 2, 3]), prev, 3, 1, answer(3, true)))
+        };
+        assert_eq!(accepts_after(2), None);
+        assert_eq!(accepts_after(3), Some(Breach::ACCEPTS_WITHOUT_MATCH));
+    }
+
+    #[test]
+    fn a_vote_goes_to_a_log_that_is_up_to_date() {
+        let votes = |index, yes| {
+            breach(follower().answers_candidate(50, 1, EntryId { index, term: 2 }, answer(50, yes)))
+        };
+        assert_eq!([votes(3, true), votes(2, false)], [None, None]);
+        assert_eq!(votes(2, true), Some(Breach::VOTE_FOR_STALE_LOG));
+        assert_eq!(votes(3, false), Some(Breach::VOTE_WITHHELD));
+    }
+}

@@ -1,0 +1,171 @@
+//! Applies the steps of a plan to a group.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use labrt::thread;
+use labrt_host::Stalls;
+use rand::{RngExt, SeedableRng};
+
+use super::draw::{Random, millis_up_to, pick};
+use super::network_faults::Holds;
+use super::plan::{Fault, Step, Target};
+use crate::cluster::{Group, GroupKind, Omission};
+use crate::rules::servers;
+
+/// A step waits at most this long for its occasion. That is enough for an election.
+const OCCASION_LIMIT: Duration = Duration::from_millis(1200);
+
+/// Causes the faults of one group, and remembers them so that it can heal them.
+pub struct Nemesis<K: GroupKind> {
+    pub(super) group: Group<K>,
+    /// The servers on the other side of the partition.
+    pub(super) apart: Vec<usize>,
+    /// The servers that have crashed or were killed, or that will crash soon. The oldest is first.
+    down: VecDeque<usize>,
+    stalled: Vec<usize>,
+    pub(super) holds: Holds,
+}
+
+impl<K: GroupKind> Nemesis<K> {
+    /// The servers of `group` must be up and connected.
+    pub fn new(group: &Group<K>) -> Self {
+        let (apart, down, stalled) = Default::default();
+        Self { group: group.clone(), apart, down, stalled, holds: Holds::default() }
+    }
+
+    /// Waits for the moment of `step`, and takes it. Some steps are the scenario's own: then `work`
+    /// gets the target, and describes and does something.
+    pub fn take(&mut self, step: &Step, work: impl FnOnce(usize, &mut Random)) {
+        let omission = self.group.begin_step();
+        if omission == Some(Omission::Whole) {
+            return;
+        }
+        let actor = step.occasion.and_then(|it| self.group.wait_for_occasion(it, OCCASION_LIMIT));
+        if !step.delay.is_zero() {
+            thread::sleep(step.delay);
+        }
+        if omission.is_some() || (step.fault == Fault::None && !step.heals) {
+            return;
+        }
+        let random = &mut Random::seed_from_u64(step.seed);
+        let target = self.find(step.target, actor, random);
+        if let (Some(occasion), Some(actor)) = (step.occasion, actor) {
+            self.say(format!("server {actor} {}", occasion.words()));
+        }
+        if step.heals {
+            self.say("all faults end");
+            self.heal();
+        }
+        match step.fault {
+            Fault::None => {}
+            Fault::Work => work(target, random),
+            Fault::Isolate => self.partition(vec![target]),
+            Fault::IsolateWithPeer => self.partition(vec![target, self.peer_of(target, random)]),
+            Fault::Split => {
+                self.partition(self.group.all().filter(|_| random.random_bool(0.5)).collect())
+            }
+            Fault::IsolateWithLateReplies => self.isolate_with_late_replies(target, random),
+            Fault::CutLinks => self.cut_links(target, random),
+            Fault::Hold => self.hold(target, random),
+            Fault::Favor => self.favor(target, random),
+            Fault::Release => self.release(),
+            Fault::Duplicate => self.duplicate(random),
+            Fault::Lose => self.lose(random),
+            Fault::Crash => self.crash(target, random),
+            Fault::CrashAtStep => self.crash_at_step(target, random),
+            Fault::Restart => self.restart(&[target]),
+            Fault::RestartAll => self.restart(&self.group.everyone()),
+            Fault::Kill => self.kill(target, random),
+            Fault::Stall => self.stall(target, random),
+        }
+    }
+
+    /// Ends all faults of this group, and those of the whole network. Held messages arrive.
+    pub fn heal(&mut self) {
+        self.stalled.drain(..).for_each(|server| self.group.stall(server, None));
+        self.down.drain(..).for_each(|server| self.group.start_server(server));
+        self.heal_network();
+    }
+
+    pub(super) fn say(&self, words: impl AsRef<str>) {
+        self.group.describe_step(&self.group.with_label(words.as_ref()));
+    }
+
+    fn find(&self, target: Target, actor: Option<usize>, random: &mut Random) -> usize {
+        let any = random.random_range(self.group.all());
+        let leader = || {
+            let serving: Vec<_> =
+                self.group.all().filter(|it| self.group.is_serving(*it)).collect();
+            self.group.leader_now(&serving).unwrap_or(any)
+        };
+        match target {
+            Target::Leader => leader(),
+            Target::Actor => actor.unwrap_or_else(leader),
+            Target::Follower => self.peer_of(leader(), random),
+            Target::FormerLeader => self.group.former_leader().unwrap_or(any),
+            Target::Any => any,
+        }
+    }
+
+    /// Another server, unless the group has only one.
+    pub(super) fn peer_of(&self, server: usize, random: &mut Random) -> usize {
+        let count = self.group.len();
+        (server + random.random_range(1..count.max(2))) % count
+    }
+
+    /// Counts `server` as down. Nothing happens without a majority, so mostly another one returns if
+    /// the majority would be lost.
+    fn mark_down(&mut self, server: usize, random: &mut Random) {
+        self.down.retain(|other| *other != server);
+        let stay_up = self.group.len() - self.down.len() - 1;
+        if !self.group.quorum().is_reached_by(stay_up)
+            && random.random_bool(0.8)
+            && let Some(oldest) = self.down.front().copied()
+        {
+            self.restart(&[oldest]);
+        }
+        self.down.push_back(server);
+    }
+
+    fn crash(&mut self, server: usize, random: &mut Random) {
+        self.mark_down(server, random);
+        self.say(format!("server {server} crashes"));
+        self.group.crash(server);
+    }
+
+    fn crash_at_step(&mut self, server: usize, random: &mut Random) {
+        self.mark_down(server, random);
+        let most = pick(random, &[10, 40, 200]);
+        let steps = random.random_range(1..=most);
+        self.say(format!("server {server} will crash after {steps} steps of its threads"));
+        self.group.crash_in_steps(server, steps);
+    }
+
+    fn restart(&mut self, which: &[usize]) {
+        self.say(format!("restart of {}", servers(which)));
+        self.down.retain(|server| !which.contains(server));
+        which.iter().for_each(|server| self.group.start_server(*server));
+        self.apply_partition();
+    }
+
+    /// Calls `kill` while calls are under way, and restarts the server a moment later.
+    fn kill(&mut self, server: usize, random: &mut Random) {
+        self.say(format!("`kill` of server {server}"));
+        // The reply to a snapshot cannot say no, so a killed server has no way to refuse one.
+        let snapshots = self.hold_snapshots_to(server);
+        self.group.kill(server);
+        thread::sleep(millis_up_to(random, 600));
+        self.restart(&[server]);
+        drop(snapshots);
+    }
+
+    fn stall(&mut self, server: usize, random: &mut Random) {
+        let which = if random.random_bool(0.3) { self.group.everyone() } else { vec![server] };
+        let longest = Duration::from_millis(pick(random, &[5, 30, 150, 600]));
+        let stalls = Stalls { one_in: pick(random, &[2, 4, 16]), longest };
+        self.say(format!("threads of {} stall for up to {longest:?}", servers(&which)));
+        which.iter().for_each(|server| self.group.stall(*server, Some(stalls)));
+        self.stalled.extend(which);
+    }
+}

@@ -1,0 +1,159 @@
+//! Draws the steps of a random run.
+
+use std::time::Duration;
+
+use rand::RngExt;
+
+use super::draw::{Random, millis_up_to, pick, some};
+use crate::rules::Occasion;
+
+/// What a run has, so that no step waits for something that cannot happen.
+#[derive(Clone, Copy, Debug)]
+pub struct Features {
+    /// Whether the servers make snapshots.
+    pub snapshots: bool,
+    /// Whether clients call the servers.
+    pub clients: bool,
+}
+
+/// The steps of a run.
+#[derive(Clone, Debug)]
+pub struct Plan {
+    /// In their order.
+    pub steps: Vec<Step>,
+}
+
+/// One fault, with its moment and its target.
+#[derive(Clone, Copy, Debug)]
+pub struct Step {
+    /// The step waits for this, and then for `delay`.
+    pub(super) occasion: Option<Occasion>,
+    pub(super) delay: Duration,
+    /// Whether it first ends all earlier faults.
+    pub(super) heals: bool,
+    pub(super) fault: Fault,
+    pub(super) target: Target,
+    /// Decides all details.
+    pub(super) seed: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Target {
+    Leader,
+    /// The leader before the current one.
+    FormerLeader,
+    Follower,
+    /// The server of the occasion, or the leader if there was none.
+    Actor,
+    Any,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Fault {
+    None,
+    /// Each of these three replaces the last partition.
+    Isolate,
+    IsolateWithPeer,
+    Split,
+    /// The target is isolated while replies to it are on their way. They arrive much later.
+    IsolateWithLateReplies,
+    CutLinks,
+    /// Some kind of message from or to the target is held for a while.
+    Hold,
+    /// Only the target's vote requests arrive for a while.
+    Favor,
+    Release,
+    Duplicate,
+    Lose,
+    Crash,
+    CrashAtStep,
+    Restart,
+    RestartAll,
+    Kill,
+    Stall,
+    /// The scenario decides: for example commands, or the links of a client.
+    Work,
+}
+
+/// Changes of the leader cause most rare situations, so their faults are listed more often.
+const FAULTS: &[Fault] = &[
+    Fault::Isolate,
+    Fault::Isolate,
+    Fault::Isolate,
+    Fault::IsolateWithPeer,
+    Fault::IsolateWithLateReplies,
+    Fault::IsolateWithLateReplies,
+    Fault::Split,
+    Fault::CutLinks,
+    Fault::Hold,
+    Fault::Hold,
+    Fault::Favor,
+    Fault::Release,
+    Fault::Duplicate,
+    Fault::Lose,
+    Fault::Crash,
+    Fault::CrashAtStep,
+    Fault::Restart,
+    Fault::Restart,
+    Fault::RestartAll,
+    Fault::Kill,
+    Fault::Stall,
+    Fault::Work,
+    Fault::Work,
+];
+
+const TARGETS: &[Target] = &[
+    Target::Leader,
+    Target::Leader,
+    Target::Actor,
+    Target::Actor,
+    Target::FormerLeader,
+    Target::Follower,
+    Target::Any,
+];
+
+impl Plan {
+    /// Draws a few kinds of steps, and then `count` steps of these kinds.
+    pub fn draw(random: &mut Random, features: Features, count: usize) -> Self {
+        let kind_count = random.random_range(1..=6);
+        let mut faults = some(random, FAULTS, kind_count);
+        faults.push(pick(random, &[Fault::Isolate, Fault::Crash, Fault::None]));
+        let target_count = random.random_range(1..=3);
+        let targets = some(random, TARGETS, target_count);
+        let occasion_count = random.random_range(1..=4);
+        let occasions = some(random, &occasions(features), occasion_count);
+        let healing = pick(random, &[0.05, 0.2, 0.5]);
+        let reaction_ms = pick(random, &[0, 4, 60, 250]);
+
+        let step = |_| {
+            let occasion = pick(random, &occasions);
+            Step {
+                occasion,
+                delay: match occasion {
+                    Some(_) => millis_up_to(random, reaction_ms),
+                    None if random.random_bool(0.5) => millis_up_to(random, 300),
+                    None => Duration::from_millis(random.random_range(0..1500)),
+                },
+                heals: random.random_bool(healing),
+                fault: pick(random, &faults),
+                target: pick(random, &targets),
+                seed: random.random(),
+            }
+        };
+        Self { steps: (0..count).map(step).collect() }
+    }
+}
+
+/// `None` is a step that only waits for some time.
+fn occasions(features: Features) -> Vec<Option<Occasion>> {
+    use Occasion::*;
+    let mut all =
+        vec![Candidacy, Vote, NewLeader, NewLeader, NewLeader, NewEntry, Acknowledgement, Commit];
+    if features.snapshots {
+        all.extend([Snapshot, SnapshotArrives]);
+    }
+    if features.clients {
+        all.push(HandlerWaits);
+    }
+    all.into_iter().map(Some).chain([None; 4]).collect()
+}

@@ -1,0 +1,131 @@
+//! The likely cause after a check of `c_commit` has found a wrong commit or a wrong delivery.
+
+use super::observations::Observations;
+use super::{Breach, KnownState, Violation, servers, shown};
+use crate::role::Role;
+
+impl Observations {
+    /// The reason why leader `server` of `term` cannot know that `index` is committed.
+    pub(super) fn why_uncommitted(&self, server: usize, term: u64, index: u64) -> (Breach, String) {
+        if index <= self.committed.majority_max {
+            let why = "a majority holds it, but no entry of the leader's own term";
+            return (Breach::COMMIT_OF_OLD_TERM, why.to_owned());
+        }
+        let holders = self.committed.holders(server, term, index);
+        let breach = match holders.len() {
+            1 => Breach::COMMIT_UNACKNOWLEDGED,
+            _ => Breach::COMMIT_WITHOUT_MAJORITY,
+        };
+        let all = self.servers.len();
+        let why = format!("of {all} servers, these have the entry: {}", servers(&holders));
+        if let Some(late) = self.late_reply_counted(server, term, index, holders.len()) {
+            return (Breach::LATE_REPLY_COUNTED, format!("{why}\n{late}"));
+        }
+        let led = |term| self.elections.leader(term);
+        if let Some((before, old)) = self.committed.holders_before(server, term, index, led) {
+            let counted = (0..all).filter(|it| holders.contains(it) || old.contains(it)).count();
+            if self.quorum().is_reached_by(counted) {
+                let old = servers(&old);
+                let old = format!(
+                    "{old} acknowledged index {index} when server {server} led term {before}; this \
+                     does not count in term {term}"
+                );
+                return (Breach::OLD_COPIES_COUNTED, format!("{why}\n{old}"));
+            }
+        }
+        (breach, why)
+    }
+
+    /// `server` has applied a command that it never got for this index.
+    pub(super) fn applied_from_elsewhere(
+        &self,
+        server: usize,
+        index: u64,
+        command: &[u8],
+    ) -> Violation {
+        let known = &self.servers[server];
+        let applied = || format!("it applied {} at index {index}", shown(command));
+        // If a snapshot covers one entry too many, all later entries have wrong indexes.
+        let follows_snapshot = known.own_snapshots.first().is_some_and(|last| *last < index);
+        let was_refused = known.refused.iter().any(|given| **given == *command);
+        let (breach, why) = match self.entries.index_of(command, server) {
+            Some(other) if follows_snapshot => (
+                Breach::LOG_MOVED_BY_SNAPSHOT,
+                format!("; this is the entry of index {other}: a snapshot has moved its log"),
+            ),
+            Some(other) => {
+                (Breach::ENTRY_MOVED, format!("; it received this entry for index {other}"))
+            }
+            None if was_refused => {
+                let why = "; its `start` refused this command, because it did not lead";
+                (Breach::REFUSED_COMMAND_APPLIED, why.to_owned())
+            }
+            None => (Breach::APPLIED_FROM_NOWHERE, String::new()),
+        };
+        Violation::new(
+                breach,
+                format!(
+                    "server {server} to apply a command that it received for this index, or from `start`"
+                ),
+                applied() + &why,
+            )
+            .suspecting(follows_snapshot.then_some("N1"))
+    }
+
+    /// `server` has applied an entry after `possible`, the highest commit index that it can know.
+    pub(super) fn applied_too_early(
+        &self,
+        server: usize,
+        index: u64,
+        command: &[u8],
+        possible: u64,
+    ) -> Violation {
+        let known = &self.servers[server];
+        let applied = || format!("it applied {} at index {index}", shown(command));
+        let given = || known.started.iter().find(|(given, _)| **given == *command);
+        let named = known.commit.named;
+        // Whether only heartbeats can have brought such a high commit index: no message with
+        // entries has, and none from the leader of an earlier term.
+        let is_by_heartbeat =
+            known.commit.named_with_entries.max(known.commit.named_too_late) < index;
+        let (breach, why) = if known.commit.is_alone {
+            let why = "; it has not heard from a leader since its restart";
+            (Breach::APPLIED_AFTER_RESTART, why.to_owned())
+        } else if index <= named {
+            let what = if is_by_heartbeat { "heartbeat" } else { "message" };
+            let why = format!("; the {what} with commit index {named} did not confirm this entry");
+            (Breach::APPLIED_UNVERIFIED, why)
+        } else if index <= known.commit.named_too_late {
+            let named = known.commit.named_too_late;
+            let why = format!("; commit index {named} came from the leader of an earlier term");
+            (Breach::STALE_COMMIT_ADOPTED, why)
+        } else if let KnownState { role: Some(Role::Leader), term, .. } = known.known_state() {
+            let given = given().filter(|(_, successes)| *successes == known.successes);
+            let (breach, why) = match given {
+                // It has not counted copies wrongly, because there was nothing to count.
+                Some(_) => {
+                    let why = "nobody has acknowledged anything since `start` got this command";
+                    (Breach::APPLIED_UNCOMMITTED, why.to_owned())
+                }
+                None => self.why_uncommitted(server, term, index),
+            };
+            (breach, format!(" as the leader of term {term}; {why}"))
+        } else {
+            (Breach::APPLIED_UNCOMMITTED, String::new())
+        };
+        let suspect = match breach {
+            Breach::APPLIED_UNVERIFIED if is_by_heartbeat => Some("A1"),
+            // If nobody else has the entry, the leader may not wait for a commit at all.
+            Breach::COMMIT_UNACKNOWLEDGED => Some("C3"),
+            _ => None,
+        };
+        Violation::new(
+            breach,
+            format!(
+                "server {server} to apply no entry after index {possible}: it knows of no later commit"
+            ),
+            applied() + &why,
+        )
+        .suspecting(suspect)
+    }
+}

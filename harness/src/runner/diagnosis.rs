@@ -1,0 +1,100 @@
+//! What a failed run proves, and what it only suggests.
+
+use labrt_host::{Failure, FailureKind, Finding, FindingKind};
+
+use crate::cluster::Notes;
+use crate::rules::l_locks::{rules_of_deadlock, waits_under_lock};
+use crate::rules::{Severity, Violation, rule};
+
+/// The symptom of a failure, and its rules.
+pub(super) struct Diagnosis {
+    pub(super) symptom: &'static str,
+    /// The first rule that the run proves to be broken.
+    pub(super) proven: Option<&'static str>,
+    /// Other rules that may be broken, the likeliest first.
+    pub(super) guesses: Vec<&'static str>,
+}
+
+impl Diagnosis {
+    pub(super) fn of(failure: &Failure, findings: &[Finding], notes: &Notes) -> Self {
+        let mut diagnosis = match (failure.kind, &notes.violation) {
+            (FailureKind::Host, Some(violation)) => {
+                Self::of_violation(violation, failure, findings)
+            }
+            _ => Self::of_runtime(failure),
+        };
+        // A hazard that came first is the likeliest cause of whatever followed.
+        let mut hazards = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
+        let may_be_cause = |it: &&Violation| notes.has_restarts || !it.breach.keeps_facts();
+        if let Some(hazard) = hazards.find(may_be_cause)
+            && !notes.violation.as_ref().is_some_and(|it| it.breach.rules.is_empty())
+        {
+            diagnosis.guesses.splice(..0, hazard.rules().into_iter().chain(diagnosis.proven));
+            diagnosis.proven = hazard.proven_rule().or(diagnosis.proven);
+        }
+        let mut guesses = Vec::new();
+        for guess in diagnosis.guesses {
+            if Some(guess) != diagnosis.proven
+                && !guesses.contains(&guess)
+                && is_possible(guess, notes)
+            {
+                guesses.push(guess);
+            }
+        }
+        Self { guesses, ..diagnosis }
+    }
+
+    fn of_violation(violation: &Violation, failure: &Failure, findings: &[Finding]) -> Self {
+        let (symptom, mut proven, mut guesses) =
+            (violation.breach.symptom, violation.proven_rule(), violation.rules());
+        let is_wait = |finding: &Finding| matches!(finding.kind, FindingKind::WaitUnderLock { .. });
+        if violation.breach.is_safety() {
+            return Self { symptom, proven, guesses };
+        }
+        if waits_under_lock(failure) {
+            proven = Some("L4");
+        } else if findings.iter().any(is_wait) {
+            // Nobody needs such a lock at this moment, but it may have made a thread late.
+            guesses.insert(guesses.len().min(1), "L4");
+        }
+        Self { symptom, proven, guesses }
+    }
+
+    /// A failure that the runtime has found.
+    fn of_runtime(failure: &Failure) -> Self {
+        let (proven, guesses): (Option<&'static str>, &[&'static str]) = match failure.kind {
+            FailureKind::Panic => (rule_of_assertion(&failure.message), &[]),
+            FailureKind::WaitUnderLock => {
+                // A thread that handles a request has the name of its method.
+                let method = failure.thread.as_deref().unwrap_or_default().to_lowercase();
+                (Some("L4"), if method.contains("snapshot") { &["N8"] } else { &[] })
+            }
+            FailureKind::DeadlockCycle => {
+                let rules = rules_of_deadlock(failure);
+                (rules.first().copied(), rules)
+            }
+            FailureKind::StepLimit => (None, &["R3"]),
+            _ => (None, &[]),
+        };
+        Self { symptom: failure.kind.title(), proven, guesses: guesses.to_vec() }
+    }
+}
+
+/// An assertion of a submission may begin with the ID of the rule that it checks.
+fn rule_of_assertion(message: &str) -> Option<&'static str> {
+    // `assert_eq` puts its own words before those of the assertion.
+    let own = message.strip_prefix("assertion `").and_then(|it| it.split_once("` failed: "));
+    let (id, _) = own.map_or(message, |(_, own)| own).split_once(": ")?;
+    Some(rule(id)?.id)
+}
+
+/// Whether a breach of this rule can be a cause in this run.
+fn is_possible(rule: &str, notes: &Notes) -> bool {
+    match rule {
+        "P2" | "P3" => notes.has_restarts,
+        "N3" => notes.has_restarts && notes.has_snapshots,
+        _ if rule == "K8" || rule.starts_with('N') => notes.has_snapshots,
+        _ if rule.starts_with('K') => notes.has_clients || rule == "K10",
+        _ => true,
+    }
+}

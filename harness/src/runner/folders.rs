@@ -1,0 +1,51 @@
+//! The folders of the project whose tests run. Cargo knows them; their layout is its own business.
+
+use std::env;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde::Deserialize;
+
+pub(super) struct Folders {
+    /// The paths of sources in messages are relative to it.
+    pub(super) workspace: PathBuf,
+    /// It has one page for each test: its last failure.
+    pub(super) pictures: PathBuf,
+}
+
+#[derive(Deserialize)]
+struct Metadata {
+    workspace_root: PathBuf,
+    target_directory: PathBuf,
+}
+
+impl Folders {
+    pub(super) fn find() -> Self {
+        let (workspace, target) = match ask_cargo() {
+            Some(metadata) => (metadata.workspace_root, metadata.target_directory),
+            None => (own_workspace(), cache_around_binary()),
+        };
+        Self { workspace, pictures: target.join("failures") }
+    }
+}
+
+/// The workspace that the harness was built in.
+pub(super) fn own_workspace() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+/// `None` unless `cargo test` has started this process.
+fn ask_cargo() -> Option<Metadata> {
+    let mut cargo = Command::new(env::var_os("CARGO")?);
+    cargo.current_dir(env::var_os("CARGO_MANIFEST_DIR")?);
+    let output = cargo.args(["metadata", "--format-version=1", "--no-deps", "--offline"]).output();
+    serde_json::from_slice(&output.ok()?.stdout).ok()
+}
+
+/// The build folder that this binary is in. It is marked as a cache (<https://bford.info/cachedir>).
+/// For a binary that was copied elsewhere, this is its own folder.
+fn cache_around_binary() -> PathBuf {
+    let binary = env::current_exe().unwrap_or_default();
+    let cache = binary.ancestors().find(|folder| folder.join("CACHEDIR.TAG").is_file());
+    cache.or(binary.parent()).map(Path::to_owned).unwrap_or_default()
+}

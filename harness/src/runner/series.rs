@@ -1,0 +1,92 @@
+//! One run of a test: the trials that its seed stands for.
+//!
+//! Most runs are one trial. A trial that misses its situation is replaced by one with another seed,
+//! and a run of a random test is many short trials. The first trial has the seed of the run, so the
+//! seed of a failed trial repeats it at once.
+
+use labrt_host::{Clock, RunConfig};
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
+
+use super::trial::{Runner, TestRun, Trial};
+use crate::Verdict;
+use crate::cluster::Submission;
+use crate::rules::Breach;
+use crate::test::{Approach, Battery, Test};
+
+/// Drawn seeds are small, because people copy them.
+pub(super) const SEED_LIMIT: u64 = 1_000_000_000;
+
+/// Runs `test` of `battery` against `submission`, as `config` says.
+pub fn run_test(
+    battery: Battery<'_>,
+    test: &Test,
+    submission: Submission,
+    config: &RunConfig,
+) -> TestRun {
+    Runner { battery, test, submission, config }.run()
+}
+
+impl Runner<'_> {
+    pub(super) fn run(&self) -> TestRun {
+        let mut later = ChaCha8Rng::seed_from_u64(self.config.seed);
+        let mut seeds = std::iter::successors(Some(self.config.seed), |_| {
+            Some(later.random_range(0..SEED_LIMIT))
+        });
+        let trials = match (self.test.approach, self.config.clock) {
+            (Approach::Random { trials }, Clock::Virtual) => trials,
+            _ => 1,
+        };
+        let mut all = self.run_until_reached(&mut seeds);
+        for _ in 1..trials {
+            if all.verdict.is_failure() {
+                break;
+            }
+            all = join(all, self.run_until_reached(&mut seeds));
+        }
+        if all.verdict == Verdict::Pass {
+            let noted: String = all.notes.iter().map(|note| format!("note    {note}\n")).collect();
+            all.text.insert_str(0, &noted);
+        }
+        self.shrink(all)
+    }
+
+    /// The first trial that gets into the situation of its test. If none does, the first of all.
+    fn run_until_reached(&self, seeds: &mut impl Iterator<Item = u64>) -> TestRun {
+        let tries = if self.config.clock == Clock::Virtual { 20 } else { 2 };
+        let mut missed: Option<TestRun> = None;
+        for seed in seeds.take(tries) {
+            let mut run = self.run_trial(Trial::of(seed), None);
+            if run.breach() != Some(Breach::NOT_REACHED) {
+                if missed.is_some() {
+                    run.notes.push(
+                        "a seed missed the situation of this test, so another took its place"
+                            .to_owned(),
+                    );
+                }
+                return run;
+            }
+            missed.get_or_insert(run);
+        }
+        missed.expect("there is at least one try")
+    }
+}
+
+/// The result of two trials. One whose history was too hard to check gives way to the other.
+fn join(earlier: TestRun, later: TestRun) -> TestRun {
+    if later.verdict.is_failure() || earlier.verdict != Verdict::Pass {
+        return later;
+    }
+    let mut all = earlier;
+    all.event_hash = all.event_hash.rotate_left(1) ^ later.event_hash;
+    all.steps += later.steps;
+    for (situation, count) in later.situations {
+        *all.situations.entry(situation).or_default() += count;
+    }
+    for note in later.notes {
+        if !all.notes.contains(&note) {
+            all.notes.push(note);
+        }
+    }
+    all
+}

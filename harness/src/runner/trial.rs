@@ -1,0 +1,262 @@
+//! Runs a scenario once in this process, and decides its verdict.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use lab_record::{Clock, Figures, OWN_THREADS_MIN, Outcome as Verdict, Overload};
+use labrt_host::{Failure, FailureKind, Outcome, RunConfig, run};
+
+use super::diagnosis::Diagnosis;
+use super::failure::{Replay, Report};
+use super::warnings;
+use crate::cluster::{Lab, Notes, Omissions, Referee, Stakes, Submission, cpu_time};
+use crate::linearizability::Evidence;
+use crate::rules::{Breach, Situation, Violation};
+use crate::test::{Battery, Test};
+use crate::trace::Recorder;
+
+/// The result of a test.
+#[derive(Clone, Debug, Default)]
+pub struct TestRun {
+    /// The verdict.
+    pub verdict: Verdict,
+    /// The cost, if the test passed.
+    pub figures: Figures,
+    /// The rule that the run proves to be broken, if there is one.
+    pub rule: Option<&'static str>,
+    /// Other rules that may be broken, the likeliest first.
+    pub guesses: Vec<&'static str>,
+    /// The breaches that did not fail this test.
+    pub warnings: Vec<Violation>,
+    /// The rare situations that the run has reached, each with the number of its trials that did.
+    pub situations: BTreeMap<Situation, u32>,
+    /// The number of faults and other drawn steps before a failure.
+    pub fault_count: usize,
+    /// Whether a panic of the submission ended the run.
+    pub panicked: bool,
+    /// The violation, if the battery found one.
+    pub violation: Option<Violation>,
+    /// The reason why the history is not linearizable. A picture can show it.
+    pub evidence: Option<Evidence>,
+    /// A hash of all steps. The same seed gives the same hash. 0 under the real clock.
+    pub event_hash: u64,
+    /// The number of steps of all threads. 0 under the real clock.
+    pub steps: u64,
+    /// Notes that belong to every verdict.
+    pub notes: Vec<String>,
+    /// How late the machine was; only under the real clock.
+    pub lateness: Option<Overload>,
+    /// The last line of a passed test, or the whole text of the failure.
+    pub text: String,
+    /// The trial that decided the verdict.
+    pub(super) trial: Trial,
+    /// The numbers of the drawn steps that this trial has taken.
+    pub(super) taken: Vec<usize>,
+}
+
+impl TestRun {
+    pub(super) fn breach(&self) -> Option<Breach> {
+        Some(self.violation.as_ref()?.breach)
+    }
+
+    /// Whether two runs failed in the same way.
+    pub(super) fn fails_like(&self, other: &Self) -> bool {
+        let way = |run: &Self| (run.verdict, run.rule, run.breach(), run.panicked);
+        way(self) == way(other)
+    }
+}
+
+/// One execution of a scenario.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Trial {
+    pub(super) seed: u64,
+    /// The drawn steps that it leaves out.
+    pub(super) omissions: Omissions,
+}
+
+impl Trial {
+    pub(super) fn of(seed: u64) -> Self {
+        Self { seed, omissions: Omissions::default() }
+    }
+}
+
+/// A test of a submission, ready to run.
+#[derive(Clone, Copy)]
+pub(super) struct Runner<'a> {
+    pub(super) battery: Battery<'a>,
+    pub(super) test: &'a Test,
+    pub(super) submission: Submission,
+    pub(super) config: &'a RunConfig,
+}
+
+impl Runner<'_> {
+    /// Runs one trial. `recorder` records it if there is one.
+    pub(super) fn run_trial(&self, trial: Trial, recorder: Option<Recorder>) -> TestRun {
+        let (test, submission) = (*self.test, self.submission);
+        let stakes = Stakes { rules: test.rules, is_every_hazard: test.is_random() };
+        let referee = Arc::new(Referee::new(stakes, recorder.clone()));
+        referee.note(|notes| notes.steps.omissions = trial.omissions.clone());
+        let mut config = RunConfig { seed: trial.seed, ..self.config.clone() };
+        (test.configure)(&mut config);
+
+        let (cpu_before, of_the_run) = (cpu_time(), referee.clone());
+        let mut outcome = run(&config, move || {
+            let lab = Lab::begin(submission, of_the_run);
+            (test.scenario)(&lab);
+            if test.needs_figure2
+                && let Some(violation) = lab.referee().unreadable()
+            {
+                lab.referee().fail(violation);
+            }
+            lab.end();
+            if test.is_control {
+                labrt_host::fail("no submission passes a control");
+            }
+        });
+        let own_cpu = cpu_time().saturating_sub(cpu_before);
+        let overload = referee.overload.lock().overload(&outcome.report, own_cpu);
+        if let Err(failure) = &mut outcome.result {
+            if test.needs_figure2
+                && let Some(violation) = referee.unreadable()
+            {
+                // The scenario may have failed only because it could not read some messages.
+                *failure = Failure {
+                    kind: FailureKind::Host,
+                    thread: None,
+                    machine: None,
+                    message: violation.to_string(),
+                    backtrace: None,
+                    ..failure.clone()
+                };
+                referee.note(|notes| notes.violation = Some(violation));
+            }
+            if let Some(recorder) = recorder {
+                recorder.fails(failure);
+            }
+        }
+        TestRun { trial, ..self.judge(&outcome, referee.notes(), overload) }
+    }
+
+    fn judge(&self, outcome: &Outcome<()>, seen: Notes, overload: Option<Overload>) -> TestRun {
+        let warned = seen.warnings.iter().map(|warning| warnings::note(warning, self.battery));
+        let findings = outcome.findings.iter().map(ToString::to_string);
+        let run = TestRun {
+            verdict: Verdict::Pass,
+            figures: seen.figures,
+            event_hash: outcome.report.event_hash,
+            steps: outcome.report.steps,
+            notes: warned.chain(seen.remarks.iter().cloned()).chain(findings).collect(),
+            text: closing_line(&seen),
+            warnings: seen.warnings.clone(),
+            situations: seen.situations.iter().map(|situation| (*situation, 1)).collect(),
+            lateness: overload,
+            ..TestRun::default()
+        };
+        let Err(failure) = &outcome.result else { return run };
+        let clock = match outcome.report.clock {
+            labrt_host::Clock::Virtual => Clock::Virtual,
+            labrt_host::Clock::Real => Clock::Real,
+        };
+        let report = Report {
+            test: self.test,
+            verdict: verdict(failure, &seen, overload, outcome.report.live_max as u64),
+            replay: Replay { clock, seed: outcome.report.seed },
+            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen),
+            failure,
+            findings: &outcome.findings,
+            notes: &seen,
+            overload,
+        };
+        TestRun {
+            verdict: report.verdict,
+            figures: Figures::default(),
+            rule: report.diagnosis.proven,
+            panicked: failure.kind == FailureKind::Panic && failure.machine.is_some(),
+            text: report.text(),
+            guesses: report.diagnosis.guesses,
+            fault_count: seen.steps.taken.len(),
+            taken: seen.steps.taken.iter().map(|step| step.number).collect(),
+            violation: seen.violation,
+            evidence: seen.evidence,
+            ..run
+        }
+    }
+}
+
+/// The configuration of a run with this clock and seed.
+pub(super) fn config(clock: Clock, seed: u64) -> RunConfig {
+    match clock {
+        Clock::Virtual => RunConfig::virtual_time(seed),
+        Clock::Real => RunConfig::real_time(seed),
+    }
+}
+
+/// The beginning of the last line of a test that passed.
+pub(super) const CLOSING_LINE: &str = "  ... Passed --";
+
+/// The same numbers as in the classic battery: seconds, servers, RPCs, bytes and commands, or with
+/// clients seconds, servers, RPCs and operations.
+fn closing_line(seen: &Notes) -> String {
+    let Figures { time, peer_count, rpc_count, byte_count, command_count } = seen.figures;
+    let head = format!("{CLOSING_LINE}  {:4.1}  {peer_count}", time.as_secs_f64());
+    if seen.has_clients {
+        format!("{head} {rpc_count:5} {command_count:4}\n")
+    } else {
+        format!("{head} {rpc_count:4} {byte_count:7} {command_count:4}\n")
+    }
+}
+
+/// A run is inconclusive if other processes took enough of the missed limit, if a check was not
+/// finished, or if the machine was full. A breach of safety always counts.
+fn verdict(failure: &Failure, seen: &Notes, overload: Option<Overload>, threads: u64) -> Verdict {
+    let found = seen.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
+    let excused = overload.is_some_and(|overload| overload.excuses());
+    match (found.map(|violation| violation.breach), failure.kind) {
+        (Some(Breach::NOT_DECIDED), _) | (_, FailureKind::WallLimit) => Verdict::Inconclusive,
+        // Real time does not repeat, so a missed situation may be mere chance.
+        (Some(Breach::NOT_REACHED), _) if overload.is_some() => Verdict::Inconclusive,
+        (Some(broken), _) if !broken.is_safety() && excused => Verdict::Inconclusive,
+        (_, FailureKind::TooManyThreads) if threads < OWN_THREADS_MIN => Verdict::Inconclusive,
+        (
+            _,
+            FailureKind::StackOverflow
+            | FailureKind::Stuck
+            | FailureKind::StepLimit
+            | FailureKind::VirtualTimeLimit
+            | FailureKind::TooManyThreads
+            | FailureKind::ForeignThread,
+        ) => Verdict::Aborted,
+        _ => Verdict::Fail,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    fn of_threads(threads: u64) -> Verdict {
+        let failure = Failure {
+            kind: FailureKind::TooManyThreads,
+            thread: None,
+            machine: None,
+            at: Duration::ZERO,
+            message: "the system refused another thread".to_owned(),
+            threads: Vec::new(),
+            backtrace: None,
+        };
+        verdict(&failure, &Notes::default(), None, threads)
+    }
+
+    #[test]
+    fn a_machine_that_others_have_filled_is_no_fault_of_the_submission() {
+        assert_eq!(of_threads(70), Verdict::Inconclusive, "it had only a few threads");
+    }
+
+    #[test]
+    fn a_submission_that_fills_the_machine_itself_is_aborted() {
+        assert_eq!(of_threads(OWN_THREADS_MIN), Verdict::Aborted, "it had thousands");
+        assert_eq!(of_threads(10_000), Verdict::Aborted, "the limit of a run");
+    }
+}

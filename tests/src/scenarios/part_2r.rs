@@ -1,0 +1,101 @@
+//! Part 2R: random runs of Raft. The seed draws the cluster, the work and the faults.
+
+use lab_harness::random::{Features, Nemesis, Plan, Random, millis_up_to, pick, play_history};
+use rand::{RngExt, SeedableRng};
+
+use super::*;
+
+const STEPS: usize = 30;
+/// No step begins after this time.
+const FAULTS_END: Duration = Duration::from_secs(15);
+/// The time for an agreement after all faults have ended. A call that began before may take 7 s.
+const AFTER_HEALING: Duration = Duration::from_secs(20);
+
+/// Goal: no fault breaks a rule, and the cluster agrees when all faults have ended.
+pub(crate) fn faults(lab: &Lab) {
+    run(lab, None);
+}
+
+/// Goal: the same while the services make snapshots.
+pub(crate) fn faults_with_snapshots(lab: &Lab) {
+    let entries = lab.with_random(|random| pick(random, &[1, 2, 3, 5, 10]));
+    run(lab, Some(Interval { entries, only: lab.chance(150).then_some(0) }));
+}
+
+fn run(lab: &Lab, snapshots: Option<Interval>) {
+    let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
+    let servers = pick(random, &[1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7]);
+    let pause_ms = pick(random, &[60, 250, 1000, 3000]);
+    let plan =
+        Plan::draw(random, Features { snapshots: snapshots.is_some(), clients: false }, STEPS);
+    let every =
+        snapshots.map_or(String::new(), |it| format!(", a snapshot every {} entries", it.entries));
+    lab.describe_setup(format!(
+        "the seed drew {servers} servers{every}, and commands up to {pause_ms} ms apart"
+    ));
+
+    let cluster = lab.cluster_with(servers, Net::Reliable, snapshots);
+    cluster.network().set_long_delays(random.random_bool(0.15));
+    cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
+    let stop = Flag::default();
+    spawn_client(&cluster, pause_ms, Random::seed_from_u64(random.random()), &stop);
+
+    let mut nemesis = Nemesis::new(&cluster);
+    for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
+        nemesis.take(step, |target, random| {
+            let count = pick(random, &[1, 1, 2, 5, 20]);
+            cluster.describe_step(&format!("server {target} gets {count} commands"));
+            cluster.start_many(target, count);
+        });
+    }
+    stop.set();
+    nemesis.heal();
+    cluster.agree_within(AFTER_HEALING, servers);
+}
+
+/// Gives bursts of commands to all servers, with silence in between, until `stop` is set.
+fn spawn_client(cluster: &Cluster, pause_ms: u64, mut random: Random, stop: &Flag) {
+    let (cluster, stop) = (cluster.clone(), stop.clone());
+    thread::spawn(move || {
+        for number in 0.. {
+            thread::sleep(
+                millis_up_to(&mut random, pause_ms) + Duration::from_millis(pause_ms / 4),
+            );
+            if stop.is_set() {
+                break;
+            }
+            for part in 0..pick(&mut random, &[1, 1, 1, 1, 1, 2, 4]) {
+                let given = command(format!("{number}.{part}"));
+                for server in cluster.all().filter(|server| cluster.is_serving(*server)) {
+                    cluster.start(server, &given);
+                }
+            }
+        }
+    });
+}
+
+/// Goal: one server answers the requests of a legal history as Figure 2 says, although they come
+/// late, repeated and out of order, and although it crashes in between.
+pub(crate) fn scripted(lab: &Lab) {
+    let (cluster, wiretap, subject) = with_subject(lab, None);
+    let index = cluster.agree(5);
+    play_history(&ScriptedPeers::of(cluster, wiretap, subject, index), false);
+}
+
+/// Goal: the same with snapshots of its service and of its leaders, as Figure 13 says. The leaders
+/// send none if the test cannot write snapshots in the submission's form.
+pub(crate) fn scripted_with_snapshots(lab: &Lab) {
+    let entries = lab.random(1..=6);
+    let (cluster, wiretap, subject) = with_subject(lab, Some(Interval { entries, only: None }));
+    let (index, can_copy) = cluster.sample_snapshots(&wiretap, subject, entries);
+    play_history(&ScriptedPeers::of(cluster, wiretap, subject, index), can_copy);
+}
+
+/// A cluster of five, its messages, and a follower.
+fn with_subject(lab: &Lab, snapshots: Option<Interval>) -> (Cluster, Wiretap, usize) {
+    let cluster = lab.cluster_with(5, Net::Reliable, snapshots);
+    let wiretap = Wiretap::on(&cluster);
+    let leader = cluster.leader_among(&cluster.everyone());
+    let subject = cluster.after(leader, cluster.random(1..5));
+    (cluster, wiretap, subject)
+}

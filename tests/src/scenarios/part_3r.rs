@@ -1,0 +1,79 @@
+//! Part 3R: random runs of the key/value service. The seed draws the cluster, the clients and the
+//! faults. The history of each run must be linearizable.
+
+use lab_harness::random::{Features, Nemesis, Plan, Random, Workload, pick};
+use rand::{RngExt, SeedableRng};
+
+use super::*;
+
+const STEPS: usize = 30;
+/// No step begins after this time.
+const FAULTS_END: Duration = Duration::from_secs(15);
+/// The time for all operations after all faults have ended.
+const AFTER_HEALING: Duration = Duration::from_secs(15);
+
+/// Goal: no fault lets a client read a wrong value, and all operations end when the faults do.
+pub(crate) fn faults(lab: &Lab) {
+    run(lab, None);
+}
+
+/// Goal: the same while the servers make snapshots.
+pub(crate) fn faults_with_snapshots(lab: &Lab) {
+    run(lab, Some(lab.with_random(|random| pick(random, &[1, 100, 300, 1000]))));
+}
+
+fn run(lab: &Lab, snapshot_above: Option<usize>) {
+    let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
+    let servers = pick(random, &[1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7]);
+    let workload = Workload::draw(random, &["a", "b", "c"]);
+    let plan =
+        Plan::draw(random, Features { snapshots: snapshot_above.is_some(), clients: true }, STEPS);
+    let above = snapshot_above.map_or(String::new(), |it| format!(", snapshots above {it} bytes"));
+    lab.describe_setup(format!("the seed drew {servers} servers{above}, and {workload}"));
+
+    let cluster = lab.kv_cluster(KvSetup { servers, snapshot_above, ..KvSetup::BASIC });
+    cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
+    let everyone = cluster.everyone();
+    let stop = Flag::default();
+    let clients = workload.start(random, &stop, || cluster.client(&everyone));
+
+    let mut nemesis = Nemesis::new(&cluster);
+    for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
+        nemesis.take(step, |target, random| {
+            let client = clients[random.random_range(0..clients.len())].client;
+            let reached = [vec![target], cluster.all_but(target), everyone.clone()];
+            let reached = &reached[pick(random, &[0, 0, 1, 2])];
+            cluster.describe_step(&format!(
+                "client {client} reaches {}",
+                lab_harness::rules::servers(reached)
+            ));
+            cluster.connect_client(client, reached);
+        });
+    }
+    clients.iter().for_each(|it| cluster.connect_client(it.client, &everyone));
+    nemesis.heal();
+    if 3 <= servers && random.random_bool(0.2) {
+        cut_off_leader(&cluster, &clients, &stop);
+    }
+    stop.set();
+    clients.iter().for_each(|client| client.check_ends(AFTER_HEALING));
+
+    if random.random_bool(0.5) {
+        cluster.all().for_each(|server| cluster.start_server(server));
+        cluster.connect_all();
+    }
+    let keys = workload.keys().to_vec();
+    let read_all = move |client: &mut Client| keys.iter().for_each(|key| drop(client.get(key)));
+    Background::start(cluster.client(&everyone), "the last reads", read_all)
+        .check_ends(AFTER_HEALING);
+}
+
+/// The leader is cut off for a long time, while the clients reach all servers.
+fn cut_off_leader(cluster: &KvCluster, clients: &[Background], stop: &Flag) {
+    let leader = cluster.leader_within(AFTER_HEALING, &cluster.everyone());
+    cluster.divide(&[&[leader], &cluster.all_but(leader)]);
+    cluster.sleep_ms(300);
+    stop.set();
+    cluster.check_clients_move_on(leader, || clients.iter().all(Background::is_done));
+    cluster.connect_all();
+}
