@@ -109,7 +109,8 @@ impl Fixture {
 
 pub(crate) fn grader() -> Command {
     let mut command = Command::new(GRADER);
-    command.env("NO_COLOR", "1");
+    // Without a workspace, a release build would use the lab that it carries.
+    command.env("NO_COLOR", "1").env("LAB_WORKSPACE", ".");
     command
 }
 
