@@ -77,6 +77,22 @@ fn act(asked: Ordered) {
             let notes = vec!["lock hazard at raft/src/raft.rs:7".to_owned()];
             complete(asked, Finding { notes, ..pass() });
         }
+        "loses_an_entry" | "loses_an_entry_too" => {
+            let seed = asked.order().seed;
+            let is_proven = does == "loses_an_entry" || seed == 1;
+            let symptom = if is_proven { "an entry is lost (rule C1)" } else { "no agreement" };
+            let facts = "\n  a fact".repeat(if seed == 1 { 9 } else { 1 });
+            let text = format!("{test} FAIL  {symptom}{facts}");
+            let finding = Finding::not_passed(Outcome::Fail, is_proven.then(|| "C1".into()), text);
+            let notes = ["warning: a vote is not saved", "checks off: E5, P2: it cannot read Vote"];
+            let format = lab_picture::FORMAT;
+            let picture = format!(
+                r#"{{"format":{format},"failure":"","servers":3,"others":"","events":[]}}"#
+            );
+            let picture = asked.order().picture.then_some(picture);
+            let notes = notes.map(str::to_owned).into();
+            complete(asked, Finding { event_hash: Some(0xbad), notes, picture, ..finding });
+        }
         "fails" => complete(asked, failure()),
         "fails_on_odd_seeds" if asked.order().seed % 2 == 1 => complete(asked, failure()),
         "fails_on_odd_seeds" => complete(asked, pass()),

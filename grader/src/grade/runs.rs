@@ -147,24 +147,21 @@ fn draw_pictures(
     width: usize,
     runner: &Runner,
 ) -> Result<(), GradeError> {
-    let mut tasks: Vec<(usize, RunReport)> = Vec::new();
+    let mut tasks: Vec<(usize, (RunReport, String))> = Vec::new();
     let shown = submissions.iter().enumerate().filter(|(_, it)| it.pictures.is_some());
     for (index, submission) in shown {
-        let tests = submission.report.parts.iter().flat_map(|part| &part.tests);
-        let failed = tests.filter_map(|test| test.first_not_passed());
-        let failed = failed.filter(|run| run.verdict.counts());
-        tasks.extend(failed.map(|run| (index, run.clone())));
+        tasks.extend(submission.report.runs_to_draw().into_iter().map(|run| (index, run)));
     }
     let count = tasks.iter().filter(|(index, _)| batteries[*index].is_some()).count();
     if 1 < submissions.len() && 0 < count && !interrupted() {
-        remark!("draw    the pictures of {count} failed tests, about 20 a second");
+        remark!("draw    the pictures of {count} failures, about 20 a second");
     }
-    let draw = |(index, run): (usize, RunReport)| {
+    let draw = |(index, (run, file)): (usize, (RunReport, String))| {
         let picture = batteries[index].as_ref().map(|battery| runner.picture(battery, &run));
-        Some((index, run.test, picture))
+        Some((index, run.run(), file, picture))
     };
-    in_parallel(width, tasks.into_iter(), draw, |(index, test, picture)| {
-        submissions[index].keep_picture(&test, picture);
+    in_parallel(width, tasks.into_iter(), draw, |(index, run, file, picture)| {
+        submissions[index].keep_picture(&run, &file, picture);
         true
     })
 }

@@ -13,18 +13,15 @@ use crate::error::GradeError;
 use crate::grading::{Grading, part_of};
 use crate::intake::{self, Entry, Sources};
 use crate::interrupt::interrupted;
-use crate::log::{self, Head, LatePenalty, Log, LoggedRun, PictureLink, Report, Status};
+use crate::log::{self, Head, LatePenalty, Log, LoggedRun, PICTURES, Report, Status};
 use crate::run::picture::NoPicture;
-use crate::run::report::RunReport;
+use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::clean;
 use crate::sandbox::Sandbox;
 use crate::source::plan::{Plan, Run};
 use crate::source::seeds::digest;
 use crate::source::shard::Shard;
 use crate::view::files;
-
-/// The folder for the pages, in the folder of results.
-const PICTURES: &str = "pictures";
 
 /// This file is in the folder of results from the build until the pictures are drawn.
 const PICTURES_DUE: &str = ".pictures-due";
@@ -272,12 +269,16 @@ impl Submission {
         self.open.extract_if(.., |open| left_out.contains(&&*open)).collect()
     }
 
-    /// Writes the page for a failure of `test`, and names it in the report. Without a picture, it
+    /// Writes the page for a failed run to `file`, and names it in the report. Without a picture, it
     /// names the page that an earlier grading of the same code has left.
-    pub(crate) fn keep_picture(&mut self, test: &str, made: Option<Result<Picture, NoPicture>>) {
+    pub(crate) fn keep_picture(
+        &mut self,
+        run: &Run,
+        file: &str,
+        made: Option<Result<Picture, NoPicture>>,
+    ) {
         let Some(folder) = &self.pictures else { return };
-        let file = format!("{}.html", test.replace("::", "-"));
-        let path = folder.join(&file);
+        let path = folder.join(file);
         let picture = match made {
             Some(Ok(mut picture)) => {
                 let sources = self.sources.as_deref();
@@ -291,7 +292,7 @@ impl Submission {
             // The text of the run already says this.
             Some(Err(NoPicture::Died)) => return,
             Some(Err(why)) => {
-                return self.report.add_picture(test, PictureLink::Missing(why.to_string()));
+                return self.report.add_picture(run, PictureLink::Missing(why.to_string()));
             }
             None => match std::fs::read_to_string(&path).ok().as_deref().and_then(Picture::of_page)
             {
@@ -305,7 +306,7 @@ impl Submission {
             path.display().to_string()
         };
         let story = lab_picture::story(&picture, &STORY);
-        self.report.add_picture(test, PictureLink::Page { path, story });
+        self.report.add_picture(run, PictureLink::Page { path, story });
     }
 
     /// Calculates the score so far, and writes it.

@@ -10,6 +10,7 @@
 //! a folder of results, and [`read`] gives every run of a stress run to a [`Tally`]. Views get
 //! these.
 
+mod causes;
 mod file;
 mod format_1;
 mod report;
@@ -19,10 +20,9 @@ mod seed_set;
 mod signature;
 mod tally;
 
+pub(crate) use causes::{Cause, Cost};
 pub(crate) use file::{Entry, FILE, Head, Log, LoggedRun, latest, read, write};
-pub(crate) use report::{
-    LatePenalty, PartReport, PictureLink, Report, Score, Status, TestReport, worst_code,
-};
-pub(crate) use reports::{reports, with_earlier};
+pub(crate) use report::{LatePenalty, PartReport, Report, Score, Status, TestReport, worst_code};
+pub(crate) use reports::{PICTURES, reports, with_earlier};
 pub(crate) use score::Passes;
 pub(crate) use tally::{Counts, Group, Tally};

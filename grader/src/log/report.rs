@@ -12,8 +12,8 @@ use super::score::{Passes, test_share};
 use crate::exit_code;
 use crate::grading::{Curve, Grading, PerClock, part_of};
 use crate::intake::Cell;
-use crate::run::report::{RunReport, seconds, wall_s};
-use crate::run::verdict::{Verdict, clean};
+use crate::run::report::{PictureLink, RunReport, seconds, wall_s};
+use crate::run::verdict::Verdict;
 use crate::sandbox::{Level, Sandbox};
 use crate::source::plan::Run;
 use crate::source::seeds::Seeds;
@@ -161,22 +161,6 @@ pub(crate) struct TestReport {
     /// The errors of its crate, if that does not compile.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) build_errors: Option<String>,
-    /// The picture of its first failure.
-    #[serde(skip)]
-    pub(crate) picture: Option<PictureLink>,
-}
-
-/// The picture of a failure, or the reason why there is none.
-#[derive(Clone, Debug)]
-pub(crate) enum PictureLink {
-    Page {
-        /// The path of the page from the folder of the report, if there is such a folder.
-        path: String,
-        /// The picture as text, with the colours of a terminal.
-        story: String,
-    },
-    /// Why there is no picture.
-    Missing(String),
 }
 
 impl Report {
@@ -302,10 +286,11 @@ impl Report {
         )
     }
 
-    /// Adds the picture of the first failure of `test`.
-    pub(crate) fn add_picture(&mut self, test: &str, picture: PictureLink) {
-        if let Some(test) = self.test(test) {
-            test.picture = Some(picture);
+    /// Adds the picture of a failed run.
+    pub(crate) fn add_picture(&mut self, run: &Run, picture: PictureLink) {
+        let Some(test) = self.test(&run.test) else { return };
+        if let Some(failed) = test.runs.iter_mut().find(|it| it.run() == *run) {
+            failed.picture = Some(picture);
         }
     }
 
@@ -350,23 +335,18 @@ impl Report {
             Status::Refused => return exit_code::FAILED,
             Status::NotGraded => return exit_code::FRAMEWORK_ERROR,
         }
-        let is_missing = self.parts.iter().flat_map(|part| &part.tests).any(|test| test.is_missing);
+        let is_missing = self.tests().any(|test| test.is_missing);
         let missing = is_missing.then_some(exit_code::FAILED);
         let of_runs = self.runs().map(|run| exit_code::of_verdict(run.verdict));
         exit_code::worst(of_runs.chain(missing)).unwrap_or(exit_code::NOTHING_SELECTED)
     }
 
-    /// The remarks about its files, and the checks that the harness could not do, whatever the
-    /// verdicts are: one line for each.
-    pub(crate) fn all_remarks(&self) -> impl Iterator<Item = String> {
-        let notes = self.runs().flat_map(|run| &run.notes);
-        let lines: BTreeSet<String> =
-            notes.filter(|note| note.starts_with("checks off: ")).map(|note| clean(note)).collect();
-        self.remarks.iter().cloned().chain(lines)
+    pub(crate) fn tests(&self) -> impl Iterator<Item = &TestReport> {
+        self.parts.iter().flat_map(|part| &part.tests)
     }
 
     pub(crate) fn runs(&self) -> impl Iterator<Item = &RunReport> {
-        self.parts.iter().flat_map(|part| &part.tests).flat_map(|test| &test.runs)
+        self.tests().flat_map(|test| &test.runs)
     }
 }
 

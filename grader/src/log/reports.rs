@@ -8,7 +8,11 @@ use super::file::{self, Entry, FILE};
 use super::report::Report;
 use crate::error::GradeError;
 use crate::print::remark;
+use crate::run::report::PictureLink;
 use crate::source::plan::Run;
+
+/// The folder for the pictures, in the folder of a submission's results.
+pub(crate) const PICTURES: &str = "pictures";
 
 /// The reports of all submissions in a folder of results, by name.
 pub(crate) fn reports(results: &Path) -> Result<Vec<Report>, GradeError> {
@@ -67,5 +71,11 @@ pub(crate) fn report(folder: &Path) -> Result<Report, GradeError> {
     let is_whole = planned.len() <= report.runs().count() + left_out.len();
     report.set_complete(is_whole);
     report.finish(report.status.is_of_runs() && !is_whole);
+    for (run, file) in report.runs_to_draw() {
+        let path = format!("{PICTURES}/{file}");
+        if folder.join(&path).exists() {
+            report.add_picture(&run.run(), PictureLink::Page { path, story: String::new() });
+        }
+    }
     Ok(report)
 }

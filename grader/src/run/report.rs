@@ -31,6 +31,21 @@ pub(crate) struct RunReport {
     /// Whether a thread of the code under test panicked.
     #[serde(skip)]
     pub(crate) has_panicked: bool,
+    #[serde(skip)]
+    pub(crate) picture: Option<PictureLink>,
+}
+
+/// The picture of a failure, or the reason why there is none.
+#[derive(Clone, Debug)]
+pub(crate) enum PictureLink {
+    Page {
+        /// The path of the page from the folder of the report, if there is such a folder.
+        path: String,
+        /// The picture as text, with the colours of a terminal. Empty in a report from a log.
+        story: String,
+    },
+    /// Why there is no picture.
+    Missing(String),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -71,6 +86,7 @@ impl RunReport {
             seed: run.seed,
             verdict,
             attempts: 1,
+            picture: None,
             text,
             replay: run.replay(event_hash),
             wall_s: seconds(ended.wall),
@@ -97,6 +113,15 @@ impl RunReport {
     pub(crate) fn of_verdict(run: &Run, verdict: Verdict) -> Self {
         let judgement = Judgement { verdict, text: String::new(), record: None };
         RunReport::new(run, judgement, &EndedRun::default())
+    }
+
+    /// The first line of its text, without the test and the verdict in front, and without the rule
+    /// at its end.
+    pub(crate) fn symptom(&self) -> &str {
+        let headline = self.text.lines().next().unwrap_or_default();
+        let symptom = headline.split_once("  ").map_or(headline, |(_, symptom)| symptom);
+        let rule = self.rule.as_ref().map(|rule| format!(" (rule {rule})"));
+        rule.and_then(|rule| symptom.strip_suffix(&rule)).unwrap_or(symptom)
     }
 
     pub(crate) fn run(&self) -> Run {

@@ -36,7 +36,7 @@ function passesCell(passes, title, text) {
 
 function submissionRow(submission) {
   const { name, status, message, points, lateness, points_undecided: undecided } = submission;
-  const report = make("a", { href: `./${encodeURIComponent(name)}/report.md`, title: name }, name);
+  const report = make("a", { href: `./${encodeURIComponent(name)}/report.html`, title: name }, name);
   const undecidedText = undecided ? ` (${number(undecided)} undecided)` : "";
   const pointsText = number(points) + (lateness ? " (late)" : "") + undecidedText;
   const cells = submission.tests.map((passes, at) => {

@@ -98,8 +98,10 @@ fn broken_rules(reports: &[Report]) -> Vec<Value> {
     rules.into_iter().map(line).collect()
 }
 
-/// The sentence of the rule. It is in the first line of a failure: `2B::rejoin FAIL  rule C4: ...`.
+/// The sentence of the rule. A failure has it in a line `broken  C4 ...`; earlier releases had it in
+/// the first line, after `rule C4: `.
 fn meaning<'a>(rule: &str, failure: &'a str) -> Option<&'a str> {
-    let (_, meaning) = failure.lines().next()?.split_once(&format!("rule {rule}: "))?;
-    Some(meaning)
+    let broken = format!("broken  {rule} ");
+    let of_line = failure.lines().find_map(|line| line.strip_prefix(&broken));
+    of_line.or_else(|| Some(failure.lines().next()?.split_once(&format!("rule {rule}: "))?.1))
 }

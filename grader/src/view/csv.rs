@@ -18,6 +18,10 @@ pub(crate) fn table(reports: &[Report]) -> String {
     if has_late_policy {
         head.extend(["percent_off", "final"]);
     }
+    let has_unchecked = reports.iter().any(|report| !report.unchecked_rules().is_empty());
+    if has_unchecked {
+        head.push("unchecked_rules");
+    }
     let mut rows = vec![head.into_iter().map(str::to_owned).collect()];
     for report in reports {
         let score = report.score;
@@ -35,6 +39,9 @@ pub(crate) fn table(reports: &[Report]) -> String {
             let percent_off = report.late.map(|late| late.percent_off.to_string());
             let points = number(report.after_late_penalty(score.points));
             cells.extend([percent_off.unwrap_or_default(), points]);
+        }
+        if has_unchecked {
+            cells.push(Vec::from_iter(report.unchecked_rules()).join(" "));
         }
         rows.push(cells);
     }

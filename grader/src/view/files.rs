@@ -15,6 +15,7 @@ pub(crate) fn write_submission(report: &Report, folder: &Path) -> Result<(), Gra
     write_json(report, &folder.join("grading.json"))?;
     write_json(&gradescope::results(report), &folder.join("results.json"))?;
     write_text(&student::markdown(report), &folder.join("report.md"))?;
+    write_text(&student::page(report), &folder.join("report.html"))?;
     write_text(&junit::document(report), &folder.join("junit.xml"))?;
     write_text(&(autolab::line(report) + "\n"), &folder.join("autolab.json"))?;
     match classroom50::result(report, |name| std::env::var(name).ok()) {
@@ -25,6 +26,13 @@ pub(crate) fn write_submission(report: &Report, folder: &Path) -> Result<(), Gra
 
 /// Writes the files about all submissions together.
 pub(crate) fn write_class(reports: &[Report], out: &Path) -> Result<(), GradeError> {
+    for report in reports {
+        // The class page has links to them, and earlier releases wrote none.
+        let page = out.join(&report.submission).join("report.html");
+        if !page.exists() {
+            write_text(&student::page(report), &page)?;
+        }
+    }
     write_json(&class::summary(reports), &out.join("summary.json"))?;
     write_text(&csv::table(reports), &out.join("scores.csv"))?;
     write_text(&class_page::page(reports), &out.join("class.html"))

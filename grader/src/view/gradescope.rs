@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 use super::student::{of_test, summary};
 use super::{number, tallies};
-use crate::log::{PartReport, PictureLink, Report, Status, TestReport};
+use crate::log::{PartReport, Report, Status, TestReport};
+use crate::run::report::PictureLink;
 
 /// The content of the file. Every test is visible: if one were `after_published`, Gradescope would
 /// hide all of it, and the total too.
@@ -40,7 +41,7 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
         "tags": [part.part],
         "visibility": "visible",
     });
-    if let Some(PictureLink::Page { .. }) = &test.picture {
+    if story(test).is_some() {
         case["output_format"] = "ansi".into();
     }
     // Without a status, the instructor decides.
@@ -50,10 +51,17 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
     case
 }
 
+fn story(test: &TestReport) -> Option<&str> {
+    match &test.first_not_passed()?.picture {
+        Some(PictureLink::Page { story, .. }) => Some(story),
+        _ => None,
+    }
+}
+
 /// The text about a test. A student who knew the secret seeds could prepare the next upload for them.
 fn output(report: &Report, test: &TestReport) -> String {
     let mut text = of_test(test).unwrap_or_default();
-    if let Some(PictureLink::Page { story, .. }) = &test.picture {
+    if let Some(story) = story(test) {
         text = format!("{text}\n\n{story}");
     }
     if report.seeds == "secret" && !report.shows_seeds {

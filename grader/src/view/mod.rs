@@ -8,6 +8,7 @@ pub(crate) mod class;
 mod class_page;
 mod classroom50;
 mod csv;
+mod document;
 pub(crate) mod files;
 mod gradescope;
 mod junit;
@@ -18,13 +19,26 @@ mod student;
 pub(crate) mod terminal;
 
 use std::collections::BTreeSet;
+use std::fmt::Display;
 
-use crate::log::{Passes, Report, TestReport};
+use crate::log::{Cause, Passes, Report, TestReport};
 
 /// Writes a number with at most two decimals, and without zeros at its end.
 pub(crate) fn number(points: f64) -> String {
     let text = format!("{points:.2}");
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
+}
+
+/// For example `1 test`, or `2.5 points`.
+pub(crate) fn counted(count: impl Display, thing: &str) -> String {
+    let count = count.to_string();
+    format!("{count} {thing}{}", if count == "1" { "" } else { "s" })
+}
+
+/// For example `12 points in 3 tests`.
+fn price(cause: &Cause<'_>) -> String {
+    let points = counted(number(cause.points()), "point");
+    format!("{points} in {}", counted(cause.costs.len(), "test"))
 }
 
 /// The names of all parts, in order. A submission may have been graded without some of them.

@@ -1,65 +1,137 @@
-//! A report for the author of a submission, as Markdown.
+//! A report for the author of a submission. It begins with the causes of the failures.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use super::{late_penalty_text, number, tally};
-use crate::log::{PictureLink, Report, Status, TestReport};
+use super::document::{self, Block, Link};
+use super::{counted, late_penalty_text, number, price, tally};
+use crate::log::{Cause, Cost, PartReport, Report, Status, TestReport};
+use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::Verdict;
 
 pub(crate) fn markdown(report: &Report) -> String {
-    let mut text = format!("# {}\n\n{}\n", report.submission, headline(report));
+    document::markdown(&blocks(report))
+}
+
+pub(crate) fn page(report: &Report) -> String {
+    document::html(&format!("Report for {}", report.submission), &blocks(report))
+}
+
+fn blocks(report: &Report) -> Vec<Block> {
+    let mut blocks =
+        vec![Block::Heading(1, report.submission.clone()), Block::Paragraph(headline(report))];
     if !report.message.is_empty() {
-        let _ = write!(text, "\n{}", block(&report.message));
+        blocks.push(Block::Code(report.message.clone()));
+    }
+    // Otherwise no test has run, or its runs do not count.
+    if report.status.is_of_runs() {
+        blocks.extend(missing_crates(report));
+        let causes = report.causes();
+        for (number, cause) in (1..).zip(&causes) {
+            let heading = format!("Cause {number} of {}: {}", causes.len(), cause.title());
+            blocks.push(Block::Heading(2, heading));
+            blocks.extend(of_cause(cause));
+        }
+        blocks.extend(section("Warnings", report.warnings().into_iter().collect()));
+        blocks.extend(section("Runs that do not count", undecided(report)));
+        blocks.push(Block::Heading(2, "Points".to_owned()));
+        blocks.extend(report.why_no_real_runs().map(|why| Block::Paragraph(why.to_owned())));
+        blocks.extend(report.parts.iter().flat_map(of_part));
     }
     let remarks: Vec<String> = report.all_remarks().collect();
     if !remarks.is_empty() {
-        // The text can contain names of files, and anybody can choose those.
-        let _ = write!(text, "\n{}", block(&remarks.join("\n")));
+        blocks.extend([Block::Heading(2, "Remarks".to_owned()), Block::Code(remarks.join("\n"))]);
     }
-    if let Some(why) = report.why_no_real_runs() {
-        let _ = writeln!(text, "\n{why}");
-    }
-    for part in &report.parts {
-        let _ = writeln!(text, "\n## {}  {}\n", part.part, part.title);
-        let _ = writeln!(text, "| test | points | virtual clock | real clock |\n|---|---|---|---|");
-        for test in &part.tests {
-            let _ = writeln!(
-                text,
-                "| {} | {} of {}{} | {} | {} |",
-                test.test,
-                number(test.score.points),
-                test.score.points_max,
-                match test.score.points_undecided {
-                    0.0 => String::new(),
-                    points => format!(", {} undecided", number(points)),
-                },
-                tally(test.virtual_clock),
-                tally(test.real_clock),
-            );
-        }
-        for test in &part.tests {
-            if let Some(said) = of_test(test) {
-                let _ = write!(text, "\n### {}::{}\n\n{}", part.part, test.test, block(&said));
-                let _ = match &test.picture {
-                    Some(PictureLink::Page { path, .. }) => {
-                        writeln!(text, "\n[What the servers did]({path})")
-                    }
-                    Some(PictureLink::Missing(why)) => {
-                        writeln!(text, "\nThere is no picture: {why}.")
-                    }
-                    None => Ok(()),
-                };
-            }
-        }
-    }
-    let _ = writeln!(
-        text,
-        "\nFramework {}, runs were {}. A run with the same seed and the same build has the same events, \
+    blocks.push(Block::Paragraph(format!(
+        "Framework {}, runs were {}. A run with the same seed and the same build has the same events, \
          and the same event hash.",
         report.framework(),
         report.sandbox
-    );
-    text
+    )));
+    blocks
+}
+
+fn section(heading: &str, items: Vec<String>) -> Vec<Block> {
+    if items.is_empty() {
+        return Vec::new();
+    }
+    let items = items.into_iter().map(|item| (item, None)).collect();
+    vec![Block::Heading(2, heading.to_owned()), Block::List(items)]
+}
+
+/// The parts whose tests could not run, with each reason once.
+fn missing_crates(report: &Report) -> Vec<Block> {
+    let mut reasons = BTreeMap::<String, Vec<&str>>::new();
+    for part in &report.parts {
+        if let Some(reason) = part.tests.iter().find(|test| test.is_missing).and_then(of_test) {
+            reasons.entry(reason).or_default().push(&part.part);
+        }
+    }
+    let blocks = |(reason, parts): (String, Vec<&str>)| {
+        [
+            Block::Heading(2, format!("No test of {} could run", parts.join(", "))),
+            Block::Code(reason),
+        ]
+    };
+    reasons.into_iter().flat_map(blocks).collect()
+}
+
+fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
+    let mut blocks = vec![
+        Block::Paragraph(format!("It costs {}. This is its shortest failure:", price(cause))),
+        Block::Code(cause.example.text.clone()),
+    ];
+    if let Some(PictureLink::Missing(why)) = &cause.example.picture {
+        blocks.push(Block::Paragraph(format!("There is no picture: {why}.")));
+    }
+    blocks.extend(link("What the servers did", cause.example).map(Block::Link));
+    let line = |Cost { test, first, run_count, points }: &Cost<'_>| {
+        let runs = format!("{run_count} of {}", counted(test.runs.len(), "run"));
+        let (name, clock, seed) = (&first.test, first.clock, first.seed);
+        let points = counted(number(*points), "point");
+        let text = format!("{name}: {points}, {runs}, first with seed {seed} ({clock} clock)");
+        (text, link("picture", first))
+    };
+    blocks.push(Block::List(cause.costs.iter().map(line).collect()));
+    blocks
+}
+
+fn link(words: &'static str, run: &RunReport) -> Option<Link> {
+    match &run.picture {
+        Some(PictureLink::Page { path, .. }) => Some(Link { words, path: path.clone() }),
+        _ => None,
+    }
+}
+
+fn undecided(report: &Report) -> Vec<String> {
+    let line = |run: &RunReport| {
+        format!("{}, {} clock, seed {}: {}", run.test, run.clock, run.seed, run.symptom())
+    };
+    report.runs().filter(|run| !run.verdict.counts()).map(line).collect()
+}
+
+/// The points of a part, and a row for each test that did not pass.
+fn of_part(part: &PartReport) -> Vec<Block> {
+    let (points, points_max) = (number(part.score.points), part.score.points_max);
+    let heading = format!("{} {}: {points} of {points_max}", part.part, part.title);
+    let mut blocks = vec![Block::Heading(3, heading)];
+    let mut rows =
+        vec![["test", "points", "virtual clock", "real clock"].map(str::to_owned).into()];
+    for test in part.tests.iter().filter(|test| !test.has_passed() && !test.is_missing) {
+        let mut points = format!("{} of {}", number(test.score.points), test.score.points_max);
+        if 0.0 < test.score.points_undecided {
+            let _ = write!(points, ", {} undecided", number(test.score.points_undecided));
+        }
+        let (of_virtual, of_real) = (tally(test.virtual_clock), tally(test.real_clock));
+        rows.push(vec![test.test.clone(), points, of_virtual, of_real]);
+    }
+    if 1 < rows.len() {
+        blocks.push(Block::Table(rows));
+    }
+    let passed = part.tests.iter().filter(|test| test.has_passed()).count();
+    let tests = counted(part.tests.len(), "test");
+    blocks.push(Block::Paragraph(format!("{passed} of {tests} passed every run.")));
+    blocks
 }
 
 /// The result, the reason if there were no runs, and further remarks.
@@ -67,6 +139,12 @@ pub(crate) fn summary(report: &Report) -> String {
     let mut text = headline(report);
     if !report.message.is_empty() {
         let _ = write!(text, "\n\n{}", report.message.trim_end());
+    }
+    for cause in report.causes() {
+        let _ = write!(text, "\n* {}; it costs {}", cause.title(), price(&cause));
+    }
+    for warning in report.warnings() {
+        let _ = write!(text, "\n* warning: {warning}");
     }
     for remark in report.all_remarks().chain(report.why_no_real_runs().map(str::to_owned)) {
         let _ = write!(text, "\n* {remark}");
@@ -114,11 +192,4 @@ pub(crate) fn of_test(test: &TestReport) -> Option<String> {
         let _ = write!(text, "\nalso    {} clock, seed {}: {what}", run.clock, run.seed);
     }
     Some(text)
-}
-
-/// A Markdown block that shows any text unchanged.
-fn block(text: &str) -> String {
-    let longest = text.split(|symbol| symbol != '`').map(str::len).max().unwrap_or(0);
-    let fence = "`".repeat(3.max(longest + 1));
-    format!("{fence}text\n{}\n{fence}\n", text.trim_end())
 }

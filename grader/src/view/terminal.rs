@@ -4,26 +4,22 @@ use std::fmt::Write;
 
 use colored::Colorize;
 
-use super::{number, tally};
-use crate::log::{PartReport, Passes, PictureLink, Report, Score, TestReport};
+use super::{counted, number, price, tally};
+use crate::log::{Cause, Cost, PartReport, Passes, Report, Score, TestReport};
 use crate::print;
-use crate::run::report::wall_s;
+use crate::run::report::{PictureLink, wall_s};
 use crate::run::verdict::Verdict;
 
 pub(crate) fn text(report: &Report) -> String {
     let mut text = String::new();
-    for part in &report.parts {
-        for test in &part.tests {
-            if let Some(run) = test.first_not_passed() {
-                let _ = writeln!(text, "{}", paint(run.verdict, run.text.trim_end()));
-                let _ = match &test.picture {
-                    Some(PictureLink::Page { path, .. }) => writeln!(text, "picture {path}"),
-                    Some(PictureLink::Missing(why)) => writeln!(text, "picture none: {why}"),
-                    None => Ok(()),
-                };
-                text.push('\n');
-            }
-        }
+    let causes = report.causes();
+    for (number, cause) in (1..).zip(&causes) {
+        let heading = format!("cause {number} of {}: {}", causes.len(), cause.title());
+        let _ = writeln!(text, "{}\n{}", heading.red().bold(), of_cause(cause));
+    }
+    let undecided = report.tests().filter_map(TestReport::first_not_passed);
+    for run in undecided.filter(|run| !run.verdict.counts()) {
+        let _ = writeln!(text, "{}\n", paint(run.verdict, run.text.trim_end()));
     }
     for part in &report.parts {
         let _ = writeln!(text, "{}", format!("{}  {}", part.part, part.title).bold());
@@ -34,6 +30,23 @@ pub(crate) fn text(report: &Report) -> String {
         let _ = writeln!(text, "version framework {}", report.framework());
     }
     let _ = writeln!(text, "{}", total(report).bold());
+    text
+}
+
+/// The tests and points that a cause costs, and its shortest failure.
+fn of_cause(cause: &Cause<'_>) -> String {
+    let mut text = format!("costs   {}\n", price(cause));
+    for Cost { test, first, run_count, points } in &cause.costs {
+        let (points, runs) = (counted(number(*points), "point"), counted(test.runs.len(), "run"));
+        let _ = writeln!(text, "        {}: {points}, {run_count} of {runs}", first.test);
+    }
+    let example = cause.example;
+    let _ = writeln!(text, "\n{}", paint(example.verdict, example.text.trim_end()));
+    let _ = match &example.picture {
+        Some(PictureLink::Page { path, .. }) => writeln!(text, "picture {path}"),
+        Some(PictureLink::Missing(why)) => writeln!(text, "picture none: {why}"),
+        None => Ok(()),
+    };
     text
 }
 

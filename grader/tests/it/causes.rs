@@ -1,0 +1,47 @@
+//! One mistake reads as one mistake, in the terminal and in the student's report.
+
+use std::fs;
+
+use crate::common::{Fixture, grader, run};
+
+const REPORTS: &str = "target/results/grade";
+
+#[test]
+fn failures_with_one_rule_are_one_cause_with_their_shortest_text_and_its_picture() {
+    let fixture = Fixture::new(&["passes", "loses_an_entry", "loses_an_entry_too"]);
+    let said = fixture.run(&["--clock", "virtual"]);
+    let beginning = "cause 1 of 2: rule C1: an entry is lost\n\
+                     costs   15 points in 2 tests\n        \
+                     2A::loses_an_entry: 10 points, 2 of 2 runs\n        \
+                     2A::loses_an_entry_too: 5 points, 1 of 2 runs\n\n\
+                     2A::loses_an_entry FAIL  an entry is lost (rule C1)\n  a fact\nreplay  ";
+    assert!(said.out.starts_with(beginning), "{}", said.out);
+    assert!(said.out.contains("cause 2 of 2: no agreement\ncosts   5 points in"), "{}", said.out);
+
+    let read = |name| {
+        fs::read_to_string(fixture.path(&format!("{REPORTS}/working tree/{name}"))).expect(name)
+    };
+    let picture = "target/failures/2A-loses_an_entry-seed-2.html";
+    assert!(fixture.path(picture).exists(), "the shortest failure is not the first of its test");
+    for text in [said.out, read("report.md"), read("report.html")] {
+        assert_eq!(text.matches(" FAIL  ").count(), 2, "one failure for each cause\n{text}");
+        assert_eq!(text.matches("a vote is not saved").count(), 1, "{text}");
+        assert!(text.contains(picture), "{text}");
+    }
+}
+
+#[test]
+fn the_scores_name_unchecked_rules_only_if_there_are_any() {
+    for (test, end_of_head, end_of_line) in
+        [("passes", ",message", ",0,"), ("loses_an_entry", ",message,unchecked_rules", ",E5 P2")]
+    {
+        let fixture = Fixture::new(&[test]);
+        fixture.run(&["--clock", "virtual"]);
+        let mut merge = grader();
+        merge.current_dir(&fixture.folder).args(["merge", REPORTS, "--out", "all"]);
+        run(merge);
+        let scores = fs::read_to_string(fixture.path("all/scores.csv")).expect("the scores");
+        let lines: Vec<&str> = scores.lines().collect();
+        assert!(lines[0].ends_with(end_of_head) && lines[1].ends_with(end_of_line), "{scores}");
+    }
+}
