@@ -34,6 +34,9 @@ pub struct Test {
     pub approach: Approach,
     /// Whether it can only judge messages with the field names of Figure 2.
     pub needs_figure2: bool,
+    /// Whether it needs a shard controller or a sharded service. `cargo test` shows it as ignored
+    /// if a submission has neither.
+    pub needs_sharding: bool,
     /// Whether the run is a control: it fails at its end, even if the servers are correct. A
     /// submission cannot find out that it is one.
     pub is_control: bool,
@@ -75,6 +78,7 @@ impl Test {
             scenario,
             approach: Approach::Aimed,
             needs_figure2: false,
+            needs_sharding: false,
             is_control: false,
             configure: |_| {},
         }
@@ -88,6 +92,11 @@ impl Test {
     /// The same test, which reads or writes messages by the field names of Figure 2.
     pub const fn needing_figure2(self) -> Self {
         Self { needs_figure2: true, ..self }
+    }
+
+    /// The same test, which needs a shard controller or a sharded service.
+    pub const fn needing_sharding(self) -> Self {
+        Self { needs_sharding: true, ..self }
     }
 
     /// The same test, whose runs get these options.

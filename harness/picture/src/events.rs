@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::shards::{Group, Shards};
+
 /// A failed run: the text of its failure, and the events before it.
 ///
 /// A *lane* is a column of the picture. Each server has one, and one more lane after them is for
@@ -35,6 +37,12 @@ pub struct Picture {
     /// The operations on one key, if no order explains them.
     #[serde(default, skip_serializing_if = "is_default")]
     pub history: Option<History>,
+    /// The groups of the servers. Empty if all servers are one group.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub groups: Vec<Group>,
+    /// The owners of the shards, if the service is sharded.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub shards: Option<Shards>,
 }
 
 impl Picture {

@@ -12,6 +12,7 @@
 mod check;
 mod events;
 mod page;
+mod shards;
 mod shorten;
 mod sources;
 mod story;
@@ -22,4 +23,5 @@ pub use events::{
     micros,
 };
 pub use page::{fill, page};
+pub use shards::{Arrival, Group, Owners, PathStep, ShardPath, Shards};
 pub use story::{View, story};

@@ -2,6 +2,7 @@
 //!
 //! A scenario gets a [`Lab`]. It makes groups of servers: a [`Cluster`] of Rafts, or a [`KvCluster`]
 //! with its [`Client`]s. Both are a [`Group`], and all groups of a run share one [`World`].
+//! Part 4 has a [`CtrlerCluster`] with its [`Admin`]s, and a [`ShardedCluster`] of several groups.
 //! [`ScriptedPeers`] tests one server alone, and a [`Wiretap`] records messages.
 //!
 //! No method waits while it holds a lock of the harness. Student code never runs on a thread of the
@@ -12,6 +13,7 @@ mod aim;
 mod applied;
 mod calls;
 mod catch_up;
+mod ctrler;
 mod expect_log;
 mod expect_votes;
 mod flag;
@@ -27,15 +29,18 @@ mod referee;
 mod samples;
 mod scripted_peers;
 mod server;
+mod sharded;
 mod steps;
 mod stored;
 mod submission;
+mod upheavals;
 mod wiretap;
 mod world;
 
 pub use aim::{discard, drop_all};
 pub use applied::{AppliedLog, Command, Committed};
 pub use calls::command;
+pub use ctrler::{Admin, CtrlerCluster};
 pub use flag::Flag;
 pub use group::{Group, GroupKind};
 pub use kv::{Background, Client, Keys, KvCluster, KvSetup, join_all};
@@ -44,6 +49,10 @@ pub(crate) use overload::cpu_time;
 pub use rafts::{Cluster, Interval};
 pub(crate) use referee::{Notes, Referee, ServerStatus, Stakes};
 pub use scripted_peers::{Answer, Overtaken, PlayResult, PlayedEntry, ScriptedPeers};
+pub use sharded::{
+    A, B, C, Crossing, KEYS, Recording, ShardGroup, ShardedCluster, ShardedSetup, Writers,
+};
+pub(crate) use sharded::{Journal, ShardKv};
 pub use steps::Omission;
 pub(crate) use steps::Omissions;
 pub use submission::Submission;

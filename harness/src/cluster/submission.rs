@@ -3,7 +3,10 @@
 
 use std::sync::Arc;
 
-use labapi::{ApplyMsg, KvClerk, KvServer, Persister, Raft};
+use labapi::{
+    ApplyMsg, Controller, CtrlerClerk, CtrlerServer, Directory, GroupId, KvClerk, KvServer,
+    Persister, Raft, ShardKvClerk, ShardKvServer,
+};
 use labrpc::ClientEnd;
 use labrt::channel::Sender;
 
@@ -13,6 +16,8 @@ use labrt::channel::Sender;
 pub struct Submission {
     pub(super) make_raft: MakeRaft,
     pub(super) kv: Option<KvSubmission>,
+    pub(super) ctrler: Option<CtrlerSubmission>,
+    pub(super) shardkv: Option<ShardKvSubmission>,
 }
 
 #[derive(Clone, Copy)]
@@ -21,6 +26,30 @@ pub(super) struct KvSubmission {
     pub(super) make_clerk: fn(Vec<ClientEnd>) -> Box<dyn KvClerk>,
 }
 
+#[derive(Clone, Copy)]
+pub(super) struct CtrlerSubmission {
+    pub(super) make_server: fn(Vec<ClientEnd>, usize, Arc<Persister>) -> Arc<dyn CtrlerServer>,
+    pub(super) make_clerk: MakeCtrlerClerk,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct ShardKvSubmission {
+    pub(super) make_server: MakeShardKvServer,
+    pub(super) make_clerk: fn(Handles) -> Box<dyn ShardKvClerk>,
+}
+
+/// The ways from a server or a clerk of a sharded service to the controller and to the groups.
+pub(super) type Handles = (Arc<dyn Controller>, Arc<dyn Directory>);
+
+pub(super) type MakeCtrlerClerk = fn(Vec<ClientEnd>) -> Box<dyn CtrlerClerk>;
+type MakeShardKvServer = fn(
+    Vec<ClientEnd>,
+    usize,
+    Arc<Persister>,
+    Option<usize>,
+    GroupId,
+    Handles,
+) -> Arc<dyn ShardKvServer>;
 type MakeRaft = fn(Vec<ClientEnd>, usize, Arc<Persister>, Sender<ApplyMsg>) -> Arc<dyn Raft>;
 type MakeServer = fn(Vec<ClientEnd>, usize, Arc<Persister>, Option<usize>) -> Arc<dyn KvServer>;
 
@@ -30,7 +59,7 @@ impl Submission {
     pub fn of<R: Raft>() -> Self {
         let make_raft: MakeRaft =
             |peers, me, persister, apply| Arc::new(R::make(peers, me, persister, apply));
-        Self { make_raft, kv: None }
+        Self { make_raft, kv: None, ctrler: None, shardkv: None }
     }
 
     /// Adds a key/value service with the servers `S` and the clerks `C`.
@@ -42,5 +71,38 @@ impl Submission {
             make_clerk: |servers| Box::new(C::make(servers)),
         };
         Self { kv: Some(kv), ..self }
+    }
+
+    /// Adds a shard controller with the servers `S` and the clerks `C`.
+    pub fn with_ctrler<S: CtrlerServer, C: CtrlerClerk>(self) -> Self {
+        let ctrler = CtrlerSubmission {
+            make_server: |peers, me, persister| Arc::new(S::make(peers, me, persister)),
+            make_clerk: |servers| Box::new(C::make(servers)),
+        };
+        Self { ctrler: Some(ctrler), ..self }
+    }
+
+    /// Adds a sharded key/value service with the servers `S` and the clerks `C`.
+    pub fn with_shardkv<S: ShardKvServer, C: ShardKvClerk>(self) -> Self {
+        let shardkv = ShardKvSubmission {
+            make_server: |peers, me, persister, snapshot_above, group, (controller, directory)| {
+                Arc::new(S::make(
+                    peers,
+                    me,
+                    persister,
+                    snapshot_above,
+                    group,
+                    controller,
+                    directory,
+                ))
+            },
+            make_clerk: |(controller, directory)| Box::new(C::make(controller, directory)),
+        };
+        Self { shardkv: Some(shardkv), ..self }
+    }
+
+    /// Whether it has a shard controller or a sharded service.
+    pub fn has_sharding(&self) -> bool {
+        self.ctrler.is_some() || self.shardkv.is_some()
     }
 }

@@ -4,6 +4,7 @@
 //! another (swarm testing; Groce and others, 2012). No generator knows a particular mistake.
 //!
 //! * A [`Plan`] is a list of drawn steps, and a [`Nemesis`] applies them to a group.
+//! * A [`ShardNemesis`] does the same with [`MoveStep`]s, for several groups and their shards.
 //! * A [`Workload`] is the drawn work of the clients of a service.
 //! * [`play_history`] tests one server against scripted peers.
 //!
@@ -12,6 +13,7 @@
 mod draw;
 mod history;
 mod model;
+mod moves;
 mod nemesis;
 mod network_faults;
 mod plan;
@@ -19,6 +21,7 @@ mod play;
 mod workload;
 
 pub use draw::{Random, millis_up_to, pick};
+pub use moves::{MoveStep, ShardNemesis};
 pub use nemesis::Nemesis;
 pub use plan::{Features, Plan, Step};
 pub use play::play_history;

@@ -19,7 +19,7 @@ use crate::rules::{seconds, servers};
 pub(super) struct Holds(Vec<Arc<Mutex<Option<Hold>>>>);
 
 impl Holds {
-    fn add(&mut self, hold: Hold, time: Duration) {
+    pub(super) fn add(&mut self, hold: Hold, time: Duration) {
         let hold = Arc::new(Mutex::new(Some(hold)));
         self.0.push(hold.clone());
         thread::spawn(move || {
@@ -28,7 +28,7 @@ impl Holds {
         });
     }
 
-    fn end_all(&mut self) {
+    pub(super) fn end_all(&mut self) {
         self.0.drain(..).for_each(|hold| end(&hold));
     }
 }
@@ -39,7 +39,7 @@ fn end(hold: &Mutex<Option<Hold>>) {
     drop(ended);
 }
 
-fn hold_time(random: &mut Random) -> Duration {
+pub(super) fn hold_time(random: &mut Random) -> Duration {
     let most = pick(random, &[300, 1500, 4000]);
     Duration::from_millis(random.random_range(0..most))
 }

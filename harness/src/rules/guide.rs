@@ -17,6 +17,8 @@ pub static RULES: LazyLock<Vec<Rule>> = LazyLock::new(|| {
         super::b_backing_up::RULES,
         super::n_snapshots::RULES,
         super::k_service::RULES,
+        super::g_controller::RULES,
+        super::m_moves::RULES,
     ]
     .concat()
 });

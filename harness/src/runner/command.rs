@@ -44,7 +44,7 @@ pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
             println!("\nbattery: {} clock, seed {seed}", replay.clock);
             warn_of_forbidden();
         }
-        suite::run_all(battery, &args, replay)
+        suite::run_all(battery, &args, submission, replay)
     };
     ExitCode::from(if has_passed { PASSED } else { NOT_PASSED })
 }

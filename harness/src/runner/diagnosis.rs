@@ -4,7 +4,8 @@ use labrt_host::{Failure, FailureKind, Finding, FindingKind};
 
 use crate::cluster::Notes;
 use crate::rules::l_locks::{rules_of_deadlock, waits_under_lock};
-use crate::rules::{Severity, Violation, rule};
+use crate::rules::{Severity, Violation, m_moves, rule};
+use crate::test::Test;
 
 /// The symptom of a failure, and its rules.
 pub(super) struct Diagnosis {
@@ -16,13 +17,16 @@ pub(super) struct Diagnosis {
 }
 
 impl Diagnosis {
-    pub(super) fn of(failure: &Failure, findings: &[Finding], notes: &Notes) -> Self {
+    pub(super) fn of(failure: &Failure, findings: &[Finding], notes: &Notes, test: &Test) -> Self {
         let mut diagnosis = match (failure.kind, &notes.violation) {
             (FailureKind::Host, Some(violation)) => {
                 Self::of_violation(violation, failure, findings)
             }
             _ => Self::of_runtime(failure),
         };
+        if let (Some(_), Some(violation)) = (&notes.journal, &notes.violation) {
+            diagnosis.suspect_moves(violation, test);
+        }
         // A hazard that came first is the likeliest cause of whatever followed.
         let mut hazards = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
         let may_be_cause = |it: &&Violation| notes.has_restarts || !it.breach.keeps_facts();
@@ -42,6 +46,16 @@ impl Diagnosis {
             }
         }
         Self { guesses, ..diagnosis }
+    }
+
+    /// In a sharded service, a move is a likelier cause than the rules of a single group.
+    fn suspect_moves(&mut self, violation: &Violation, test: &Test) {
+        const OTHERS_MAX: usize = 2;
+        let causes = m_moves::causes(violation.breach, test.rules);
+        if !causes.is_empty() {
+            self.guesses.truncate(OTHERS_MAX);
+            self.guesses.splice(..0, causes);
+        }
     }
 
     fn of_violation(violation: &Violation, failure: &Failure, findings: &[Finding]) -> Self {

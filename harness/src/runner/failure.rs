@@ -56,6 +56,8 @@ impl Report<'_> {
             lines.extend(labelled("earlier", facts.lines().map(str::to_owned).collect()));
         }
         lines.extend(steps(notes));
+        let path = notes.journal.as_ref().and_then(|journal| journal.shards(notes).path);
+        lines.extend(labelled("shard", path.map_or(Vec::new(), |path| path.lines())));
         lines.push(format!("replay  {}", self.replay.command(test)));
         lines.extend(servers(notes));
         lines.extend(locks(failure));

@@ -11,13 +11,19 @@ use super::args::Args;
 use super::failure::Replay;
 use super::process::run_in_process;
 use super::{causes, warnings};
+use crate::cluster::Submission;
 use crate::test::{Battery, Test};
 
 /// The output of a test that passed, or the text of its failure.
 pub(super) type TestResult = Result<String, String>;
 
 /// Runs each selected test in a process of its own, and returns whether all passed.
-pub(super) fn run_all(battery: Battery<'_>, args: &Args, replay: Replay) -> bool {
+pub(super) fn run_all(
+    battery: Battery<'_>,
+    args: &Args,
+    submission: Submission,
+    replay: Replay,
+) -> bool {
     let (selected, others): (Vec<&Test>, Vec<&Test>) =
         battery.tests.iter().partition(|test| args.selects(test.name));
     // `libtest-mimic` knows only one filter. So it gets the names of the tests to leave out.
@@ -38,6 +44,7 @@ pub(super) fn run_all(battery: Battery<'_>, args: &Args, replay: Replay) -> bool
                 Err(text) => Err(Failed::from(text)),
             }
         })
+        .with_ignored_flag(test.needs_sharding && !submission.has_sharding())
     };
     let conclusion = libtest_mimic::run(&libtest, battery.tests.iter().map(trial).collect());
 

@@ -38,6 +38,8 @@ pub struct TestRun {
     pub violation: Option<Violation>,
     /// The reason why the history is not linearizable. A picture can show it.
     pub evidence: Option<Evidence>,
+    /// The owners of the shards, if a sharded service has failed.
+    pub shards: Option<lab_picture::Shards>,
     /// A hash of all steps. The same seed gives the same hash. 0 under the real clock.
     pub event_hash: u64,
     /// The number of steps of all threads. 0 under the real clock.
@@ -161,7 +163,7 @@ impl Runner<'_> {
             test: self.test,
             verdict: verdict(failure, &seen, overload, outcome.report.live_max as u64),
             replay: Replay { clock, seed: outcome.report.seed },
-            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen),
+            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen, self.test),
             failure,
             findings: &outcome.findings,
             notes: &seen,
@@ -176,6 +178,7 @@ impl Runner<'_> {
             guesses: report.diagnosis.guesses,
             fault_count: seen.steps.taken.len(),
             taken: seen.steps.taken.iter().map(|step| step.number).collect(),
+            shards: seen.journal.as_ref().map(|journal| journal.shards(&seen)),
             violation: seen.violation,
             evidence: seen.evidence,
             ..run

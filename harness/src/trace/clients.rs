@@ -1,6 +1,7 @@
 //! The operations of clients, and their answers. They are in the lane after the servers.
 
 use lab_picture::Kind;
+use labapi::Config;
 
 use super::events::Trace;
 use crate::linearizability::{Action, KvInput};
@@ -12,24 +13,38 @@ impl Trace {
     pub(crate) fn operation_called(&mut self, client: usize, input: &KvInput) {
         let KvInput { key, action } = input;
         let words = match action {
-            Action::Get => format!("client {client}: get {key}"),
-            Action::Put(value) => format!("client {client}: put {key} = {}", end_of(value)),
-            Action::Append(value) => format!("client {client}: append {key} + {}", end_of(value)),
+            Action::Get => format!("get {key}"),
+            Action::Put(value) => format!("put {key} = {}", end_of(value)),
+            Action::Append(value) => format!("append {key} + {}", end_of(value)),
         };
-        let place = self.say(self.others(), words, Kind::Step);
+        self.client_asks(client, &words);
+    }
+
+    pub(crate) fn operation_returned(&mut self, client: usize, answer: Option<&str>) {
+        let words = answer.map_or("done".to_owned(), |value| format!("got {}", end_of(value)));
+        self.client_hears(client, &words);
+    }
+
+    /// A client begins a request to any service.
+    pub(crate) fn client_asks(&mut self, client: usize, words: &str) {
+        let place = self.say(self.others(), format!("client {client}: {words}"), Kind::Step);
         self.events[place].client = Some(client);
         self.operations.insert(client, place);
     }
 
-    pub(crate) fn operation_returned(&mut self, client: usize, answer: Option<&str>) {
-        let words = match answer {
-            Some(value) => format!("client {client}: got {}", end_of(value)),
-            None => format!("client {client}: done"),
-        };
-        let place = self.say(self.others(), words, Kind::Step);
+    /// The request of a client has ended.
+    pub(crate) fn client_hears(&mut self, client: usize, words: &str) {
+        let place = self.say(self.others(), format!("client {client}: {words}"), Kind::Step);
         self.events[place].client = Some(client);
         let answer = self.answers.remove(&client);
         self.events[place].cause = answer.or(self.operations.get(&client).copied());
+    }
+
+    /// The controller has a new configuration.
+    pub(crate) fn configured(&mut self, config: &Config) {
+        let place =
+            self.say(self.others(), format!("configuration {}", config.number), Kind::Fault);
+        self.events[place].detail = format!("owners {:?}", config.shards);
     }
 }
 

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use labapi::KvClerk;
+use labapi::{KvClerk, ShardKvClerk};
 use labrpc::ClientEnd;
 use labrt_host::{Machine, now};
 use rand::seq::SliceRandom;
 
 use super::cluster::KvCluster;
+use crate::cluster::sharded::Journal;
 use crate::cluster::world::World;
 use crate::linearizability::{Action, KvInput};
 use crate::party::Party;
@@ -19,8 +20,38 @@ pub struct Client {
     pub number: usize,
     machine: Machine,
     /// `None` only during an operation.
-    clerk: Option<Box<dyn KvClerk>>,
+    clerk: Option<Clerk>,
     pub(in crate::cluster) world: Arc<World>,
+}
+
+/// The clerk of a service.
+pub(in crate::cluster) enum Clerk {
+    Kv(Box<dyn KvClerk>),
+    Sharded(Box<dyn ShardKvClerk>, Journal),
+}
+
+impl Clerk {
+    /// Does an operation of `client`. Returns the value that a get has read.
+    fn operate(&mut self, client: usize, asked: &KvInput) -> Option<String> {
+        let (KvInput { key, action }, mut read) = (asked, None);
+        match self {
+            Self::Kv(clerk) => match action {
+                Action::Get => read = Some(clerk.get(key)),
+                Action::Put(value) => clerk.put(key, value),
+                Action::Append(value) => clerk.append(key, value),
+            },
+            Self::Sharded(clerk, journal) => {
+                journal.begin_operation(client, asked);
+                match action {
+                    Action::Get => read = Some(clerk.get(key)),
+                    Action::Put(value) => clerk.put(key, value),
+                    Action::Append(value) => clerk.append(key, value),
+                }
+                journal.end_operation(client);
+            }
+        }
+        read
+    }
 }
 
 impl World {
@@ -56,7 +87,7 @@ impl KvCluster {
         let clerk = machine.call("make", move || make_clerk(ends));
         let clerk = clerk.expect("nobody crashes a client");
         self.connect_client(number, to);
-        Client { number, machine, clerk: Some(clerk), world: self.shared.world.clone() }
+        Client::new(self.shared.world.clone(), number, machine, Clerk::Kv(clerk))
     }
 
     /// The name of the end through which a client sends to a server. It stays the same when the
@@ -74,6 +105,15 @@ impl KvCluster {
 }
 
 impl Client {
+    pub(in crate::cluster) fn new(
+        world: Arc<World>,
+        number: usize,
+        machine: Machine,
+        clerk: Clerk,
+    ) -> Self {
+        Self { number, machine, clerk: Some(clerk), world }
+    }
+
     /// Reads the value of `key`.
     pub fn get(&mut self, key: &str) -> String {
         self.operate(KvInput::get(key)).unwrap_or_default()
@@ -93,13 +133,9 @@ impl Client {
         let mut clerk = self.clerk.take().expect("a client does one operation at a time");
         self.world.referee().tell(|trace| trace.operation_called(self.number, &asked));
         let number = self.world.history.lock().call(self.number, asked.clone(), now());
+        let client = self.number;
         let answer = self.machine.call("operation", move || {
-            let mut read = None;
-            match &asked.action {
-                Action::Get => read = Some(clerk.get(&asked.key)),
-                Action::Put(value) => clerk.put(&asked.key, value),
-                Action::Append(value) => clerk.append(&asked.key, value),
-            }
+            let read = clerk.operate(client, &asked);
             (clerk, read)
         });
         let (clerk, read) = answer.expect("nobody crashes a client");

@@ -10,6 +10,7 @@ mod retries;
 mod workload;
 
 pub use background::Background;
+pub(super) use client::Clerk;
 pub use client::Client;
 pub use cluster::{Keys, KvCluster, KvSetup};
 pub use workload::join_all;

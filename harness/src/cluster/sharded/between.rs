@@ -1,0 +1,200 @@
+//! The messages between groups, and between groups and clients: cuts, holds and repeats them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use labapi::GroupId;
+use labrpc::MethodName;
+use labrpc_host::{Delay, Direction, Hold, Message, Stage};
+use labrt::thread;
+use labrt_host::now;
+use parking_lot::Mutex;
+
+use super::cluster::{ShardGroup, ShardedCluster};
+use super::script::ScriptFaults;
+use crate::party::{Directory, Party};
+
+/// A recording keeps at most this many different requests.
+const RECORDED_MAX: usize = 300;
+
+/// A message of a call from one group to another.
+#[derive(Clone, Copy, Debug)]
+pub struct Crossing {
+    /// The group that made the call.
+    pub caller: GroupId,
+    /// The group that handles the call.
+    pub called: GroupId,
+    /// The number of the server that handles it.
+    pub server: usize,
+    /// Whether it is the request or the reply.
+    pub direction: Direction,
+}
+
+/// Finds the group of a server's name.
+#[derive(Clone)]
+pub(super) struct Roster {
+    pub(super) directory: Arc<Directory>,
+    ids: BTreeMap<crate::party::GroupId, GroupId>,
+}
+
+impl Roster {
+    pub(super) fn of(groups: &[ShardGroup]) -> Self {
+        let ids = groups.iter().map(|group| (group.id(), group.gid())).collect();
+        Self { directory: groups[0].directory.clone(), ids }
+    }
+
+    /// The group and the number of a server. `None` for other parties, such as the controller.
+    pub(super) fn server(&self, name: &str) -> Option<(GroupId, usize)> {
+        let Party::Server(server) = self.directory.party(name) else { return None };
+        Some((*self.ids.get(&server.group)?, server.number))
+    }
+
+    pub(super) fn crossing(&self, message: &Message<'_>) -> Option<Crossing> {
+        let (caller, _) = self.server(message.caller())?;
+        let (called, server) = self.server(message.called())?;
+        let direction = message.direction();
+        (caller != called).then_some(Crossing { caller, called, server, direction })
+    }
+}
+
+/// The requests between groups since it was made. Equal requests count once.
+#[derive(Clone, Default)]
+pub struct Recording {
+    requests: Arc<Mutex<Vec<RecordedRequest>>>,
+    /// The ends through which requests were repeated.
+    ends: Arc<Mutex<BTreeSet<String>>>,
+}
+
+impl Recording {
+    /// A copy that gets no later requests.
+    pub fn so_far(&self) -> Self {
+        let requests = Arc::new(Mutex::new(self.requests.lock().clone()));
+        Self { requests, ends: self.ends.clone() }
+    }
+}
+
+#[derive(Clone, PartialEq)]
+struct RecordedRequest {
+    caller: String,
+    called: String,
+    method: MethodName,
+    bytes: Vec<u8>,
+}
+
+impl ShardedCluster {
+    /// Stops all messages from one group to another, until [`mend`](Self::mend).
+    pub fn cut(&self, from: GroupId, to: GroupId) {
+        for source in &self.group(from).shared.members.names {
+            for destination in &self.group(to).shared.members.names {
+                self.network().cut(source, destination);
+            }
+        }
+    }
+
+    /// Stops all messages between two groups, until [`mend`](Self::mend).
+    pub fn separate(&self, one: GroupId, other: GroupId) {
+        self.tell(format!("groups {one} and {other} are cut off from each other"));
+        self.cut(one, other);
+        self.cut(other, one);
+    }
+
+    /// The group handles the requests of this client, but its replies are lost, until
+    /// [`mend`](Self::mend).
+    pub fn lose_replies(&self, id: GroupId, client: usize) {
+        for server in &self.group(id).shared.members.names {
+            self.network().cut(server, &format!("client {client}"));
+        }
+    }
+
+    /// The client does not reach these servers of a group, until [`mend`](Self::mend).
+    pub fn cut_client(&self, client: usize, id: GroupId, servers: &[usize]) {
+        for server in servers {
+            self.network().cut(&format!("client {client}"), self.group(id).name(*server));
+        }
+    }
+
+    /// The messages within a group take this long, until [`mend`](Self::mend). So an entry stays
+    /// uncommitted for long enough to aim a fault at it.
+    pub fn slow_down(&self, id: GroupId, latency: Duration) {
+        let group = self.group(id);
+        for one in group.all() {
+            for other in 0..one {
+                self.set_latency(
+                    group.name(one),
+                    group.name(other),
+                    Delay::uniform(latency, latency),
+                );
+            }
+        }
+    }
+
+    /// Ends all cuts and delays of single links, and all faults of the played controller.
+    /// Partitions within groups stay.
+    pub fn mend(&self) {
+        self.network().mend_all();
+        self.wiring.script.lock().faults = ScriptFaults::default();
+    }
+
+    /// Holds back the messages between groups for which `is_held` is true.
+    #[must_use = "dropping the hold ends it"]
+    pub fn hold_between(&self, is_held: impl Fn(Crossing) -> bool + Send + Sync + 'static) -> Hold {
+        let roster = Roster::of(self.groups());
+        self.network().hold(move |message| roster.crossing(message).is_some_and(&is_held))
+    }
+
+    /// Waits until a request from one group reaches another, at most for `limit`.
+    pub fn wait_for_transfer(&self, limit: Duration) {
+        let begin = now();
+        self.wait_until(limit, 1, || begin < self.journal.last_crossing());
+    }
+
+    /// Waits until no group has called another for half a second, at most for three seconds.
+    pub fn wait_for_silence(&self) {
+        const SILENCE: Duration = Duration::from_millis(500);
+        let begin = now();
+        let is_silent = || begin.max(self.journal.last_crossing()) + SILENCE <= now();
+        self.wait_until(Duration::from_secs(3), 50, is_silent);
+    }
+
+    /// Records the requests between groups from now on.
+    pub fn record(&self) -> Recording {
+        let (recording, roster) = (Recording::default(), Roster::of(self.groups()));
+        let Recording { requests, ends } = recording.clone();
+        self.network().tap(move |event| {
+            let message = &event.message;
+            if event.stage != Stage::RequestSent || roster.crossing(message).is_none() {
+                return;
+            }
+            let request = RecordedRequest {
+                caller: message.caller().to_owned(),
+                called: message.called().to_owned(),
+                method: message.method(),
+                bytes: message.bytes().to_vec(),
+            };
+            let mut requests = requests.lock();
+            let is_new = !ends.lock().contains(&request.caller) && !requests.contains(&request);
+            if is_new && requests.len() < RECORDED_MAX {
+                requests.push(request);
+            }
+        });
+        recording
+    }
+
+    /// Lets all recorded requests arrive again, as a network may. Nobody gets their replies. A cut
+    /// does not stop them, because they left before it.
+    pub fn repeat(&self, recording: &Recording) {
+        let requests = recording.requests.lock().clone();
+        for RecordedRequest { caller, called, method, bytes } in requests {
+            let end = format!("{caller}, long ago -> {called}");
+            let is_new = recording.ends.lock().insert(end.clone());
+            if is_new {
+                self.directory.add(end.clone(), self.directory.party(&caller));
+                self.network().make_end(&end, &called);
+                self.network().enable(&end, true);
+            }
+            let network = self.network().clone();
+            thread::spawn(move || network.call(&end, method, bytes));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+//! Rules M1 to M13: shards that move between groups.
+//!
+//! The messages between groups have no fixed format, so the harness sees only what clients are told
+//! and how much servers save. A lost value fits several rules, and the test's own rules come first.
+
+use super::Breach;
+use super::breach::{Rule, breaches, r};
+
+#[rustfmt::skip]
+pub(super) const RULES: &[Rule] = &[
+    r("M1", "a group changes its configuration and its shards only through its log",
+        "put each configuration and each arriving shard into the log, and let only the apply loop \
+         act on them"),
+    r("M2", "a group skips no move that concerns it",
+        "ask for the next configuration, not the latest, and adopt it when the moves of the \
+         present one are finished, also after the group has left"),
+    r("M3", "a group serves only shards that it owns and has, and the apply loop decides",
+        "a configuration may be in the log before a request, so check the shard again when you \
+         apply the request"),
+    r("M4", "a group hands a shard over only complete, and after its last write",
+        "copy a shard only after you have applied the configuration that takes it away, and never \
+         while you still wait for it"),
+    r("M5", "a repeated or late transfer changes nothing",
+        "name a move by configuration and shard, and store or delete a shard only while exactly \
+         this move is open"),
+    r("M6", "the request table travels with the shard, and the higher number wins",
+        "send the table with the keys, and keep the higher number for each client"),
+    r("M7", "a refusal uses up no request number",
+        "the clerk keeps its number after a refusal, and the server records only what it has done"),
+    r("M8", "every new leader finishes the open moves, without help from clerks",
+        "look for open moves in the replicated state in every round, commit an entry in each \
+         term, and confirm old moves again"),
+    r("M9", "a snapshot holds configuration, request table and open moves, and replaces all state",
+        "keep all replicated state in one struct, and check the size of the log after every \
+         entry, even a refused one"),
+    r("M10", "groups never wait for each other in a circle, or for nobody",
+        "release the lock before you call another group, and serve a shard at once if its former \
+         owner is 0"),
+    r("M11", "a clerk asks the controller again when a group refuses or stays silent",
+        "try each server of the group once, then ask for the latest configuration"),
+    r("M12", "the giver deletes a shard, but only after the receiver has committed it",
+        "confirm a shard after it was applied, and let the giver delete it through its log"),
+    r("M13", "a move delays only its own shards",
+        "give each shard a state of its own, and each transfer a thread of its own"),
+];
+
+breaches! {
+    SERVED_WITHOUT_OWNER: Harm, suggests ["M3", "M2", "K1"],
+        "a client gets an answer while the owner of its shard is down";
+    MOVE_UNFINISHED: Limit, suggests ["M8", "M12", "M9", "M5", "M2"],
+        "the new owner does not serve a shard, although its move had time to finish";
+    STAYS_WITH_GROUP: Limit, proves ["M11"],
+        "a clerk stays with a group that is gone, and never asks the controller";
+    SHARD_KEPT: Limit, suggests ["M12", "M9", "K8"],
+        "a group keeps more bytes than its shards need";
+    OTHER_SHARD_WAITS: Limit, suggests ["M13", "M8", "M10"],
+        "a shard gets no answer while the move of another one cannot finish";
+}
+
+/// A failure names at most this many of these rules.
+const CAUSES_MAX: usize = 5;
+
+/// The rules of this file that may cause a symptom of the key/value service. Those of the test come
+/// first, in its order.
+pub(crate) fn causes(breach: Breach, of_test: &[&str]) -> Vec<&'static str> {
+    let causes: &[&str] = match breach {
+        Breach::APPLIED_TWICE => &["M6", "M7", "M9", "M1"],
+        Breach::APPEND_LOST
+        | Breach::APPEND_FORGOTTEN
+        | Breach::WRITE_MISSING
+        | Breach::STALE_READ
+        | Breach::NOT_LINEARIZABLE => &["M3", "M4", "M5", "M2", "M1", "M7", "M9", "M12"],
+        Breach::OPERATION_HANGS | Breach::TEST_TOO_LONG => {
+            &["M8", "M2", "M10", "M11", "M5", "M9", "M1", "M12"]
+        }
+        Breach::LOG_NOT_TRIMMED | Breach::UNWANTED_SNAPSHOT => &["M9"],
+        _ => &[],
+    };
+    let mut causes = causes.to_vec();
+    causes.sort_by_key(|rule| of_test.iter().position(|it| it == rule).unwrap_or(usize::MAX));
+    causes.truncate(CAUSES_MAX);
+    causes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rule_of_the_test_comes_first_only_if_it_can_cause_the_symptom() {
+        assert_eq!(causes(Breach::APPEND_LOST, &["M9", "M4"]), ["M9", "M4", "M3", "M5", "M2"]);
+        assert_eq!(causes(Breach::APPLIED_TWICE, &["M11"]), ["M6", "M7", "M9", "M1"]);
+        assert_eq!(causes(Breach::TWO_VOTES, &["M9"]), [""; 0], "it is a mistake of Raft");
+    }
+}
