@@ -14,6 +14,8 @@ pub(crate) const BASE: &str = "raft";
 const ALL: &[StudentCrate] = &[
     StudentCrate { name: BASE, parts: &["2A", "2B", "2C", "2D", "2X", "2R"] },
     StudentCrate { name: "kvraft", parts: &["3A", "3B", "3X", "3R"] },
+    StudentCrate { name: "shardctrler", parts: &["4A"] },
+    StudentCrate { name: "shardkv", parts: &["4B", "4C", "4X", "4R"] },
 ];
 
 /// The names of all crates. [`BASE`] is first.

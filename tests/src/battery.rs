@@ -41,6 +41,18 @@ const fn random_script(test: Test) -> Test {
     random::<20>(test).needing_figure2()
 }
 
+const fn classic_of_shards(test: Test) -> Test {
+    classic(test).needing_sharding()
+}
+
+const fn aimed_at_shards(test: Test) -> Test {
+    test.needing_sharding()
+}
+
+const fn random_of_shards<const TRIALS: u32>(test: Test) -> Test {
+    random::<TRIALS>(test).needing_sharding()
+}
+
 macro_rules! tests {
     ($($part:literal $kind:path { $(
         $file:ident::$scenario:ident $title:literal [$($rule:ident)+] $(+ $more:ident)?,
@@ -222,5 +234,87 @@ tests! {
     "3R" random::<25> {
         part_3r::faults "random faults and clients" [K1 K2 K3 K4 K7 K9],
         part_3r::faults_with_snapshots "random faults and clients, snapshots" [K3 K8 K2],
+    }
+    "4A" classic_of_shards {
+        part_4a::join_leave "joins and leaves" [G4 G1 G3],
+        part_4a::old_configurations "old configurations while each server is down" [G3 G2],
+        part_4a::moves "moves" [G5 G1],
+        part_4a::concurrent "concurrent joins and leaves" [G1 G4],
+        part_4a::minimal_joins "minimal transfers after joins" [G5 G4],
+        part_4a::minimal_leaves "minimal transfers after leaves" [G5 G4],
+        part_4a::minimal_again "minimal transfers with three groups" [G5],
+        part_4a::multi_join_leave "joins and leaves of several groups" [G4 G1],
+        part_4a::multi_concurrent "concurrent joins and leaves of several groups" [G1 G4],
+        part_4a::multi_minimal_joins "minimal transfers after joins of several groups" [G5 G4],
+        part_4a::multi_minimal_leaves "minimal transfers after leaves of several groups" [G5 G4],
+        part_4a::same_after_crash "the same configurations after a crash of the leader" [G2 G3],
+    }
+    "4B" classic_of_shards {
+        part_4b::static_shards "static shards" [M3 M10],
+        part_4b::rejection "clients with an old configuration" [M3 M11],
+        part_4b::join_leave "join, then leave" [M4 M2 M11],
+        part_4b::snapshot "snapshots, join, and leave" [M9 M2 M8],
+        part_4b::miss_change "servers miss configuration changes" [M2 M9 M1],
+        part_4b::concurrent1 "concurrent writes and configuration changes" [M8 M9 M4 M6],
+        part_4b::concurrent2 "more concurrent writes and configuration changes" [M5 M2 M3 M4],
+        part_4b::concurrent3 "concurrent configuration changes and restarts" [M8 M9 M6],
+        part_4b::unreliable1 "unreliable net, one client" [M5 M8 M6],
+        part_4b::unreliable2 "unreliable net, many clients" [M6 M7 M5 M3],
+        part_4b::unreliable3 "unreliable net, random keys, many clients" [M3 M6 M7 M5],
+    }
+    "4C" classic_of_shards {
+        part_4c::delete "shard deletion" [M12],
+        part_4c::delete_after_faults "shard deletion after lost messages and restarts" [M12 M8],
+        part_4c::unaffected "access to unaffected shards" [M13],
+        part_4c::partial "access to shards that have arrived" [M13],
+    }
+    "4X" aimed_at_shards {
+        part_4x_controller::change_without_reply "changes whose replies are lost" [G1 K3],
+        part_4x_controller::late_changes "changes that arrive again much later" [G1 K3],
+        part_4x_controller::overwritten_change "a change that is lost with its leader" [G1 K2 K4],
+        part_4x_controller::every_leader "each server of the controller leads in turn" [G2 G3],
+        part_4x_controller::stale_query "queries at a leader that was replaced" [G3 K1],
+        part_4x_controller::many_groups "more groups than shards, and no groups" [G4],
+        part_4x_controller::lopsided "joins and leaves after lopsided moves" [G5 G4],
+        part_4x_configs::servers_disagree "only some servers of a group reach the controller"
+            [M1 M3],
+        part_4x_configs::missed_configurations "a group that misses several configurations" [M2 M4],
+        part_4x_configs::burst_of_configurations "many configurations at once" [M2 M10],
+        part_4x_configs::writes_around_configuration "writes next to a configuration in the log"
+            [M3 M4 M7],
+        part_4x_configs::giver_learns_late "the receiver knows of a move before the giver" [M4 M3],
+        part_4x_configs::relay "a shard moves on before it has arrived" [M4 M2 M3],
+        part_4x_configs::stale_owner "reads at a leader that has missed a move" [M3 K1],
+        part_4x_configs::exchange "groups that exchange shards" [M10],
+        part_4x_configs::stalled_moves "moves while threads are stalled" [M10 M1 L5 L7],
+        part_4x_configs::moves_without_lock "no lock held across a query or a transfer"
+            [L4 M10] + watch_locks,
+        part_4x_repeats::repeated_transfers "old requests between groups that arrive again"
+            [M5 M12],
+        part_4x_repeats::late_transfers "transfers that pile up, and arrive one by one" [M5],
+        part_4x_repeats::replayed_log "restarts without snapshots after moves" [M5 M8],
+        part_4x_repeats::two_partners "moves to and from two groups at once" [M5 M12 M2],
+        part_4x_repeats::retry_at_new_owner "a retry that reaches the new owner" [M6],
+        part_4x_repeats::older_table_arrives "an older request table arrives before a retry" [M6],
+        part_4x_repeats::retry_after_refusal "a retry that the old owner refuses first" [M7 M6],
+        part_4x_repeats::refused_then_served "a refused write whose shard comes back" [M7 M3],
+        part_4x_repeats::owner_is_gone "the old owner never answers again" [M11],
+        part_4x_crashes::giver_loses_leader "crash of the giver's leader at every step" [M8 M5],
+        part_4x_crashes::receiver_loses_leader "crash of the receiver's leader at every step"
+            [M8 M12],
+        part_4x_crashes::giver_restarts "crash of the giver at every step" [M8 M9],
+        part_4x_crashes::receiver_restarts "crash of the receiver at every step" [M8 M9 M12],
+        part_4x_crashes::leads_again "servers that lead for the second time" [M8],
+        part_4x_crashes::snapshot_replaces_shards "a follower that misses a move, and then leads"
+            [M9],
+        part_4x_crashes::snapshot_has_everything "restarts from snapshots after moves" [M9 M6],
+        part_4x_crashes::refused_requests "the size of the log after many refusals" [M9 K8],
+        part_4x_crashes::kill_during_move "threads end after kill, during a move" [S5],
+    }
+    "4R" random_of_shards::<10> {
+        part_4r::controller "random faults and changes at the controller" [G1 G2 G3 G4 G5],
+        part_4r::moves "random moves, faults and clients" [M3 M4 M5 M6 M8],
+        part_4r::moves_with_snapshots "random moves, faults and clients, snapshots" [M9 M8 M5 M6],
+        part_4r::whole_system "the controller and three groups, random faults" [M8 M2 M11 G1],
     }
 }

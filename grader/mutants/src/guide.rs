@@ -19,7 +19,7 @@ server ([picture.md](picture.md)).
 Do not edit this page. `cargo run -p lab-selftest --example mistakes` writes it from the list of mutants.
 ";
 
-const GROUPS: [(char, &str); 10] = [
+const GROUPS: [(char, &str); 12] = [
     ('L', "Locks"),
     ('S', "Structure"),
     ('E', "Elections"),
@@ -30,6 +30,8 @@ const GROUPS: [(char, &str); 10] = [
     ('B', "Finding the matching entry fast"),
     ('N', "Snapshots"),
     ('K', "A service on top"),
+    ('G', "The shard controller"),
+    ('M', "Moving shards"),
 ];
 
 /// The page: all rules in order, with the mistakes that break them. Each rule has its number, its

@@ -40,6 +40,8 @@ const FRAMEWORK: &[&str] = &[
     "labrpc",
     "labrt",
     "raft/Cargo.toml",
+    "shardctrler/Cargo.toml",
+    "shardkv/Cargo.toml",
     "tests/Cargo.toml",
     "tests/grading.toml",
     "grader/mutants/Cargo.toml",

@@ -32,6 +32,14 @@ pub(crate) mod part_3x_leaders;
 pub(crate) mod part_3x_repeats;
 pub(crate) mod part_3x_stalls;
 pub(crate) mod part_3x_storms;
+pub(crate) mod part_4a;
+pub(crate) mod part_4b;
+pub(crate) mod part_4c;
+pub(crate) mod part_4r;
+pub(crate) mod part_4x_configs;
+pub(crate) mod part_4x_controller;
+pub(crate) mod part_4x_crashes;
+pub(crate) mod part_4x_repeats;
 
 // All scenarios use these.
 use labrpc_host::{Delay, Direction, Duplicates, Hold, Stage};

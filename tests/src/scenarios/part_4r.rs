@@ -1,0 +1,199 @@
+//! Part 4R: random runs of the controller and of the sharded service. The seed draws the groups,
+//! the clients, the configurations and the faults. Each history must be linearizable.
+
+use lab_harness::random::{
+    Features, MoveStep, Nemesis, Plan, Random, ShardNemesis, Workload, pick,
+};
+use labapi::{GroupId, SHARD_COUNT};
+use rand::{RngExt, SeedableRng};
+
+use super::*;
+
+const STEPS: usize = 30;
+/// No step begins after this time.
+const FAULTS_END: Duration = Duration::from_secs(12);
+/// The time for all moves and operations after all faults have ended.
+const AFTER_HEALING: Duration = Duration::from_secs(25);
+
+fn new_random(lab: &Lab) -> Random {
+    Random::seed_from_u64(lab.random(0..u64::MAX))
+}
+
+/// Goal: no fault lets the controller lose, repeat or change a configuration.
+pub(crate) fn controller(lab: &Lab) {
+    let random = &mut new_random(lab);
+    let (servers, admin_count) = (pick(random, &[1, 3, 3, 3, 3, 5]), random.random_range(1..=4));
+    let plan = Plan::draw(random, Features { snapshots: false, clients: true }, STEPS);
+    lab.describe_setup(format!("the seed drew {servers} servers, and {admin_count} clients"));
+
+    let (cluster, stop) = (lab.ctrler_cluster(servers, Net::Reliable), Flag::default());
+    let mut start = |number: GroupId| {
+        let (mut admin, stop) = (cluster.admin(), stop.clone());
+        let mut random = Random::seed_from_u64(random.random());
+        let own: Vec<GroupId> = (1..=5).map(|group| 10 * group + number).collect();
+        (
+            admin.number,
+            thread::spawn(move || change_own_groups(&mut admin, &own, &mut random, &stop)),
+        )
+    };
+    let (clients, threads): (Vec<_>, Vec<_>) = (0..admin_count).map(&mut start).unzip();
+
+    let mut nemesis = Nemesis::new(&cluster);
+    for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
+        nemesis.take(step, |target, random| {
+            let client = pick(random, &clients);
+            let reached = if random.random_bool(0.6) { vec![target] } else { cluster.everyone() };
+            cluster.describe_step(&format!("client {client} reaches servers {reached:?}"));
+            cluster.connect_admin(client, &reached);
+        });
+    }
+    clients.iter().for_each(|client| cluster.connect_admin(*client, &cluster.everyone()));
+    nemesis.heal();
+    stop.set();
+    join_all(threads);
+    cluster.leader_within(AFTER_HEALING, &cluster.everyone());
+    cluster.check_configs();
+    cluster.restart_servers(&cluster.everyone());
+    cluster.check_configs();
+}
+
+/// Joins, leaves, moves and queries at random. Each client has its `own` groups, so it knows which
+/// of them are members.
+fn change_own_groups(admin: &mut Admin, own: &[GroupId], random: &mut Random, stop: &Flag) {
+    const REQUESTS_MAX: usize = 30;
+    let (mut members, mut strangers) = (Vec::new(), own.to_vec());
+    let pause_ms = pick(random, &[200, 800, 1500]);
+    for _ in 0..REQUESTS_MAX {
+        match random.random_range(0..5) {
+            0 | 1 if !strangers.is_empty() => {
+                let groups = strangers.split_off(random.random_range(0..strangers.len()));
+                admin.join(&groups);
+                members.extend(groups);
+            }
+            0 | 2 if !members.is_empty() => {
+                let groups: Vec<_> =
+                    members.drain(..=random.random_range(0..members.len())).collect();
+                admin.leave(&groups);
+                strangers.extend(groups);
+            }
+            3 if !members.is_empty() => {
+                admin.move_shard(random.random_range(0..SHARD_COUNT), pick(random, &members));
+            }
+            _ => drop(admin.query(random.random_bool(0.3).then(|| random.random_range(0..20)))),
+        }
+        thread::sleep(Duration::from_millis(random.random_range(0..pause_ms)));
+        if stop.is_set() {
+            break;
+        }
+    }
+}
+
+/// Goal: no move and no fault lets a client read a wrong value, and all moves end when the faults do.
+pub(crate) fn moves(lab: &Lab) {
+    run(lab, None);
+}
+
+/// Goal: the same while the servers make snapshots.
+pub(crate) fn moves_with_snapshots(lab: &Lab) {
+    run(lab, Some(lab.with_random(|random| pick(random, &[1, 1, 300, 1000]))));
+}
+
+/// The keys are in three shards, so that most moves matter.
+fn draw_workload(lab: &Lab, random: &mut Random, setup: ShardedSetup) -> Workload {
+    let workload = Workload::draw(random, &[KEYS[4], KEYS[5], "h4 too", KEYS[9]]);
+    let ShardedSetup { groups, servers, snapshot_above, .. } = setup;
+    let above = snapshot_above.map_or(String::new(), |it| format!(", snapshots above {it} bytes"));
+    lab.describe_setup(format!(
+        "the seed drew {groups} groups of {servers} servers{above}, and {workload}"
+    ));
+    workload
+}
+
+fn run(lab: &Lab, snapshot_above: Option<usize>) {
+    let random = &mut new_random(lab);
+    let (groups, servers) = pick(random, &[(2, 3), (2, 3), (2, 3), (3, 3), (3, 3), (4, 3), (3, 1)]);
+    let setup = ShardedSetup { groups, servers, snapshot_above, net: Net::Reliable };
+    let workload = draw_workload(lab, random, setup);
+    let features = Features { snapshots: snapshot_above.is_some(), clients: true };
+    let steps = MoveStep::draw(random, features, STEPS);
+
+    let (cluster, stop) = (lab.sharded_cluster(setup), Flag::default());
+    cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
+    cluster.join(pick(random, &[&[A][..], &[A, B]]));
+    let clients = workload.start(random, &stop, || cluster.client());
+    let numbers = clients.iter().map(|it| it.client).collect();
+    let mut nemesis = ShardNemesis::new(&cluster, numbers, workload.keys());
+    cluster.sleep_ms(1000); // The shards get their first values.
+    steps.iter().take_while(|_| now() < FAULTS_END).for_each(|step| nemesis.take(step));
+    nemesis.heal();
+    stop.set();
+    clients.iter().for_each(|client| client.check_ends(AFTER_HEALING));
+
+    if random.random_bool(0.5) {
+        cluster.restart_all();
+    }
+    read_keys(&cluster, &workload);
+    // A group that is stuck in an old move cannot take part in this one.
+    let next = |owner: GroupId| A + (owner - A + 1) % groups as GroupId;
+    cluster.configure(cluster.config().shards.map(next));
+    read_keys(&cluster, &workload);
+}
+
+/// A new client reads the keys of the workload.
+fn read_keys(cluster: &ShardedCluster, workload: &Workload) {
+    let keys = workload.keys().to_vec();
+    let read = move |client: &mut Client| keys.iter().for_each(|key| drop(client.get(key)));
+    Background::start(cluster.client(), "the last reads", read).check_ends(AFTER_HEALING);
+}
+
+/// Goal: the submission's controller and its groups work together, while all of them have faults.
+/// This is the only test that needs both crates.
+pub(crate) fn whole_system(lab: &Lab) {
+    let random = &mut new_random(lab);
+    let setup = ShardedSetup::THREE.with_snapshots(1000);
+    let workload = draw_workload(lab, random, setup);
+    let mut steps = MoveStep::draw(random, Features { snapshots: true, clients: true }, STEPS);
+    steps.retain(|step| !step.needs_played_controller());
+    let plan = Plan::draw(random, Features { snapshots: false, clients: true }, steps.len());
+
+    let ((ctrler, cluster), stop) = (lab.whole_system(setup), Flag::default());
+    let changes = {
+        let (mut admin, cluster, stop) = (ctrler.admin(), cluster.clone(), stop.clone());
+        thread::spawn(move || change_members(&mut admin, &cluster, &stop))
+    };
+    let clients = workload.start(random, &stop, || cluster.client());
+    let numbers = clients.iter().map(|it| it.client).collect();
+    let mut of_groups = ShardNemesis::new(&cluster, numbers, workload.keys());
+    let mut of_ctrler = Nemesis::new(&ctrler);
+    cluster.sleep_ms(2000);
+    for (step, other) in steps.iter().zip(&plan.steps).take_while(|_| now() < FAULTS_END) {
+        of_groups.take(step);
+        of_ctrler.take(other, |_, _| {});
+    }
+    of_groups.heal();
+    of_ctrler.heal();
+    stop.set();
+    changes.join().expect("a client ends");
+    ctrler.check_configs();
+    clients.iter().for_each(|client| client.check_ends(AFTER_HEALING));
+    read_keys(&cluster, &workload);
+}
+
+/// Lets groups join and leave, and moves shards, until `stop` is set. One group always remains.
+fn change_members(admin: &mut Admin, cluster: &ShardedCluster, stop: &Flag) {
+    let mut members = Vec::new();
+    while !stop.is_set() {
+        let group = cluster.random(A..=C);
+        if !members.contains(&group) {
+            admin.join_with(cluster.with_names(&[group]));
+            members.push(group);
+        } else if 1 < members.len() && cluster.chance(600) {
+            admin.leave(&[group]);
+            members.retain(|member| *member != group);
+        } else {
+            admin.move_shard(cluster.random(4..=5), group);
+        }
+        cluster.note_config(&admin.query(None));
+        cluster.sleep_ms(cluster.random(0..2000));
+    }
+}
