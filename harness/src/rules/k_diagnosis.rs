@@ -28,11 +28,12 @@ pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Op
         }
     }
 
-    // A write must be in the value if it ended before the read, and no put can have come after it.
+    // A write must be in the value if it ended before the read, unless a later put has replaced it.
     let is_due = |write: &&Operation| {
         let is_acknowledged = write.returned.is_some_and(|at| at < read.call);
         let may_follow = |put: &&Operation| {
-            matches!(put.input.action, Action::Put(_))
+            let is_read = |text: &String| text.is_empty() || parts.first() == Some(&text.as_str());
+            matches!(&put.input.action, Action::Put(text) if is_read(text))
                 && put.returned.is_none_or(|at| write.call < at)
         };
         is_acknowledged

@@ -90,7 +90,11 @@ impl Diagnosis {
             FailureKind::StepLimit => (None, &["R3"]),
             _ => (None, &[]),
         };
-        Self { symptom: failure.kind.title(), proven, guesses: guesses.to_vec() }
+        let symptom = match failure.kind {
+            FailureKind::WaitUnderLock => "a thread waits while it holds a lock",
+            kind => kind.title(),
+        };
+        Self { symptom, proven, guesses: guesses.to_vec() }
     }
 }
 

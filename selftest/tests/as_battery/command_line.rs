@@ -56,7 +56,7 @@ pub(crate) fn trials() -> Vec<Trial> {
         a_failure_has_a_picture,
         a_servers_prints_are_in_its_column,
         tools_get_the_results_as_json,
-        failures_are_in_the_order_of_the_table,
+        one_mistake_is_one_cause,
         an_unknown_flag_is_refused_with_the_command_for_help,
         a_submission_that_exits_does_not_pass,
         a_submission_that_aborts_is_contained,
@@ -273,7 +273,7 @@ fn one_seed_gives_one_run() {
 fn a_failure_names_the_command_that_repeats_it() {
     let ran = battery("idle", &["initial_election", "--seed", "7"]).run();
     ran.ends_with(101)
-        .says("2A::initial_election FAIL  rule E9")
+        .says("2A::initial_election FAIL  no leader is elected")
         .says("--test battery -- --exact 2A::initial_election --clock virtual --seed 7")
         .says("hint E9")
         .says(concat!("version framework ", env!("CARGO_PKG_VERSION"), ", event hash "));
@@ -313,20 +313,22 @@ fn tools_get_the_results_as_json() {
         let lines: Vec<serde_json::Value> = ran.ends_with(code).out.lines().map(read).collect();
         let events: Vec<_> = lines.iter().map(|line| &line["event"]).collect();
         assert_eq!(events, ["started", "started", event, event], "{}", ran.out);
-        let text = lines[2]["stdout"].as_str().expect("the output of the test");
-        assert_eq!(text.contains("FAIL  rule E9"), event == "failed", "{text}");
+        let text = lines[2]["stdout"].as_str().unwrap_or_default();
+        assert_eq!(text.contains("FAIL  no leader"), event == "failed", "{text}");
         assert_eq!(lines[3]["filtered_out"], TESTS.len() - 1);
     }
 }
 
-fn failures_are_in_the_order_of_the_table() {
+fn one_mistake_is_one_cause() {
     let ran = battery("idle", &["2A", "--test-threads=3"]).run();
-    ran.says("failures:\n    2A::initial_election\n    2A::re_election\n    2A::many_elections\n");
+    ran.says("cause 1 of 1: no leader is elected")
+        .says("up to 15 points, in 2A::initial_election, 2A::re_election, 2A::many_elections\n");
+    assert_eq!(ran.out.matches("\nhint ").count(), 1, "one whole failure: {}", ran.out);
 }
 
 fn an_unknown_flag_is_refused_with_the_command_for_help() {
     let ran = battery("reference", &["--sed", "7"]).run();
-    ran.refuses("'--sed'\nrun     cargo test --test battery -- --help");
+    ran.refuses("'--sed' found\nrun     cargo test --test battery -- --help");
     battery("reference", &["--help"]).run().ends_with(0).says("--seed <N>");
 }
 

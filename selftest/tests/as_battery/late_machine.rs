@@ -72,9 +72,7 @@ mod stopped {
         let (text, code) =
             stopped("never elects", "2A::initial_election", Duration::from_millis(2500));
         assert!(
-            text.contains(
-                "2A::initial_election INCONCLUSIVE  the machine was too late to judge rule E9"
-            ),
+            text.contains("2A::initial_election INCONCLUSIVE  the machine was overloaded"),
             "the machine took half of the five seconds: {text}"
         );
         assert!(text.contains("means   the machine took "), "{text}");
@@ -85,7 +83,7 @@ mod stopped {
         // The machine may really be overloaded for a while, so try again.
         let stop = Duration::from_millis(200);
         let mut tries = (0..3).map(|_| stopped("never elects", "2B::basic_agree", stop).0);
-        let is_failed = |text: &String| text.contains("2B::basic_agree FAIL  rule E2");
+        let is_failed = |text: &String| text.contains("2B::basic_agree FAIL  no agreement");
         assert!(
             tries.any(|text| is_failed(&text)),
             "a delay of 0.2 s in ten seconds excuses nothing"
@@ -95,7 +93,7 @@ mod stopped {
     pub(super) fn two_leaders_are_a_failure_on_any_machine() {
         let (text, code) = stopped("all lead", "2A::initial_election", Duration::from_millis(2500));
         assert!(
-            text.contains("2A::initial_election FAIL  rule E5: one vote per term"),
+            text.contains("2A::initial_election FAIL  two servers lead one term"),
             "no delay excuses two leaders: {text}"
         );
         assert_ne!(code, Some(0), "{text}");

@@ -14,6 +14,12 @@ fn run<B: Behaviour>(name: &str) -> TestRun {
     run_test(test, submission::<B>(), &RunConfig::virtual_time(7))
 }
 
+/// The same scenario as a test about these rules.
+fn run_about<B: Behaviour>(name: &str, rules: &'static [&'static str]) -> TestRun {
+    let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
+    run_test(&lab_tests::Test { rules, ..*test }, submission::<B>(), &RunConfig::virtual_time(7))
+}
+
 /// The text without the parts that depend on the number of steps.
 fn text(run: &TestRun) -> String {
     let mut lines = Vec::new();
@@ -42,24 +48,25 @@ fn a_missed_limit_names_the_lock_that_a_sleeping_thread_holds() {
     let violation = run.violation.as_ref().expect("the battery found it");
     assert_eq!(violation.breach, Breach::NOBODY_STANDS, "{}", run.text);
     assert_eq!(run.rule, Some("L4"), "the ticker waits for the lock: {}", run.text);
-    assert!(
-        run.text.contains("also be a breach of E9"),
-        "the text names the missed rule too: {}",
-        run.text
-    );
+    assert!(run.text.contains("look at E9"), "the text names the missed rule too: {}", run.text);
 }
 
 #[test]
 fn a_lock_that_no_other_thread_needs_is_not_the_headline() {
     let run = run::<SleepsUnderALockOfItsOwn>("2A::initial_election");
-    assert_eq!(run.rule, Some("E9"), "the lock keeps no thread waiting: {}", run.text);
+    assert_eq!(
+        (run.rule, run.guesses[0]),
+        (None, "E9"),
+        "the lock keeps no thread waiting: {}",
+        run.text
+    );
 }
 
 #[test]
 fn a_call_that_never_returns_is_named() {
     let run = run::<StartsForEver>("2B::basic_agree");
     let violation = run.violation.as_ref().expect("the battery found it");
-    assert_eq!((violation.breach, run.rule), (Breach::CALL_HANGS, Some("C7")), "{}", run.text);
+    assert_eq!((violation.breach, run.guesses[0]), (Breach::CALL_HANGS, "C7"), "{}", run.text);
     assert!(run.text.contains("`start` of server 1 to return at once"), "{}", run.text);
 }
 
@@ -94,7 +101,8 @@ fn entries_delivered_under_the_lock_deadlock_with_the_snapshot() {
     assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
     let rule = run.text.lines().next().unwrap_or_default();
     assert_eq!(
-        rule, "2D::snapshot_basic FAIL  rule L4: nothing that waits happens under a lock",
+        rule,
+        "2D::snapshot_basic FAIL  no agreement: no follower acknowledges the command (rule L4)",
         "{}",
         run.text
     );
@@ -107,8 +115,7 @@ fn entries_delivered_under_the_lock_deadlock_with_the_snapshot() {
 #[track_caller]
 fn names(run: &TestRun, rule: &str, second: Option<&str>) {
     assert_eq!((run.verdict, run.rule), (Verdict::Fail, Some(rule)), "{}", run.text);
-    let also = run.text.lines().find_map(|line| line.split_once("it can also be a breach of "));
-    assert_eq!(also.map(|(_, rules)| rules), second, "{}", run.text);
+    assert_eq!(run.guesses, Vec::from_iter(second), "{}", run.text);
 }
 
 #[test]
@@ -143,7 +150,7 @@ fn a_lost_term_of_a_snapshot_is_told_from_old_entries_after_it() {
 
 #[test]
 fn two_votes_of_one_server_are_found_in_its_messages() {
-    let run = run::<VotesForAll<true>>("2A::initial_election");
+    let run = run_about::<VotesForAll<true>>("2A::initial_election", &["E5"]);
     let violation = run.violation.as_ref().expect("a checker found it");
     assert_eq!(violation.breach, Breach::TWO_VOTES, "{}", run.text);
     assert_eq!((run.verdict, run.rule), (Verdict::Fail, Some("E5")), "{}", run.text);
@@ -156,7 +163,7 @@ fn two_votes_of_one_server_are_found_in_its_messages() {
 
 #[test]
 fn a_term_that_is_not_saved_is_found_before_any_crash() {
-    let run = run::<VotesForAll<false>>("2A::initial_election");
+    let run = run_about::<VotesForAll<false>>("2A::initial_election", &["P1"]);
     let violation = run.violation.as_ref().expect("a checker found it");
     assert_eq!(violation.breach, Breach::UNSAVED_TERM, "{}", run.text);
     assert_eq!((run.verdict, run.rule), (Verdict::Fail, Some("P1")), "{}", run.text);
@@ -166,6 +173,6 @@ fn a_term_that_is_not_saved_is_found_before_any_crash() {
 fn messages_that_the_battery_cannot_read_are_noted() {
     let run = run::<DeliversUnderTheLock>("2B::basic_agree");
     let noted = |what: &str| run.notes.iter().any(|note| note.contains(what));
-    assert!(noted("checks off: E5, E6, E7, E8"), "{:?}", run.notes);
-    assert!(noted("the checkers cannot read deliver"), "{:?}", run.notes);
+    assert!(noted("checks off: E3, E5, E6, E7, E8"), "{:?}", run.notes);
+    assert!(noted("checks off: A1, A2, A3, A4"), "{:?}", run.notes);
 }

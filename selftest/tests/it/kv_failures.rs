@@ -50,8 +50,8 @@ fn an_append_is_applied_twice() {
 }
 
 #[test]
-fn a_read_of_an_old_value_is_no_explanation() {
-    let run = fails::<Stale>("3X::hot_key", Breach::NOT_LINEARIZABLE);
+fn a_read_of_an_old_value_is_called_that() {
+    let run = fails::<Stale>("3X::hot_key", Breach::STALE_READ);
     assert!(run.text.contains("hint K1 "), "the hint must belong to the rule: {}", run.text);
     assert!(run.text.contains("hot"), "the evidence names the key: {}", run.text);
     let evidence = run.evidence.as_ref().expect("not linearizable, and why");
@@ -66,7 +66,7 @@ fn a_minority_serves() {
     assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
     let found = run.violation.as_ref().map(|violation| violation.breach);
     assert_eq!(found, Some(Breach::MINORITY_SERVES), "{}", run.text);
-    assert_eq!(run.rule, Some("K1"), "{}", run.text);
+    assert_eq!((run.rule, run.guesses[0]), (None, "K1"), "{}", run.text);
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn an_operation_at_a_reused_index_is_told_from_a_server_that_never_answers() {
         run_test(test.expect("a test of the table"), submission, &RunConfig::virtual_time(7))
     }
     for (run, rule) in [(run::<1>(), "K2"), (run::<2>(), "K4"), (run::<3>(), "K2")] {
-        assert_eq!((run.verdict, run.rule), (Verdict::Fail, Some(rule)), "{}", run.text);
+        assert_eq!((run.verdict, run.guesses[0]), (Verdict::Fail, rule), "{}", run.text);
     }
 }
 

@@ -14,7 +14,9 @@ mod linearizability;
 mod mutants;
 mod picture;
 mod raft;
+mod random;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod safety_net;
+mod stakes;
 mod table;
 mod tidy;

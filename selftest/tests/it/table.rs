@@ -39,7 +39,8 @@ fn names_are_unique_and_begin_with_their_part() {
 
 #[test]
 fn parts_are_in_order() {
-    let parts: Vec<_> = TESTS.iter().map(|test| test.part).collect();
+    // Random runs come last in their lab, because their failures are the hardest to read.
+    let parts: Vec<_> = TESTS.iter().map(|test| test.part.replace('R', "Z")).collect();
     assert!(parts.is_sorted(), "parts are run in order: {parts:?}");
 }
 

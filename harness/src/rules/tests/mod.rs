@@ -162,7 +162,7 @@ impl History {
     }
 
     /// A scenario asks `to` for its vote in the name of `candidate`.
-    fn ask_as_a_stranger(&mut self, candidate_id: usize, term: u64, to: usize) -> Sent {
+    fn ask_for_scenario(&mut self, candidate_id: usize, term: u64, to: usize) -> Sent {
         self.call += 1;
         let call = self.call;
         let args = VoteArgs { term, candidate_id, last_log_index: 0, last_log_term: 0 };

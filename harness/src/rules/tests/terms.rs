@@ -30,10 +30,10 @@ fn a_reply_of_a_lower_term_than_was_shown_before_is_named() {
     h.save(2);
     let asked = h.ask(2, 3, (0, 0));
     h.arrive(asked, 1);
-    h.reply(asked, 1, &VoteReply { term: 3, vote_granted: false });
+    h.reply(asked, 1, &VoteReply { term: 4, vote_granted: false });
     let found = h.breaks(Breach::TERM_FELL);
     assert!(found.expected.starts_with("term 5 or more from server 1"), "{found}");
-    assert!(found.seen.starts_with("it showed term 3 with a reply"), "{found}");
+    assert!(found.seen.starts_with("it showed term 4 with a reply"), "{found}");
 }
 
 #[test]
@@ -173,4 +173,16 @@ fn each_term_shown_needs_a_save() {
     h.ask(0, 1, (0, 0));
     h.ask(0, 2, (0, 0));
     h.breaks(Breach::UNSAVED_TERM);
+}
+
+#[test]
+fn a_refusal_that_hides_its_term_breaks_only_the_letter() {
+    for told in [0, 3] {
+        let mut h = at_term_5();
+        h.save(2);
+        let asked = h.ask(2, 3, (0, 0));
+        h.arrive(asked, 1);
+        h.reply(asked, 1, &VoteReply { term: told, vote_granted: false });
+        assert_eq!(h.breaks(Breach::TERM_HIDDEN).breach.severity, crate::rules::Severity::Letter);
+    }
 }

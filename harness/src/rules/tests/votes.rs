@@ -96,7 +96,7 @@ fn a_vote_saved_for_an_earlier_request_of_the_same_candidacy_is_accepted() {
 #[test]
 fn a_vote_saved_when_a_scenario_asked_for_it_is_accepted() {
     let mut h = History::of(3);
-    let asked = h.ask_as_a_stranger(0, 1, 1);
+    let asked = h.ask_for_scenario(0, 1, 1);
     h.save(1);
     h.vote(asked, 1, true);
     h.save(0);
@@ -110,7 +110,7 @@ fn a_vote_saved_when_a_scenario_asked_for_it_is_accepted() {
 fn an_unsaved_vote_for_a_scenario_is_named() {
     let mut h = History::of(3);
     h.save(1);
-    let asked = h.ask_as_a_stranger(0, 1, 1);
+    let asked = h.ask_for_scenario(0, 1, 1);
     h.vote(asked, 1, true);
     h.breaks(Breach::UNSAVED_VOTE);
 }

@@ -262,11 +262,13 @@ mod tests {
     use super::*;
 
     #[test]
-    #[should_panic(expected = "the engine's state is already in use")]
     fn a_second_entry_is_refused() {
         let engine = Engine::new(&RunConfig::virtual_time(1), 1);
         assert_eq!(engine.with(|_| (engine.is_in_use(), 1)), (true, 1));
         assert!(!engine.is_in_use(), "one entry may follow another");
-        engine.with(|_| engine.now_nanos());
+        let again = std::panic::AssertUnwindSafe(|| engine.with(|_| engine.now_nanos()));
+        let panic = std::panic::catch_unwind(again).expect_err("the second entry is refused");
+        let text = panic.downcast_ref::<&str>().expect("a fixed text");
+        assert!(text.contains("the engine's state is already in use"), "{text}");
     }
 }

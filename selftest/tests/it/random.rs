@@ -1,0 +1,89 @@
+//! Random runs reach rare situations, and their failures are shrunk and can be repeated.
+
+use lab_harness::Approach;
+use lab_harness::cluster::Lab;
+use lab_harness::rules::Situation::{self, *};
+use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
+use labrt_host::RunConfig;
+
+const TRIALS: u32 = 100;
+
+fn run(test: Test, trials: u32, seed: u64) -> TestRun {
+    let reference = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, kvraft::Clerk>();
+    let test = test.with_approach(Approach::Random { trials });
+    run_test(&test, reference, &RunConfig::virtual_time(seed))
+}
+
+/// Each situation must occur in at least that many of a hundred trials of the reference.
+#[track_caller]
+fn assert_reaches(name: &str, floors: &[(Situation, u32)]) {
+    let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
+    let run = run(*test, TRIALS, 1);
+    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    for (situation, floor) in floors {
+        let count = run.situations.get(situation).copied().unwrap_or_default();
+        assert!(*floor <= count, "{name} reaches {situation:?} in {count} of {TRIALS} trials");
+    }
+}
+
+#[test]
+fn clusters_reach_the_rare_situations_of_raft() {
+    assert_reaches(
+        "2R::faults_with_snapshots",
+        &[
+            (LeadsAgain, 50),
+            (VoteInKnownTerm, 3),
+            (LateVote, 2),
+            (LateAcknowledgement, 2),
+            (OldEntryOnMajority, 15),
+            (EntryReplaced, 25),
+            (RequestOfFormerLeader, 30),
+            (RequestBehindSnapshot, 5),
+            (SnapshotOverConflict, 15),
+            (RestartWithSnapshot, 40),
+        ],
+    );
+}
+
+#[test]
+fn scripted_peers_reach_the_rare_situations_of_a_follower() {
+    let floors = [(VoteInKnownTerm, 20), (RequestOfFormerLeader, 70), (RequestBehindSnapshot, 50)];
+    assert_reaches("2R::scripted_with_snapshots", &floors);
+}
+
+#[test]
+fn clients_reach_the_rare_situations_of_a_service() {
+    let floors =
+        [(LeadsAgainWhileHandlerWaits, 2), (ClientAtFormerLeader, 20), (RepeatedClientRequest, 8)];
+    assert_reaches("3R::faults", &floors);
+}
+
+/// Fails in one trial of four, if it takes the steps 7 and 23 of forty.
+fn needs_two_steps(lab: &Lab) {
+    let mut taken = Vec::new();
+    for step in 0..40 {
+        if lab.begin_step().is_none() {
+            lab.describe_step(&format!("step {step}"));
+            taken.push(step);
+        }
+    }
+    if taken.contains(&7) && taken.contains(&23) && lab.chance(250) {
+        lab.fail(Breach::COMMAND_LOST, "one of two steps", "both were taken");
+    }
+}
+
+#[test]
+fn a_failure_is_shrunk_and_its_seed_repeats_it() {
+    let test = Test::new("2H::two_steps", "", &["P1"], needs_two_steps);
+    let failed = run(test, TRIALS, 1);
+    assert_eq!((failed.verdict, failed.fault_count), (Verdict::Fail, 2), "{}", failed.text);
+    assert!(
+        failed.text.contains("  step 7\n") && failed.text.contains("  step 23\n"),
+        "{}",
+        failed.text
+    );
+
+    let seed = failed.text.lines().find_map(|line| line.split_once("--seed ")?.1.parse().ok());
+    let again = run(test, 1, seed.expect("the text has a command"));
+    assert_eq!((again.text, again.event_hash), (failed.text, failed.event_hash));
+}
