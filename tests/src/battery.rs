@@ -173,6 +173,9 @@ tests! {
         part_2r::faults "random faults" [C1 C2 E5 E6 A2 P1],
         part_2r::faults_with_snapshots "random faults, snapshots" [N1 N2 N3 N4 N5 N6 N7 N8],
     }
+    "2R" random::<2> {
+        part_2r::single_server "a cluster of one server" [E7 C2],
+    }
     "2R" random_script {
         part_2r::scripted "one server in a random history" [A2 A3 A4 A5 E5 E6 E10 P1],
         part_2r::scripted_with_snapshots "one server in a random history, snapshots"

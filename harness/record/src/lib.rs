@@ -32,7 +32,6 @@ mod protocol;
 #[cfg(unix)]
 pub mod system;
 
-pub use lab_bans::find_forbidden;
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};
 pub use protocol::order::{Clock, Order};

@@ -2,7 +2,8 @@
 
 use labrt::time::Duration;
 
-use super::scripted_peers::{PlayResult, PlayedEntry, ScriptedPeers};
+use super::samples::PlayedEntry;
+use super::scripted_peers::{PlayResult, ScriptedPeers};
 use crate::messages::EntryId;
 use crate::rules::{Act, Breach};
 

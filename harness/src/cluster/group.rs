@@ -229,11 +229,15 @@ impl<K: GroupKind> Group<K> {
         self.is_running(server) && !self.checkers().look_up(|known| known.servers[server].is_killed)
     }
 
-    /// Waits for the next such occasion, at most for `limit`. Returns its server. Only one thread may
-    /// wait at a time.
+    /// Waits for the next such occasion of `server` or of any, at most for `limit`. Returns its server.
     #[track_caller]
-    pub fn wait_for_occasion(&self, occasion: Occasion, limit: Duration) -> Option<usize> {
-        self.checkers().wait_for(occasion, limit)
+    pub fn wait_for_occasion(
+        &self,
+        occasion: Occasion,
+        server: Option<usize>,
+        limit: Duration,
+    ) -> Option<usize> {
+        self.checkers().wait_for(occasion, server, limit)
     }
 
     /// Stops the checkers. Then calls `kill` on every server, one after the other.

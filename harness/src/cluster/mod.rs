@@ -48,7 +48,8 @@ pub use lab::{Lab, Net};
 pub(crate) use overload::cpu_time;
 pub use rafts::{Cluster, Interval};
 pub(crate) use referee::{Notes, Referee, ServerStatus, Stakes};
-pub use scripted_peers::{Answer, Overtaken, PlayResult, PlayedEntry, ScriptedPeers};
+pub use samples::PlayedEntry;
+pub use scripted_peers::{Answer, Overtaken, PlayResult, ScriptedPeers};
 pub use sharded::{
     A, B, C, Crossing, KEYS, Recording, ShardGroup, ShardedCluster, ShardedSetup, Writers,
 };

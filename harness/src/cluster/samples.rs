@@ -2,12 +2,15 @@
 
 use labrpc::MethodName;
 
+use super::applied::Command;
 use super::rafts::Cluster;
-use super::scripted_peers::PlayedEntry;
 use super::wiretap::{RecordedMessage, Wiretap};
 use crate::messages::{
     EntryId, Field, Kind, Zeros, encoded, is_complete, rewrite_entry, sample_entry, sequence,
 };
+
+/// The term and the command of an entry from a scripted peer.
+pub type PlayedEntry = (u64, Command);
 
 /// A method, and the bytes of its argument.
 type Call = (MethodName, Vec<u8>);

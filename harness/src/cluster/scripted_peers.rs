@@ -18,10 +18,9 @@ use labrt::time::Duration;
 use parking_lot::Mutex;
 
 use super::aim::drop_all;
-use super::applied::Command;
 use super::calls::command;
 use super::rafts::Cluster;
-use super::samples::Samples;
+use super::samples::{PlayedEntry, Samples};
 use super::wiretap::{RecordedMessage, Wiretap};
 use crate::messages::{EntryId, Field, Kind, Reply};
 use crate::rules::{Act, Breach, servers};
@@ -50,9 +49,6 @@ pub struct Overtaken;
 
 /// The result of a part of the play.
 pub type PlayResult = Result<(), Overtaken>;
-
-/// The term and the command of an entry from a scripted peer.
-pub type PlayedEntry = (u64, Command);
 
 /// The entries that the subject has committed. Later leaders must have them too.
 struct History {

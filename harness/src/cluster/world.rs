@@ -14,6 +14,7 @@ use rand::distr::uniform::{SampleRange, SampleUniform};
 use rand::rngs::ChaCha8Rng;
 
 use super::referee::Referee;
+use super::steps::{Omission, Steps, TakenStep};
 use crate::linearizability::History;
 use crate::party::Directory;
 use crate::rules::{Act, Breach, Check, Violation};
@@ -89,6 +90,34 @@ impl World {
     /// The value, or [`not_reached`](Self::not_reached) if there is none.
     pub fn reached<T>(&self, value: Option<T>, awaited: &str) -> T {
         value.unwrap_or_else(|| self.not_reached(awaited))
+    }
+
+    /// Says what the seed has drawn for the whole run. A failure shows these words.
+    pub fn describe_setup(&self, words: String) {
+        self.referee.note(|notes| notes.stage = Some(words));
+    }
+
+    /// Begins the next drawn step, and returns how much of it the scenario must leave out.
+    ///
+    /// Draw all steps before the first one, so that each is the same without the others.
+    pub fn begin_step(&self) -> Option<Omission> {
+        self.referee.note(|notes| {
+            let steps = &mut notes.steps;
+            steps.begun_count += 1;
+            steps.omissions.get(&steps.begun_count).copied()
+        })
+    }
+
+    /// Says what the current step does, before it does it. Further words are added to the first.
+    pub fn describe_step(&self, words: &str) {
+        self.referee.tell(|trace| trace.step(words));
+        self.referee.note(|notes| {
+            let Steps { begun_count: number, taken, .. } = &mut notes.steps;
+            match taken.last_mut() {
+                Some(step) if step.number == *number => step.words += &format!("; {words}"),
+                _ => taken.push(TakenStep { number: *number, at: now(), words: words.to_owned() }),
+            }
+        });
     }
 
     /// Ends the test if the check has found a violation.

@@ -5,7 +5,7 @@ use std::fmt;
 use labgob::Value;
 
 use super::fields::{Field, Fields, find, first_bytes, number, unwrapped};
-use super::pre_votes::is_named_pre_vote;
+use super::names::is_named_pre_vote;
 
 /// An index of the log (the first is 1), and the term of the entry there.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

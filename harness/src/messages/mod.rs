@@ -5,6 +5,7 @@ mod contents;
 mod envelope;
 mod fields;
 mod figure2;
+mod names;
 mod pre_votes;
 mod template;
 #[cfg(test)]

@@ -4,11 +4,12 @@
 //! election shows it. A server with pre-votes asks a peer twice before it leads a term, and an
 //! additional field differs between the two requests.
 
-use labgob::{Value, from_bytes};
+use labgob::Value;
 use parking_lot::Mutex;
 
-use super::fields::{Fields, number};
+use super::fields::Fields;
 use super::figure2::Request;
+use super::names::is_pre_vote_name;
 
 /// An additional field: its name and its bytes.
 type Extra = (Vec<u8>, Vec<u8>);
@@ -110,23 +111,4 @@ fn marks(early: &[EarlyRequest]) -> Vec<Extra> {
         }
     }
     Vec::new()
-}
-
-/// Whether the method, a variant, or a flag that is set names this request a pre-vote.
-pub(super) fn is_named_pre_vote(method: &str, fields: &Fields<'_>) -> bool {
-    let marks_it = |(name, value): &(&[u8], Value<'_>)| {
-        let is_set = value.as_bool() == Some(true) || number(*value).is_some_and(|it| 0 < it);
-        let variant = from_bytes::<&str>(value.bytes());
-        is_set && is_pre_vote_name(name) || variant.is_ok_and(|it| is_pre_vote_name(it.as_bytes()))
-    };
-    is_pre_vote_name(method.as_bytes())
-        || fields.wrappers.iter().any(|name| is_pre_vote_name(name))
-        || fields.extras.iter().any(marks_it)
-}
-
-fn is_pre_vote_name(name: &[u8]) -> bool {
-    const WORDS: [&[u8]; 3] = [b"pre", b"canvass", b"poll"];
-    let is_word = |word: &[u8]| WORDS.iter().any(|known| known.eq_ignore_ascii_case(word));
-    name.windows(7).any(|part| part.eq_ignore_ascii_case(b"prevote"))
-        || name.split(|letter| *letter == b'_').any(is_word)
 }

@@ -22,3 +22,8 @@ pub fn millis_up_to(random: &mut Random, most: u64) -> Duration {
 pub(super) fn some<T: Copy>(random: &mut Random, choices: &[T], count: usize) -> Vec<T> {
     (0..count).map(|_| pick(random, choices)).collect()
 }
+
+/// Another server than `server` of `count`, unless there is only one.
+pub(super) fn other_than(random: &mut Random, server: usize, count: usize) -> usize {
+    (server + random.random_range(1..count.max(2))) % count
+}

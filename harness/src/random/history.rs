@@ -108,7 +108,7 @@ impl History {
             snapshot: if has_snapshots { pick(random, &[0.1, 0.3]) } else { 0.0 },
             delay: pick(random, &[0.0, 0.1, 0.4]),
             repeat: pick(random, &[0.05, 0.2, 0.4]),
-            crash: pick(random, &[0.0, 0.1, 0.4]),
+            crash: pick(random, &[0.0, 0.1, 0.3]),
             silence: pick(random, &[0.0, 0.0, 0.04]),
         };
         let history = Self { leaders: Vec::new(), events: Vec::new() };
@@ -162,7 +162,7 @@ impl Generator<'_> {
     fn hold_election(&mut self) {
         self.term += pick(self.random, &[1, TERM_GAP]);
         let (term, first) = (self.term, self.random.random_range(0..PEERS));
-        let count = self.random.random_range(1..PEERS);
+        let count = self.random.random_range(1..=PEERS);
         // In some terms, none of the candidates wins.
         let winner = self.random.random_range(0..=count);
         for number in 0..count {
@@ -220,7 +220,8 @@ impl Generator<'_> {
     fn deliver(&mut self, request: Request) {
         self.follow(request);
         let mut events = vec![Event::Arrives(request)];
-        if self.chance(self.odds.crash) {
+        let is_vote = matches!(request, Request::Vote { .. });
+        if self.chance(self.odds.crash) || (is_vote && self.chance(self.odds.crash)) {
             if self.chance(0.3) {
                 events = vec![Event::ArrivesAtCrash(request, self.random.random_range(1..=30))];
             } else {

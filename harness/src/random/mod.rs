@@ -10,12 +10,13 @@
 //!
 //! `docs/design/random-runs.md` explains the design.
 
+mod delays;
 mod draw;
 mod history;
 mod model;
 mod moves;
 mod nemesis;
-mod network_faults;
+mod network;
 mod plan;
 mod play;
 mod workload;

@@ -7,9 +7,9 @@ use labapi::{GroupId, SHARD_COUNT};
 use labrpc_host::Direction;
 use rand::RngExt;
 
+use super::delays::{Delays, hold_time};
 use super::draw::{Random, millis_up_to, pick, some};
 use super::nemesis::Nemesis;
-use super::network_faults::{Holds, hold_time};
 use super::plan::{Fault, Features, Plan, Step};
 use crate::cluster::{Recording, ShardKv, ShardedCluster};
 use crate::rules::{seconds, servers};
@@ -130,7 +130,7 @@ struct Between {
     /// The giver and the receiver of the last move of such a shard.
     last_move: Vec<GroupId>,
     recording: Recording,
-    holds: Holds,
+    delays: Delays,
 }
 
 impl ShardNemesis {
@@ -142,7 +142,7 @@ impl ShardNemesis {
             shards: keys.iter().map(|key| labapi::shard_of(key)).collect(),
             last_move: Vec::new(),
             recording: cluster.record(),
-            holds: Holds::default(),
+            delays: Delays::default(),
         };
         Self { groups: cluster.groups().iter().map(Nemesis::new).collect(), between }
     }
@@ -173,7 +173,7 @@ impl ShardNemesis {
     pub fn heal(&mut self) {
         self.groups.iter_mut().for_each(Nemesis::heal);
         self.between.cluster.mend();
-        self.between.holds.end_all();
+        self.between.delays.release_all();
     }
 }
 
@@ -265,6 +265,6 @@ impl Between {
         let hold = self.cluster.hold_between(move |message| {
             message.direction == direction && [message.caller, message.called].contains(&id)
         });
-        self.holds.add(hold, time);
+        self.delays.add_timed(hold, time);
     }
 }

@@ -7,10 +7,11 @@ use labrt::thread;
 use labrt_host::Stalls;
 use rand::{RngExt, SeedableRng};
 
-use super::draw::{Random, millis_up_to, pick};
-use super::network_faults::Holds;
+use super::draw::{Random, millis_up_to, other_than, pick};
+use super::network::NetworkFaults;
 use super::plan::{Fault, Step, Target};
 use crate::cluster::{Group, GroupKind, Omission};
+use crate::messages::Kind;
 use crate::rules::servers;
 
 /// A step waits at most this long for its occasion. That is enough for an election.
@@ -18,20 +19,18 @@ const OCCASION_LIMIT: Duration = Duration::from_millis(1200);
 
 /// Causes the faults of one group, and remembers them so that it can heal them.
 pub struct Nemesis<K: GroupKind> {
-    pub(super) group: Group<K>,
-    /// The servers on the other side of the partition.
-    pub(super) apart: Vec<usize>,
+    group: Group<K>,
+    network: NetworkFaults<K>,
     /// The servers that have crashed or were killed, or that will crash soon. The oldest is first.
     down: VecDeque<usize>,
     stalled: Vec<usize>,
-    pub(super) holds: Holds,
 }
 
 impl<K: GroupKind> Nemesis<K> {
     /// The servers of `group` must be up and connected.
     pub fn new(group: &Group<K>) -> Self {
-        let (apart, down, stalled) = Default::default();
-        Self { group: group.clone(), apart, down, stalled, holds: Holds::default() }
+        let network = NetworkFaults::new(group);
+        Self { group: group.clone(), network, down: VecDeque::new(), stalled: Vec::new() }
     }
 
     /// Waits for the moment of `step`, and takes it. Some steps are the scenario's own: then `work`
@@ -41,11 +40,12 @@ impl<K: GroupKind> Nemesis<K> {
         if omission == Some(Omission::Whole) {
             return;
         }
-        let actor = step.occasion.and_then(|it| self.group.wait_for_occasion(it, OCCASION_LIMIT));
+        let actor =
+            step.occasion.and_then(|it| self.group.wait_for_occasion(it, None, OCCASION_LIMIT));
         if !step.delay.is_zero() {
             thread::sleep(step.delay);
         }
-        if omission.is_some() || (step.fault == Fault::None && !step.heals) {
+        if omission.is_some() {
             return;
         }
         let random = &mut Random::seed_from_u64(step.seed);
@@ -54,24 +54,34 @@ impl<K: GroupKind> Nemesis<K> {
             self.say(format!("server {actor} {}", occasion.words()));
         }
         if step.heals {
-            self.say("all faults end");
-            self.heal();
+            self.say("all servers are up and connected");
+            self.repair();
+            if random.random_bool(0.6) {
+                // The servers may hear from each other before the next fault.
+                thread::sleep(Duration::from_millis(random.random_range(0..250)));
+            }
         }
         match step.fault {
-            Fault::None => {}
             Fault::Work => work(target, random),
-            Fault::Isolate => self.partition(vec![target]),
-            Fault::IsolateWithPeer => self.partition(vec![target, self.peer_of(target, random)]),
-            Fault::Split => {
-                self.partition(self.group.all().filter(|_| random.random_bool(0.5)).collect())
+            Fault::Isolate => self.network.partition(vec![target]),
+            Fault::IsolateWithPeer => {
+                self.network.partition(vec![target, other_than(random, target, self.group.len())])
             }
-            Fault::IsolateWithLateReplies => self.isolate_with_late_replies(target, random),
-            Fault::CutLinks => self.cut_links(target, random),
-            Fault::Hold => self.hold(target, random),
-            Fault::Favor => self.favor(target, random),
-            Fault::Release => self.release(),
-            Fault::Duplicate => self.duplicate(random),
-            Fault::Lose => self.lose(random),
+            Fault::Split => self
+                .network
+                .partition(self.group.all().filter(|_| random.random_bool(0.5)).collect()),
+            Fault::IsolateWithLateReplies => {
+                self.network.isolate_with_late_replies(target, &step.features.occasions(), random)
+            }
+            Fault::CutLinks => self.network.cut_links(target, random),
+            Fault::Hold => self.network.hold(target, &step.features.occasions(), random),
+            Fault::Favor => self.network.favor(target, &step.features.occasions(), random),
+            Fault::Release => {
+                self.say("all held messages arrive");
+                self.network.release();
+            }
+            Fault::Duplicate => self.network.duplicate(random),
+            Fault::Lose => self.network.lose(random),
             Fault::Crash => self.crash(target, random),
             Fault::CrashAtStep => self.crash_at_step(target, random),
             Fault::Restart => self.restart(&[target]),
@@ -83,12 +93,17 @@ impl<K: GroupKind> Nemesis<K> {
 
     /// Ends all faults of this group, and those of the whole network. Held messages arrive.
     pub fn heal(&mut self) {
-        self.stalled.drain(..).for_each(|server| self.group.stall(server, None));
-        self.down.drain(..).for_each(|server| self.group.start_server(server));
-        self.heal_network();
+        self.repair();
+        self.network.release();
     }
 
-    pub(super) fn say(&self, words: impl AsRef<str>) {
+    fn repair(&mut self) {
+        self.stalled.drain(..).for_each(|server| self.group.stall(server, None));
+        self.down.drain(..).for_each(|server| self.group.start_server(server));
+        self.network.heal();
+    }
+
+    fn say(&self, words: impl AsRef<str>) {
         self.group.describe_step(&self.group.with_label(words.as_ref()));
     }
 
@@ -102,16 +117,10 @@ impl<K: GroupKind> Nemesis<K> {
         match target {
             Target::Leader => leader(),
             Target::Actor => actor.unwrap_or_else(leader),
-            Target::Follower => self.peer_of(leader(), random),
+            Target::Follower => other_than(random, leader(), self.group.len()),
             Target::FormerLeader => self.group.former_leader().unwrap_or(any),
             Target::Any => any,
         }
-    }
-
-    /// Another server, unless the group has only one.
-    pub(super) fn peer_of(&self, server: usize, random: &mut Random) -> usize {
-        let count = self.group.len();
-        (server + random.random_range(1..count.max(2))) % count
     }
 
     /// Counts `server` as down. Nothing happens without a majority, so mostly another one returns if
@@ -146,14 +155,18 @@ impl<K: GroupKind> Nemesis<K> {
         self.say(format!("restart of {}", servers(which)));
         self.down.retain(|server| !which.contains(server));
         which.iter().for_each(|server| self.group.start_server(*server));
-        self.apply_partition();
+        self.network.apply_partition();
     }
 
     /// Calls `kill` while calls are under way, and restarts the server a moment later.
     fn kill(&mut self, server: usize, random: &mut Random) {
         self.say(format!("`kill` of server {server}"));
         // The reply to a snapshot cannot say no, so a killed server has no way to refuse one.
-        let snapshots = self.hold_snapshots_to(server);
+        let snapshots = self.group.hold(move |it| {
+            it.is_request()
+                && it.called() == Some(server)
+                && it.kind() == Some(Kind::InstallSnapshot)
+        });
         self.group.kill(server);
         thread::sleep(millis_up_to(random, 600));
         self.restart(&[server]);

@@ -16,6 +16,22 @@ pub struct Features {
     pub clients: bool,
 }
 
+impl Features {
+    /// The occasions that can happen. The more telling ones are listed more often.
+    pub(super) fn occasions(self) -> Vec<Occasion> {
+        use Occasion::*;
+        let mut all =
+            vec![Candidacy, Vote, NewLeader, NewLeader, NewEntry, Acknowledgement, Commit];
+        if self.snapshots {
+            all.extend([Snapshot, SnapshotArrives]);
+        }
+        if self.clients {
+            all.extend([HandlerWaits; 3]);
+        }
+        all
+    }
+}
+
 /// The steps of a run.
 #[derive(Clone, Debug)]
 pub struct Plan {
@@ -29,10 +45,11 @@ pub struct Step {
     /// The step waits for this, and then for `delay`.
     pub(super) occasion: Option<Occasion>,
     pub(super) delay: Duration,
-    /// Whether it first ends all earlier faults.
+    /// Whether it first starts and connects all servers.
     pub(super) heals: bool,
     pub(super) fault: Fault,
     pub(super) target: Target,
+    pub(super) features: Features,
     /// Decides all details.
     pub(super) seed: u64,
 }
@@ -50,7 +67,6 @@ pub(super) enum Target {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fault {
-    None,
     /// Each of these three replaces the last partition.
     Isolate,
     IsolateWithPeer,
@@ -102,6 +118,16 @@ const FAULTS: &[Fault] = &[
     Fault::Work,
 ];
 
+/// Each run has one of these, so that its leaders change.
+const MAIN_FAULTS: &[Fault] = &[
+    Fault::Isolate,
+    Fault::Isolate,
+    Fault::IsolateWithLateReplies,
+    Fault::IsolateWithLateReplies,
+    Fault::Crash,
+    Fault::Restart,
+];
+
 const TARGETS: &[Target] = &[
     Target::Leader,
     Target::Leader,
@@ -115,45 +141,42 @@ const TARGETS: &[Target] = &[
 impl Plan {
     /// Draws a few kinds of steps, and then `count` steps of these kinds.
     pub fn draw(random: &mut Random, features: Features, count: usize) -> Self {
-        let kind_count = random.random_range(1..=6);
+        let kind_count = pick(random, &[0, 1, 1, 2, 2, 3, 4, 7]);
         let mut faults = some(random, FAULTS, kind_count);
-        faults.push(pick(random, &[Fault::Isolate, Fault::Crash, Fault::None]));
+        faults.push(pick(random, MAIN_FAULTS));
         let target_count = random.random_range(1..=3);
-        let targets = some(random, TARGETS, target_count);
-        let occasion_count = random.random_range(1..=4);
-        let occasions = some(random, &occasions(features), occasion_count);
-        let healing = pick(random, &[0.05, 0.2, 0.5]);
+        let targets = if random.random_bool(0.3) {
+            vec![Target::Leader]
+        } else {
+            some(random, TARGETS, target_count)
+        };
+        let occasion_count = random.random_range(1..=3);
+        let occasions = if random.random_bool(0.3) {
+            vec![Occasion::NewLeader]
+        } else {
+            some(random, &features.occasions(), occasion_count)
+        };
+        let waits_for_time = pick(random, &[0.0, 0.2, 0.5, 1.0]);
+        let pause_ms = pick(random, &[500, 1500, 4000]);
         let reaction_ms = pick(random, &[0, 4, 60, 250]);
+        let healing = pick(random, &[0.05, 0.3, 0.9]);
 
         let step = |_| {
-            let occasion = pick(random, &occasions);
+            let occasion = (!random.random_bool(waits_for_time)).then(|| pick(random, &occasions));
             Step {
                 occasion,
                 delay: match occasion {
                     Some(_) => millis_up_to(random, reaction_ms),
-                    None if random.random_bool(0.5) => millis_up_to(random, 300),
-                    None => Duration::from_millis(random.random_range(0..1500)),
+                    None if random.random_bool(0.3) => millis_up_to(random, 300),
+                    None => Duration::from_millis(random.random_range(0..pause_ms)),
                 },
                 heals: random.random_bool(healing),
                 fault: pick(random, &faults),
                 target: pick(random, &targets),
+                features,
                 seed: random.random(),
             }
         };
         Self { steps: (0..count).map(step).collect() }
     }
-}
-
-/// `None` is a step that only waits for some time.
-fn occasions(features: Features) -> Vec<Option<Occasion>> {
-    use Occasion::*;
-    let mut all =
-        vec![Candidacy, Vote, NewLeader, NewLeader, NewLeader, NewEntry, Acknowledgement, Commit];
-    if features.snapshots {
-        all.extend([Snapshot, SnapshotArrives]);
-    }
-    if features.clients {
-        all.push(HandlerWaits);
-    }
-    all.into_iter().map(Some).chain([None; 4]).collect()
 }

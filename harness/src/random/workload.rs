@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use labrt::thread;
+use labrt::thread::{self, JoinHandle};
 use rand::{RngExt, SeedableRng};
 
 use super::draw::{Random, millis_up_to, pick};
@@ -13,6 +13,10 @@ use crate::rules::k_service::marker;
 /// A client does at most this many operations, so that a fast service does not cost more.
 const OPERATIONS_MAX: u32 = 150;
 
+/// At most this many visitors come, and this many wait at the same time.
+const VISITORS_MAX: u32 = 120;
+const WAITING_MAX: usize = 6;
+
 /// The clients of a run, and their keys.
 #[derive(Clone, Debug)]
 pub struct Workload {
@@ -21,6 +25,8 @@ pub struct Workload {
     /// Whether all clients write the same text. Then only its request tells two operations apart.
     has_equal_values: bool,
     has_puts: bool,
+    /// The longest time between two visitors, if there are any.
+    visitor_pause_ms: Option<u64>,
 }
 
 impl Workload {
@@ -29,10 +35,11 @@ impl Workload {
         let key_count =
             if random.random_bool(0.5) { 1 } else { random.random_range(1..=keys.len()) };
         Self {
-            client_count: pick(random, &[1, 2, 2, 3, 3, 4, 5]),
+            client_count: pick(random, &[1, 1, 2, 2, 3, 4]),
             keys: keys[..key_count].to_vec(),
             has_equal_values: random.random_bool(0.25),
             has_puts: random.random_bool(0.3),
+            visitor_pause_ms: pick(random, &[None, Some(200), Some(200), Some(600)]),
         }
     }
 
@@ -58,20 +65,58 @@ impl Workload {
         (0..self.client_count).map(start).collect()
     }
 
+    /// Until `stop` is set, starts visitors: new clients that do one operation each. They do not know
+    /// the leader, so they also come to former ones. The thread returns those that still wait.
+    pub fn start_visitors(
+        &self,
+        random: &mut Random,
+        stop: &Flag,
+        make: impl Fn() -> Client + Send + 'static,
+    ) -> JoinHandle<Vec<Background>> {
+        let (workload, stop) = (self.clone(), stop.clone());
+        let mut random = Random::seed_from_u64(random.random());
+        thread::spawn(move || {
+            let mut waiting: Vec<Background> = Vec::new();
+            let Some(pause_ms) = workload.visitor_pause_ms else { return waiting };
+            let reads = pick(&mut random, &[0.3, 0.8]);
+            for me in workload.client_count..workload.client_count + VISITORS_MAX {
+                thread::sleep(Duration::from_millis(random.random_range(0..pause_ms)));
+                if stop.is_set() {
+                    break;
+                }
+                waiting.retain(|visitor| !visitor.is_done());
+                let (workload, mut own) =
+                    (workload.clone(), Random::seed_from_u64(random.random()));
+                if waiting.len() < WAITING_MAX {
+                    let visit = move |client: &mut Client| {
+                        workload.operate(client, &marker(me, 0), reads, &mut own)
+                    };
+                    waiting.push(Background::start(make(), "the operation", visit));
+                }
+            }
+            waiting
+        })
+    }
+
+    /// Reads with the probability `reads`, and writes otherwise. No other operation has this `marker`.
+    fn operate(&self, client: &mut Client, marker: &str, reads: f64, random: &mut Random) {
+        let key = pick(random, &self.keys);
+        let value = if self.has_equal_values { "x" } else { marker };
+        if random.random_bool(reads) {
+            client.get(if random.random_bool(0.05) { "never written" } else { key });
+        } else if self.has_puts && random.random_bool(0.15) {
+            client.put(key, value);
+        } else {
+            client.append(key, value);
+        }
+    }
+
     /// Each client has its own habits: it reads or writes mostly, in bursts or with long pauses.
     fn work(&self, client: &mut Client, me: u32, random: &mut Random, stop: &Flag) {
         let reads = pick(random, &[0.1, 0.5, 0.5, 0.9]);
         let pause_ms = pick(random, &[100, 400, 400, 1500]);
         for count in 0..OPERATIONS_MAX {
-            let key = pick(random, &self.keys);
-            let value = if self.has_equal_values { "x".to_owned() } else { marker(me, count) };
-            if random.random_bool(reads) {
-                client.get(if random.random_bool(0.05) { "never written" } else { key });
-            } else if self.has_puts && random.random_bool(0.15) {
-                client.put(key, &value);
-            } else {
-                client.append(key, &value);
-            }
+            self.operate(client, &marker(me, count), reads, random);
             let is_burst = random.random_bool(0.3);
             let pause = if is_burst {
                 millis_up_to(random, 4)
@@ -89,6 +134,7 @@ impl Workload {
 impl fmt::Display for Workload {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let equal = if self.has_equal_values { " that all write the same text" } else { "" };
-        write!(f, "{} clients on {} keys{equal}", self.client_count, self.keys.len())
+        let visitors = if self.visitor_pause_ms.is_some() { " and visitors" } else { "" };
+        write!(f, "{} clients{visitors} on {} keys{equal}", self.client_count, self.keys.len())
     }
 }

@@ -119,10 +119,20 @@ impl Checkers {
 
     /// Waits for the next such occasion, at most for `limit`. Returns its server.
     #[track_caller]
-    pub(crate) fn wait_for(&self, occasion: Occasion, limit: Duration) -> Option<usize> {
+    pub(crate) fn wait_for(
+        &self,
+        occasion: Occasion,
+        server: Option<usize>,
+        limit: Duration,
+    ) -> Option<usize> {
         let (completer, completion) = oneshot();
-        let number =
-            self.shared.cluster.lock().observations.occasions.begin_wait(occasion, completer);
+        let number = self
+            .shared
+            .cluster
+            .lock()
+            .observations
+            .occasions
+            .begin_wait(occasion, server, completer);
         let checkers = self.clone();
         labrt_host::event::after(limit, move || {
             checkers.shared.cluster.lock().observations.occasions.end_wait(number)

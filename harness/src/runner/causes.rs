@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use colored::Colorize;
 
-use super::suite::TestResult;
+use super::process::TestResult;
 use crate::test::{Battery, Test};
 
 /// The failures with the same proven rule, or else with the same symptom.

@@ -10,9 +10,11 @@ use std::time::{Duration, Instant};
 use lab_record::Outcome;
 
 use super::failure::Replay;
-use super::suite::TestResult;
 use super::trial;
 use crate::test::Test;
+
+/// The output of a test that passed, or the text of its failure.
+pub(super) type TestResult = Result<String, String>;
 
 /// The exit code if all tests passed.
 pub(super) const PASSED: u8 = 0;

@@ -84,7 +84,9 @@ fn join(earlier: TestRun, later: TestRun) -> TestRun {
         *all.situations.entry(situation).or_default() += count;
     }
     for note in later.notes {
-        if !all.notes.contains(&note) {
+        // The findings of the runtime end with a thread and a time, which differ in each trial.
+        let gist = |note: &str| note.split(" (thread ").next().map(str::to_owned);
+        if !all.notes.iter().any(|known| gist(known) == gist(&note)) {
             all.notes.push(note);
         }
     }

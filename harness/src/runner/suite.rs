@@ -9,13 +9,10 @@ use parking_lot::Mutex;
 
 use super::args::Args;
 use super::failure::Replay;
-use super::process::run_in_process;
+use super::process::{TestResult, run_in_process};
 use super::{causes, warnings};
 use crate::cluster::Submission;
 use crate::test::{Battery, Test};
-
-/// The output of a test that passed, or the text of its failure.
-pub(super) type TestResult = Result<String, String>;
 
 /// Runs each selected test in a process of its own, and returns whether all passed.
 pub(super) fn run_all(

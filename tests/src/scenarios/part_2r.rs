@@ -11,20 +11,38 @@ const FAULTS_END: Duration = Duration::from_secs(15);
 /// The time for an agreement after all faults have ended. A call that began before may take 7 s.
 const AFTER_HEALING: Duration = Duration::from_secs(20);
 
+/// The time in which a single server elects itself.
+const ALONE: Duration = Duration::from_secs(5);
+
 /// Goal: no fault breaks a rule, and the cluster agrees when all faults have ended.
 pub(crate) fn faults(lab: &Lab) {
-    run(lab, None);
+    run(lab, draw_size(lab), None);
 }
 
 /// Goal: the same while the services make snapshots.
 pub(crate) fn faults_with_snapshots(lab: &Lab) {
     let entries = lab.with_random(|random| pick(random, &[1, 2, 3, 5, 10]));
-    run(lab, Some(Interval { entries, only: lab.chance(150).then_some(0) }));
+    run(lab, draw_size(lab), Some(Interval { entries, only: lab.chance(150).then_some(0) }));
 }
 
-fn run(lab: &Lab, snapshots: Option<Interval>) {
+/// Goal: a single server is a majority, so it elects itself and commits without a message.
+pub(crate) fn single_server(lab: &Lab) {
+    let cluster = lab.cluster(1, Net::Reliable);
+    for _ in 0..lab.random(1..=4) {
+        cluster.agree_times(lab.random(1..=3), 1);
+        cluster.restart(0);
+    }
+    cluster.agree(1);
+}
+
+fn draw_size(lab: &Lab) -> usize {
+    lab.with_random(|random| {
+        pick(random, &[1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7])
+    })
+}
+
+fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
-    let servers = pick(random, &[1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7]);
     let pause_ms = pick(random, &[60, 250, 1000, 3000]);
     let plan =
         Plan::draw(random, Features { snapshots: snapshots.is_some(), clients: false }, STEPS);
@@ -37,6 +55,18 @@ fn run(lab: &Lab, snapshots: Option<Interval>) {
     let cluster = lab.cluster_with(servers, Net::Reliable, snapshots);
     cluster.network().set_long_delays(random.random_bool(0.15));
     cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
+    if servers == 1 {
+        // `single_server` is the test about that, so that this mistake has one price.
+        let commits = || {
+            cluster
+                .start(0, &command("first"))
+                .is_some_and(|it| cluster.applies_within(0, it.index, ALONE))
+        };
+        cluster.reached(
+            cluster.wait_for(ALONE, 200, || commits().then_some(())),
+            "a single server to commit",
+        );
+    }
     let stop = Flag::default();
     spawn_client(&cluster, pause_ms, Random::seed_from_u64(random.random()), &stop);
 

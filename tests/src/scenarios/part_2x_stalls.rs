@@ -34,6 +34,7 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
         played.store(term, Ordering::Relaxed);
         // The subject votes for the server that asks again later. This vote does not count in the
         // next term.
+        script.teach_term(term);
         script.ask_vote(term, other, EntryId::BEST);
         script.next_candidacy(term);
         script.sleep_ms(50);

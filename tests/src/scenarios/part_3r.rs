@@ -34,8 +34,18 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     let cluster = lab.kv_cluster(KvSetup { servers, snapshot_above, ..KvSetup::BASIC });
     cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
     let everyone = cluster.everyone();
+    if servers == 1 {
+        // `2R::single_server` is the test about that, so that this mistake has one price.
+        let first = Background::start(cluster.client(&everyone), "a put", |it| it.put("first", ""));
+        if !cluster.wait_until(Duration::from_secs(5), 50, || first.is_done()) {
+            cluster.not_reached("a single server to answer");
+        }
+    }
     let stop = Flag::default();
     let clients = workload.start(random, &stop, || cluster.client(&everyone));
+    let visited = cluster.clone();
+    let visitors =
+        workload.start_visitors(random, &stop, move || visited.client(&visited.everyone()));
 
     let mut nemesis = Nemesis::new(&cluster);
     for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
@@ -56,7 +66,8 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
         cut_off_leader(&cluster, &clients, &stop);
     }
     stop.set();
-    clients.iter().for_each(|client| client.check_ends(AFTER_HEALING));
+    let visitors = visitors.join().expect("the visitors stop coming");
+    clients.iter().chain(&visitors).for_each(|client| client.check_ends(AFTER_HEALING));
 
     if random.random_bool(0.5) {
         cluster.all().for_each(|server| cluster.start_server(server));

@@ -61,8 +61,8 @@ pub(crate) struct Arrival {
     /// The number of its saves, if the request brings its last entry or snapshot for the first
     /// time.
     pub(crate) saves: Option<u64>,
-    /// Whether an additional field may tell the server that it has seen a newer request.
-    pub(crate) may_be_outdated: bool,
+    /// Whether the request has arrived before.
+    pub(crate) is_repeated: bool,
 }
 
 impl Call {

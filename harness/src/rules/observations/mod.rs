@@ -13,6 +13,7 @@ mod coverage;
 mod elections;
 mod entries;
 mod log_end;
+mod noticing;
 mod occasions;
 mod replies;
 mod requests;

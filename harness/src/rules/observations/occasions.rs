@@ -42,31 +42,44 @@ impl Occasion {
     }
 }
 
-/// The occasion that the scenario waits for.
+/// The occasions that threads of the scenario wait for.
 #[derive(Default)]
 pub(crate) struct Occasions {
-    awaited: Option<(Occasion, Completer<usize>)>,
-    /// The number of the current wait, so that the timer of an earlier one ends no later one.
+    waits: Vec<Wait>,
     wait_count: u64,
+}
+
+struct Wait {
+    number: u64,
+    occasion: Occasion,
+    /// `None` means any server.
+    server: Option<usize>,
+    completer: Completer<usize>,
 }
 
 impl Occasions {
     /// `completer` will get the server of the next such occasion. Returns the number of this wait.
-    pub(crate) fn begin_wait(&mut self, occasion: Occasion, completer: Completer<usize>) -> u64 {
-        self.awaited = Some((occasion, completer));
+    pub(crate) fn begin_wait(
+        &mut self,
+        occasion: Occasion,
+        server: Option<usize>,
+        completer: Completer<usize>,
+    ) -> u64 {
         self.wait_count += 1;
+        self.waits.push(Wait { number: self.wait_count, occasion, server, completer });
         self.wait_count
     }
 
     pub(crate) fn end_wait(&mut self, number: u64) {
-        if number == self.wait_count {
-            self.awaited = None;
-        }
+        self.waits.retain(|wait| wait.number != number);
     }
 
     pub(crate) fn notice(&mut self, occasion: Occasion, server: usize) {
-        if let Some((_, completer)) = self.awaited.take_if(|(awaited, _)| *awaited == occasion) {
-            completer.complete(server);
+        let is_over = |wait: &mut Wait| {
+            wait.occasion == occasion && wait.server.is_none_or(|it| it == server)
+        };
+        for wait in self.waits.extract_if(.., is_over) {
+            wait.completer.complete(server);
         }
     }
 }

@@ -201,7 +201,16 @@ impl Observations {
         let end = &mut known.reached_min;
         *end = self.entries.tail(*end, server).map_or(*end, |last| last.index);
         known.short_log = is_short.then_some(ShortLog { leader_term: term, end: *end });
-        if call.arrival.may_be_outdated { Ok(()) } else { self.check_refusal(server, call, prev) }
+        // An additional field may be a sequence number. Then a server may refuse an outdated request.
+        let may_be_outdated = match call.content {
+            Content::Append { extra_number: Some(number), .. } => {
+                call.arrival.is_repeated
+                    || number == u64::MAX
+                    || (call.term, number) < known.newest_extra_number
+            }
+            _ => false,
+        };
+        if may_be_outdated { Ok(()) } else { self.check_refusal(server, call, prev) }
     }
 
     /// A reply arrives, and the caller continues.

@@ -169,10 +169,8 @@ impl Observations {
             Content::Vote { .. } => self.elections.ask(call.term, server, call.from, saves),
             Content::Append { prev, leader_commit, extra_number, entries } => {
                 if let Some(number) = extra_number {
-                    let newest = known.newest_extra_number;
-                    call.arrival.may_be_outdated =
-                        !is_first || (call.term, *number) < newest || *number == u64::MAX;
-                    known.newest_extra_number = newest.max((call.term, *number));
+                    call.arrival.is_repeated = !is_first;
+                    known.newest_extra_number = known.newest_extra_number.max((call.term, *number));
                 }
                 let verified = call.confirmed_entry().map_or(prev.index, |last| last.index);
                 let has_entries = entries.as_ref().is_some_and(|entries| !entries.is_empty());
@@ -219,8 +217,7 @@ impl Observations {
         self.calls.insert(number, Call::new(from, request).into());
         self.dispatched(to, number);
         if let Some(call) = self.calls.get_mut(&number) {
-            call.arrival.may_be_outdated =
-                matches!(call.content, Content::Append { extra_number: Some(_), .. });
+            call.arrival.is_repeated = true;
         }
         // No server waits for its reply.
         self.over(number);

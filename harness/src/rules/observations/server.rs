@@ -16,8 +16,10 @@ pub(crate) struct Server {
     pub(crate) incarnation: u32,
     /// Whether the scenario has called `kill` in this incarnation.
     pub(crate) is_killed: bool,
-    /// The calls of clients that it handles as a leader, each with its term at the beginning.
-    pub(super) handlers: Vec<(u64, u64)>,
+    /// The calls of clients that it handles as a leader, each with its beginning.
+    pub(super) handlers: Vec<(u64, Duration)>,
+    /// When the last of those began that took long.
+    pub(super) last_stuck_handler: Option<Duration>,
     pub(crate) terms: Terms,
     pub(crate) log_end: LogEnd,
     pub(crate) commit: CommitIndex,
@@ -97,6 +99,7 @@ impl Server {
         self.incarnation += 1;
         self.is_killed = false;
         self.handlers.clear();
+        self.last_stuck_handler = None;
         self.terms.begin_incarnation();
         self.log_end.begin_incarnation();
         self.commit.begin_incarnation();

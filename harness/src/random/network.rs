@@ -1,48 +1,16 @@
 //! The faults of the network: partitions, cut links, and held, repeated and lost messages.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use labrpc_host::{Delay, Duplicates, Hold};
+use labrpc_host::{Delay, Duplicates};
 use labrt::thread;
-use parking_lot::Mutex;
 use rand::RngExt;
 
-use super::draw::{Random, millis_up_to, pick};
-use super::nemesis::Nemesis;
-use crate::cluster::GroupKind;
+use super::delays::{Delays, Release};
+use super::draw::{Random, millis_up_to, other_than, pick};
+use crate::cluster::{Group, GroupKind};
 use crate::messages::{Envelope, Kind};
-use crate::rules::{seconds, servers};
-
-/// The holds that have not ended. Each ends after its own time at the latest.
-#[derive(Default)]
-pub(super) struct Holds(Vec<Arc<Mutex<Option<Hold>>>>);
-
-impl Holds {
-    pub(super) fn add(&mut self, hold: Hold, time: Duration) {
-        let hold = Arc::new(Mutex::new(Some(hold)));
-        self.0.push(hold.clone());
-        thread::spawn(move || {
-            thread::sleep(time);
-            end(&hold);
-        });
-    }
-
-    pub(super) fn end_all(&mut self) {
-        self.0.drain(..).for_each(|hold| end(&hold));
-    }
-}
-
-/// Releases the held messages, without the lock.
-fn end(hold: &Mutex<Option<Hold>>) {
-    let ended = hold.lock().take();
-    drop(ended);
-}
-
-pub(super) fn hold_time(random: &mut Random) -> Duration {
-    let most = pick(random, &[300, 1500, 4000]);
-    Duration::from_millis(random.random_range(0..most))
-}
+use crate::rules::{Occasion, seconds, servers};
 
 /// The calls that a hold is about.
 #[derive(Clone, Copy)]
@@ -63,15 +31,31 @@ impl Calls {
     }
 }
 
-impl<K: GroupKind> Nemesis<K> {
-    pub(super) fn heal_network(&mut self) {
+/// The faults of the links of one group.
+pub(super) struct NetworkFaults<K: GroupKind> {
+    group: Group<K>,
+    /// The servers on the other side of the partition.
+    apart: Vec<usize>,
+    delays: Delays,
+}
+
+impl<K: GroupKind> NetworkFaults<K> {
+    pub(super) fn new(group: &Group<K>) -> Self {
+        Self { group: group.clone(), apart: Vec::new(), delays: Delays::default() }
+    }
+
+    fn say(&self, words: String) {
+        self.group.describe_step(&self.group.with_label(&words));
+    }
+
+    /// Messages that are late stay on their way.
+    pub(super) fn heal(&mut self) {
         let network = self.group.network();
         network.mend_all();
         network.set_reliable(true);
         network.set_long_reordering(false);
         self.apart.clear();
         self.apply_partition();
-        self.holds.end_all();
     }
 
     pub(super) fn apply_partition(&self) {
@@ -87,12 +71,20 @@ impl<K: GroupKind> Nemesis<K> {
         self.apply_partition();
     }
 
-    pub(super) fn isolate_with_late_replies(&mut self, server: usize, random: &mut Random) {
-        let time = Duration::from_millis(random.random_range(500..3000));
-        self.say(format!("replies to server {server} are held for {}", seconds(time)));
-        let replies = self.group.hold(move |it| !it.is_request() && it.caller() == Some(server));
-        self.holds.add(replies, time);
-        thread::sleep(Duration::from_millis(random.random_range(0..200)));
+    pub(super) fn isolate_with_late_replies(
+        &mut self,
+        server: usize,
+        occasions: &[Occasion],
+        random: &mut Random,
+    ) {
+        let window = Duration::from_millis(random.random_range(10..200));
+        // The others need about this long to elect another leader.
+        let release = Release::draw(random, window + Duration::from_millis(700), server, occasions);
+        self.say(format!("the last replies to server {server} are held {}", release.words()));
+        self.delays.add(&self.group, window, release, move |it| {
+            !it.is_request() && it.caller() == Some(server)
+        });
+        thread::sleep(window);
         self.partition(vec![server]);
     }
 
@@ -100,7 +92,7 @@ impl<K: GroupKind> Nemesis<K> {
         let peers = if random.random_bool(0.5) {
             self.group.all_but(server)
         } else {
-            vec![self.peer_of(server, random)]
+            vec![other_than(random, server, self.group.len())]
         };
         let (is_deaf, is_mute, words) = pick(
             random,
@@ -121,7 +113,7 @@ impl<K: GroupKind> Nemesis<K> {
         }
     }
 
-    pub(super) fn hold(&mut self, server: usize, random: &mut Random) {
+    pub(super) fn hold(&mut self, server: usize, occasions: &[Occasion], random: &mut Random) {
         let (calls, of_calls) = pick(
             random,
             &[
@@ -135,40 +127,33 @@ impl<K: GroupKind> Nemesis<K> {
         );
         let are_requests = random.random_bool(0.5);
         let is_caller = random.random_bool(0.5) && !matches!(calls, Calls::FromOutside);
-        let time = hold_time(random);
+        let window = Duration::from_millis(pick(random, &[30, 150, 600, 1500]));
+        let release = Release::draw(random, window, server, occasions);
         let messages = if are_requests { "requests" } else { "replies" };
         let way = if are_requests == is_caller { "from" } else { "to" };
         self.say(format!(
-            "{messages}{of_calls} {way} server {server} are held for {}",
-            seconds(time)
+            "the next {} of {messages}{of_calls} {way} server {server} are held {}",
+            seconds(window),
+            release.words()
         ));
-        let hold = self.group.hold(move |it| {
+        self.delays.add(&self.group, window, release, move |it| {
             let end = || if is_caller { it.caller() } else { it.called() };
             it.is_request() == are_requests && end() == Some(server) && calls.include(it)
         });
-        self.holds.add(hold, time);
     }
 
-    pub(super) fn favor(&mut self, server: usize, random: &mut Random) {
-        let time = Duration::from_millis(random.random_range(500..3000));
-        self.say(format!(
-            "vote requests of all but server {server} are held for {}",
-            seconds(time)
-        ));
-        self.holds.add(self.group.only_candidate(server), time);
-    }
-
-    pub(super) fn hold_snapshots_to(&self, server: usize) -> Hold {
-        self.group.hold(move |it| {
-            it.is_request()
-                && it.called() == Some(server)
-                && it.kind() == Some(Kind::InstallSnapshot)
-        })
+    pub(super) fn favor(&mut self, server: usize, occasions: &[Occasion], random: &mut Random) {
+        let window = Duration::from_millis(random.random_range(500..2000));
+        let release = Release::draw(random, window, server, occasions);
+        self.say(format!("vote requests of all but server {server} are held {}", release.words()));
+        self.delays.add(&self.group, window, release, move |it| {
+            let is_of_rival = it.is_request() && it.caller().is_some_and(|other| other != server);
+            is_of_rival && matches!(it.kind(), Some(Kind::RequestVote | Kind::PreVote))
+        });
     }
 
     pub(super) fn release(&mut self) {
-        self.say("all held messages arrive");
-        self.holds.end_all();
+        self.delays.release_all();
     }
 
     /// Repeated requests do not hinder progress, so they go on after the network has healed.
