@@ -38,7 +38,7 @@ const fn random<const TRIALS: u32>(test: Test) -> Test {
 
 /// A random test with scripted peers. Its trials are short.
 const fn random_script(test: Test) -> Test {
-    random::<20>(test).needing_figure2()
+    random::<30>(test).needing_figure2()
 }
 
 const fn classic_of_shards(test: Test) -> Test {
@@ -169,7 +169,7 @@ tests! {
             [N8 S2 C3],
         part_2x_stalls::stalled_threads "servers whose threads are stalled all the time" [L2 L3 L5],
     }
-    "2R" random::<15> {
+    "2R" random::<25> {
         part_2r::faults "random faults" [C1 C2 E5 E6 A2 P1],
         part_2r::faults_with_snapshots "random faults, snapshots" [N1 N2 N3 N4 N5 N6 N7 N8],
     }

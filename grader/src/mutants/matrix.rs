@@ -17,11 +17,11 @@ use crate::run::verdict::Verdict;
 /// A single seed of all parts should catch this share of the mutants; each of them in half of the
 /// seeds.
 const AT_ONCE_PERCENT: u32 = 80;
-/// For this share of the mutants, the headline or its first alternative should name the mutant's
+/// For this share of the mutants, the headline or the first guess should name the mutant's
 /// own rule.
 const OWN_PERCENT: u32 = 95;
-/// The text before the alternatives to a headline.
-const ALTERNATIVES: &str = " a breach of ";
+/// The text before the first guess of a failure.
+const GUESSES: &str = "\nlook at ";
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Matrix {
@@ -51,9 +51,11 @@ pub(crate) struct Row {
     panicked: u32,
     undecided: u32,
     catches: u32,
-    /// The catches whose headline names a right rule.
+    /// The catches whose headline names a rule that the mutant keeps.
+    accused: u32,
+    /// The catches that name a right rule first: in the headline, or else as the first guess.
     named: u32,
-    /// The catches whose headline, or its first alternative, names the mutant's own rule: the first
+    /// The catches whose headline, or the first guess, names the mutant's own rule: the first
     /// of `rules`.
     own: u32,
     tests: BTreeMap<String, Count>,
@@ -113,12 +115,10 @@ impl Row {
             row.catches += 1;
             let rule = run.rule.as_deref();
             let is_right = |rule: &str| candidate.rules.contains(&rule);
-            // The first rule that the message names after the one in its headline.
-            let others = run.text.split_once(ALTERNATIVES).map(|(_, rules)| rules);
-            let next = others.and_then(|it| it.split(|c: char| !c.is_ascii_alphanumeric()).next());
-            let first_named = [rule, next];
-            row.own += u32::from(first_named.contains(&candidate.rules.first().copied()));
-            row.named += u32::from(rule.is_some_and(is_right));
+            let guess = run.text.split_once(GUESSES).and_then(|(_, rest)| rest.split(' ').next());
+            row.own += u32::from([rule, guess].contains(&candidate.rules.first().copied()));
+            row.named += u32::from(rule.or(guess).is_some_and(is_right));
+            row.accused += u32::from(rule.is_some_and(|rule| !is_right(rule)));
         }
         row.caught = caught.len() as u32;
         row.panicked = panicked.difference(&caught).count() as u32;
@@ -210,6 +210,7 @@ impl Matrix {
         }
         let at_once = format!("caught in half of the seeds ({AT_ONCE_PERCENT} % should be)");
         self.print_bar("caught at least once", &|row| 0 < row.caught);
+        self.print_bar("no first line names a rule that the mutant keeps", &|row| row.accused == 0);
         self.print_bar(&at_once, &|row| row.seeds <= 2 * row.caught);
         self.print_bar("a right rule named in three quarters of the catches", &|row| {
             0 < row.catches && 3 * row.catches <= 4 * row.named

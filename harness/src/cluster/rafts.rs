@@ -6,7 +6,10 @@ use lab_picture::Standing;
 use labapi::{ApplyMsg, Raft, State};
 use labrpc_host::Delay;
 use labrt::channel::{Receiver, bounded};
+use labrt::thread;
 use labrt::time::Duration;
+use labrt_host::now;
+use parking_lot::Mutex;
 
 use super::applied::AppliedLog;
 use super::group::{Group, GroupKind};
@@ -29,6 +32,8 @@ pub struct Rafts {
     /// delivered.
     snapshots: Option<Interval>,
     applied: AppliedLog,
+    /// Until when the service of each server takes no delivery after the next one.
+    busy_until: Mutex<Vec<Duration>>,
 }
 
 impl GroupKind for Rafts {
@@ -83,8 +88,12 @@ impl Cluster {
     /// Makes a cluster, starts all servers and connects them. Long delays are on: a call to a
     /// server that cannot be reached fails after up to 7 s.
     pub(super) fn new(lab: &Lab, servers: usize, net: Net, snapshots: Option<Interval>) -> Self {
-        let rafts =
-            Rafts { submission: lab.submission, snapshots, applied: AppliedLog::new(servers) };
+        let rafts = Rafts {
+            submission: lab.submission,
+            snapshots,
+            applied: AppliedLog::new(servers),
+            busy_until: Mutex::new(vec![Duration::ZERO; servers]),
+        };
         lab.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
         lab.network().set_long_delays(true);
         let cluster = lab.add_group(rafts, None, servers, SnapshotSource::Battery);
@@ -140,6 +149,11 @@ impl Cluster {
         self.status(server).standing == Standing::Connected
     }
 
+    /// The service of `server` takes one more delivery, and then none for the rest of this `time`.
+    pub fn keep_service_busy(&self, server: usize, time: Duration) {
+        self.shared.kind.busy_until.lock()[server] = now() + time;
+    }
+
     /// The leader may use `most` bytes to repair the log of `follower`, and has used `bytes`. `what`
     /// names them.
     pub fn check_repair(&self, follower: usize, most: u64, bytes: u64, what: &str) {
@@ -184,6 +198,10 @@ impl Applier {
         while let Ok(message) = deliveries.recv() {
             self.cluster.check(self.apply(message));
             self.has_delivered = true;
+            let busy_until = self.cluster.shared.kind.busy_until.lock()[self.who.server];
+            if let Some(rest) = busy_until.checked_sub(now()).filter(|rest| !rest.is_zero()) {
+                thread::sleep(rest);
+            }
         }
     }
 

@@ -14,14 +14,14 @@ const WITHOUT_LETTERS: [&str; 2] = ["L1", "S4"];
 const LETTERS: [(char, usize); 10] = [
     ('A', 15),
     ('B', 6),
-    ('C', 14),
-    ('E', 35),
-    ('K', 27),
-    ('L', 23),
-    ('N', 29),
-    ('P', 10),
+    ('C', 17),
+    ('E', 36),
+    ('K', 34),
+    ('L', 24),
+    ('N', 30),
+    ('P', 11),
     ('R', 4),
-    ('S', 10),
+    ('S', 11),
 ];
 
 fn root() -> &'static Path {
@@ -65,7 +65,7 @@ fn every_letter_of_every_rule_has_a_mutant_or_a_reason() {
     }
     for (rule, letters) in &letters {
         assert!(lab_tests::rule(rule).is_some(), "the catalogue names {rule}, which is no rule");
-        let all = "abcdefgh".split("").filter(|letter| !letter.is_empty());
+        let all = "abcdefghij".split("").filter(|letter| !letter.is_empty());
         let wanted: Vec<&str> = all.take(letters.len()).collect();
         assert_eq!(*letters, wanted, "the letters of {rule} have a gap or a wrong order");
     }

@@ -72,15 +72,26 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
 
     let mut nemesis = Nemesis::new(&cluster);
     for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
-        nemesis.take(step, |target, random| {
-            let count = pick(random, &[1, 1, 2, 5, 20]);
-            cluster.describe_step(&format!("server {target} gets {count} commands"));
-            cluster.start_many(target, count);
-        });
+        nemesis.take(step, |target, random| work(&cluster, target, random));
     }
     stop.set();
     nemesis.heal();
     cluster.agree_within(AFTER_HEALING, servers);
+}
+
+/// The service of `server` has much to do.
+fn work(cluster: &Cluster, server: usize, random: &mut Random) {
+    if random.random_bool(0.3) {
+        let time = Duration::from_millis(random.random_range(0..3000));
+        cluster.describe_step(&format!(
+            "the service of server {server} is busy for {}",
+            seconds(time)
+        ));
+        cluster.keep_service_busy(server, time);
+    }
+    let count = pick(random, &[1, 1, 2, 5, 20]);
+    cluster.describe_step(&format!("server {server} gets {count} commands"));
+    cluster.start_many(server, count);
 }
 
 /// Gives bursts of commands to all servers, with silence in between, until `stop` is set.

@@ -47,6 +47,9 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     let visitors =
         workload.start_visitors(random, &stop, move || visited.client(&visited.everyone()));
 
+    if 1 < servers && random.random_bool(0.04) {
+        long_outage(&cluster, random);
+    }
     let mut nemesis = Nemesis::new(&cluster);
     for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
         nemesis.take(step, |target, random| {
@@ -87,4 +90,18 @@ fn cut_off_leader(cluster: &KvCluster, clients: &[Background], stop: &Flag) {
     stop.set();
     cluster.check_clients_move_on(leader, || clients.iter().all(Background::is_done));
     cluster.connect_all();
+}
+
+/// No two servers reach each other for longer than a clerk may expect.
+fn long_outage(cluster: &KvCluster, random: &mut Random) {
+    let (before_ms, time) =
+        (random.random_range(0..2000), Duration::from_secs(random.random_range(6..=16)));
+    if cluster.begin_step().is_none() {
+        cluster.sleep_ms(before_ms);
+        cluster.describe_step(&format!("all servers are cut off for {time:?}"));
+        let alone: Vec<[usize; 1]> = cluster.all().map(|server| [server]).collect();
+        cluster.divide(&alone.iter().map(|side| &side[..]).collect::<Vec<_>>());
+        thread::sleep(time);
+        cluster.connect_all();
+    }
 }
