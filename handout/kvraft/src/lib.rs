@@ -2,8 +2,8 @@
 //! it, on top of your Raft.
 //!
 //! The service must be linearizable: to its clients it looks like one map on one machine that does
-//! one operation at a time. IDs such as "K3" are rules of the student guide,
-//! `docs/student-guide.md`.
+//! one operation at a time. IDs such as "K3" are rules of the student guide. `docs/lab3.md` has the
+//! steps and the rules of this lab.
 //!
 //! | part | file | contents |
 //! |---|---|---|

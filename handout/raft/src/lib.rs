@@ -3,7 +3,7 @@
 //!
 //! "Paper" is Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm (Extended
 //! Version)*. Build its Figure 2, and in part 2D its Figure 13. IDs such as "E3" are rules of the
-//! student guide, `docs/student-guide.md`.
+//! student guide. `docs/lab2.md` has the steps and the rules of this lab.
 //!
 //! | part | file | contents |
 //! |---|---|---|

@@ -2,7 +2,7 @@
 //!
 //! "Paper" is Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm (Extended
 //! Version)*; "thesis" is Ongaro's *Consensus: Bridging Theory and Practice*. IDs such as "E3" are
-//! rules of the student guide, `docs/student-guide.md`.
+//! rules of the lab, in `docs/lab2.md`.
 //!
 //! ```text
 //!  handlers, timers, replies ──decide──> State, under one lock
