@@ -1,4 +1,4 @@
-//! The student guide must explain every rule that hints and comments name.
+//! The student guide and the pages of the labs must explain every rule that hints and comments name.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -7,15 +7,26 @@ use std::path::Path;
 use lab_tests::RULES;
 
 /// The first letters of the rules. A number follows each.
-const LETTERS: &str = "LSEACRPBNK";
+const LETTERS: &str = "LSEACRPBNKGM";
 
-fn guide() -> &'static str {
-    include_str!("../../../docs/student-guide.md")
+/// The text of the student guide and of every page `docs/lab*.md`.
+fn guide() -> String {
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
+    let mut text = String::new();
+    for entry in fs::read_dir(docs).expect("the project has docs").flatten() {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if name == "student-guide.md" || (name.starts_with("lab") && name.ends_with(".md")) {
+            text.push_str(&fs::read_to_string(entry.path()).expect("a page is readable text"));
+            text.push('\n');
+        }
+    }
+    text
 }
 
 /// The rules that the guide explains. Each has its own anchor.
 fn explained() -> Vec<String> {
-    let anchors = guide().lines().filter_map(|line| line.strip_prefix("<a id=\""));
+    let guide = guide();
+    let anchors = guide.lines().filter_map(|line| line.strip_prefix("<a id=\""));
     anchors.filter_map(|rest| rest.split_once('"')).map(|(id, _)| id.to_owned()).collect()
 }
 
@@ -61,20 +72,23 @@ fn every_rule_has_its_place() {
     let unique: BTreeSet<String> = explained.iter().cloned().collect();
     assert_eq!(unique.len(), explained.len(), "an anchor occurs twice: {explained:?}");
     assert_eq!(unique, known, "the rules of the guide, and the rules with hints");
+    let guide = guide();
     for id in &explained {
         let place = format!("<a id=\"{id}\"></a>**{id}** ");
-        assert!(guide().contains(&place), "{id} does not follow its anchor");
+        assert!(guide.contains(&place), "{id} does not follow its anchor");
     }
 }
 
 #[test]
 fn no_source_names_a_rule_that_the_guide_does_not_have() {
     let explained: BTreeSet<String> = explained().into_iter().collect();
-    for folder in ["raft/src", "kvraft/src", "handout", "labapi/src", "harness/src", "tests/src"] {
+    let solution = ["raft/src", "kvraft/src", "shardctrler/src", "shardkv/src"];
+    let framework = ["handout", "labapi/src", "harness/src", "tests/src"];
+    for folder in solution.into_iter().chain(framework) {
         for (path, text) in sources(folder) {
             let named = rules_named(&text);
             let unknown: Vec<&String> = named.difference(&explained).collect();
-            assert!(unknown.is_empty(), "{path} names {unknown:?}; see docs/student-guide.md");
+            assert!(unknown.is_empty(), "{path} names {unknown:?}; see docs/lab*.md");
         }
     }
 }
