@@ -123,6 +123,8 @@ function tryEverything() {
   check(isSeen(document.querySelector(".event.failure")), "the failure is not on the screen");
   check(document.querySelectorAll(".threads li").length === (picture.threads?.length ?? 0), "a thread is missing in the graph");
   check(document.querySelectorAll(".history .nowhere").length === (picture.history ? 1 : 0), "the history does not show what fits nowhere");
+  check(document.querySelectorAll(".opens").length === (picture.columns?.length ?? 0), "a group cannot be opened");
+  check(document.querySelectorAll(".shards li").length === (picture.shards?.path?.steps.length ?? 0), "a step of the shard's path is missing");
   check(document.querySelectorAll(".event").length > 1 || picture.events.length === 1, "nothing but the failure is shown");
 
   const {all, term, index, text} = form.elements;

@@ -24,6 +24,7 @@ function columnsOf(threads) {
 function drawEvidence() {
   const section = document.getElementById("evidence");
   if (picture.threads?.length) section.append(...drawThreads(picture.threads));
+  if (picture.shards?.configs.length) section.append(drawShards(picture.shards, failure.at));
   if (picture.history) section.append(...drawHistory(picture.history));
 }
 

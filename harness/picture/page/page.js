@@ -1,7 +1,9 @@
 // Draws the story from `story.js`. Events are buttons, so that keys and screen readers find
 // them. Arrows and lanes are below the buttons.
 
-const picture = JSON.parse(document.getElementById("picture").textContent);
+const whole = JSON.parse(document.getElementById("picture").textContent);
+/** With several groups, its lanes are the columns of `groups.js`. */
+const picture = inColumns(whole, openGroups());
 const failure = picture.events.findLast(event => event.kind === "failure") ?? picture.events.at(-1);
 const story = document.getElementById("story");
 const form = document.getElementById("filters");
@@ -14,7 +16,7 @@ const LAST_LANES = {servers: 1.4, others: 2};
 /** The approximate width of a letter. */
 const LETTER = 6.6;
 const HUES = [212, 28, 145, 280, 350, 185, 60, 320, 100, 240];
-const laneNames = [...Array(picture.servers).keys()].map(n => `server ${n}`).concat(picture.others || "others");
+const laneNames = [...Array(picture.servers).keys()].map(n => picture.columns?.[n].name ?? `server ${n}`).concat(picture.others || "others");
 
 /** The last lane exists only if it has events. */
 const laneCount = picture.servers + (picture.events.some(event => event.lane === picture.servers && event.kind !== "failure") ? 1 : 0);
@@ -59,7 +61,7 @@ function drawFailure() {
   const [headline, ...rest] = text;
   const factCount = rest.findIndex(line => !line.startsWith("  "));
   // Threads and operations are drawn below.
-  const facts = rest.slice(0, Math.min(factCount, picture.history ? 4 : picture.threads ? 2 : 5));
+  const facts = rest.slice(0, Math.min(factCount, picture.shards ? 2 : picture.history ? 4 : picture.threads ? 2 : 5));
   const [, name, verdict, rule] = /^(\S+) (\S+) +(.*)$/.exec(headline) ?? [, headline, "", ""];
   const replay = labelled("replay ")[0] ?? "";
   const copy = make("button", {type: "button", onclick: () => {
@@ -120,7 +122,7 @@ function drawStory() {
   svg.setAttribute("aria-hidden", "true");
   drawLanes(svg, placed, y + 4);
   drawArrows(svg, placed);
-  const heads = laneNames.slice(0, laneCount).map((name, lane) => at(make("b", {class: "lane"}, name), laneAt(lane) - 6, 0));
+  const heads = laneNames.slice(0, laneCount).map((name, lane) => at(make("b", {class: "lane"}, picture.columns?.[lane] ? drawColumnHead(picture.columns[lane]) : name), laneAt(lane) - 6, 0));
   const head = make("div", {class: "lanes"}, ...heads);
   story.replaceChildren(head, svg, ...placed.map(line => line.box));
   const left = folded.length - placed.length;
@@ -265,17 +267,17 @@ function mark() {
 }
 
 function drawMoment() {
-  const servers = momentAt(picture, chosen.place), cause = picture.events[chosen.cause];
+  const servers = momentAt(whole, chosen.place), cause = picture.events[chosen.cause];
   const isFailure = chosen === failure;
-  const state = make("section", {}, make("h2", {}, `Servers at ${seconds(chosen.at)}${isFailure ? ", when the run failed" : ""}`), drawLogs(servers, indexOf(chosen)));
+  const state = make("section", {}, make("h2", {}, `Servers at ${seconds(chosen.at)}${isFailure ? ", when the run failed" : ""}`), whole.groups ? drawGroupLogs(whole, servers, picture.columns[chosen.lane]?.group, indexOf(chosen)) : drawLogs(servers, indexOf(chosen)));
   const parts = [make("h2", {}, isFailure ? "The failure" : laneNames[chosen.lane]), make("p", {}, chosen.words, endOf(chosen) ? `, from ${timeOf(chosen)}` : "")];
   if (chosen.detail) parts.push(make("pre", {}, chosen.detail));
   if (cause) {
     parts.push(make("p", {}, isFailure ? "this broke the rule: " : "because of ", make("button", {type: "button", onclick: () => choose(cause, true)}, `${laneNames[cause.lane]}: ${cause.words}`)));
     if (cause.detail) parts.push(make("pre", {}, cause.detail));
   }
-  const whole = make("details", {}, make("summary", {}, "the whole text of the failure"), make("pre", {}, picture.failure));
-  document.getElementById("moment").replaceChildren(state, make("section", {}, ...parts, whole));
+  const text = make("details", {}, make("summary", {}, "the whole text of the failure"), make("pre", {}, picture.failure));
+  document.getElementById("moment").replaceChildren(state, make("section", {}, ...parts, text));
 }
 
 /** The log index that an event is about. For the failure, it is the first one in its text. */
@@ -326,7 +328,7 @@ function step(by) {
 function remember() {
   const state = new URLSearchParams();
   const {all, term, index, client, text, hidden} = filters();
-  for (const [key, value] of Object.entries({all: all ? 1 : "", term: term || "", index: index || "", client, text, hide: [...hidden].join(), at: chosen?.place ?? ""})) {
+  for (const [key, value] of Object.entries({all: all ? 1 : "", term: term || "", index: index || "", client, text, hide: [...hidden].join(), open: openGroups().join(), at: chosen?.place ?? ""})) {
     if (value !== "") state.set(key, value);
   }
   history.replaceState(null, "", `#${state}`);
@@ -343,16 +345,17 @@ function recall() {
 }
 
 function fit() {
-  laneWidth = Math.max(100, Math.min(230, (story.clientWidth - TIME_WIDTH - 4) / lanesWide));
+  laneWidth = Math.max(100, Math.min(picture.columns ? 330 : 230, (story.clientWidth - TIME_WIDTH - 4) / lanesWide));
   storyHeight = story.clientHeight;
 }
 
+prepare(whole);
 prepare(picture);
 for (const event of picture.events) event.laneName = laneNames[event.lane];
 drawFailure();
 drawEvidence();
 document.getElementById("servers").append("servers ", ...laneNames.slice(0, laneCount).map((name, lane) =>
-  make("label", {title: name}, make("input", {type: "checkbox", "data-lane": lane, "aria-label": name, checked: ""}), lane < picture.servers ? `${lane}` : name)));
+  make("label", {title: name}, make("input", {type: "checkbox", "data-lane": lane, "aria-label": name, checked: ""}), lane < picture.servers && !picture.columns ? `${lane}` : name.replace("group ", ""))));
 form.querySelector(".client").hidden = !picture.events.some(event => event.client !== undefined);
 form.oninput = () => { redraw(); remember(); };
 form.onsubmit = event => event.preventDefault();

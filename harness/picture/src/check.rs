@@ -29,6 +29,11 @@ impl Picture {
         if SERVERS_MAX < picture.servers {
             return contradicts("it has too many servers");
         }
+        let sizes = picture.groups.iter().map(|group| group.servers);
+        let are_fit = sizes.clone().all(|size| (1..=SERVERS_MAX).contains(&size));
+        if !are_fit || sizes.reduce(|a, b| a + b).is_some_and(|all| all != picture.servers) {
+            return contradicts("its groups do not have its servers");
+        }
         let is_fit = |(place, event): (usize, &Event)| {
             event.lane <= picture.servers
                 && event.cause.is_none_or(|cause| cause < place)

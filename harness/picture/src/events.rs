@@ -152,6 +152,9 @@ pub struct Event {
     /// The client that called the operation.
     #[serde(default, skip_serializing_if = "is_default")]
     pub client: Option<usize>,
+    /// Whether it is a call from one group to another, or the answer to one.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub between_groups: bool,
     /// Details, such as the fields of the message.
     #[serde(default, skip_serializing_if = "is_default")]
     pub detail: String,

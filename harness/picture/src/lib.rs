@@ -10,6 +10,7 @@
 #![forbid(unsafe_code)]
 
 mod check;
+mod columns;
 mod events;
 mod page;
 mod shards;

@@ -6,9 +6,10 @@ use crate::Picture;
 
 const PAGE: &str = include_str!("../page/page.html");
 const STYLE: &str = include_str!("../page/page.css");
-const SCRIPTS: [&str; 3] = [
+const SCRIPTS: [&str; 4] = [
     include_str!("../page/story.js"),
     include_str!("../page/evidence.js"),
+    include_str!("../page/groups.js"),
     include_str!("../page/page.js"),
 ];
 

@@ -1,5 +1,7 @@
 //! The groups and shards of a sharded service, as JSON.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 /// Servers that run one Raft together. The groups have their lanes one after the other.
@@ -77,5 +79,30 @@ impl ShardPath {
         let title = format!("the path of shard {}, with the key `{}`", self.shard, self.key);
         let line = |step: &PathStep| format!("{:>6.3} s  {}", step.at as f64 / 1e6, step.words);
         std::iter::once(title).chain(self.steps.iter().map(line)).collect()
+    }
+}
+
+impl Shards {
+    /// A line for each of the last configurations before `end`, with its owners and its moves.
+    pub(crate) fn lines(&self, end: u64) -> Vec<String> {
+        const CONFIGS_MAX: usize = 8;
+        let configs = self.configs.iter().take_while(|config| config.at <= end);
+        let (mut lines, mut before): (Vec<String>, &[u64]) = (Vec::new(), &[]);
+        for Owners { at, number, owners } in configs {
+            let mut moves = BTreeMap::<(u64, u64), Vec<String>>::new();
+            for (shard, (from, to)) in before.iter().zip(owners).enumerate() {
+                if from != to {
+                    moves.entry((*from, *to)).or_default().push(shard.to_string());
+                }
+            }
+            let time = format!("{:.3} s", *at as f64 / 1e6);
+            let mut line = format!("{time:<9}configuration {number}: {owners:?}");
+            for ((from, to), shards) in moves {
+                line += &format!("\n{:11}shards {}: {from} → {to}", "", shards.join(", "));
+            }
+            lines.push(line);
+            before = owners;
+        }
+        lines.split_off(lines.len().saturating_sub(CONFIGS_MAX))
     }
 }

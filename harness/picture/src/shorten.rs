@@ -40,6 +40,7 @@ impl Picture {
             let is_told = times.iter().any(|time| event.at.abs_diff(*time) <= 1_000);
             event.kind != Kind::Quiet && (role.is_some() || term.is_some() || standing.is_some())
                 || event.kind == Kind::Fault
+                || event.between_groups && event.kind == Kind::Step
                 || is_told
         };
         let mut stays: Vec<bool> = self

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use crate::columns::Columns;
 use crate::{Event, Kind, Picture, Role, Standing};
 
 /// Events of different servers less than this apart can share a line, in microseconds.
@@ -24,7 +25,7 @@ pub struct View {
     pub lines_max: Option<usize>,
     /// Also shows messages that changed nothing.
     pub every_message: bool,
-    /// Shows only events of this server.
+    /// Shows only events of this server. With several groups, it opens the group of this server.
     pub server: Option<usize>,
     /// Shows only events of servers in this term.
     pub term: Option<u64>,
@@ -65,6 +66,18 @@ struct Line<'a> {
 
 /// The story as text.
 pub fn story(picture: &Picture, view: &View) -> String {
+    if picture.groups.is_empty() {
+        return in_columns(picture, view, &[]);
+    }
+    let end = picture.events.last().map_or(0, |event| event.at);
+    let owners = picture.shards.iter().flat_map(|shards| shards.lines(end));
+    let owners: String = owners.map(|line| line + "\n").collect();
+    let Columns { picture, names } = Columns::of(picture, view.server);
+    owners + &in_columns(&picture, &View { server: None, ..view.clone() }, &names)
+}
+
+/// A column for each lane. Those without one of these `names` are servers.
+fn in_columns(picture: &Picture, view: &View, names: &[String]) -> String {
     let is_of_others = |event: &Event| event.lane == picture.servers && event.kind != Kind::Failure;
     let has_others = picture.events.iter().any(is_of_others);
     let columns = (picture.servers + usize::from(has_others)).max(1);
@@ -88,6 +101,7 @@ pub fn story(picture: &Picture, view: &View) -> String {
     };
     let name = |lane: usize| match lane {
         _ if lane == picture.servers => picture.others.clone(),
+        _ if lane < names.len() => cut(&names[lane], width - 1),
         _ if width < "server 0 ".len() => lane.to_string(),
         _ => format!("server {lane}"),
     };

@@ -82,7 +82,11 @@ impl Trace {
     /// several servers is one event.
     fn on_request(&mut self, call: &Call, message: &Message<'_>) -> usize {
         let Call { from, to, at, client, .. } = *call;
-        let (what, index) = self.request(call, message);
+        let (what, index) = match self.call_to_group(call, message) {
+            Some(what) => (what, None),
+            None => self.request(call, message),
+        };
+        let between_groups = self.is_between_groups(call);
         let detail = detail(message);
         if let Some(round) = &mut self.lanes[from].round
             && at < round.until + ROUND
@@ -105,6 +109,7 @@ impl Trace {
         self.lanes[from].round = Some(Round { place, to, count: 1, until: at });
         let event = &mut self.events[place];
         (event.detail, event.index, event.client) = (detail, index, client);
+        event.between_groups = between_groups;
         place
     }
 
@@ -112,6 +117,14 @@ impl Trace {
     fn on_reply(&mut self, number: u64, message: &Message<'_>) {
         let Some(call) = self.calls.get(&number).copied() else { return };
         let Call { to: server, sent, client, late, .. } = call;
+        if let Some((what, kind)) = self.answer_to_group(&call, message) {
+            let description = Description { what, late, is_again: 1 < call.arrivals };
+            let place = self.push_answer(server, description, kind, sent);
+            (self.events[place].between_groups, self.events[place].detail) =
+                (true, detail(message));
+            self.calls.insert(number, Call { answered: Some(place), ..call });
+            return;
+        }
         let Some((what, index)) = self.answer(&call, message) else { return };
         let is_again = 1 < call.arrivals;
         let is_new = client.is_none() && what != Happening::Agrees;

@@ -32,6 +32,8 @@ pub(crate) struct Trace {
     pub(super) lanes: Vec<Lane>,
     /// The first lane and the links of each group.
     pub(super) groups: Vec<(usize, Links)>,
+    /// The names of the groups, if they have any.
+    pub(super) labels: Vec<Option<String>>,
     pub(super) directory: Arc<Directory>,
     pub(super) calls: BTreeMap<u64, Call>,
     /// The place of an event, and a lane at which one of its messages has arrived.
@@ -78,6 +80,7 @@ impl Trace {
         let lanes = (0..members.len()).map(|number| Lane::of_server(members.group, number));
         self.lanes.splice(first..first, lanes);
         self.groups.push((first, Links::new(members.len())));
+        self.labels.push(members.label.clone());
         let others = self.others();
         let of_events =
             self.events.iter_mut().flat_map(|it| it.lost.iter_mut().chain([&mut it.lane]));
@@ -372,6 +375,7 @@ impl Trace {
         Picture {
             format: FORMAT,
             servers: self.others(),
+            groups: self.named_groups(),
             others: if self.operations.is_empty() { "the test" } else { "clients" }.to_owned(),
             events: std::mem::take(&mut self.events),
             threads: std::mem::take(&mut self.threads),

@@ -8,6 +8,7 @@ mod calls;
 mod clients;
 mod effects;
 mod events;
+mod groups;
 mod lane;
 mod links;
 mod prints;

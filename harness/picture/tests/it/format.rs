@@ -1,7 +1,8 @@
 //! The page about the format must name each field, and its example must be a valid picture.
 
 use lab_picture::{
-    Change, Event, FORMAT, Fit, History, Kind, Operation, Picture, Place, Role, Standing, Thread,
+    Arrival, Change, Event, FORMAT, Fit, Group, History, Kind, Operation, Owners, PathStep,
+    Picture, Place, Role, ShardPath, Shards, Standing, Thread,
 };
 use serde_json::Value;
 
@@ -27,6 +28,7 @@ fn whole() -> Picture {
         client: Some(1),
         detail: "detail".to_owned(),
         now,
+        between_groups: true,
         ..Event::default()
     };
     let place = Place { line: "a.rs:1".to_owned(), source: "lock()".to_owned() };
@@ -45,6 +47,12 @@ fn whole() -> Picture {
         events: vec![event],
         threads: vec![thread],
         history: Some(History { operations: vec![operation], ..History::default() }),
+        groups: vec![Group::default()],
+        shards: Some(Shards {
+            configs: vec![Owners::default()],
+            arrivals: vec![Arrival::default()],
+            path: Some(ShardPath { steps: vec![PathStep::default()], ..ShardPath::default() }),
+        }),
         ..Picture::default()
     }
 }

@@ -2,6 +2,7 @@
 
 mod check;
 mod format;
+mod groups;
 mod page;
 mod shorten;
 mod sources;

@@ -18,6 +18,9 @@ use crate::cluster::submission::ShardKvSubmission;
 use crate::cluster::world::World;
 use crate::rules::SnapshotSource;
 
+/// The name of the submission's controller in reports.
+pub(crate) const CONTROLLER: &str = "the controller";
+
 /// The delay of a message under the virtual clock.
 pub(in crate::cluster) fn latency() -> Delay {
     Delay::uniform(Duration::from_micros(500), Duration::from_millis(2))
@@ -130,7 +133,7 @@ impl Lab {
     /// Like [`Lab::sharded_cluster`], with three servers of the submission's own controller. Change
     /// the configuration through its [`admin`](CtrlerCluster::admin).
     pub fn whole_system(&self, setup: ShardedSetup) -> (CtrlerCluster, ShardedCluster) {
-        let ctrler = self.add_ctrler(Some("the controller".to_owned()), 3, setup.net);
+        let ctrler = self.add_ctrler(Some(CONTROLLER.to_owned()), 3, setup.net);
         let cluster = self.add_sharded(setup, Some(&ctrler));
         (ctrler, cluster)
     }

@@ -12,8 +12,8 @@ mod script;
 mod workload;
 
 pub use between::{Crossing, Recording};
-pub(crate) use cluster::ShardKv;
 pub(super) use cluster::latency;
+pub(crate) use cluster::{CONTROLLER, ShardKv};
 pub use cluster::{ShardGroup, ShardedCluster, ShardedSetup};
 pub use configs::{A, B, C};
 pub(crate) use journal::Journal;

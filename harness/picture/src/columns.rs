@@ -1,0 +1,68 @@
+//! The columns of a story with several groups: one for each group, which opens into its servers.
+//! `page/groups.js` does the same for the page.
+
+use std::ops::Range;
+
+use crate::{Change, Event, Kind, Picture, Role, Standing};
+
+/// A picture whose lanes are columns.
+pub(crate) struct Columns {
+    pub(crate) picture: Picture,
+    /// The name of each column but the last one, which is for all others.
+    pub(crate) names: Vec<String>,
+}
+
+impl Columns {
+    /// Each group gets one column. Only the group of the lane `open` gets one for each server.
+    pub(crate) fn of(whole: &Picture, open: Option<usize>) -> Self {
+        let (mut names, mut spans) = (Vec::new(), Vec::<Range<usize>>::new());
+        for group in &whole.groups {
+            let first = spans.last().map_or(0, |span| span.end);
+            let lanes = first..first + group.servers;
+            if open.is_some_and(|lane| lanes.contains(&lane)) {
+                names.extend((0..group.servers).map(|number| format!("{}: {number}", group.name)));
+                spans.extend(lanes.map(|lane| lane..lane + 1));
+            } else {
+                names.push(group.name.clone());
+                spans.push(lanes);
+            }
+        }
+        let column = |lane| spans.iter().position(|it| it.contains(&lane)).unwrap_or(spans.len());
+        let of_lane: Vec<usize> = (0..=whole.servers).map(column).collect();
+
+        let mut states = vec![Change::default(); whole.servers + 1];
+        let mut picture = Picture { servers: spans.len(), groups: Vec::new(), ..whole.clone() };
+        for event in &mut picture.events {
+            states[event.lane].then(Change { log: None, ..event.now.clone() });
+            if let Some(span) = spans.get(of_lane[event.lane]).filter(|span| 1 < span.len()) {
+                fold(event, event.lane - span.start, &states[span.clone()]);
+            }
+            event.lane = of_lane[event.lane];
+            event.lost.clear(); // These numbers are lanes, which the story no longer has.
+        }
+        Self { picture, names }
+    }
+}
+
+/// Turns an event of `server` into one of its group. The work of the group's Raft becomes quiet, and
+/// the column shows the state of its leader.
+fn fold(event: &mut Event, server: usize, states: &[Change]) {
+    let is_new_leader = event.now.role == Some(Role::Leader);
+    let matters = is_new_leader || event.between_groups || event.client.is_some();
+    if event.kind == Kind::Step && !matters {
+        event.kind = Kind::Quiet;
+    }
+    if event.kind != Kind::Failure {
+        event.words = format!("{server}: {}", event.words);
+    }
+    let rank = |it: &&Change| {
+        (it.standing != Some(Standing::Crashed), it.role == Some(Role::Leader), it.term)
+    };
+    let first = states.iter().max_by_key(rank).cloned().unwrap_or_default();
+    event.now = Change {
+        role: Some(first.role.unwrap_or_default()),
+        standing: Some(first.standing.unwrap_or_default()),
+        until: event.now.until,
+        ..first
+    };
+}
