@@ -57,9 +57,12 @@ pub(crate) fn moves(lab: &Lab) {
     run(lab, |_, admin| {
         admin.join(&[503]);
         admin.join(&[504]);
-        for shard in 0..SHARD_COUNT {
-            admin.move_shard(shard, if shard < SHARD_COUNT / 2 { 503 } else { 504 });
-            admin.query(None);
+        // Whatever the balance was, each shard gets a new owner in one of the rounds.
+        for (low, high) in [(503, 504), (504, 503)] {
+            for shard in 0..SHARD_COUNT {
+                admin.move_shard(shard, if shard < SHARD_COUNT / 2 { low } else { high });
+                admin.query(None);
+            }
         }
         admin.leave(&[503]);
         admin.leave(&[504]);

@@ -156,7 +156,7 @@ pub(crate) fn snapshot_replaces_shards(lab: &Lab) {
 }
 
 /// Goal: the configuration and the request table survive a restart from a snapshot.
-/// Method: a write loses its reply, its shard moves, and all groups restart before the retry.
+/// Method: a write loses its reply, its shard moves, and the receiver restarts before the retry.
 pub(crate) fn snapshot_has_everything(lab: &Lab) {
     let (cluster, mut client) = begin(lab, ShardedSetup::TWO.with_snapshots(1), &[A]);
     for (giver, receiver) in [(A, B), (B, A)] {
@@ -169,8 +169,10 @@ pub(crate) fn snapshot_has_everything(lab: &Lab) {
         cluster.configure([receiver; SHARD_COUNT]);
         cluster.settle();
         cluster.round(&mut client);
-        cluster.restart_all();
+        cluster.restart(receiver);
         finish(&cluster, &[append]);
+        cluster.restart(giver);
+        cluster.settle();
     }
 }
 
