@@ -166,15 +166,22 @@ impl Entries {
             |it: &&Operation| it.input.key == key && it.returned.is_some_and(|at| at < until);
         let mut earlier: Vec<&Operation> = self.operations.iter().filter(is_earlier).collect();
         earlier.sort_by_key(|it| it.returned);
-        let named = earlier.iter().position(|it| value.is_some() && it.written() == value);
+        // If clients write equal values, the value names no write.
+        let is_named = |it: &&Operation| value.is_some() && it.written() == value;
+        let is_unique = earlier.iter().filter(|it| is_named(it)).count() == 1;
+        let named = earlier.iter().position(|it| is_unique && is_named(it));
         let named = named.map(|place| earlier.remove(place).step());
         steps.extend(named.clone());
 
-        // Other operations in a row are one step.
+        // Other operations in a row are one step, unless a write has reached several groups.
         let steps_before =
             |it: &Operation| steps.iter().filter(|step| Some(step.at) < it.returned).count();
         let is_same_run = |one: &&Operation, other: &&Operation| {
-            one.answered_by == other.answered_by && steps_before(one) == steps_before(other)
+            let is_plain = |it: &Operation| it.asked.len() < 2 || it.written().is_none();
+            is_plain(one)
+                && is_plain(other)
+                && one.answered_by == other.answered_by
+                && steps_before(one) == steps_before(other)
         };
         let runs: Vec<PathStep> = earlier.chunk_by(is_same_run).map(step_of_run).collect();
         steps.extend(runs);
