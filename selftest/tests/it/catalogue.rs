@@ -11,13 +11,15 @@ use lab_tests::{RULES, TESTS};
 /// S4.
 const WITHOUT_LETTERS: [&str; 2] = ["L1", "S4"];
 /// How many ways to break the rules there are, by the rules' first letter.
-const LETTERS: [(char, usize); 10] = [
+const LETTERS: [(char, usize); 12] = [
     ('A', 15),
     ('B', 6),
     ('C', 17),
     ('E', 36),
+    ('G', 12),
     ('K', 34),
     ('L', 24),
+    ('M', 34),
     ('N', 30),
     ('P', 11),
     ('R', 4),

@@ -17,6 +17,7 @@ mod raft;
 mod random;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod safety_net;
+mod sharding;
 mod stakes;
 mod table;
 mod tidy;

@@ -26,6 +26,14 @@ fn each_rule_that_classic_tests_may_miss_has_a_special_test() {
 }
 
 #[test]
+fn each_rule_of_part_4_is_the_main_rule_of_an_aimed_test_or_a_challenge() {
+    let tests = || TESTS.iter().filter(|test| ["4X", "4C"].contains(&test.part));
+    for rule in RULES.iter().filter(|rule| rule.id.starts_with(['G', 'M'])) {
+        assert!(tests().any(|test| test.rules[0] == rule.id), "no test aims at {}", rule.id);
+    }
+}
+
+#[test]
 fn names_are_unique_and_begin_with_their_part() {
     let names: BTreeSet<_> = TESTS.iter().map(|test| test.name).collect();
     assert_eq!(names.len(), TESTS.len(), "a name occurs twice");
