@@ -10,6 +10,8 @@ use std::path::{Path, PathBuf};
 use crate::common;
 use crate::common::{GraderOutput, run};
 
+const CRATES: [&str; 4] = ["raft", "kvraft", "shardctrler", "shardkv"];
+
 fn project() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
 }
@@ -54,12 +56,15 @@ fn the_hand_out_has_the_skeletons_and_no_part_of_a_solution() {
         "grader/src/main.rs",
         "raft/src/rpc.rs",
         "kvraft/src/clerk.rs",
+        "shardctrler/src/balance.rs",
+        "shardkv/src/moves.rs",
+        "docs/lab4.md",
         "tests/grading.toml",
         "tests/tests/battery.rs",
     ] {
         assert!(files.contains(wanted), "{wanted} is missing");
     }
-    let student = |path: &&String| path.starts_with("raft/") || path.starts_with("kvraft/");
+    let student = |path: &&String| CRATES.iter().any(|name| path.starts_with(&format!("{name}/")));
     for path in files.iter().filter(student).filter(|path| !path.ends_with("Cargo.toml")) {
         let read = |root: &Path| fs::read_to_string(root.join(path)).ok();
         let skeleton = read(&project().join("handout"));
@@ -87,7 +92,7 @@ fn cargo_finds_everything_that_its_manifests_name() {
 
 #[test]
 fn no_function_of_the_reference_is_in_the_skeleton_with_its_body() {
-    for name in ["raft", "kvraft"] {
+    for name in CRATES {
         let solved = files(&project().join(name).join("src"));
         let reference: Vec<String> = solved
             .iter()
@@ -118,6 +123,8 @@ fn every_unwritten_method_names_its_part() {
         ("raft/src/raft.rs", "2D"),
         ("raft/src/persist.rs", "2C"),
         ("kvraft/src/clerk.rs", "3A"),
+        ("shardctrler/src/clerk.rs", "4A"),
+        ("shardkv/src/clerk.rs", "4B"),
     ] {
         let says_so = |line: &str| line.contains("\"not implemented yet: ") && line.contains(part);
         assert!(text(file).lines().any(says_so), "{file} has no message for part {part}");
