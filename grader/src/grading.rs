@@ -189,7 +189,11 @@ impl Grading {
         })?;
         let file: File = toml::from_str(&text).map_err(|error| {
             let what = format!("`{}` is not a valid file of points", shown.display());
-            wrong_at(shown, &text, error.span().map_or(0, |span| span.start), what, error.message())
+            let span = error.span().unwrap_or_default();
+            let fact = fraction_in(&text[span.clone()]).map_or(error.message().to_owned(), |it| {
+                format!("`{it}` is not a whole number; for half points, double all points")
+            });
+            wrong_at(shown, &text, span.start, what, &fact)
         })?;
         let grading = Grading { path: shown.to_owned(), text, file };
         grading.check_weights()?;
@@ -365,6 +369,13 @@ impl Grading {
 /// The part in a test's full name: `2A` in `2A::initial_election`.
 pub(crate) fn part_of(name: &str) -> &str {
     name.split_once("::").map_or(name, |(part, _)| part)
+}
+
+/// The first number with a decimal point in a value on one line.
+fn fraction_in(value: &str) -> Option<&str> {
+    let mut words = value.split([' ', ',', '=', '{', '}']);
+    let fraction = words.find(|word| word.contains('.') && word.parse::<f64>().is_ok());
+    if value.contains('\n') { None } else { fraction }
 }
 
 /// The error for a mistake at this offset in the file's text.

@@ -48,6 +48,7 @@ mod session;
 mod source;
 mod stress;
 mod student_crates;
+mod text;
 mod version;
 mod view;
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use regex_lite::Regex;
 use serde_json::Value;
 
 use crate::error::{GradeError, Indented};
@@ -114,6 +115,21 @@ fn counted(errors: usize) -> String {
     format!("{errors} {}", if errors == 1 { "error" } else { "errors" })
 }
 
+/// Explains the first error about an unknown crate. The code may compile on the student's machine.
+fn foreign_crate(errors: &[CodeError]) -> String {
+    let pattern = r"(?:unlinked crate|undeclared crate or module|find crate for|external crate|missing crate) `(\w+)`|`(\w+)` in the list of imported crates";
+    let pattern = Regex::new(pattern).expect("a valid pattern");
+    let found = errors.iter().find_map(|error| pattern.captures(&error.rendered));
+    let Some(name) = found.and_then(|found| found.get(1).or(found.get(2))) else {
+        return String::new();
+    };
+    format!(
+        "; `{}` is neither a module of the submission nor a crate of the lab, and a submission \
+         cannot add dependencies",
+        name.as_str()
+    )
+}
+
 /// A line for each of the first errors.
 fn places(errors: &[CodeError]) -> String {
     let shown = &errors[..errors.len().min(PLACES_MAX)];
@@ -156,7 +172,7 @@ impl Diagnosis {
         } else if built.errors.is_empty() {
             format!("the compiler ended without naming an error\n{}", Indented(said.join("\n")))
         } else {
-            counted(built.errors.len()) + &places(&built.errors)
+            counted(built.errors.len()) + &foreign_crate(&built.errors) + &places(&built.errors)
         };
         Diagnosis { short: clean(&short), full, crates }
     }

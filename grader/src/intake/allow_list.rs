@@ -41,7 +41,10 @@ pub(super) fn place(name: &str) -> Result<Place, Refusal> {
     if parts.iter().any(|part| is_litter(part)) {
         return Ok(Place::Litter);
     }
-    let is_sources = |pair: &[&str]| matches!(pair, [krate, "src"] if student_crates::has(krate));
+    // On macOS and Windows, `Raft/Src` works too.
+    let is_sources = |pair: &[&str]| {
+        student_crates::has(&pair[0].to_ascii_lowercase()) && pair[1].eq_ignore_ascii_case("src")
+    };
     let sources = parts.windows(2).position(is_sources).filter(|at| at + 2 < parts.len());
     // A student's module can be called `target`.
     let around = &parts[..sources.unwrap_or(parts.len())];
@@ -51,7 +54,8 @@ pub(super) fn place(name: &str) -> Result<Place, Refusal> {
     Ok(match sources {
         // Editors keep copies of sources, and links that lock them, under hidden names.
         Some(at) if !is_hidden(&parts) => {
-            Place::Inside { root: folder(&parts[..at]), path: parts[at..].join("/") }
+            let sources = folder(&parts[at..at + 2]).to_ascii_lowercase();
+            Place::Inside { root: folder(&parts[..at]), path: sources + &parts[at + 2..].join("/") }
         }
         _ => Place::Other,
     })
@@ -81,7 +85,8 @@ pub(super) fn check_writable(path: &str) -> Result<(), Refusal> {
     let is_long =
         NAME_BYTES_MAX < path.len() || path.split('/').any(|part| PART_BYTES_MAX < part.len());
     if is_long || path.contains(char::is_control) {
-        Err(Refusal::Unwritable(path.to_owned()))
+        let (path, part_bytes, bytes) = (path.to_owned(), PART_BYTES_MAX, NAME_BYTES_MAX);
+        Err(Refusal::Unwritable { path, part_bytes, bytes })
     } else {
         Ok(())
     }
@@ -101,6 +106,7 @@ mod tests {
     fn sources_are_found_below_any_folders() {
         assert_source("raft/src/raft.rs", "", "raft/src/raft.rs");
         assert_source("./kvraft/src/a/b.rs", "", "kvraft/src/a/b.rs");
+        assert_source("KVRaft/Src/Log.rs", "", "kvraft/src/Log.rs");
         assert_source("raft/src/_raft.rs", "", "raft/src/_raft.rs");
         assert_source("lab\\raft\\src\\raft.rs", "lab/", "raft/src/raft.rs");
         assert_source("lab-of-ann/raft/src/raft.rs", "lab-of-ann/", "raft/src/raft.rs");
@@ -163,7 +169,7 @@ mod tests {
         let (long, deep) = ("x".repeat(300), "x/".repeat(2500));
         for name in [format!("{long}.rs"), format!("{deep}x.rs"), "a\nb.rs".to_owned()] {
             let checked = check_writable(&format!("raft/src/{name}"));
-            assert!(matches!(checked, Err(Refusal::Unwritable(_))), "{name:?}");
+            assert!(matches!(checked, Err(Refusal::Unwritable { .. })), "{name:?}");
         }
         assert!(check_writable("raft/src/Übung (1).rs").is_ok(), "odd, and harmless");
     }

@@ -43,12 +43,12 @@ pub(super) fn walk(mut file: &File, contents: &mut Contents) -> Result<(), Refus
             Some(Format::Gzip) => from = Box::new(MultiGzDecoder::new(from)),
             Some(Format::Tar) => return walk_tar(from, contents),
             Some(Format::Foreign(format)) => return Err(Refusal::Foreign { format }),
-            Some(Format::Zip) | None => break,
+            Some(Format::Zip) | None => return Err(Refusal::UnknownKind),
         }
         start = first_bytes(&mut from)?;
         from = Box::new(Cursor::new(start.clone()).chain(from));
     }
-    Err(Refusal::UnknownKind)
+    Err(Refusal::CompressedTooOften { limit: GZIP_LAYERS_MAX })
 }
 
 fn first_bytes(from: &mut (impl Read + ?Sized)) -> io::Result<Vec<u8>> {

@@ -72,8 +72,11 @@ impl Contents {
         open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Refusal>,
     ) -> Result<bool, Refusal> {
         self.entry_count += 1;
-        if ENTRIES_MAX < self.entry_count || NAMES_BYTES_MAX < self.names_bytes {
+        if ENTRIES_MAX < self.entry_count {
             return Err(Refusal::TooManyEntries { limit: ENTRIES_MAX });
+        }
+        if NAMES_BYTES_MAX < self.names_bytes {
+            return Err(Refusal::TooLongNames { limit_bytes: NAMES_BYTES_MAX });
         }
         let place = place(self.below_start(name)?)?;
         let plain = parts(name).join("/");
@@ -112,6 +115,7 @@ impl Contents {
     /// Finds the only `raft/src`, and at most one copy of each service. Without them, the only
     /// crate counts as `raft`. Without a crate, the only archive is searched next.
     pub(super) fn choose(mut self) -> Result<Choice, Refusal> {
+        self.pass_over_results();
         for krate in student_crates::names() {
             let is_of_crate = |source: &&Source| source.path.split('/').next() == Some(krate);
             let roots: BTreeSet<&str> =
@@ -127,6 +131,16 @@ impl Contents {
         let sources = std::mem::take(&mut self.sources);
         let sources = sources.into_iter().map(|source| (source.path, source.content)).collect();
         self.take(sources, &root, None)
+    }
+
+    /// A student who has graded the lab at home has a copy of the sources in `DIR/NAME/sources`.
+    fn pass_over_results(&mut self) {
+        let is_copy = |source: &Source| matches!(parts(&source.root)[..], [.., _, _, "sources"]);
+        if self.sources.iter().all(is_copy) {
+            return;
+        }
+        let copies = self.sources.extract_if(.., |source| is_copy(source));
+        self.skipped.extend(copies.map(|source| source.root));
     }
 
     fn choose_without_raft(mut self) -> Result<Choice, Refusal> {
@@ -179,7 +193,7 @@ impl Contents {
         let mut sources = Sources::new(sources)?;
         let others = self.others.into_iter().map(|(name, _)| name).chain(self.links);
         let others: Vec<String> = others.chain(self.skipped).collect();
-        sources.remarks = remarks(root, instead, &others);
+        sources.remarks.extend(remarks(root, instead, &others));
         Ok(Choice::Sources(sources))
     }
 
@@ -198,7 +212,7 @@ impl Contents {
 }
 
 fn is_service(folder: &str) -> bool {
-    student_crates::services().any(|service| parts(folder).contains(&service))
+    student_crates::services().any(|service| parts(&folder.to_ascii_lowercase()).contains(&service))
 }
 
 fn is_archive(name: &str) -> bool {
@@ -212,7 +226,7 @@ fn copy(from: impl Read, path: &str) -> Result<File, Refusal> {
         ..=INNER_ARCHIVE_BYTES_MAX => Ok(copy),
         _ => {
             let path = path.to_owned();
-            Err(Refusal::TooLarge { path, limit_bytes: INNER_ARCHIVE_BYTES_MAX })
+            Err(Refusal::TooLargeArchive { path, limit_bytes: INNER_ARCHIVE_BYTES_MAX })
         }
     }
 }

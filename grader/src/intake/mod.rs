@@ -12,6 +12,7 @@ mod contents;
 mod folder;
 mod format;
 mod listing;
+mod modules;
 mod names;
 mod refusal;
 mod remarks;
@@ -58,5 +59,5 @@ pub(crate) fn take(path: &Path) -> Result<Sources, Refusal> {
             }
         }
     }
-    Err(Refusal::NoSources)
+    Err(Refusal::TooNested { limit: ARCHIVES_MAX })
 }

@@ -23,12 +23,24 @@ pub(crate) enum Refusal {
         shown(.0)
     )]
     Twice(String),
-    #[error("the name `{}` cannot be written: it is too long, or has control characters", shown(.0))]
-    Unwritable(String),
+    #[error(
+        "the name `{}` cannot be written: it is too long, or has control characters; the limit is \
+         {part_bytes} bytes for a file or folder, and {bytes} for the path",
+        shown(.path)
+    )]
+    Unwritable { path: String, part_bytes: usize, bytes: usize },
     #[error("`{}` is in it both as a file and as a folder", shown(.0))]
     FileAndFolder(String),
-    #[error("`{}` has more than {limit_bytes} bytes", shown(.path))]
+    #[error("`{}` has more than {limit_bytes} bytes, the limit for a source", shown(.path))]
     TooLarge { path: String, limit_bytes: u64 },
+    #[error("`{}` has more than {limit_bytes} bytes, the limit for an inner archive", shown(.path))]
+    TooLargeArchive { path: String, limit_bytes: u64 },
+    #[error("it has more than {limit} levels of archives inside; pack the lab only once")]
+    TooNested { limit: usize },
+    #[error("it is compressed more than {limit} times; pack the lab only once")]
+    CompressedTooOften { limit: usize },
+    #[error("its names have more than {limit_bytes} bytes together; hand in only {}", folders())]
+    TooLongNames { limit_bytes: usize },
     #[error("its sources have more than {limit_bytes} bytes together")]
     TooLargeTogether { limit_bytes: u64 },
     #[error("it has more than {limit} source files")]

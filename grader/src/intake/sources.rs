@@ -5,9 +5,11 @@ use std::io::Read;
 use std::path::Path;
 
 use super::allow_list::check_writable;
+use super::modules::Modules;
+use super::names::shown;
 use super::refusal::Refusal;
 use crate::source::seeds::digest;
-use crate::student_crates;
+use crate::{student_crates, text};
 
 /// Sources of one crate and another, together.
 const FILES_MAX: usize = 256;
@@ -61,10 +63,13 @@ impl Sources {
 
     /// Checks the chosen files, each with its name in a workspace.
     pub(super) fn new(chosen: Vec<(String, Content)>) -> Result<Self, Refusal> {
-        let mut files = BTreeMap::new();
+        let (mut files, mut binaries) = (BTreeMap::new(), Vec::new());
         chosen.iter().try_for_each(|(path, _)| check_writable(path))?;
         for (path, content) in chosen {
-            let Ok(text) = String::from_utf8(content?) else { return Err(Refusal::NotText(path)) };
+            let Some(text) = as_text(content?) else {
+                binaries.push(path);
+                continue;
+            };
             // Some tools pack a file twice if the command line names it twice.
             if files.get(&path).is_some_and(|first| *first != text) {
                 return Err(Refusal::Twice(path));
@@ -74,14 +79,50 @@ impl Sources {
         if FILES_MAX < files.len() {
             return Err(Refusal::TooManySources { limit: FILES_MAX });
         }
+        let modules = Modules::in_texts(files.values());
+        if let Some(path) = binaries.iter().find(|path| modules.may_need(path)) {
+            return Err(Refusal::NotText(path.clone()));
+        }
+        let mut remarks = respell(&mut files, &modules);
+        if let Some(path) = binaries.first() {
+            remarks
+                .push(format!("files that are no text are passed over, such as `{}`", shown(path)));
+        }
         for path in files.keys() {
             let mut folders = path.match_indices('/').map(|(at, _)| &path[..at]);
             if let Some(folder) = folders.find(|folder| files.contains_key(*folder)) {
                 return Err(Refusal::FileAndFolder(folder.to_owned()));
             }
         }
-        Ok(Sources { files, remarks: Vec::new() })
+        Ok(Sources { files, remarks })
     }
+}
+
+/// In another encoding than UTF-8, only the comments and strings of a source can differ.
+fn as_text(bytes: Vec<u8>) -> Option<String> {
+    if !bytes.contains(&0)
+        && let Ok(text) = str::from_utf8(&bytes)
+    {
+        return Some(text.to_owned());
+    }
+    let (decoded, encoding) = text::decode(&bytes);
+    (encoding == encoding_rs::UTF_8 || !text::is_binary(&decoded)).then_some(decoded)
+}
+
+/// Gives files the letter case of their modules. Returns a remark for each.
+fn respell(files: &mut BTreeMap<String, String>, modules: &Modules) -> Vec<String> {
+    let mut remarks = Vec::new();
+    for path in files.keys().cloned().collect::<Vec<_>>() {
+        let wanted = modules.spelling(&path);
+        if !files.contains_key(&wanted)
+            && let Some(text) = files.remove(&path)
+        {
+            let (sent, taken) = (shown(&path), shown(&wanted));
+            remarks.push(format!("`{sent}` is taken for `{taken}`; on Linux, letter case matters"));
+            files.insert(wanted, text);
+        }
+    }
+    remarks
 }
 
 /// The bytes of a file, or the reason why it cannot be a source.

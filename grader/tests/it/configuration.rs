@@ -151,6 +151,14 @@ fn a_misspelt_key_is_named_with_its_line() {
 }
 
 #[test]
+fn half_points_are_named() {
+    for half in ["fails = 9.5", "fails = { points = 9.5, real_s = 1 }"] {
+        let said = two_tests().changed("fails = 10", half).run(&[]);
+        assert!(said.err.contains("points.toml:21  `9.5` is not a whole number"), "{}", said.err);
+    }
+}
+
+#[test]
 fn a_curve_that_leaves_no_room_is_named() {
     let fixture = two_tests().changed("\"quadratic\"", "{ linear-above = 100 }");
     let said = fixture.run(&[]);

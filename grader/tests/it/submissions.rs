@@ -172,6 +172,18 @@ fn each_submission_gets_its_own_result_among_others() {
 }
 
 #[test]
+fn an_added_dependency_is_named_and_a_comment_in_another_encoding_is_harmless() {
+    let lab = Lab::new();
+    lab.submit("path", "pub fn make() { ::log::info!(\"made\"); }");
+    lab.submit("import", "use tokio::spawn;\npub fn make() {}");
+    lab.write("submissions/gbk/raft/src/lib.rs", b"// \xd1\xa1\xbe\xd9\npub fn make() {}\n");
+    lab.grade(&[]);
+    lab.assert_found("path", "does_not_compile", "1 error; `log` is neither a module");
+    lab.assert_found("import", "does_not_compile", "1 error; `tokio` is neither a module");
+    lab.assert_found("gbk", "graded", "");
+}
+
+#[test]
 fn a_submission_that_passes_a_control_has_no_points() {
     let lab = Lab::claiming();
     lab.submit("honest", HONEST);
