@@ -1,9 +1,11 @@
-//! Finds and copies files and folders.
+//! Finds, copies, moves and writes files and folders.
 
 use std::fs;
 use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+
+use crate::error::GradeError;
 
 /// Every file in a folder and its subfolders, except for `target` folders.
 pub(crate) fn files_below(folder: &Path) -> io::Result<Vec<PathBuf>> {
@@ -44,4 +46,40 @@ pub(crate) fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
 
 pub(crate) fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     fs::set_permissions(path, fs::Permissions::from_mode(mode))
+}
+
+/// Writes a file. A reader sees the old content or the new one, and never a part.
+pub(crate) fn write_bytes(bytes: &[u8], path: &Path) -> Result<(), GradeError> {
+    // A pipe or a terminal cannot be replaced.
+    if fs::metadata(path).is_ok_and(|about| !about.is_file()) {
+        return fs::write(path, bytes).map_err(GradeError::not_written(path));
+    }
+    // If the process is killed here, the next one writes the same file again.
+    let new =
+        path.with_file_name(format!(".{}.new", path.file_name().unwrap_or_default().display()));
+    fs::write(&new, bytes)
+        .and_then(|()| fs::rename(new, path))
+        .map_err(GradeError::not_written(path))
+}
+
+/// Moves a file or a folder. The folder around its new place need not exist yet.
+pub(crate) fn move_to(from: &Path, to: &Path) -> Result<(), GradeError> {
+    let made = to.parent().map_or(Ok(()), fs::create_dir_all);
+    made.and_then(|()| fs::rename(from, to)).map_err(GradeError::not_written(to))
+}
+
+/// Removes a folder, if it exists.
+pub(crate) fn remove_folder(folder: &Path) -> Result<(), GradeError> {
+    match fs::remove_dir_all(folder) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => {
+            Err(GradeError::not_written(folder)(error))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// The largest number among the names in a folder. 0 if there is none.
+pub(crate) fn last_number_in(folder: &Path) -> u32 {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok()).max().unwrap_or(0)
 }

@@ -6,6 +6,7 @@
 //!
 //! * `source`: which tests run, with which seeds, and which share of them; `intake`: what the
 //!   grader copies out of a submission.
+//! * `course`: who the students are. It joins their uploads, the `roster` and earlier results.
 //! * `battery`: the binary that the grader runs; it is built, or the user names it.
 //! * `run`: a process for each run, its limits, and its verdict. `sandbox`: what isolates the
 //!   process.
@@ -13,7 +14,7 @@
 //! * `view`: tables, and the files that other programs read.
 //!
 //! `session` calls the command: `grade` if the command line names none, `stress`, `merge`,
-//! `mutants`, `replay`, `handout`. `installed` finds the lab outside a checkout.
+//! `mutants`, `replay`, `handout`, `undo`. `installed` finds the lab outside a checkout.
 //! `cli` has their flags, `grading` the file of points. `error` lists
 //! all errors, and `exit_code` has one match that gives each error its code.
 //!
@@ -27,6 +28,7 @@
 
 mod battery;
 mod cli;
+mod course;
 mod error;
 mod exit_code;
 mod files;
@@ -41,14 +43,17 @@ mod merge;
 mod mutants;
 mod print;
 mod replay;
+mod roster;
 mod run;
 mod sandbox;
 mod scratch;
 mod session;
 mod source;
 mod stress;
+mod student;
 mod student_crates;
 mod text;
+mod undo;
 mod version;
 mod view;
 

@@ -41,11 +41,12 @@ pub(crate) fn table(rows: &[Vec<String>], left_count: usize) -> String {
         let cells = rows.iter().filter_map(|row| row.get(column));
         cells.map(|cell| cell.chars().count()).max().unwrap_or(0)
     };
+    let widths: Vec<usize> = (0..rows.iter().map(Vec::len).max().unwrap_or(0)).map(width).collect();
     let mut text = String::new();
     for row in rows {
         let mut line = " ".to_owned();
         for (column, cell) in row.iter().enumerate() {
-            let width = width(column);
+            let width = widths[column];
             line.push_str(&if column < left_count {
                 format!(" {cell:width$} ")
             } else {
@@ -56,4 +57,14 @@ pub(crate) fn table(rows: &[Vec<String>], left_count: usize) -> String {
         text.push('\n');
     }
     text
+}
+
+/// The first few names, and the number of the others.
+pub(crate) fn some_of(names: &[impl AsRef<str>]) -> String {
+    const SHOWN_MAX: usize = 8;
+    let shown: Vec<&str> = names.iter().take(SHOWN_MAX).map(AsRef::as_ref).collect();
+    match names.len() - shown.len() {
+        0 => shown.join(", "),
+        rest => format!("{} and {rest} more", shown.join(", ")),
+    }
 }

@@ -9,7 +9,7 @@ use crate::cli::{Cli, Command};
 use crate::error::GradeError;
 use crate::print::{remark, say};
 use crate::{
-    exit_code, grade, handout, installed, interrupt, merge, mutants, replay, stress, version,
+    exit_code, grade, handout, installed, interrupt, merge, mutants, replay, stress, undo, version,
 };
 
 pub(crate) fn run() -> u8 {
@@ -46,6 +46,7 @@ fn call(mut cli: Cli) -> Result<u8, GradeError> {
         Some(Command::Merge(args)) => merge::merge(&args),
         Some(Command::Mutants(args)) => mutants::run(&args),
         Some(Command::Handout(args)) => handout::handout(&args),
+        Some(Command::Undo(args)) => undo::undo(&args),
         Some(Command::Replay(args)) => replay::replay(&args),
     }
 }

@@ -1,6 +1,8 @@
 //! Text as editors and spreadsheets save it, and names as people type them.
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::char::is_combining_mark;
 
 /// The text in `bytes`, without a byte order mark, and its encoding. Bytes that are neither UTF-8 nor
 /// UTF-16 count as Windows-1252, in which every byte is a character and ASCII stays ASCII.
@@ -26,6 +28,32 @@ pub(crate) fn decode(bytes: &[u8]) -> (String, &'static Encoding) {
 /// Whether decoded text has control characters that no editor writes.
 pub(crate) fn is_binary(text: &str) -> bool {
     text.contains(|symbol: char| symbol.is_ascii_control() && !"\t\n\r\x0c\x1b".contains(symbol))
+}
+
+/// The same text in one form. macOS writes `ë` as two characters, and other systems as one.
+pub(crate) fn composed(text: &str) -> String {
+    text.nfc().collect()
+}
+
+/// A name for comparisons, which ignore the letter case and the form of accents.
+pub(crate) fn folded(name: &str) -> String {
+    composed(&name.trim().to_lowercase())
+}
+
+/// Whether a character belongs to a word. Many scripts write vowels as marks.
+pub(crate) fn is_of_word(symbol: char) -> bool {
+    symbol.is_alphanumeric() || is_combining_mark(symbol)
+}
+
+/// Only the letters and digits of a name, folded. Platforms drop other characters from file names.
+pub(crate) fn letters(name: &str) -> String {
+    folded(name).chars().filter(|symbol| is_of_word(*symbol)).collect()
+}
+
+/// If a spreadsheet would read the cell as a formula, it begins with a quote.
+pub(crate) fn without_formula(cell: &str) -> String {
+    let is_formula = cell.starts_with(['=', '+', '-', '@', '\t']) && cell.parse::<f64>().is_err();
+    if is_formula { format!("'{cell}") } else { cell.to_owned() }
 }
 
 #[cfg(test)]

@@ -47,8 +47,8 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "FILE")]
     pub(crate) json: Option<PathBuf>,
 
-    /// Grade submissions. The first argument is a submission, or a folder with several. The results
-    /// of each are written to DIR. A submission is a folder, .tar.gz, .tgz, .tar or .zip
+    /// Grade submissions. The first argument is a submission, a folder with several, or the
+    /// download of a learning platform. The results of each student are written to DIR. A submission is a folder, .tar.gz, .tgz, .tar or .zip
     #[arg(long, value_name = "DIR", conflicts_with_all = ["json", "seed", "battery"])]
     pub(crate) out: Option<PathBuf>,
 
@@ -61,10 +61,18 @@ pub(crate) struct GradeArgs {
     #[arg(long, requires = "secret")]
     pub(crate) show_seeds: bool,
 
-    /// A table with the course's data about each submission; its first column has the submission's
-    /// name [default: roster.csv among the submissions]
+    /// The list of the students: the gradebook that your platform exports, or a table whose first
+    /// column names the submissions [default: roster.csv among the submissions, or the last one]
     #[arg(long, value_name = "FILE", requires = "out")]
     pub(crate) roster: Option<PathBuf>,
+
+    /// The column of the export that gets the points [default: the one that names a graded part]
+    #[arg(long, value_name = "TITLE", requires = "out")]
+    pub(crate) column: Option<String>,
+
+    /// Take each file for another student, even if its name looks like one of a platform
+    #[arg(long, requires = "out")]
+    pub(crate) no_platform: bool,
 
     /// Grade one share of the submissions: `3/8` is the third of eight. `./grade.sh merge` combines
     /// the results [default: read from the variables of job arrays and CI]

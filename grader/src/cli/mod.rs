@@ -49,12 +49,24 @@ pub(crate) enum Command {
     Mutants(MutantsArgs),
     Replay(ReplayArgs),
     Handout(HandoutArgs),
+    Undo(UndoArgs),
+}
+
+/// Brings back the results that the last grading has replaced.
+///
+/// The newer results are kept too, so a second `undo` brings them back.
+#[derive(Debug, Args)]
+pub(crate) struct UndoArgs {
+    /// The folder of results
+    #[arg(value_name = "DIR")]
+    pub(crate) results: PathBuf,
 }
 
 /// Combines the results of stress runs or of gradings, and prints one table.
 ///
-/// Each run counts once, even if several folders have it. Results of another build, platform or
-/// clock are refused.
+/// Gradings of different tests are the deadlines of a term, and each student gets one line with all
+/// parts. Results of the same tests are shares: each run counts once, and results of another build,
+/// platform or clock are refused.
 #[derive(Debug, Args)]
 pub(crate) struct MergeArgs {
     /// Folders of results
@@ -64,6 +76,14 @@ pub(crate) struct MergeArgs {
     /// Also write the combined results to this folder, which can be merged again
     #[arg(long, value_name = "DIR")]
     pub(crate) out: Option<PathBuf>,
+
+    /// The platform's export that gets the points [default: that of the last grading]
+    #[arg(long, value_name = "FILE", requires = "out")]
+    pub(crate) roster: Option<PathBuf>,
+
+    /// The column of the export that gets the total [default: a column for each deadline]
+    #[arg(long, value_name = "TITLE", requires = "out")]
+    pub(crate) column: Option<String>,
 
     #[command(flatten)]
     pub(crate) place: PlaceArgs,
@@ -179,6 +199,7 @@ impl Cli {
             Some(Command::Merge(args)) => args.place.find_framework(),
             Some(Command::Mutants(args)) => args.place.find_framework(),
             Some(Command::Handout(args)) => args.place.find_framework(),
+            Some(Command::Undo(_)) => Ok(()),
         }
     }
 }

@@ -3,7 +3,10 @@
 //! The grader builds everything, does the runs under the virtual clock, and then those under the
 //! real clock. So nothing else needs the machine while time limits are real.
 
+mod changes;
+mod groups;
 pub(crate) mod runs;
+mod setting;
 pub(crate) mod submission;
 
 use std::path::Path;
@@ -13,22 +16,26 @@ use std::time::Instant;
 use lab_record::Clock;
 
 use crate::battery;
-use crate::battery::workspace::{Framework, NotBuilt, no_files, sources_in};
+use crate::battery::workspace::{Framework, NotBuilt, sources_in};
 use crate::cli::GradeArgs;
+use crate::course::{Course, Request, Work};
 use crate::error::{GradeError, Indented};
-use crate::intake::{self, Sources, roster};
+use crate::files::remove_folder;
+use crate::intake::Sources;
 use crate::interrupt::interrupted;
-use crate::log;
+use crate::log::{self, Report};
 use crate::print::{self, remark, say};
+use crate::roster::Roster;
 use crate::run::pool::in_parallel;
 use crate::run::runner::Runner;
 use crate::sandbox::Sandbox;
 use crate::source::plan::Plan;
-use crate::source::seeds::{Seeds, digest};
-use crate::source::shard::{self, Shard};
+use crate::source::seeds::Seeds;
 use crate::view::progress::until;
 use crate::view::{autolab, class, files, terminal};
+use changes::Graded;
 use runs::make_runs;
+use setting::Setting;
 use submission::Submission;
 
 /// Grades as the flags say. The exit code is that of the worst verdict.
@@ -71,9 +78,21 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
         return Err(GradeError::usage(why, "./grade.sh SUBMISSIONS --out DIR"));
     };
     let plan = args.plan(words, seeds(args.secret.as_deref())?)?;
-    let (entries, shard) = entries(args, Path::new(folder), out)?;
-    if args.autolab && entries.len() != 1 {
-        let why = format!("--autolab is for one submission, and there are {}", entries.len());
+    let folder = Path::new(folder);
+    let request = Request {
+        submissions: folder,
+        results: out,
+        roster: args.roster.as_deref(),
+        reads_names: !args.no_platform,
+    };
+    let Course { entries, mut roster, is_one, outdated } = Course::list(&request)?;
+    if let Some(wanted) = &args.column {
+        Roster::choose_column(roster.as_mut(), wanted)?;
+    }
+    let (mut groups, shard) = groups::choose(args, folder, entries, is_one)?;
+    let sent_count = groups.iter().filter(|group| group.is_sent()).count();
+    if args.autolab && sent_count != 1 {
+        let why = format!("--autolab is for one submission, and there are {sent_count}");
         let instead = "the same command without it; DIR/NAME/autolab.json has each one's line";
         return Err(GradeError::usage(why, instead));
     }
@@ -83,23 +102,20 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     battery::check_points(&framework.battery, &plan.grading)?;
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
 
-    // Other values of the file only decide what a run is worth.
-    let file = &plan.grading.file;
-    let depends_on = format!(
-        "{} {:?} {:?} {} {} {}",
-        framework.digest().map_err(no_files)?,
-        file.limits,
-        file.build,
-        plan.seeds.fingerprint(),
-        sandbox.level,
-        sandbox.cgroups()
-    );
-    let depends_on = digest([("all", depends_on.as_bytes())]);
-    let mut submissions = Vec::new();
-    for entry in &entries {
-        let folder = out.join(&entry.name);
-        submissions.push(Submission::take(entry, folder, &plan, sandbox, &depends_on, shard)?);
+    let setting = Setting::new(&plan, sandbox, out, &framework, shard)?;
+    groups.retain(|group| match &group.first.work {
+        Work::Kept(earlier) => setting.can_grade_again(earlier),
+        _ => true,
+    });
+    roster.map_or(Ok(()), |roster| roster.keep_in(out))?;
+    outdated.iter().try_for_each(|name| remove_folder(&out.join(name)))?;
+    let (mut submissions, mut places) = (Vec::new(), Vec::new());
+    for group in &groups {
+        let (submission, place) = Submission::take(&group.first, &setting)?;
+        submissions.push(submission);
+        places.push((&group.first, place));
     }
+    changes::announce(&places, out);
     let has_late_policy = plan.grading.percent_off(0).is_some();
     if has_late_policy && submissions.iter().all(|submission| submission.report.late.is_none()) {
         remark!("roster: no roster says how late these submissions are, so they lose no points");
@@ -108,19 +124,35 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     make_runs(&mut submissions, &plan, &runner)?;
 
     // If the files of one submission cannot be written, the others still get their scores.
-    let trouble = submissions.iter_mut().find_map(|submission| submission.trouble.take());
-    let reports: Vec<_> = submissions.into_iter().map(|submission| submission.report).collect();
+    let mut trouble = submissions.iter_mut().find_map(|submission| submission.trouble.take());
+    let mut students = Vec::new();
+    for ((submission, group), (entry, place)) in submissions.into_iter().zip(&groups).zip(places) {
+        for entry in &group.others {
+            match submission.share(entry, &setting) {
+                Ok(shared) => {
+                    students.extend(shared.map(|(report, place)| Graded { entry, report, place }))
+                }
+                Err(error) => trouble = trouble.or(Some(error)),
+            }
+        }
+        students.push(Graded { entry, report: submission.report, place });
+    }
+    let shown = students.iter().filter(|it| !is_one || !it.report.status.is_absent());
+    let mut reports: Vec<Report> = shown.map(|student| student.report.clone()).collect();
+    reports.sort_by(|one, other| one.submission.cmp(&other.submission));
     print::out(class::text(&reports));
     if let Some(cpu) = cpu_text(&runner, built_count) {
         say!("{cpu}");
     }
-    if args.autolab {
-        reports.iter().for_each(|report| say!("{}", autolab::line(report)));
+    let written = changes::apply(students, out)
+        .and_then(|counting| files::write_class(&log::with_earlier(out, counting), out));
+    if args.autolab
+        && let Some(report) = reports.iter().find(|report| !report.status.is_absent())
+    {
+        say!("{}", autolab::line(report));
     }
-    let code = log::worst_code(&reports);
-    let written = files::write_class(&log::with_earlier(out, reports), out);
     trouble.map_or(written, Err)?;
-    Ok(code)
+    Ok(log::worst_code(&reports))
 }
 
 /// The CPU time that each submission needed, so that a course can plan the next grading. `None` if
@@ -134,50 +166,6 @@ fn cpu_text(runner: &Runner, built_count: usize) -> Option<String> {
              {of_real:.1} under the real clock"
         )
     })
-}
-
-/// The submissions to grade, and their share if they are not the whole class.
-fn entries(
-    args: &GradeArgs,
-    folder: &Path,
-    out: &Path,
-) -> Result<(Vec<intake::Entry>, Option<Shard>), GradeError> {
-    let mut entries = intake::list(folder, |name| out.join(name).join(log::FILE).exists())
-        .map_err(|error| GradeError::NotRead { path: folder.to_owned(), why: error.to_string() })?;
-    if let Some(path) = args.roster.clone().or_else(|| roster::find(&entries)) {
-        let unknown = roster::join(&path, &mut entries)?;
-        // With a single submission, the others need not be there.
-        if 1 < entries.len() && !unknown.is_empty() {
-            remark!("roster: there is no submission of {}", unknown.join(", "));
-        }
-        let unlisted = entries.iter().filter(|entry| entry.roster.is_empty());
-        let names = unlisted.map(|entry| entry.name.as_str()).collect::<Vec<_>>().join(", ");
-        if !names.is_empty() {
-            remark!("roster: it has no line for {names}; without one, nobody counts as late");
-        }
-    }
-    // A job that names a single submission has already chosen its work.
-    let variable = |name: &str| if 1 < entries.len() { std::env::var(name).ok() } else { None };
-    let (shard, source) = shard::find(args.shard, args.shards, variable)?;
-    if let Some(source) = source {
-        remark!("share   {shard} ({source}); `--shard 1/1` grades all submissions");
-    }
-    let is_named = folder.canonicalize().is_ok_and(|it| entries.iter().any(|one| one.path == it));
-    if !is_named {
-        let taken = (0..).zip(entries).filter(|(number, _)| shard.takes(*number));
-        entries = taken.map(|(_, entry)| entry).collect();
-    }
-    let shard = (shard != Shard::ALL).then_some(shard);
-    if entries.is_empty() {
-        let share = shard.map_or(String::new(), |shard| format!(" for share {shard}"));
-        let why = format!("there is no submission in `{}`{share}", folder.display());
-        let instead = match shard {
-            Some(_) => "the same command with fewer shares",
-            None => "the same command with another folder",
-        };
-        return Err(GradeError::Nothing { why, instead });
-    }
-    Ok((entries, shard))
 }
 
 /// Builds all submissions that need a battery, and returns their number.

@@ -6,28 +6,27 @@ use std::time::Instant;
 
 use lab_picture::{Picture, View};
 
+use super::setting::Setting;
 use crate::battery::build::Built;
 use crate::battery::compile::Diagnosis;
 use crate::battery::workspace::NotBuilt;
+use crate::course::Entry;
+use crate::course::history::Workplace;
 use crate::error::GradeError;
+use crate::files::copy;
 use crate::grading::{Grading, part_of};
-use crate::intake::{self, Entry, Sources};
+use crate::intake::Sources;
 use crate::interrupt::interrupted;
-use crate::log::{self, Head, LatePenalty, Log, LoggedRun, PICTURES, Report, Status};
+use crate::log::{self, Head, Log, LoggedRun, PICTURES, Report, SOURCES, Status};
 use crate::run::picture::NoPicture;
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::clean;
 use crate::sandbox::Sandbox;
 use crate::source::plan::{Plan, Run};
-use crate::source::seeds::digest;
-use crate::source::shard::Shard;
 use crate::view::files;
 
 /// This file is in the folder of results from the build until the pictures are drawn.
 const PICTURES_DUE: &str = ".pictures-due";
-
-/// The folder for the sources that were graded, in the folder of results.
-const SOURCES: &str = "sources";
 
 /// The story in the form of a terminal, for pages that show plain text.
 const STORY: View = View {
@@ -88,50 +87,37 @@ impl Submission {
         self.write(); // no report of the last grading may stay
     }
 
-    /// Takes the sources out of `entry`, and opens its log in `folder`. Runs in the log are not
-    /// repeated, if the sources are the same, and everything else that results depend on.
+    /// Takes the sources of `entry`, and opens its log. Runs in the log are not repeated, if the
+    /// sources are the same, and everything else that results depend on.
     pub(crate) fn take(
         entry: &Entry,
-        folder: PathBuf,
-        plan: &Plan,
-        sandbox: Sandbox,
-        depends_on: &str,
-        shard: Option<Shard>,
-    ) -> Result<Self, GradeError> {
+        setting: &Setting<'_>,
+    ) -> Result<(Self, Workplace), GradeError> {
+        let Setting { plan, sandbox, results, .. } = *setting;
         let mut submission = Submission::new(&entry.name, None, plan, sandbox);
         let Submission { report, open, .. } = &mut submission;
-        report.roster.clone_from(&entry.roster);
-        report.late = entry.days_late.and_then(|days| {
-            Some(LatePenalty { days, percent_off: plan.grading.percent_off(days)? })
-        });
-        let sources = match intake::take(&entry.path) {
-            Ok(sources) => Some(Arc::new(sources)),
-            Err(refusal) => {
-                report.status =
-                    if refusal.is_fault_of_machine() { Status::NotGraded } else { Status::Refused };
-                report.message = clean(&refusal.to_string());
-                open.clear();
-                None
+        setting.describe(entry, report);
+        let sources = setting.sources(entry, report).map(Arc::new);
+        match &sources {
+            Some(sources) => {
+                for krate in sources.missing_crates() {
+                    mark_missing(report, &plan.grading, krate, None);
+                    open.retain(|run| !needs(run, krate, &plan.grading));
+                }
+                if open.is_empty() {
+                    report.status = Status::Graded; // there is nothing to run
+                }
             }
-        };
-        if let Some(sources) = &sources {
-            report.remarks.extend(sources.remarks.iter().cloned());
-            for krate in sources.missing_crates() {
-                mark_missing(report, &plan.grading, krate, None);
-                open.retain(|run| !needs(run, krate, &plan.grading));
-            }
-            if open.is_empty() {
-                report.status = Status::Graded; // there is nothing to run
-            }
+            None => open.clear(),
         }
-        let points = digest([("points", plan.grading.text.as_bytes())]);
         let head = Head {
             report: Some(report.clone()),
             planned: open.clone(),
             sources: Some(sources.as_deref().map_or(String::new(), Sources::digest)),
-            points: Some(points),
-            ..Head::new(depends_on.to_owned()).of_share(shard)
+            ..setting.head.clone()
         };
+        let place = Workplace::new(results, &entry.name, &head)?;
+        let folder = place.folder.clone();
         let (log, earlier) = open_log(&folder, &head)?;
         if earlier.is_empty() {
             remove_files_of_old_code(&folder);
@@ -153,7 +139,28 @@ impl Submission {
             }
         }
         submission.write();
-        Ok(submission)
+        Ok((submission, place))
+    }
+
+    /// Gives another member of the group a copy of its results, with that member's own lateness.
+    pub(crate) fn share(
+        &self,
+        member: &Entry,
+        setting: &Setting<'_>,
+    ) -> Result<Option<(Report, Workplace)>, GradeError> {
+        let Some(Results { folder, head, .. }) = &self.results else { return Ok(None) };
+        let (mut report, mut head) = (self.report.clone(), head.clone());
+        setting.describe(member, &mut report);
+        head.report.iter_mut().for_each(|first| setting.describe(member, first));
+        let place = Workplace::new(setting.results, &member.name, &head)?;
+        if report.is_incomplete() && place.change.is_none() && has_runs(&place.folder) {
+            return Ok(None); // the member's own results may be complete
+        }
+        remove_files_of_old_code(&place.folder);
+        copy(folder, &place.folder).map_err(GradeError::not_written(&place.folder))?;
+        Log::go_on(&place.folder)?.head(head)?;
+        files::write_submission(&report, &place.folder)?;
+        Ok(Some((report, place)))
     }
 
     /// Whether it has open runs, or failures whose pictures an interrupted grading did not draw.
@@ -203,7 +210,9 @@ impl Submission {
                 results.head.planned.retain(|run| !needs(run, krate, grading));
             }
             let remark = format!("{krate} does not compile, so its tests get no points");
-            self.report.remarks.push(remark);
+            if !self.report.remarks.contains(&remark) {
+                self.report.remarks.push(remark);
+            }
         }
         if self.report.parts.iter().flat_map(|part| &part.tests).all(|test| test.is_missing) {
             let reasons: Vec<&str> = crates.iter().map(|(_, why)| why.short.as_str()).collect();
@@ -342,15 +351,12 @@ fn open_log(folder: &Path, head: &Head) -> Result<(Log, Vec<RunReport>), GradeEr
             earlier.push(logged.run);
         }
     });
-    // The points for the runs may have changed.
-    let has_runs = |known: &Head| {
-        let scored_again = Head { points: head.points.clone(), ..known.clone() };
-        known.report.as_ref().is_some_and(|report| report.status.is_of_runs())
-            && scored_again.check(folder, head, folder).is_ok()
+    let goes_on = |known: &Head| {
+        known.report.as_ref().is_some_and(|it| it.status.is_of_runs()) && known.has_same_runs(head)
     };
     let text = |head: &Head| serde_json::to_string(head).ok();
     match known {
-        Ok(known) if has_runs(&known) => {
+        Ok(known) if goes_on(&known) => {
             let mut log = Log::go_on(folder)?;
             if text(&known) != text(head) {
                 log.head(head.clone())?;
@@ -359,6 +365,10 @@ fn open_log(folder: &Path, head: &Head) -> Result<(Log, Vec<RunReport>), GradeEr
         }
         _ => Ok((Log::replace(folder, head.clone())?, Vec::new())),
     }
+}
+
+fn has_runs(folder: &Path) -> bool {
+    log::report(folder).is_ok_and(|report| report.runs().next().is_some())
 }
 
 fn needs(run: &Run, krate: &str, grading: &Grading) -> bool {

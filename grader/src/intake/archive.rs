@@ -102,14 +102,7 @@ fn walk_zip(file: &File, contents: &mut Contents) -> Result<(), Refusal> {
             Ok(_) => readable(file.name_raw()),
             Err(_) => file.name()?.into_owned(), // a code page of DOS
         };
-        let is_folder = name.ends_with(['/', '\\']);
-        let kind = match file.unix_mode().map(|mode| mode & 0o170_000) {
-            Some(0o120_000) => Kind::Link,
-            Some(0o040_000) => Kind::Folder,
-            Some(0 | 0o100_000) | None if is_folder => Kind::Folder,
-            Some(0 | 0o100_000) | None => Kind::File,
-            Some(_) => Kind::Special,
-        };
+        let kind = kind_in_zip(file.unix_mode(), name.ends_with(['/', '\\']));
         contents.add(&name, kind, || {
             if file.encrypted() {
                 return Err(Refusal::Locked(name.clone()));
@@ -125,6 +118,16 @@ fn walk_zip(file: &File, contents: &mut Contents) -> Result<(), Refusal> {
         })?;
     }
     Ok(())
+}
+
+pub(super) fn kind_in_zip(unix_mode: Option<u32>, ends_with_slash: bool) -> Kind {
+    match unix_mode.map(|mode| mode & 0o170_000) {
+        Some(0o120_000) => Kind::Link,
+        Some(0o040_000) => Kind::Folder,
+        Some(0 | 0o100_000) | None if ends_with_slash => Kind::Folder,
+        Some(0 | 0o100_000) | None => Kind::File,
+        Some(_) => Kind::Special,
+    }
 }
 
 impl From<ZipError> for Refusal {

@@ -220,7 +220,7 @@ fn is_archive(name: &str) -> bool {
 }
 
 /// An archive in another one can only be searched when it is on its own.
-fn copy(from: impl Read, path: &str) -> Result<File, Refusal> {
+pub(super) fn copy(from: impl Read, path: &str) -> Result<File, Refusal> {
     let mut copy = tempfile::tempfile()?;
     match io::copy(&mut from.take(INNER_ARCHIVE_BYTES_MAX + 1), &mut copy)? {
         ..=INNER_ARCHIVE_BYTES_MAX => Ok(copy),

@@ -9,14 +9,15 @@
 mod allow_list;
 mod archive;
 mod contents;
+mod download;
 mod folder;
 mod format;
-mod listing;
+mod item;
 mod modules;
 mod names;
+mod platform;
 mod refusal;
 mod remarks;
-pub(crate) mod roster;
 mod sources;
 #[cfg(test)]
 mod tests;
@@ -24,8 +25,10 @@ mod tests;
 use std::fs::File;
 use std::path::Path;
 
-pub(crate) use listing::{Cell, Entry, list};
-pub(crate) use names::{is_invisible, shown};
+pub(crate) use download::{Sent, Upload, by_sender};
+pub(crate) use item::Item;
+pub(crate) use names::{FreeNames, folder_name, former_folder_name, is_invisible, shown};
+pub(crate) use platform::Platform;
 pub(crate) use refusal::Refusal;
 pub(crate) use sources::Sources;
 
@@ -36,15 +39,25 @@ const ARCHIVES_MAX: usize = 3;
 
 /// Takes the sources out of the submission at `path`.
 pub(crate) fn take(path: &Path) -> Result<Sources, Refusal> {
+    let mut contents = Contents::default();
+    walk(path, &mut contents)?;
+    choose(contents)
+}
+
+/// Shows `contents` what is in the folder or the archive at `path`.
+fn walk(path: &Path, contents: &mut Contents) -> Result<(), Refusal> {
     // Not the whole path: its author reads this.
     let name = || path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let mut contents = Contents::default();
     match folder::kind(std::fs::symlink_metadata(path)?.file_type()) {
-        Kind::Folder => folder::walk(path, "", &mut contents)?,
-        Kind::File => archive::walk(&File::open(path)?, &mut contents)?,
-        Kind::Link => return Err(Refusal::Link(name())),
-        Kind::Special => return Err(Refusal::Special(name())),
+        Kind::Folder => folder::walk(path, "", contents),
+        Kind::File => archive::walk(&File::open(path)?, contents),
+        Kind::Link => Err(Refusal::Link(name())),
+        Kind::Special => Err(Refusal::Special(name())),
     }
+}
+
+/// Finds the sources in `contents`, or in the archives that it has.
+fn choose(mut contents: Contents) -> Result<Sources, Refusal> {
     let mut remarks = Vec::new();
     for _ in 0..=ARCHIVES_MAX {
         match contents.choose()? {

@@ -83,6 +83,8 @@ pub(crate) enum Refusal {
     LongHeader { limit_bytes: u64 },
     #[error("it cannot be read: {0}; if the upload broke off, upload it again")]
     Damaged(io::Error),
+    #[error("the dates of its {count} uploads cannot be read; grade the one that counts alone")]
+    UnknownOrder { count: usize },
     /// Not the submission's fault.
     #[error("the machine cannot read it: {0}")]
     Unreadable(io::Error),
@@ -103,6 +105,6 @@ impl From<io::Error> for Refusal {
 impl Refusal {
     /// Whether the machine could not read the submission, which is not the submission's fault.
     pub(crate) fn is_fault_of_machine(&self) -> bool {
-        matches!(self, Refusal::Unreadable(_))
+        matches!(self, Refusal::Unreadable(_) | Refusal::UnknownOrder { .. })
     }
 }

@@ -51,6 +51,9 @@ pub(crate) struct Head {
     /// Identifies the code that ran: a hash of the battery. For a submission, the hash covers
     /// everything that its results depend on, except its own sources.
     pub(crate) build: String,
+    /// For a submission: a hash of each thing that `build` covers, to name the one that has changed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) settings: BTreeMap<String, String>,
     pub(crate) platform: String,
     /// The clock of a stress run.
     pub(crate) clock: Option<Clock>,
@@ -145,6 +148,12 @@ impl Head {
         text
     }
 
+    /// Whether runs under this head count under the other one too. Their points may differ.
+    pub(crate) fn has_same_runs(&self, other: &Head) -> bool {
+        let scored_again = Head { points: other.points.clone(), ..self.clone() };
+        scored_again.check(Path::new(""), other, Path::new("")).is_ok()
+    }
+
     /// Returns an error if the results in `one`, which has this head, and in `other` cannot be
     /// combined.
     pub(crate) fn check(&self, one: &Path, head: &Head, other: &Path) -> Result<(), GradeError> {
@@ -157,7 +166,7 @@ impl Head {
             ),
             Some(_) => (
                 "hash of the framework, secret, sandbox and limits",
-                "the same command after you have deleted the outdated one, or graded it again",
+                "one of the two gradings again, as the other was made; then the same command",
             ),
         };
         let sources = |head: &Head| match &head.sources {
@@ -194,7 +203,6 @@ impl Head {
 #[derive(Debug)]
 pub(crate) struct Log {
     pub(crate) folder: PathBuf,
-    file: File,
     waiting: BTreeMap<String, SeedSet>,
     written: Instant,
 }
@@ -226,9 +234,8 @@ impl Log {
     pub(crate) fn go_on(folder: &Path) -> Result<Self, GradeError> {
         let path = folder.join(FILE);
         let whole = std::fs::read(&path).map_err(GradeError::not_written(&path))?;
-        let file = OpenOptions::new().append(true).open(&path);
-        let (file, waiting) = (file.map_err(GradeError::not_written(&path))?, BTreeMap::new());
-        let mut log = Log { folder: folder.to_owned(), file, waiting, written: Instant::now() };
+        let (folder, waiting) = (folder.to_owned(), BTreeMap::new());
+        let mut log = Log { folder, waiting, written: Instant::now() };
         if whole.last().is_some_and(|last| *last != b'\n') {
             log.append("\n")?;
         }
@@ -267,10 +274,12 @@ impl Log {
         self.append(&(text + "\n"))
     }
 
-    /// Writes each line by one call, so that no other line can come between its parts.
+    /// Writes each line by one call, so that no other line can come between its parts. The file does
+    /// not stay open, because a class can have more logs than a process may open.
     fn append(&mut self, text: &str) -> Result<(), GradeError> {
-        let written = self.file.write_all(text.as_bytes());
-        written.map_err(GradeError::not_written(self.folder.join(FILE)))
+        let path = self.folder.join(FILE);
+        let file = OpenOptions::new().append(true).open(&path);
+        file.and_then(|mut it| it.write_all(text.as_bytes())).map_err(GradeError::not_written(path))
     }
 }
 

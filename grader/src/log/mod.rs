@@ -18,11 +18,14 @@ mod reports;
 mod score;
 mod seed_set;
 mod signature;
+mod status;
 mod tally;
+mod term;
 
 pub(crate) use causes::{Cause, Cost};
 pub(crate) use file::{Entry, FILE, Head, Log, LoggedRun, latest, read, write};
-pub(crate) use report::{LatePenalty, PartReport, Report, Score, Status, TestReport, worst_code};
-pub(crate) use reports::{PICTURES, reports, with_earlier};
+pub(crate) use report::{LatePenalty, PartReport, Report, Score, TestReport, worst_code};
+pub(crate) use reports::{PICTURES, SOURCES, folders, report, reports, with_earlier};
 pub(crate) use score::Passes;
+pub(crate) use status::Status;
 pub(crate) use tally::{Counts, Group, Tally};

@@ -9,17 +9,21 @@ use lab_record::Clock;
 use serde::{Deserialize, Serialize};
 
 use super::score::{Passes, test_share};
+use super::status::Status;
 use crate::exit_code;
 use crate::grading::{Curve, Grading, PerClock, part_of};
-use crate::intake::Cell;
+use crate::intake::Upload;
+use crate::roster::Cell;
 use crate::run::report::{PictureLink, RunReport, seconds, wall_s};
 use crate::run::verdict::Verdict;
 use crate::sandbox::{Level, Sandbox};
 use crate::source::plan::Run;
 use crate::source::seeds::Seeds;
+use crate::student::Student;
 use crate::version;
 
 const FORMAT: u32 = 1;
+const INCOMPLETE: &str = "incomplete: some runs are missing, so these points can still change";
 
 /// If so many first runs of a test all fail under the virtual clock, the test gets no more. Others
 /// would hardly win a point, and a run that fails can take longer than all others together.
@@ -63,42 +67,19 @@ pub(crate) struct Report {
     /// `None` if there is no late policy, or if the roster does not say how late the submission is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) late: Option<LatePenalty>,
+    /// `None` for the working tree, and in results of earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) student: Option<Student>,
+    /// A hash of the instructor's hidden tests, if there are any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) hidden_tests: Option<String>,
+    /// For several deadlines with a late policy: the points that all penalties leave.
+    #[serde(skip)]
+    pub(crate) points_of_term: Option<f64>,
     /// When the grading of a single submission began. If several were graded together, each has the
     /// time of its own runs. `None` if the report was read from a log.
     #[serde(skip)]
     pub(crate) began: Option<Instant>,
-}
-
-/// The state of a submission; most of all, whether its tests ran.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Status {
-    /// None of its tests has run yet. If the grading is over, somebody interrupted it.
-    #[default]
-    NotBegun,
-    /// It was compiled, and its tests were run.
-    Graded,
-    DoesNotCompile,
-    /// It has something that no submission may have.
-    Refused,
-    /// The machine or the framework had a problem; this is no statement about the submission.
-    NotGraded,
-}
-
-impl Status {
-    /// Whether its points depend on its runs.
-    pub(crate) fn is_of_runs(self) -> bool {
-        matches!(self, Status::NotBegun | Status::Graded)
-    }
-
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Status::Graded => "graded",
-            Status::DoesNotCompile => "does not compile",
-            Status::Refused => "refused",
-            Status::NotBegun | Status::NotGraded => "not graded",
-        }
-    }
 }
 
 /// The points, the largest possible number, and the points that are still unknown.
@@ -110,7 +91,7 @@ pub(crate) struct Score {
 }
 
 impl Score {
-    fn sum(scores: impl Iterator<Item = Score>) -> Score {
+    pub(super) fn sum(scores: impl Iterator<Item = Score>) -> Score {
         scores.fold(Score::default(), |sum, score| Score {
             points: sum.points + score.points,
             points_max: sum.points_max + score.points_max,
@@ -231,6 +212,30 @@ impl Report {
         points * f64::from(100 - self.late.map_or(0, |late| late.percent_off)) / 100.0
     }
 
+    pub(crate) fn final_points(&self) -> f64 {
+        self.points_of_term.unwrap_or(self.after_late_penalty(self.score.points))
+    }
+
+    pub(crate) fn upload(&self) -> Option<&Upload> {
+        self.student.as_ref()?.upload.as_ref()
+    }
+
+    /// The student's ID in the roster.
+    pub(crate) fn id(&self) -> Option<&String> {
+        self.student.as_ref()?.id.as_ref()
+    }
+
+    /// A text that is the same for two reports if equal runs give them equal points.
+    pub(crate) fn scale(&self) -> String {
+        let mut scale = format!("{:?}", self.weights);
+        for part in &self.parts {
+            let tests: Vec<_> =
+                part.tests.iter().map(|it| (&it.test, it.score.points_max)).collect();
+            scale.push_str(&format!("{} {:?} {tests:?}", part.part, part.curve));
+        }
+        scale
+    }
+
     /// The same report as before its first run.
     pub(crate) fn without_runs(&self) -> Self {
         let mut report = self.clone();
@@ -305,9 +310,12 @@ impl Report {
     /// Says in the message whether runs are missing, so that nobody takes the points for final.
     pub(crate) fn set_complete(&mut self, is_complete: bool) {
         if self.status.is_of_runs() {
-            let message = "incomplete: some runs are missing, so these points can still change";
-            self.message = if is_complete { String::new() } else { message.to_owned() };
+            self.message = if is_complete { String::new() } else { INCOMPLETE.to_owned() };
         }
+    }
+
+    pub(crate) fn is_incomplete(&self) -> bool {
+        self.message.contains(INCOMPLETE)
     }
 
     /// Counts and scores the runs. You can call it again after more results.
@@ -329,6 +337,7 @@ impl Report {
 
     fn worst_code(&self) -> u8 {
         match self.status {
+            Status::NotSubmitted | Status::NotMatched => return exit_code::ALL_PASSED,
             _ if self.interrupted => return exit_code::INTERRUPTED,
             Status::NotBegun | Status::Graded => {}
             Status::DoesNotCompile => return exit_code::DOES_NOT_COMPILE,
@@ -353,11 +362,11 @@ impl Report {
 /// The exit code for many submissions: that of the worst one. It says that submissions do not
 /// compile only if none of them compiles.
 pub(crate) fn worst_code(reports: &[Report]) -> u8 {
-    let codes = || reports.iter().map(|report| report.exit_code);
+    let codes = || reports.iter().filter(|it| !it.status.is_absent()).map(|it| it.exit_code);
     if codes().any(|code| code == exit_code::INTERRUPTED) {
         return exit_code::INTERRUPTED;
     }
-    if codes().all(|code| code == exit_code::DOES_NOT_COMPILE) {
+    if codes().next().is_some() && codes().all(|code| code == exit_code::DOES_NOT_COMPILE) {
         return exit_code::DOES_NOT_COMPILE;
     }
     let among_others =

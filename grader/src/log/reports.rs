@@ -14,6 +14,9 @@ use crate::source::plan::Run;
 /// The folder for the pictures, in the folder of a submission's results.
 pub(crate) const PICTURES: &str = "pictures";
 
+/// The folder for the sources that were graded, in the same place.
+pub(crate) const SOURCES: &str = "sources";
+
 /// The reports of all submissions in a folder of results, by name.
 pub(crate) fn reports(results: &Path) -> Result<Vec<Report>, GradeError> {
     let not_read = |why: String| GradeError::NotRead { path: results.to_owned(), why };
@@ -25,7 +28,7 @@ pub(crate) fn reports(results: &Path) -> Result<Vec<Report>, GradeError> {
 }
 
 /// The folders of submissions that have a log.
-fn folders(results: &Path) -> io::Result<Vec<PathBuf>> {
+pub(crate) fn folders(results: &Path) -> io::Result<Vec<PathBuf>> {
     let mut folders: Vec<_> = fs::read_dir(results)?.flatten().map(|entry| entry.path()).collect();
     folders.retain(|folder| folder.join(FILE).exists());
     folders.sort();
@@ -37,9 +40,8 @@ fn folders(results: &Path) -> io::Result<Vec<PathBuf>> {
 pub(crate) fn with_earlier(results: &Path, mut reports: Vec<Report>) -> Vec<Report> {
     let graded: BTreeSet<PathBuf> =
         reports.iter().map(|report| results.join(&report.submission)).collect();
-    for folder in folders(results).unwrap_or_default() {
-        match report(&folder) {
-            _ if graded.contains(&folder) => {}
+    for folder in folders(results).unwrap_or_default().iter().filter(|it| !graded.contains(*it)) {
+        match report(folder) {
             Ok(report) => reports.push(report),
             Err(error) => remark!("{error}\nit is missing in `{}`", results.display()),
         }

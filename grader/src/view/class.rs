@@ -4,8 +4,8 @@ use colored::Colorize;
 use serde_json::{Value, json};
 
 use super::terminal::points;
-use super::{late_penalty_text, number, part_names};
-use crate::log::{Report, Score, worst_code};
+use super::{late_penalty_text, mixed, number, part_names};
+use crate::log::{Report, Score, Status, worst_code};
 use crate::print;
 use crate::run::verdict::Verdict;
 use crate::version;
@@ -27,7 +27,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
             "parts": parts.collect::<Vec<_>>(),
             "roster": roster.collect::<Value>(),
             "percent_off": report.late.map(|late| late.percent_off),
-            "points_final": report.after_late_penalty(report.score.points),
+            "points_final": report.final_points(),
         });
         scored(line, report.score)
     };
@@ -41,6 +41,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
         "sandbox": first.map(|report| report.sandbox),
         "cgroups": first.map(|report| &report.cgroups),
         "seeds": first.map(|report| &report.seeds),
+        "notes": mixed::sentences(reports),
         "submissions": reports.iter().map(line).collect::<Vec<_>>(),
     })
 }
@@ -69,7 +70,7 @@ pub(crate) fn text(reports: &[Report]) -> String {
     let mut text = print::table(&rows, 2);
     for report in reports {
         let name = &report.submission;
-        if !report.message.is_empty() {
+        if !report.message.is_empty() && report.status != Status::NotSubmitted {
             let message = report.message.replace('\n', "\n        ");
             text.push_str(&format!("note    {name}: {}: {message}\n", report.status.name()));
         }
@@ -80,15 +81,16 @@ pub(crate) fn text(reports: &[Report]) -> String {
         if let Some(late) = late_penalty_text(report) {
             text.push_str(&format!("note    {name}: {late}\n"));
         }
-        for remark in report.all_remarks() {
+        // Each upload of a platform has a remark that names it, and most say no more than that.
+        for remark in report.all_remarks().filter(|remark| !remark.ends_with("` counts")) {
             text.push_str(&format!("note    {name}: {remark}\n"));
         }
     }
     if reports.iter().any(|report| report.interrupted) {
         text.push_str("note    interrupted; the same command continues where this one stopped\n");
     }
-    let count = reports.len();
-    let points = reports.iter().map(|report| report.after_late_penalty(report.score.points));
+    let count = reports.iter().filter(|report| !report.status.is_absent()).count();
+    let points = reports.iter().map(|report| report.final_points());
     let average = points.sum::<f64>() / count.max(1) as f64;
     let submissions = if count == 1 { "submission" } else { "submissions" };
     let total = format!("{count} {submissions}, {} points on average\n", number(average));

@@ -11,7 +11,7 @@ const find = (id) => document.getElementById(id);
 const counted = (count, thing) => `${count} ${thing}${count === 1 ? "" : "s"}`;
 const number = (points) => String(Math.round(points * 100) / 100);
 
-const { parts, roster, points_max: pointsMax, submissions, rules } = JSON.parse(find("class").textContent);
+const { parts, roster, points_max: pointsMax, submissions, rules, notes } = JSON.parse(find("class").textContent);
 const tests = parts.flatMap((part) => part.tests.map((test) => `${part.part}::${test}`));
 
 /// The share of passed runs, or null if no run counts.
@@ -110,7 +110,7 @@ function showTable() {
 }
 
 /// The points of every submission that the grader could judge.
-const judged = submissions.filter(({ status }) => status !== "not graded").map(({ points }) => points);
+const judged = submissions.filter(({ status }) => !["not graded", "no submission", "not matched"].includes(status)).map(({ points }) => points);
 
 function showHistogram() {
   const widths = [1, 2, 5, 10, 25, 50, 100, 250, 500];
@@ -172,6 +172,7 @@ function onKey(event) {
   (links[at + step] ?? find("search")).focus();
 }
 
+find("notes").append(...notes.map((note) => make("li", {}, note)));
 showTable();
 showHistogram();
 showRules();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::{late_penalty_text, roster_columns};
+use super::{late_penalty_text, mixed, roster_columns};
 use crate::log::{Passes, Report};
 use crate::run::report::RunReport;
 
@@ -44,6 +44,7 @@ fn class(reports: &[Report]) -> Value {
         "roster": columns.roster,
         "points_max": reports.iter().map(|report| report.score.points_max).max().unwrap_or(0),
         "submissions": reports.iter().map(|report| submission(report, &columns)).collect::<Vec<_>>(),
+        "notes": mixed::sentences(reports),
         "rules": broken_rules(reports),
     })
 }
@@ -62,7 +63,7 @@ fn submission(report: &Report, columns: &Columns<'_>) -> Value {
         "status": report.status.name(),
         "message": report.message,
         "roster": roster.collect::<Vec<_>>(),
-        "points": report.after_late_penalty(report.score.points),
+        "points": report.final_points(),
         "lateness": late_penalty_text(report),
         "points_undecided": report.score.points_undecided,
         "tests": passes.collect::<Vec<_>>(),

@@ -2,28 +2,47 @@
 
 use csv::{Terminator, WriterBuilder};
 
-use super::{number, part_names, roster_columns};
+use super::{mixed, number, part_names, roster_columns};
 use crate::log::Report;
+use crate::text::without_formula;
+
+/// The grader's own columns, apart from those of the parts.
+const OWN: [&str; 10] = [
+    "submission",
+    "status",
+    "total",
+    "of",
+    "undecided",
+    "message",
+    "percent_off",
+    "final",
+    "unchecked_rules",
+    "grader_note",
+];
 
 pub(crate) fn table(reports: &[Report]) -> String {
     let parts = part_names(reports);
     let of_roster = roster_columns(reports);
-    let has_late_policy = reports.iter().any(|report| report.late.is_some());
+    let has_late_policy = reports.iter().any(|it| it.late.is_some() || it.points_of_term.is_some());
+    let unchecked = |report: &Report| Vec::from_iter(report.unchecked_rules()).join(" ");
+    let mut remarks = vec![
+        ("unchecked_rules", reports.iter().map(unchecked).collect()),
+        ("grader_note", mixed::notes(reports)),
+    ];
+    remarks.retain(|(_, cells)| cells.iter().any(|cell| !cell.is_empty()));
 
     let mut head = vec!["submission", "status"];
     head.extend(&parts);
     head.extend(["total", "of", "undecided", "message"]);
     // These columns come last, so that a script that counts columns still reads the right ones.
-    head.extend(&of_roster);
+    let headings = roster_headings(reports);
+    head.extend(headings.iter().map(String::as_str));
     if has_late_policy {
         head.extend(["percent_off", "final"]);
     }
-    let has_unchecked = reports.iter().any(|report| !report.unchecked_rules().is_empty());
-    if has_unchecked {
-        head.push("unchecked_rules");
-    }
+    head.extend(remarks.iter().map(|(heading, _)| heading));
     let mut rows = vec![head.into_iter().map(str::to_owned).collect()];
-    for report in reports {
+    for (at, report) in reports.iter().enumerate() {
         let score = report.score;
         let mut cells = vec![report.submission.clone(), report.status.name().to_owned()];
         let points = |name| report.part(name).map(|part| number(part.score.points));
@@ -37,32 +56,44 @@ pub(crate) fn table(reports: &[Report]) -> String {
         cells.extend(of_roster.iter().map(|column| report.enrolled(column).to_owned()));
         if has_late_policy {
             let percent_off = report.late.map(|late| late.percent_off.to_string());
-            let points = number(report.after_late_penalty(score.points));
-            cells.extend([percent_off.unwrap_or_default(), points]);
+            cells.extend([percent_off.unwrap_or_default(), number(report.final_points())]);
         }
-        if has_unchecked {
-            cells.push(Vec::from_iter(report.unchecked_rules()).join(" "));
-        }
+        cells.extend(remarks.iter().map(|(_, column)| column[at].clone()));
         rows.push(cells);
     }
     text(&rows)
+}
+
+/// A program that reads columns by their names would take a roster's `total` for the points.
+fn roster_headings(reports: &[Report]) -> Vec<String> {
+    let parts = part_names(reports);
+    let heading = |column: &str| {
+        let is_taken = OWN.contains(&column) || parts.contains(column);
+        if is_taken { format!("roster_{column}") } else { column.to_owned() }
+    };
+    roster_columns(reports).into_iter().map(heading).collect()
+}
+
+/// A sentence for each column of the roster that has another heading in the table.
+pub(super) fn renamed_columns(reports: &[Report]) -> Vec<String> {
+    let pairs = roster_columns(reports).into_iter().zip(roster_headings(reports));
+    let sentence = |(column, heading)| {
+        format!(
+            "scores.csv has its own column `{column}`, so that of the roster is `{heading}` there"
+        )
+    };
+    pairs.filter(|(column, heading)| column != heading).map(sentence).collect()
 }
 
 /// The rows in the format of RFC 4180.
 fn text(rows: &[Vec<String>]) -> String {
     let mut writer = WriterBuilder::new().terminator(Terminator::CRLF).from_writer(Vec::new());
     for row in rows {
-        let cells = row.iter().map(|cell| as_text(cell));
+        let cells = row.iter().map(|cell| without_formula(cell));
         writer.write_record(cells).expect("all rows have the columns of the head");
     }
     let bytes = writer.into_inner().expect("a vector takes all bytes");
     String::from_utf8_lossy(&bytes).into_owned()
-}
-
-/// If a spreadsheet would read the cell as a formula, it begins with a quote.
-fn as_text(cell: &str) -> String {
-    let is_formula = cell.starts_with(['=', '+', '-', '@', '\t']) && cell.parse::<f64>().is_err();
-    if is_formula { format!("'{cell}") } else { cell.to_owned() }
 }
 
 #[cfg(test)]

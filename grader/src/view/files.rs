@@ -6,22 +6,30 @@ use std::path::Path;
 use lab_picture::Picture;
 use serde::Serialize;
 
-use super::{autolab, class, class_page, classroom50, csv, gradescope, junit, student};
+use super::{
+    autolab, class, class_page, classroom50, csv, gradebook, gradescope, junit, mixed, student,
+};
 use crate::error::GradeError;
+use crate::files::write_bytes;
 use crate::log::Report;
+use crate::print::remark;
 
 /// Writes the report about one submission in every format.
 pub(crate) fn write_submission(report: &Report, folder: &Path) -> Result<(), GradeError> {
     write_json(report, &folder.join("grading.json"))?;
     write_json(&gradescope::results(report), &folder.join("results.json"))?;
-    write_text(&student::markdown(report), &folder.join("report.md"))?;
-    write_text(&student::page(report), &folder.join("report.html"))?;
+    write_for_student(report, folder)?;
     write_text(&junit::document(report), &folder.join("junit.xml"))?;
     write_text(&(autolab::line(report) + "\n"), &folder.join("autolab.json"))?;
     match classroom50::result(report, |name| std::env::var(name).ok()) {
         Some(result) => write_json(&result, &folder.join("classroom50.json")),
         None => Ok(()),
     }
+}
+
+pub(crate) fn write_for_student(report: &Report, folder: &Path) -> Result<(), GradeError> {
+    write_text(&student::markdown(report), &folder.join("report.md"))?;
+    write_text(&student::page(report), &folder.join("report.html"))
 }
 
 /// Writes the files about all submissions together.
@@ -32,6 +40,15 @@ pub(crate) fn write_class(reports: &[Report], out: &Path) -> Result<(), GradeErr
         if !page.exists() {
             write_text(&student::page(report), &page)?;
         }
+    }
+    write_tables(reports, out)?;
+    gradebook::write_deadline(reports, out)
+}
+
+/// Writes the tables of a deadline or of a term, and says what an instructor must know about them.
+pub(crate) fn write_tables(reports: &[Report], out: &Path) -> Result<(), GradeError> {
+    for sentence in mixed::sentences(reports).into_iter().chain(csv::renamed_columns(reports)) {
+        remark!("note    {sentence}");
     }
     write_json(&class::summary(reports), &out.join("summary.json"))?;
     write_text(&csv::table(reports), &out.join("scores.csv"))?;
@@ -51,16 +68,6 @@ pub(crate) fn write_json(what: &impl Serialize, path: &Path) -> Result<(), Grade
     write_text(&(json + "\n"), path)
 }
 
-/// Writes a file. A reader sees the old text or the new one, and never a part.
 pub(crate) fn write_text(text: &str, path: &Path) -> Result<(), GradeError> {
-    // A pipe or a terminal cannot be replaced.
-    if fs::metadata(path).is_ok_and(|about| !about.is_file()) {
-        return fs::write(path, text).map_err(GradeError::not_written(path));
-    }
-    // If the process is killed here, the next one writes the same file again.
-    let new =
-        path.with_file_name(format!(".{}.new", path.file_name().unwrap_or_default().display()));
-    fs::write(&new, text)
-        .and_then(|()| fs::rename(new, path))
-        .map_err(GradeError::not_written(path))
+    write_bytes(text.as_bytes(), path)
 }

@@ -17,7 +17,7 @@ pub(crate) fn results(report: &Report) -> Value {
         })
     });
     json!({
-        "score": rounded(report.after_late_penalty(report.score.points)),
+        "score": rounded(report.final_points()),
         "execution_time": report.wall_s.round(),
         "output": summary(report),
         "output_format": "text",

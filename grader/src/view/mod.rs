@@ -10,8 +10,10 @@ mod classroom50;
 mod csv;
 mod document;
 pub(crate) mod files;
+pub(crate) mod gradebook;
 mod gradescope;
 mod junit;
+pub(crate) mod mixed;
 pub(crate) mod progress;
 pub(crate) mod rates;
 pub(crate) mod statistics;
@@ -42,7 +44,7 @@ fn price(cause: &Cause<'_>) -> String {
 }
 
 /// The names of all parts, in order. A submission may have been graded without some of them.
-fn part_names(reports: &[Report]) -> BTreeSet<&str> {
+pub(crate) fn part_names(reports: &[Report]) -> BTreeSet<&str> {
     reports.iter().flat_map(|report| &report.parts).map(|part| part.part.as_str()).collect()
 }
 
@@ -59,8 +61,11 @@ fn roster_columns(reports: &[Report]) -> Vec<&str> {
 /// How late a submission is, what that costs, and how many points remain. `None` if it costs
 /// nothing.
 fn late_penalty_text(report: &Report) -> Option<String> {
+    let points = number(report.final_points());
+    if report.points_of_term.is_some_and(|left| left + 1e-9 < report.score.points) {
+        return Some(format!("Late submissions leave {points} points"));
+    }
     let late = report.late.filter(|late| 0 < late.percent_off)?;
-    let points = number(report.after_late_penalty(report.score.points));
     Some(format!("{late}, which leaves {points} points"))
 }
 

@@ -20,7 +20,8 @@ pub(crate) fn page(report: &Report) -> String {
 fn blocks(report: &Report) -> Vec<Block> {
     let mut blocks =
         vec![Block::Heading(1, report.submission.clone()), Block::Paragraph(headline(report))];
-    if !report.message.is_empty() {
+    // That message names the files of other students.
+    if !report.message.is_empty() && report.status != Status::NotMatched {
         blocks.push(Block::Code(report.message.clone()));
     }
     // Otherwise no test has run, or its runs do not count.
@@ -167,6 +168,8 @@ pub(crate) fn headline(report: &Report) -> String {
         Status::NotBegun => "None of its tests has run yet.".to_owned(),
         Status::DoesNotCompile => "It does not compile, so no test was run: 0 points.".to_owned(),
         Status::Refused => "It is not accepted: 0 points.".to_owned(),
+        Status::NotSubmitted => "There is no submission: 0 points.".to_owned(),
+        Status::NotMatched => "It is not known yet which submission is yours.".to_owned(),
         Status::NotGraded => {
             "It could not be graded. This says nothing about your code; your instructor knows."
                 .to_owned()

@@ -220,3 +220,16 @@ pub(crate) fn documented_after(words: &str) -> BTreeSet<String> {
         .map(|(path, _)| path.to_owned())
         .collect()
 }
+
+/// A zip archive with these names and contents.
+pub(crate) fn zip(entries: &[(impl AsRef<str>, impl AsRef<[u8]>)]) -> Vec<u8> {
+    let mut bytes = std::io::Cursor::new(Vec::new());
+    let mut archive = zip::ZipWriter::new(&mut bytes);
+    for (name, content) in entries {
+        let options = zip::write::SimpleFileOptions::default();
+        archive.start_file(name.as_ref(), options).expect("an entry");
+        std::io::Write::write_all(&mut archive, content.as_ref()).expect("its content");
+    }
+    archive.finish().expect("an archive");
+    bytes.into_inner()
+}

@@ -23,6 +23,8 @@ mod services;
 mod settings;
 mod small_lab;
 mod stress;
+mod students;
 mod submissions;
+mod term;
 mod usage;
 mod verdicts;

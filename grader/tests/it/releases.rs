@@ -49,10 +49,10 @@ fn a_student_who_is_added_to_an_old_grading_removes_nobody() {
         lab.submit("cleo", HONEST);
         let said = lab.grade(&[]);
         let scores = lab.read("scores.csv");
-        let lines: Vec<&str> = scores.lines().skip(1).collect();
-        let expected =
-            ["ann,graded,15,15,15,0,", "bob,graded,0,0,15,0,", "cleo,graded,10,10,10,0,"];
+        let expected = ["ann graded 15 15", "bob graded 0 15", "cleo graded 10 10"];
+        let lines = lab.columns("results/scores.csv", &["submission", "status", "total", "of"]);
         assert_eq!(lines, expected, "{release}\n{}", said.err);
+        assert!(scores.contains("graded with another framework than ann"), "{scores}");
     }
 }
 

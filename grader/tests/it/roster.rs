@@ -29,7 +29,8 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
         submission,status,2A,total,of,undecided,message,student_id,days_late,percent_off,final\r\n\
         ann,graded,10,10,10,0,,007,0,0,10\r\n\
         bob,graded,10,10,10,0,,008,3,25,7.5\r\n\
-        cleo,graded,10,10,10,0,,,,,10\r\n";
+        cleo,graded,10,10,10,0,,,,,10\r\n\
+        dan,no submission,0,0,10,0,no file was found,009,,,0\r\n";
     assert_eq!(scores, expected);
     let late = "3 days late: 25 % off, which leaves 7.5 points";
     assert!(lab.read("bob/report.md").contains(&format!("\n10 of 10 points. {late}.\n")));

@@ -128,6 +128,32 @@ impl Lab {
             .unwrap_or_else(|error| panic!("{name}: {error}"))
     }
 
+    /// Runs a command other than a grading.
+    pub(crate) fn run(&self, args: &[&str]) -> GraderOutput {
+        let mut command = grader();
+        command
+            .current_dir(&self.folder)
+            .env("LAB_WORKSPACE", "lab")
+            .env_remove("CARGO_TARGET_DIR");
+        command.args(args);
+        run(command)
+    }
+
+    /// These columns of each line in a table, as one text for the line.
+    pub(crate) fn columns(&self, file: &str, names: &[&str]) -> Vec<String> {
+        let bytes = fs::read(self.folder.path().join(file)).expect(file);
+        let text = encoding_rs::UTF_8.decode(&bytes).0;
+        let separator = if file.ends_with(".xls") { b'\t' } else { b',' };
+        let mut table = csv::ReaderBuilder::new().delimiter(separator).from_reader(text.as_bytes());
+        let head = table.headers().expect("headings").clone();
+        let place = |name: &&str| head.iter().position(|heading| heading == *name);
+        let places: Vec<usize> = names.iter().map(|name| place(name).expect(&text)).collect();
+        let line = |row: csv::StringRecord| {
+            places.iter().map(|at| &row[*at]).collect::<Vec<_>>().join(" ")
+        };
+        table.records().map(|row| line(row.expect("a row"))).collect()
+    }
+
     pub(crate) fn json(&self, name: &str) -> Value {
         serde_json::from_str(&self.read(name)).expect("JSON")
     }
@@ -147,6 +173,9 @@ pub(crate) const GOOD: &str = "pub fn make() {\n    println!(\"made\");\n}\n";
 
 /// The source for [`CLAIMING`] that does not tamper.
 pub(crate) const HONEST: &str = "pub fn make() -> bool {\n    false\n}\n";
+
+/// The source for [`CLAIMING`] whose runs are aborted.
+pub(crate) const PANICKING: &str = "pub fn make() -> bool {\n    panic!(\"no leader\")\n}\n";
 
 /// A battery that calls `raft::make`, and sends no record.
 const SILENT: &str = r#"

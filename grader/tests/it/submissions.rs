@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::common::{documented_after, grader, json_paths, run};
+use crate::common::{documented_after, grader, json_paths, run, zip};
 use crate::small_lab::{GOOD, HONEST, Lab, POINTS};
 
 /// An entry of a tar archive. Its name can be any text.
@@ -17,18 +17,6 @@ fn tar_entry(archive: &mut tar::Builder<Vec<u8>>, name: &str, text: &str) {
     header.as_old_mut().name[..name.len()].copy_from_slice(name.as_bytes());
     header.set_cksum();
     archive.append(&header, text.as_bytes()).expect("an entry");
-}
-
-fn zip(entries: &[(&str, &str)]) -> Vec<u8> {
-    let mut bytes = std::io::Cursor::new(Vec::new());
-    let mut archive = zip::ZipWriter::new(&mut bytes);
-    for (name, text) in entries {
-        let options = zip::write::SimpleFileOptions::default();
-        archive.start_file(*name, options).expect("an entry");
-        std::io::Write::write_all(&mut archive, text.as_bytes()).expect("its content");
-    }
-    archive.finish().expect("an archive");
-    bytes.into_inner()
 }
 
 #[test]

@@ -1,0 +1,137 @@
+//! A student has one line, and no grading loses or mixes results without a word.
+
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
+
+use crate::common::{GRADER, GraderOutput, run, zip};
+use crate::small_lab::{CLAIMING, HONEST, Lab, PANICKING, POINTS};
+
+fn archive(source: &str) -> Vec<u8> {
+    zip(&[("raft/src/lib.rs", source)])
+}
+
+fn grade(lab: &Lab, path: &str) -> GraderOutput {
+    run(lab.command(path, "results", &[]))
+}
+
+fn totals(lab: &Lab) -> Vec<String> {
+    lab.columns("results/scores.csv", &["submission", "total"])
+}
+
+#[test]
+fn a_late_student_never_takes_the_line_of_another() {
+    let lab = Lab::claiming();
+    lab.write("submissions/Wen Lio.zip", archive(HONEST));
+    lab.grade(&[]);
+    for (file, path, source) in [
+        ("submissions/Wen Lio.tar", "submissions/Wen Lio.tar", PANICKING),
+        ("submissions/cyd/lab.zip", "submissions/cyd", HONEST),
+        ("submissions/dov/lab.zip", "submissions/dov/lab.zip", PANICKING),
+        ("mail/first/lab.zip", "mail/first/lab.zip", HONEST),
+        ("mail/second/lab.zip", "mail/second/lab.zip", PANICKING),
+    ] {
+        lab.write(file, archive(source));
+        grade(&lab, path);
+    }
+    let expected = ["Wen_Lio 10", "Wen_Lio-2 0", "cyd 10", "dov 0", "lab 10", "lab-2 0"];
+    assert_eq!(totals(&lab), expected);
+    assert!(!lab.grade(&[]).err.contains("built"), "each has the same identity in the class");
+    assert_eq!(totals(&lab), expected);
+}
+
+#[test]
+fn a_new_file_replaces_results_with_a_word_and_a_way_back() {
+    let lab = Lab::claiming();
+    lab.write("submissions/ann.zip", archive(HONEST));
+    lab.grade(&[]);
+    assert_eq!(lab.run(&["undo", "results"]).code, 3, "nothing was replaced");
+    std::fs::remove_file(lab.folder.path().join("submissions/ann.zip")).expect("the old file");
+    lab.write("submissions/ann.tgz", archive(PANICKING));
+    let said = lab.grade(&[]);
+    for words in ["` takes the place of `", "ann from 10 to 0", "undo results"] {
+        assert!(said.err.contains(words), "`{words}` is not in\n{}", said.err);
+    }
+    for expected in ["ann 0", "ann 10", "ann 0"] {
+        assert_eq!(totals(&lab), [expected]);
+        assert_eq!(lab.run(&["undo", "results"]).code, 0);
+    }
+}
+
+#[test]
+fn the_latest_attempt_with_code_counts_unless_another_is_named() {
+    let lab = Lab::claiming();
+    let name = |id: u32| format!("submissions/quillada_4101_{id}_lab.zip");
+    lab.write(&name(999), archive(PANICKING));
+    lab.write(&name(1000), archive(HONEST));
+    lab.write(&name(1001), zip(&[("screenshot.png", "")]));
+    lab.write("old/quillada_4101_999_lab.zip", archive(PANICKING));
+    lab.grade(&[]);
+    assert!(lab.read("quillada_4101/report.md").contains("`quillada_4101_1000_lab.zip` counts"));
+    assert!(grade(&lab, "old").err.contains("still counts"));
+    assert_eq!(totals(&lab), ["quillada_4101 10"]);
+    grade(&lab, &name(999));
+    assert_eq!(totals(&lab), ["quillada_4101 0"]);
+}
+
+#[test]
+fn a_group_is_graded_once_and_each_member_has_a_line() {
+    let lab = Lab::claiming();
+    lab.write("points.toml", format!("{POINTS}[late]\npercent_off = [50]\n"));
+    lab.write("submissions/team.zip", archive(HONEST));
+    lab.write(
+        "submissions/roster.csv",
+        "file,id,days_late,total\nteam.zip,1,0,a\nteam.zip,2,1,b\n",
+    );
+    let said = lab.grade(&[]);
+    assert!(said.err.contains("1 of 1\n") && said.err.contains("`roster_total`"), "{}", said.err);
+    let lines = || lab.columns("results/scores.csv", &["id", "total", "final", "roster_total"]);
+    assert_eq!(lines(), ["1 10 10 a", "2 10 5 b"]);
+    lab.write("submissions/team.zip", archive(PANICKING));
+    grade(&lab, "submissions/team.zip");
+    assert_eq!(lines(), ["1 0 0 a", "2 0 0 b"]);
+}
+
+#[test]
+fn an_interrupted_grading_after_an_update_keeps_the_old_points() {
+    let lab = Lab::claiming();
+    ["ann", "bob"].iter().for_each(|name| lab.submit(name, HONEST));
+    lab.grade(&[]);
+    let hangs = CLAIMING.replace("let fails =", "loop { std::thread::park() }\nlet fails =");
+    lab.write("lab/tests/src/lib.rs", hangs);
+    let mut command = lab.command("submissions", "results", &[]);
+    let mut grader =
+        command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("a grader");
+    let mut said =
+        BufReader::new(grader.stderr.take().expect("a pipe")).lines().map_while(Result::ok);
+    assert!(said.any(|line| line.starts_with("changed the lab")));
+    Command::new("kill").args(["-INT", &grader.id().to_string()]).status().expect("kill");
+    assert!(said.any(|line| line.contains("keep the old results of ann, bob")));
+    assert_eq!(grader.wait().expect("its end").code(), Some(130));
+    assert_eq!(totals(&lab), ["ann 10", "bob 10"]);
+}
+
+#[test]
+fn a_table_with_two_scales_or_frameworks_says_so() {
+    let lab = Lab::claiming();
+    ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, HONEST));
+    assert!(!lab.grade(&[]).err.contains("mixed"));
+    lab.write("points.toml", POINTS.replace("= 10\n", "= 6\n"));
+    let said = grade(&lab, "submissions/bob");
+    let note =
+        "graded with another scale of points than ann: 6 points for 2A, not 10 points for 2A";
+    assert!(said.err.contains(note) && lab.read("class.html").contains(note), "{}", said.err);
+    assert_eq!(lab.columns("results/scores.csv", &["grader_note"]), ["", note, ""]);
+    lab.write("lab/tests/src/lib.rs", format!("{CLAIMING}// An update.\n"));
+    assert!(grade(&lab, "submissions/bob").err.contains("another framework than ann"));
+}
+
+#[test]
+fn a_class_can_have_more_students_than_a_process_has_files() {
+    let lab = Lab::new();
+    (0..200).for_each(|number| lab.write(&format!("submissions/s{number}.zip"), "x"));
+    let mut shell = Command::new("sh");
+    let script = "ulimit -Sn 100 && exec \"$0\" submissions --out results --grading points.toml";
+    shell.args(["-c", script, GRADER]).current_dir(&lab.folder).env("LAB_WORKSPACE", "lab");
+    assert_eq!(run(shell).code, 1);
+    assert_eq!(totals(&lab).len(), 200);
+}
