@@ -47,7 +47,7 @@ const BATTERY: [&str; 8] = [
 /// The framework's own workspace, with the built parts that submissions share.
 #[derive(Debug)]
 pub(crate) struct Framework {
-    root: PathBuf,
+    pub(crate) root: PathBuf,
     /// The optimisation level for the students' crates, if it is not that of the profile.
     pub(crate) opt_level: Option<u8>,
     limits: Limits,

@@ -4,6 +4,7 @@
 //! real clock. So nothing else needs the machine while time limits are real.
 
 mod changes;
+mod copies;
 mod groups;
 pub(crate) mod runs;
 mod setting;

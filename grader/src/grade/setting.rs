@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use super::copies::Reference;
 use crate::battery::workspace::{Framework, no_files};
 use crate::course::{Entry, Work};
 use crate::error::GradeError;
@@ -20,6 +21,7 @@ pub(crate) struct Setting<'a> {
     pub(super) results: &'a Path,
     /// The part of a log's head that is the same for all students.
     pub(super) head: Head,
+    reference: Reference,
 }
 
 impl<'a> Setting<'a> {
@@ -47,7 +49,13 @@ impl<'a> Setting<'a> {
             settings: BTreeMap::from(settings.map(short)),
             ..Head::new(all).of_share(shard)
         };
-        Ok(Setting { plan, sandbox, results, head })
+        Ok(Setting {
+            plan,
+            sandbox,
+            results,
+            head,
+            reference: Reference::of_project(&framework.root),
+        })
     }
 
     /// Makes `report` that of this student.
@@ -88,7 +96,11 @@ impl<'a> Setting<'a> {
         };
         match taken {
             Ok(sources) => {
-                report.remarks.extend(sources.remarks.iter().cloned());
+                // Sources that earlier results keep still have their remarks.
+                if matches!(entry.work, Work::Sent(_)) {
+                    report.remarks.extend(self.reference.remark(&sources));
+                    report.remarks.extend(sources.remarks.iter().cloned());
+                }
                 Some(sources)
             }
             Err(refusal) => {
