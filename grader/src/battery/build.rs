@@ -5,11 +5,14 @@ use std::{fs, io};
 
 use lab_bans::{Forbidden, find_hole};
 
+use super::hidden::{self, HiddenTests};
 use super::{foreign, statics};
 use crate::battery::compile::Diagnosis;
 use crate::battery::workspace::{Battery, Framework, NotBuilt, target_of};
+use crate::error::GradeError;
 use crate::files::set_mode;
 use crate::intake::Sources;
+use crate::print::remark;
 use crate::run::runner::Runner;
 use crate::student_crates::{self, BASE};
 
@@ -21,6 +24,35 @@ pub(crate) struct Built {
 }
 
 impl Framework {
+    /// From now on, every battery also has the tests in `folder`. The framework's own battery becomes
+    /// one with them and with `sources`, in `home`.
+    pub(crate) fn add_hidden_tests(
+        &mut self,
+        folder: &Path,
+        sources: &Sources,
+        home: &Path,
+        runner: &Runner,
+    ) -> Result<(), GradeError> {
+        if self.contains(folder) {
+            let fact =
+                "they are inside a crate of the lab, so a hand-out could have them".to_owned();
+            return Err(hidden::wrong(folder, fact, "move them to a folder of their own"));
+        }
+        self.hidden = Some(HiddenTests::read(folder)?);
+        remark!("build   the hidden tests");
+        let why = match self.build_once(sources, home, runner) {
+            Ok(battery) => {
+                self.battery = battery;
+                return Ok(());
+            }
+            Err(NotBuilt::DoesNotCompile(why)) => why.full,
+            Err(NotBuilt::Refused(why) | NotBuilt::ByMachine(why)) => why,
+            Err(NotBuilt::Interrupted) => "interrupted".to_owned(),
+        };
+        let why = why.replace("tests/tests/hidden", &folder.to_string_lossy());
+        Err(hidden::wrong(folder, why, "mend them"))
+    }
+
     /// Does the same as [`Framework::build_checked`], but leaves out the services that do not
     /// compile.
     pub(crate) fn build_what_compiles(

@@ -5,6 +5,7 @@ mod bans;
 pub(crate) mod build;
 pub(crate) mod compile;
 mod foreign;
+pub(crate) mod hidden;
 mod shared;
 mod statics;
 mod toolchain;
@@ -15,9 +16,13 @@ use std::process::{Command, Stdio};
 
 use crate::cli::BatteryArgs;
 use crate::error::GradeError;
+use crate::files::remove_folder;
 use crate::grading::Grading;
 use crate::print::remark;
-use crate::sandbox::how_it_ended;
+use crate::run::runner::Runner;
+use crate::sandbox::{Sandbox, how_it_ended};
+use crate::student_crates;
+use workspace::{Framework, grading_folder};
 
 /// The battery in the flags, or the one of the working tree, which is built first.
 pub(crate) fn open(
@@ -25,13 +30,45 @@ pub(crate) fn open(
     grading: &Grading,
     is_optimised: bool,
 ) -> Result<PathBuf, GradeError> {
-    let path = match &args.battery {
-        None => compile::build(&args.place.workspace, is_optimised, None)?,
-        Some(path) => path.clone(),
+    let workspace = &args.place.workspace;
+    let path = match (&args.battery, &grading.hidden) {
+        (Some(path), _) => path.clone(),
+        (None, Some(hidden)) => with_hidden_tests(workspace, hidden, grading)?,
+        (None, None) => compile::build(workspace, is_optimised, None)?,
     };
     check_points(&path, grading)?;
     // The path must be absolute, because processes start in another folder.
     std::path::absolute(&path).map_err(GradeError::NoProcess)
+}
+
+/// Builds the working tree as a submission, because no file of the lab may name the hidden tests.
+fn with_hidden_tests(
+    workspace: &Path,
+    hidden: &Path,
+    grading: &Grading,
+) -> Result<PathBuf, GradeError> {
+    let mut framework = Framework::prepare(workspace, grading.file.build)?;
+    let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
+    let home = grading_folder(&framework.root).join("hidden");
+    remove_folder(&home)?; // a binary that another command runs cannot be overwritten
+    framework.add_hidden_tests(hidden, &framework.reference()?, &home, &runner)?;
+    Ok(framework.battery)
+}
+
+/// Prepares the framework for submissions, with the hidden tests, and checks the file of points.
+pub(crate) fn for_submissions(
+    workspace: &Path,
+    grading: &Grading,
+    runner: &Runner,
+) -> Result<Framework, GradeError> {
+    let mut framework = Framework::prepare(workspace, grading.file.build)?;
+    if let Some(hidden) = &grading.hidden {
+        // This battery only lists the tests, and is built sooner without the services.
+        let sources = framework.reference()?.only(|krate| krate == student_crates::BASE);
+        framework.add_hidden_tests(hidden, &sources, &runner.scratch().join("hidden"), runner)?;
+    }
+    check_points(&framework.battery, grading)?;
+    Ok(framework)
 }
 
 /// Compares the tests of `battery` with the file of points. The battery may have further tests,

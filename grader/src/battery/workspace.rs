@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
+use super::hidden::HiddenTests;
 use super::shared::SharedBuild;
 use super::toolchain::Toolchain;
 use super::{bans, compile};
@@ -56,6 +57,7 @@ pub(crate) struct Framework {
     shared: SharedBuild,
     /// The folder with the copies.
     copies: Scratch,
+    pub(super) hidden: Option<HiddenTests>,
     /// The framework's own battery, with the reference.
     pub(crate) battery: PathBuf,
 }
@@ -114,6 +116,7 @@ impl Framework {
         let (battery, built) = compile::run(cargo, what)?;
         Ok(Framework {
             opt_level: None,
+            hidden: None,
             limits: limits.limits(),
             pieces,
             toolchain,
@@ -163,6 +166,17 @@ impl Framework {
         Ok(digest(all.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice()))))
     }
 
+    /// Eight hexadecimal digits for the hidden tests, if there are any.
+    pub(crate) fn hidden_hash(&self) -> Option<String> {
+        self.hidden.as_ref().map(|hidden| hidden.digest()[..8].to_owned())
+    }
+
+    /// Whether `path` is in a folder that hand-outs and copies of the framework are made from.
+    pub(super) fn contains(&self, path: &Path) -> bool {
+        let path = path.canonicalize().unwrap_or_default();
+        self.pieces.iter().any(|piece| path.starts_with(self.root.join(piece)))
+    }
+
     /// Makes a workspace with `sources`, on the same file system as the shared parts.
     ///
     /// If the submission lacks a crate, the copy has an empty one in its place.
@@ -177,6 +191,7 @@ impl Framework {
             all.files.insert(format!("{krate}/src/lib.rs"), "//! Not submitted.\n".to_owned());
         }
         all.write(folder)?;
+        self.hidden.as_ref().map_or(Ok(()), |hidden| hidden.add_to(folder))?;
         self.shared.copy_to(&target_of(folder))?;
         Ok(own)
     }
@@ -242,7 +257,7 @@ pub(super) fn target_of(folder: &Path) -> PathBuf {
     folder.join("target")
 }
 
-fn grading_folder(root: &Path) -> PathBuf {
+pub(super) fn grading_folder(root: &Path) -> PathBuf {
     root.join("target").join("grading")
 }
 

@@ -116,6 +116,11 @@ pub(crate) struct BatteryArgs {
     #[arg(long, value_name = "FILE")]
     pub(crate) grading: Option<PathBuf>,
 
+    /// A folder with tests of your own, and with their points [default: `hidden` in the file of
+    /// points]
+    #[arg(long, value_name = "DIR", conflicts_with = "battery")]
+    pub(crate) hidden: Option<PathBuf>,
+
     /// Run this battery instead of building one
     #[arg(long, value_name = "FILE")]
     pub(crate) battery: Option<PathBuf>,
@@ -140,10 +145,11 @@ impl BatteryArgs {
 
     /// The file of points in the flags, or the project's own.
     pub(crate) fn grading(&self) -> Result<Grading, GradeError> {
-        match &self.grading {
-            Some(file) => Grading::read(file, file),
-            None => Grading::of_project(&self.place.workspace),
-        }
+        let grading = match &self.grading {
+            Some(file) => Grading::read(file, file)?,
+            None => Grading::of_project(&self.place.workspace)?,
+        };
+        grading.with_hidden(self.hidden.as_deref())
     }
 
     /// Empty for a battery that the user names, because it may come from another framework.

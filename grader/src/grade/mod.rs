@@ -99,9 +99,9 @@ fn grade_folder(args: &GradeArgs, out: &Path) -> Result<u8, GradeError> {
     }
     let (sandbox, words) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
     remark!("sandbox: {words}");
-    let framework = Framework::prepare(&args.battery.place.workspace, plan.grading.file.build)?;
-    battery::check_points(&framework.battery, &plan.grading)?;
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
+    let framework =
+        battery::for_submissions(&args.battery.place.workspace, &plan.grading, &runner)?;
 
     let setting = Setting::new(&plan, sandbox, out, &framework, shard)?;
     groups.retain(|group| match &group.first.work {

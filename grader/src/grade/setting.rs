@@ -22,6 +22,7 @@ pub(crate) struct Setting<'a> {
     /// The part of a log's head that is the same for all students.
     pub(super) head: Head,
     reference: Reference,
+    hidden_hash: Option<String>,
 }
 
 impl<'a> Setting<'a> {
@@ -36,6 +37,7 @@ impl<'a> Setting<'a> {
         let file = &plan.grading.file;
         let settings = [
             ("the lab", framework.digest().map_err(no_files)?),
+            ("the hidden tests", framework.hidden_hash().unwrap_or_default()),
             ("the limits", format!("{:?} {:?}", file.limits, file.build)),
             ("the secret", plan.seeds.fingerprint()),
             ("the sandbox", format!("{} {}", sandbox.level, sandbox.cgroups())),
@@ -49,12 +51,14 @@ impl<'a> Setting<'a> {
             settings: BTreeMap::from(settings.map(short)),
             ..Head::new(all).of_share(shard)
         };
+        let reference = Reference::of_project(&framework.root);
         Ok(Setting {
             plan,
             sandbox,
             results,
             head,
-            reference: Reference::of_project(&framework.root),
+            reference,
+            hidden_hash: framework.hidden_hash(),
         })
     }
 
@@ -62,6 +66,7 @@ impl<'a> Setting<'a> {
     pub(super) fn describe(&self, entry: &Entry, report: &mut Report) {
         report.submission.clone_from(&entry.name);
         report.student = Some(entry.student.clone());
+        report.hidden_tests.clone_from(&self.hidden_hash);
         report.roster.clone_from(&entry.cells);
         report.late = entry.days_late.and_then(|days| {
             Some(LatePenalty { days, percent_off: self.plan.grading.percent_off(days)? })

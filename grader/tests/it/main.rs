@@ -9,6 +9,7 @@ mod configuration;
 mod corpus;
 mod ended_early;
 mod handout;
+mod hidden;
 mod latest;
 mod modules;
 mod mutants;

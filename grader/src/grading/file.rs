@@ -1,4 +1,4 @@
-//! `tests/grading.toml`: points, weights, curves and limits, read and checked once.
+//! Reads and checks the file of points.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -9,6 +9,7 @@ use lab_record::Clock;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
+use super::mistakes::{fraction_in, nearest, place, wrong_at};
 use crate::error::{GradeError, Indented};
 use crate::sandbox::Limits;
 use crate::student_crates;
@@ -20,11 +21,17 @@ pub(crate) struct Grading {
     path: PathBuf,
     pub(crate) text: String,
     pub(crate) file: File,
+    /// The folder with the instructor's own tests.
+    pub(crate) hidden: Option<PathBuf>,
+    /// Their file of points, and the offset at which it follows the main one in `text`.
+    appended: Option<(PathBuf, usize)>,
 }
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct File {
+    /// The folder of the hidden tests, from the folder of this file.
+    hidden: Option<PathBuf>,
     /// Whether a failure under the virtual clock cancels the runs under the real one.
     #[serde(default)]
     pub(crate) real_only_if_virtual_passes: bool,
@@ -187,15 +194,50 @@ impl Grading {
             facts: Indented(source.to_string()),
             mend: "put the file in its place, or name another with --grading FILE".to_owned(),
         })?;
+        let mut grading = Grading::parse(shown, text, None)?;
+        let folder = path.parent().unwrap_or(Path::new(""));
+        grading.hidden = grading.file.hidden.as_ref().map(|hidden| folder.join(hidden));
+        Ok(grading)
+    }
+
+    /// Adds the parts in the `grading.toml` of the hidden tests. They are in `folder`, or where the
+    /// main file says.
+    pub(crate) fn with_hidden(self, folder: Option<&Path>) -> Result<Self, GradeError> {
+        let hidden = folder.map(Path::to_owned).or(self.hidden.clone());
+        let path = hidden.as_ref().map(|folder| folder.join("grading.toml"));
+        // The main file may be in that folder too.
+        let is_other = |path: &PathBuf| path.canonicalize().ok() != self.path.canonicalize().ok();
+        let Some(path) = path.filter(|path| path.exists() && is_other(path)) else {
+            return Ok(Grading { hidden, ..self });
+        };
+        let more = std::fs::read_to_string(&path)
+            .map_err(|error| GradeError::NotRead { path: path.clone(), why: error.to_string() })?;
+        let appended = Some((path, self.text.len() + 1));
+        Ok(Grading {
+            hidden,
+            ..Grading::parse(&self.path, format!("{}\n{more}", self.text), appended)?
+        })
+    }
+
+    fn parse(
+        path: &Path,
+        text: String,
+        appended: Option<(PathBuf, usize)>,
+    ) -> Result<Self, GradeError> {
         let file: File = toml::from_str(&text).map_err(|error| {
-            let what = format!("`{}` is not a valid file of points", shown.display());
             let span = error.span().unwrap_or_default();
             let fact = fraction_in(&text[span.clone()]).map_or(error.message().to_owned(), |it| {
                 format!("`{it}` is not a whole number; for half points, double all points")
             });
-            wrong_at(shown, &text, span.start, what, &fact)
+            let (path, line) = place(path, &text, appended.as_ref(), span.start);
+            wrong_at(
+                path,
+                line,
+                format!("`{}` is not a valid file of points", path.display()),
+                &fact,
+            )
         })?;
-        let grading = Grading { path: shown.to_owned(), text, file };
+        let grading = Grading { path: path.to_owned(), text, file, hidden: None, appended };
         grading.check_weights()?;
         grading.check_late_policy()?;
         grading.file.part.iter().try_for_each(|(name, part)| grading.check_part(name, part))?;
@@ -203,7 +245,8 @@ impl Grading {
     }
 
     fn wrong(&self, what: String, offset: usize, fact: &str) -> GradeError {
-        wrong_at(&self.path, &self.text, offset, what, fact)
+        let (path, line) = place(&self.path, &self.text, self.appended.as_ref(), offset);
+        wrong_at(path, line, what, fact)
     }
 
     fn check_weights(&self) -> Result<(), GradeError> {
@@ -369,28 +412,4 @@ impl Grading {
 /// The part in a test's full name: `2A` in `2A::initial_election`.
 pub(crate) fn part_of(name: &str) -> &str {
     name.split_once("::").map_or(name, |(part, _)| part)
-}
-
-/// The first number with a decimal point in a value on one line.
-fn fraction_in(value: &str) -> Option<&str> {
-    let mut words = value.split([' ', ',', '=', '{', '}']);
-    let fraction = words.find(|word| word.contains('.') && word.parse::<f64>().is_ok());
-    if value.contains('\n') { None } else { fraction }
-}
-
-/// The error for a mistake at this offset in the file's text.
-fn wrong_at(path: &Path, text: &str, offset: usize, what: String, fact: &str) -> GradeError {
-    let line = text.bytes().take(offset).filter(|byte| *byte == b'\n').count() + 1;
-    GradeError::Config {
-        what,
-        facts: Indented(format!("{}:{line}  {fact}", path.display())),
-        mend: format!("mend line {line}"),
-    }
-}
-
-/// The listed name that is most similar to a misspelt one.
-fn nearest<'a>(name: &str, listed: &'a [String]) -> Option<&'a str> {
-    let distance = |other: &str| strsim::levenshtein(name, other);
-    let nearest = listed.iter().map(String::as_str).min_by_key(|other| distance(other));
-    nearest.filter(|other| distance(other) <= name.len() / 2)
 }

@@ -1,0 +1,42 @@
+//! Describes a mistake in a file of points.
+
+use std::path::{Path, PathBuf};
+
+use crate::error::{GradeError, Indented};
+
+/// The first number with a decimal point in a value on one line.
+pub(super) fn fraction_in(value: &str) -> Option<&str> {
+    let mut words = value.split([' ', ',', '=', '{', '}']);
+    let fraction = words.find(|word| word.contains('.') && word.parse::<f64>().is_ok());
+    if value.contains('\n') { None } else { fraction }
+}
+
+/// The file and the line at this offset of `text`. From the offset in `appended`, the text is that of
+/// a second file.
+pub(super) fn place<'a>(
+    path: &'a Path,
+    text: &str,
+    appended: Option<&'a (PathBuf, usize)>,
+    offset: usize,
+) -> (&'a Path, usize) {
+    let (path, start) = match appended {
+        Some((second, start)) if *start <= offset => (second.as_path(), *start),
+        _ => (path, 0),
+    };
+    (path, text.bytes().take(offset).skip(start).filter(|byte| *byte == b'\n').count() + 1)
+}
+
+pub(super) fn wrong_at(path: &Path, line: usize, what: String, fact: &str) -> GradeError {
+    GradeError::Config {
+        what,
+        facts: Indented(format!("{}:{line}  {fact}", path.display())),
+        mend: format!("mend line {line}"),
+    }
+}
+
+/// The listed name that is most similar to a misspelt one.
+pub(super) fn nearest<'a>(name: &str, listed: &'a [String]) -> Option<&'a str> {
+    let distance = |other: &str| strsim::levenshtein(name, other);
+    let nearest = listed.iter().map(String::as_str).min_by_key(|other| distance(other));
+    nearest.filter(|other| distance(other) <= name.len() / 2)
+}

@@ -1,0 +1,6 @@
+//! `tests/grading.toml`: points, weights, curves and limits, read and checked once.
+
+mod file;
+mod mistakes;
+
+pub(crate) use file::{BuildLimits, Curve, FILE, Grading, PerClock, RunLimits, part_of};

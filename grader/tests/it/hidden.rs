@@ -1,0 +1,58 @@
+//! An instructor's own tests run with those of the battery, and leave no trace in the lab.
+
+use std::fs;
+
+use crate::small_lab::{CLAIMING, HONEST, Lab, POINTS};
+
+const PART: &str =
+    "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { own = 5 }\n";
+
+/// A lab whose battery lists further tests, which are only names here.
+fn lab() -> Lab {
+    let lab = Lab::claiming();
+    let main_with = r#"pub fn main_with(tampers: fn() -> bool, own: &[&str]) {
+        if std::env::args().any(|arg| arg == "--list") { own.iter().for_each(|it| println!("{it}: test")) }
+        main(tampers)
+    }"#;
+    lab.write("lab/tests/src/lib.rs", format!("{CLAIMING}{main_with}"));
+    lab.write("own/mod.rs", "mod more;\npub const TESTS: &[&str] = &[more::NAME];\n");
+    lab.write("own/more.rs", "pub const NAME: &str = \"2H::own\"; // the trick\n");
+    lab.write("own/grading.toml", PART);
+    lab.submit("ann", HONEST);
+    lab
+}
+
+#[test]
+fn hidden_tests_count_if_the_command_or_the_file_of_points_names_them() {
+    let lab = lab();
+    lab.submit("eve", "compile_error!(include_str!(\"../../tests/tests/hidden/more.rs\"));");
+    let said = lab.grade(&["--hidden", "own"]);
+    let points = || lab.columns("results/scores.csv", &["status", "2H", "total"]);
+    assert_eq!(points(), ["graded 5 15", "refused 0 0"], "{}", said.err);
+    assert!(!lab.read("eve/report.md").contains("the trick"));
+    let binding = fs::read_to_string(lab.folder.path().join("lab/tests/tests/battery.rs"));
+    assert!(!binding.expect("the binding").contains("hidden"));
+
+    lab.write("points.toml", format!("hidden = \"own\"\n{POINTS}"));
+    lab.write("own/more.rs", "pub const NAME: &str = \"2H::own\";\n");
+    assert!(lab.grade(&[]).err.contains("changed the hidden tests"));
+    assert_eq!(points()[0], "graded 5 15");
+    let said = lab.run(&["2H", "--grading", "points.toml"]);
+    assert!(said.out.contains("total 5 of 5 points"), "the working tree\n{}{}", said.out, said.err);
+}
+
+#[test]
+fn a_mistake_in_hidden_tests_is_named_and_costs_no_student_anything() {
+    for (file, text, folder, says) in [
+        ("own/more.rs", "pub const NAME: &str = 1;", "own", "own/more.rs:1:"),
+        ("own/grading.toml", &PART.replace("= 5\n", "= 4\n"), "own", "own/grading.toml:3 "),
+        ("lab/tests/own/mod.rs", "", "lab/tests/own", "a hand-out could have them"),
+        ("empty/notes.txt", "", "empty", "there is no file `mod.rs`"),
+    ] {
+        let lab = lab();
+        lab.write(file, text);
+        let said = lab.grade(&["--hidden", folder]);
+        assert!(said.code == 3 && said.err.contains(says), "{}", said.err);
+        assert!(!lab.folder.path().join("results").exists());
+    }
+}
