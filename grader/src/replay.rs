@@ -1,19 +1,23 @@
 //! Repeats one run, and compares it with the first time.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use colored::control::SHOULD_COLORIZE;
 use lab_picture::{Picture, View};
 use lab_record::Clock;
 
 use crate::battery;
+use crate::battery::workspace::NotBuilt;
 use crate::cli::ReplayArgs;
-use crate::error::GradeError;
-use crate::log::{self, Entry, Head};
+use crate::error::{GradeError, Indented};
+use crate::grading::{Grading, part_of};
+use crate::intake::{self, Sources};
+use crate::log::{self, Entry, Head, Report};
+use crate::print::{remark, some_of};
 use crate::run::report::RunReport;
 use crate::run::runner::{Purpose, Runner};
-use crate::run::verdict::Verdict;
-use crate::sandbox::Sandbox;
+use crate::run::verdict::{Verdict, clean};
+use crate::sandbox::{Level, Sandbox};
 use crate::source::plan::{Run, hash_text};
 use crate::source::selection::select;
 use crate::view::files;
@@ -75,21 +79,33 @@ impl Expected {
 /// expected one.
 pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let grading = args.battery.grading()?;
-    let tests = select(std::slice::from_ref(&args.test), &grading)?;
-    let [test] = tests.as_slice() else {
-        let (count, names) = (tests.len(), tests.join(", "));
-        let why =
-            format!("`{}` is not a single test\n  it names {count} tests: {names}", args.test);
-        return Err(GradeError::usage(why, "the same command with the full name of one of them"));
-    };
-    let run = Run { test: test.clone(), clock: args.clock, seed: args.seed };
+    let submission = args.submission();
+    let results = submission.filter(|path| path.join(log::FILE).exists());
+    let run = choose_run(args, &grading, results)?;
     args.edition.note();
-    let expected = match &args.results {
-        Some(results) => Expected::in_log(results, &run)?,
-        None => Expected { hash: args.expect.map(hash_text), verdict: None },
+    let of_flag = Expected { hash: args.expect.map(hash_text), verdict: None };
+    let expected = match (&args.results, results) {
+        (Some(named), _) => Expected::in_log(named, &run)?,
+        // A student may have failed at home, with a seed that the grading did not use.
+        (None, Some(own)) if args.expect.is_none() => {
+            Expected::in_log(own, &run).unwrap_or(of_flag)
+        }
+        _ => of_flag,
     };
-    let battery = battery::open(&args.battery, &grading, false)?;
-    let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
+    let (runner, battery, sources) = match submission {
+        Some(path) => {
+            let kept = results.map(|results| results.join(log::SOURCES));
+            let sources = intake::take(kept.as_deref().unwrap_or(path)).map_err(|why| {
+                GradeError::NotRead { path: path.to_owned(), why: why.to_string() }
+            })?;
+            let (runner, battery) = build_in_sandbox(args, &grading, &sources, &run)?;
+            (runner, battery, Some(sources))
+        }
+        None => {
+            let battery = battery::open(&args.battery, &grading, false)?;
+            (Runner::open(grading.file.limits, Sandbox::PLAIN)?, battery, None)
+        }
+    };
     let head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
     let Some(finished) = runner.make_alone(&battery, &run, Purpose::Verdict) else {
         return Ok(exit_code::INTERRUPTED);
@@ -102,7 +118,9 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     if is_told || args.trace.is_some() {
         match runner.picture(&battery, &finished.report) {
             Ok(mut picture) => {
-                if args.battery.battery.is_none() {
+                if let Some(sources) = &sources {
+                    picture.add_sources(|file| sources.files.get(file).cloned());
+                } else if args.battery.battery.is_none() {
                     picture.add_sources_of(&args.battery.place.workspace);
                 }
                 if is_told {
@@ -119,6 +137,72 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     text.push_str(&description);
     print::out(text);
     Ok(code)
+}
+
+/// The run in the flags. Without a seed, the shortest failure in a submission's `results`.
+fn choose_run(
+    args: &ReplayArgs,
+    grading: &Grading,
+    results: Option<&Path>,
+) -> Result<Run, GradeError> {
+    let words = args.tests();
+    let tests = select(&words, grading)?;
+    let Some(seed) = args.seed else {
+        let report = results.map(log::report).transpose()?;
+        let failures = report.iter().flat_map(Report::runs).filter(|run| run.verdict.is_failure());
+        let failures = failures.filter(|run| tests.contains(&run.test));
+        let why = if results.is_some() {
+            "these results have no such failure"
+        } else {
+            "a run has a seed"
+        };
+        let shortest = failures.min_by_key(|run| (run.clock, run.text.len())).map(RunReport::run);
+        return shortest
+            .ok_or_else(|| GradeError::usage(why, "the same command with a test and --seed N"));
+    };
+    let [test] = tests.as_slice() else {
+        let (words, count, names) = (words.join(" "), tests.len(), some_of(&tests));
+        let why = format!("`{words}` is not a single test\n  it names {count} tests: {names}");
+        return Err(GradeError::usage(why, "the same command with the full name of one of them"));
+    };
+    Ok(Run { test: test.clone(), clock: args.clock, seed })
+}
+
+/// Builds and checks a submission as a grading does. Returns the runner for it, and its battery.
+fn build_in_sandbox(
+    args: &ReplayArgs,
+    grading: &Grading,
+    sources: &Sources,
+    run: &Run,
+) -> Result<(Runner, PathBuf), GradeError> {
+    if args.battery.battery.is_some() {
+        let why = "a submission needs a battery of its own";
+        return Err(GradeError::usage(why, "the same command without --battery"));
+    }
+    let (sandbox, words) = Sandbox::choose(Level::Contained, args.require_sandbox)?;
+    remark!("sandbox: {words}");
+    let runner = Runner::open(grading.file.limits, sandbox)?;
+    let framework = battery::for_submissions(&args.battery.place.workspace, grading, &runner)?;
+    let not_built = |why: &str| {
+        GradeError::Compile(format!(
+            "error[build]: the submission cannot run: {why}\nmeans   no test was run; exit code 5"
+        ))
+    };
+    let krate = grading.crate_of(part_of(&run.test));
+    if !sources.has_crate(krate) {
+        return Err(not_built(&format!("it has no crate `{krate}`")));
+    }
+    remark!("build   the submission");
+    match framework.build_what_compiles(sources, &runner.scratch().join("battery"), &runner) {
+        Ok(built) => match built.left_out.iter().find(|(name, _)| *name == krate) {
+            Some((_, why)) => Err(not_built(&why.short)),
+            None => Ok((runner, built.battery)),
+        },
+        Err(NotBuilt::DoesNotCompile(why)) => Err(not_built(&why.short)),
+        Err(NotBuilt::Refused(why)) => Err(not_built(&clean(&why))),
+        Err(NotBuilt::ByMachine(why)) => Err(GradeError::CargoFailed { said: Indented(why) }),
+        Err(NotBuilt::Interrupted) => Err(not_built("interrupted")),
+    }
 }
 
 /// The story for the terminal. Also writes the picture to a file if the user asked for that.

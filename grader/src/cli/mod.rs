@@ -201,6 +201,9 @@ impl Cli {
             None if self.grade.out.is_some() => self.grade.battery.place.find_framework(),
             None => self.grade.battery.find_working_tree(),
             Some(Command::Stress(args)) => args.battery.find_working_tree(),
+            Some(Command::Replay(args)) if args.submission().is_some() => {
+                args.battery.place.find_framework()
+            }
             Some(Command::Replay(args)) => args.battery.find_working_tree(),
             Some(Command::Merge(args)) => args.place.find_framework(),
             Some(Command::Mutants(args)) => args.place.find_framework(),

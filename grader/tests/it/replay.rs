@@ -1,6 +1,7 @@
 //! A repeated run has the same events, or the grader reports the difference.
 
 use crate::common::{Fixture, GraderOutput, run};
+use crate::small_lab::{HONEST, Lab};
 
 fn replay(fixture: &Fixture, args: &[&str]) -> GraderOutput {
     run(fixture.subcommand("replay", args))
@@ -88,4 +89,27 @@ fn a_trace_has_the_events_even_of_a_run_that_passed() {
     let said =
         replay(&fixture, &["draws", "--seed", "1", "--clock", "real", "--trace", "real.txt"]);
     assert!(said.out.starts_with("trace   none: "), "{}", said.out);
+}
+
+#[test]
+fn a_submission_is_replayed_from_its_files_or_its_results_in_the_sandbox() {
+    let lab = Lab::claiming();
+    let trace = lab.folder.path().join("trace");
+    let writes = format!(
+        "pub fn make() -> bool {{ let _ = std::fs::write({trace:?}, \"\"); panic!(\"hers\") }}"
+    );
+    lab.submit("ann", &writes);
+    lab.submit("bob", HONEST);
+    lab.grade(&[]);
+    for words in [
+        &["results/ann"][..],
+        &["2A::passes", "--seed", "9", "submissions/ann"],
+        &["passes", "--seed", "1", "--results", "results/ann"],
+    ] {
+        let said = lab.run(&[&["replay", "--grading", "points.toml"], words].concat());
+        assert!(said.code == 1 && said.out.contains("hers"), "{words:?}\n{}{}", said.out, said.err);
+        assert_eq!(trace.exists(), !said.err.contains("sandbox: contained"), "{}", said.err);
+    }
+    let said = lab.run(&["replay", "--grading", "points.toml", "results/bob"]);
+    assert!(said.code == 3 && said.err.contains("no such failure"), "{}", said.err);
 }
