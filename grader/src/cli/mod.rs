@@ -90,16 +90,25 @@ pub(crate) struct MergeArgs {
 }
 
 /// Writes the students' version of the lab: the framework, the battery, grade.sh, the student
-/// guide, and `raft` and `kvraft` as skeletons.
+/// guide, and the students' crates as skeletons.
 ///
 /// With --check, it checks a copy in target/handout: the copy builds, every test fails with "not
 /// implemented yet", and every test passes with the reference in place of the skeletons.
 #[derive(Debug, Args)]
 pub(crate) struct HandoutArgs {
-    /// The folder to write to. It must be empty or not exist. With --check alone, only the copy is
+    /// The folder to write to. Without --update, it must be empty or not exist. With --check alone, only the copy is
     /// written
     #[arg(value_name = "DIR", required_unless_present = "check")]
     pub(crate) folder: Option<PathBuf>,
+
+    /// The parts that `cargo test` and `./grade.sh` run in it [default: all]
+    #[arg(value_name = "PART")]
+    pub(crate) parts: Vec<String>,
+
+    /// Give the hand-out in DIR this framework, and add the parts. The students' crates stay as they
+    /// are. The grade.sh of a newer hand-out can do this too
+    #[arg(long, requires = "folder")]
+    pub(crate) update: bool,
 
     /// Build the hand-out and run all its tests, with the skeletons and with the reference
     #[arg(long)]

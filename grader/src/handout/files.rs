@@ -1,12 +1,15 @@
 //! The files of a hand-out. The list names the files that may be in it, so a new file, such as a
 //! mutant or a solution, is left out automatically.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use super::stage;
 use crate::battery::workspace::sources_in;
 use crate::error::GradeError;
 use crate::files::copy;
+use crate::grading::Grading;
 
 const SKELETONS: &str = "handout";
 
@@ -32,6 +35,7 @@ const FRAMEWORK: &[&str] = &[
     "docs/stress.md",
     "docs/picture.md",
     "docs/results.md",
+    "docs/submissions.md",
     "docs/platforms.md",
     "docs/stability.md",
     "docs/design/lateness.md",
@@ -58,18 +62,50 @@ const FRAMEWORK: &[&str] = &[
     "handout/README.md",
 ];
 
-/// Writes the hand-out of `project` to `folder`, which must be empty. Returns the number of files.
-pub(super) fn write(project: &Path, folder: &Path) -> Result<usize, GradeError> {
-    if !project.join(SKELETONS).exists() {
+/// The files and folders of a hand-out that are not made by the grader.
+pub(super) fn framework() -> impl Iterator<Item = &'static str> {
+    FRAMEWORK.iter().map(|path| path.trim_start_matches("handout/"))
+}
+
+/// Whether `folder` has the lab with its solution, and not a hand-out.
+pub(super) fn is_project(folder: &Path) -> bool {
+    folder.join(SKELETONS).exists()
+}
+
+/// Copies the hand-out in `from`, without the files that its user has added.
+pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError> {
+    replace_sources(from, folder)?;
+    for path in framework().chain(["Cargo.toml", stage::FILE]).filter(|it| from.join(it).exists()) {
+        copy(&from.join(path), &folder.join(path)).map_err(GradeError::not_written(folder))?;
+    }
+    Ok(())
+}
+
+/// Writes the hand-out of `project` to `folder`, which must be empty. Without `parts`, it has all of
+/// them. Returns the number of files.
+pub(super) fn write(
+    project: &Path,
+    folder: &Path,
+    parts: &BTreeSet<String>,
+) -> Result<usize, GradeError> {
+    if !is_project(project) {
         let why = format!("`{}` is not in this project", project.join(SKELETONS).display());
         let instead = "the same command in the project itself; a hand-out has no hand-outs";
         return Err(GradeError::usage(why, instead));
     }
+    let public = stage::public_parts(project)?;
+    if let Some(unknown) = parts.difference(&public).next() {
+        let public = Vec::from_iter(public.iter().cloned()).join(", ");
+        let why = format!("there is no public part `{unknown}`\n  there are the parts {public}");
+        return Err(GradeError::usage(why, "./grade.sh handout --help"));
+    }
+    check_hidden_tests(project)?;
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     let mut entries = fs::read_dir(folder).map_err(GradeError::not_written(folder))?;
     if entries.next().is_some() {
         let why = format!("`{}` is not empty", folder.display());
-        return Err(GradeError::usage(why, "the same command with another DIR"));
+        let instead = "the same command with another DIR, or with --update if it is a hand-out";
+        return Err(GradeError::usage(why, instead));
     }
     let mut file_count = replace_sources(&project.join(SKELETONS), folder)?;
     for path in FRAMEWORK {
@@ -84,7 +120,24 @@ pub(super) fn write(project: &Path, folder: &Path) -> Result<usize, GradeError> 
         fs::write(folder.join("Cargo.toml"), head + shared)
     };
     write_manifest().map_err(GradeError::not_written(folder.join("Cargo.toml")))?;
+    if parts.is_empty() {
+        stage::limit_points(folder, &public)?;
+    } else {
+        stage::limit_points(folder, parts)?;
+        stage::limit_tests(folder, parts)?;
+    }
     Ok(file_count + 1)
+}
+
+fn check_hidden_tests(project: &Path) -> Result<(), GradeError> {
+    let hidden = Grading::of_project(project)?.hidden.and_then(|it| it.canonicalize().ok());
+    let Some(hidden) = hidden else { return Ok(()) };
+    let mut copied = FRAMEWORK.iter().filter_map(|path| project.join(path).canonicalize().ok());
+    if copied.any(|folder| hidden.starts_with(folder)) {
+        let why = format!("the hidden tests in `{}` would be in the hand-out", hidden.display());
+        return Err(GradeError::usage(why, "the same command after you have moved them"));
+    }
+    Ok(())
 }
 
 /// Gives the students' crates in `folder` the sources of those in `from`, and returns the number of

@@ -233,3 +233,76 @@ fn a_check_gives_cargo_new_sources_for_both_builds() {
     );
     assert_eq!(seen.lines().collect::<Vec<_>>(), ["new"; 4]);
 }
+
+fn handout_with(workspace: &Path, folder: &Path, words: &[&str]) -> GraderOutput {
+    let mut command = common::grader();
+    command.env("LAB_WORKSPACE", workspace).arg("handout").arg(folder).args(words);
+    run(command)
+}
+
+fn parts(folder: &Path) -> Vec<String> {
+    let points = fs::read_to_string(folder.join("tests/grading.toml")).expect("the points");
+    let points: toml::Table = points.parse().expect("TOML");
+    points["part"].as_table().expect("parts").keys().cloned().collect()
+}
+
+#[test]
+fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
+    let [course, student] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+    let (course, student) = (course.path(), student.path());
+    assert!(handout_with(project(), course, &["2Z"]).err.contains("no public part `2Z`"));
+    assert_eq!(handout_with(project(), course, &["--update"]).code, 3, "there is no hand-out");
+    for folder in [course, student] {
+        assert_eq!(handout_with(project(), folder, &["2A"]).code, 0);
+    }
+    assert_eq!(parts(student), ["2A"]);
+    let own =
+        ["raft/src/raft.rs", "raft/src/mine.rs", "raft/Cargo.toml", "notes.txt", ".gitignore"];
+    for name in own.iter().chain(&["labrt/src/lib.rs", "labrt/src/outdated.rs"]) {
+        fs::write(student.join(name), "work of weeks").expect("a file");
+    }
+    fs::remove_file(student.join("raft/src/apply.rs")).expect("a skeleton");
+
+    assert_eq!(handout_with(project(), course, &["2B", "--update"]).code, 0);
+    let said = handout_with(course, student, &["--update"]);
+    assert_eq!(parts(student), ["2A", "2B"], "{}", said.err);
+    let read = |name: &str| fs::read_to_string(student.join(name)).ok();
+    let binding = read("tests/tests/battery.rs").expect("the binding");
+    assert!(binding.contains("\"2B::basic_agree\"") && !binding.contains("\"2C::"), "{binding}");
+    for name in own.iter().chain(&[".before-update/1/labrt/src/lib.rs"]) {
+        assert_eq!(read(name).as_deref(), Some("work of weeks"), "{name}");
+    }
+    assert_eq!((read("raft/src/apply.rs"), read("labrt/src/outdated.rs")), (None, None));
+    assert_eq!(
+        read("labrt/src/lib.rs"),
+        fs::read_to_string(project().join("labrt/src/lib.rs")).ok()
+    );
+}
+
+#[test]
+fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
+    let [workspace, folder] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+    let link = |name: &Path| {
+        std::os::unix::fs::symlink(project().join(name), workspace.path().join(name))
+            .expect("a link");
+    };
+    fs::create_dir(workspace.path().join("tests")).expect("a folder");
+    for entry in fs::read_dir(project()).expect("the project").flatten() {
+        if entry.file_name() != "tests" {
+            link(Path::new(&entry.file_name()));
+        }
+    }
+    ["tests/src", "tests/tests", "tests/Cargo.toml"].map(Path::new).into_iter().for_each(link);
+    let public = fs::read_to_string(project().join("tests/grading.toml")).expect("the points");
+    let own =
+        "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { trick = 5 }\n";
+    let points = format!("hidden = \"../../own\"\n{public}{own}");
+    fs::write(workspace.path().join("tests/grading.toml"), points).expect("the points");
+    let said = handout(workspace.path(), folder.path());
+    assert_eq!(
+        fs::read_to_string(folder.path().join("tests/grading.toml")).ok(),
+        Some(public),
+        "{}",
+        said.err
+    );
+}
