@@ -255,11 +255,12 @@ mod tests {
     use super::*;
 
     /// Pages with commands that people copy. A hand-out has the first three.
-    const PAGES: [&str; 6] = [
+    const PAGES: [&str; 7] = [
         "README.md",
         "docs/student-guide.md",
         "docs/stress.md",
         "docs/instructor-guide.md",
+        "docs/autograders.md",
         "docs/mutants.md",
         "handout/README.md",
     ];

@@ -12,7 +12,7 @@ use crate::print::{remark, some_of};
 use crate::roster::{Candidate, Cell, Match, Member, Roster};
 use crate::student::{Pairs, Student};
 
-/// What the command line says about the students.
+/// The flags that say who the students are.
 pub(crate) struct Request<'a> {
     pub(crate) submissions: &'a Path,
     pub(crate) results: &'a Path,

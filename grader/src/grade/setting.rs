@@ -1,4 +1,4 @@
-//! What all students of one grading share, and how an entry becomes the beginning of a report.
+//! The settings that all students of one grading share. With them, an entry begins its report.
 
 use std::collections::BTreeMap;
 use std::path::Path;

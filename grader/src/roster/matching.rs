@@ -23,7 +23,7 @@ pub(crate) enum Match {
     None,
 }
 
-/// What an equal key proves.
+/// The conclusion from an equal key.
 #[derive(Clone, Copy, PartialEq)]
 enum Proof {
     /// The upload belongs to all members with this key.
