@@ -2,6 +2,7 @@
 #![cfg(target_os = "linux")]
 
 mod again;
+mod browser;
 mod causes;
 mod class_page;
 mod common;

@@ -7,7 +7,7 @@ use std::process::Stdio;
 use crate::small_lab::Lab;
 
 /// A battery whose runs fail. Its record has the text from `raft::make` as the picture.
-const DRAWING: &str = r##"
+pub(crate) const DRAWING: &str = r##"
 pub fn main(make: fn() -> &'static str) {
     if std::env::args().any(|arg| arg == "--list") {
         return println!("2A::passes: test");
@@ -28,7 +28,7 @@ pub fn main(make: fn() -> &'static str) {
 "##;
 
 /// The source of a submission that sends this picture of its failure.
-fn with(picture: &str) -> String {
+pub(crate) fn with(picture: &str) -> String {
     format!("pub fn make() -> &'static str {{\n    r#\"{picture}\"#\n}}\n")
 }
 
