@@ -16,8 +16,8 @@ const COMMON_NAMES: [&str; 8] =
 #[derive(Default)]
 pub(super) struct Known {
     pub(super) graded: Vec<Report>,
-    /// The names of the lines that only say that a student has sent nothing.
-    pub(super) absent: Vec<String>,
+    /// The lines that only say that a student has sent nothing.
+    pub(super) absent: Vec<Report>,
 }
 
 impl Known {
@@ -32,7 +32,7 @@ impl Known {
             report.submission =
                 folder.file_name().unwrap_or_default().to_string_lossy().into_owned();
             if report.status.is_absent() {
-                known.absent.push(report.submission);
+                known.absent.push(report);
             } else {
                 known.graded.push(report.without_runs());
             }

@@ -11,6 +11,7 @@ use crate::log::{Report, Status};
 use crate::print::{remark, some_of};
 use crate::roster::{Candidate, Cell, Match, Member, Roster};
 use crate::student::{Pairs, Student};
+use crate::text::folded;
 
 /// The flags that say who the students are.
 pub(crate) struct Request<'a> {
@@ -97,8 +98,19 @@ impl Course {
             entries.retain(|entry| !matches!(entry.work, Work::Kept(_)));
         }
         tell(&entries, roster.as_ref(), named.is_some());
+        // A few late students may come with a roster of their own, which says nothing about the others.
+        let is_class = named.is_none() && uploads.cover_the_class();
         let names: BTreeSet<&String> = entries.iter().map(|entry| &entry.name).collect();
-        let outdated = known.absent.iter().filter(|name| !names.contains(name)).cloned().collect();
+        let ids: BTreeSet<&String> =
+            entries.iter().filter_map(|it| it.student.id.as_ref()).collect();
+        let folded_names: BTreeSet<String> = names.iter().map(|name| folded(name)).collect();
+        let is_outdated = |line: &&Report| {
+            let has_other_line = line.id().is_some_and(|id| ids.contains(id))
+                || folded_names.contains(&folded(&line.submission));
+            !names.contains(&line.submission) && (is_class || has_other_line)
+        };
+        let outdated =
+            known.absent.iter().filter(is_outdated).map(|it| it.submission.clone()).collect();
         Ok(Course { entries, roster, is_one: named.is_some(), outdated })
     }
 }
@@ -356,6 +368,13 @@ fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
     let is_missing = |it: &Entry| matches!(it.work, Work::Nothing(Status::NotSubmitted, _));
     if !is_one && let Some(names) = those(&is_missing) {
         remark!("roster: there is no submission of {names}");
+    }
+    let doubled = roster.with_shared_id();
+    if !doubled.is_empty() {
+        remark!(
+            "roster: {} have no ID of their own, so a student may have two lines",
+            some_of(&doubled)
+        );
     }
     let has_cells = roster.members.iter().any(|member| !member.cells.is_empty());
     if has_cells && let Some(names) = those(&|it| has(it, |_| true) && it.cells.is_empty()) {

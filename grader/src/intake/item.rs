@@ -17,6 +17,7 @@ use super::format::{Format, START_BYTES};
 use super::names::readable;
 use super::platform::Label;
 use super::refusal::Refusal;
+use crate::student_crates::BASE;
 
 /// The endings of files that come with submissions, or with their download.
 const DOCUMENTS: [&str; 8] = ["pdf", "html", "htm", "yml", "yaml", "csv", "xls", "xlsx"];
@@ -61,6 +62,9 @@ impl Item {
         const FOLDERS_AROUND_MAX: usize = 2;
         let mut items = self.inner()?;
         for _ in 0..=FOLDERS_AROUND_MAX {
+            if items.iter().any(|item| item.is_folder && item.name.eq_ignore_ascii_case(BASE)) {
+                return None; // a student's own file has such a name by chance
+            }
             if items.iter().any(Item::is_of_platform) {
                 return Some(items);
             }

@@ -87,6 +87,12 @@ impl Roster {
         self.members.iter().any(|member| folded(&member.file) == file)
     }
 
+    /// The members that have no ID of their own, although their rows have one.
+    pub(crate) fn with_shared_id(&self) -> Vec<&str> {
+        let shares = |it: &&Member| it.id.is_none() && it.ids.iter().any(|id| !id.is_empty());
+        self.members.iter().filter(shares).map(|member| member.label.as_str()).collect()
+    }
+
     /// The upload of each member.
     pub(crate) fn matches(&self, candidates: &[Candidate]) -> Result<Vec<Match>, GradeError> {
         let first = self.table.head.cell(Some(0));

@@ -179,7 +179,10 @@ impl Roster {
             headings.iter().enumerate().filter_map(cell).collect()
         };
         let mut writer = builder.from_writer(Vec::new());
-        for row in [&self.table.head].into_iter().chain(&self.table.rows) {
+        // Canvas has rows of its own above the students. People's rows below them would not import.
+        let above = &self.table.rows[..self.members.first().map_or(0, |member| member.row)];
+        let students = self.members.iter().map(|member| &self.table.rows[member.row]);
+        for row in [&self.table.head].into_iter().chain(above).chain(students) {
             writer.write_record(cells(row)).expect("all rows have the columns of the head");
         }
         let bytes = writer.into_inner().expect("a vector takes all bytes");

@@ -37,6 +37,11 @@ const SHOWN: [&str; 20] = [
     DAYS_LATE,
 ];
 
+/// Without a usual heading for IDs, one with such an end will do: `Matrikelnummer`, `NetID`.
+const ID_ENDINGS: [&str; 6] = ["id", "number", "nummer", "nr", "mail", "name"];
+/// People add such rows below a table.
+const SUMMARIES: [&str; 4] = ["total", "sum", "average", "mean"];
+
 /// One cell, with the heading of its column.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Cell {
@@ -126,21 +131,32 @@ impl Columns {
         let column =
             |heading: &str| if heading.is_empty() { None } else { table.column(&[heading]) };
         let is_export = platform != Platform::None;
+        let named_file = table.column(&[FILE, "filename"]);
+        let file = if is_export { column(FILE) } else { named_file.or(Some(0)) };
+        let mut ids: Vec<usize> = ids.iter().filter_map(|heading| column(heading)).collect();
+        ids.retain(|at| Some(*at) != file);
+        if ids.is_empty() && !is_export {
+            let is_id = |at: &usize| {
+                ID_ENDINGS.iter().any(|it| letters(&table.head.cells[*at]).ends_with(it))
+            };
+            ids.extend((0..table.head.cells.len()).filter(is_id).filter(|at| Some(*at) != file));
+        }
         let is_shown = |at: &usize| {
             let heading = letters(&table.head.cells[*at]);
             let is_used = || table.rows.iter().any(|row| !row.cell(Some(*at)).is_empty());
             if is_export {
                 SHOWN.contains(&&*heading)
             } else {
-                0 < *at && (!table.head.cell(Some(*at)).is_empty() || is_used())
+                (0 < *at || file != Some(0))
+                    && (!table.head.cell(Some(*at)).is_empty() || is_used())
             }
         };
-        let file = if is_export { column(FILE) } else { Some(0) };
+
         Columns {
             platform,
             file,
             sender: column(sender),
-            ids: ids.iter().filter_map(|it| column(it)).filter(|at| Some(*at) != file).collect(),
+            ids,
             full_name: table.column(&["student", "fullname", "name"]),
             first_name: column("firstname"),
             last_name: column("lastname"),
@@ -162,7 +178,7 @@ impl Columns {
         if name.is_empty() {
             name = format!("{first} {last}").trim().to_owned();
         }
-        let mut sender = row.cell(self.sender).trim_start_matches('#');
+        let mut sender = row.cell(self.sender).trim_start_matches('#').trim_end_matches(".0");
         if self.platform == Platform::Moodle {
             sender = sender.trim_start_matches(|symbol: char| !symbol.is_ascii_digit());
         }
@@ -214,15 +230,16 @@ impl Columns {
     }
 }
 
-/// Brightspace puts `#` in front of an ID, and a spreadsheet removes the zeros there.
+/// Brightspace puts `#` in front of an ID, and a spreadsheet removes the zeros there, or adds `.0`.
 fn plain_id(text: &str) -> String {
-    let id = folded(text.trim_start_matches(['#', '\'']));
+    let id = folded(text.trim_start_matches(['#', '\'']).trim_end_matches(".0"));
     id.parse::<u128>().map_or(id, |number| number.to_string())
 }
 
 /// For `Submitted for grading - 1 day 2 hours late`.
 fn days_in_status(status: &str) -> Option<f64> {
-    let Some(late) = status.split(" - ").find_map(|it| it.trim().strip_suffix(" late")) else {
+    let Some(late) = status.split(['-', '–', '—']).find_map(|it| it.trim().strip_suffix(" late"))
+    else {
         return Some(0.0);
     };
     let words: Vec<&str> = late.split_whitespace().collect();
@@ -252,8 +269,9 @@ pub(super) fn members(table: &Table, platform: Platform) -> Result<Vec<Member>, 
     let mut members = Vec::new();
     for (at, row) in table.rows.iter().enumerate() {
         // Canvas has a row with the possible points, and no ID in it.
-        let has_id = columns.ids.iter().any(|column| !row.cell(Some(*column)).is_empty());
-        if !has_id && row.cell(columns.file).is_empty() {
+        let mut keys = columns.ids.iter().copied().chain(columns.file);
+        let has_key = keys.any(|column| !letters(row.cell(Some(column))).is_empty());
+        if !has_key || SUMMARIES.contains(&&*letters(row.cell(Some(0)))) {
             continue;
         }
         if platform == Platform::None && table.head.cells.len() < row.cells.len() {

@@ -40,6 +40,8 @@ fn a_roster_means_the_same_in_every_form() {
         clean.into(),
         format!("Roster, autumn\n,,\n{clean}").into(),
         format!("sep=,\r\n{clean}").into(),
+        format!("```\n{clean}Total,,3\n```\n").into(),
+        "name,days_late,file\n\"Quill, Zoë\",0,ann.zip\nBob,2,bob.zip\n".into(),
         clean.replace('\n', "\r").into(),
         clean.replace(",\"", ", \"").into(),
         "\u{feff}File;Name;Days late\r\nann.zip;Quill, Zoë;0\r\nbob.zip;Bob;1,5\r\n".into(),
@@ -69,7 +71,7 @@ fn a_line_that_makes_no_sense_is_named() {
 
 #[test]
 fn a_file_is_found_in_any_spelling_unless_two_fit() {
-    let roster = "file,id\nZoë.zip,1\nANN.zip,2\nwen,3\nbo.zip,4\nbo.zip,5\ndan.zip,6\n";
+    let roster = "file,Matr.-Nr.\nZoë.zip,1\nANN.zip,2\nwen,3\nbo.zip,4\nbo.zip,5\ndan.zip,6\n";
     let files = ["Zoe\u{308}.zip", "ann.zip", "wen.zip", "wen.tar", "bo.zip"].map(|it| (it, ""));
     let (sure, doubtful) = (Match::Sure, Match::Doubtful(vec![2, 3]));
     let expected = [sure(0), sure(1), doubtful, sure(4), sure(4), Match::None];

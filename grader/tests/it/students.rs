@@ -135,3 +135,18 @@ fn a_class_can_have_more_students_than_a_process_has_files() {
     assert_eq!(run(shell).code, 1);
     assert_eq!(totals(&lab).len(), 200);
 }
+
+#[test]
+fn a_late_batch_with_a_roster_of_its_own_changes_only_its_lines() {
+    let lab = Lab::claiming();
+    lab.submit("ann", HONEST);
+    lab.write("submissions/roster.csv", "file,id\nann,1\nBob.zip,2\ncleo.zip,3\n");
+    lab.grade(&[]);
+    // His notes look like a file from Canvas.
+    lab.write("late/bob.zip", zip(&[("raft/src/lib.rs", HONEST), ("notes_2026_1102_a.txt", "")]));
+    lab.write("late/roster.csv", "file,id\nbob.zip,2\n");
+    for path in ["late", "late/bob.zip"] {
+        grade(&lab, path);
+        assert_eq!(totals(&lab), ["ann 10", "bob 10", "cleo 0"]);
+    }
+}
