@@ -290,8 +290,7 @@ tests! {
         part_4x_configs::stale_owner "reads at a leader that has missed a move" [M3 K1],
         part_4x_configs::exchange "groups that exchange shards" [M10],
         part_4x_configs::stalled_moves "moves while threads are stalled" [M10 M1 L5 L7],
-        part_4x_configs::moves_without_lock "no lock held across a query or a transfer"
-            [L4 M10] + watch_locks,
+        part_4x_configs::silent_controller "service while the controller does not answer" [M10 L4],
         part_4x_repeats::repeated_transfers "old requests between groups that arrive again"
             [M5 M12],
         part_4x_repeats::late_transfers "transfers that pile up, and arrive one by one" [M5],

@@ -1,6 +1,6 @@
 //! Rules M1 to M13: shards that move between groups.
 //!
-//! The messages between groups have no fixed format, so the harness sees only what clients are told
+//! The messages between groups have no fixed format, so the harness sees only the answers to clients,
 //! and how much servers save. A lost value fits several rules, and the test's own rules come first.
 
 use super::Breach;

@@ -57,7 +57,7 @@ pub(crate) fn moves(lab: &Lab) {
     run(lab, |_, admin| {
         admin.join(&[503]);
         admin.join(&[504]);
-        // Whatever the balance was, each shard gets a new owner in one of the rounds.
+        // Each shard gets a new owner in at least one of the rounds.
         for (low, high) in [(503, 504), (504, 503)] {
             for shard in 0..SHARD_COUNT {
                 admin.move_shard(shard, if shard < SHARD_COUNT / 2 { low } else { high });

@@ -219,14 +219,19 @@ pub(crate) fn stalled_moves(lab: &Lab) {
     cluster.settle();
 }
 
-/// Goal: no server holds a lock while it waits for the controller or for another group. The runtime
-/// watches the locks in this test.
-pub(crate) fn moves_without_lock(lab: &Lab) {
-    let (cluster, mut client) = begin(lab, ShardedSetup::THREE, &[A, B, C]);
-    cluster.delay_controller(Duration::from_millis(50));
-    for shards in rotations() {
-        cluster.configure(shards);
-        cluster.round(&mut client);
+/// Goal: a group that has its shards serves them while its queries to the controller wait.
+pub(crate) fn silent_controller(lab: &Lab) {
+    let (cluster, client) = begin(lab, ShardedSetup::TWO, &[A, B]);
+    cluster.settle();
+    cluster.tell("no server reaches the controller");
+    for group in cluster.groups() {
+        cluster.cut_from_controller(group.gid(), &group.everyone());
     }
+    cluster.sleep_ms(1000);
+    let service = cluster.clone();
+    Background::start(client, "the operations", move |client| service.round(client))
+        .check_ends(ANSWER_LIMIT);
+    cluster.mend();
+    cluster.leave(&[A]);
     cluster.settle();
 }
