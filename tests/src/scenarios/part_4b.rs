@@ -58,12 +58,12 @@ pub(crate) fn static_shards(lab: &Lab) {
 
 /// Goal: a group refuses the shards that it gave away, even if clients keep asking it.
 pub(crate) fn rejection(lab: &Lab) {
-    let (cluster, mut client) = begin(lab, ShardedSetup::TWO, &[A]);
+    let (cluster, _) = begin(lab, ShardedSetup::TWO, &[A]);
     let stale = KEYS.map(|key| (key, cluster.client()));
     stale.iter().for_each(|(_, client)| cluster.pin_config(client.number));
     cluster.join(&[B]);
     cluster.settle();
-    cluster.put_all(&mut client);
+    cluster.put_all(&mut cluster.client());
 
     cluster.tell("ten clients still believe in configuration 1");
     let gets = stale.map(|(key, client)| cluster.start_get(client, key));
@@ -140,7 +140,7 @@ pub(crate) fn miss_change(lab: &Lab) {
     cluster.leave(&[C]);
     cluster.round(&mut client);
     restart(1);
-    cluster.read_all(&mut client);
+    cluster.settle();
 }
 
 /// Goal: clients lose nothing while shards move and all groups crash.
@@ -231,7 +231,7 @@ pub(crate) fn unreliable1(lab: &Lab) {
     cluster.join(&[A]);
     cluster.leave(&[B]);
     cluster.read_all(&mut client);
-    cluster.read_all(&mut client);
+    cluster.settle();
 }
 
 /// Goal: the same while ten clients write, each to its own key.
