@@ -36,8 +36,8 @@ pub(crate) fn repeated_transfers(lab: &Lab) {
 }
 
 /// Goal: a second copy of a shard changes nothing, whether it is a request or a reply.
-/// Method: the messages of a move are held, so that retries pile up. Then they arrive one by one,
-/// while clients write.
+/// Method: the messages of a move are held, so that retries pile up. Then they arrive one by one in
+/// random order, while clients write.
 pub(crate) fn late_transfers(lab: &Lab) {
     let (cluster, _) = begin(lab, ShardedSetup::TWO, &[A]);
     for (owner, direction) in [(B, Direction::Reply), (A, Direction::Request)] {
@@ -47,8 +47,9 @@ pub(crate) fn late_transfers(lab: &Lab) {
         cluster.move_shard(0, owner);
         cluster.sleep_ms(1000);
         for _ in 0..12 {
-            if let Some(newest) = hold.list().last() {
-                hold.release(newest.call());
+            let held = hold.list();
+            if !held.is_empty() {
+                hold.release(held[cluster.random(0..held.len())].call());
             }
             cluster.sleep_ms(150);
         }
