@@ -1,4 +1,4 @@
-//! Translates messages between `raft-rs` and Figure 2, for a cluster without blank entries.
+//! Translates messages between `raft-rs` and Figure 2.
 
 use labrt::sync::Arc;
 use tikv_raft::eraftpb::{ConfState, Entry, Message, MessageType, Snapshot};
@@ -8,7 +8,6 @@ use crate::rpc::{
     AppendEntriesArgs, AppendEntriesReply, InstallSnapshotArgs, InstallSnapshotReply, RaftRpc,
     RequestVoteArgs, RequestVoteReply, WireEntry,
 };
-use crate::storage::EMPTY_COMMAND;
 
 fn message(kind: MessageType, from: usize, to: usize, term: u64) -> Message {
     let mut message =
@@ -80,7 +79,7 @@ impl Server {
                     leader_id: me,
                     last_included_index: meta.index,
                     last_included_term: meta.term,
-                    data: request.get_snapshot().data[8..].to_vec(),
+                    data: request.get_snapshot().data.to_vec(),
                 };
                 let Ok(reply) = client.install_snapshot(&args) else { return false };
                 if !reply.answered && reply.term <= term {
@@ -151,16 +150,11 @@ impl RaftRpc for Server {
         request.index = args.prev_log_index;
         request.log_term = args.prev_log_term;
         request.commit = args.leader_commit;
-        let entries = (args.prev_log_index + 1..).zip(args.entries).map(|(index, entry)| {
-            let context =
-                if entry.command.is_empty() { EMPTY_COMMAND.to_vec() } else { Vec::new() };
-            Entry {
-                index,
-                term: entry.term,
-                data: entry.command.into(),
-                context: context.into(),
-                ..Entry::default()
-            }
+        let entries = (args.prev_log_index + 1..).zip(args.entries).map(|(index, entry)| Entry {
+            index,
+            term: entry.term,
+            data: entry.command.into(),
+            ..Entry::default()
         });
         request.set_entries(entries.collect::<Vec<_>>().into());
         let (term, answer) = self.answer(request);
@@ -187,7 +181,7 @@ impl RaftRpc for Server {
         meta.term = args.last_included_term;
         let voters = (1..=self.raft_peers.len() as u64).collect();
         meta.set_conf_state(ConfState { voters, ..ConfState::default() });
-        snapshot.data = [&args.last_included_index.to_le_bytes()[..], &args.data].concat().into();
+        snapshot.data = args.data.into();
         request.set_snapshot(snapshot);
         let (term, answer) = self.answer(request);
         match answer {

@@ -6,10 +6,9 @@ use labrt::sync::Arc;
 use tikv_raft::eraftpb::{Entry, Message, MessageType, Snapshot};
 use tikv_raft::{Config, ProgressState, RawNode, SnapshotStatus, StateRole};
 
-use crate::storage::{EMPTY_COMMAND, Store, is_blank};
+use crate::storage::Store;
 
-/// Whether the messages have the form of Figure 2. Figure 2 has no blank entries, so then there are
-/// none, and heartbeats say up to where the logs agree.
+/// Whether the messages have the form of Figure 2. Then heartbeats say up to where the logs agree.
 pub(crate) const FIGURE2: bool = cfg!(feature = "figure2");
 
 fn draw_timeout() -> usize {
@@ -29,8 +28,6 @@ pub(crate) struct Node {
     snapshot_ticks: Vec<u32>,
     /// Messages that a handler has left for the driver.
     postponed: Vec<Message>,
-    /// The last term whose blank entry was removed.
-    led: u64,
     /// The election timeout in ticks, and the state for which it was drawn. `raft-rs` draws it from
     /// `rand` 0.8. That crate takes its seed from a system call that the lab does not control, so
     /// no run could be repeated.
@@ -58,11 +55,8 @@ impl Node {
             ..Config::default()
         };
         if let Some((base, data)) = store.restored_snapshot() {
-            let _ = deliveries.send(ApplyMsg::Snapshot {
-                index: base.lab_index,
-                term: base.term,
-                data,
-            });
+            let _ =
+                deliveries.send(ApplyMsg::Snapshot { index: base.index, term: base.term, data });
         }
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         let raw = RawNode::new(&config, store, &logger).expect("a valid configuration");
@@ -71,11 +65,10 @@ impl Node {
             deliveries: Some(deliveries),
             snapshot_ticks: vec![0; servers],
             postponed: Vec::new(),
-            led: 0,
             timeout: draw_timeout(),
             drawn_for: (0, StateRole::Follower, 0),
         };
-        node.take_back_blank();
+        node.set_timeout();
         node
     }
 
@@ -92,19 +85,14 @@ impl Node {
         State { term: self.raw.raft.term, is_leader }
     }
 
-    /// Appends `command`, if this server leads, and returns its lab index. `settle` saves and sends
+    /// Appends `command`, if this server leads, and returns its index. `settle` saves and sends
     /// it.
     pub(crate) fn propose(&mut self, command: Vec<u8>) -> Option<u64> {
         if !self.state().is_leader {
             return None;
         }
-        let context = if command.is_empty() { EMPTY_COMMAND.to_vec() } else { Vec::new() };
-        self.raw.propose(context, command).ok()?;
-        let log = &self.raw.raft.raft_log;
-        let unsaved = log.unstable_entries();
-        let saved = unsaved.first().map_or(log.last_index(), |entry| entry.index - 1);
-        let commands = unsaved.iter().filter(|entry| !is_blank(entry)).count() as u64;
-        Some(self.raw.store().lab_index(saved) + commands)
+        self.raw.propose(Vec::new(), command).ok()?;
+        Some(self.raw.raft.raft_log.last_index())
     }
 
     pub(crate) fn snapshot(&mut self, index: u64, data: Vec<u8>) {
@@ -125,7 +113,7 @@ impl Node {
             raft.election_elapsed = elapsed;
             self.drawn_for = (raft.term, raft.state, raft.leader_id);
         }
-        self.take_back_blank();
+        self.set_timeout();
     }
 
     /// Does the same as `step`, but removes the committed entries from the message. If the entries
@@ -147,27 +135,14 @@ impl Node {
         self.step(message);
     }
 
-    /// A new leader has appended a blank entry, and has not sent it yet: removes it.
-    fn take_back_blank(&mut self) {
+    /// Replaces the election timeout that the library has drawn.
+    fn set_timeout(&mut self) {
         let raft = &mut self.raw.raft;
         let now = (raft.term, raft.state, raft.leader_id);
         if self.drawn_for != now {
             (self.drawn_for, self.timeout) = (now, draw_timeout());
         }
         raft.set_randomized_election_timeout(self.timeout);
-        if !FIGURE2 || raft.state != StateRole::Leader || raft.term == self.led {
-            return;
-        }
-        self.led = raft.term;
-        let unstable = &mut raft.raft_log.unstable;
-        assert!(unstable.entries.len() == 1 && is_blank(&unstable.entries[0]));
-        unstable.entries.clear();
-        unstable.entries_size = 0;
-        for message in raft.msgs.iter_mut() {
-            if message.entries.last().is_some_and(is_blank) {
-                message.mut_entries().pop();
-            }
-        }
     }
 
     /// Adds to heartbeats the index and term up to which the peer has acknowledged the log.
@@ -186,7 +161,7 @@ impl Node {
 
     pub(crate) fn tick(&mut self) {
         self.raw.tick();
-        self.take_back_blank();
+        self.set_timeout();
         for (peer, ticks) in self.snapshot_ticks.iter_mut().enumerate() {
             let id = peer as u64 + 1;
             let progress = self.raw.raft.prs().get(id);
@@ -247,13 +222,13 @@ impl Node {
 
     fn install(&mut self, snapshot: &Snapshot) {
         let (base, data) = self.raw.mut_store().install(snapshot);
-        self.send(ApplyMsg::Snapshot { index: base.lab_index, term: base.term, data });
+        self.send(ApplyMsg::Snapshot { index: base.index, term: base.term, data });
     }
 
+    /// A leader's blank entry has no data, so the service gets it as an empty command.
     fn deliver(&mut self, entries: Vec<Entry>) {
-        for entry in entries.into_iter().filter(|entry| !is_blank(entry)) {
-            let index = self.raw.store().lab_index(entry.index);
-            self.send(ApplyMsg::Command { index, command: entry.data.to_vec() });
+        for entry in entries {
+            self.send(ApplyMsg::Command { index: entry.index, command: entry.data.to_vec() });
         }
     }
 
