@@ -53,11 +53,16 @@ pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Op
         it.output.as_ref().is_some_and(|read| times_read(text) < read.matches(text).count())
     };
     let is_unique = writes.iter().filter(|it| written(it) == Some(text)).count() == 1;
+    let is_later_put = |it: &&Operation| {
+        matches!(it.input.action, Action::Put(_)) && it.returned.is_none_or(|at| missing.call < at)
+    };
     let breach = match of_key.iter().filter(has_it).map(|it| it.call).max() {
         _ if !is_unique || !matches!(missing.input.action, Action::Append(_)) => {
             Breach::WRITE_MISSING
         }
         Some(last) if read.call < last => Breach::STALE_READ,
+        // After a put, no read can show whether the append was still there.
+        Some(_) if of_key.iter().any(is_later_put) => Breach::STALE_READ,
         Some(_) => Breach::APPEND_FORGOTTEN,
         None => Breach::APPEND_LOST,
     };

@@ -26,6 +26,9 @@ pub(super) struct Args {
     /// Rust's own harness knows this spelling of `--nocapture`, too.
     #[arg(long)]
     no_capture: bool,
+    /// Scripts for release 0.1.0 may pass this. It has no effect: the tests have one edition.
+    #[arg(long = "edition")]
+    _edition: Option<String>,
 }
 
 /// Why no test is run.

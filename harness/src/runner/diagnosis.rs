@@ -40,7 +40,7 @@ impl Diagnosis {
         for guess in diagnosis.guesses {
             if Some(guess) != diagnosis.proven
                 && !guesses.contains(&guess)
-                && is_possible(guess, notes)
+                && (failure.kind != FailureKind::Host || is_possible(guess, notes))
             {
                 guesses.push(guess);
             }

@@ -330,6 +330,7 @@ fn an_unknown_flag_is_refused_with_the_command_for_help() {
     let ran = battery("reference", &["--sed", "7"]).run();
     ran.refuses("'--sed' found\nrun     cargo test --test battery -- --help");
     battery("reference", &["--help"]).run().ends_with(0).says("--seed <N>");
+    battery("reference", &["initial_election", "--edition", "2025"]).run().ends_with(0);
 }
 
 fn a_submission_that_exits_does_not_pass() {

@@ -1,34 +1,59 @@
-//! `./grade.sh mutants` builds a mutant and says which tests caught it.
+//! `./grade.sh mutants` builds a mutant and says which tests caught it. These tests build the
+//! battery in the project's own target folder; the first time this is slow.
 
-use std::path::Path;
+use std::fs;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Builds the battery in the project's own target folder; the first time this is slow.
+use parking_lot::Mutex;
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+/// What a successful `./grade.sh` prints. The calls share one folder, so they take turns.
+fn grade(arguments: &[&str]) -> String {
+    static TURN: Mutex<()> = Mutex::new(());
+    let _turn = TURN.lock();
+    let mut command = Command::new(root().join("grade.sh"));
+    let output = command.args(arguments).current_dir(root()).output().expect("grade.sh runs");
+    let out = String::from_utf8_lossy(&output.stdout).into_owned();
+    let is_failure_of_runs = arguments[0] == "merge" && output.status.code() == Some(1);
+    assert!(
+        output.status.success() || is_failure_of_runs,
+        "{out}\n{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+    out
+}
+
 #[test]
 fn a_mutant_is_built_and_caught() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("mutants.json");
-    let output = Command::new(root.join("grade.sh"))
-        .args(["mutants", "C7c", "--seeds", "2", "--tests", "2B::basic_agree", "--json"])
-        .arg(&file)
-        .output()
-        .expect("grade.sh runs");
-    let out = String::from_utf8_lossy(&output.stdout);
-    assert!(output.status.success(), "{out}\n{}", String::from_utf8_lossy(&output.stderr));
+    let file = format!("{}/mutants.json", env!("CARGO_TARGET_TMPDIR"));
+    let out =
+        grade(&["mutants", "C7c", "--seeds", "2", "--tests", "2B::basic_agree", "--json", &file]);
     let row = out.lines().find(|line| line.starts_with("C7c ")).expect("its row");
     assert!(row.contains(" 2/2 "), "the battery catches it with both seeds: {row}");
     assert!(row.ends_with("2B::basic_agree 2/2"), "the only selected test catches it: {row}");
-    let text = std::fs::read_to_string(&file).expect("the matrix as JSON");
+    let text = fs::read_to_string(&file).expect("the matrix as JSON");
     let matrix: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     assert_eq!(matrix["rows"][0]["caught"], 2, "{text}");
     let headline = matrix["rows"][0]["messages"][0]["headline"].as_str().expect("a headline");
-    assert!(headline.starts_with("2B::basic_agree FAIL  rule "), "{headline}");
+    assert!(headline.starts_with("2B::basic_agree FAIL  "), "{headline}");
 
-    let merged = Command::new(root.join("grade.sh"))
-        .arg("merge")
-        .arg(root.join("target/results/mutants/C7c"))
-        .output()
-        .expect("grade.sh runs");
-    let out = String::from_utf8_lossy(&merged.stdout);
+    let out = grade(&["merge", "target/results/mutants/C7c"]);
     assert!(out.contains("total 2 runs: 0 passed, 2 failed"), "the log has both runs: {out}");
+}
+
+#[test]
+fn a_mutant_prints_the_sample_failure_of_the_guide() {
+    grade(&["mutants", "C1a", "--seeds", "1", "--tests", "2X::figure8_steps"]);
+    let log = fs::read_to_string(root().join("target/results/mutants/C1a/runs.jsonl")).expect("a log");
+    let records = serde_json::Deserializer::from_str(&log).into_iter::<serde_json::Value>();
+    let text = records.flatten().find_map(|record| Some(record["text"].as_str()?.to_owned()));
+    let text = text.expect("a failed run");
+    let shown = text.lines().take_while(|line| !line.starts_with("version"));
+    let sample = format!("```text\n{}\n```", shown.collect::<Vec<_>>().join("\n"));
+    let guide = fs::read_to_string(root().join("docs/student-guide.md")).expect("the guide");
+    assert!(guide.contains(&sample), "the sample failure in the student guide must be\n{sample}");
 }

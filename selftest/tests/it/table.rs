@@ -76,3 +76,15 @@ fn rules_are_unique_and_say_something() {
         assert!(!rule.text.ends_with('.'), "the text of {} must not end with a full stop", rule.id);
     }
 }
+
+/// The grader accepts a file of points that lacks a test, because a course may keep an older one.
+#[test]
+fn the_file_of_points_has_every_test() {
+    let file: toml::Table = include_str!("../../../tests/grading.toml").parse().expect("TOML");
+    let mut listed = BTreeSet::new();
+    for (part, table) in file["part"].as_table().expect("parts") {
+        let tests = table["tests"].as_table().expect("the tests of a part");
+        listed.extend(tests.keys().map(|test| format!("{part}::{test}")));
+    }
+    assert_eq!(listed, TESTS.iter().map(|test| test.name.to_owned()).collect());
+}

@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 const LINES_MAX: usize = 450;
 
 /// The only places that may have `unsafe` code. Each block needs a reason.
-const UNSAFE_ALLOWED: [&str; 7] = [
+const UNSAFE_ALLOWED: [&str; 8] = [
+    "labgob/src/byte.rs",
     "labrt/host/src/dispatch.rs",
     "labrt/host/src/engine/",
     "labrt/host/src/real/",
