@@ -50,6 +50,8 @@ breaches! {
         "a leader commits an entry that no follower has acknowledged";
     COMMIT_OF_OLD_TERM: Hazard, proves ["C1"],
         "a leader commits an entry of an older term by counting its copies";
+    OLD_ENTRY_APPLIED: Hazard, suggests ["C1", "C2", "C6", "E12"],
+        "a leader applies an entry of an older term before a majority has one of its own";
     COMMITTED_OVERWRITTEN: Hazard, suggests ["C1", "E6", "A2", "P1"],
         "a committed entry is replaced";
     APPLIED_UNCOMMITTED: Hazard, suggests ["C3", "C2", "C1"],

@@ -109,6 +109,11 @@ impl Observations {
                 }
                 None => self.why_uncommitted(server, term, index),
             };
+            // On its way to a wrongly committed entry of its own, it also applies the older ones.
+            let has_own_entry = self.entries.has_entry_of(term)
+                || known.started.last().is_some_and(|(_, successes)| *successes == known.successes);
+            let is_unproven = breach == Breach::COMMIT_OF_OLD_TERM && has_own_entry;
+            let breach = if is_unproven { Breach::OLD_ENTRY_APPLIED } else { breach };
             (breach, format!(" as the leader of term {term}; {why}"))
         } else {
             (Breach::APPLIED_UNCOMMITTED, String::new())

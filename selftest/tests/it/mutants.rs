@@ -48,7 +48,8 @@ fn a_mutant_is_built_and_caught() {
 #[test]
 fn a_mutant_prints_the_sample_failure_of_the_guide() {
     grade(&["mutants", "C1a", "--seeds", "1", "--tests", "2X::figure8_steps"]);
-    let log = fs::read_to_string(root().join("target/results/mutants/C1a/runs.jsonl")).expect("a log");
+    let log =
+        fs::read_to_string(root().join("target/results/mutants/C1a/runs.jsonl")).expect("a log");
     let records = serde_json::Deserializer::from_str(&log).into_iter::<serde_json::Value>();
     let text = records.flatten().find_map(|record| Some(record["text"].as_str()?.to_owned()));
     let text = text.expect("a failed run");

@@ -172,6 +172,11 @@ impl Entries {
         None
     }
 
+    /// Whether the leader of `term` has sent an entry of that term.
+    pub(crate) fn has_entry_of(&self, term: u64) -> bool {
+        self.tips.get(&term).is_some_and(|tip| tip.term == term)
+    }
+
     pub(super) fn prev_term(&self, id: EntryId) -> Option<u64> {
         self.get(id).map(|entry| entry.prev_term)
     }

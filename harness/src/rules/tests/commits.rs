@@ -90,6 +90,14 @@ fn an_old_entry_on_a_majority_is_not_committed() {
 }
 
 #[test]
+fn a_leader_with_an_entry_of_its_own_may_have_committed_that_one() {
+    let mut h = figure_8();
+    h.append(0, 4, (1, 2), &[4], 0);
+    h.apply(0, 1, &command(1, 2));
+    assert_eq!(h.breaks(Breach::OLD_ENTRY_APPLIED).proven_rule(), None);
+}
+
+#[test]
 fn a_leader_that_applies_an_old_entry_on_a_majority_breaks_the_same_rule() {
     let mut h = figure_8();
     h.apply(0, 1, &command(1, 2));
