@@ -1,62 +1,22 @@
 //! The messages between groups, and between groups and clients: cuts, holds and repeats them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use labapi::GroupId;
 use labrpc::MethodName;
-use labrpc_host::{Delay, Direction, Hold, Message, Stage};
+use labrpc_host::{Delay, Hold, Stage};
 use labrt::thread;
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use super::cluster::{ShardGroup, ShardedCluster};
+use super::cluster::{ShardedCluster, roster_of};
+use super::roster::Crossing;
 use super::script::ScriptFaults;
-use crate::party::{Directory, Party};
 
 /// A recording keeps at most this many different requests.
 const RECORDED_MAX: usize = 300;
-
-/// A message of a call from one group to another.
-#[derive(Clone, Copy, Debug)]
-pub struct Crossing {
-    /// The group that made the call.
-    pub caller: GroupId,
-    /// The group that handles the call.
-    pub called: GroupId,
-    /// The number of the server that handles it.
-    pub server: usize,
-    /// Whether it is the request or the reply.
-    pub direction: Direction,
-}
-
-/// Finds the group of a server's name.
-#[derive(Clone)]
-pub(super) struct Roster {
-    pub(super) directory: Arc<Directory>,
-    ids: BTreeMap<crate::party::GroupId, GroupId>,
-}
-
-impl Roster {
-    pub(super) fn of(groups: &[ShardGroup]) -> Self {
-        let ids = groups.iter().map(|group| (group.id(), group.gid())).collect();
-        Self { directory: groups[0].directory.clone(), ids }
-    }
-
-    /// The group and the number of a server. `None` for other parties, such as the controller.
-    pub(super) fn server(&self, name: &str) -> Option<(GroupId, usize)> {
-        let Party::Server(server) = self.directory.party(name) else { return None };
-        Some((*self.ids.get(&server.group)?, server.number))
-    }
-
-    pub(super) fn crossing(&self, message: &Message<'_>) -> Option<Crossing> {
-        let (caller, _) = self.server(message.caller())?;
-        let (called, server) = self.server(message.called())?;
-        let direction = message.direction();
-        (caller != called).then_some(Crossing { caller, called, server, direction })
-    }
-}
 
 /// The requests between groups since it was made. Equal requests count once.
 #[derive(Clone, Default)]
@@ -139,7 +99,7 @@ impl ShardedCluster {
     /// Holds back the messages between groups for which `is_held` is true.
     #[must_use = "dropping the hold ends it"]
     pub fn hold_between(&self, is_held: impl Fn(Crossing) -> bool + Send + Sync + 'static) -> Hold {
-        let roster = Roster::of(self.groups());
+        let roster = roster_of(self.groups());
         self.network().hold(move |message| roster.crossing(message).is_some_and(&is_held))
     }
 
@@ -159,7 +119,7 @@ impl ShardedCluster {
 
     /// Records the requests between groups from now on.
     pub fn record(&self) -> Recording {
-        let (recording, roster) = (Recording::default(), Roster::of(self.groups()));
+        let (recording, roster) = (Recording::default(), roster_of(self.groups()));
         let Recording { requests, ends } = recording.clone();
         self.network().tap(move |event| {
             let message = &event.message;

@@ -8,9 +8,9 @@ use std::time::Duration;
 use labapi::{GroupId, ShardKvServer, State};
 use labrpc_host::Delay;
 
-use super::configs::A;
 use super::handles::Wiring;
 use super::journal::Journal;
+use super::roster::{A, Roster};
 use crate::cluster::ctrler::CtrlerCluster;
 use crate::cluster::group::{Group, GroupKind};
 use crate::cluster::lab::{Lab, Net};
@@ -95,6 +95,11 @@ impl GroupKind for ShardKv {
     }
 }
 
+pub(super) fn roster_of(groups: &[ShardGroup]) -> Roster {
+    let ids = groups.iter().map(|group| (group.id(), group.gid())).collect();
+    Roster { directory: groups[0].directory.clone(), ids }
+}
+
 impl ShardGroup {
     /// The ID of the group in configurations.
     pub fn gid(&self) -> GroupId {
@@ -154,7 +159,7 @@ impl Lab {
         };
         let groups: Vec<ShardGroup> = (A..).take(groups).map(add_group).collect();
         groups.iter().for_each(|group| wiring.add_servers(&group.shared.members.names));
-        let journal = Journal::attach(&self.world, &groups);
+        let journal = Journal::attach(&self.world, roster_of(&groups));
         groups.iter().for_each(|group| group.restart_servers(&group.everyone()));
         let (world, write_count) = (self.world.clone(), Arc::default());
         ShardedCluster { world, submission, wiring, journal, write_count, groups, snapshot_above }

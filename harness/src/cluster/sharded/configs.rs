@@ -5,13 +5,7 @@ use std::time::Duration;
 use labapi::{Config, GroupId, Groups, SHARD_COUNT};
 
 use super::cluster::ShardedCluster;
-
-/// The ID of the first group.
-pub const A: GroupId = 100;
-/// The ID of the second group.
-pub const B: GroupId = 101;
-/// The ID of the third group.
-pub const C: GroupId = 102;
+use super::roster::{A, B, C};
 
 /// The owners for each set of groups. The shares are even, and one join or leave moves the fewest
 /// shards.

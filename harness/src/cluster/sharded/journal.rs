@@ -11,8 +11,7 @@ use labrpc_host::{Event, Stage};
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use super::between::Roster;
-use super::cluster::ShardGroup;
+use super::roster::Roster;
 use crate::cluster::{Notes, World};
 use crate::linearizability::{Action, KvInput};
 use crate::rules::shown;
@@ -47,8 +46,8 @@ struct Operation {
 
 impl Journal {
     /// Begins the notes of a run with these groups.
-    pub(super) fn attach(world: &World, groups: &[ShardGroup]) -> Self {
-        let (journal, roster) = (Self::default(), Roster::of(groups));
+    pub(super) fn attach(world: &World, roster: Roster) -> Self {
+        let journal = Self::default();
         world.referee.note(|notes| notes.journal = Some(journal.clone()));
         let tapped = journal.clone();
         world.network().tap(move |event| tapped.see(event, &roster));

@@ -8,13 +8,14 @@ mod cluster;
 mod configs;
 mod handles;
 mod journal;
+mod roster;
 mod script;
 mod workload;
 
-pub use between::{Crossing, Recording};
+pub use between::Recording;
 pub(super) use cluster::latency;
 pub(crate) use cluster::{CONTROLLER, ShardKv};
 pub use cluster::{ShardGroup, ShardedCluster, ShardedSetup};
-pub use configs::{A, B, C};
 pub(crate) use journal::Journal;
+pub use roster::{A, B, C, Crossing};
 pub use workload::{KEYS, Writers};
