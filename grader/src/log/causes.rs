@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use lab_record::first_guess;
+
 use super::report::{Report, TestReport};
 use crate::run::report::RunReport;
 use crate::run::verdict::clean;
@@ -11,7 +13,8 @@ const WARNING: &str = "warning: ";
 /// The beginning of a note of the form `checks off: RULES: reason`.
 const CHECKS_OFF: &str = "checks off: ";
 
-/// The failures with the same proven rule, or else with the same symptom.
+/// The failures with the same proven rule, or else with the same symptom. A failure that proves no
+/// rule joins those that prove its first guess.
 pub(crate) struct Cause<'a> {
     /// The shortest failure. One that can have a picture is preferred.
     pub(crate) example: &'a RunReport,
@@ -44,18 +47,27 @@ impl Cause<'_> {
     }
 }
 
-fn have_same_cause(one: &RunReport, other: &RunReport) -> bool {
-    one.rule == other.rule && (one.rule.is_some() || one.symptom() == other.symptom())
+/// The rule of the cause that `run` belongs to. `proven` has the rules that any failure proves.
+fn rule_of<'a>(run: &'a RunReport, proven: &BTreeSet<&str>) -> Option<&'a str> {
+    run.rule.as_deref().or_else(|| first_guess(&run.text).filter(|guess| proven.contains(guess)))
+}
+
+fn have_same_cause(one: &RunReport, other: &RunReport, proven: &BTreeSet<&str>) -> bool {
+    let rule = rule_of(one, proven);
+    rule == rule_of(other, proven) && (rule.is_some() || one.symptom() == other.symptom())
 }
 
 fn is_better_example(run: &RunReport, than: &RunReport) -> bool {
-    let rank = |run: &RunReport| (run.clock, run.event_hash.is_none(), run.text.len());
+    let rank =
+        |run: &RunReport| (run.rule.is_none(), run.clock, run.event_hash.is_none(), run.text.len());
     rank(run) < rank(than)
 }
 
 impl Report {
     /// The causes of all failures, the most expensive one first.
     pub(crate) fn causes(&self) -> Vec<Cause<'_>> {
+        let runs = self.tests().flat_map(|test| &test.runs);
+        let proven: BTreeSet<&str> = runs.filter_map(|run| run.rule.as_deref()).collect();
         let mut causes: Vec<Cause<'_>> = Vec::new();
         for test in self.tests() {
             let failures: Vec<_> = test.runs.iter().filter(|it| it.verdict.is_failure()).collect();
@@ -64,7 +76,7 @@ impl Report {
             let points = lost.max(0.0) / failures.len() as f64;
             for run in failures {
                 let cost = Cost { test, first: run, run_count: 1, points };
-                let known = causes.iter_mut().find(|it| have_same_cause(it.example, run));
+                let known = causes.iter_mut().find(|it| have_same_cause(it.example, run, &proven));
                 let Some(cause) = known else {
                     causes.push(Cause { example: run, costs: vec![cost] });
                     continue;

@@ -27,11 +27,13 @@
 //! harness's own memory, because the harness and the code under test share it.
 //! `docs/design/grading.md` explains the consequences.
 
+mod failure_text;
 mod overload;
 mod protocol;
 #[cfg(unix)]
 pub mod system;
 
+pub use failure_text::{GUESSES_LABEL, first_guess};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};
 pub use protocol::order::{Clock, Order};

@@ -88,7 +88,8 @@ impl Observations {
         // entries has, and none from the leader of an earlier term.
         let is_by_heartbeat =
             known.commit.named_with_entries.max(known.commit.named_too_late) < index;
-        let (breach, why) = if known.commit.is_alone {
+        let is_leader = known.known_state().role == Some(Role::Leader);
+        let (breach, why) = if known.commit.is_alone && !is_leader {
             let why = "; it has not heard from a leader since its restart";
             (Breach::APPLIED_AFTER_RESTART, why.to_owned())
         } else if index <= named {

@@ -118,7 +118,10 @@ impl Report<'_> {
         let late = self.overload.filter(|overload| overload.missed.is_some());
         let mut lines = labelled("late", late.map(excuse_of).into_iter().collect());
         lines.extend(labelled("broken", proven.iter().filter_map(in_words).collect()));
-        lines.extend(labelled("look at", guesses.iter().filter_map(in_words).collect()));
+        lines.extend(labelled(
+            lab_record::GUESSES_LABEL,
+            guesses.iter().filter_map(in_words).collect(),
+        ));
         if let Some(hint) = self.breach().and_then(Breach::hint) {
             lines.push(format!("hint    {hint}"));
         } else if let Some(first) = proven.or(guesses.first().copied()).and_then(rule) {

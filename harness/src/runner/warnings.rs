@@ -18,8 +18,5 @@ pub(super) fn note(warning: &Violation, battery: Battery<'_>) -> String {
     let aimed = aimed.map_or("an aimed test", |test| test.name);
     let others =
         if warning.breach.severity == Severity::Hazard { " and the random runs" } else { "" };
-    format!(
-        "{PREFIX}{}; this test is not about that, but it can fail {aimed}{others}",
-        title(warning)
-    )
+    format!("{PREFIX}{}; this can fail {aimed}{others}", title(warning))
 }
