@@ -17,7 +17,19 @@ pub(super) const fn r(id: &'static str, text: &'static str, hint: &'static str) 
 
 /// A way to break the rules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Breach {
+pub struct Breach(pub(super) &'static Description);
+
+impl std::ops::Deref for Breach {
+    type Target = Description;
+
+    fn deref(&self) -> &Description {
+        self.0
+    }
+}
+
+/// What is known about a [`Breach`] before any run.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Description {
     pub(super) name: &'static str,
     /// What the run shows, without a guess at the cause. It is the first line of a failure.
     pub symptom: &'static str,
@@ -51,13 +63,13 @@ macro_rules! breaches {
     ($($name:ident: $severity:ident, $verb:ident [$($rule:literal),*], $symptom:literal;)+) => {
         impl super::Breach {
             $(#[doc = $symptom]
-            pub const $name: Self = Self {
+            pub const $name: Self = Self(&super::breach::Description {
                 name: stringify!($name),
                 symptom: $symptom,
                 severity: super::Severity::$severity,
                 rules: &[$($rule),*],
                 is_proof: breaches!(@is_proof $verb),
-            };)+
+            });)+
         }
     };
 }

@@ -40,7 +40,7 @@ pub mod s_structure;
 mod tests;
 mod violation;
 
-pub use breach::{Breach, Rule, Severity};
+pub use breach::{Breach, Description, Rule, Severity};
 pub(crate) use checkers::Checkers;
 pub use guide::{RULES, rule};
 pub(crate) use observations::{
