@@ -4,6 +4,9 @@ use std::collections::HashMap;
 
 use parking_lot::RwLock;
 
+/// The name of the submission's controller in reports.
+pub(crate) const CONTROLLER: &str = "the controller";
+
 /// A group of servers that run one Raft together. The first group of a run has number 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GroupId(pub usize);

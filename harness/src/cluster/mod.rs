@@ -53,7 +53,7 @@ pub use scripted_peers::{Answer, Overtaken, PlayResult, ScriptedPeers};
 pub use sharded::{
     A, B, C, Crossing, KEYS, Recording, ShardGroup, ShardedCluster, ShardedSetup, Writers,
 };
-pub(crate) use sharded::{CONTROLLER, Journal, ShardKv};
+pub(crate) use sharded::{Journal, ShardKv};
 pub use steps::Omission;
 pub(crate) use steps::Omissions;
 pub use submission::Submission;

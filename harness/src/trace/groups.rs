@@ -5,8 +5,8 @@ use labrpc_host::Message;
 
 use super::events::{Call, Trace};
 use super::words::Happening;
-use crate::cluster::CONTROLLER;
 use crate::messages::in_one_line;
+use crate::party::CONTROLLER;
 use crate::party::GroupId;
 use crate::role::Role;
 

@@ -16,10 +16,8 @@ use crate::cluster::group::{Group, GroupKind};
 use crate::cluster::lab::{Lab, Net};
 use crate::cluster::submission::ShardKvSubmission;
 use crate::cluster::world::World;
+use crate::party::CONTROLLER;
 use crate::rules::SnapshotSource;
-
-/// The name of the submission's controller in reports.
-pub(crate) const CONTROLLER: &str = "the controller";
 
 /// The delay of a message under the virtual clock.
 pub(in crate::cluster) fn latency() -> Delay {

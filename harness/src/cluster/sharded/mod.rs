@@ -13,8 +13,8 @@ mod script;
 mod workload;
 
 pub use between::Recording;
+pub(crate) use cluster::ShardKv;
 pub(super) use cluster::latency;
-pub(crate) use cluster::{CONTROLLER, ShardKv};
 pub use cluster::{ShardGroup, ShardedCluster, ShardedSetup};
 pub(crate) use journal::Journal;
 pub use roster::{A, B, C, Crossing};
