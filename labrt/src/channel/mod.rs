@@ -31,7 +31,7 @@ use crate::time::Duration;
 pub use crossbeam_channel::{
     RecvError, RecvTimeoutError, SendError, SendTimeoutError, TryRecvError, TrySendError,
 };
-pub use receiver::{Iter, Receiver, TryIter};
+pub use receiver::{IntoIter, Iter, Receiver, TryIter};
 pub use select::{ReadyTimeoutError, Select, TryReadyError};
 pub use sender::Sender;
 

@@ -158,3 +158,30 @@ impl<'a, T> IntoIterator for &'a Receiver<T> {
         self.iter()
     }
 }
+
+/// Receives until the channel is empty and has no sender.
+///
+/// ```
+/// let (sender, receiver) = labrt::channel::unbounded();
+/// sender.send(7).expect("the receiver exists");
+/// drop(sender);
+/// assert_eq!(receiver.into_iter().collect::<Vec<_>>(), [7]);
+/// ```
+#[derive(Debug)]
+pub struct IntoIter<T>(Receiver<T>);
+
+impl<T> Iterator for IntoIter<T> {
+    type Item = T;
+    #[track_caller]
+    fn next(&mut self) -> Option<T> {
+        self.0.recv().ok()
+    }
+}
+
+impl<T> IntoIterator for Receiver<T> {
+    type Item = T;
+    type IntoIter = IntoIter<T>;
+    fn into_iter(self) -> IntoIter<T> {
+        IntoIter(self)
+    }
+}
