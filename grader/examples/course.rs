@@ -14,7 +14,7 @@ use std::process::{Command, Stdio};
 
 use lab_mutants::{Catalogue, Change};
 
-const STRANGERS: [&str; 4] = ["event-loop", "pipeline", "replicators", "timers"];
+const INDEPENDENT: [&str; 4] = ["event-loop", "pipeline", "replicators", "timers"];
 
 fn main() {
     let mut args = std::env::args_os().skip(1);
@@ -34,8 +34,8 @@ fn main() {
         let place = tempfile::tempdir().expect("a folder for one submission");
         let (author, raft, changes): (_, _, &[Change]) = match number {
             0 => ("reference", "raft/src".to_owned(), &[]),
-            _ if number <= STRANGERS.len() => {
-                let name = STRANGERS[number - 1];
+            _ if number <= INDEPENDENT.len() => {
+                let name = INDEPENDENT[number - 1];
                 (name, format!("selftest/independent/{name}/src"), &[])
             }
             _ => {

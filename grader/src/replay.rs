@@ -24,9 +24,9 @@ use crate::view::files;
 use crate::view::terminal::paint;
 use crate::{exit_code, print};
 
-/// How many lines the failure needs below the story.
+/// How many lines the failure needs below the trace.
 const ROOM_FOR_FAILURE: usize = 14;
-/// The smallest number of lines for a story, however low the terminal is.
+/// The smallest number of lines for a trace, however low the terminal is.
 const LINES_MIN: usize = 20;
 
 /// The number of columns in the file of `--trace`.
@@ -205,7 +205,7 @@ fn build_in_sandbox(
     }
 }
 
-/// The story for the terminal. Also writes the picture to a file if the user asked for that.
+/// The trace for the terminal. Also writes the picture to a file if the user asked for that.
 fn as_story(picture: &Picture, args: &ReplayArgs) -> Result<String, GradeError> {
     let (width, height) = print::size();
     let view = View {
@@ -217,7 +217,7 @@ fn as_story(picture: &Picture, args: &ReplayArgs) -> Result<String, GradeError> 
         index: args.index,
         is_colored: SHOULD_COLORIZE.should_colorize(),
     };
-    let mut text = lab_picture::story(picture, &view);
+    let mut text = lab_picture::trace(picture, &view);
     text.push('\n');
     if let Some(file) = &args.picture {
         let is_page = file.extension().is_some_and(|extension| extension == "html");
@@ -228,7 +228,7 @@ fn as_story(picture: &Picture, args: &ReplayArgs) -> Result<String, GradeError> 
     Ok(text)
 }
 
-/// Writes the whole story to `file`, and returns the line that says so.
+/// Writes the whole trace to `file`, and returns the line that says so.
 fn write_trace(picture: &Picture, file: &Path) -> Result<String, GradeError> {
     let view = View {
         width: TRACE_WIDTH,
@@ -239,7 +239,7 @@ fn write_trace(picture: &Picture, file: &Path) -> Result<String, GradeError> {
         index: None,
         is_colored: false,
     };
-    let text = lab_picture::story(picture, &view);
+    let text = lab_picture::trace(picture, &view);
     files::write_text(&text, file)?;
     Ok(format!("trace   {}, {} bytes\n", file.display(), text.len()))
 }

@@ -28,8 +28,8 @@ use crate::view::files;
 /// This file is in the folder of results from the build until the pictures are drawn.
 const PICTURES_DUE: &str = ".pictures-due";
 
-/// The story in the form of a terminal, for pages that show plain text.
-const STORY: View = View {
+/// The trace in the form of a terminal, for pages that show plain text.
+const TRACE: View = View {
     width: 100,
     lines_max: Some(60),
     every_message: false,
@@ -314,8 +314,8 @@ impl Submission {
         } else {
             path.display().to_string()
         };
-        let story = lab_picture::story(&picture, &STORY);
-        self.report.add_picture(run, PictureLink::Page { path, story });
+        let trace = lab_picture::trace(&picture, &TRACE);
+        self.report.add_picture(run, PictureLink::Page { path, trace });
     }
 
     /// Calculates the score so far, and writes it.

@@ -76,7 +76,7 @@ pub(crate) fn report(folder: &Path) -> Result<Report, GradeError> {
     for (run, file) in report.runs_to_draw() {
         let path = format!("{PICTURES}/{file}");
         if folder.join(&path).exists() {
-            report.add_picture(&run.run(), PictureLink::Page { path, story: String::new() });
+            report.add_picture(&run.run(), PictureLink::Page { path, trace: String::new() });
         }
     }
     Ok(report)

@@ -42,7 +42,7 @@ pub(crate) enum PictureLink {
         /// The path of the page from the folder of the report, if there is such a folder.
         path: String,
         /// The picture as text, with the colours of a terminal. Empty in a report from a log.
-        story: String,
+        trace: String,
     },
     /// Why there is no picture.
     Missing(String),

@@ -41,7 +41,7 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
         "tags": [part.part],
         "visibility": "visible",
     });
-    if story(test).is_some() {
+    if trace(test).is_some() {
         case["output_format"] = "ansi".into();
     }
     // Without a status, the instructor decides.
@@ -51,9 +51,9 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
     case
 }
 
-fn story(test: &TestReport) -> Option<&str> {
+fn trace(test: &TestReport) -> Option<&str> {
     match &test.first_not_passed()?.picture {
-        Some(PictureLink::Page { story, .. }) => Some(story),
+        Some(PictureLink::Page { trace, .. }) => Some(trace),
         _ => None,
     }
 }
@@ -61,8 +61,8 @@ fn story(test: &TestReport) -> Option<&str> {
 /// The text about a test. A student who knew the secret seeds could prepare the next upload for them.
 fn output(report: &Report, test: &TestReport) -> String {
     let mut text = of_test(test).unwrap_or_default();
-    if let Some(story) = story(test) {
-        text = format!("{text}\n\n{story}");
+    if let Some(trace) = trace(test) {
+        text = format!("{text}\n\n{trace}");
     }
     if report.seeds == "secret" && !report.shows_seeds {
         for run in &test.runs {

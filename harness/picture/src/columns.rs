@@ -1,4 +1,4 @@
-//! The columns of a story with several groups: one for each group, which opens into its servers.
+//! The columns of a trace with several groups: one for each group, which opens into its servers.
 //! `page/groups.js` does the same for the page.
 
 use std::ops::Range;
@@ -38,7 +38,7 @@ impl Columns {
                 fold(event, event.lane - span.start, &states[span.clone()]);
             }
             event.lane = of_lane[event.lane];
-            event.lost.clear(); // These numbers are lanes, which the story no longer has.
+            event.lost.clear(); // These numbers are lanes, which the trace no longer has.
         }
         Self { picture, names }
     }

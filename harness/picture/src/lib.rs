@@ -2,7 +2,7 @@
 //!
 //! The battery repeats a failed run, and `harness/src/trace/` records its events as a [`Picture`].
 //! There are two ways to show it: [`page`] writes one HTML file that needs no network, and
-//! [`story`] prints the same events for a terminal.
+//! [`trace()`] prints the same events for a terminal.
 //!
 //! This crate knows no submission and no rule of Raft. A submission can write anything into the
 //! events, so their text is only ever shown as text.
@@ -16,7 +16,7 @@ mod page;
 mod shards;
 mod shorten;
 mod sources;
-mod story;
+mod trace;
 
 pub use check::NoPicture;
 pub use events::{
@@ -25,4 +25,7 @@ pub use events::{
 };
 pub use page::{fill, page};
 pub use shards::{Arrival, Group, Owners, PathStep, ShardPath, Shards};
-pub use story::{View, story};
+pub use trace::{View, trace};
+
+/// The earlier name of [`trace()`].
+pub use trace::trace as story;

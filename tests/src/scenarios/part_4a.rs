@@ -7,10 +7,10 @@ use labapi::{GroupId, SHARD_COUNT};
 
 use super::*;
 
-/// Runs `story` with three servers in a reliable network, and checks all configurations.
-fn run(lab: &Lab, story: impl FnOnce(&CtrlerCluster, &mut Admin)) {
+/// Runs `scenario` with three servers in a reliable network, and checks all configurations.
+fn run(lab: &Lab, scenario: impl FnOnce(&CtrlerCluster, &mut Admin)) {
     let cluster = lab.ctrler_cluster(3, Net::Reliable);
-    story(&cluster, &mut cluster.admin());
+    scenario(&cluster, &mut cluster.admin());
     cluster.check_configs();
 }
 

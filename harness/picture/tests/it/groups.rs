@@ -1,6 +1,6 @@
-//! A story with several groups has a column for each, and begins with the owners of the shards.
+//! A trace with several groups has a column for each, and begins with the owners of the shards.
 
-use lab_picture::{Event, FORMAT, Group, Owners, Picture, Shards, View, story};
+use lab_picture::{Event, FORMAT, Group, Owners, Picture, Shards, View, trace};
 
 fn two_groups() -> Picture {
     let group = |name: &str| Group { name: name.to_owned(), servers: 3 };
@@ -19,7 +19,7 @@ fn two_groups() -> Picture {
 
 #[test]
 fn a_group_is_one_column_until_one_of_its_servers_is_chosen() {
-    let told = |server| story(&two_groups(), &View { width: 120, server, ..View::default() });
+    let told = |server| trace(&two_groups(), &View { width: 120, server, ..View::default() });
     let closed = told(None);
     assert!(closed.contains("shards 1, 2: 100 → 101"), "the move is missing:\n{closed}");
     assert!(closed.contains("2: answers"), "the call between groups is missing:\n{closed}");

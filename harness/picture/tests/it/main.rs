@@ -6,4 +6,4 @@ mod groups;
 mod page;
 mod shorten;
 mod sources;
-mod story;
+mod trace;

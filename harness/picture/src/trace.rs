@@ -1,4 +1,4 @@
-//! The story in a terminal: time runs down, and each server has a column.
+//! The trace in a terminal: time runs down, and each server has a column.
 
 use std::collections::HashMap;
 
@@ -7,7 +7,7 @@ use crate::{Event, Kind, Picture, Role, Standing};
 
 /// Events of different servers less than this apart can share a line, in microseconds.
 const TOGETHER: u64 = 3_000;
-/// After a longer silence, the story shows its length instead of empty lines.
+/// After a longer silence, the trace shows its length instead of empty lines.
 const SILENCE: u64 = 25_000;
 /// The width of a time such as "1.638 s ".
 const TIME_WIDTH: usize = 9;
@@ -16,7 +16,7 @@ const LAST_WIDTH_MIN: usize = 23;
 /// The colours of the terms, as numbers of a terminal's 256 colours.
 const COLORS: [u8; 8] = [33, 172, 35, 133, 167, 37, 142, 98];
 
-/// The options of a story.
+/// The options of a trace.
 #[derive(Clone, Debug, Default)]
 pub struct View {
     /// Columns of the terminal.
@@ -64,8 +64,8 @@ struct Line<'a> {
     lanes: Vec<Lane>,
 }
 
-/// The story as text.
-pub fn story(picture: &Picture, view: &View) -> String {
+/// The trace as text.
+pub fn trace(picture: &Picture, view: &View) -> String {
     if picture.groups.is_empty() {
         return in_columns(picture, view, &[]);
     }
@@ -169,7 +169,7 @@ impl View {
     }
 }
 
-/// The lines of the story. The last column gets the width that the others leave.
+/// The lines of the trace. The last column gets the width that the others leave.
 struct Page<'a> {
     rows: Vec<String>,
     view: &'a View,

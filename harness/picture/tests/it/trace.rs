@@ -1,6 +1,6 @@
-//! The story in a terminal shows the right events, and fits.
+//! The trace in a terminal shows the right events, and fits.
 
-use lab_picture::{Change, Event, Kind, Picture, Role, View, story};
+use lab_picture::{Change, Event, Kind, Picture, Role, View, trace};
 
 /// A server is elected, its command reaches the others, and the run fails.
 fn picture(servers: usize) -> Picture {
@@ -39,7 +39,7 @@ fn picture(servers: usize) -> Picture {
 
 #[test]
 fn three_servers_fit_into_80_columns() {
-    let text = story(&picture(3), &View { width: 80, ..View::default() });
+    let text = trace(&picture(3), &View { width: 80, ..View::default() });
     assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
     let heads = text.lines().next().unwrap_or_default();
     assert!(heads.contains("server 0") && heads.contains("server 2"), "a column each: {text}");
@@ -60,27 +60,27 @@ fn an_event_that_sums_up_several_tells_when_the_last_one_happened() {
     let now = Change { until: Some(4_592_000), ..Change::default() };
     let event = Event { at: 400_000, words: "new entry 2-3".to_owned(), now, ..Event::default() };
     let picture = Picture { servers: 1, events: vec![event], ..Picture::default() };
-    let text = story(&picture, &View { width: 80, ..View::default() });
+    let text = trace(&picture, &View { width: 80, ..View::default() });
     assert!(text.contains("0.400 s") && text.contains("new entry 2-3 until 4.592 s"), "{text}");
 }
 
 #[test]
 fn nine_servers_have_a_column_each_too() {
-    let text = story(&picture(9), &View { width: 80, ..View::default() });
+    let text = trace(&picture(9), &View { width: 80, ..View::default() });
     assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
     assert_eq!(text.matches("1 votes for 0").count(), 8, "no word is cut: {text}");
 }
 
 #[test]
 fn the_last_lines_are_shown_and_the_others_counted() {
-    let text = story(&picture(3), &View { width: 80, lines_max: Some(2), ..View::default() });
+    let text = trace(&picture(3), &View { width: 80, lines_max: Some(2), ..View::default() });
     assert!(text.starts_with("(4 lines before; --all shows them)"), "{text}");
     assert!(text.contains("server 0 applied nothing") && !text.contains("votes"), "{text}");
 }
 
 #[test]
 fn filters_keep_what_they_name_and_the_failure() {
-    let shown = |view: View| story(&picture(3), &View { width: 80, ..view });
+    let shown = |view: View| trace(&picture(3), &View { width: 80, ..view });
     let of_server = shown(View { server: Some(1), ..View::default() });
     assert!(of_server.contains("votes") && !of_server.contains("leads"), "{of_server}");
     let of_term = shown(View { term: Some(2), ..View::default() });
