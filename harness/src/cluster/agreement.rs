@@ -5,7 +5,7 @@ use labrt::time::{Duration, Instant};
 use labrt_host::now;
 
 use crate::cluster::{Cluster, Command, Committed};
-use crate::rules::{Act, Breach, servers, shown};
+use crate::rules::{Act, Breach, Violation, servers, shown};
 
 const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
 /// How long one attempt waits before the command is submitted again.
@@ -64,6 +64,25 @@ impl Cluster {
     /// Like [`Cluster::agree`], with another limit than ten seconds.
     pub fn agree_within(&self, limit: Duration, expected: usize) -> u64 {
         self.submit_until_applied(&self.random_command(), expected, Retries::Yes, limit)
+    }
+
+    /// Fails if a leader keeps its term for `limit`, and a server still lacks an entry that this
+    /// leader had applied before. It gives no command, because a new entry or snapshot can hide that
+    /// a follower is stuck. All servers must be up and connected.
+    pub fn check_catches_up_in_silence(&self, limit: Duration) {
+        let leader = self.leader_within(limit, &self.everyone());
+        let (state, index) = (self.state(leader), self.applied().last_applied(leader));
+        let behind = || self.all().find(|server| self.applied().last_applied(*server) < index);
+        let is_replaced = || self.state(leader) != state || !state.is_some_and(|it| it.is_leader);
+        if self.wait_until(limit, 50, || behind().is_none() || is_replaced()) {
+            return;
+        }
+        let Some(server) = behind() else { return };
+        let reached = self.applied().last_applied(server);
+        let fact = format!("server {server} has applied only up to index {reached}");
+        let (breach, fact) = self.cause_of(Breach::NOT_APPLIED_BY_ALL, index, fact);
+        let expected = format!("all servers to apply index {index}, as leader {leader} has");
+        self.fail_with(Violation::new(breach, expected, fact).within(limit));
     }
 
     /// Calls [`Cluster::agree`] this number of times, and returns the last index.

@@ -76,6 +76,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     }
     stop.set();
     nemesis.heal();
+    cluster.check_catches_up_in_silence(AFTER_HEALING);
     cluster.agree_within(AFTER_HEALING, servers);
 }
 
