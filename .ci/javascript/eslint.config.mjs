@@ -3,7 +3,7 @@ import globals from "globals";
 
 export default [
   js.configs.recommended,
-  // A page has its scripts inline, so they are no modules.
-  { files: ["**/*.js"], languageOptions: { sourceType: "script", globals: globals.browser } },
+  // A page has its scripts inline. They use `module` only to give their functions to a test.
+  { files: ["**/*.js"], languageOptions: { sourceType: "script", globals: { ...globals.browser, module: "readonly" } } },
   { files: ["**/*.test.js"], languageOptions: { sourceType: "commonjs", globals: globals.node } },
 ];

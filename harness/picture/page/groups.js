@@ -50,7 +50,8 @@ function asOfGroup(event, server, states) {
   const matters = event.now?.role === "leader" || event.between_groups || event.client !== undefined;
   const kind = (event.kind ?? "step") === "step" && !matters ? "quiet" : event.kind;
   const isUp = state => state.standing !== "crashed", leads = state => state.role === "leader";
-  const [first] = states.toSorted((a, b) => isUp(b) - isUp(a) || leads(b) - leads(a) || b.term - a.term);
+  const compareBy = (quality, a, b) => Number(quality(b)) - Number(quality(a));
+  const [first] = states.toSorted((a, b) => compareBy(isUp, a, b) || compareBy(leads, a, b) || b.term - a.term);
   const words = kind === "failure" ? event.words : `${server}: ${event.words}`;
   return {...event, kind, words, now: {...first, until: event.now?.until}};
 }
