@@ -53,8 +53,13 @@ fn a_mutant_prints_the_sample_failure_of_the_guide() {
     let records = serde_json::Deserializer::from_str(&log).into_iter::<serde_json::Value>();
     let text = records.flatten().find_map(|record| Some(record["text"].as_str()?.to_owned()));
     let text = text.expect("a failed run");
-    let shown = text.lines().take_while(|line| !line.starts_with("version"));
-    let sample = format!("```text\n{}\n```", shown.collect::<Vec<_>>().join("\n"));
     let guide = fs::read_to_string(root().join("docs/student-guide.md")).expect("the guide");
-    assert!(guide.contains(&sample), "the sample failure in the student guide must be\n{sample}");
+    let (_, sample) = guide.split_once("<!-- sample failure -->\n```text\n").expect("a sample");
+    assert_eq!(shared_lines(sample), shared_lines(&text), "the guide must show\n{text}");
+}
+
+/// The lines of a failure that are the same under `cargo test` and under the grader.
+fn shared_lines(text: &str) -> Vec<&str> {
+    let lines = text.lines().take_while(|line| !line.starts_with("version") && *line != "```");
+    lines.filter(|line| !line.starts_with("replay")).collect()
 }
