@@ -10,7 +10,9 @@ pub(crate) struct Terms {
     pub(crate) shown: u64,
     pub(crate) shown_at: Duration,
     pub(crate) how: &'static str,
-    /// The highest term that it showed before its current incarnation.
+    /// The same for its messages alone.
+    sent: (u64, Duration, &'static str),
+    /// The highest term that it sent before its current incarnation.
     pub(crate) before_this_incarnation: u64,
     /// How many different terms it has sent to others, each higher than the one before.
     sent_count: u64,
@@ -24,6 +26,9 @@ pub(crate) struct Terms {
 
 impl Terms {
     pub(super) fn begin_incarnation(&mut self) {
+        // A crash may lose a term that only the harness was told: no other server depends on it.
+        (self.shown, self.shown_at, self.how) = self.sent;
+        self.returned = self.returned.min(self.shown);
         self.before_this_incarnation = self.shown;
     }
 
@@ -44,6 +49,9 @@ impl Terms {
         saves: u64,
         at: Duration,
     ) -> Option<u64> {
+        if self.sent.0 < term {
+            self.sent = (term, at, how);
+        }
         if term <= self.shown {
             return None;
         }

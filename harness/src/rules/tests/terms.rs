@@ -85,6 +85,22 @@ fn a_state_with_a_lower_term_than_the_last_state_is_named() {
     h.breaks(Breach::TERM_FELL);
 }
 
+#[test]
+fn a_crash_may_lose_a_term_that_no_message_has_shown() {
+    for (term, is_lost) in [(5, false), (4, true)] {
+        let mut h = at_term_5();
+        h.tell(1, 6, false);
+        h.restart(1);
+        h.millis += 500;
+        h.tell(1, term, false);
+        if is_lost {
+            h.breaks(Breach::TERM_FORGOTTEN);
+        } else {
+            h.is_accepted();
+        }
+    }
+}
+
 /// An event loop may send a reply before it updates the copy that `state` reads.
 #[test]
 fn a_state_that_is_updated_just_after_a_reply_is_accepted() {
