@@ -64,9 +64,13 @@ pub(super) fn install() {
 }
 
 /// The engine of the calling thread's run, if the safety net watches that run.
+///
+/// A call during [`Engine::with`] is the engine's own. For example, parking_lot reads the clock
+/// when it hands a lock to another OS thread.
 fn watched_engine<'a>() -> Option<&'a Engine> {
     let engine = current::get()?;
-    (IS_ACTIVE.load(Ordering::Relaxed) && !in_framework()).then_some(engine)
+    let is_own_call = in_framework() || engine.is_in_use();
+    (IS_ACTIVE.load(Ordering::Relaxed) && !is_own_call).then_some(engine)
 }
 
 /// The same, but only if the caller is a lab thread, not the loop.
@@ -95,4 +99,29 @@ fn record(engine: &Engine, call: &'static str, instead: &'static str) -> bool {
         engine.with(|s| s.add_finding(kind, s.running));
         true
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::panic::Location;
+    use std::time::{Duration, SystemTime};
+
+    use super::*;
+    use crate::config::RunConfig;
+    use crate::engine::run::run;
+
+    /// Virtual time begins in 2023.
+    fn clock_is_virtual() -> bool {
+        SystemTime::now() < SystemTime::UNIX_EPOCH + Duration::from_secs(1_710_000_000)
+    }
+
+    #[test]
+    fn the_engine_itself_reads_the_real_clock() {
+        let main = Box::new(|| {
+            let engine = current::get().expect("a virtual run");
+            assert!(clock_is_virtual());
+            assert!(!engine.with(|_| clock_is_virtual()));
+        });
+        run(&RunConfig::virtual_time(1), main, Location::caller()).unwrap();
+    }
 }
