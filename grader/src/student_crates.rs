@@ -6,16 +6,22 @@ struct StudentCrate {
     name: &'static str,
     /// A part of the file of points can name another crate with its key `crate`.
     parts: &'static [&'static str],
+    /// Another service that some tests of these parts run too.
+    partner: Option<&'static str>,
 }
 
 /// Every other crate needs this one, and no other.
 pub(crate) const BASE: &str = "raft";
 
 const ALL: &[StudentCrate] = &[
-    StudentCrate { name: BASE, parts: &["2A", "2B", "2C", "2D", "2X", "2R"] },
-    StudentCrate { name: "kvraft", parts: &["3A", "3B", "3X", "3R"] },
-    StudentCrate { name: "shardctrler", parts: &["4A"] },
-    StudentCrate { name: "shardkv", parts: &["4B", "4C", "4X", "4R"] },
+    StudentCrate { name: BASE, parts: &["2A", "2B", "2C", "2D", "2X", "2R"], partner: None },
+    StudentCrate { name: "kvraft", parts: &["3A", "3B", "3X", "3R"], partner: None },
+    StudentCrate { name: "shardctrler", parts: &["4A"], partner: None },
+    StudentCrate {
+        name: "shardkv",
+        parts: &["4B", "4C", "4X", "4R"],
+        partner: Some("shardctrler"),
+    },
 ];
 
 /// The names of all crates. [`BASE`] is first.
@@ -35,6 +41,13 @@ pub(crate) fn has(name: &str) -> bool {
 /// The crate that the tests of `part` need in addition to [`BASE`], or that crate itself.
 pub(crate) fn of_part(part: &str) -> &'static str {
     ALL.iter().find(|krate| krate.parts.contains(&part)).map_or(BASE, |krate| krate.name)
+}
+
+/// Whether the tests of `part` can run code of the crate `name`.
+pub(crate) fn is_run_by(name: &str, part: &str) -> bool {
+    let own = ALL.iter().find(|krate| krate.parts.contains(&part));
+    // Nothing is known about a part that an instructor has added.
+    name == BASE || own.is_none_or(|own| own.name == name || own.partner == Some(name))
 }
 
 /// The folders that a submission has, for a message: `raft/src and kvraft/src`.

@@ -22,6 +22,11 @@ pub(crate) struct MutantsArgs {
     #[arg(long)]
     pub(crate) variants: bool,
 
+    /// Build the mutants in FILE, which `cargo mutants --list --json` has written. A word selects
+    /// those whose names begin with it. Only those in selftest/harmless.toml may pass
+    #[arg(long, value_name = "FILE", conflicts_with = "variants")]
+    pub(crate) generated: Option<PathBuf>,
+
     /// How many seeds to use
     #[arg(long, value_name = "N", default_value = "1")]
     pub(crate) seeds: NonZeroU32,

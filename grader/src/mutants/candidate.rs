@@ -1,10 +1,12 @@
 //! The mutants, or the variants, that the words on the command line select.
 
-use lab_mutants::{Catalogue, CatalogueError, Change, rule_of};
+use lab_mutants::{Catalogue, CatalogueError, Change, Generated, rule_of};
 
 use crate::cli::MutantsArgs;
 use crate::error::GradeError;
+use crate::grading::part_of;
 use crate::run::report::RunReport;
+use crate::student_crates;
 
 /// A mutant or a variant that the grader builds and tests.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +22,8 @@ pub(crate) struct Candidate<'a> {
     /// The tests that may fail the variant although it is correct.
     pub(crate) exempt: Vec<&'a str>,
     pub(crate) panics: bool,
+    /// The reason why a generated mutant may pass all tests.
+    pub(crate) harmless: Option<&'a str>,
     pub(crate) changes: &'a [Change],
 }
 
@@ -27,6 +31,12 @@ impl Candidate<'_> {
     /// The error for a change that does not fit the reference any more.
     pub(crate) fn does_not_fit(&self, source: CatalogueError) -> GradeError {
         GradeError::DoesNotFit { name: self.name.to_owned(), source }
+    }
+
+    /// Whether `test` runs any of the changed code.
+    pub(crate) fn concerns(&self, test: &str) -> bool {
+        let mut crates = self.changes.iter().filter_map(|change| change.file.split('/').next());
+        crates.any(|krate| student_crates::is_run_by(krate, part_of(test)))
     }
 
     /// Whether this run caught the mistake. A panic counts only if it is the mistake itself.
@@ -40,10 +50,16 @@ impl MutantsArgs {
     pub(crate) fn select<'a>(
         &self,
         catalogue: &'a Catalogue,
+        generated: Option<&'a [Generated]>,
     ) -> Result<Vec<Candidate<'a>>, GradeError> {
-        let all = if self.variants { variants(catalogue) } else { mutants(catalogue) };
+        let all = match generated {
+            Some(generated) => generated.iter().map(of_generated).collect(),
+            None if self.variants => variants(catalogue),
+            None => mutants(catalogue),
+        };
         let means = |word: &str, candidate: &Candidate<'_>| {
             word == candidate.name
+                || candidate.name.starts_with(&format!("{word}."))
                 || candidate.of.is_some_and(|of| word == of || word == rule_of(of))
         };
         for word in &self.selection {
@@ -81,6 +97,7 @@ fn mutants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         first: &mutant.tests,
         exempt: Vec::new(),
         panics: mutant.panics,
+        harmless: None,
         changes: &mutant.changes,
     });
     candidates.collect()
@@ -95,4 +112,16 @@ fn variants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         ..Candidate::default()
     });
     candidates.collect()
+}
+
+/// Nobody knows which rule such a mutant breaks, or whether its mistake is a panic.
+fn of_generated(mutant: &Generated) -> Candidate<'_> {
+    Candidate {
+        name: &mutant.name,
+        what: &mutant.what,
+        panics: true,
+        harmless: mutant.harmless.as_deref(),
+        changes: &mutant.changes,
+        ..Candidate::default()
+    }
 }

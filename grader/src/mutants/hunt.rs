@@ -9,18 +9,28 @@ use crate::run::report::RunReport;
 use crate::run::runner::{Purpose, Runner};
 use crate::source::plan::Run;
 
+/// Those of `all` tests that the flags select, and that run any of the changed code.
+pub(crate) fn wanted<'a>(
+    candidate: &Candidate<'_>,
+    options: &MutantsArgs,
+    all: &'a [String],
+) -> Vec<&'a String> {
+    let is_selected = |test: &str| {
+        options.tests.is_empty() || options.tests.iter().any(|part| test.contains(part.as_str()))
+    };
+    all.iter().filter(|test| is_selected(test) && candidate.concerns(test)).collect()
+}
+
 /// Tests the battery that was built with `candidate`, seed after seed; the test with the
 /// most catches so far runs first.
 pub(crate) fn hunt(
     candidate: &Candidate<'_>,
     options: &MutantsArgs,
-    tests: &[String],
+    tests: &[&String],
     battery: &Path,
     runner: &Runner,
 ) -> Vec<RunReport> {
-    let is_wanted = |test: &&String| options.tests.iter().any(|part| test.contains(part.as_str()));
-    let wanted = tests.iter().filter(|test| options.tests.is_empty() || is_wanted(test));
-    let mut tests: Vec<(&String, u32)> = wanted.map(|test| (test, 0)).collect();
+    let mut tests: Vec<(&String, u32)> = tests.iter().map(|test| (*test, 0)).collect();
     tests.sort_by_key(|(test, _)| {
         candidate.first.iter().position(|first| first == *test).unwrap_or(usize::MAX)
     });

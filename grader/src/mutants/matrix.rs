@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use colored::Colorize;
+use lab_mutants::HARMLESS_FILE;
 use serde::Serialize;
 
 use super::candidate::Candidate;
@@ -28,6 +29,7 @@ pub(crate) struct Matrix {
     format: u32,
     clock: &'static str,
     variants: bool,
+    generated: bool,
     seeds: u32,
     first_seed: u64,
     interrupted: bool,
@@ -44,6 +46,8 @@ pub(crate) struct Row {
     /// The rules that a message may name.
     rules: Vec<String>,
     panics: bool,
+    /// The reason why a generated mutant may pass.
+    harmless: Option<String>,
     seeds: u32,
     /// The seeds with a catch. Failures in `may_fail` tests do not count.
     caught: u32,
@@ -89,6 +93,7 @@ impl Row {
             what: candidate.what.to_owned(),
             rules: candidate.rules.iter().map(|rule| (*rule).to_owned()).collect(),
             panics: candidate.panics,
+            harmless: candidate.harmless.map(str::to_owned),
             seeds: seeds.len() as u32,
             build_s: took.as_secs_f64(),
             ..Row::default()
@@ -169,6 +174,7 @@ impl Matrix {
             format: 2,
             clock: options.clock.name(),
             variants: options.variants,
+            generated: options.generated.is_some(),
             seeds: options.seeds.get(),
             first_seed: options.first_seed,
             interrupted: false,
@@ -178,12 +184,18 @@ impl Matrix {
 
     pub(crate) fn add(&mut self, row: Row) {
         if let Some(said) = &row.does_not_compile {
-            say!("{}\n{said}", format!("{} does not compile", row.name).red());
+            // `cargo mutants` does not know the types, so many of its changes do not compile.
+            if !self.generated {
+                say!("{}\n{said}", format!("{} does not compile", row.name).red());
+            }
             self.rows.push(row);
             return;
         }
         let line = if self.is_good(&row) { row.line().normal() } else { row.line().red() };
         say!("{line}");
+        if self.generated {
+            say!("    {}", row.what);
+        }
         if let Some(message) = row.messages.first() {
             say!("    {}", message.headline.dimmed());
         }
@@ -208,6 +220,9 @@ impl Matrix {
             self.print_bar("no test failed", &|row| row.caught + row.panicked == 0);
             return;
         }
+        if self.generated {
+            return self.print_counts();
+        }
         let at_once = format!("caught in half of the seeds ({AT_ONCE_PERCENT} % should be)");
         self.print_bar("caught at least once", &|row| 0 < row.caught);
         self.print_bar("no first line names a rule that the mutant keeps", &|row| row.accused == 0);
@@ -217,6 +232,20 @@ impl Matrix {
         });
         let own = format!("own rule first or second in most catches ({OWN_PERCENT} % should be)");
         self.print_bar(&own, &|row| row.catches < 2 * row.own);
+    }
+
+    /// Prints what has become of the generated mutants.
+    fn print_counts(&self) {
+        let built: Vec<_> = self.rows.iter().filter(|row| row.does_not_compile.is_none()).collect();
+        let (caught, survivors): (Vec<&Row>, Vec<&Row>) =
+            built.iter().partition(|row| 0 < row.caught + row.panicked);
+        let by_panic = caught.iter().filter(|row| row.caught == 0).count();
+        let unexplained: Vec<_> = survivors.iter().filter(|row| row.harmless.is_none()).collect();
+        say!("compiled: {} of {}", built.len(), self.rows.len());
+        say!("caught: {}, {by_panic} of them by a panic", caught.len());
+        say!("passed, and harmless: {}", survivors.len() - unexplained.len());
+        say!("passed, and not in {HARMLESS_FILE}: {}", unexplained.len());
+        unexplained.iter().for_each(|row| say!("    {:22} {}", row.name, row.what));
     }
 
     /// Prints how many rows reach a bar, and names those that do not.
@@ -235,7 +264,7 @@ impl Matrix {
         if self.interrupted {
             return exit_code::INTERRUPTED;
         }
-        if self.rows.iter().any(|row| row.does_not_compile.is_some()) {
+        if !self.generated && self.rows.iter().any(|row| row.does_not_compile.is_some()) {
             return exit_code::DOES_NOT_COMPILE;
         }
         if self.rows.iter().all(|row| self.is_good(row)) {
@@ -248,6 +277,8 @@ impl Matrix {
     fn is_good(&self, row: &Row) -> bool {
         if self.variants {
             row.caught + row.panicked == 0
+        } else if row.harmless.is_some() || row.does_not_compile.is_some() {
+            true
         } else {
             0 < row.caught || (row.panics && 0 < row.panicked)
         }

@@ -12,14 +12,14 @@ mod matrix;
 
 use std::time::Instant;
 
-use lab_mutants::{Catalogue, apply, without_assertions};
+use lab_mutants::{Catalogue, Generated, apply, without_assertions};
 
 use crate::battery;
 use crate::battery::workspace::{Framework, NotBuilt};
 use crate::cli::MutantsArgs;
 use crate::error::{GradeError, Indented};
 use crate::exit_code;
-use crate::grading::Grading;
+use crate::grading::{Grading, part_of};
 use crate::interrupt::interrupted;
 use crate::log::{self, Head};
 use crate::print::say;
@@ -37,7 +37,9 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let workspace = &options.place.workspace;
     let grading = Grading::of_project(workspace)?;
     let catalogue = Catalogue::read(workspace)?;
-    let candidates = options.select(&catalogue)?;
+    let generated = options.generated.as_ref().map(|list| Generated::read_all(list, workspace));
+    let generated = generated.transpose()?;
+    let candidates = options.select(&catalogue, generated.as_deref())?;
     for candidate in &candidates {
         apply(candidate.changes, workspace).map_err(|source| candidate.does_not_fit(source))?;
     }
@@ -91,6 +93,12 @@ fn measure(
     let changed = apply(candidate.changes, &options.place.workspace);
     let mut sources = framework.reference()?;
     sources.files.extend(changed.map_err(|source| candidate.does_not_fit(source))?);
+    // A build takes longer than most hunts, so it leaves out the crates that no test runs.
+    let tests = hunt::wanted(candidate, options, tests);
+    let mut sources = sources.only(|krate| {
+        krate == student_crates::BASE
+            || tests.iter().any(|test| student_crates::is_run_by(krate, part_of(test)))
+    });
     for krate in student_crates::names() {
         if let Some(root) = sources.files.get_mut(&format!("{krate}/src/lib.rs")) {
             *root = without_assertions(root);
@@ -104,7 +112,7 @@ fn measure(
     match framework.build(&sources, folder.path(), runner) {
         Ok(battery) => {
             let took = began.elapsed();
-            let results = hunt::hunt(candidate, options, tests, &battery.path, runner);
+            let results = hunt::hunt(candidate, options, &tests, &battery.path, runner);
             let head = Head { clock: Some(options.clock), ..Head::new(sources.digest()) };
             let folder = log::latest(&options.place.workspace, "mutants").join(candidate.name);
             log::write(&folder, head, &results);
