@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use crate::sandbox::{families, processes};
+use crate::sandbox::{Stat, YoungerProcesses, families, processes};
 
 const PAUSE_MIN: Duration = Duration::from_millis(50);
 /// One core spends at most one part in this many on measurements.
@@ -54,25 +54,25 @@ impl Watch {
 }
 
 fn look(watched: &Weak<Mutex<Groups>>) {
-    let mut seen_before = HashSet::new();
+    let (mut younger, mut seen_before) = (YoungerProcesses::new(), HashSet::new());
     while let Some(groups) = watched.upgrade() {
         let began = Instant::now();
         let mut groups = groups.lock();
         groups.retain(|_, used| 1 < Arc::strong_count(used));
         if !groups.is_empty() {
-            seen_before = look_once(&groups, &seen_before);
+            let all = younger.list();
+            measure(&groups, &all, &seen_before);
+            seen_before = all.iter().map(|stat| stat.process).collect();
         }
         drop(groups);
         std::thread::sleep(PAUSE_MIN.max(began.elapsed() * PAUSE_PER_LOOK));
     }
 }
 
-/// Returns all processes of the machine.
-fn look_once(groups: &Groups, seen_before: &HashSet<u32>) -> HashSet<u32> {
+fn measure(groups: &Groups, all: &[Stat], seen_before: &HashSet<u32>) {
     let page_bytes = rustix::param::page_size() as u64;
     let ticks_per_second = rustix::param::clock_ticks_per_second().max(1);
-    let all = processes();
-    let families = families(&all, groups.keys().copied());
+    let families = families(all, groups.keys().copied());
     for (group, used) in groups {
         let Some(family) = families.get(group) else { continue };
         let members = || all.iter().filter(|stat| family.contains(&stat.process));
@@ -87,7 +87,6 @@ fn look_once(groups: &Groups, seen_before: &HashSet<u32>) -> HashSet<u32> {
         used.tasks_max = used.tasks_max.max(members().map(|stat| stat.threads).sum());
         used.processes_max = used.processes_max.max(stayed as u64);
     }
-    all.iter().map(|stat| stat.process).collect()
 }
 
 /// How long a thread of a process, or of its descendants, was ready to run and did not get a core:

@@ -1,6 +1,8 @@
 //! Finds the descendants of a process in `/proc`.
 
 use std::collections::{HashMap, HashSet};
+use std::fs::{self, DirEntry};
+use std::os::unix::fs::DirEntryExt;
 
 /// The values for one process in `/proc/*/stat`.
 #[derive(Debug, PartialEq, Eq)]
@@ -12,6 +14,8 @@ pub(crate) struct Stat {
     pub(crate) cpu_ticks: u64,
     pub(crate) threads: u64,
     pub(crate) resident_pages: u64,
+    /// Since the system was started.
+    start_ticks: u64,
 }
 
 impl Stat {
@@ -20,7 +24,7 @@ impl Stat {
     pub(crate) fn parse(stat: &str) -> Option<Self> {
         let (process, _) = stat.split_once(' ')?;
         let (_, rest) = stat.rsplit_once(')')?;
-        let fields: Vec<&str> = rest.split_whitespace().collect();
+        let fields: Vec<&str> = rest.split_ascii_whitespace().collect();
         let number = |at: usize| fields.get(at)?.parse::<u64>().ok();
         Some(Stat {
             process: process.parse().ok()?,
@@ -29,17 +33,54 @@ impl Stat {
             cpu_ticks: (11..15).map(number).sum::<Option<u64>>()?,
             threads: number(17)?,
             resident_pages: number(21)?,
+            start_ticks: number(19)?,
         })
     }
 }
 
+/// All processes of the machine.
 pub(crate) fn processes() -> Vec<Stat> {
-    let entries = std::fs::read_dir("/proc").into_iter().flatten().flatten();
-    entries
-        .filter(|entry| entry.file_name().as_encoded_bytes().iter().all(u8::is_ascii_digit))
-        .filter_map(|entry| std::fs::read_to_string(entry.path().join("stat")).ok())
-        .filter_map(|stat| Stat::parse(&stat))
-        .collect()
+    entries().filter_map(|entry| stat_of(&entry)).collect()
+}
+
+/// Lists the processes that can be descendants of this one, again and again. Most processes of a
+/// machine are older, and reading them each time would take a tenth of a stress run.
+pub(crate) struct YoungerProcesses {
+    own_start_ticks: u64,
+    /// The inodes of the older ones. A new process with the same number has another inode.
+    older: HashSet<u64>,
+}
+
+impl YoungerProcesses {
+    pub(crate) fn new() -> Self {
+        let own = fs::read_to_string("/proc/self/stat").ok().and_then(|stat| Stat::parse(&stat));
+        Self { own_start_ticks: own.map_or(0, |own| own.start_ticks), older: HashSet::new() }
+    }
+
+    pub(crate) fn list(&mut self) -> Vec<Stat> {
+        let mut younger = Vec::new();
+        for entry in entries() {
+            if self.older.contains(&entry.ino()) {
+                continue;
+            }
+            let Some(stat) = stat_of(&entry) else { continue };
+            if stat.start_ticks < self.own_start_ticks {
+                self.older.insert(entry.ino());
+            } else {
+                younger.push(stat);
+            }
+        }
+        younger
+    }
+}
+
+fn entries() -> impl Iterator<Item = DirEntry> {
+    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+    entries.filter(|entry| entry.file_name().as_encoded_bytes().iter().all(u8::is_ascii_digit))
+}
+
+fn stat_of(entry: &DirEntry) -> Option<Stat> {
+    Stat::parse(&fs::read_to_string(entry.path().join("stat")).ok()?)
 }
 
 /// For each root, given by its number: the process itself, its group, and all descendants of both.
@@ -80,9 +121,24 @@ mod tests {
             cpu_ticks: 37,
             threads: 5,
             resident_pages: 123,
+            start_ticks: 99,
         };
         assert_eq!(Stat::parse(text), Some(stat), "the fields are counted from the last bracket");
         assert_eq!(Stat::parse("77 (broken"), None, "no bracket, no fields");
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn a_new_child_is_listed_and_an_older_process_is_not() {
+        let mut younger = YoungerProcesses::new();
+        assert!(younger.list().iter().any(|stat| stat.process == std::process::id()));
+        let mut child = std::process::Command::new("sleep").arg("60").spawn().expect("a child");
+        let listed: Vec<u32> = younger.list().iter().map(|stat| stat.process).collect();
+        child.kill().and_then(|()| child.wait()).expect("it ends");
+        assert!(listed.contains(&child.id()), "{listed:?}");
+
+        younger.own_start_ticks = u64::MAX;
+        assert_eq!(younger.list(), [], "all are older than a process that has not begun");
     }
 
     #[test]
@@ -94,6 +150,7 @@ mod tests {
             cpu_ticks: 0,
             threads: 1,
             resident_pages: 0,
+            start_ticks: 0,
         };
         let all =
             [stat(10, 1, 10), stat(11, 10, 10), stat(12, 11, 12), stat(20, 1, 20), stat(13, 1, 10)];

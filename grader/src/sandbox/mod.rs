@@ -27,7 +27,7 @@ mod walls;
 
 pub(crate) use cgroup::JobGroup;
 pub(crate) use choose::scratch;
-pub(crate) use descendants::{families, processes};
+pub(crate) use descendants::{Stat, YoungerProcesses, families, processes};
 pub(crate) use job::{AllowedPaths, Job, Limits};
 pub(crate) use level::{Level, Required, Sandbox};
 pub(crate) use process::{JobProcess, Pipes, how_it_ended};
