@@ -4,6 +4,10 @@ use std::collections::HashSet;
 
 use super::*;
 
+/// A client of the churn tests gives at most one command for each such time since it began. On a
+/// real machine a long log slows the servers down, but under the virtual clock nothing else would.
+const PACE: Duration = Duration::from_millis(25);
+
 /// Goal: five clients submit commands at the same time, and the cluster agrees over a network that
 /// loses messages.
 pub(crate) fn unreliable_agree(lab: &Lab) {
@@ -83,7 +87,7 @@ fn churn(cluster: &Cluster) {
 fn spawn_client(cluster: &Cluster, me: u64, stop: &Flag) -> JoinHandle<Vec<Command>> {
     let (cluster, stop) = (cluster.clone(), stop.clone());
     thread::spawn(move || {
-        let mut committed = Vec::new();
+        let (mut committed, mut due) = (Vec::new(), now());
         while !stop.is_set() {
             let command = cluster.random_command();
             let accepted: Vec<_> =
@@ -100,6 +104,10 @@ fn spawn_client(cluster: &Cluster, me: u64, stop: &Flag) -> JoinHandle<Vec<Comma
                     break;
                 }
                 cluster.sleep_ms(pause_ms);
+            }
+            due += PACE;
+            if now() < due {
+                thread::sleep(due.saturating_sub(now()));
             }
         }
         committed
