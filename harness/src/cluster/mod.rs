@@ -46,7 +46,7 @@ pub use group::{Group, GroupKind};
 pub use kv::{Background, Client, Keys, KvCluster, KvSetup, join_all};
 pub use lab::{Lab, Net};
 pub(crate) use overload::cpu_time;
-pub use rafts::{Cluster, Interval};
+pub use rafts::{Cluster, Interval, Rafts};
 pub(crate) use referee::{Notes, Referee, ServerStatus, Stakes};
 pub use samples::PlayedEntry;
 pub use scripted_peers::{Answer, Overtaken, PlayResult, ScriptedPeers};

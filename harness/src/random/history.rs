@@ -91,6 +91,8 @@ struct Generator<'a> {
     /// The log that the server would have by Figure 2. Leaders aim at it.
     follower: Log,
     follower_term: u64,
+    /// The server may have begun a term of its own, and would refuse the last leader.
+    is_election_due: bool,
 }
 
 impl History {
@@ -109,7 +111,7 @@ impl History {
             delay: pick(random, &[0.0, 0.1, 0.4]),
             repeat: pick(random, &[0.05, 0.2, 0.4]),
             crash: pick(random, &[0.0, 0.1, 0.3]),
-            silence: pick(random, &[0.0, 0.0, 0.04]),
+            silence: pick(random, &[0.0, 0.04, 0.15]),
         };
         let history = Self { leaders: Vec::new(), events: Vec::new() };
         let (committed, follower) = (base.clone(), base.clone());
@@ -122,6 +124,7 @@ impl History {
             sent: Vec::new(),
             follower,
             follower_term: term,
+            is_election_due: false,
         };
         while generator.history.events.len() < count {
             generator.go_on();
@@ -136,7 +139,10 @@ impl Generator<'_> {
     }
 
     fn go_on(&mut self) {
-        if self.history.leaders.is_empty() || self.chance(self.odds.election) {
+        if self.history.leaders.is_empty()
+            || self.is_election_due
+            || self.chance(self.odds.election)
+        {
             self.hold_election();
         } else if self.chance(self.odds.repeat) {
             let recent = pick(self.random, &[4, 12, usize::MAX]);
@@ -160,7 +166,8 @@ impl Generator<'_> {
     }
 
     fn hold_election(&mut self) {
-        self.term += pick(self.random, &[1, TERM_GAP]);
+        let least = if std::mem::take(&mut self.is_election_due) { TERM_GAP } else { 1 };
+        self.term += pick(self.random, &[least, TERM_GAP]);
         let (term, first) = (self.term, self.random.random_range(0..PEERS));
         let count = self.random.random_range(1..=PEERS);
         // In some terms, none of the candidates wins.
@@ -193,11 +200,12 @@ impl Generator<'_> {
             *commit = random.random_range((own + 1).max(*commit)..=log.len());
             self.committed = log[..*commit].to_vec();
         }
+        let matching = common_length(log, &self.follower);
         if sends_snapshot && 0 < *commit {
-            let last = commit.saturating_sub(pick(random, &[0, 0, 1, 2, 6])).max(1);
+            let recent = commit.saturating_sub(pick(random, &[0, 0, 1, 2, 6]));
+            let last = pick(random, &[recent, recent, matching + 1]).clamp(1, *commit);
             return self.send(Request::Snapshot { leader, last });
         }
-        let matching = common_length(log, &self.follower);
         let near = random.random_range(matching.saturating_sub(4)..=log.len());
         let any = random.random_range(0..=log.len());
         let prev = pick(
@@ -229,6 +237,7 @@ impl Generator<'_> {
             }
         } else if self.chance(self.odds.silence) {
             events.push(Event::Silence);
+            self.is_election_due = self.chance(0.7);
         } else if self.chance(0.3) {
             events.push(Event::Pause);
         }

@@ -3,13 +3,14 @@
 //! Each run uses only a few kinds of faults, targets and triggers, so that one kind does not hide
 //! another (swarm testing; Groce and others, 2012). No generator knows a particular mistake.
 //!
-//! * A [`Plan`] is a list of drawn steps, and a [`Nemesis`] applies them to a group.
+//! * A [`Plan`] has drawn steps and [`Conditions`], and a [`Nemesis`] applies them to a group.
 //! * A [`ShardNemesis`] does the same with [`MoveStep`]s, for several groups and their shards.
 //! * A [`Workload`] is the drawn work of the clients of a service.
 //! * [`play_history`] tests one server against scripted peers.
 //!
 //! `docs/design/random-runs.md` explains the design.
 
+mod conditions;
 mod delays;
 mod draw;
 mod history;
@@ -21,6 +22,7 @@ mod plan;
 mod play;
 mod workload;
 
+pub use conditions::Conditions;
 pub use draw::{Random, millis_up_to, pick};
 pub use moves::{MoveStep, ShardNemesis};
 pub use nemesis::Nemesis;

@@ -65,6 +65,9 @@ impl Model {
     pub(super) fn stands(&mut self, term: u64, last: EntryId) -> Check {
         self.term = self.term.max(term);
         self.votes_for(term, self.server)?;
+        if term <= self.term_sent {
+            return Ok(()); // A request may have changed its log since it stood.
+        }
         if last.is_behind(self.last_held()) {
             return Err(Violation::new(
                 self.either(Breach::CANDIDACY_HIDES_ENTRIES, Breach::ENTRIES_FORGOTTEN),
@@ -73,6 +76,14 @@ impl Model {
                     self.server,
                     self.last_held()
                 ),
+                format!("it asks for votes in term {term} with a log that ends at {last}"),
+            ));
+        }
+        let index = usize::try_from(last.index).unwrap_or(usize::MAX);
+        if !self.possible.iter().any(|log| index <= log.len() && entry_at(log, index) == last) {
+            return Err(Violation::new(
+                Breach::CANDIDACY_CLAIMS_ENTRIES,
+                format!("a log of server {} with only entries that it may have kept", self.server),
                 format!("it asks for votes in term {term} with a log that ends at {last}"),
             ));
         }
@@ -320,6 +331,19 @@ mod tests {
         };
         assert_eq!(accepts_after(2), None);
         assert_eq!(accepts_after(3), Some(Breach::ACCEPTS_WITHOUT_MATCH));
+    }
+
+    #[test]
+    fn a_candidate_names_an_entry_that_it_may_have() {
+        let stands = |index, term| breach(follower().stands(3, EntryId { index, term }));
+        assert_eq!(stands(3, 2), None);
+        assert_eq!(stands(2, 2), Some(Breach::CANDIDACY_HIDES_ENTRIES));
+        assert_eq!([stands(4, 2), stands(3, 3)], [Some(Breach::CANDIDACY_CLAIMS_ENTRIES); 2]);
+    }
+
+    #[test]
+    fn a_candidacy_before_the_last_request_may_name_an_older_log() {
+        assert_eq!(breach(follower().stands(2, EntryId { index: 1, term: 1 })), None);
     }
 
     #[test]

@@ -7,6 +7,7 @@ use labrt::thread;
 use labrt_host::Stalls;
 use rand::{RngExt, SeedableRng};
 
+use super::conditions::Conditions;
 use super::draw::{Random, millis_up_to, other_than, pick};
 use super::network::NetworkFaults;
 use super::plan::{Fault, Step, Target};
@@ -24,13 +25,49 @@ pub struct Nemesis<K: GroupKind> {
     /// The servers that have crashed or were killed, or that will crash soon. The oldest is first.
     down: VecDeque<usize>,
     stalled: Vec<usize>,
+    /// The stalls that go on when the other faults end.
+    lasting_stalls: Option<Stalls>,
 }
 
 impl<K: GroupKind> Nemesis<K> {
     /// The servers of `group` must be up and connected.
     pub fn new(group: &Group<K>) -> Self {
         let network = NetworkFaults::new(group);
-        Self { group: group.clone(), network, down: VecDeque::new(), stalled: Vec::new() }
+        Self {
+            group: group.clone(),
+            network,
+            down: VecDeque::new(),
+            stalled: Vec::new(),
+            lasting_stalls: None,
+        }
+    }
+
+    /// Begins the lasting faults. Each is a step, so that a shrunk failure can do without it.
+    pub fn impose(&mut self, conditions: &Conditions) {
+        if let Some(stalls) = conditions.stalls
+            && self.group.begin_step().is_none()
+        {
+            self.say(format!("from now on, all threads stall for up to {:?}", stalls.longest));
+            self.lasting_stalls = Some(stalls);
+            self.group.stall_all(Some(stalls));
+        }
+        if let Some(loss) = conditions.loss
+            && self.group.begin_step().is_none()
+        {
+            self.say(format!("from now on, {}", loss.words()));
+            self.network.lasting_loss = Some(loss);
+            self.network.set_loss(Some(loss));
+        }
+    }
+
+    /// Ends the other faults, and lets the servers catch up for a while under the lasting ones.
+    pub fn recover(&mut self, conditions: &Conditions) {
+        let has_any = conditions.stalls.is_some() || conditions.loss.is_some();
+        if has_any && self.group.begin_step().is_none() {
+            self.say("all servers are up and connected");
+            self.repair();
+            thread::sleep(conditions.aftermath);
+        }
     }
 
     /// Waits for the moment of `step`, and takes it. Some steps are the scenario's own: then `work`
@@ -93,14 +130,27 @@ impl<K: GroupKind> Nemesis<K> {
 
     /// Ends all faults of this group, and those of the whole network. Held messages arrive.
     pub fn heal(&mut self) {
+        if self.lasting_stalls.take().is_some() {
+            self.stalled = self.group.everyone();
+        }
+        self.network.lasting_loss = None;
         self.repair();
         self.network.release();
     }
 
     fn repair(&mut self) {
-        self.stalled.drain(..).for_each(|server| self.group.stall(server, None));
-        self.down.drain(..).for_each(|server| self.group.start_server(server));
+        self.stalled.drain(..).for_each(|server| self.group.stall(server, self.lasting_stalls));
+        while let Some(server) = self.down.pop_front() {
+            self.start(server);
+        }
         self.network.heal();
+    }
+
+    fn start(&self, server: usize) {
+        self.group.start_server(server);
+        if self.lasting_stalls.is_some() {
+            self.group.stall(server, self.lasting_stalls);
+        }
     }
 
     fn say(&self, words: impl AsRef<str>) {
@@ -154,7 +204,7 @@ impl<K: GroupKind> Nemesis<K> {
     fn restart(&mut self, which: &[usize]) {
         self.say(format!("restart of {}", servers(which)));
         self.down.retain(|server| !which.contains(server));
-        which.iter().for_each(|server| self.group.start_server(*server));
+        which.iter().for_each(|server| self.start(*server));
         self.network.apply_partition();
     }
 

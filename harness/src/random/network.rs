@@ -6,6 +6,7 @@ use labrpc_host::{Delay, Duplicates};
 use labrt::thread;
 use rand::RngExt;
 
+use super::conditions::Loss;
 use super::delays::{Delays, Release};
 use super::draw::{Random, millis_up_to, other_than, pick};
 use crate::cluster::{Group, GroupKind};
@@ -37,11 +38,18 @@ pub(super) struct NetworkFaults<K: GroupKind> {
     /// The servers on the other side of the partition.
     apart: Vec<usize>,
     delays: Delays,
+    /// The loss that goes on when the network heals.
+    pub(super) lasting_loss: Option<Loss>,
 }
 
 impl<K: GroupKind> NetworkFaults<K> {
     pub(super) fn new(group: &Group<K>) -> Self {
-        Self { group: group.clone(), apart: Vec::new(), delays: Delays::default() }
+        Self {
+            group: group.clone(),
+            apart: Vec::new(),
+            delays: Delays::default(),
+            lasting_loss: None,
+        }
     }
 
     fn say(&self, words: String) {
@@ -50,10 +58,8 @@ impl<K: GroupKind> NetworkFaults<K> {
 
     /// Messages that are late stay on their way.
     pub(super) fn heal(&mut self) {
-        let network = self.group.network();
-        network.mend_all();
-        network.set_reliable(true);
-        network.set_long_reordering(false);
+        self.group.network().mend_all();
+        self.set_loss(self.lasting_loss);
         self.apart.clear();
         self.apply_partition();
     }
@@ -170,10 +176,13 @@ impl<K: GroupKind> NetworkFaults<K> {
     }
 
     pub(super) fn lose(&mut self, random: &mut Random) {
-        let delays_replies = random.random_bool(0.4);
-        let delays = if delays_replies { ", and delays replies by seconds" } else { "" };
-        self.say(format!("the network loses messages{delays}"));
-        self.group.network().set_reliable(false);
-        self.group.network().set_long_reordering(delays_replies);
+        let loss = Loss::draw(random);
+        self.say(loss.words());
+        self.set_loss(Some(loss));
+    }
+
+    pub(super) fn set_loss(&self, loss: Option<Loss>) {
+        self.group.network().set_reliable(loss.is_none());
+        self.group.network().set_long_reordering(loss.is_some_and(|it| it.delays_replies));
     }
 }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use rand::RngExt;
 
+use super::conditions::Conditions;
 use super::draw::{Random, millis_up_to, pick, some};
 use crate::rules::Occasion;
 
@@ -37,6 +38,8 @@ impl Features {
 pub struct Plan {
     /// In their order.
     pub steps: Vec<Step>,
+    /// The faults that last through all of them.
+    pub conditions: Conditions,
 }
 
 /// One fault, with its moment and its target.
@@ -177,6 +180,6 @@ impl Plan {
                 seed: random.random(),
             }
         };
-        Self { steps: (0..count).map(step).collect() }
+        Self { steps: (0..count).map(step).collect(), conditions: Conditions::draw(random) }
     }
 }

@@ -77,6 +77,8 @@ breaches! {
         "a server answers its new leader with an earlier term";
     DEPOSED_LEADER_SPEAKS: Hazard, suggests ["E3", "E10", "R2"],
         "a replaced leader sends another log in its old term";
+    CANDIDACY_CLAIMS_ENTRIES: Hazard, suggests ["A2", "N5", "E6", "P2"],
+        "a candidate names a last entry that cannot be in its log";
     CANDIDACY_HIDES_ENTRIES: Hazard, suggests ["E6", "A2", "N7"],
         "a candidate names a shorter log than it has acknowledged";
     COMMITTED_MISSING: Hazard, suggests ["E6", "C1", "P1", "A2", "N7"],

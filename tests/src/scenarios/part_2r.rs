@@ -44,6 +44,7 @@ fn draw_size(lab: &Lab) -> usize {
 fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     let pause_ms = pick(random, &[60, 250, 1000, 3000]);
+    let client_count = pick(random, &[1, 1, 1, 2]);
     let plan =
         Plan::draw(random, Features { snapshots: snapshots.is_some(), clients: false }, STEPS);
     let every =
@@ -67,17 +68,50 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
             "a single server to commit",
         );
     }
-    let stop = Flag::default();
-    spawn_client(&cluster, pause_ms, Random::seed_from_u64(random.random()), &stop);
 
+    // A new leader sets a stuck follower free, and so hides that mistake. So some runs check after
+    // every few steps that all servers make progress.
+    let rounds = plan.steps.chunks(pick(random, &[STEPS, STEPS, 6, 2]));
     let mut nemesis = Nemesis::new(&cluster);
-    for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
-        nemesis.take(step, |target, random| work(&cluster, target, random));
+    for (round, steps) in rounds.enumerate().take_while(|_| now() < FAULTS_END) {
+        if 0 < round && cluster.begin_step().is_none() {
+            cluster.describe_step("all faults end, and the cluster must agree");
+            heal_and_agree(&cluster, &mut nemesis);
+        }
+        // The clients have the same seed, so they call `start` at the same moments.
+        let (stop, seed) = (Flag::default(), random.random());
+        for client in 0..client_count {
+            spawn_client(&cluster, format!("{round}.{client}"), pause_ms, seed, &stop);
+        }
+        nemesis.impose(&plan.conditions);
+        for step in steps.iter().take_while(|_| now() < FAULTS_END) {
+            nemesis.take(step, |target, random| work(&cluster, target, random));
+        }
+        nemesis.recover(&plan.conditions);
+        stop.set();
     }
-    stop.set();
+    heal_and_agree(&cluster, &mut nemesis);
+    if 3 <= servers && random.random_bool(0.2) {
+        agree_without_minority(&cluster, random);
+    }
+}
+
+fn heal_and_agree(cluster: &Cluster, nemesis: &mut Nemesis<Rafts>) {
     nemesis.heal();
     cluster.check_catches_up_in_silence(AFTER_HEALING);
-    cluster.agree_within(AFTER_HEALING, servers);
+    cluster.agree_within(AFTER_HEALING, cluster.len());
+}
+
+/// As many servers as possible crash for good.
+fn agree_without_minority(cluster: &Cluster, random: &mut Random) {
+    let (first, majority) = (random.random_range(cluster.all()), cluster.quorum().size());
+    let down: Vec<_> = (majority..cluster.len()).map(|steps| cluster.after(first, steps)).collect();
+    if cluster.begin_step().is_none() {
+        let which = lab_harness::rules::servers(&down);
+        cluster.describe_step(&format!("all faults have ended; then a crash of {which}"));
+        down.iter().for_each(|server| cluster.crash(*server));
+        cluster.agree_within(AFTER_HEALING, majority);
+    }
 }
 
 /// The service of `server` has much to do.
@@ -96,8 +130,8 @@ fn work(cluster: &Cluster, server: usize, random: &mut Random) {
 }
 
 /// Gives bursts of commands to all servers, with silence in between, until `stop` is set.
-fn spawn_client(cluster: &Cluster, pause_ms: u64, mut random: Random, stop: &Flag) {
-    let (cluster, stop) = (cluster.clone(), stop.clone());
+fn spawn_client(cluster: &Cluster, name: String, pause_ms: u64, seed: u64, stop: &Flag) {
+    let (cluster, stop, mut random) = (cluster.clone(), stop.clone(), Random::seed_from_u64(seed));
     thread::spawn(move || {
         for number in 0.. {
             thread::sleep(
@@ -107,7 +141,7 @@ fn spawn_client(cluster: &Cluster, pause_ms: u64, mut random: Random, stop: &Fla
                 break;
             }
             for part in 0..pick(&mut random, &[1, 1, 1, 1, 1, 2, 4]) {
-                let given = command(format!("{number}.{part}"));
+                let given = command(format!("{name}.{number}.{part}"));
                 for server in cluster.all().filter(|server| cluster.is_serving(*server)) {
                     cluster.start(server, &given);
                 }

@@ -51,6 +51,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
         long_outage(&cluster, random);
     }
     let mut nemesis = Nemesis::new(&cluster);
+    nemesis.impose(&plan.conditions);
     for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
         nemesis.take(step, |target, random| {
             let client = clients[random.random_range(0..clients.len())].client;
@@ -64,9 +65,14 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
         });
     }
     clients.iter().for_each(|it| cluster.connect_client(it.client, &everyone));
+    nemesis.recover(&plan.conditions);
     nemesis.heal();
     if 3 <= servers && random.random_bool(0.2) {
         cut_off_leader(&cluster, &clients, &stop);
+    } else if 3 <= servers && random.random_bool(0.15) && cluster.begin_step().is_none() {
+        let leader = cluster.leader_within(AFTER_HEALING, &everyone);
+        cluster.describe_step(&format!("all faults have ended; then server {leader} crashes"));
+        cluster.crash(leader);
     }
     stop.set();
     let visitors = visitors.join().expect("the visitors stop coming");
