@@ -161,7 +161,9 @@ pub(crate) fn is_framework(file: &str) -> bool {
 
 /// Whether this file belongs to the safety net, which defines some of libc's functions.
 pub(crate) fn is_safety_net(file: &str) -> bool {
-    file.contains("/safety_net/active/") || file.ends_with("labrt/host/src/backtraces.rs")
+    file.contains("/safety_net/active/")
+        || file.ends_with("labrt/host/src/engine/own_work.rs")
+        || file.ends_with("labrt/host/src/backtraces.rs")
 }
 
 /// Whether this file belongs to lab code: not to std, a dependency or the framework.

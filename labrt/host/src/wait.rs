@@ -18,7 +18,8 @@ use crate::dispatch::{Current, current, engine};
 use crate::engine::deadlock::Receivers;
 use crate::engine::lock::LockCell;
 use crate::engine::policy::below;
-use crate::engine::task::{Needs, TaskWait, Wake};
+use crate::engine::task::Needs;
+use crate::engine::task_id::{TaskWait, Wake};
 use crate::operation::Operation;
 
 /// The longest pause of a thread that is being ended, where a living thread would wait.
@@ -318,7 +319,7 @@ pub fn is_alive() -> bool {
 /// Tells the watchdog that a long computation of the harness goes on. This is no scheduling point.
 pub fn report_progress() {
     if let Current::Virtual(engine) = current() {
-        engine.heartbeat.beat();
+        engine.pulse.beat();
     }
 }
 

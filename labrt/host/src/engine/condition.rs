@@ -9,9 +9,10 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
-use super::lock::LockCell;
+use super::lock_cell::{Condition, LockCell};
 use super::state::{Engine, State};
-use super::task::{Needs, TaskWait, Wake};
+use super::task::{Needs, Release};
+use super::task_id::{TaskWait, Wake};
 use super::timers::Effect;
 use crate::Place;
 use crate::failure::FindingKind;
@@ -19,19 +20,6 @@ use crate::operation::Operation;
 
 /// How long a condition may be true before a missing notification is a finding.
 const FORGOTTEN_NANOS: u64 = 1_000_000_000;
-
-/// When a thread released a lock, and where it had taken it.
-#[derive(Clone, Copy)]
-pub(crate) struct Release {
-    pub(crate) locked_at: Place,
-    pub(crate) nanos: u64,
-}
-
-/// The condition that a task waits for. The task lends it for the length of its wait.
-pub(crate) struct Condition {
-    wait: TaskWait,
-    has_come_true: *mut (dyn FnMut() -> bool + 'static),
-}
 
 impl LockCell {
     /// Waits on a condition variable, after the task has released this lock. The wait ends at

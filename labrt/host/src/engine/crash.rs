@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use super::current;
 use super::state::{Engine, State};
-use super::task::{NOBODY, RunState};
+use super::task::RunState;
+use super::task_id::NOBODY;
 use crate::Place;
 use crate::domain::Domain;
 use crate::kill;

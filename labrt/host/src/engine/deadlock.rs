@@ -1,14 +1,15 @@
 //! Finds deadlocks: cycles of threads that wait for each other. Also records each wait of a thread
 //! that holds a lock (rule L4).
 
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
 use smallvec::smallvec;
 
 use super::current;
+pub use super::receivers::Receivers;
 use super::state::{Engine, State};
-use super::task::{Needs, RunState, Task, TaskWait, Tasks};
+use super::task::{Needs, RunState, Task};
+use super::task_id::{TaskWait, Tasks};
 use super::timers::Effect;
 use crate::Place;
 use crate::config::LockWatch;
@@ -18,44 +19,14 @@ use crate::operation::Operation;
 /// How long a likely cycle must last before it can end the run.
 const CONFIRMATION_NANOS: u64 = 1_000_000_000;
 
-/// Which tasks have received from a channel. If there is one receiver, and only one task has ever
-/// received, a waiting send probably waits for that task. This is not certain, because tasks can
-/// share a receiver.
-pub struct Receivers {
-    /// How many receivers the channel has.
-    pub count: AtomicUsize,
-    /// The only task that has received: the low 32 bits of its number, then its slot.
-    only: AtomicU64,
-}
-
-const NOBODY_YET: u64 = 0;
-const SEVERAL: u64 = u64::MAX;
-
-impl Default for Receivers {
-    fn default() -> Self {
-        Self { count: AtomicUsize::new(1), only: AtomicU64::new(NOBODY_YET) }
-    }
-}
-
 impl Receivers {
     /// Notes that the calling thread receives.
     pub fn note_caller(&self) {
         let Some(engine) = current::get() else { return };
         let caller = engine.with(|s| s.tasks.get(s.running as usize).map(|it| (it.uid, s.running)));
         if let Some((uid, slot)) = caller {
-            let caller = uid << 32 | u64::from(slot);
-            let before = self.only.load(Relaxed);
-            if before != caller {
-                self.only.store(if before == NOBODY_YET { caller } else { SEVERAL }, Relaxed);
-            }
+            self.note(uid, slot);
         }
-    }
-
-    fn likely_task(&self, s: &State) -> Option<u32> {
-        let only = self.only.load(Relaxed);
-        let task = s.tasks.get(only as u32 as usize)?;
-        let is_likely = self.count.load(Relaxed) == 1 && task.uid << 32 == only & !0xffff_ffff;
-        is_likely.then_some(only as u32)
     }
 }
 
@@ -220,7 +191,10 @@ impl State {
             Needs::Receiver(receivers) => {
                 // SAFETY: the waiting task borrows `receivers` for the whole wait. Both belong to
                 // this run, and only this OS thread runs it.
-                unsafe { &*receivers }.likely_task(self).into_iter().collect()
+                unsafe { &*receivers }
+                    .likely_task(|slot| Some(self.tasks.get(slot as usize)?.uid))
+                    .into_iter()
+                    .collect()
             }
             // SAFETY: as above.
             Needs::Lock(lock, operation) => unsafe { (*lock).blockers(self, operation) },

@@ -1,105 +1,28 @@
 //! A lock under the virtual clock: which tasks hold it, and which wait. A `Mutex` is a lock without
 //! readers.
 
-use std::cell::UnsafeCell;
-use std::sync::atomic::{AtomicU64, Ordering};
-
-use parking_lot::Mutex;
 use scopeguard::{ScopeGuard, guard};
 use smallvec::smallvec;
 
-use super::condition::{Condition, Release};
-use super::safety_net;
+pub use super::lock_cell::LockCell;
+use super::lock_cell::LockState;
 use super::state::{Engine, State};
-use super::task::{HeldLock, NOBODY, Needs, Tasks};
-use super::task_queue::TaskQueue;
+use super::task::{HeldLock, Needs, Release};
+use super::task_id::{NOBODY, Tasks};
 use crate::Place;
 use crate::operation::Operation;
 
-/// The runs of this process that have not ended.
-pub(super) static LIVE_RUNS: Mutex<Vec<u64>> = Mutex::new(Vec::new());
-
-/// The engine's side of a `Mutex` or an `RwLock`. The student-facing type keeps the value, and
-/// keeps other OS threads out; this type decides which task may go on. A task takes it for
-/// [`Operation::Lock`], [`Operation::Write`] or [`Operation::Read`]. Several tasks can hold it for
-/// `Read`.
-///
-/// As in parking_lot, a reader waits when a writer is waiting. So a thread that reads twice can
-/// deadlock, and the engine makes such deadlocks likely enough to be found.
-///
-/// The first run that uses the lock owns it until that run is over; then a later run finds it open.
-/// Two runs can only share a lock through a `static`. The engine ends the second run with a
-/// message, because servers that share memory don't need consensus.
-pub struct LockCell {
-    owner: AtomicU64,
-    state: UnsafeCell<LockState>,
-}
-
-// SAFETY: `with` gives the state only to the run named in `owner`, and one OS thread simulates that
-// run. The owner changes under LIVE_RUNS, after the former owner's run is over.
-unsafe impl Sync for LockCell {}
-// SAFETY: as above.
-unsafe impl Send for LockCell {}
-
-pub(crate) struct LockState {
-    /// The task that holds it alone, or `NOBODY`.
-    holder: u32,
-    readers: Vec<u32>,
-    /// The tasks that want it alone.
-    waiting: TaskQueue,
-    waiting_to_read: TaskQueue,
-    /// The conditions of threads that have released this lock and wait for a notification.
-    pub(super) conditions: Vec<Condition>,
-}
-
-const fn empty() -> LockState {
-    LockState {
-        holder: NOBODY,
-        readers: Vec::new(),
-        waiting: TaskQueue::new(),
-        waiting_to_read: TaskQueue::new(),
-        conditions: Vec::new(),
-    }
-}
-
-impl Default for LockCell {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 impl LockCell {
-    /// An open lock.
-    pub const fn new() -> Self {
-        Self { owner: AtomicU64::new(0), state: UnsafeCell::new(empty()) }
-    }
-
     /// Gives `f` the state. `f` must not switch stacks and must not run code from outside the
     /// engine.
     pub(super) fn with<R>(&self, engine: &Engine, f: impl FnOnce(&mut LockState) -> R) -> R {
-        if self.owner.load(Ordering::Acquire) != engine.id {
-            self.claim(engine);
-        }
-        // SAFETY: see the `Sync` implementation; `f` cannot call this function again.
-        f(unsafe { &mut *self.state.get() })
-    }
-
-    #[cold]
-    fn claim(&self, engine: &Engine) {
-        let live = safety_net::framework(|| LIVE_RUNS.lock());
-        let owner = self.owner.load(Ordering::Acquire);
-        if live.contains(&owner) {
-            drop(live);
+        self.with_state(engine.id, f).unwrap_or_else(|| {
             engine.fail_and_unwind(
                 "a lock of another run was used: is it in a `static`? \
                  Lab code must not share memory between servers or runs"
                     .to_owned(),
-            );
-        }
-        // SAFETY: the owner's run is over, and LIVE_RUNS is locked, which keeps every other run
-        // out.
-        unsafe { *self.state.get() = empty() };
-        self.owner.store(engine.id, Ordering::Release);
+            )
+        })
     }
 
     fn address(&self) -> usize {
@@ -144,7 +67,7 @@ impl LockCell {
     /// The cell must belong to the run that calls this, and no other call may be using it.
     pub(crate) unsafe fn blockers(&self, s: &State, operation: Operation) -> Tasks {
         // SAFETY: the caller keeps the promise above.
-        let lock = unsafe { &*self.state.get() };
+        let lock = unsafe { self.state() };
         match operation {
             _ if lock.holder != NOBODY => smallvec![lock.holder],
             Operation::Read => lock.waiting.tasks(s).collect(),

@@ -8,6 +8,9 @@
 //! task's stack ([`stack`]) and returns to the loop in [`turns`]. The loop fires the [`timers`]
 //! that are due, asks the [`policy`] for one of the runnable [`task`]s, and enters its stack.
 //!
+//! The records come first: [`task`], [`lock_cell`], [`timers`] and [`stack`] know nothing of the
+//! [`state`] that holds them. The other files add operations to it. The [`safety_net`] only watches.
+//!
 //! Two rules keep this sound, and every file here obeys them:
 //! * Only code inside [`Engine::with`] touches the state. Its closure never switches stacks, and
 //!   never runs code from outside the engine (no user closure, no drop of a user's value).
@@ -18,9 +21,14 @@ mod condition;
 mod crash;
 pub(crate) mod current;
 pub mod deadlock;
+pub(crate) mod lifecycle;
 pub mod lock;
+mod lock_cell;
+mod own_work;
 mod panics;
 pub(crate) mod policy;
+mod pulse;
+mod receivers;
 mod report;
 pub(crate) mod run;
 pub(crate) mod safety_net;
@@ -34,6 +42,7 @@ mod stall;
 mod state;
 mod step;
 pub(crate) mod task;
+pub(crate) mod task_id;
 mod task_queue;
 mod timers;
 mod turns;

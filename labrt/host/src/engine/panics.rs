@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::panic::PanicHookInfo;
 use std::time::Duration;
 
-use super::safety_net;
+use super::own_work::framework;
 use super::state::Engine;
 use crate::failure::FailureKind;
 use crate::panics;
@@ -47,9 +47,9 @@ impl Engine {
             return;
         }
         let now = Duration::from_nanos(self.now_nanos());
-        let record = safety_net::framework(|| {
+        let record = framework(|| {
             let record = panics::record(now, info);
-            self.heartbeat.beat(); // reading the line tables is slow, and no fault of the thread
+            self.pulse.beat(); // reading the line tables is slow, and no fault of the thread
             record
         });
         self.with(|s| {

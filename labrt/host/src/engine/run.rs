@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use super::current::enter;
-use super::lock::LIVE_RUNS;
+use super::lock_cell::LIVE_RUNS;
 use super::safety_net;
 use super::stack::Resume;
 use super::state::Engine;
@@ -44,7 +44,7 @@ fn simulate(config: &RunConfig, main: Box<dyn FnOnce() + Send>, place: Place) ->
     let engine = Engine::new(config, id);
     // SAFETY: `engine` lives to the end of this function, and the guard is dropped before it.
     let entered = unsafe { enter(&engine) };
-    let watched = safety_net::begin(&engine);
+    let watched = safety_net::begin(&engine, config);
 
     engine.spawn(engine.current_domain(), Some("main".into()), place, main);
     while let Some(task) = engine.next_task() {

@@ -4,10 +4,7 @@ use std::cell::Cell;
 
 use corosensei::{Coroutine, CoroutineResult, Yielder};
 
-use super::current;
 use super::stack_memory::StackMemory;
-use super::state::Engine;
-use super::task::task_main;
 
 /// The engine's order to a task that gets its turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,13 +34,10 @@ thread_local! {
 }
 
 impl Carrier {
-    /// Returns a carrier for a task that begins.
-    pub(crate) fn new(engine: &Engine) -> std::io::Result<Box<Self>> {
-        if let Some(idle) = engine.with(|s| s.idle_carriers.pop()) {
-            return Ok(idle);
-        }
-        let stack = engine.with(|s| s.stacks.take())?;
-        Ok(Box::new(Self(Coroutine::with_stack(stack, run_tasks))))
+    /// A carrier on `stack`. It calls `run_task` for each task that begins on it.
+    pub(crate) fn new(stack: StackMemory, run_task: fn()) -> Box<Self> {
+        let body = move |yielder: &_, first| run_tasks(yielder, first, run_task);
+        Box::new(Self(Coroutine::with_stack(stack, body)))
     }
 
     /// Gives the task its turn. Returns whether the task has ended.
@@ -68,14 +62,11 @@ impl Carrier {
 
 /// The body of a coroutine: runs the task whose turn it is, and then the next task that the engine
 /// gives it.
-fn run_tasks(yielder: &Yielder<Resume, TaskStatus>, first: Resume) {
+fn run_tasks(yielder: &Yielder<Resume, TaskStatus>, first: Resume, run_task: fn()) {
     let mut turn = first;
-    while turn == Resume::Run
-        && let Some(engine) = current::get()
-    {
+    while turn == Resume::Run {
         YIELDER.set(yielder);
-        let body = engine.with(|s| s.tasks[s.running as usize].body.take());
-        task_main(engine, body.expect("a task begins only once"));
+        run_task();
         turn = yielder.suspend(TaskStatus::Ended);
     }
 }

@@ -7,7 +7,8 @@ use rand::RngExt;
 
 use super::policy::below;
 use super::state::{Engine, State};
-use super::task::{NOBODY, Needs};
+use super::task::Needs;
+use super::task_id::NOBODY;
 use crate::Place;
 use crate::operation::Operation;
 

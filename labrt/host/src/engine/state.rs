@@ -8,11 +8,13 @@ use std::time::{Duration, Instant};
 
 use rand::rngs::ChaCha8Rng;
 
+use super::own_work::framework;
 use super::policy::Interruptions;
-use super::safety_net::{self, Heartbeat, Net};
+use super::pulse::Pulse;
 use super::stack::Carrier;
 use super::stack_memory::StackSource;
-use super::task::{NOBODY, RunState, Task};
+use super::task::{RunState, Task};
+use super::task_id::NOBODY;
 use super::timers::Timers;
 use crate::config::{Limits, RunConfig};
 use crate::domain::Domain;
@@ -32,10 +34,7 @@ pub struct Engine {
     /// A number that no other run of the process has.
     pub id: u64,
     /// The part that the safety net may read from other threads.
-    pub(crate) heartbeat: Arc<Heartbeat>,
-    /// The safety net's state for this run.
-    #[cfg_attr(not(target_os = "linux"), allow(dead_code))]
-    pub(crate) net: Net,
+    pub(crate) pulse: Arc<Pulse>,
     /// The random numbers of lab code.
     students_rng: RefCell<ChaCha8Rng>,
     /// Killed threads have numbers of their own, so that they don't change what the living ones
@@ -53,7 +52,7 @@ pub(crate) struct State {
     /// The step at which the limits are checked next.
     look_at: u64,
     began: Instant,
-    heartbeat: Arc<Heartbeat>,
+    pulse: Arc<Pulse>,
     /// Index of the task whose turn it is, or `NOBODY` while the loop or an event runs.
     pub(crate) running: u32,
     /// The next scheduling point must do more than usual: the run is ending, or the current task is
@@ -101,11 +100,10 @@ impl Engine {
     pub(crate) fn new(config: &RunConfig, id: u64) -> Self {
         let mut rng = seeded(config.seed, "scheduling");
         let interruptions = Interruptions::new(config.policy, &mut rng);
-        let heartbeat = Arc::new(Heartbeat::new(config));
+        let pulse = Arc::new(Pulse::default());
         Self {
             id,
-            heartbeat: heartbeat.clone(),
-            net: Net::new(config.seed),
+            pulse: pulse.clone(),
             students_rng: RefCell::new(seeded(config.seed, "student")),
             dead_rng: RefCell::new(seeded(config.seed, "dead")),
             state: RefCell::new(State {
@@ -117,7 +115,7 @@ impl Engine {
                 },
                 look_at: 0,
                 began: Instant::now(),
-                heartbeat,
+                pulse,
                 running: NOBODY,
                 attention: false,
                 undisturbed: false,
@@ -229,7 +227,7 @@ impl State {
     pub(crate) fn enter_step(&mut self) {
         self.report.steps += 1;
         self.now += STEP_COST_NANOS;
-        self.heartbeat.beat();
+        self.pulse.beat();
         let mixed = self.tasks[self.running as usize].uid ^ self.now << 16;
         let hash = self.report.event_hash.rotate_left(5) ^ mixed;
         self.report.event_hash = hash.wrapping_mul(0x517c_c1b7_2722_0a95);
@@ -248,7 +246,7 @@ impl State {
                 "{steps} steps were taken; the last one is at {place}: does a loop there wait for something without blocking?"
             );
             self.fail(FailureKind::StepLimit, message, None);
-        } else if wall < safety_net::framework(|| self.began.elapsed()) {
+        } else if wall < framework(|| self.began.elapsed()) {
             let message = format!(
                 "the run is still going on after {wall:?} of wall time, {steps} steps; the last one is at {place}: a slow machine, or a program that never ends?"
             );

@@ -1,17 +1,10 @@
-//! The tasks that wait for one lock.
+//! Wakes the tasks that wait for one lock.
 
 use super::policy::below;
 use super::state::State;
-use super::task::{TaskWait, Wake};
-
-/// Waits of tasks. Some of them may be over.
-pub(super) struct TaskQueue(Vec<TaskWait>);
+use super::task_id::{TaskQueue, Wake};
 
 impl TaskQueue {
-    pub(super) const fn new() -> Self {
-        Self(Vec::new())
-    }
-
     /// Adds the running task, which is about to wait.
     pub(super) fn enter(&mut self, s: &State) {
         self.0.push(s.next_wait());

@@ -4,7 +4,7 @@
 use std::cmp::Ordering;
 use std::collections::BinaryHeap;
 
-use super::task::TaskWait;
+use super::task_id::TaskWait;
 
 /// The effect of a timer that is due.
 pub(crate) enum Effect {

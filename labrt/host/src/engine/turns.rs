@@ -2,10 +2,12 @@
 
 use std::time::Duration;
 
+use super::lifecycle::task_main;
 use super::stack::{Carrier, Resume};
 use super::stack_memory;
 use super::state::{Engine, STEP_COST_NANOS, State};
-use super::task::{NOBODY, RunState, Wake};
+use super::task::RunState;
+use super::task_id::{NOBODY, Wake};
 use super::timers::Effect;
 use crate::failure::FailureKind;
 
@@ -50,7 +52,7 @@ impl Engine {
             }
             carrier
         });
-        let mut carrier = match carrier.map_or_else(|| Carrier::new(self), Ok) {
+        let mut carrier = match carrier.map_or_else(|| self.free_carrier(), Ok) {
             Ok(carrier) => carrier,
             Err(refusal) => {
                 drop(self.with(|s| s.tasks[index as usize].body.take()));
@@ -86,6 +88,14 @@ impl Engine {
         });
     }
 
+    /// A carrier for a task that begins.
+    fn free_carrier(&self) -> std::io::Result<Box<Carrier>> {
+        if let Some(idle) = self.with(|s| s.idle_carriers.pop()) {
+            return Ok(idle);
+        }
+        Ok(Carrier::new(self.with(|s| s.stacks.take())?, task_main))
+    }
+
     /// Ends a task now, on its own stack. If the task does not end, leaks it.
     pub(crate) fn kill_task(&self, index: u32) {
         if self.with(|s| s.tasks[index as usize].state == RunState::Done) {
@@ -111,7 +121,7 @@ impl Engine {
             self.with(|s| s.burying = false);
             return;
         }
-        self.heartbeat.beat();
+        self.pulse.beat();
         self.enter(index, Resume::Kill);
         let left_over = self.with(|s| {
             let task = &mut s.tasks[index as usize];

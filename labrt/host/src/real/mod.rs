@@ -2,8 +2,8 @@
 //! clock's.
 //!
 //! These files add what a run needs. Start at `RealRun::start`.
-//! * `run`: from the main function to the last thread, and what is to happen later
-//! * `thread`: lab threads and their start; `pool`: the OS threads that carry them
+//! * `start`: from the main function to the last thread; `run`: the state, and later actions
+//! * `thread`: a lab thread; `launch`: its start; `pool`: the OS threads that carry them
 //! * [`channel`]: crossbeam's channels, with waits that a crash ends
 //! * `panics`: how a panic fails the run
 //!
@@ -21,11 +21,14 @@
 
 pub mod channel;
 pub(crate) mod current;
+mod launch;
 mod panics;
 mod pool;
 mod run;
+mod start;
 mod thread;
 
+pub(crate) use launch::{discard, launch};
 pub use run::RealRun;
+pub(crate) use run::crash;
 pub use thread::RealThread;
-pub(crate) use thread::{crash, discard, launch};

@@ -1,15 +1,11 @@
-//! A run under the real clock, from its main function to the end of its last thread.
+//! The state of a run under the real clock: its machines, its failure, and its later actions.
 
 use std::collections::BTreeMap;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::{Condvar, Mutex};
 
-use super::current::enter;
-use super::thread::{RealThread, crash, launch};
-use crate::Place;
 use crate::config::RunConfig;
 use crate::domain::Domain;
 use crate::failure::{Failure, FailureKind};
@@ -41,7 +37,7 @@ pub struct RealRun {
     pub(crate) config: RunConfig,
     begin: Instant,
     /// The domain of the threads that belong to no machine.
-    domain: Arc<Domain>,
+    pub(super) domain: Arc<Domain>,
     progress: Mutex<Progress>,
     /// Notified when main ends, when the run fails, when an earlier deadline is armed, and when the
     /// last thread has ended.
@@ -52,48 +48,25 @@ pub struct RealRun {
 }
 
 impl RealRun {
-    /// Runs `main` on a lab thread of its own. Meanwhile the calling OS thread runs the actions of
-    /// [`after`](Self::after). Then ends all machines and threads of the run. Only main's result
-    /// counts. The other threads no longer matter, except for a panic that had already begun: this
-    /// waits for it.
-    pub(crate) fn start(
-        config: &RunConfig,
-        main: Box<dyn FnOnce() + Send>,
-        place: Place,
-    ) -> Outcome<()> {
-        let run = Arc::new(Self {
+    pub(super) fn new(config: &RunConfig) -> Self {
+        Self {
             config: config.clone(),
             begin: Instant::now(),
             domain: Arc::default(),
             progress: Mutex::default(),
             changed: Condvar::new(),
             panicked: Mutex::default(),
-        });
-        let host = RealThread::new(run.clone(), Arc::default(), "host".into(), u64::MAX, place);
-        // SAFETY: `_entered` is dropped at the end of this function, before `host`.
-        let _entered = unsafe { enter(&host) };
-        let late = run.clone();
-        run.after(config.limits.wall, move || {
-            let message = format!("the run took {:?} of wall time", late.config.limits.wall);
-            late.stop_at_limit(FailureKind::WallLimit, message);
-        });
-        let run_of_main = run.clone();
-        launch(&run, &run.domain, "main".into(), place, main, move |_| {
-            run_of_main.progress.lock().over = true;
-            run_of_main.changed.notify_all();
-        });
-        while let Some(action) = run.next_action() {
-            if let Err(payload) = catch_unwind(AssertUnwindSafe(action)) {
-                host.ended_by(&*payload);
-            }
         }
-        let elapsed = run.now();
-        run.end();
-        for (_, panic) in run.panicked.lock().drain(..) {
-            run.stop_by_panic(panic);
-        }
+    }
 
-        let mut progress = run.progress.lock();
+    /// The main function has ended.
+    pub(super) fn finish(&self) {
+        self.progress.lock().over = true;
+        self.changed.notify_all();
+    }
+
+    pub(super) fn outcome(&self, elapsed: Duration) -> Outcome<()> {
+        let mut progress = self.progress.lock();
         let report = RunReport { elapsed, leaked: progress.live as u64, ..progress.report };
         let result = progress.failure.take().map_or(Ok(()), Err);
         Outcome { result, findings: Vec::new(), report }
@@ -118,7 +91,7 @@ impl RealRun {
     }
 
     /// Waits for the next deadline; `None` when main has ended or the run has failed.
-    fn next_action(&self) -> Option<Action> {
+    pub(super) fn next_action(&self) -> Option<Action> {
         let mut progress = self.progress.lock();
         while !progress.over && progress.failure.is_none() {
             let deadline = progress.pending.first_key_value().map(|((deadline, _), _)| *deadline);
@@ -135,7 +108,7 @@ impl RealRun {
     }
 
     /// Ends all threads, and waits for them, but not forever.
-    fn end(&self) {
+    pub(super) fn end(&self) {
         let mut progress = self.progress.lock();
         let machines = std::mem::take(&mut progress.machines);
         let pending = std::mem::take(&mut progress.pending);
@@ -226,5 +199,15 @@ impl RealRun {
     /// Thread `ordinal` has ended, or caught its panic.
     pub(super) fn forget_panic(&self, ordinal: u64) {
         self.panicked.lock().retain(|(of, _)| *of != ordinal);
+    }
+}
+
+/// Ends a machine. First its hooks run, on the calling thread. Then each of its threads unwinds, at
+/// its next labrt call or in its current wait. Does not wait for the threads. A second call only
+/// waits for the hooks of the first.
+pub(crate) fn crash(machine: &Domain) {
+    machine.begin_crash();
+    if machine.run_hooks() {
+        machine.kill();
     }
 }

@@ -32,4 +32,4 @@
 )]
 mod active;
 
-pub(crate) use active::{Heartbeat, Net, begin, framework, install};
+pub(crate) use active::{begin, install};

@@ -1,19 +1,20 @@
 //! The watchdog reads this from its own OS thread: whether a run makes progress, and which OS
 //! thread runs it.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
 use rustix::thread::{Pid, gettid};
 
+use super::cpu_time::cpu_time_of;
 use super::mailbox::Mailbox;
 use crate::config::RunConfig;
+use crate::engine::pulse::Pulse;
 
 /// The part of a run that other OS threads and signal handlers may read.
-pub(crate) struct Heartbeat {
-    /// Changes at each beat.
-    pulse: AtomicU64,
+pub(super) struct Heartbeat {
+    pub(super) pulse: Arc<Pulse>,
     pub(super) seed: u64,
     pub(super) stuck: Duration,
     pub(super) stack_bytes: usize,
@@ -29,26 +30,15 @@ struct Thread {
 }
 
 impl Heartbeat {
-    pub(crate) fn new(config: &RunConfig) -> Self {
+    pub(super) fn new(pulse: Arc<Pulse>, config: &RunConfig) -> Self {
         Self {
-            pulse: AtomicU64::new(0),
+            pulse,
             seed: config.seed,
             stuck: config.limits.stuck,
             stack_bytes: config.limits.stack_bytes,
             thread: Mutex::new(None),
             mailbox: Mailbox::default(),
         }
-    }
-
-    /// Shows that the run makes progress: it takes a step, or one of its threads is being unwound.
-    #[inline(always)]
-    pub(crate) fn beat(&self) {
-        self.pulse.store(self.pulse() + 1, Ordering::Relaxed);
-    }
-
-    #[inline(always)]
-    pub(super) fn pulse(&self) -> u64 {
-        self.pulse.load(Ordering::Relaxed)
     }
 
     pub(super) fn watch_this_thread(&self) {
@@ -86,19 +76,4 @@ impl Heartbeat {
         // SAFETY: the thread cannot end while it is locked.
         unsafe { libc::pthread_kill(thread.handle, signal) == 0 }
     }
-}
-
-/// The CPU time that this thread has used. A signal handler may call it.
-///
-/// # Safety
-/// The thread must not end during the call.
-pub(super) unsafe fn cpu_time_of(thread: libc::pthread_t) -> Option<Duration> {
-    let mut clock = 0;
-    let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
-    // SAFETY: the thread lives, and both calls only fill their arguments.
-    let known = unsafe {
-        libc::pthread_getcpuclockid(thread, &mut clock) == 0
-            && libc::clock_gettime(clock, &mut time) == 0
-    };
-    known.then(|| Duration::new(time.tv_sec as u64, time.tv_nsec as u32))
 }

@@ -11,8 +11,7 @@ use std::time::{Duration, Instant};
 
 use rustix::event::{Timespec, poll};
 
-use super::heartbeat::{Heartbeat, cpu_time_of};
-use super::{report, signals};
+use super::cpu_time::cpu_time_of;
 
 const IDLE: u32 = 0;
 const ASKED: u32 = 1;
@@ -51,19 +50,17 @@ impl Default for Mailbox {
 /// The watchdog's side.
 impl Mailbox {
     /// Asks the thread that simulates the run where it is. If it answers, it stands still until
-    /// [`Mailbox::go_on`].
-    pub(super) fn ask(heartbeat: &Heartbeat) -> Option<Vec<usize>> {
-        let mailbox = &heartbeat.mailbox;
-        mailbox.state.compare_exchange(IDLE, ASKED, Ordering::AcqRel, Ordering::Acquire).ok()?;
+    /// [`Mailbox::go_on`]. `signal` interrupts it, and returns whether there was such a thread.
+    pub(super) fn ask(&self, signal: impl FnOnce() -> bool) -> Option<Vec<usize>> {
+        self.state.compare_exchange(IDLE, ASKED, Ordering::AcqRel, Ordering::Acquire).ok()?;
         let asked_at = Instant::now();
-        if heartbeat.signal(signals::ASK) {
-            while mailbox.state.load(Ordering::Acquire) == ASKED && asked_at.elapsed() < ANSWER_MAX
-            {
+        if signal() {
+            while self.state.load(Ordering::Acquire) == ASKED && asked_at.elapsed() < ANSWER_MAX {
                 std::thread::sleep(Duration::from_micros(50));
             }
         }
-        match mailbox.state.compare_exchange(ASKED, IDLE, Ordering::AcqRel, Ordering::Acquire) {
-            Err(STANDS_STILL) => Some(mailbox.addresses()),
+        match self.state.compare_exchange(ASKED, IDLE, Ordering::AcqRel, Ordering::Acquire) {
+            Err(STANDS_STILL) => Some(self.addresses()),
             _ => None,
         }
     }
@@ -90,20 +87,19 @@ impl Mailbox {
     }
 
     /// Writes the return addresses of the thread, which the signal interrupted at `struck_at`.
-    /// Returns when the thread may go on. `state` says why it stands still.
-    pub(super) fn stand_still(&self, state: u32, heartbeat: &Heartbeat, struck_at: usize) {
+    /// `state` says why it stands still. Returns `true` when it may go on, and `false` if the
+    /// watchdog is blocked.
+    pub(super) fn stand_still(&self, state: u32, struck_at: usize) -> bool {
         self.leave_addresses(struck_at);
         // If the watchdog has given up its question meanwhile, it would never let the thread go on.
         let answer = |now| (now == ASKED || state == OVERFLOWED).then_some(state);
         if self.state.fetch_update(Ordering::AcqRel, Ordering::Acquire, answer).is_err() {
-            return;
+            return true;
         }
         // SAFETY: the watchdog never ends.
         let cpu_time = || unsafe { cpu_time_of(*WATCHDOG.get()?) };
         let may_go_on = || self.state.load(Ordering::Acquire) != state;
-        if !wait(may_go_on, cpu_time, IDLE_MS_MAX) {
-            report::end_process_unnamed(heartbeat, state == OVERFLOWED);
-        }
+        wait(may_go_on, cpu_time, IDLE_MS_MAX)
     }
 
     fn leave_addresses(&self, struck_at: usize) {
@@ -152,9 +148,9 @@ mod tests {
 
     #[test]
     fn a_thread_that_answers_too_late_goes_on() {
-        let heartbeat = Heartbeat::new(&crate::config::RunConfig::virtual_time(1));
-        heartbeat.mailbox.stand_still(STANDS_STILL, &heartbeat, 0);
-        assert_eq!(heartbeat.mailbox.state.load(Ordering::Acquire), IDLE, "it can be asked again");
+        let mailbox = Mailbox::default();
+        assert!(mailbox.stand_still(STANDS_STILL, 0));
+        assert_eq!(mailbox.state.load(Ordering::Acquire), IDLE, "it can be asked again");
     }
 
     /// Under an emulator, or on an overloaded machine, naming a line takes many seconds.

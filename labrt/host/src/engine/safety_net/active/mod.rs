@@ -3,39 +3,25 @@
 //!
 //! `LABRT_SAFETY_NET=off` in the environment of the process switches it off.
 
+mod cpu_time;
 mod heartbeat;
 mod interposed;
 mod mailbox;
 mod report;
 mod signals;
 mod watchdog;
+mod watched;
 
-use std::cell::Cell;
-use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Once};
 
+use crate::config::RunConfig;
+use crate::engine::own_work::framework;
 use crate::engine::state::Engine;
-
-pub(crate) use heartbeat::Heartbeat;
-pub(crate) use interposed::Net;
+use heartbeat::Heartbeat;
 
 /// Whether the safety net is active.
 static IS_ACTIVE: AtomicBool = AtomicBool::new(false);
-
-thread_local! {
-    static FRAMEWORK: Cell<u32> = const { Cell::new(0) };
-}
-
-/// Runs `f` as the framework's own work, which the safety net ignores.
-pub(crate) fn framework<R>(f: impl FnOnce() -> R) -> R {
-    FRAMEWORK.set(FRAMEWORK.get() + 1);
-    let _guard = scopeguard::guard((), |()| FRAMEWORK.set(FRAMEWORK.get() - 1));
-    f()
-}
-
-fn in_framework() -> bool {
-    FRAMEWORK.try_with(|depth| depth.get() != 0).unwrap_or(true)
-}
 
 /// Prepares the process, once.
 pub(crate) fn install() {
@@ -52,19 +38,20 @@ pub(crate) fn install() {
 
 /// Watches the run of `engine`, whose loop runs on the calling OS thread, until the returned guard
 /// is dropped.
-pub(crate) fn begin(engine: &Engine) -> Option<impl Sized + use<>> {
+pub(crate) fn begin(engine: &Engine, config: &RunConfig) -> Option<impl Sized + use<>> {
     if !IS_ACTIVE.load(Ordering::Relaxed) {
         return None;
     }
+    let heartbeat = Arc::new(Heartbeat::new(engine.pulse.clone(), config));
+    let entered = watched::enter(heartbeat.clone());
     // std draws the keys of its HashMaps once per OS thread. Draw them now, so that they don't
     // depend on what the run does first.
     std::hint::black_box(std::hash::RandomState::new());
     framework(|| {
-        engine.heartbeat.watch_this_thread();
-        watchdog::watch(engine);
+        heartbeat.watch_this_thread();
+        watchdog::watch(engine, heartbeat.clone());
     });
-    let heartbeat = engine.heartbeat.clone();
-    Some(scopeguard::guard(signals::use_own_stack(), move |_own_stack| {
+    Some(scopeguard::guard((signals::use_own_stack(), entered), move |_guards| {
         framework(|| {
             watchdog::forget(&heartbeat);
             heartbeat.watch_nobody();

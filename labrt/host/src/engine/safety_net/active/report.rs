@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::heartbeat::Heartbeat;
 use crate::backtraces::{self, LabFrame};
 use crate::engine::state::Engine;
-use crate::engine::task::NOBODY;
+use crate::engine::task_id::NOBODY;
 use crate::failure::{Failure, FailureKind};
 
 /// Prints what the thread that stands still did, with these calls, and ends the process. The

@@ -9,9 +9,10 @@
 use std::ffi::{c_int, c_void};
 use std::mem::MaybeUninit;
 
-use super::in_framework;
+use super::heartbeat::Heartbeat;
 use super::mailbox::{OVERFLOWED, STANDS_STILL};
-use crate::engine::current;
+use super::{report, watched};
+use crate::engine::own_work::in_framework;
 use crate::engine::stack;
 
 /// The signal that carries the question.
@@ -76,8 +77,8 @@ unsafe fn handle(signal: c_int, handler: Handler, flags: c_int) {
 }
 
 extern "C" fn on_question(_signal: c_int, _info: *mut libc::siginfo_t, context: *mut c_void) {
-    let Some(engine) = current::get() else { return };
-    let mailbox = &engine.heartbeat.mailbox;
+    let Some(watched) = watched::get() else { return };
+    let mailbox = &watched.heartbeat.mailbox;
     if !mailbox.is_asked() {
         return;
     }
@@ -88,7 +89,7 @@ extern "C" fn on_question(_signal: c_int, _info: *mut libc::siginfo_t, context: 
     // it is restored. The context comes from the kernel.
     unsafe {
         let errno = *libc::__errno_location();
-        mailbox.stand_still(STANDS_STILL, &engine.heartbeat, registers(context).instruction);
+        stand_still(STANDS_STILL, &watched.heartbeat, registers(context).instruction);
         *libc::__errno_location() = errno;
     }
 }
@@ -98,10 +99,9 @@ extern "C" fn on_fault(signal: c_int, info: *mut libc::siginfo_t, context: *mut 
     let (address, registers) = unsafe { ((*info).si_addr() as usize, registers(context)) };
     let is_overflow =
         stack::is_on_a_coroutine() && address.abs_diff(registers.stack_pointer) < NEAR_BYTES;
-    match current::get() {
-        Some(engine) if is_overflow => {
-            let heartbeat = &engine.heartbeat;
-            heartbeat.mailbox.stand_still(OVERFLOWED, heartbeat, registers.instruction);
+    match watched::get() {
+        Some(watched) if is_overflow => {
+            stand_still(OVERFLOWED, &watched.heartbeat, registers.instruction);
         }
         _ => {
             // The instruction runs again, and its fault goes to the previous handler.
@@ -112,6 +112,12 @@ extern "C" fn on_fault(signal: c_int, info: *mut libc::siginfo_t, context: *mut 
                 libc::sigaction(signal, before, std::ptr::null_mut());
             }
         }
+    }
+}
+
+fn stand_still(state: u32, heartbeat: &Heartbeat, struck_at: usize) {
+    if !heartbeat.mailbox.stand_still(state, struck_at) {
+        report::end_process_unnamed(heartbeat, state == OVERFLOWED);
     }
 }
 

@@ -14,8 +14,9 @@ use std::time::{Duration, Instant};
 use parking_lot::{Condvar, Mutex};
 
 use super::heartbeat::Heartbeat;
-use super::mailbox::{Mailbox, WATCHDOG};
+use super::mailbox::WATCHDOG;
 use super::report::end_process;
+use super::signals::ASK;
 use crate::backtraces::{self, LabFrame};
 use crate::engine::state::Engine;
 use crate::failure::FailureKind;
@@ -74,8 +75,8 @@ pub(super) fn start() -> bool {
     thread.is_ok_and(|thread| WATCHDOG.set(thread.into_pthread_t()).is_ok())
 }
 
-pub(super) fn watch(engine: &Engine) {
-    let (heartbeat, engine) = (engine.heartbeat.clone(), EngineAddress(engine));
+pub(super) fn watch(engine: &Engine, heartbeat: Arc<Heartbeat>) {
+    let engine = EngineAddress(engine);
     RUNS.lock().push(Run { heartbeat, engine, inactivity: Inactivity::default() });
     CHANGED.notify_one();
 }
@@ -105,7 +106,7 @@ fn watch_all() {
         }
         for (heartbeat, engine, suspicion) in suspects {
             examine(&heartbeat, engine, suspicion);
-            heartbeat.beat(); // suspected again only after the full time
+            heartbeat.pulse.beat(); // suspected again only after the full time
         }
     }
 }
@@ -115,7 +116,7 @@ impl Inactivity {
         if heartbeat.mailbox.has_overflowed() {
             return Some(Suspicion::Overflowed);
         }
-        let pulse = heartbeat.pulse();
+        let pulse = heartbeat.pulse.count();
         if pulse != self.pulse {
             *self = Self { pulse, ..Self::default() };
             return None;
@@ -137,16 +138,16 @@ impl Inactivity {
 /// progress.
 fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
     let began = Instant::now();
-    let pulse = heartbeat.pulse();
+    let pulse = heartbeat.pulse.count();
     loop {
         let addresses = if heartbeat.mailbox.has_overflowed() {
             Some(heartbeat.mailbox.addresses())
         } else {
-            Mailbox::ask(heartbeat)
+            heartbeat.mailbox.ask(|| heartbeat.signal(ASK))
         };
         if let Some(addresses) = addresses {
             let place = Place::of(&addresses);
-            let lives = heartbeat.pulse() != pulse
+            let lives = heartbeat.pulse.count() != pulse
                 || place.is_in_std_io && matches!(why, Suspicion::Waits(_));
             let can_be_named = !place.is_in_engine || NAME_WITHIN < began.elapsed();
             if heartbeat.mailbox.has_overflowed() || can_be_named && !lives {
@@ -159,7 +160,7 @@ fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
                 return;
             }
         }
-        if heartbeat.pulse() != pulse {
+        if heartbeat.pulse.count() != pulse {
             return;
         }
         std::thread::sleep(Duration::from_millis(1));

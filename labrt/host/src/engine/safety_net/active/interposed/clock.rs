@@ -4,6 +4,7 @@ use std::ffi::c_int;
 use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 use std::time::Duration;
 
+use super::calls;
 use super::system;
 use crate::engine::state::{Engine, STEP_COST_NANOS};
 
@@ -35,7 +36,7 @@ pub(super) unsafe extern "C" fn clock_gettime(
     clock: libc::clockid_t,
     time: *mut libc::timespec,
 ) -> c_int {
-    if let (Some(engine), Some(origin_seconds)) = (super::watched_engine(), origin_seconds(clock)) {
+    if let (Some(engine), Some(origin_seconds)) = (calls::watched_engine(), origin_seconds(clock)) {
         let now = Duration::from_nanos(look_at_the_clock(engine, clock));
         // SAFETY: the caller promises the same as for libc's function.
         unsafe {
@@ -55,7 +56,7 @@ fn look_at_the_clock(engine: &Engine, clock: libc::clockid_t) -> u64 {
             _ => INSTANT,
         };
         // This is no step, but time passes: a loop that reads the clock until a deadline must end.
-        if super::record(engine, call, instead) {
+        if calls::record(engine, call, instead) {
             engine.with(|s| s.now += STEP_COST_NANOS);
         }
     }
@@ -69,7 +70,7 @@ pub(super) unsafe extern "C" fn nanosleep(
     time: *const libc::timespec,
     left: *mut libc::timespec,
 ) -> c_int {
-    if let Some(engine) = super::watched_lab_thread() {
+    if let Some(engine) = calls::watched_lab_thread() {
         // SAFETY: the caller promises the same as for libc's function.
         sleep(engine, duration_of(unsafe { *time }));
         return 0;
@@ -88,7 +89,7 @@ pub(super) unsafe extern "C" fn clock_nanosleep(
     left: *mut libc::timespec,
 ) -> c_int {
     if let (Some(engine), Some(origin_seconds)) =
-        (super::watched_lab_thread(), origin_seconds(clock))
+        (calls::watched_lab_thread(), origin_seconds(clock))
     {
         // SAFETY: the caller promises the same as for libc's function.
         let mut duration = duration_of(unsafe { *time });
@@ -113,7 +114,7 @@ fn duration_of(time: libc::timespec) -> Duration {
 /// not unwind through C code. Reports name this file as the place of the sleep, because std does
 /// not pass on its caller; the finding names the lab code.
 fn sleep(engine: &Engine, duration: Duration) {
-    super::record(engine, SLEEP.0, SLEEP.1);
+    calls::record(engine, SLEEP.0, SLEEP.1);
     if catch_unwind(AssertUnwindSafe(|| engine.sleep(duration, Location::caller()))).is_err() {
         engine.freeze();
     }

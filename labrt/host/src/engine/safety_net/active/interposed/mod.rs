@@ -1,53 +1,14 @@
 //! Defines some of libc's functions: the linker prefers the executable's symbols to the library's.
 //!
 //! std and all other statically linked code call these functions. Outside a virtual run, and inside
-//! [`framework`], they call libc's own. They must not unwind, because their callers are compiled
+//! [`crate::engine::own_work::framework`], they call libc's own. They must not unwind, because their callers are compiled
 //! for C functions.
 
+mod calls;
 mod clock;
 mod random;
 mod spawn;
 mod system;
-
-use std::cell::RefCell;
-use std::collections::BTreeMap;
-use std::sync::atomic::Ordering;
-
-use rand::rngs::ChaCha8Rng;
-
-use super::{IS_ACTIVE, framework, in_framework};
-use crate::backtraces;
-use crate::engine::current;
-use crate::engine::state::Engine;
-use crate::failure::FindingKind;
-
-/// How many calls may lie between lab code and one of these functions.
-const DEPTH_MAX: usize = 40;
-/// How many calls are looked at in a run. Each look costs a few microseconds.
-const LOOKS_MAX: u32 = 1_000;
-
-/// The safety net's state for one run.
-pub(crate) struct Net {
-    entropy: RefCell<ChaCha8Rng>,
-    places: RefCell<Places>,
-}
-
-/// The places in lab code that called std instead of labrt.
-#[derive(Default)]
-struct Places {
-    looks: u32,
-    /// For each call and its return addresses, the place in lab code that they lead to, if any.
-    known: BTreeMap<(&'static str, Vec<usize>), Option<String>>,
-}
-
-impl Net {
-    pub(crate) fn new(seed: u64) -> Self {
-        Self {
-            entropy: RefCell::new(crate::seeds::seeded(seed, "foreign")),
-            places: RefCell::default(),
-        }
-    }
-}
 
 pub(super) fn install() {
     system::find();
@@ -61,67 +22,4 @@ pub(super) fn install() {
         random::syscall as *const (),
         spawn::pthread_create as *const (),
     ]);
-}
-
-/// The engine of the calling thread's run, if the safety net watches that run.
-///
-/// A call during [`Engine::with`] is the engine's own. For example, parking_lot reads the clock
-/// when it hands a lock to another OS thread.
-fn watched_engine<'a>() -> Option<&'a Engine> {
-    let engine = current::get()?;
-    let is_own_call = in_framework() || engine.is_in_use();
-    (IS_ACTIVE.load(Ordering::Relaxed) && !is_own_call).then_some(engine)
-}
-
-/// The same, but only if the caller is a lab thread, not the loop.
-fn watched_lab_thread<'a>() -> Option<&'a Engine> {
-    watched_engine().filter(|engine| engine.current_uid() != 0)
-}
-
-/// Records that the running lab thread made this call, and where; a known place is only counted.
-/// Returns whether lab code made the call. After `LOOKS_MAX` calls it no longer looks, and returns
-/// `true`.
-fn record(engine: &Engine, call: &'static str, instead: &'static str) -> bool {
-    framework(|| {
-        let Ok(mut places) = engine.net.places.try_borrow_mut() else { return false };
-        if LOOKS_MAX <= places.looks {
-            return true;
-        }
-        places.looks += 1;
-        let addresses = backtraces::addresses_here(DEPTH_MAX);
-        let place = places.known.entry((call, addresses.clone())).or_insert_with(|| {
-            let caller = backtraces::lab_caller(&addresses);
-            engine.heartbeat.beat(); // reading the line tables is slow, and no fault of the thread
-            caller.map(|frame| frame.place)
-        });
-        let Some(place) = place.clone() else { return false };
-        let kind = FindingKind::ForeignCall { call, instead, place };
-        engine.with(|s| s.add_finding(kind, s.running));
-        true
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use std::panic::Location;
-    use std::time::{Duration, SystemTime};
-
-    use super::*;
-    use crate::config::RunConfig;
-    use crate::engine::run::run;
-
-    /// Virtual time begins in 2023.
-    fn clock_is_virtual() -> bool {
-        SystemTime::now() < SystemTime::UNIX_EPOCH + Duration::from_secs(1_710_000_000)
-    }
-
-    #[test]
-    fn the_engine_itself_reads_the_real_clock() {
-        let main = Box::new(|| {
-            let engine = current::get().expect("a virtual run");
-            assert!(clock_is_virtual());
-            assert!(!engine.with(|_| clock_is_virtual()));
-        });
-        run(&RunConfig::virtual_time(1), main, Location::caller()).unwrap();
-    }
 }

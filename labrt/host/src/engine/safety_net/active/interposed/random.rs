@@ -11,6 +11,7 @@ use std::ffi::{c_long, c_uint, c_void};
 use rand::Rng;
 
 use super::{clock, system};
+use crate::engine::safety_net::active::watched;
 
 /// # Safety
 /// The same as for libc's function.
@@ -64,12 +65,9 @@ pub(super) unsafe extern "C" fn syscall(
 /// The buffer must have this length. Length zero only asks whether random numbers are available,
 /// and then the buffer may be anything.
 unsafe fn fill(buffer: *mut c_void, length: usize) -> Option<usize> {
-    let engine = crate::engine::current::get()?;
-    if !super::IS_ACTIVE.load(std::sync::atomic::Ordering::Relaxed) {
-        return None;
-    }
+    let watched = watched::get()?;
     if length != 0 {
-        let mut entropy = engine.net.entropy.try_borrow_mut().ok()?;
+        let mut entropy = watched.entropy.try_borrow_mut().ok()?;
         // SAFETY: the caller promises the length; the bytes are written before they are read.
         let bytes = unsafe {
             std::ptr::write_bytes(buffer.cast::<u8>(), 0, length);

@@ -2,6 +2,7 @@
 
 use std::ffi::{c_int, c_void};
 
+use super::calls;
 use super::system::{self, Start};
 use crate::backtraces;
 use crate::engine::state::Engine;
@@ -16,7 +17,7 @@ pub(super) unsafe extern "C" fn pthread_create(
     start: Start,
     argument: *mut c_void,
 ) -> c_int {
-    if let Some(engine) = super::watched_lab_thread() {
+    if let Some(engine) = calls::watched_lab_thread() {
         refuse(engine);
     }
     // SAFETY: libc's function gets the caller's arguments unchanged.

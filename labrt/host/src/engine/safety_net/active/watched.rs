@@ -1,0 +1,46 @@
+//! The safety net's state for the run of the current OS thread.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use rand::rngs::ChaCha8Rng;
+
+use super::heartbeat::Heartbeat;
+use crate::seeds::seeded;
+
+pub(super) struct Watched {
+    pub(super) heartbeat: Arc<Heartbeat>,
+    /// The run's replacement for the system's random numbers.
+    pub(super) entropy: RefCell<ChaCha8Rng>,
+    pub(super) places: RefCell<Places>,
+}
+
+/// The places in lab code that called std instead of labrt.
+#[derive(Default)]
+pub(super) struct Places {
+    pub(super) looks: u32,
+    /// For each call and its return addresses, the place in lab code that they lead to, if any.
+    pub(super) known: BTreeMap<(&'static str, Vec<usize>), Option<String>>,
+}
+
+thread_local! {
+    /// It has no destructor, so a signal handler may read it.
+    static WATCHED: Cell<*const Watched> = const { Cell::new(std::ptr::null()) };
+}
+
+/// `None` if the OS thread has no run, or if the safety net is off.
+pub(super) fn get<'a>() -> Option<&'a Watched> {
+    // SAFETY: the guard of `enter` removes the pointer before it frees the value. No caller keeps
+    // the reference beyond its own call of libc or its signal.
+    unsafe { WATCHED.get().as_ref() }
+}
+
+/// The current OS thread has the run of `heartbeat`, until the returned guard is dropped.
+pub(super) fn enter(heartbeat: Arc<Heartbeat>) -> impl Sized {
+    let entropy = RefCell::new(seeded(heartbeat.seed, "foreign"));
+    let watched = Rc::new(Watched { heartbeat, entropy, places: RefCell::default() });
+    WATCHED.set(Rc::as_ptr(&watched));
+    scopeguard::guard(watched, |_watched| WATCHED.set(std::ptr::null()))
+}
