@@ -8,7 +8,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-/// What the program needs in addition to the members of the workspace. No other file is packed,
+/// The files that the program needs in addition to the members of the workspace. No other file is packed,
 /// because a checkout may also hold secrets and submissions.
 const FURTHER: [&str; 11] = [
     ".gitignore",

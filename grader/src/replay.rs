@@ -32,7 +32,7 @@ const LINES_MIN: usize = 20;
 /// The number of columns in the file of `--trace`.
 const TRACE_WIDTH: usize = 240;
 
-/// What is known about the first time.
+/// The known facts of the original run.
 struct Expected {
     hash: Option<String>,
     /// A log has no hash for a process that died, or for a stress run that passed.

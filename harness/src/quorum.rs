@@ -1,4 +1,4 @@
-//! What a majority is.
+//! Defines a majority.
 
 /// The majority of a group with a given number of servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

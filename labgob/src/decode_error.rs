@@ -31,9 +31,9 @@ pub enum DecodeErrorKind {
     /// A value of another type, or one that the type cannot hold.
     #[error("expected {expected}, found {found}")]
     Type {
-        /// What the type asked for.
+        /// The kind of value that the type asked for.
         expected: String,
-        /// What the bytes have.
+        /// The kind of value in the bytes.
         found: String,
     },
     /// The bytes lack a field of the struct.

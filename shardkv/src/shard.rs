@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// The keys of one shard, with their values.
 pub(crate) type Values = BTreeMap<String, String>;
 
-/// What a group knows and has of one shard. Only three states have values, so the others cannot be
+/// A group's state of one shard. Only three states have values, so the others cannot be
 /// served or sent by mistake (M4).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Shard {

@@ -19,7 +19,7 @@ pub(crate) enum Platform {
     Gradescope,
 }
 
-/// What a platform's name says about a file or folder.
+/// The facts in a platform's name for a file or folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Label {
     pub(super) platform: Platform,

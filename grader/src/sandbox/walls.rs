@@ -40,7 +40,7 @@ impl Walls {
         LANDLOCK_MOVES <= self.landlock_version
     }
 
-    /// What runs and builds can do in spite of these walls, each with its cause.
+    /// The gaps that these walls leave for runs and builds, each with its cause.
     pub(super) fn gaps(self, is_root: bool) -> Vec<&'static str> {
         let is_same_user = self.user == User::Same;
         let has_network = !self.has_filter && !self.has_namespaces;

@@ -1,4 +1,4 @@
-//! What lab code must not use, and how to find it.
+//! Lists and finds the things that lab code must not use.
 //!
 //! The grader refuses a submission for these things, and the battery warns of them:
 //!

@@ -51,7 +51,7 @@ pub struct Arrival {
     pub group: u64,
 }
 
-/// What happened to the shard of one key.
+/// The moves of the shard of one key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShardPath {

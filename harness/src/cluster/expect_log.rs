@@ -1,4 +1,4 @@
-//! What a server with scripted peers must do with entries.
+//! Checks how a server with scripted peers handles entries.
 
 use labrt::time::Duration;
 

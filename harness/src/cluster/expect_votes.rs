@@ -1,4 +1,4 @@
-//! What a server with scripted peers must do with votes, terms and its election timer.
+//! Checks how a server with scripted peers handles votes, terms and its election timer.
 
 use labrt::time::{Duration, Instant};
 

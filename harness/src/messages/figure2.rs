@@ -81,7 +81,7 @@ pub(crate) struct OtherArgs<'a> {
     pub(crate) reach: Reach,
 }
 
-/// What a request that the paper does not have can do to its receiver.
+/// The possible effect of a request that the paper does not have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Reach {
     /// It can only bring numbers, such as a term or a commit index.

@@ -8,7 +8,7 @@ use super::conditions::Conditions;
 use super::draw::{Random, millis_up_to, pick, some};
 use crate::rules::Occasion;
 
-/// What a run has, so that no step waits for something that cannot happen.
+/// The features of a run, so that no step waits for something that cannot happen.
 #[derive(Clone, Copy, Debug)]
 pub struct Features {
     /// Whether the servers make snapshots.

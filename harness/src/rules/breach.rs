@@ -27,11 +27,11 @@ impl std::ops::Deref for Breach {
     }
 }
 
-/// What is known about a [`Breach`] before any run.
+/// The facts of a [`Breach`] that no run changes.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Description {
     pub(super) name: &'static str,
-    /// What the run shows, without a guess at the cause. It is the first line of a failure.
+    /// The visible effect, without a guess at the cause. It is the first line of a failure.
     pub symptom: &'static str,
     /// How bad it is.
     pub severity: Severity,

@@ -1,4 +1,4 @@
-//! What a failed run proves, and what it only suggests.
+//! Tells the rules that a failed run proves to be broken from those that it only suggests.
 
 use labrt_host::{Failure, FailureKind, Finding, FindingKind};
 

@@ -11,7 +11,7 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// What a successful `./grade.sh` prints. The calls share one folder, so they take turns.
+/// The output of a successful `./grade.sh`. The calls share one folder, so they take turns.
 fn grade(arguments: &[&str]) -> String {
     static TURN: Mutex<()> = Mutex::new(());
     let _turn = TURN.lock();

@@ -20,7 +20,7 @@ pub(crate) enum Command {
     Nothing,
 }
 
-/// What a group has of one shard.
+/// A group's state of one shard.
 #[derive(Default, Serialize, Deserialize)]
 enum Shard {
     #[default]
