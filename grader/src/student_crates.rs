@@ -58,3 +58,17 @@ pub(crate) fn folders() -> String {
         _ => folders.concat(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_part_runs_its_own_crate_and_those_below_it() {
+        let run_by = |part| names().filter(|name| is_run_by(name, part)).collect::<Vec<_>>();
+        assert_eq!(run_by("2C"), ["raft"]);
+        assert_eq!(run_by("3R"), ["raft", "kvraft"]);
+        assert_eq!(run_by("4X"), ["raft", "shardctrler", "shardkv"]);
+        assert_eq!(run_by("2H").len(), ALL.len(), "an instructor's part may run any");
+    }
+}
