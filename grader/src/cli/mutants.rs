@@ -31,6 +31,11 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "N", default_value = "1")]
     pub(crate) seeds: NonZeroU32,
 
+    /// Play N gradings, each with --seeds seeds of its own and until its first catch. Each grading
+    /// must catch the mutant
+    #[arg(long, value_name = "N", conflicts_with_all = ["variants", "until"])]
+    pub(crate) gradings: Option<NonZeroU32>,
+
     /// The first seed
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub(crate) first_seed: u64,

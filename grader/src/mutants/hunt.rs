@@ -35,9 +35,13 @@ pub(crate) fn hunt(
         candidate.first.iter().position(|first| first == *test).unwrap_or(usize::MAX)
     });
 
-    let mut results = Vec::new();
-    for number in 0..u64::from(options.seeds.get()) {
-        let seed = options.first_seed.wrapping_add(number);
+    let (seeds, gradings) = (u64::from(options.seeds.get()), options.gradings);
+    let (mut results, mut caught_in) = (Vec::new(), None);
+    for number in 0..seeds * gradings.map_or(1, |count| u64::from(count.get())) {
+        let (seed, grading) = (options.first_seed.wrapping_add(number), number / seeds);
+        if gradings.is_some() && caught_in == Some(grading) {
+            continue;
+        }
         // Whether a classic test has caught it with this seed, and whether an aimed one has.
         let (mut by_classic, mut by_aimed) = (false, false);
         for (test, catches) in &mut tests {
@@ -53,6 +57,9 @@ pub(crate) fn hunt(
             let is_caught = candidate.is_caught_by(&finished.report);
             *catches += u32::from(is_caught);
             *by_column |= is_caught;
+            if is_caught {
+                caught_in = Some(grading);
+            }
             results.push(finished.report);
             if is_caught && options.until == Until::Caught {
                 break;

@@ -31,6 +31,7 @@ pub(crate) struct Matrix {
     variants: bool,
     generated: bool,
     seeds: u32,
+    gradings: Option<u32>,
     first_seed: u64,
     interrupted: bool,
     rows: Vec<Row>,
@@ -176,6 +177,7 @@ impl Matrix {
             variants: options.variants,
             generated: options.generated.is_some(),
             seeds: options.seeds.get(),
+            gradings: options.gradings.map(u32::from),
             first_seed: options.first_seed,
             interrupted: false,
             rows: Vec::new(),
@@ -225,6 +227,11 @@ impl Matrix {
         }
         let at_once = format!("caught in half of the seeds ({AT_ONCE_PERCENT} % should be)");
         self.print_bar("caught at least once", &|row| 0 < row.caught);
+        if let Some(gradings) = self.gradings {
+            self.print_bar(&format!("caught in {gradings} of {gradings} gradings"), &|row| {
+                gradings <= row.caught
+            });
+        }
         self.print_bar("no first line names a rule that the mutant keeps", &|row| row.accused == 0);
         self.print_bar(&at_once, &|row| row.seeds <= 2 * row.caught);
         self.print_bar("a right rule named in three quarters of the catches", &|row| {
@@ -280,7 +287,7 @@ impl Matrix {
         } else if row.harmless.is_some() || row.does_not_compile.is_some() {
             true
         } else {
-            0 < row.caught || (row.panics && 0 < row.panicked)
+            self.gradings.unwrap_or(1) <= row.caught + if row.panics { row.panicked } else { 0 }
         }
     }
 }

@@ -46,6 +46,22 @@ fn a_mutant_is_built_and_caught() {
 }
 
 #[test]
+fn each_grading_ends_with_its_first_catch() {
+    let out = grade(&[
+        "mutants",
+        "C7c",
+        "--gradings",
+        "3",
+        "--seeds",
+        "10",
+        "--tests",
+        "2B::basic_agree",
+    ]);
+    assert!(out.contains("2B::basic_agree 3/3\n"), "one run in each grading: {out}");
+    assert!(out.contains("caught in 3 of 3 gradings: 1 of 1"), "{out}");
+}
+
+#[test]
 fn a_mutant_prints_the_sample_failure_of_the_guide() {
     grade(&["mutants", "C1a", "--seeds", "1", "--tests", "2X::figure8_steps"]);
     let log =
