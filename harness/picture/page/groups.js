@@ -3,6 +3,7 @@
 /* global make, draw, drawLogs, seconds, color */
 
 /** @typedef {{role?: string, term?: number, standing?: string, until?: number, log?: unknown}} Change */
+/** @typedef {Change & {term: number}} Server */
 /** @typedef {{at: number, lane: number, words: string, kind?: string, now?: Change, lost?: number[], client?: number, between_groups?: boolean}} Happening */
 /** @typedef {{at: number, number: number, owners: number[]}} Owners */
 /** @typedef {{shard: number, key: string, steps: {at: number, words: string}[]}} ShardPath */
@@ -27,6 +28,7 @@ function inColumns(whole, open) {
     else for (let server = 0; server < servers; server++) columns.push({name: `${name}: ${server}`, group, first: first + server, count: 1});
     first += servers;
   });
+  /** @type {(lane: number) => number} */
   const columnOf = lane => lane < whole.servers ? columns.findLastIndex(column => column.first <= lane) : columns.length;
   const states = Array(whole.servers + 1).fill({role: "follower", term: 0, standing: "connected"});
   const events = whole.events.map(event => {
@@ -38,20 +40,30 @@ function inColumns(whole, open) {
   return {...whole, servers: columns.length, events, columns};
 }
 
+/** @param {Server} server */
+function serverIsUp(server) {
+  return server.standing !== "crashed";
+}
+
+/** @param {Server} server */
+function serverLeads(server) {
+  return server.role === "leader";
+}
+
 /**
  * An event of a server as one of its group. The work of the group's Raft becomes quiet, and the column
  * shows the state of its leader.
  * @param {Happening} event
  * @param {number} server
- * @param {Change[]} states
+ * @param {Server[]} states
  * @returns {Happening}
  */
 function asOfGroup(event, server, states) {
   const matters = event.now?.role === "leader" || event.between_groups || event.client !== undefined;
   const kind = (event.kind ?? "step") === "step" && !matters ? "quiet" : event.kind;
-  const isUp = state => state.standing !== "crashed", leads = state => state.role === "leader";
+  /** @type {(quality: (server: Server) => boolean, a: Server, b: Server) => number} */
   const compareBy = (quality, a, b) => Number(quality(b)) - Number(quality(a));
-  const [first] = states.toSorted((a, b) => compareBy(isUp, a, b) || compareBy(leads, a, b) || b.term - a.term);
+  const [first] = states.toSorted((a, b) => compareBy(serverIsUp, a, b) || compareBy(serverLeads, a, b) || b.term - a.term);
   const words = kind === "failure" ? event.words : `${server}: ${event.words}`;
   return {...event, kind, words, now: {...first, until: event.now?.until}};
 }
@@ -81,8 +93,8 @@ function drawColumnHead({name, group}) {
 
 /**
  * The logs of each group. Only those of the group `chosen` are unfolded.
- * @param {Picture} whole
- * @param {object[]} servers
+ * @param {Required<Picture>} whole
+ * @param {Server[]} servers
  * @param {number | undefined} chosen
  * @param {number} index
  * @returns {HTMLElement}
@@ -90,10 +102,10 @@ function drawColumnHead({name, group}) {
 function drawGroupLogs(whole, servers, chosen, index) {
   const rest = [...servers];
   return make("div", {class: "group-logs"}, ...whole.groups.map(({name, servers: count}, group) => {
-    const own = rest.splice(0, count), isUp = server => server.standing !== "crashed";
+    const own = rest.splice(0, count);
     const term = Math.max(...own.map(server => server.term));
-    const leader = own.findIndex(server => isUp(server) && server.role === "leader" && server.term === term);
-    const words = `${name}: ${own.filter(isUp).length} of ${count} up, ${leader < 0 ? "no leader" : `server ${leader} leads`}`;
+    const leader = own.findIndex(server => serverIsUp(server) && serverLeads(server) && server.term === term);
+    const words = `${name}: ${own.filter(serverIsUp).length} of ${count} up, ${leader < 0 ? "no leader" : `server ${leader} leads`}`;
     return make("details", group === chosen ? {open: ""} : {}, make("summary", {}, words), drawLogs(own, group === chosen ? index : 0));
   }));
 }
@@ -109,8 +121,7 @@ function movesOf(configs) {
   configs.slice(1).forEach(({at, number, owners}, place) => owners.forEach((to, shard) => {
     const from = configs[place].owners[shard], key = `${number} ${from} ${to}`;
     if (from === to || !from || !to) return;
-    if (!moves.has(key)) moves.set(key, {at, number, from, to, shards: []});
-    moves.get(key).shards.push(shard);
+    moves.set(key, {at, number, from, to, shards: [...moves.get(key)?.shards ?? [], shard]});
   }));
   return [...moves.values()];
 }
@@ -126,13 +137,20 @@ function drawOwners({configs, arrivals, path}, end) {
   const earlier = configs.filter(config => config.at <= end);
   const groups = [...new Set(earlier.flatMap(config => config.owners))].filter(Boolean).sort((a, b) => a - b);
   const row = groups.length < 4 ? 4 : 2.8, band = 9 * row + 2 * PADDING, height = TOP + groups.length * (band + 4) + 14;
+  /** @type {(at: number) => number} */
   const x = at => LEFT + (WIDTH - LEFT - 8) * at / Math.max(1, end);
-  const top = group => TOP + groups.indexOf(group) * (band + 4), y = (group, shard) => top(group) + PADDING + shard * row;
+  /** @type {(group: number) => number} */
+  const top = group => TOP + groups.indexOf(group) * (band + 4);
+  /** @type {(group: number, shard: number) => number} */
+  const y = (group, shard) => top(group) + PADDING + shard * row;
   const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
   Object.entries({viewBox: `0 0 ${WIDTH} ${height}`, role: "img", "aria-label": "the owner of each shard over time"}).forEach(([key, value]) => svg.setAttribute(key, value));
+  /** @type {(words: string, attributes: object) => void} */
   const write = (words, attributes) => { draw("text", attributes, svg).textContent = words; };
+  /** @type {(element: Element, words: string) => void} */
   const explain = (element, words) => { draw("title", {}, element).textContent = words; };
-  const ofPath = shards => shards.includes(path?.shard) ? " of-path" : "";
+  /** @type {(shards: number[]) => string} */
+  const ofPath = shards => path && shards.includes(path.shard) ? " of-path" : "";
 
   for (const group of groups) {
     draw("rect", {x: LEFT, y: top(group), width: WIDTH - LEFT - 8, height: band, class: "band"}, svg);
@@ -148,7 +166,7 @@ function drawOwners({configs, arrivals, path}, end) {
     });
   });
   for (const {at, number, from, to, shards} of movesOf(earlier)) {
-    const shard = ofPath(shards) ? path.shard : shards[shards.length >> 1], way = from < to ? 1 : -1;
+    const shard = path && ofPath(shards) ? path.shard : shards[shards.length >> 1], way = from < to ? 1 : -1;
     const tip = x(at) + 4, low = y(to, shard), arrow = draw("g", {class: `move${ofPath(shards)}`}, svg);
     draw("line", {x1: x(at) - 4, y1: y(from, shard), x2: tip, y2: low - 6 * way}, arrow);
     draw("path", {d: `M${tip} ${low}l-3.5 ${-8 * way}h7z`}, arrow);
