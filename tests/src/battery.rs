@@ -150,7 +150,7 @@ tests! {
         part_2x_snapshots::stalled_snapshots "snapshots that are sent while the service makes new ones"
             [N1 N2 L5],
         part_2x_snapshots::lost_acknowledgements
-            "a follower with a newer snapshot than its leader knows" [N7 R3],
+            "a follower with a newer snapshot than its leader knows" [N7 R3 R1],
         part_2x_snapshots::snapshot_once "a snapshot is sent once" [N6],
         part_2x_snapshots::snapshot_again "old snapshots from the service" [N9 N1 N2],
         part_2x_crashes::crash_at_vote "crash at every step of a vote" [P1 E5],

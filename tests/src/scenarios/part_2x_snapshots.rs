@@ -218,6 +218,7 @@ pub(crate) fn lost_acknowledgements(lab: &Lab) {
         cluster.agree(3);
     }
     acknowledge_snapshot_late(&cluster, MAKES_SNAPSHOTS);
+    refuse_snapshot_late(&cluster, MAKES_SNAPSHOTS);
 }
 
 /// A follower's reply to a snapshot arrives when `leader` has a newer one.
@@ -238,6 +239,36 @@ fn acknowledge_snapshot_late(cluster: &Cluster, leader: usize) {
     cluster.sleep_ms(20);
     drop(replies);
     cluster.wait(started.index, 3, Some(started.term));
+}
+
+/// A snapshot arrives when `leader` leads a later term. The follower refuses it, and needs another.
+fn refuse_snapshot_late(cluster: &Cluster, leader: usize) {
+    let [follower, other] = cluster.next_servers(leader);
+    let term = cluster.make_leader(leader);
+    let rivals = cluster.only_candidate(leader);
+    let snapshots = cluster
+        .hold(move |message| message.is_of(Direction::Request, Kind::InstallSnapshot, leader));
+    cluster.disconnect(follower);
+    cluster.agree(2);
+    cluster.connect(follower);
+    let early = snapshots.wait(1, Duration::from_secs(1)).unwrap_or_default();
+
+    // The other server begins a term, which deposes the leader. With pre-votes it does not, and the
+    // snapshot is only late.
+    let has_later_term = |server| cluster.state(server).is_some_and(|state| term < state.term);
+    cluster.disconnect(other);
+    let is_deposed = cluster.wait_until(Duration::from_secs(3), 50, || has_later_term(other));
+    cluster.connect(other);
+    let leads_again = || has_later_term(leader) && cluster.leader_now(&[leader]).is_some();
+    cluster.wait_until(Duration::from_secs(5), 50, || !is_deposed || leads_again());
+    cluster.sleep_ms(200);
+
+    for snapshot in early {
+        snapshots.release(snapshot.call());
+    }
+    cluster.sleep_ms(20);
+    [snapshots, rivals].into_iter().for_each(discard);
+    cluster.check_catches_up_in_silence(Duration::from_secs(10));
 }
 
 /// The entry of `term` after `last`.
