@@ -35,7 +35,10 @@ pub(crate) fn hunt(
         candidate.first.iter().position(|first| first == *test).unwrap_or(usize::MAX)
     });
 
-    let (seeds, gradings) = (u64::from(options.seeds.get()), options.gradings);
+    let (seeds, gradings) = match candidate.harmless {
+        Some(_) => (1, None),
+        None => (u64::from(options.seeds.get()), options.gradings),
+    };
     let (mut results, mut caught_in) = (Vec::new(), None);
     for number in 0..seeds * gradings.map_or(1, |count| u64::from(count.get())) {
         let (seed, grading) = (options.first_seed.wrapping_add(number), number / seeds);
