@@ -129,7 +129,7 @@ impl Roster {
         self.table.head.cells.insert(at, column.heading.clone());
         for (number, row) in self.table.rows.iter_mut().enumerate() {
             row.cells.resize(width, String::new());
-            let points_max = column.points_max.filter(|_| Some(number) == possible);
+            let points_max = if Some(number) == possible { column.points_max } else { None };
             row.cells.insert(at, points_max.map_or(String::new(), |points| points.to_string()));
         }
         GradeColumn { at, ..column.clone() }

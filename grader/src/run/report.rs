@@ -78,7 +78,7 @@ impl RunReport {
         let Judgement { verdict, text, record } = judgement;
         let finding = record.map(|record| record.finding);
         let figures = finding.as_ref().map(|finding| finding.figures);
-        let lateness = finding.as_ref().and_then(|finding| finding.lateness);
+        let overload = finding.as_ref().and_then(|finding| finding.lateness);
         let event_hash = finding.as_ref().and_then(|finding| finding.event_hash);
         RunReport {
             test: run.test.clone(),
@@ -99,9 +99,9 @@ impl RunReport {
                 commands: figures.command_count,
             }),
             event_hash: event_hash.map(hash_text),
-            lateness: lateness.map(|lateness| OverloadReport {
-                worst_s: seconds(lateness.worst),
-                own_cpu_s: seconds(lateness.own_cpu),
+            lateness: overload.map(|overload| OverloadReport {
+                worst_s: seconds(overload.worst),
+                own_cpu_s: seconds(overload.own_cpu),
             }),
             has_panicked: finding.as_ref().is_some_and(|finding| finding.panicked),
             notes: finding.as_ref().map_or(Vec::new(), |finding| finding.notes.clone()),

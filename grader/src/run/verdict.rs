@@ -78,7 +78,7 @@ fn is_replay(line: &str) -> bool {
 /// The reason if the code under test itself made its run undecided. The harness does not see all
 /// such reasons.
 fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
-    let own_cpu = record.finding.lateness.map(|lateness| lateness.own_cpu);
+    let own_cpu = record.finding.lateness.map(|overload| overload.own_cpu);
     let of_others = own_cpu.map(|own_cpu| ended.used.cpu.saturating_sub(own_cpu));
     if 0 < ended.used.processes_max {
         return Some("it started processes, which no Raft needs".to_owned());

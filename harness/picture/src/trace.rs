@@ -2,6 +2,8 @@
 
 use std::collections::HashMap;
 
+use anstyle::{Ansi256Color, AnsiColor, Style};
+
 use crate::columns::Columns;
 use crate::{Event, Kind, Picture, Role, Standing};
 
@@ -155,17 +157,17 @@ impl View {
     }
 
     fn paint(&self, text: &str, event: Option<&Event>, lane: Lane) -> String {
-        let code = match event.map(|event| event.kind) {
-            _ if !self.is_colored || text.is_empty() => return text.to_owned(),
-            Some(Kind::Failure) => "1;37;41".to_owned(),
-            Some(Kind::Fault) => "31".to_owned(),
-            Some(Kind::Quiet) => "2".to_owned(),
-            Some(Kind::Print) => "3".to_owned(),
-            Some(_) => return text.to_owned(),
-            None if lane.term == 0 => "2".to_owned(),
-            None => format!("38;5;{}", COLORS[lane.term as usize % COLORS.len()]),
+        let style = match event.map(|event| event.kind) {
+            _ if !self.is_colored || text.is_empty() => Style::new(),
+            Some(Kind::Failure) => AnsiColor::White.on(AnsiColor::Red).bold(),
+            Some(Kind::Fault) => AnsiColor::Red.on_default(),
+            Some(Kind::Quiet) => Style::new().dimmed(),
+            Some(Kind::Print) => Style::new().italic(),
+            Some(_) => Style::new(),
+            None if lane.term == 0 => Style::new().dimmed(),
+            None => Ansi256Color(COLORS[lane.term as usize % COLORS.len()]).on_default(),
         };
-        format!("\x1b[{code}m{text}\x1b[0m")
+        format!("{style}{text}{style:#}")
     }
 }
 

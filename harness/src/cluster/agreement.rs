@@ -181,6 +181,6 @@ impl Cluster {
             let expected = format!("{expected} servers to apply index {index}");
             self.fail_after(WAIT_LIMIT, breach, expected, seen);
         }
-        self.committed(index).command.filter(|_| is_applied())
+        if is_applied() { self.committed(index).command } else { None }
     }
 }

@@ -168,7 +168,7 @@ impl AppliedLog {
         let records = self.0.lock();
         let has_it = |server: &usize| index <= records.servers[*server].reached;
         let servers: SmallVec<_> = (0..records.servers.len()).filter(has_it).collect();
-        let command = records.at(index).filter(|_| !servers.is_empty());
+        let command = if servers.is_empty() { None } else { records.at(index) };
         Committed { command: command.map(|(command, _)| command.clone()), servers }
     }
 

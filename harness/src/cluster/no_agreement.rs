@@ -51,9 +51,10 @@ impl Cluster {
                 }
                 (.., Some((server, later))) => {
                     let all_answer = self.connected().len() == self.len();
-                    let breach = match all_answer {
-                        true => Breach::LEADER_REPLACED,
-                        false => Breach::LEADER_LOST_WITH_PEER,
+                    let breach = if all_answer {
+                        Breach::LEADER_REPLACED
+                    } else {
+                        Breach::LEADER_LOST_WITH_PEER
                     };
                     let but = if all_answer { "" } else { ". Not all servers are connected" };
                     (breach, format!("by now, server {server} is in term {later}{but}"))

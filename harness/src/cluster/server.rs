@@ -64,9 +64,9 @@ impl<S: ?Sized + Send + Sync + 'static> Incarnation<S> {
         self.unanswered.lock().retain(|question| *question != (what, called));
         let (answer, began, ended) = answered?;
         // The server is responsible for the time of the call, but not for the time until it begins.
-        let mut lateness = self.referee.overload.lock();
-        lateness.waited(called, began);
-        lateness.waited(ended, now());
+        let mut overload = self.referee.overload.lock();
+        overload.waited(called, began);
+        overload.waited(ended, now());
         answer
     }
 }

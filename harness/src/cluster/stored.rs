@@ -86,9 +86,14 @@ impl World {
         let (broken, seen) = match check(history.operations(), Budget::default()).0 {
             Conclusion::Linearizable => return,
             Conclusion::NotLinearizable(evidence) => {
-                let (breach, fact) = k_diagnosis::symptom(history.operations(), &evidence);
-                let seen = fact.map_or(String::new(), |fact| fact + "\n") + &evidence.to_string();
-                self.referee().note(|notes| notes.evidence = Some(evidence));
+                let (breach, wrong) = k_diagnosis::symptom(history.operations(), &evidence);
+                let fact =
+                    wrong.as_ref().map_or(String::new(), |wrong| format!("{}\n", wrong.fact));
+                let seen = fact + &evidence.to_string();
+                self.referee().note(|notes| {
+                    notes.evidence = Some(evidence);
+                    notes.wrong_text = wrong.map(|wrong| wrong.text);
+                });
                 (breach, seen)
             }
             Conclusion::GaveUp(gave_up) => (Breach::NOT_DECIDED, gave_up),

@@ -61,7 +61,7 @@ impl Operation {
     /// The value that it has read, if it is a get that returned with one.
     pub(super) fn read(&self) -> Option<&str> {
         let is_get = self.input.action == Action::Get;
-        self.output.as_deref().filter(|_| is_get && self.returned.is_some())
+        if is_get && self.returned.is_some() { self.output.as_deref() } else { None }
     }
 }
 

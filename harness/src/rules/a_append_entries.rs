@@ -115,12 +115,12 @@ impl Observations {
         let Call { from, term, .. } = call;
         let is_heartbeat = call.is_heartbeat();
         let what = if is_heartbeat { "a heartbeat" } else { "entries" };
-        let (breach, why) = match has_other {
-            _ if is_heartbeat && self.refuses_entries[usize::from(has_other)] => {
-                (Breach::HEARTBEAT_UNCHECKED, "; with entries, such a request was refused")
-            }
-            true => (Breach::SUCCESS_AT_OTHER_TERM, ""),
-            false => (Breach::SUCCESS_BEYOND_END, ""),
+        let (breach, why) = if is_heartbeat && self.refuses_entries[usize::from(has_other)] {
+            (Breach::HEARTBEAT_UNCHECKED, "; with entries, such a request was refused")
+        } else if has_other {
+            (Breach::SUCCESS_AT_OTHER_TERM, "")
+        } else {
+            (Breach::SUCCESS_BEYOND_END, "")
         };
         Err(Violation::new(
             breach,
@@ -149,10 +149,12 @@ impl Observations {
         let known = &self.servers[server];
         let (has_crashed, Call { from, term, .. }) = (held.incarnation != known.incarnation, call);
         let follows_snapshot = known.own_snapshots.contains(&prev.index.saturating_sub(1));
-        let breach = match has_crashed {
-            true => Breach::ENTRIES_FORGOTTEN,
-            false if held.replaced_by_old_up_to().is_some() => Breach::STALE_ENTRIES_STORED,
-            false => Breach::ENTRIES_LOST,
+        let breach = if has_crashed {
+            Breach::ENTRIES_FORGOTTEN
+        } else if held.replaced_by_old_up_to().is_some() {
+            Breach::STALE_ENTRIES_STORED
+        } else {
+            Breach::ENTRIES_LOST
         };
         Err(Violation::new(
             breach,

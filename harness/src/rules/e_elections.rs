@@ -114,7 +114,10 @@ impl Observations {
         /// A single election can fail by chance.
         const ELECTIONS: usize = 3;
         let elections: Vec<_> = self.elections.last().take(ELECTIONS).collect();
-        let (last, latest) = *elections.first().filter(|_| elections.len() == ELECTIONS)?;
+        if elections.len() < ELECTIONS {
+            return None;
+        }
+        let (last, latest) = elections[0];
         if let Some(fact) = self.votes_asked_in_turn(ELECTIONS - 1) {
             return Some((Breach::VOTES_ASKED_IN_TURN, fact));
         }
@@ -232,20 +235,23 @@ impl Observations {
             return Ok(());
         }
         let has_crashed = first.incarnation != incarnation;
-        let receiver = |candidate: usize| match candidate == server {
-            true => "itself, as a candidate".to_owned(),
-            false => format!("server {candidate}"),
+        let receiver = |candidate: usize| {
+            if candidate == server {
+                "itself, as a candidate".to_owned()
+            } else {
+                format!("server {candidate}")
+            }
         };
         // A server that remembers a term stands for election in a later one.
         let has_forgotten_term = has_crashed && candidate == server;
         let saves = self.servers[server].saved.count;
-        let (breach, why) = match has_crashed {
-            true if has_forgotten_term && 0 < saves => {
-                let why = "; so it has also forgotten the term, although it had saved its state";
-                (Breach::STATE_FORGOTTEN, why)
-            }
-            true => (Breach::VOTE_FORGOTTEN, ""),
-            false => (Breach::TWO_VOTES, ""),
+        let (breach, why) = if has_forgotten_term && 0 < saves {
+            let why = "; so it has also forgotten the term, although it had saved its state";
+            (Breach::STATE_FORGOTTEN, why)
+        } else if has_crashed {
+            (Breach::VOTE_FORGOTTEN, "")
+        } else {
+            (Breach::TWO_VOTES, "")
         };
         Err(Violation::new(
             breach,
@@ -270,9 +276,9 @@ impl Observations {
         // A server that compares logs has refused a candidate like this one, unless its own log is
         // not what it should be.
         let is_worse = last.index < held.entry.index && last.term < held.entry.term;
-        let refused = known.refused_log_at.filter(|_| is_worse && !has_crashed);
+        let refused = if is_worse && !has_crashed { known.refused_log_at } else { None };
         // Entries of an earlier leader that it should have removed. With them, the vote is right.
-        let tail = self.entries.tail(held.entry.index, voter).filter(|_| is_worse);
+        let tail = if is_worse { self.entries.tail(held.entry.index, voter) } else { None };
         let tail = tail.filter(|tail| !last.is_behind(*tail));
         let breach = match refused {
             _ if has_crashed => Breach::VOTE_AFTER_CRASH,
@@ -286,9 +292,10 @@ impl Observations {
         });
         // The voter has probably lost its state in the same way.
         let has_forgotten = has_crashed && self.servers[*from].stood_again == Some(*term);
-        let forgotten = match has_forgotten {
-            true => format!("\nserver {from} had been in term {term} before it crashed, too"),
-            false => String::new(),
+        let forgotten = if has_forgotten {
+            format!("\nserver {from} had been in term {term} before it crashed, too")
+        } else {
+            String::new()
         };
         let refused = refused.map_or(String::new(), |at| {
             let at = seconds(at);
@@ -318,16 +325,19 @@ impl Observations {
         let held = known.log_end.last().filter(|held| held.leader_term < term);
         let Some(held) = held.filter(|held| last.is_behind(held.entry)) else { return Ok(()) };
         let has_crashed = held.incarnation != known.incarnation;
-        let breach = match has_crashed {
-            true if held.entry.index <= last.index => Breach::ENTRY_TERM_LOST,
-            true => Breach::ENTRIES_FORGOTTEN,
-            false if held.replaced_by_old_up_to() == Some(last.index) => {
-                Breach::STALE_ENTRIES_STORED
-            }
+        let breach = if has_crashed && held.entry.index <= last.index {
+            Breach::ENTRY_TERM_LOST
+        } else if has_crashed {
+            Breach::ENTRIES_FORGOTTEN
+        } else if held.replaced_by_old_up_to() == Some(last.index) {
+            Breach::STALE_ENTRIES_STORED
+        } else if held.entry.index < last.index {
             // The terms in a log never fall, so old entries follow the new one.
-            false if held.entry.index < last.index => Breach::REPLACED_ENTRY_KEPT,
-            false if held.older.is_some() => Breach::ENTRIES_LOST,
-            false => Breach::CANDIDACY_HIDES_ENTRIES,
+            Breach::REPLACED_ENTRY_KEPT
+        } else if held.older.is_some() {
+            Breach::ENTRIES_LOST
+        } else {
+            Breach::CANDIDACY_HIDES_ENTRIES
         };
         Err(Violation::new(
             breach,
@@ -397,9 +407,10 @@ impl Observations {
             None if !has_stood => Breach::LEADS_OTHER_TERM,
             None => Breach::LEADER_WITHOUT_VOTES,
         };
-        let votes = match has_stood {
-            true => format!("with the votes of {}", servers(&voters)),
-            false => "and never asked for a vote in this term".to_owned(),
+        let votes = if has_stood {
+            format!("with the votes of {}", servers(&voters))
+        } else {
+            "and never asked for a vote in this term".to_owned()
         };
         let late = late.map_or(String::new(), |LateReply { from, term, at, .. }| {
             format!(

@@ -3,8 +3,15 @@
 use super::Breach;
 use crate::linearizability::{Action, Evidence, Operation};
 
-/// The breach for the read that `evidence` has no place for, and the fact that shows it.
-pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Option<String>) {
+/// A written text that a read has lost or doubled.
+pub(crate) struct WrongText {
+    pub(crate) text: String,
+    /// The sentence that shows it.
+    pub(crate) fact: String,
+}
+
+/// The breach for the read that `evidence` has no place for, and the text that shows it.
+pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Option<WrongText>) {
     let of_key: Vec<&Operation> =
         history.iter().filter(|it| it.input.key == evidence.key).collect();
     let Some(read) = blocked_read(&of_key, evidence) else {
@@ -24,7 +31,7 @@ pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Op
                 "`{part}` is in the value {} times; clients wrote it {times} times",
                 times_read(part)
             );
-            return (Breach::APPLIED_TWICE, Some(fact));
+            return (Breach::APPLIED_TWICE, Some(WrongText { text: (*part).to_owned(), fact }));
         }
     }
 
@@ -67,7 +74,7 @@ pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Op
         None => Breach::APPEND_LOST,
     };
     let fact = format!("`{text}` is missing; its write was acknowledged before the read began");
-    (breach, Some(fact))
+    (breach, Some(WrongText { text: text.to_owned(), fact }))
 }
 
 fn blocked_read<'a>(of_key: &[&'a Operation], evidence: &Evidence) -> Option<&'a Operation> {

@@ -96,9 +96,8 @@ impl Observations {
         }
         let last = call.confirmed_entry().unwrap_or_default();
         // A server that saves other entries, but not those that replace old ones, did not take them.
-        let old =
-            self.entries.other_than(last, server).filter(|_| breach == Breach::UNSAVED_ENTRIES);
-        let old = old.filter(|_| 0 < saves);
+        let saves_others = breach == Breach::UNSAVED_ENTRIES && 0 < saves;
+        let old = if saves_others { self.entries.other_than(last, server) } else { None };
         let breach = if old.is_some() { Breach::CONFLICT_KEPT } else { breach };
         let old = old.map_or(String::new(), |old| {
             format!("\nserver {server} had {old} before, which conflicts")

@@ -42,7 +42,7 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
     let titles: Vec<&str> = all.iter().map(|(test, output)| title(test, output)).collect();
     let mut causes: Vec<Cause<'_>> = Vec::new();
     for (failure, &own) in all.into_iter().zip(&titles) {
-        let guess = first_guess(failure.1).filter(|_| !own.starts_with("rule "));
+        let guess = if own.starts_with("rule ") { None } else { first_guess(failure.1) };
         let guessed =
             guess.and_then(|rule| titles.iter().find(|it| **it == format!("rule {rule}")));
         let title = guessed.copied().unwrap_or(own);

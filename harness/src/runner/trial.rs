@@ -212,7 +212,7 @@ fn closing_line(seen: &Notes) -> String {
 /// A run is inconclusive if other processes took enough of the missed limit, if a check was not
 /// finished, or if the machine was full. A breach of safety always counts.
 fn verdict(failure: &Failure, seen: &Notes, overload: Option<Overload>, threads: u64) -> Verdict {
-    let found = seen.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
+    let found = if failure.kind == FailureKind::Host { seen.violation.as_ref() } else { None };
     let excused = overload.is_some_and(|overload| overload.excuses());
     match (found.map(|violation| violation.breach), failure.kind) {
         (Some(Breach::NOT_DECIDED), _) | (_, FailureKind::WallLimit) => Verdict::Inconclusive,

@@ -345,7 +345,7 @@ impl Trace {
         let server =
             machine.map(|machine| self.lane_of(machine)).filter(|lane| *lane != self.others());
         // The last event is innocent, unless the server repeats it without end.
-        let endless = server.filter(|_| failure.kind == FailureKind::StepLimit);
+        let endless = if failure.kind == FailureKind::StepLimit { server } else { None };
         let latest = endless.and_then(|server| self.lanes.get(server)?.latest);
         self.fails(server, latest.map(|(place, _)| place), &fact);
     }

@@ -213,13 +213,9 @@ fn cpu_time() -> Option<Duration> {
 /// From now on, this thread and the threads that it starts share one core.
 #[cfg(target_os = "linux")]
 fn pin_to_one_core() -> bool {
-    // SAFETY: a `cpu_set_t` of zeros is an empty set, and the call only reads it.
-    unsafe {
-        let core = libc::sched_getcpu().max(0) as usize;
-        let mut set: libc::cpu_set_t = std::mem::zeroed();
-        libc::CPU_SET(core, &mut set);
-        libc::sched_setaffinity(0, size_of::<libc::cpu_set_t>(), &set) == 0
-    }
+    let mut cores = rustix::thread::CpuSet::new();
+    cores.set(rustix::thread::sched_getcpu());
+    rustix::thread::sched_setaffinity(None, &cores).is_ok()
 }
 
 #[cfg(not(target_os = "linux"))]

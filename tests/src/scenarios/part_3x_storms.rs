@@ -78,8 +78,10 @@ pub(crate) fn restart_storm(lab: &Lab) {
         let up: Vec<_> = cluster.all().filter(|server| !down.contains(server)).collect();
         // In half of the cases, the leader crashes. Only after that does a new leader show its own
         // state.
-        let leader = cluster.leader_now(&up).filter(|_| cluster.chance(500));
-        let server = leader.unwrap_or_else(|| up[cluster.random(0..up.len())]);
+        let server = match cluster.leader_now(&up) {
+            Some(leader) if cluster.chance(500) => leader,
+            _ => up[cluster.random(0..up.len())],
+        };
         cluster.crash(server);
         down.push_back(server);
     }

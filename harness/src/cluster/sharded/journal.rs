@@ -115,12 +115,9 @@ impl Journal {
     /// The owners over time, and the path of the shard that the failure in `notes` is about.
     pub(crate) fn shards(&self, notes: &Notes) -> Shards {
         let entries = self.0.lock();
-        let path = entries.failed_operation(notes).map(|failed| {
-            let facts = notes.violation.as_ref().map_or("", |violation| &violation.seen);
-            // The first fact about a lost or doubled value begins with that value.
-            let value = facts.strip_prefix('`').and_then(|rest| rest.split('`').next());
-            entries.path(failed, value)
-        });
+        let path = entries
+            .failed_operation(notes)
+            .map(|failed| entries.path(failed, notes.wrong_text.as_deref()));
         Shards { configs: entries.configs.clone(), arrivals: entries.arrivals(), path }
     }
 }

@@ -139,7 +139,7 @@ impl CommittedLog {
                 }
             }
             let prev = entry.index - 1;
-            let prev_term = entries.prev_term(entry).filter(|_| 0 < prev);
+            let prev_term = if 0 < prev { entries.prev_term(entry) } else { None };
             next = prev_term.map(|term| EntryId { index: prev, term });
         }
         Ok(())

@@ -83,7 +83,10 @@ impl Entries {
         sender: usize,
         at: Duration,
     ) -> Option<&SentEntry> {
-        let place = index.checked_sub(1).filter(|_| index < INDEX_MAX)? as usize;
+        if !(1..INDEX_MAX).contains(&index) {
+            return None;
+        }
+        let place = index as usize - 1;
         if self.by_index.len() <= place {
             self.by_index.resize_with(place + 1, SmallVec::new);
         }

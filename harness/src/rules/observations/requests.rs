@@ -118,9 +118,10 @@ impl Observations {
         self.check_sender(server, term, "InstallSnapshot")?;
         self.check_leader(term, who, "it sent InstallSnapshot")?;
         self.check_sent_snapshot(server, args)?;
-        match self.coverage.is_whole() {
-            true => self.check_commit_index(server, term, args.last.index),
-            false => Ok(()),
+        if self.coverage.is_whole() {
+            self.check_commit_index(server, term, args.last.index)
+        } else {
+            Ok(())
         }
     }
 

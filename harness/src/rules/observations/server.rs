@@ -158,9 +158,10 @@ impl KnownState {
     /// The server refuses its leader's entries after `prev_log_index`.
     pub(super) fn refuse(&mut self, prev_log_index: u64) {
         let Refusals { after, count } = self.refusals;
-        self.refusals = match count == 0 || prev_log_index < after {
-            true => Refusals { after: prev_log_index, count: 1 },
-            false => Refusals { after, count: count + 1 },
+        self.refusals = if count == 0 || prev_log_index < after {
+            Refusals { after: prev_log_index, count: 1 }
+        } else {
+            Refusals { after, count: count + 1 }
         };
     }
 }

@@ -37,9 +37,10 @@ impl ShownState {
 
     /// The server has returned this state to the harness.
     pub(crate) fn tell(&mut self, state: labapi::State) {
-        match state.is_leader {
-            true => self.act(Role::Leader, state.term),
-            false => self.show_term(state.term),
+        if state.is_leader {
+            self.act(Role::Leader, state.term)
+        } else {
+            self.show_term(state.term)
         }
     }
 
@@ -68,7 +69,10 @@ impl ShownState {
         let is_refusal = reply.success == Some(false);
         // A server that refuses a leader of a later term, and stays in its own, does not follow it.
         let follows = if is_refusal { term == question.term } else { term <= question.term };
-        let Some(commit) = question.commit.filter(|_| follows) else { return };
+        if !follows {
+            return;
+        }
+        let Some(commit) = question.commit else { return };
         self.act(Role::Follower, term);
         if !is_refusal {
             self.commit = self.commit.max(commit);

@@ -196,10 +196,10 @@ fn a_thread_that_the_system_refuses_for_a_moment_starts_late() {
     }
     let status = std::fs::read_to_string("/proc/self/statm").expect("Linux has this file");
     let pages: u64 = status.split(' ').next().and_then(|n| n.parse().ok()).expect("in pages");
-    let limit_address_space = |soft| {
-        let limit = libc::rlimit { rlim_cur: soft, rlim_max: libc::RLIM_INFINITY };
-        // SAFETY: `limit` is valid for the call, which only reads it.
-        assert_eq!(unsafe { libc::setrlimit(libc::RLIMIT_AS, &limit) }, 0, "the limit is set");
+    let limit_address_space = |bytes| {
+        use rustix::process::{Resource, Rlimit, setrlimit};
+        setrlimit(Resource::As, Rlimit { current: bytes, maximum: None })
+            .expect("the limit is set");
     };
     const STACK: usize = 256 << 20;
     let limits = Limits { stack_bytes: STACK, ..Limits::default() };
@@ -207,11 +207,11 @@ fn a_thread_that_the_system_refuses_for_a_moment_starts_late() {
         let moment = Duration::from_millis(200);
         let relief = std::thread::spawn(move || {
             std::thread::sleep(moment);
-            limit_address_space(libc::RLIM_INFINITY);
+            limit_address_space(None);
         });
         // The limit leaves room for this thread's stack and its allocations, but not for another
         // stack.
-        limit_address_space(pages * 4096 + (STACK + STACK / 2) as u64);
+        limit_address_space(Some(pages * 4096 + (STACK + STACK / 2) as u64));
         let begin = Instant::now();
         let handle = spawn("late", || 7);
         assert!(moment / 2 < begin.elapsed(), "the system refused the thread at first");

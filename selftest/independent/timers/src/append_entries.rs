@@ -71,7 +71,9 @@ impl Server {
         // has acknowledged that entry since, the refusal is old.
         let is_news = state.next_index[peer] == args.prev_log_index + 1
             && state.match_index[peer] < args.prev_log_index;
-        if let Some(conflict) = reply.conflict.filter(|_| is_news) {
+        if let Some(conflict) = reply.conflict
+            && is_news
+        {
             let next = next_after_conflict(&state.log, args.prev_log_index, &conflict);
             state.next_index[peer] = next.max(state.match_index[peer] + 1);
             self.replicate(&state, peer);

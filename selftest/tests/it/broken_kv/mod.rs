@@ -110,7 +110,8 @@ impl<M: Mistake> Operations for Shared<M> {
         map.count += 1;
         let known = map.last.insert(client, number) == Some(number) && !M::REPEATS;
         let value = map.values.entry(key.clone()).or_default();
-        match write.filter(|_| !known) {
+        let write = if known { None } else { write };
+        match write {
             Some(Write::Put(new)) => *value = new,
             Some(Write::Append(more)) => value.push_str(&more),
             None if M::STALE && map.count.is_multiple_of(50) => {

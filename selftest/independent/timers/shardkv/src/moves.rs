@@ -23,7 +23,9 @@ impl Server {
     pub(crate) fn follow_configs(&self) {
         loop {
             let wanted = self.state.lock().store.next_config();
-            if let Some(number) = wanted.filter(|_| self.raft.state().is_leader) {
+            if let Some(number) = wanted
+                && self.raft.state().is_leader
+            {
                 self.propose(Step::Adopt(self.controller.query(Some(number))));
             }
             // A group that is behind catches up without pauses.
