@@ -70,19 +70,30 @@ impl Cluster {
     /// leader had applied before. It gives no command, because a new entry or snapshot can hide that
     /// a follower is stuck. All servers must be up and connected.
     pub fn check_catches_up_in_silence(&self, limit: Duration) {
+        // Right after a fault, the first leader that it finds may be about to be replaced.
+        const LEADERS_MAX: usize = 3;
+        for _ in 0..LEADERS_MAX {
+            if self.catches_up_under_one_leader(limit) {
+                break;
+            }
+        }
+    }
+
+    /// Returns `false` if the leader was replaced first.
+    fn catches_up_under_one_leader(&self, limit: Duration) -> bool {
         let leader = self.leader_within(limit, &self.everyone());
         let (state, index) = (self.state(leader), self.applied().last_applied(leader));
         let behind = || self.all().find(|server| self.applied().last_applied(*server) < index);
         let is_replaced = || self.state(leader) != state || !state.is_some_and(|it| it.is_leader);
         if self.wait_until(limit, 50, || behind().is_none() || is_replaced()) {
-            return;
+            return behind().is_none();
         }
-        let Some(server) = behind() else { return };
+        let Some(server) = behind() else { return true };
         let reached = self.applied().last_applied(server);
         let fact = format!("server {server} has applied only up to index {reached}");
         let (breach, fact) = self.cause_of(Breach::NOT_APPLIED_BY_ALL, index, fact);
         let expected = format!("all servers to apply index {index}, as leader {leader} has");
-        self.fail_with(Violation::new(breach, expected, fact).within(limit));
+        self.fail_with(Violation::new(breach, expected, fact).within(limit))
     }
 
     /// Calls [`Cluster::agree`] this number of times, and returns the last index.

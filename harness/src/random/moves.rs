@@ -80,9 +80,10 @@ impl MoveStep {
         let faults = some(random, FAULTS_BETWEEN, fault_count);
         let within = pick(random, &[0.2, 0.6, 0.9]);
         let mut follows_change = false;
-        let mut steps = Vec::new();
+        let mut steps: Vec<Self> = Vec::new();
         for mut step in Plan::draw(random, features, count).steps {
-            let kind = if step.heals {
+            let is_healed = steps.last().is_none_or(|last| last.kind == Kind::Heal);
+            let kind = if step.heals && !is_healed {
                 Kind::Heal
             } else if random.random_bool(0.35) {
                 pick(random, &changes)

@@ -251,6 +251,7 @@ fn refuse_snapshot_late(cluster: &Cluster, leader: usize) {
     cluster.disconnect(follower);
     cluster.agree(2);
     cluster.connect(follower);
+    // A leader that keeps some entries of its snapshot sends these instead.
     let early = snapshots.wait(1, Duration::from_secs(1)).unwrap_or_default();
 
     // The other server begins a term, which deposes the leader. With pre-votes it does not, and the
@@ -260,7 +261,9 @@ fn refuse_snapshot_late(cluster: &Cluster, leader: usize) {
     let is_deposed = cluster.wait_until(Duration::from_secs(3), 50, || has_later_term(other));
     cluster.connect(other);
     let leads_again = || has_later_term(leader) && cluster.leader_now(&[leader]).is_some();
-    cluster.wait_until(Duration::from_secs(5), 50, || !is_deposed || leads_again());
+    if is_deposed && !cluster.wait_until(Duration::from_secs(15), 50, leads_again) {
+        cluster.not_reached(format!("server {leader} to lead a second time"));
+    }
     cluster.sleep_ms(200);
 
     for snapshot in early {

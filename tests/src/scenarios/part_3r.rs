@@ -67,18 +67,23 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     clients.iter().for_each(|it| cluster.connect_client(it.client, &everyone));
     nemesis.recover(&plan.conditions);
     nemesis.heal();
-    if 3 <= servers && random.random_bool(0.2) {
-        cut_off_leader(&cluster, &clients, &stop);
-    } else if 3 <= servers && random.random_bool(0.15) && cluster.begin_step().is_none() {
+    let [loses_leader, is_crash, restarts] = [0.35, 0.4, 0.5].map(|odds| random.random_bool(odds));
+    if 3 <= servers && loses_leader && cluster.begin_step().is_none() {
         let leader = cluster.leader_within(AFTER_HEALING, &everyone);
-        cluster.describe_step(&format!("all faults have ended; then server {leader} crashes"));
-        cluster.crash(leader);
+        let fate = if is_crash { "crashes" } else { "is cut off from the other servers" };
+        cluster.describe_step(&format!("all faults have ended; then leader {leader} {fate}"));
+        if is_crash {
+            cluster.crash(leader);
+        } else {
+            cut_off_leader(&cluster, leader, &clients, &stop);
+        }
     }
     stop.set();
     let visitors = visitors.join().expect("the visitors stop coming");
     clients.iter().chain(&visitors).for_each(|client| client.check_ends(AFTER_HEALING));
 
-    if random.random_bool(0.5) {
+    if restarts && cluster.begin_step().is_none() {
+        cluster.describe_step("all faults have ended; then all servers restart");
         cluster.all().for_each(|server| cluster.start_server(server));
         cluster.connect_all();
     }
@@ -89,8 +94,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
 }
 
 /// The leader is cut off for a long time, while the clients reach all servers.
-fn cut_off_leader(cluster: &KvCluster, clients: &[Background], stop: &Flag) {
-    let leader = cluster.leader_within(AFTER_HEALING, &cluster.everyone());
+fn cut_off_leader(cluster: &KvCluster, leader: usize, clients: &[Background], stop: &Flag) {
     cluster.divide(&[&[leader], &cluster.all_but(leader)]);
     cluster.sleep_ms(300);
     stop.set();

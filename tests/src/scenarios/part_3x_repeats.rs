@@ -41,22 +41,30 @@ pub(crate) fn lost_replies(lab: &Lab) {
     let cluster = lab.kv_cluster(KvSetup { clients: 3, ..KvSetup::THREE });
     let mut main = cluster.client(&cluster.everyone());
     main.put("k", "");
-    repeat_put(&cluster, &mut main);
+    let was_repeated = repeat_put(&cluster, &mut main);
     lose_every_other_reply(&cluster);
 
     let clients = cluster.append_at_once(3, 30);
     join_all(clients);
     main.check_all_appends(0..3, 30);
+    if !was_repeated {
+        cluster.check_linearizable();
+        cluster.not_reached("a put that is applied while its reply is held");
+    }
 }
 
-/// A client repeats its put after `main` has read and replaced the value.
-fn repeat_put(cluster: &KvCluster, main: &mut Client) {
+/// A client repeats its put after `main` has read and replaced the value. Returns whether it came
+/// to that.
+fn repeat_put(cluster: &KvCluster, main: &mut Client) -> bool {
     let client = cluster.client(&[cluster.leader_among(&cluster.everyone())]);
     let number = client.number;
     let replies = cluster.hold(move |to| !to.is_request() && to.client() == Some(number));
     let put = Background::start(client, "the put", |client| client.put("p", "old"));
-    let _ = replies.wait(1, ANSWER_LIMIT);
-    let was_applied = main.get("p") == "old";
+    // A clerk may need some calls before its put, for example to open a session.
+    let was_applied = (0..4).any(|_| {
+        replies.release_all();
+        replies.wait(1, ANSWER_LIMIT).is_some() && main.get("p") == "old"
+    });
     main.put("p", "new");
     cluster.connect_client(put.client, &cluster.everyone());
     discard(replies);
@@ -66,6 +74,7 @@ fn repeat_put(cluster: &KvCluster, main: &mut Client) {
             "its value was read and replaced. After the client repeated the put, it was back";
         cluster.fail(Breach::APPLIED_TWICE, "a put to take effect once", seen);
     }
+    was_applied
 }
 
 /// Drops nearly every other reply of each server to each client, and the first one.
@@ -98,6 +107,7 @@ pub(crate) fn crash_before_reply(lab: &Lab) {
     // The servers make a snapshot after every command, so the log is empty.
     let cluster = lab.kv_cluster(KvSetup { snapshot_above: Some(1), ..KvSetup::THREE });
     let mut main = cluster.client(&cluster.everyone());
+    let mut has_lost_answer = false;
     for round in 0..ROUNDS {
         let leader = cluster.leader_among(&cluster.everyone());
         let client = cluster.client(&[leader]);
@@ -107,9 +117,9 @@ pub(crate) fn crash_before_reply(lab: &Lab) {
             client.append("k", &marker(0, round));
         });
         // The reply shows that the leader has applied the append. A read would show it, too, but
-        // would cause a later snapshot. If the leader was just replaced, it refuses, and this round
-        // tests nothing.
-        let _ = replies.wait(1, ANSWER_LIMIT);
+        // would cause a later snapshot. If the leader was just replaced, its reply is a refusal.
+        let has_replied = replies.wait(1, ANSWER_LIMIT).is_some();
+        has_lost_answer |= has_replied && cluster.leader_now(&cluster.everyone()) == Some(leader);
         cluster.sleep_ms(cluster.random(0..300)); // The others apply it, too.
 
         cluster.all().for_each(|server| cluster.crash(server));
@@ -119,6 +129,9 @@ pub(crate) fn crash_before_reply(lab: &Lab) {
         cluster.connect_client(append.client, &cluster.everyone());
         append.check_ends(AFTER_RESTART);
         main.check_all_appends(0..1, round + 1);
+    }
+    if !has_lost_answer {
+        cluster.not_reached("a leader that answers an append");
     }
 }
 

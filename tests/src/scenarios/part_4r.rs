@@ -22,7 +22,8 @@ fn new_random(lab: &Lab) -> Random {
 /// Goal: no fault lets the controller lose, repeat or change a configuration.
 pub(crate) fn controller(lab: &Lab) {
     let random = &mut new_random(lab);
-    let (servers, admin_count) = (pick(random, &[1, 3, 3, 3, 3, 5]), random.random_range(1..=4));
+    // A single server is only in `2R::single_server`, so that this mistake has one price.
+    let (servers, admin_count) = (pick(random, &[2, 3, 3, 3, 3, 5]), random.random_range(1..=4));
     let plan = Plan::draw(random, Features { snapshots: false, clients: true }, STEPS);
     lab.describe_setup(format!("the seed drew {servers} servers, and {admin_count} clients"));
 
@@ -39,6 +40,7 @@ pub(crate) fn controller(lab: &Lab) {
     let (clients, threads): (Vec<_>, Vec<_>) = (0..admin_count).map(&mut start).unzip();
 
     let mut nemesis = Nemesis::new(&cluster);
+    nemesis.impose(&plan.conditions);
     for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
         nemesis.take(step, |target, random| {
             let client = pick(random, &clients);
@@ -48,13 +50,17 @@ pub(crate) fn controller(lab: &Lab) {
         });
     }
     clients.iter().for_each(|client| cluster.connect_admin(*client, &cluster.everyone()));
+    nemesis.recover(&plan.conditions);
     nemesis.heal();
     stop.set();
     join_all(threads);
     cluster.leader_within(AFTER_HEALING, &cluster.everyone());
     cluster.check_configs();
-    cluster.restart_servers(&cluster.everyone());
-    cluster.check_configs();
+    if cluster.begin_step().is_none() {
+        cluster.describe_step("all faults have ended; then all servers restart");
+        cluster.restart_servers(&cluster.everyone());
+        cluster.check_configs();
+    }
 }
 
 /// Joins, leaves, moves and queries at random. Each client has its `own` groups, so it knows which
@@ -111,7 +117,7 @@ fn draw_workload(lab: &Lab, random: &mut Random, setup: ShardedSetup) -> Workloa
 
 fn run(lab: &Lab, snapshot_above: Option<usize>) {
     let random = &mut new_random(lab);
-    let (groups, servers) = pick(random, &[(2, 3), (2, 3), (2, 3), (3, 3), (3, 3), (4, 3), (3, 1)]);
+    let (groups, servers) = pick(random, &[(2, 3), (2, 3), (2, 3), (3, 3), (3, 3), (4, 3), (3, 2)]);
     let setup = ShardedSetup { groups, servers, snapshot_above, net: Net::Reliable };
     let workload = draw_workload(lab, random, setup);
     let features = Features { snapshots: snapshot_above.is_some(), clients: true };
@@ -129,14 +135,18 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     stop.set();
     clients.iter().for_each(|client| client.check_ends(AFTER_HEALING));
 
-    if random.random_bool(0.5) {
+    if random.random_bool(0.5) && cluster.begin_step().is_none() {
+        cluster.describe_step("all faults have ended; then all servers restart");
         cluster.restart_all();
     }
     read_keys(&cluster, &workload);
     // A group that is stuck in an old move cannot take part in this one.
     let next = |owner: GroupId| A + (owner - A + 1) % groups as GroupId;
-    cluster.configure(cluster.config().shards.map(next));
-    read_keys(&cluster, &workload);
+    if cluster.begin_step().is_none() {
+        cluster.describe_step("all faults have ended; then every shard moves to the next group");
+        cluster.configure(cluster.config().shards.map(next));
+        read_keys(&cluster, &workload);
+    }
 }
 
 /// A new client reads the keys of the workload.

@@ -45,15 +45,19 @@ pub(crate) fn receiver_restarts(lab: &Lab) {
 /// at its reply, at the next request, or at its reply. That message is lost, or has just arrived.
 fn sweep(lab: &Lab, setup: ShardedSetup, victim: Victim, crash: Crash) {
     let (cluster, _) = begin(lab, setup, &[A]);
-    let (mut giver, mut receiver) = (A, B);
+    let (mut giver, mut receiver, mut has_hit_move) = (A, B, false);
     for (step, arrives) in (0..4).flat_map(|step| [(step, false), (step, true)]) {
         let id = if victim == Victim::Giver { giver } else { receiver };
         let group = cluster.group(id);
         let crashing = if crash == Crash::Leader { vec![group.leader()] } else { group.everyone() };
 
         let hold = move_up_to_step(&cluster, receiver, step);
-        let fate = if arrives { "has just arrived" } else { "is lost" };
-        cluster.tell(format!("message {} of the move {fate}", step + 1));
+        // Some designs need fewer messages than others.
+        if !hold.list().is_empty() {
+            has_hit_move = true;
+            let fate = if arrives { "has just arrived" } else { "is lost" };
+            cluster.tell(format!("message {} of the move {fate}", step + 1));
+        }
         if arrives {
             drop(hold);
             cluster.sleep_ms(10);
@@ -75,6 +79,9 @@ fn sweep(lab: &Lab, setup: ShardedSetup, victim: Victim, crash: Crash) {
         (giver, receiver) = (receiver, giver);
     }
     cluster.settle();
+    if !has_hit_move {
+        cluster.not_reached("a message of a move to or from a leader");
+    }
 }
 
 /// Gives all shards to `receiver`, and lets this many messages of the move pass. The hold has the
@@ -87,7 +94,7 @@ fn move_up_to_step(cluster: &ShardedCluster, receiver: GroupId, step: usize) -> 
     let hold = cluster.hold_between(move |it| leaders.contains(&(it.called, it.server)));
     cluster.configure([receiver; SHARD_COUNT]);
     cluster.sleep_ms(400); // Both groups adopt the configuration.
-    hold.wait(1, PATIENCE);
+    hold.wait(1, Duration::from_millis(MOVE_TIME_MS));
     for _ in 0..step {
         let count = hold.list().len();
         hold.release_all();
