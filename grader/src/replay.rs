@@ -124,14 +124,14 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
                     picture.add_sources_of(&args.battery.place.workspace);
                 }
                 if is_told {
-                    text = as_story(&picture, args)?;
+                    text = as_trace(&picture, args)?;
                 }
                 if let Some(file) = &args.trace {
                     text.push_str(&write_trace(&picture, file)?);
                 }
             }
             Err(why) if args.trace.is_some() => text = format!("trace   none: {why}\n"),
-            Err(why) => text = format!("story   none: {why}\n"),
+            Err(why) => text = format!("trace   none: {why}\n"),
         }
     }
     text.push_str(&description);
@@ -206,7 +206,7 @@ fn build_in_sandbox(
 }
 
 /// The trace for the terminal. Also writes the picture to a file if the user asked for that.
-fn as_story(picture: &Picture, args: &ReplayArgs) -> Result<String, GradeError> {
+fn as_trace(picture: &Picture, args: &ReplayArgs) -> Result<String, GradeError> {
     let (width, height) = print::size();
     let view = View {
         width,

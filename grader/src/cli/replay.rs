@@ -9,9 +9,9 @@ use super::{BatteryArgs, EditionArgs};
 use crate::log::SOURCES;
 use crate::sandbox::Required;
 
-/// Repeats one run, tells its story, and says whether the result is the same.
+/// Repeats one run, prints its trace, and says whether the result is the same.
 ///
-/// If the run fails, the story has a column for each server, and ends with the failure. Each term
+/// If the run fails, the trace has a column for each server, and ends with the failure. Each term
 /// has its own colour.
 ///
 /// Exit codes: 0 the run passed; 1 it did not pass, even if that was expected; 2 it is
@@ -40,11 +40,11 @@ pub(crate) struct ReplayArgs {
     #[arg(long, value_name = "DIR", conflicts_with = "expect")]
     pub(crate) results: Option<PathBuf>,
 
-    /// Write the story with every message to FILE, as plain text; only under the virtual clock
+    /// Write the trace with every message to FILE, as plain text; only under the virtual clock
     #[arg(long, value_name = "FILE")]
     pub(crate) trace: Option<PathBuf>,
 
-    /// Tell the whole story, even if it does not fit on the screen
+    /// Print the whole trace, even if it does not fit on the screen
     #[arg(long)]
     pub(crate) all: bool,
 
@@ -64,7 +64,7 @@ pub(crate) struct ReplayArgs {
     #[arg(long, value_name = "N")]
     pub(crate) index: Option<u64>,
 
-    /// Also write the story to FILE: as a page if its name ends with .html, otherwise as JSON
+    /// Also write the trace to FILE: as a page if its name ends with .html, otherwise as JSON
     #[arg(long, value_name = "FILE")]
     pub(crate) picture: Option<PathBuf>,
 

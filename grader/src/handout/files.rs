@@ -38,7 +38,7 @@ const FRAMEWORK: &[&str] = &[
     "docs/submissions.md",
     "docs/platforms.md",
     "docs/stability.md",
-    "docs/design/lateness.md",
+    "docs/design/overload.md",
     "grader/Cargo.toml",
     "grader/build.rs",
     "grader/help",

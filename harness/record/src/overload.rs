@@ -1,4 +1,4 @@
-//! Decides whether an overloaded machine excuses a run. `docs/design/lateness.md` explains why.
+//! Decides whether an overloaded machine excuses a run. `docs/design/overload.md` explains why.
 //!
 //! The harness measures from inside the run, and the grader from outside. Both ask here.
 
