@@ -22,7 +22,7 @@ use super::calls::command;
 use super::rafts::Cluster;
 use super::samples::{PlayedEntry, Samples};
 use super::wiretap::{RecordedMessage, Wiretap};
-use crate::messages::{EntryId, Field, Kind, Reply};
+use crate::messages::{EntryId, Field, Kind, Reply, sample_entry};
 use crate::rules::{Act, Breach, servers};
 
 const END: &str = "scripted peers";
@@ -90,6 +90,12 @@ impl ScriptedPeers {
 
     /// Cuts off `subject`. All servers have applied `index`, and `wiretap` has recorded all messages.
     pub fn of(cluster: Cluster, wiretap: Wiretap, subject: usize, mut index: u64) -> Self {
+        // An additional field may name the receiver, and so far the subject may have only snapshots.
+        let brings_entry =
+            |it: &RecordedMessage| it.to == subject && sample_entry(&it.bytes).is_some();
+        if wiretap.requests(brings_entry).is_empty() {
+            index = cluster.agree(cluster.len());
+        }
         let mut samples = Samples::of(&cluster, &wiretap, subject);
         if samples.is_none() {
             // A request about an empty log may lack some fields, so the cluster elects again.

@@ -39,7 +39,8 @@ impl Observations {
         let server = who.server;
         if let Content::Other { .. } = call.content {
             self.elections.has_unreadable_votes |= reply.vote_granted.is_some();
-            return self.may_acknowledge(server, reply.index_max);
+            self.may_acknowledge(server, reply.term.unwrap_or(call.term), reply.index_max);
+            return Ok(());
         }
         if !self.coverage.reply(call, reply) {
             self.servers[server].commit.answer(number, true);
@@ -180,13 +181,17 @@ impl Observations {
     }
 
     /// `server` sends a message that the paper does not have, with numbers up to `index_max`. It may
-    /// tell its leader in that way how much of the log it holds.
-    pub(super) fn may_acknowledge(&mut self, server: usize, index_max: u64) -> Check {
+    /// tell its leader in that way how much of the log it holds. `term` is 0 if the message has none.
+    pub(super) fn may_acknowledge(&mut self, server: usize, term: u64, index_max: u64) {
         let commit = &self.servers[server].commit;
-        let term = commit.leader_term();
-        let index = index_max.min(commit.verified(term));
-        let Some(leader) = self.elections.leader(term) else { return Ok(()) };
-        self.counted(server, &Call::of_leader(leader, term), index)
+        let leader_term = commit.leader_term();
+        let index = index_max.min(commit.verified(leader_term));
+        if term <= leader_term
+            && let Some(leader) = self.elections.leader(leader_term)
+        {
+            // A contradiction only shows that the message was no acknowledgement.
+            let _ = self.counted(server, &Call::of_leader(leader, leader_term), index);
+        }
     }
 
     fn refused(&mut self, server: usize, call: &Call, prev: EntryId, term: u64) -> Check {

@@ -31,7 +31,8 @@ impl Observations {
             }
             Request::Other(args) => {
                 self.elections.has_unreadable_votes |= args.reach == Reach::Votes;
-                self.may_acknowledge(who.server, args.index_max)
+                self.may_acknowledge(who.server, args.term.unwrap_or_default(), args.index_max);
+                Ok(())
             }
         };
         let mut call = Call::new(who.server, request);

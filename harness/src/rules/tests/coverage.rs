@@ -92,3 +92,22 @@ fn an_additional_method_switches_no_check_off() {
     with_ping(2).is_accepted();
     with_ping(1).breaks(Breach::APPLIED_UNCOMMITTED);
 }
+
+#[test]
+fn a_new_leaders_own_message_acknowledges_nothing_to_its_former_leader() {
+    #[derive(Serialize)]
+    struct Heartbeat {
+        term: u64,
+        commit: u64,
+    }
+    let mut h = History::of(3);
+    h.elect(0, 1, (0, 0), &[1]);
+    h.replicate(0, 1, (0, 0), &[1], 0, &[1, 2]);
+    let late = h.append(0, 1, (1, 1), &[1], 1);
+    h.elect(1, 2, (1, 1), &[2]);
+    h.replicate(1, 2, (1, 1), &[2], 1, &[2]);
+    h.append(1, 2, (2, 2), &[], 2);
+    h.arrive(late, 1);
+    h.send(1, "heartbeat", 2, &Heartbeat { term: 2, commit: 2 });
+    h.is_accepted();
+}
