@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use colored::Colorize;
 use lab_mutants::HARMLESS_FILE;
+use lab_record::first_guess;
 use serde::Serialize;
 
 use super::candidate::Candidate;
@@ -21,8 +22,6 @@ const AT_ONCE_PERCENT: u32 = 80;
 /// For this share of the mutants, the headline or the first guess should name the mutant's
 /// own rule.
 const OWN_PERCENT: u32 = 95;
-/// The text before the first guess of a failure.
-const GUESSES: &str = "\nlook at ";
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Matrix {
@@ -121,7 +120,7 @@ impl Row {
             row.catches += 1;
             let rule = run.rule.as_deref();
             let is_right = |rule: &str| candidate.rules.contains(&rule);
-            let guess = run.text.split_once(GUESSES).and_then(|(_, rest)| rest.split(' ').next());
+            let guess = first_guess(&run.text);
             row.own += u32::from([rule, guess].contains(&candidate.rules.first().copied()));
             row.named += u32::from(rule.or(guess).is_some_and(is_right));
             row.accused += u32::from(rule.is_some_and(|rule| !is_right(rule)));
