@@ -7,7 +7,7 @@ use std::process::Command;
 use crate::common::{Fixture, GraderOutput, grader, run};
 use crate::small_lab::{HONEST, Lab};
 
-const RELEASES: [&str; 2] = ["0.1.0", "0.2.0"];
+const RELEASES: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
 
 fn of_release(release: &str, path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases").join(release).join(path)
@@ -77,7 +77,10 @@ fn an_old_stress_run_is_merged_and_resumed() {
             let said = run(fixture.subcommand("stress", &args));
             let total = format!("total {} runs", 40 + runs);
             assert!(said.out.contains(&total), "{release}\n{}{}", said.out, said.err);
-            assert!(said.out.contains("; with runs of framework 0.1.0, build "), "{}", said.out);
+            // Release 0.2.0 calls itself 0.1.0.
+            let version = if release == "0.2.0" { "0.1.0" } else { release };
+            let earlier = format!("; with runs of framework {version}, build ");
+            assert!(said.out.contains(&earlier), "{}", said.out);
         }
     }
 }
