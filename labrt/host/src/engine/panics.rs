@@ -6,7 +6,6 @@ use std::cell::Cell;
 use std::panic::PanicHookInfo;
 use std::time::Duration;
 
-use super::own_work::framework;
 use super::state::Engine;
 use crate::failure::FailureKind;
 use crate::panics;
@@ -47,11 +46,7 @@ impl Engine {
             return;
         }
         let now = Duration::from_nanos(self.now_nanos());
-        let record = framework(|| {
-            let record = panics::record(now, info);
-            self.pulse.beat(); // reading the line tables is slow, and no fault of the thread
-            record
-        });
+        let record = self.pulse.excuse(|| panics::record(now, info));
         self.with(|s| {
             s.tasks[s.running as usize].panics.push(record);
             s.attention = true;

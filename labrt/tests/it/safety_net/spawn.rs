@@ -1,10 +1,12 @@
 //! OS threads that were started without labrt.
 
+use std::time::Duration;
+
 use labrt::thread;
 use labrt_host::{FailureKind, run};
 
 use super::common::place;
-use super::common::{assert_names, config};
+use super::common::{assert_names, config, in_child, is_child};
 
 #[test]
 fn the_labs_own_threads_are_accepted() {
@@ -24,6 +26,22 @@ fn stds_spawn_fails_the_run() {
     let failure = outcome.result.expect_err("the run fails");
     assert_eq!(failure.kind, FailureKind::ForeignThread, "{failure}");
     assert_names(&failure, "spawner", &place);
+}
+
+/// A new process has not read its line tables yet. That takes longer than this limit for a loop.
+#[test]
+fn the_search_for_its_line_is_no_endless_loop() {
+    const NAME: &str = "safety_net::spawn::the_search_for_its_line_is_no_endless_loop";
+    if is_child(NAME) {
+        let mut config = config(2);
+        config.limits.stuck = Duration::from_millis(10);
+        let outcome = run(&config, || drop(std::thread::spawn(|| ())));
+        let failure = outcome.result.expect_err("the run fails");
+        assert_eq!(failure.kind, FailureKind::ForeignThread, "{failure}");
+        return;
+    }
+    let child = in_child(NAME, &[]);
+    assert!(child.status.success(), "the watchdog does not end the process: {child:?}");
 }
 
 #[test]

@@ -40,8 +40,7 @@ pub(super) fn record(engine: &Engine, call: &'static str, instead: &'static str)
         places.looks += 1;
         let addresses = backtraces::addresses_here(DEPTH_MAX);
         let place = places.known.entry((call, addresses.clone())).or_insert_with(|| {
-            let caller = backtraces::lab_caller(&addresses);
-            engine.pulse.beat(); // reading the line tables is slow, and no fault of the thread
+            let caller = engine.pulse.excuse(|| backtraces::lab_caller(&addresses));
             caller.map(|frame| frame.place)
         });
         let Some(place) = place.clone() else { return false };

@@ -27,7 +27,7 @@ pub(super) unsafe extern "C" fn pthread_create(
 /// Fails the run and freezes the thread. If this returned an error code, the thread would panic
 /// instead, and that panic would hide the real mistake.
 fn refuse(engine: &Engine) -> ! {
-    let frames = backtraces::capture();
+    let frames = engine.pulse.excuse(backtraces::capture);
     let place = backtraces::frame_to_name(&frames).map_or("a line unknown", |frame| &frame.place);
     let backtrace = backtraces::in_lines(&frames);
     let message = format!(
