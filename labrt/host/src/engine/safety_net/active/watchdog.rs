@@ -24,9 +24,9 @@ use crate::failure::FailureKind;
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// A waiting thread counts as stuck after `WAITING_FACTOR` times as long as a computing one.
 const WAITING_FACTOR: u32 = 4;
-/// For how long the watchdog tries to find the thread outside the engine, where it can read the
-/// thread's name.
-const NAME_WITHIN: Duration = Duration::from_secs(2);
+/// How often the watchdog tries to find the thread outside the engine, where it can read the
+/// thread's name. This is no time limit, because the first try takes seconds on a slow machine.
+const NAME_TRIES_MAX: u32 = 1_000;
 
 struct Run {
     heartbeat: Arc<Heartbeat>,
@@ -137,8 +137,8 @@ impl Inactivity {
 /// Asks the thread where it is, and ends the process with the answer. Returns if the thread makes
 /// progress.
 fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
-    let began = Instant::now();
     let pulse = heartbeat.pulse.count();
+    let mut tries = 0;
     loop {
         let addresses = if heartbeat.mailbox.has_overflowed() {
             Some(heartbeat.mailbox.addresses())
@@ -146,10 +146,11 @@ fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
             heartbeat.mailbox.ask(|| heartbeat.signal(ASK))
         };
         if let Some(addresses) = addresses {
+            tries += 1;
             let place = Place::of(&addresses);
             let lives = heartbeat.pulse.count() != pulse
                 || place.is_in_std_io && matches!(why, Suspicion::Waits(_));
-            let can_be_named = !place.is_in_engine || NAME_WITHIN < began.elapsed();
+            let can_be_named = !place.is_in_engine || NAME_TRIES_MAX < tries;
             if heartbeat.mailbox.has_overflowed() || can_be_named && !lives {
                 // SAFETY: the thread stands still, see `EngineAddress`.
                 let engine = (!place.is_in_engine).then(|| unsafe { &*engine.0 });
