@@ -77,8 +77,8 @@ fn an_old_stress_run_is_merged_and_resumed() {
             let said = run(fixture.subcommand("stress", &args));
             let total = format!("total {} runs", 40 + runs);
             assert!(said.out.contains(&total), "{release}\n{}{}", said.out, said.err);
-            // Release 0.2.0 calls itself 0.1.0.
-            let version = if release == "0.2.0" { "0.1.0" } else { release };
+            // Release 0.2.0 calls itself 0.1.0, and only later ones have a hash.
+            let version = if release == "0.3.0" { "0.3.0 (34293db7)" } else { "0.1.0" };
             let earlier = format!("; with runs of framework {version}, build ");
             assert!(said.out.contains(&earlier), "{}", said.out);
         }
