@@ -138,6 +138,7 @@ impl Shared {
             drop(state);
             return self.show_dropped(Cause::Crashed, &packet);
         }
+        state.copies.see(&packet);
         state.in_flight.push(Entry {
             call: packet.id,
             completer,
@@ -228,7 +229,7 @@ impl Shared {
     }
 
     /// The request will arrive once more. Nobody waits for the second reply.
-    fn duplicate(self: &Arc<Self>, after: Duration, packet: Packet) {
+    pub(crate) fn duplicate(self: &Arc<Self>, after: Duration, packet: Packet) {
         let shared = Arc::clone(self);
         let arrive = move || {
             let is_sent = shared.has_sender(&packet);

@@ -19,6 +19,8 @@ const LOST_PER_MILLE: u32 = 100;
 const NO_ANSWER_MS: u64 = 99;
 /// The same with long delays.
 const NO_ANSWER_LONG_MS: u64 = 6999;
+/// The same if calls are refused at once.
+const REFUSAL_TIME: Duration = Duration::from_millis(1);
 /// Long reordering: 600 of 900 replies are late.
 const REORDERED: u32 = 600;
 const REORDERED_OF: u32 = 900;
@@ -69,6 +71,8 @@ pub(crate) struct Link {
     pub(crate) is_cut: bool,
     /// How long messages travel, instead of the network's latency.
     pub(crate) latency: Option<Delay>,
+    /// Replies take this much longer than requests.
+    pub(crate) reply_delay: Delay,
 }
 
 /// Requests that arrive a second time. The handler runs again, and its second reply is dropped. The
@@ -87,6 +91,8 @@ pub struct Duplicates {
 pub(crate) struct Faults {
     pub(crate) unreliable: bool,
     pub(crate) long_delays: bool,
+    /// Whether a call that reaches no server fails within a millisecond.
+    pub(crate) refuses_at_once: bool,
     pub(crate) long_reordering: bool,
     /// Whether messages arrive that a machine had sent before it crashed.
     pub(crate) crashed_traffic_arrives: bool,
@@ -112,6 +118,9 @@ pub(crate) struct Plan {
 impl Faults {
     /// How long a call waits before it fails, if it reaches no server.
     pub(crate) fn no_answer_after(&self, may_be_long: bool, random: &mut ChaCha8Rng) -> Duration {
+        if self.refuses_at_once {
+            return REFUSAL_TIME;
+        }
         let is_long = may_be_long && self.long_delays;
         let longest = if is_long { NO_ANSWER_LONG_MS } else { NO_ANSWER_MS };
         Duration::from_millis(random.random_range(0..=longest))
@@ -129,6 +138,7 @@ impl Faults {
             reply_delay: self.latency(destination, source).sample(random),
             ..Plan::default()
         };
+        plan.reply_delay += self.link(destination, source).reply_delay.sample(random);
         if self.unreliable {
             plan.request_delay += Duration::from_millis(random.random_range(0..=SHORT_DELAY_MS));
             plan.request_lost = one_of(LOST_PER_MILLE, 1000, random);

@@ -75,6 +75,7 @@
 
 #![forbid(unsafe_code)]
 
+mod copies;
 mod delivery;
 mod faults;
 mod hold;

@@ -120,6 +120,11 @@ impl Network {
         self.set(|state| state.faults.long_delays = long_delays);
     }
 
+    /// With `true`, a call that reaches nobody fails after a millisecond, like a refused connection.
+    pub fn set_refuses_at_once(&self, at_once: bool) {
+        self.set(|state| state.faults.refuses_at_once = at_once);
+    }
+
     /// With `true`, two thirds of the replies arrive 200 to 2199 ms late, most of them in the
     /// earlier half of that range. This does not delay requests.
     pub fn set_long_reordering(&self, long_reordering: bool) {
@@ -154,6 +159,14 @@ impl Network {
         });
     }
 
+    /// Adds `delay` to each reply of `server` to `caller`. Requests stay as fast as they are.
+    pub fn set_reply_delay(&self, server: &str, caller: &str, delay: Delay) {
+        self.set(|State { registry, faults, .. }| {
+            let link = (registry.party(server), registry.party(caller));
+            faults.links.entry(link).or_default().reply_delay = delay;
+        });
+    }
+
     /// Stops all messages from `source` to `destination`. The other direction stays open. So
     /// requests from `source` do not arrive, and requests from `destination` are handled but never
     /// answered. Earlier replies that travel already still arrive.
@@ -164,7 +177,7 @@ impl Network {
         });
     }
 
-    /// Ends all [cuts](Self::cut) and latencies of single links.
+    /// Ends all [cuts](Self::cut) and delays of single links.
     pub fn mend_all(&self) {
         self.set(|state| state.faults.links.clear());
     }
@@ -228,7 +241,8 @@ impl Network {
         });
     }
 
-    fn drop_unused(&self) {
+    /// Drops the servers that have crashed or were replaced. Adding an end or a server does that too.
+    pub fn drop_unused(&self) {
         // Drop them outside the lock, because a `Drop` of a submission may use the network. Let the
         // machine drop them, because living threads must not notice the `Drop` of a crashed server.
         for server in self.set(|state| state.registry.take_unused()) {

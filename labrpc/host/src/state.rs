@@ -8,6 +8,7 @@ use labrt_host::event;
 use parking_lot::{Mutex, RwLock};
 use rand::rngs::ChaCha8Rng;
 
+use crate::copies::Copies;
 use crate::faults::Faults;
 use crate::hold::HoldFilter;
 use crate::in_flight::{Entry, first_look_after};
@@ -30,6 +31,7 @@ pub(crate) struct Shared {
 pub(crate) struct State {
     pub(crate) registry: Registry,
     pub(crate) faults: Faults,
+    pub(crate) copies: Copies,
     pub(crate) in_flight: Vec<Entry>,
     pub(crate) random: ChaCha8Rng,
     /// Calls made so far, including failed ones.
@@ -43,6 +45,7 @@ impl Default for State {
         Self {
             registry: Registry::default(),
             faults: Faults::default(),
+            copies: Copies::default(),
             in_flight: Vec::new(),
             random: labrt_host::random::stream("network"),
             calls: 0,

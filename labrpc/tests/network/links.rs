@@ -34,6 +34,37 @@ both_clocks! {
         assert!(a.handler2(&2).is_ok(), "mended");
     }
 
+    fn a_slow_reply_does_not_delay_its_request() {
+        let lab = Lab::new();
+        let a = lab.client("a");
+        lab.network.set_reply_delay("server99", "a", Delay::uniform(ms(150), ms(150)));
+        let begun = Instant::now();
+        let call = thread::spawn(move || a.handler2(&1).is_ok());
+        eventually(ms(10), "the request to be handled", || *lab.server.log2.lock() == [1]);
+        assert!(call.join().expect("the call ends"), "the reply is late, not lost");
+        assert!(ms(150) <= begun.elapsed(), "the reply took {:?}", begun.elapsed());
+    }
+
+    fn a_refused_call_fails_at_once_even_with_long_delays() {
+        let lab = Lab::new();
+        let a = lab.disabled_client("a");
+        lab.network.set_long_delays(true);
+        lab.network.set_refuses_at_once(true);
+        let begun = Instant::now();
+        (0..10).for_each(|number| assert!(a.handler2(&number).is_err(), "the end is disabled"));
+        assert!(begun.elapsed() < limit(ms(11)), "ten calls took {:?}", begun.elapsed());
+    }
+
+    fn only_the_first_requests_of_a_method_are_kept_and_repeated() {
+        let lab = Lab::new();
+        let a = lab.client("a");
+        assert!(a.handler2(&0).is_ok(), "no copy is kept yet");
+        lab.network.keep_copies(1);
+        (1..=2).for_each(|number| assert!(a.handler2(&number).is_ok(), "a reliable network"));
+        assert_eq!(lab.network.repeat_copies(Delay::NONE), 1, "copies");
+        eventually(ms(10), "the copy to arrive", || *lab.server.log2.lock() == [0, 1, 2, 1]);
+    }
+
     fn one_link_can_be_slow() {
         let lab = Lab::new();
         let (a, b) = (lab.client("a"), lab.client("b"));
