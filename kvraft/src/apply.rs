@@ -15,7 +15,7 @@ impl Server {
             match message {
                 ApplyMsg::Command { index, command } => {
                     self.apply(&command);
-                    self.snapshot_if_due(index);
+                    self.snapshot_if_due(index, deliveries.len());
                 }
                 ApplyMsg::Snapshot { data, .. } => self.restore(&data),
             }

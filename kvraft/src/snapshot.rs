@@ -5,9 +5,9 @@ use labapi::Raft as _;
 use crate::server::Server;
 use crate::store::Store;
 
-/// After a snapshot, the server applies one more command for each of these bytes in the saved state
-/// before it takes the next one. While a server catches up, many entries in its log are not applied
-/// yet and must stay. If it saved all of them again after every command, it would never catch up.
+/// While deliveries wait, the server applies one more command for each of these bytes in the saved
+/// state before it takes the next snapshot. If it saved all entries that are not applied yet after
+/// every command, it would never catch up.
 const BYTES_PER_COMMAND: u64 = 1000;
 
 impl Server {
@@ -15,13 +15,15 @@ impl Server {
     ///
     /// `index` is the index of the last applied command. The apply loop calls this between two
     /// commands, and no other thread writes the store. So the store matches `index` exactly.
-    pub(crate) fn snapshot_if_due(&self, index: u64) {
+    pub(crate) fn snapshot_if_due(&self, index: u64, waiting_count: usize) {
         let saved_bytes = self.persister.raft_state_bytes();
         if self.snapshot_above.is_none_or(|above| saved_bytes < above) {
             return;
         }
         let mut state = self.state.lock();
-        if index < state.snapshot_index + saved_bytes as u64 / BYTES_PER_COMMAND {
+        // The last delivery is never put off, or a log of large commands would never shrink.
+        let is_early = index < state.snapshot_index + saved_bytes as u64 / BYTES_PER_COMMAND;
+        if is_early && 0 < waiting_count {
             return;
         }
         state.snapshot_index = index;

@@ -14,6 +14,16 @@ use labrt_host::Machine;
 use super::{ms, passes, passes_without_cluster};
 
 #[test]
+fn a_log_of_large_commands_shrinks() {
+    passes(|lab| {
+        let cluster = lab.kv_cluster(KvSetup { snapshot_above: Some(1000), ..KvSetup::THREE });
+        let mut client = cluster.client(&cluster.everyone());
+        (0..10).for_each(|_| client.put("k", &"x".repeat(3000)));
+        cluster.check_log_bytes(1000);
+    });
+}
+
+#[test]
 fn an_operation_takes_a_fraction_of_a_heartbeat_interval() {
     passes(|lab| {
         let cluster = lab.kv_cluster(KvSetup::THREE);
