@@ -6,8 +6,7 @@
 
 use std::process::ExitCode;
 
-/// A test of lab 1 measures the memory of the server.
-#[cfg(all(feature = "single-server", not(without = "kvsrv")))]
+/// Some tests measure the memory of the servers.
 #[global_allocator]
 static ALLOCATOR: lab_tests::CountingAllocator = lab_tests::CountingAllocator;
 

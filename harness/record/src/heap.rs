@@ -90,6 +90,11 @@ impl HeapMeter {
     pub fn growth_bytes(&self) -> usize {
         usize::try_from(self.threads.bytes().wrapping_sub(self.at_start)).unwrap_or(0)
     }
+
+    /// How many fewer bytes are in use than at the start. 0 if there are more.
+    pub fn freed_bytes(&self) -> usize {
+        usize::try_from(self.at_start.wrapping_sub(self.threads.bytes())).unwrap_or(0)
+    }
 }
 
 impl Threads {

@@ -63,7 +63,12 @@ impl Cluster {
 
     /// Like [`Cluster::agree`], with another limit than ten seconds.
     pub fn agree_within(&self, limit: Duration, expected: usize) -> u64 {
-        self.submit_until_applied(&self.random_command(), expected, Retries::Yes, limit)
+        self.one_within(limit, &self.random_command(), expected)
+    }
+
+    /// Like [`Cluster::one_with_retry`], with another limit than ten seconds.
+    pub fn one_within(&self, limit: Duration, command: &Command, expected: usize) -> u64 {
+        self.submit_until_applied(command, expected, Retries::Yes, limit)
     }
 
     /// Fails if a leader keeps its term for `limit`, and a server still lacks an entry that this

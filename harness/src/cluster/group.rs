@@ -364,6 +364,11 @@ impl<K: GroupKind> Group<K> {
         sizes.enumerate().map(|(server, bytes)| (bytes, server)).max().unwrap_or_default()
     }
 
+    /// The size of the saved Raft state of `server`, in bytes; 0 if it is down.
+    pub fn raft_state_bytes(&self, server: usize) -> usize {
+        self.incarnation(server).map_or(0, |it| it.persister.raft_state_bytes())
+    }
+
     /// No server may have saved more than `most` bytes of Raft state. The servers get some time,
     /// because they can only remove entries that they have applied.
     pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {

@@ -92,11 +92,22 @@ impl Lab {
         lab
     }
 
+    /// Under the virtual clock, lifts the limits of 120 s for the test and of 20 s for an operation.
+    /// The scenario must then give each of its waits a limit.
+    pub fn lift_time_limits(&self) {
+        let is_virtual = clock() == Some(Clock::Virtual);
+        self.referee.note(|notes| notes.has_own_limits = is_virtual);
+    }
+
     fn watch_time(&self) {
-        for _ in 0..LOOKS {
+        let mut look_count = 0;
+        while look_count < LOOKS {
             thread::sleep(TEST_LIMIT / LOOKS);
             self.groups().iter().for_each(|group| group.check_all_answer());
-            self.check_none_hangs();
+            if !self.referee.note(|notes| notes.has_own_limits) {
+                self.check_none_hangs();
+                look_count += 1;
+            }
         }
         let too_long = Violation::new(
             Breach::TEST_TOO_LONG,

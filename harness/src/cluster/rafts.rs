@@ -1,5 +1,6 @@
 //! Makes a cluster of Rafts, each with a service of the harness, and controls it.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use lab_picture::Standing;
@@ -37,6 +38,16 @@ pub struct Rafts {
     applied: AppliedLog,
     /// Until when the service of each server takes no delivery after the next one.
     busy_until: Mutex<Vec<Duration>>,
+    lag: Mutex<ServiceLag>,
+}
+
+/// How far the services of the harness are behind their Rafts.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ServiceLag {
+    /// The time that a service needs for each delivery.
+    pub delivery_time: Duration,
+    /// A service takes this many more entries before it hands a snapshot to its Raft (rule N9).
+    pub snapshot_entries: u64,
 }
 
 impl GroupKind for Rafts {
@@ -51,7 +62,13 @@ impl GroupKind for Rafts {
                 let make_raft = cluster.shared.kind.submission.make_raft;
                 let raft = make_raft(peers, server, persister, apply);
                 let services = raft.services();
-                let applier = Applier { cluster, who, raft: raft.clone(), has_delivered: false };
+                let applier = Applier {
+                    cluster,
+                    who,
+                    raft: raft.clone(),
+                    has_delivered: false,
+                    due_snapshots: VecDeque::new(),
+                };
                 (raft, services, Box::new(move || applier.run(&deliveries)))
             }
         });
@@ -96,6 +113,7 @@ impl Cluster {
             snapshots,
             applied: AppliedLog::new(servers),
             busy_until: Mutex::new(vec![Duration::ZERO; servers]),
+            lag: Mutex::default(),
         };
         lab.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
         lab.network().set_long_delays(true);
@@ -157,6 +175,11 @@ impl Cluster {
         self.shared.kind.busy_until.lock()[server] = now() + time;
     }
 
+    /// Lets all services lag from now on.
+    pub fn set_service_lag(&self, lag: ServiceLag) {
+        *self.shared.kind.lag.lock() = lag;
+    }
+
     /// The leader may use `most` bytes to repair the log of `follower`, and has used `bytes`. `what`
     /// names them.
     pub fn check_repair(&self, follower: usize, most: u64, bytes: u64, what: &str) {
@@ -193,16 +216,21 @@ struct Applier {
     raft: Arc<dyn Raft>,
     /// Whether the Raft has delivered anything in this incarnation.
     has_delivered: bool,
+    /// The indexes of the snapshots that the service has not handed over yet.
+    due_snapshots: VecDeque<u64>,
 }
 
 impl Applier {
     /// Receives until the Raft closes the channel.
     fn run(mut self, deliveries: &Receiver<ApplyMsg>) {
         while let Ok(message) = deliveries.recv() {
-            self.cluster.check(self.apply(message));
+            let applied = self.apply(message);
+            self.cluster.check(applied);
             self.has_delivered = true;
             let busy_until = self.cluster.shared.kind.busy_until.lock()[self.who.server];
-            if let Some(rest) = busy_until.checked_sub(now()).filter(|rest| !rest.is_zero()) {
+            let delivery_time = self.cluster.shared.kind.lag.lock().delivery_time;
+            let rest = busy_until.saturating_sub(now()).max(delivery_time);
+            if !rest.is_zero() {
                 thread::sleep(rest);
             }
         }
@@ -235,8 +263,23 @@ impl Applier {
         }
     }
 
-    fn apply(&self, message: ApplyMsg) -> Check {
-        let Self { cluster, who, .. } = self;
+    /// Hands over each due snapshot that is far enough behind the index `applied`.
+    fn hand_over_snapshots(&mut self, applied: u64) {
+        let Self { cluster, who, raft, due_snapshots, .. } = self;
+        let lag = cluster.shared.kind.lag.lock().snapshot_entries;
+        while let Some(&index) = due_snapshots.front()
+            && index + lag <= applied
+        {
+            due_snapshots.pop_front();
+            let snapshot = cluster.applied().snapshot(index);
+            cluster.referee().tell(|trace| trace.snapshot_made(cluster.lane(who.server), index));
+            cluster.checkers().snapshot_made(who.server, index, &snapshot);
+            raft.snapshot(index, snapshot);
+        }
+    }
+
+    fn apply(&mut self, message: ApplyMsg) -> Check {
+        let Self { cluster, who, .. } = &*self;
         let (server, snapshots) = (who.server, cluster.shared.kind.snapshots);
         match message {
             ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
@@ -279,13 +322,9 @@ impl Applier {
                         && snapshots.only.is_none_or(|only| only == server)
                 };
                 if snapshots.as_ref().is_some_and(is_due) {
-                    let snapshot = cluster.applied().snapshot(index);
-                    cluster
-                        .referee()
-                        .tell(|trace| trace.snapshot_made(cluster.lane(server), index));
-                    cluster.checkers().snapshot_made(server, index, &snapshot);
-                    self.raft.snapshot(index, snapshot);
+                    self.due_snapshots.push_back(index);
                 }
+                self.hand_over_snapshots(index);
             }
         }
         Ok(())

@@ -45,6 +45,9 @@ pub(crate) struct Notes {
     /// Other facts that belong to every verdict.
     pub(crate) remarks: Vec<Note>,
     pub(crate) steps: Steps,
+    pub(crate) dimensions: super::dimension::Drawn,
+    /// Whether the scenario gives each wait a limit of its own, instead of the limits of a test.
+    pub(crate) has_own_limits: bool,
     pub(crate) situations: BTreeSet<Situation>,
     pub(crate) has_clients: bool,
     /// Whether the test plays the peers of the only real server, which therefore never leads.

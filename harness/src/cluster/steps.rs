@@ -22,6 +22,15 @@ pub(crate) struct Steps {
     pub(crate) taken: Vec<TakenStep>,
 }
 
+impl Steps {
+    /// The numbers of the steps that were taken. A step may have several phases.
+    pub(crate) fn taken_numbers(&self) -> Vec<usize> {
+        let mut numbers: Vec<usize> = self.taken.iter().map(|step| step.number).collect();
+        numbers.dedup();
+        numbers
+    }
+}
+
 #[derive(Clone)]
 pub(crate) struct TakenStep {
     pub(crate) number: usize,

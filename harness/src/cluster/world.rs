@@ -125,6 +125,15 @@ impl World {
         });
     }
 
+    /// Says what the current step does next. A failure shows these words with their own time.
+    pub fn describe_phase(&self, words: &str) {
+        self.referee.tell(|trace| trace.step(words));
+        self.referee.note(|notes| {
+            let Steps { begun_count: number, taken, .. } = &mut notes.steps;
+            taken.push(TakenStep { number: *number, at: now(), words: words.to_owned() });
+        });
+    }
+
     /// Ends the test if the check has found a violation.
     pub fn check(&self, check: Check) {
         check.unwrap_or_else(|violation| self.referee.fail(violation));

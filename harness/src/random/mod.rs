@@ -6,6 +6,7 @@
 //! * A [`Plan`] has drawn steps and [`Conditions`], and a [`Nemesis`] applies them to a group.
 //! * A [`ShardNemesis`] does the same with [`MoveStep`]s, for several groups and their shards.
 //! * A [`Workload`] is the drawn work of the clients of a service.
+//! * [`wide`] also draws sizes, rates and durations, and checks progress during lasting faults.
 //! * [`disturb_single_server`] draws and applies the faults of lab 1.
 //! * [`play_history`] tests one server against scripted peers.
 //!
@@ -22,6 +23,7 @@ mod network;
 mod plan;
 mod play;
 mod single_server;
+pub mod wide;
 mod workload;
 
 pub use conditions::Conditions;

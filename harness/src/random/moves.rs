@@ -7,6 +7,7 @@ use labapi::{GroupId, SHARD_COUNT};
 use labrpc_host::Direction;
 use rand::RngExt;
 
+use super::conditions::Conditions;
 use super::delays::{Delays, hold_time};
 use super::draw::{Random, millis_up_to, pick, some};
 use super::nemesis::Nemesis;
@@ -168,6 +169,21 @@ impl ShardNemesis {
             kind if CHANGES.contains(&kind) => between.reconfigure(kind, id, &mut random),
             kind => between.disturb(kind, id, target, &mut random),
         }
+    }
+
+    /// The clients that the next steps may disturb.
+    pub(super) fn set_clients(&mut self, clients: Vec<usize>) {
+        self.between.clients = clients;
+    }
+
+    /// Begins the lasting faults, in all groups.
+    pub(super) fn impose(&mut self, conditions: &Conditions) {
+        self.groups.iter_mut().for_each(|group| group.impose(conditions));
+    }
+
+    /// Makes a configuration of a drawn kind, mostly with a move to or from group `id`.
+    pub(super) fn reconfigure(&mut self, id: GroupId, random: &mut Random) {
+        self.between.reconfigure(pick(random, CHANGES), id, random);
     }
 
     /// Ends all faults. Held messages arrive.

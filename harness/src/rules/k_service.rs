@@ -1,4 +1,4 @@
-//! Rules K1 to K10: the service. The checks compare the answers of clients with what they wrote.
+//! The K rules: the service. The checks compare the answers of clients with what they wrote.
 //!
 //! Each test also checks at its end that its whole history is linearizable (`linearizability`).
 
@@ -38,6 +38,8 @@ pub(super) const RULES: &[Rule] = &[
     r("K10", "an operation takes a small fraction of a heartbeat interval",
         "`start` wakes the thread that sends, and the answer leaves as soon as the operation is \
          applied"),
+    r("K11", "with snapshots, a server does not grow with the number of operations",
+        "keep a result or a channel only while a handler waits for it, and let each thread end"),
 ];
 
 breaches! {
@@ -73,6 +75,10 @@ breaches! {
         "a server saves a snapshot although it was told to make none";
     SNAPSHOT_TOO_LARGE: Harm, suggests ["K6", "K8"],
         "a snapshot is too large";
+    SERVER_GROWS: Limit, proves ["K11", "K6"],
+        "a server grows with the number of operations";
+    CLERK_FLOODS: Limit, proves ["K7"],
+        "a clerk tries again without a pause";
     ANSWERED_FOR_ANOTHER: Harm, suggests ["K4", "K2", "K9"],
         "an append is acknowledged although another operation took its index";
     NOT_LINEARIZABLE: Harm, suggests ["K3", "K2", "K1", "K4", "K5", "K8", "K9"],

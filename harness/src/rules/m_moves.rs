@@ -51,6 +51,10 @@ breaches! {
         "the new owner does not serve a shard, although its move had time to finish";
     STAYS_WITH_GROUP: Limit, proves ["M11"],
         "a clerk stays with a group that is gone, and never asks the controller";
+    SHARD_CLERK_FLOODS: Limit, proves ["M11"],
+        "a clerk of the groups tries again without a pause";
+    GROUP_FLOODS: Limit, proves ["M8"],
+        "a group calls another group or the controller again without a pause";
     SHARD_KEPT: Limit, suggests ["M12", "M9", "K8"],
         "a group keeps more bytes than its shards need";
     OTHER_SHARD_WAITS: Limit, suggests ["M13", "M8", "M10"],

@@ -22,6 +22,8 @@ breaches! {
         "no agreement: no follower acknowledges the command";
     LATE_REPLY_COUNTED: Hazard, proves ["C2", "R1", "L5", "E12"],
         "a leader commits an entry that no majority has acknowledged, after a late reply";
+    LEADER_FLOODS: Limit, proves ["R3"],
+        "a leader calls a peer again without a pause";
     TOO_MANY_RPCS: Limit, suggests ["R3", "E9"],
         "agreement costs too many messages";
 }

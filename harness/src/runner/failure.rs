@@ -55,6 +55,7 @@ impl Report<'_> {
         let Self { test, failure, notes, .. } = self;
         let mut facts = facts(failure, notes);
         facts.extend(notes.stage.iter().map(|stage| Fact::new(FactKind::Setting, stage)));
+        facts.extend(notes.dimensions.in_words().iter().map(|it| Fact::new(FactKind::Setting, it)));
         let steps_left_out = notes.steps.taken.len().saturating_sub(STEPS_MAX);
         let steps = notes.steps.taken[steps_left_out..].iter();
         let path = notes.journal.as_ref().and_then(|journal| journal.shards(notes).path);

@@ -80,6 +80,7 @@ fn join(earlier: TestRun, later: TestRun) -> TestRun {
     let mut all = earlier;
     all.event_hash = all.event_hash.rotate_left(1) ^ later.event_hash;
     all.steps += later.steps;
+    all.levels.extend(later.levels);
     for (situation, count) in later.situations {
         *all.situations.entry(situation).or_default() += count;
     }

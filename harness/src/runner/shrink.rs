@@ -1,11 +1,12 @@
 //! Shrinks the failure of a random run: leaves out steps as long as it still fails in the same way.
 //! This is delta debugging (Zeller and Hildebrandt, 2002), without its step to subsets.
+//! The dimensions of the world move back towards their ordinary values too.
 
 use labrt_host::Clock;
 
 use super::trial::{Runner, TestRun, Trial};
 use crate::Verdict;
-use crate::cluster::Omission;
+use crate::cluster::{Choice, Omission};
 
 /// The limits of the search. They count trials and steps of threads, not seconds, so that a seed
 /// always leads to the same result. The reference takes several million steps in a second.
@@ -21,6 +22,8 @@ impl Runner<'_> {
             return failed;
         }
         let mut search = Search { runner: self, best: failed, trial_count: 0, step_count: 0 };
+        // Ordinary values make all later trials cheaper.
+        search.lower_dimensions();
         // A step without its wait shifts all later ones in time. If that hides the failure, the wait
         // can stay.
         for omission in [Omission::Whole, Omission::Fault] {
@@ -30,7 +33,7 @@ impl Runner<'_> {
                 chunk /= 2;
             }
         }
-        search.best
+        search.name_needed_dimensions()
     }
 }
 
@@ -42,18 +45,78 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
+    fn is_over(&self) -> bool {
+        TRIALS_MAX <= self.trial_count || STEPS_MAX <= self.step_count
+    }
+
+    fn run(&mut self, trial: Trial) -> TestRun {
+        let run = self.runner.run_extra_trial(trial);
+        self.trial_count += 1;
+        self.step_count += run.steps;
+        run
+    }
+
+    /// The dimensions of the best trial that are not ordinary, each with its level.
+    fn unusual(&self) -> Vec<(&'static str, usize)> {
+        self.best.levels.iter().copied().filter(|(_, level)| 0 < *level).collect()
+    }
+
+    fn run_with_level(&mut self, name: &'static str, level: usize) -> TestRun {
+        let mut trial = self.best.trial.clone();
+        trial.choices.insert(name, Choice { level, is_needed: false });
+        self.run(trial)
+    }
+
+    /// Gives each dimension the lowest level with which the trial still fails in the same way.
+    fn lower_dimensions(&mut self) {
+        for (name, drawn) in self.unusual() {
+            for level in 0..drawn {
+                if self.is_over() {
+                    return;
+                }
+                let run = self.run_with_level(name, level);
+                if run.fails_like(&self.best) {
+                    self.best = run;
+                    break;
+                }
+            }
+        }
+    }
+
+    /// Ends the search. Its failure names each dimension with whose ordinary value the trial passes.
+    /// This is the most useful part of the search, so it runs even beyond the limits.
+    fn name_needed_dimensions(mut self) -> TestRun {
+        let mut needed = Vec::new();
+        let mut untried = self.unusual();
+        while let Some((name, level)) = untried.pop() {
+            let run = self.run_with_level(name, 0);
+            if run.fails_like(&self.best) {
+                // The earlier answers were about another trial.
+                self.best = run;
+                (needed, untried) = (Vec::new(), self.unusual());
+            } else if run.verdict == Verdict::Pass {
+                needed.push((name, Choice { level, is_needed: true }));
+            }
+        }
+        if needed.is_empty() {
+            return self.best;
+        }
+        let mut trial = self.best.trial.clone();
+        trial.choices.extend(needed);
+        let named = self.run(trial);
+        if named.fails_like(&self.best) { named } else { self.best }
+    }
+
     /// Tries to do without each `chunk` of steps. The last ones come first, because all steps before
     /// them then happen exactly as they did.
     fn omit_chunks(&mut self, chunk: usize, omission: Omission) {
         for numbers in self.best.taken.clone().rchunks(chunk) {
-            if TRIALS_MAX <= self.trial_count || STEPS_MAX <= self.step_count {
+            if self.is_over() {
                 return;
             }
             let mut trial: Trial = self.best.trial.clone();
             trial.omissions.extend(numbers.iter().map(|number| (*number, omission)));
-            let run = self.runner.run_extra_trial(trial);
-            self.trial_count += 1;
-            self.step_count += run.steps;
+            let run = self.run(trial);
             if run.fails_like(&self.best) && run.taken.len() < self.best.taken.len() {
                 self.best = run;
             }

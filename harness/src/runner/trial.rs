@@ -1,6 +1,6 @@
 //! Runs a scenario once in this process, and decides its verdict.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
@@ -9,7 +9,7 @@ use labrt_host::{Failure, FailureKind, Outcome, RunConfig, run};
 use super::failure::{Replay, Report};
 use super::notes;
 use super::own_panics::is_own_panic;
-use crate::cluster::{Lab, Notes, Omissions, Referee, Submission, cpu_time};
+use crate::cluster::{Choices, Lab, Notes, Omissions, Referee, Submission, cpu_time};
 use crate::diagnosis::Diagnosis;
 use crate::linearizability::Evidence;
 use crate::rules::{Breach, Situation, Violation};
@@ -31,6 +31,8 @@ pub struct TestRun {
     pub warnings: Vec<Violation>,
     /// The rare situations that the run has reached, each with the number of its trials that did.
     pub situations: BTreeMap<Situation, u32>,
+    /// The dimensions that its trials have used, each by its name and with the level of its value.
+    pub levels: BTreeSet<(&'static str, usize)>,
     /// The number of faults and other drawn steps before a failure.
     pub fault_count: usize,
     /// Whether a panic of the submission ended the run.
@@ -98,11 +100,13 @@ pub(super) struct Trial {
     pub(super) seed: u64,
     /// The drawn steps that it leaves out.
     pub(super) omissions: Omissions,
+    /// The dimensions that it does not draw.
+    pub(super) choices: Choices,
 }
 
 impl Trial {
     pub(super) fn of(seed: u64) -> Self {
-        Self { seed, omissions: Omissions::default() }
+        Self { seed, ..Self::default() }
     }
 }
 
@@ -127,7 +131,10 @@ impl Runner<'_> {
         let (test, submission) = (*self.test, self.submission);
         let referee =
             Arc::new(Referee::new(move |breach| test.fails_for(breach), recorder.clone()));
-        referee.note(|notes| notes.steps.omissions = trial.omissions.clone());
+        referee.note(|notes| {
+            notes.steps.omissions = trial.omissions.clone();
+            notes.dimensions.choices = trial.choices.clone();
+        });
         let mut config = RunConfig { seed: trial.seed, ..self.config.clone() };
         (test.configure)(&mut config);
 
@@ -184,6 +191,7 @@ impl Runner<'_> {
             text: closing_line(&seen),
             warnings: seen.warnings.clone(),
             situations: seen.situations.iter().map(|situation| (*situation, 1)).collect(),
+            levels: seen.dimensions.used.iter().map(|(it, level)| (it.name, *level)).collect(),
             lateness: overload,
             ..TestRun::default()
         };
@@ -213,8 +221,8 @@ impl Runner<'_> {
             text: format!("{described}\n"),
             failure: Some(described),
             guesses: report.diagnosis.guesses,
-            fault_count: seen.steps.taken.len(),
-            taken: seen.steps.taken.iter().map(|step| step.number).collect(),
+            fault_count: seen.steps.taken_numbers().len(),
+            taken: seen.steps.taken_numbers(),
             shards: seen.journal.as_ref().map(|journal| journal.shards(&seen)),
             violation: seen.violation,
             evidence: seen.evidence,

@@ -24,3 +24,4 @@ mod sharding;
 mod stakes;
 mod table;
 mod tidy;
+mod wide_world;

@@ -33,6 +33,7 @@ pub(crate) mod part_2x_waits;
 pub(crate) mod part_3a;
 pub(crate) mod part_3b;
 pub(crate) mod part_3r;
+pub(crate) mod part_3x_costs;
 pub(crate) mod part_3x_leaders;
 pub(crate) mod part_3x_repeats;
 pub(crate) mod part_3x_stalls;
@@ -43,6 +44,7 @@ pub(crate) mod part_4c;
 pub(crate) mod part_4r;
 pub(crate) mod part_4x_configs;
 pub(crate) mod part_4x_controller;
+pub(crate) mod part_4x_costs;
 pub(crate) mod part_4x_crashes;
 pub(crate) mod part_4x_repeats;
 

@@ -25,6 +25,11 @@ pub(crate) fn faults_with_snapshots(lab: &Lab) {
     run(lab, draw_size(lab), Some(Interval { entries, only: lab.chance(150).then_some(0) }));
 }
 
+/// Goal: the cluster works with all sizes, rates and durations, also while a fault lasts.
+pub(crate) fn wide_world(lab: &Lab) {
+    lab_harness::random::wide::run_rafts(lab);
+}
+
 /// Goal: a single server is a majority, so it elects itself and commits without a message.
 pub(crate) fn single_server(lab: &Lab) {
     let cluster = lab.cluster(1, Net::Reliable);

@@ -114,3 +114,22 @@ pub(crate) fn deep_conflict(lab: &Lab) {
     cluster.check(b_backing_up::check_steps_back(lonely, ENTRIES, &tried));
     cluster.agree(SERVERS);
 }
+
+/// Goal: a leader pauses between two calls to a peer, even if each fails at once.
+pub(crate) fn refused_calls(lab: &Lab) {
+    const CALLS_A_SECOND_MAX: u64 = 200;
+    let cluster = lab.cluster(3, Net::Reliable);
+    cluster.network().set_refuses_at_once(true);
+    cluster.agree(3);
+    let down = cluster.after(cluster.leader(), 1);
+    cluster.crash(down);
+    cluster.agree_times(3, 2);
+
+    let (began, before) = (now(), cluster.network().total_count());
+    cluster.sleep_ms(1000);
+    let count = (cluster.network().total_count() - before) / (now() - began).as_secs().max(1);
+    let what = format!("calls in a second, while each call to server {down} fails after 1 ms");
+    cluster.check(check_at_most(CALLS_A_SECOND_MAX, count, Breach::LEADER_FLOODS, &what));
+    cluster.restart(down);
+    cluster.agree(3);
+}

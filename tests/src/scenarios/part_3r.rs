@@ -22,6 +22,11 @@ pub(crate) fn faults_with_snapshots(lab: &Lab) {
     run(lab, Some(lab.with_random(|random| pick(random, &[1, 100, 300, 1000]))));
 }
 
+/// Goal: the service works with all sizes, rates and durations, also while a fault lasts.
+pub(crate) fn wide_world(lab: &Lab) {
+    lab_harness::random::wide::run_service(lab);
+}
+
 fn run(lab: &Lab, snapshot_above: Option<usize>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     let servers = pick(random, &[1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7]);

@@ -214,3 +214,13 @@ fn change_members(admin: &mut Admin, cluster: &ShardedCluster, stop: &Flag) {
         cluster.sleep_ms(cluster.random(0..2000));
     }
 }
+
+/// Goal: the controller works with all sizes, rates and durations, also while a fault lasts.
+pub(crate) fn wide_controller(lab: &Lab) {
+    lab_harness::random::wide::run_controller(lab);
+}
+
+/// Goal: the same for the groups and their moves.
+pub(crate) fn wide_world(lab: &Lab) {
+    lab_harness::random::wide::run_shards(lab);
+}

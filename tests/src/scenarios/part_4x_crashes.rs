@@ -138,6 +138,37 @@ pub(crate) fn leads_again(lab: &Lab) {
     cluster.settle();
 }
 
+/// Goal: a leader whose entry of a move was overwritten finishes that move when it leads again.
+/// Method: the leader is cut off from its peers at each step of a move. Its peers do not reach the
+/// other group, so its successor cannot finish the move.
+pub(crate) fn overwritten_move(lab: &Lab) {
+    let (cluster, mut client) = begin(lab, ShardedSetup::TWO, &[A]);
+    // Group A is the giver, and then the receiver.
+    for (step, receiver) in (0..3).flat_map(|step| [(step, B), (step, A)]) {
+        let group = cluster.group(A);
+        let leader = group.leader();
+        cluster.tell(format!("only server {leader} of group {A} reaches group {B}"));
+        cluster.cut_servers(A, &group.all_but(leader), B);
+        let hold = move_up_to_step(&cluster, receiver, step);
+        cluster.tell(format!("leader {leader} of group {A} is cut off from its peers"));
+        group.divide(&[&[leader], &group.all_but(leader)]);
+        drop(hold);
+        let successor = group.leader_among(&group.all_but(leader));
+        cluster.sleep_ms(500);
+        group.connect_all();
+        cluster.sleep_ms(500);
+
+        cluster.tell(format!("server {successor} restarts; only server {leader} can be elected"));
+        let rivals = group.only_candidate(leader);
+        group.restart_servers(&[successor]);
+        group.wait_until(Duration::from_secs(3), 20, || group.leader_now(&[leader]).is_some());
+        discard(rivals);
+        group.pass_leadership_to(leader);
+        finish(&cluster, &[]);
+        cluster.round(&mut client);
+    }
+}
+
 /// Goal: a snapshot from the leader replaces everything that a follower knew.
 /// Method: a follower misses that its group gives shards away and gets others. It catches up by a
 /// snapshot, and leads. Then clients ask for the old shards, and these come back.

@@ -12,13 +12,16 @@ use super::cluster::CtrlerCluster;
 use crate::rules::g_controller::Change;
 use crate::rules::{Act, Breach, Moment, Violation, seconds};
 
-/// The limit for one request. No test keeps the controller from its majority for half as long.
+/// The limit for one request. A test that keeps the controller from its majority for half as long
+/// sets another one.
 const REQUEST_LIMIT: Duration = Duration::from_secs(30);
 
 /// A client of the controller. It records each request, and checks each answer.
 pub struct Admin {
     /// Messages name the client by this number.
     pub number: usize,
+    /// The limit for each request.
+    pub(crate) limit: Duration,
     machine: Machine,
     /// `None` only during a request.
     clerk: Option<Box<dyn CtrlerClerk>>,
@@ -39,7 +42,7 @@ impl CtrlerCluster {
         let make_clerk = self.shared.kind.submission.make_clerk;
         let clerk = machine.call("make", move || make_clerk(ends));
         self.connect_admin(number, &self.everyone());
-        Admin { number, machine, clerk, cluster: self.clone(), join_count: 0 }
+        Admin { number, limit: REQUEST_LIMIT, machine, clerk, cluster: self.clone(), join_count: 0 }
     }
 
     fn admin_end_name(&self, client: usize, server: usize) -> String {
@@ -129,10 +132,10 @@ impl Admin {
             let answer = call(&mut *clerk);
             let _ = of_clerk.send((clerk, answer));
         });
-        let Ok((clerk, answer)) = done.recv_timeout(REQUEST_LIMIT) else {
+        let Ok((clerk, answer)) = done.recv_timeout(self.limit) else {
             let hangs = Violation::new(
                 Breach::CONTROLLER_HANGS,
-                format!("every request to end in under {}", seconds(REQUEST_LIMIT)),
+                format!("every request to end in under {}", seconds(self.limit)),
                 format!(
                     "client {} has waited since {} for `{words}`",
                     self.number,
@@ -140,7 +143,7 @@ impl Admin {
                 ),
             );
             let hangs = hangs.recalling([Moment::Client(self.number, called)]);
-            self.cluster.fail_with(hangs.within(REQUEST_LIMIT))
+            self.cluster.fail_with(hangs.within(self.limit))
         };
         self.clerk = Some(clerk);
         answer

@@ -4,4 +4,5 @@ mod admin;
 mod cluster;
 
 pub use admin::Admin;
+pub(crate) use cluster::Ctrler;
 pub use cluster::CtrlerCluster;

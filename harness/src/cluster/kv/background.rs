@@ -14,6 +14,7 @@ use crate::rules::{Act, Breach, Moment, Violation, seconds};
 /// An operation of a client that runs while the scenario goes on.
 pub struct Background {
     done: Receiver<Duration>,
+    returned: Receiver<Client>,
     /// The number of its client.
     pub client: usize,
     what: String,
@@ -28,14 +29,16 @@ impl Background {
         what: &'static str,
         operation: impl FnOnce(&mut Client) + Send + 'static,
     ) -> Self {
-        let (sender, done) = unbounded();
+        let ((sender, done), (back, returned)) = (unbounded(), unbounded());
         let (number, world) = (client.number, client.world.clone());
         thread::spawn(move || {
             operation(&mut client);
             let _ = sender.send(now());
+            let _ = back.send(client);
         });
         Self {
             done,
+            returned,
             client: number,
             what: format!("{what} of client {number}"),
             began: now(),
@@ -66,7 +69,33 @@ impl Background {
         self.check_ends_or(limit, Breach::OPERATION_HANGS, why);
     }
 
-    /// The same for an operation whose wait shows another breach; `why` gives the reason.
+    /// Waits until all its operations have ended, and returns the client. Each operation has `limit`,
+    /// from now on.
+    pub fn finish(self, limit: Duration) -> Client {
+        let began = now();
+        loop {
+            let deadline = self.waits_since().map_or(now(), |since| since.max(began)) + limit;
+            if let Ok(client) = self.returned.recv_timeout(deadline.saturating_sub(now())) {
+                return client;
+            }
+            if let Some(since) = self.waits_since().filter(|it| *it.max(&began) + limit <= now()) {
+                let expected = format!("{} to end in under {}", self.what, seconds(limit));
+                let why = "it still waits, although it reaches a majority";
+                let hangs = Violation::new(Breach::OPERATION_HANGS, expected, why).within(limit);
+                self.world.referee.fail(hangs.recalling([Moment::Client(self.client, since)]));
+            }
+        }
+    }
+
+    /// The beginning of the client's operation, if one is under way.
+    fn waits_since(&self) -> Option<Duration> {
+        let history = self.world.history.lock();
+        let last = history.operations().iter().rev().find(|it| it.client == self.client)?;
+        last.returned.is_none().then_some(last.call)
+    }
+
+    /// Like [`check_ends`](Self::check_ends), for an operation whose wait shows another breach; `why`
+    /// gives the reason.
     pub fn check_ends_or(&self, limit: Duration, breach: Breach, why: &str) {
         if self.done.recv_timeout(limit).is_err() {
             let expected = format!("{} to end in under {}", self.what, seconds(limit));

@@ -12,5 +12,6 @@ mod workload;
 pub use background::Background;
 pub(super) use client::Clerk;
 pub use client::Client;
+pub(crate) use cluster::Kv;
 pub use cluster::{Keys, KvCluster, KvSetup};
 pub use workload::join_all;

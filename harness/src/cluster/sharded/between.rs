@@ -59,6 +59,17 @@ impl ShardedCluster {
         self.cut(other, one);
     }
 
+    /// Stops all messages between these servers of group `id` and the group `other`, until
+    /// [`mend`](Self::mend).
+    pub fn cut_servers(&self, id: GroupId, servers: &[usize], other: GroupId) {
+        for name in servers.iter().map(|server| self.group(id).name(*server)) {
+            for partner in &self.group(other).shared.members.names {
+                self.network().cut(name, partner);
+                self.network().cut(partner, name);
+            }
+        }
+    }
+
     /// The group handles the requests of this client, but its replies are lost, until
     /// [`mend`](Self::mend).
     pub fn lose_replies(&self, id: GroupId, client: usize) {

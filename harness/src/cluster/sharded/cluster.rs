@@ -130,32 +130,42 @@ impl Lab {
     /// Makes the groups of a sharded service, starts them, and connects them. None has joined yet.
     /// The test plays the controller, so a mistake in the submission's controller does no harm.
     pub fn sharded_cluster(&self, setup: ShardedSetup) -> ShardedCluster {
-        self.add_sharded(setup, None)
+        self.sharded_cluster_of(setup, &vec![setup.servers; setup.groups])
+    }
+
+    /// Like [`Lab::sharded_cluster`], with one group for each of these numbers of servers.
+    pub fn sharded_cluster_of(&self, setup: ShardedSetup, sizes: &[usize]) -> ShardedCluster {
+        self.add_sharded(setup, sizes, None)
     }
 
     /// Like [`Lab::sharded_cluster`], with three servers of the submission's own controller. Change
     /// the configuration through its [`admin`](CtrlerCluster::admin).
     pub fn whole_system(&self, setup: ShardedSetup) -> (CtrlerCluster, ShardedCluster) {
         let ctrler = self.add_ctrler(Some(CONTROLLER.to_owned()), 3, setup.net);
-        let cluster = self.add_sharded(setup, Some(&ctrler));
+        let cluster = self.add_sharded(setup, &vec![setup.servers; setup.groups], Some(&ctrler));
         (ctrler, cluster)
     }
 
-    fn add_sharded(&self, setup: ShardedSetup, ctrler: Option<&CtrlerCluster>) -> ShardedCluster {
+    fn add_sharded(
+        &self,
+        setup: ShardedSetup,
+        sizes: &[usize],
+        ctrler: Option<&CtrlerCluster>,
+    ) -> ShardedCluster {
         let Some(submission) = self.submission.shardkv else {
             labrt_host::fail(
                 "this battery was built without a sharded key/value service\n\
                  `Submission::with_shardkv` in tests/tests/battery.rs binds one",
             )
         };
-        let ShardedSetup { groups, servers, net, snapshot_above } = setup;
+        let ShardedSetup { net, snapshot_above, .. } = setup;
         self.set_network(net, latency());
         let wiring = Arc::new(Wiring::new(ctrler));
-        let add_group = |id: GroupId| {
+        let add_group = |(id, &servers): (GroupId, &usize)| {
             let kind = ShardKv { id, submission, snapshot_above, wiring: wiring.clone() };
             self.add_group(kind, Some(format!("group {id}")), servers, SnapshotSource::Submission)
         };
-        let groups: Vec<ShardGroup> = (A..).take(groups).map(add_group).collect();
+        let groups: Vec<ShardGroup> = (A..).zip(sizes).map(add_group).collect();
         groups.iter().for_each(|group| wiring.add_servers(&group.shared.members.names));
         let journal = Journal::attach(&self.world, roster_of(&groups));
         groups.iter().for_each(|group| group.restart_servers(&group.everyone()));

@@ -100,6 +100,21 @@ impl ShardedCluster {
         self.wiring.script.lock().faults.delay = delay;
     }
 
+    /// How often this server has asked the played controller.
+    pub fn query_count_of_server(&self, id: GroupId, server: usize) -> u64 {
+        let script = self.wiring.script.lock();
+        script.query_counts.get(self.group(id).name(server)).copied().unwrap_or_default()
+    }
+
+    /// Makes a configuration without any group.
+    pub fn configure_no_groups(&self) {
+        let mut script = self.wiring.script.lock();
+        let config = Config { number: script.latest().number + 1, ..Config::default() };
+        script.configs.push(config.clone());
+        drop(script);
+        self.note_config(&config);
+    }
+
     /// How often this client has asked the played controller.
     pub fn query_count(&self, client: usize) -> u64 {
         let script = self.wiring.script.lock();

@@ -1,0 +1,22 @@
+//! The wide world: random runs in which the seed also draws sizes, rates and durations.
+//!
+//! A trial is a few *episodes*, such as a lasting fault, a fault that repeats, or an idle time. One
+//! generator draws them for every lab (`episodes`). A lab only says how its servers get work, and how
+//! they show progress (`subject`). [`dimensions`] lists the numbers that the seed draws.
+
+mod clients;
+mod controller;
+pub mod dimensions;
+mod episodes;
+mod lasting;
+mod limits;
+mod rafts;
+mod service;
+mod shard_episodes;
+mod shards;
+mod subject;
+
+pub use controller::run_controller;
+pub use rafts::run_rafts;
+pub use service::run_service;
+pub use shards::run_shards;

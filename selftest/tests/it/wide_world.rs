@@ -1,0 +1,102 @@
+//! The wide world reaches both ends of each dimension, and a failure names the dimension that it needs.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+use lab_harness::Approach;
+use lab_harness::cluster::{Dimension, Lab};
+use lab_harness::random::wide::{self, dimensions};
+use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
+use labrt_host::{RunConfig, now};
+
+fn run(test: Test, trials: u32) -> TestRun {
+    let reference = Submission::of::<raft::Raft>()
+        .with_kv::<kvraft::KvServer, kvraft::Clerk>()
+        .with_ctrler::<shardctrler::CtrlerServer, shardctrler::Clerk>()
+        .with_shardkv::<shardkv::ShardKvServer, shardkv::Clerk>();
+    let test = test.with_approach(Approach::Random { trials });
+    run_test(&test, reference, &RunConfig::virtual_time(1))
+}
+
+fn test_named(name: &str) -> Test {
+    *TESTS.iter().find(|test| test.name == name).expect("a test of the table")
+}
+
+/// A trial draws a dimension only at the place where it uses the value.
+#[test]
+fn the_trials_use_both_ends_of_each_dimension() {
+    let tests = [
+        ("2R::wide_world", 80),
+        ("3R::wide_world", 40),
+        ("4R::wide_world", 40),
+        ("4R::wide_controller", 25),
+    ];
+    let mut used = BTreeSet::new();
+    for (name, trials) in tests {
+        let run = run(test_named(name), trials);
+        assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+        used.extend(run.levels);
+    }
+    for Dimension { name, values, .. } in dimensions::ALL {
+        let levels = || (0..values.len()).map(|level| (values[level].0, level));
+        for (value, level) in [levels().min(), levels().max()].into_iter().flatten() {
+            assert!(used.contains(&(*name, level)), "no trial has used {value} as `{name}`");
+        }
+    }
+}
+
+/// The limits of the cost must not cut the largest values short in every trial.
+#[test]
+fn the_largest_values_show_in_the_network() {
+    static REQUEST_BYTES: AtomicUsize = AtomicUsize::new(0);
+    static SECONDS: AtomicUsize = AtomicUsize::new(0);
+    fn measured(lab: &Lab) {
+        lab.network().tap(|event| {
+            REQUEST_BYTES.fetch_max(event.message.bytes().len(), Relaxed);
+        });
+        wide::run_rafts(lab);
+        SECONDS.fetch_max(now().as_secs() as usize, Relaxed);
+    }
+    let run = run(Test { scenario: measured, ..test_named("2R::wide_world") }, 80);
+    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    assert!(1_100_000 <= REQUEST_BYTES.load(Relaxed), "the largest message: {REQUEST_BYTES:?}");
+    assert!(900 <= SECONDS.load(Relaxed), "the longest trial: {SECONDS:?} s");
+}
+
+#[test]
+fn the_page_of_a_lab_names_each_dimension() {
+    let pages = [
+        include_str!("../../../docs/lab2.md"),
+        include_str!("../../../docs/lab3.md"),
+        include_str!("../../../docs/lab4.md"),
+    ];
+    for Dimension { name, .. } in dimensions::ALL {
+        let row = format!("\n| {name}");
+        assert!(pages.iter().any(|page| page.contains(&row)), "no table has a row for `{name}`");
+    }
+}
+
+static LENGTH: Dimension = Dimension {
+    name: "length",
+    values: &[(1, 0), (10, 0), (100, 0), (1000, 1)],
+    words: |length| format!("a length of {length}"),
+};
+static WIDTH: Dimension = Dimension {
+    name: "width",
+    values: &[(1, 0), (9, 1)],
+    words: |width| format!("a width of {width}"),
+};
+
+fn needs_a_length_of_100(lab: &Lab) {
+    lab.draw(&WIDTH);
+    if 100 <= lab.draw(&LENGTH) {
+        lab.fail(Breach::COMMAND_LOST, "a short length", "it is long");
+    }
+}
+
+#[test]
+fn a_failure_names_only_the_dimension_that_it_needs() {
+    let failed = run(Test::new("2H::length", "", &["P1"], needs_a_length_of_100), 1);
+    let line = "only with a length of 100: the same run passes with a length of 1";
+    assert!(failed.text.contains(line) && !failed.text.contains("width"), "{}", failed.text);
+}
