@@ -6,6 +6,7 @@ mod broken;
 mod broken_kv;
 mod catalogue;
 mod failures;
+mod features;
 mod guide;
 mod hidden;
 mod idle;
