@@ -26,6 +26,9 @@
 //! Points: they are in `grading.toml`. This crate reads no state of a submission, except through
 //! [`labapi::Raft`].
 
+// This library has no unit tests. `cargo test NAME` would compile it for them all the same, after each
+// change in a student's crate.
+#![cfg(not(test))]
 #![forbid(unsafe_code)]
 
 mod battery;

@@ -290,6 +290,25 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
 }
 
 #[test]
+fn cargo_test_builds_only_the_crates_of_the_stage_and_cargo_check_all() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let crates_of = |args: &[&str]| {
+        let mut cargo = std::process::Command::new(env!("CARGO"));
+        cargo.current_dir(&folder).args(["tree", "--offline", "--prefix=none"]).args(args);
+        let tree = run(cargo).out;
+        Vec::from_iter(CRATES.into_iter().filter(|name| tree.contains(&format!("\n{name} v"))))
+    };
+    assert_eq!(handout_with(project(), folder.path(), &["2A"]).code, 0);
+    assert_eq!(crates_of(&["-p", "lab-tests"]), ["raft"]);
+    assert_eq!(crates_of(&["--edges=normal"]), CRATES);
+    let binding = fs::read_to_string(folder.path().join("tests/tests/battery.rs")).expect("a file");
+    assert!(binding.contains("without = \"raft\"") && !binding.contains("without = \"kvraft\""));
+
+    assert_eq!(handout_with(project(), folder.path(), &["3A", "--update"]).code, 0);
+    assert_eq!(crates_of(&["-p", "lab-tests"]), ["raft", "kvraft"]);
+}
+
+#[test]
 fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
     let [workspace, folder] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
     let link = |name: &Path| {

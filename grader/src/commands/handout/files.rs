@@ -67,6 +67,7 @@ const FRAMEWORK: &[&str] = &[
     "shardctrler/Cargo.toml",
     "shardkv/Cargo.toml",
     "tests/Cargo.toml",
+    "tests/crates",
     "tests/grading.toml",
     "grader/mutants/Cargo.toml",
     "grader/mutants/src",
@@ -142,6 +143,7 @@ pub(super) fn write(
     } else {
         stage::limit_points(folder, parts)?;
         stage::limit_tests(folder, parts)?;
+        stage::limit_crates(folder, parts)?;
     }
     Ok(file_count + 1)
 }

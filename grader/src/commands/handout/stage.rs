@@ -10,6 +10,7 @@ use std::path::Path;
 use crate::build::hidden::{BINDING, MAIN_CALL};
 use crate::error::{GradeError, Indented};
 use crate::lab::points::{self, Grading, part_of};
+use crate::lab::student_crates;
 use crate::support::files::{files_below, write_bytes};
 
 /// A hand-out with only some parts lists them in this file.
@@ -66,4 +67,21 @@ pub(super) fn limit_tests(folder: &Path, parts: &BTreeSet<String>) -> Result<(),
     write_bytes(format!("{text}\n{stage}").as_bytes(), &path)?;
     let names: String = parts.iter().map(|part| format!("{part}\n")).collect();
     write_bytes(names.as_bytes(), &folder.join(FILE))
+}
+
+/// Makes `cargo test` in `folder` compile only the students' crates that `parts` run.
+pub(super) fn limit_crates(folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
+    let replace = |file: &str, from: String, to: &str| {
+        let path = folder.join(file);
+        let text = fs::read_to_string(&path).map_err(GradeError::not_written(&path))?;
+        write_bytes(text.replace(&from, to).as_bytes(), &path)
+    };
+    for krate in student_crates::names() {
+        if !parts.iter().any(|part| student_crates::is_run_by(krate, part)) {
+            let comment = format!("\n# No part of this stage runs {krate}.");
+            replace("tests/Cargo.toml", format!("\n{krate}.workspace = true"), &comment)?;
+            replace(BINDING, format!("without = \"{krate}\""), "true")?;
+        }
+    }
+    Ok(())
 }
