@@ -27,6 +27,9 @@ const STATICS: [(&str, &str); 2] = [
     ),
 ];
 
+/// Submissions are checked at these levels of optimisation.
+const LEVELS: [&str; 2] = ["-Copt-level=0", "-Copt-level=3"];
+
 /// An expression that the grader must refuse.
 #[derive(Debug)]
 struct Probe {
@@ -54,11 +57,17 @@ impl Probe {
     }
 
     /// Whether a submission could use this without being refused.
-    fn slips_through(&self, rustc: &Path, target: &str, folder: &Path) -> io::Result<bool> {
+    fn slips_through(
+        &self,
+        rustc: &Path,
+        target: &str,
+        level: &str,
+        folder: &Path,
+    ) -> io::Result<bool> {
         let source = format!("pub fn probe() {{ std::hint::black_box({}); }}", self.code);
         fs::write(folder.join("probe.rs"), source)?;
         let compiled = Command::new(rustc)
-            .args(["probe.rs", "--crate-type=lib", "--edition=2024", "-Copt-level=3"])
+            .args(["probe.rs", "--crate-type=lib", "--edition=2024", level])
             .args(["-Ccodegen-units=1", "--emit=obj=probe.o", "--target", target])
             .current_dir(folder)
             .stdin(Stdio::null())
@@ -75,7 +84,8 @@ impl Probe {
 /// of them work.
 pub(super) fn broken(toolchain: &Toolchain, cache: &Path) -> io::Result<Vec<&'static str>> {
     let probes = Probe::all();
-    let checked = digest([(toolchain.version.as_str(), format!("{probes:?}").as_bytes())]);
+    let checked =
+        digest([(toolchain.version.as_str(), format!("{probes:?} {LEVELS:?}").as_bytes())]);
     let file = cache.join("bans-checked");
     if fs::read_to_string(&file).is_ok_and(|known| known == checked) {
         return Ok(Vec::new());
@@ -91,8 +101,12 @@ fn broken_among(probes: &[Probe], rustc: &Path, target: &str) -> io::Result<Vec<
     let folder = tempfile::tempdir()?;
     let mut broken = Vec::new();
     for probe in probes {
-        if !broken.contains(&probe.ban) && probe.slips_through(rustc, target, folder.path())? {
-            broken.push(probe.ban);
+        for level in LEVELS {
+            if !broken.contains(&probe.ban)
+                && probe.slips_through(rustc, target, level, folder.path())?
+            {
+                broken.push(probe.ban);
+            }
         }
     }
     Ok(broken)

@@ -12,12 +12,14 @@ use regex_lite::Regex;
 
 use crate::error::{GradeError, Indented};
 use crate::lab::student_crates;
-use crate::run::supervise::{EndedRun, RunEnd};
+use crate::run::supervise::{EndedRun, Limit, RunEnd};
 use crate::run::verdict::clean;
 use crate::support::print::remark;
 
 /// How often the grader reports the progress of a long build, if cargo does not show it.
 const TELL_EVERY: Duration = Duration::from_secs(15);
+/// The grader says how long a build took if it took longer than this.
+const WORTH_TELLING: Duration = Duration::from_secs(3);
 const PLACES_MAX: usize = 12;
 
 /// Builds the battery of this workspace, in its usual target folder or in another one. Returns the
@@ -28,6 +30,15 @@ pub(crate) fn build(
     is_optimised: bool,
     target: Option<&Path>,
 ) -> Result<PathBuf, GradeError> {
+    build_and_report(workspace, is_optimised, target).map(|(binary, _)| binary)
+}
+
+/// Does the same as [`build`], and also returns cargo's report.
+pub(super) fn build_and_report(
+    workspace: &Path,
+    is_optimised: bool,
+    target: Option<&Path>,
+) -> Result<(PathBuf, CargoReport), GradeError> {
     let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     // It names no package, like a plain `cargo test`. So cargo chooses the same features of all
     // dependencies, and the two commands share their build.
@@ -39,7 +50,7 @@ pub(crate) fn build(
     if let Some(target) = target {
         cargo.env("CARGO_TARGET_DIR", target).env("CARGO_BUILD_BUILD_DIR", target);
     }
-    run(cargo, "the battery").map(|(binary, _)| binary)
+    run(cargo, "the battery")
 }
 
 /// Runs cargo, which must build the battery and report in JSON. Returns the path of the binary,
@@ -66,6 +77,9 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
         }
     }
     let status = child.wait().map_err(no_toolchain)?;
+    if !shows_progress && WORTH_TELLING < began.elapsed() {
+        remark!("        it took {} s", began.elapsed().as_secs());
+    }
     let mut text = String::new();
     let _ = said.rewind().and_then(|()| said.read_to_string(&mut text)); // for a message only
 
@@ -162,6 +176,8 @@ pub(crate) struct Diagnosis {
     pub(crate) short: String,
     pub(crate) full: String,
     pub(crate) crates: BTreeSet<String>,
+    /// Whether the compiler was stopped at its limit of CPU time.
+    pub(super) is_out_of_time: bool,
 }
 
 const FULL_BYTES_MAX: usize = 64 * 1024;
@@ -186,19 +202,21 @@ impl Diagnosis {
         } else {
             counted(built.errors.len()) + &foreign_crate(&built.errors) + &places(&built.errors)
         };
-        Diagnosis { short: clean(&short), full, crates }
+        let is_out_of_time = matches!(ended.end, RunEnd::AtLimit(Limit::Cpu { .. }));
+        Diagnosis { short: clean(&short), full, crates, is_out_of_time }
     }
 
     /// The same diagnosis, with `why` in place of the compiler's messages.
     pub(crate) fn hidden(&self, why: String) -> Self {
-        Diagnosis { short: why.clone(), full: why, crates: self.crates.clone() }
+        Diagnosis { short: why.clone(), full: why, ..self.clone() }
     }
 
     /// For sources that cannot be built, although the compiler names no error in them.
     pub(crate) fn of_crash(why: String) -> Self {
         let first = why.lines().next().unwrap_or_default();
         let cause = "the reference was built right before, so these sources are the cause";
-        Diagnosis { short: format!("{first}\n{cause}"), full: why, crates: BTreeSet::new() }
+        let short = format!("{first}\n{cause}");
+        Diagnosis { short, full: why, crates: BTreeSet::new(), is_out_of_time: false }
     }
 }
 
@@ -216,6 +234,8 @@ pub(crate) struct CargoReport {
     pub(crate) libraries: Vec<Library>,
     /// All compiled files of these crates and of the battery.
     pub(crate) with_student_code: Vec<PathBuf>,
+    /// The compiled files of all other crates, and the folders of their build scripts.
+    pub(crate) of_framework: Vec<PathBuf>,
     pub(crate) errors: Vec<CodeError>,
 }
 
@@ -225,7 +245,8 @@ impl CargoReport {
         match serde_json::from_str(line) {
             Ok(Message::CompilerArtifact(artifact)) => self.add_artifact(artifact),
             Ok(Message::CompilerMessage(message)) => self.errors.extend(CodeError::of(message)),
-            _ => {} // progress, and the output of build scripts
+            Ok(Message::BuildScriptExecuted(run)) => self.of_framework.push(run.out_dir.into()),
+            _ => {} // progress
         }
     }
 
@@ -237,7 +258,7 @@ impl CargoReport {
             self.libraries
                 .extend(path.map(|path| Library { krate: target.name, path: path.into() }));
         } else {
-            return;
+            return self.of_framework.extend(filenames.into_iter().map(PathBuf::from));
         }
         self.with_student_code.extend(filenames.into_iter().map(PathBuf::from));
     }

@@ -1,12 +1,15 @@
 //! The battery for the runs. It is given, built in the working tree, or built in a copy of the
 //! framework with a submission's sources.
 
+pub(crate) mod arguments;
 mod bans;
+pub(crate) mod base;
 pub(crate) mod compile;
 mod foreign;
 pub(crate) mod hidden;
 pub(crate) mod manifests;
 mod reach;
+mod settings;
 mod shared;
 mod statics;
 pub(crate) mod submission;
@@ -23,6 +26,9 @@ use crate::run::runner::Runner;
 use crate::sandbox::{Sandbox, how_it_ended};
 use crate::support::files::remove_folder;
 use crate::support::print::remark;
+use arguments::Optimisation;
+use base::Base;
+use submission::BuildTask;
 use workspace::{Framework, grading_folder};
 
 /// The `named` battery, or the one of the working tree, which is built first.
@@ -56,28 +62,35 @@ fn with_hidden_tests(
     hidden: &Path,
     grading: &Grading,
 ) -> Result<PathBuf, GradeError> {
-    let mut framework = Framework::prepare(workspace, grading.file.build)?;
+    let mut framework = Framework::prepare(workspace, grading.file.build, Base::Optimised)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let home = grading_folder(&framework.root).join("hidden");
     remove_folder(&home)?; // a binary that another command runs cannot be overwritten
-    framework.add_hidden_tests(hidden, &framework.reference()?, &home, &runner)?;
+    let task = BuildTask { home: &home, runner: &runner, optimisation: Optimisation::Full };
+    framework.add_hidden_tests(hidden, &framework.reference()?, task)?;
     Ok(framework.battery)
 }
 
-/// Prepares the framework for submissions, with the hidden tests, and checks the points file.
+/// Prepares the framework for submissions, with the hidden tests, and checks the points file. It
+/// builds only the crates that `tests` can run.
 pub(crate) fn for_submissions(
     workspace: &Path,
     grading: &Grading,
+    tests: &[String],
+    base: Base,
     runner: &Runner,
 ) -> Result<Framework, GradeError> {
-    let mut framework = Framework::prepare(workspace, grading.file.build)?;
+    let mut framework = Framework::prepare(workspace, grading.file.build, base)?;
+    framework.needed.retain(|krate| tests.iter().any(|test| grading.can_run(test, krate)));
     warn(&lab_bans::manifest_warnings(workspace));
     framework.check_reach(runner)?;
     framework.prepare_originals()?;
     if let Some(hidden) = &grading.hidden {
         // This battery only lists the tests, and is built sooner without the services.
         let sources = framework.reference()?.only(|krate| krate == student_crates::BASE);
-        framework.add_hidden_tests(hidden, &sources, &runner.scratch().join("hidden"), runner)?;
+        let home = &runner.scratch().join("hidden");
+        let task = BuildTask { home, runner, optimisation: Optimisation::None };
+        framework.add_hidden_tests(hidden, &sources, task)?;
     }
     check_points(&framework.battery, grading)?;
     Ok(framework)

@@ -32,7 +32,7 @@ impl Framework {
         fs::write(folder.join("empty.rs"), "")?;
         let args = ["empty.rs", "--crate-type=lib", "--emit=metadata", "--out-dir=target"];
         let args = args.map(str::to_owned).to_vec();
-        let mut job = self.toolchain.job(folder, &target_of(folder), args, self.limits)?;
+        let mut job = self.toolchain.job(folder, &target_of(folder), args, self.limits())?;
         job.program = Some(self.toolchain.rustc.clone());
         if is_switched_off("folder-rules") {
             job.reach.write.clear();

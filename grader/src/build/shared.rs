@@ -1,7 +1,8 @@
 //! The built parts that all submissions share, and how each submission gets a copy of them.
 //!
 //! This module knows nothing of the folders in a target folder. It copies all of it, except for the
-//! files that cargo has reported for the students' crates and for the battery.
+//! files that cargo has reported for the students' crates and for the battery. The working
+//! tree's target folder has much more, so there it copies only the paths with the hash of a reported file.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -21,29 +22,57 @@ const LINKED_ENDINGS: [&str; 4] = ["rlib", "rmeta", "so", "dylib"];
 /// The ending of a folder with the line tables of a binary for macOS.
 pub(super) const LINE_TABLES: &str = "dSYM";
 
+/// The number of hexadecimal digits with which cargo tells the builds of a crate apart.
+const HASH_DIGITS: usize = 16;
+
 /// A target folder in which the battery was built with the reference.
 #[derive(Debug)]
 pub(super) struct SharedBuild {
     target: PathBuf,
     /// The inodes of the files with code of the reference. Cargo gives some files a second name.
     of_reference: BTreeSet<u64>,
+    /// If only a part of the folder is shared: the hashes in the paths of that part.
+    hashes: Option<BTreeSet<String>>,
 }
 
 impl SharedBuild {
     pub(super) fn new(target: PathBuf, of_reference: &[PathBuf]) -> Self {
         let found = of_reference.iter().filter_map(|file| fs::metadata(file).ok());
-        SharedBuild { target, of_reference: found.map(|about| about.ino()).collect() }
+        SharedBuild { target, of_reference: found.map(|about| about.ino()).collect(), hashes: None }
+    }
+
+    /// The files `of_framework` in the target folder that has `battery`.
+    pub(super) fn of_working_tree(battery: &Path, of_framework: &[PathBuf]) -> Option<Self> {
+        let target = battery.ancestors().find(|folder| folder.ends_with("debug"))?.parent()?;
+        let below = of_framework.iter().filter_map(|file| file.strip_prefix(target).ok());
+        let hashes = Some(below.filter_map(hash_in).collect());
+        Some(SharedBuild { target: target.to_owned(), of_reference: BTreeSet::new(), hashes })
     }
 
     /// Creates the target folder `to` with everything that does not depend on student code.
     pub(super) fn copy_to(&self, to: &Path) -> io::Result<()> {
+        if self.hashes.is_some() {
+            return self.copy_folder(&self.target.join("debug"), &to.join("debug"));
+        }
         self.copy_folder(&self.target, to)
+    }
+
+    /// Whether this file or folder belongs to a part that is not shared.
+    fn is_left_out(&self, path: &Path, is_folder: bool) -> bool {
+        let Some(hashes) = &self.hashes else { return false };
+        match hash_in(path.strip_prefix(&self.target).unwrap_or(path)) {
+            Some(hash) => !hashes.contains(&hash),
+            None => !is_folder || path.ends_with("incremental"),
+        }
     }
 
     fn copy_folder(&self, from: &Path, to: &Path) -> io::Result<()> {
         fs::create_dir_all(to)?;
         for entry in fs::read_dir(from)? {
             let entry = entry?;
+            if self.is_left_out(&entry.path(), entry.file_type()?.is_dir()) {
+                continue;
+            }
             let (from, to, about) = (entry.path(), to.join(entry.file_name()), entry.metadata()?);
             // The reference's lists of sources must not pass for those of a submission.
             if self.of_reference.contains(&about.ino()) || foreign::is_dep_info(&from) {
@@ -65,6 +94,13 @@ impl SharedBuild {
         }
         Ok(())
     }
+}
+
+/// The first hash in a path, such as `debug/deps/librand-b555fdc1f6d9caf5.rlib`.
+fn hash_in(path: &Path) -> Option<String> {
+    let is_hash =
+        |word: &&str| word.len() == HASH_DIGITS && word.bytes().all(|it| it.is_ascii_hexdigit());
+    path.to_str()?.split(['/', '-', '.']).find(is_hash).map(str::to_owned)
 }
 
 #[cfg(test)]

@@ -5,17 +5,33 @@ use std::{fs, io};
 
 use lab_bans::{Forbidden, find_hole};
 
+use super::arguments::Optimisation;
 use super::hidden::{self, HiddenTests};
 use super::shared::LINE_TABLES;
 use super::{foreign, statics};
 use crate::build::compile::Diagnosis;
-use crate::build::workspace::{Battery, Framework, NotBuilt, target_of};
+use crate::build::workspace::{Battery, Framework, NotBuilt, sources_in, target_of};
 use crate::error::GradeError;
 use crate::lab::student_crates::{self, BASE, STANDALONE};
 use crate::run::runner::Runner;
+use crate::sandbox::Limits;
 use crate::students::intake::Sources;
 use crate::support::files::{copy, set_mode};
 use crate::support::print::remark;
+
+/// A submission may need this many times as long to build as the reference, whatever the limits say.
+const TIMES_THE_REFERENCE: u32 = 5;
+/// The reference may need this many times the limits.
+const TIMES_THE_LIMITS: u32 = 20;
+
+/// How a battery is built.
+#[derive(Clone, Copy)]
+pub(crate) struct BuildTask<'a> {
+    /// The folder for the binary. Runs must be able to reach it.
+    pub(crate) home: &'a Path,
+    pub(crate) runner: &'a Runner,
+    pub(crate) optimisation: Optimisation,
+}
 
 /// A battery with those crates of a submission that compile.
 pub(crate) struct Built {
@@ -26,13 +42,12 @@ pub(crate) struct Built {
 
 impl Framework {
     /// From now on, every battery also has the tests in `folder`. The framework's own battery becomes
-    /// one with them and with `sources`, in `home`.
+    /// one with them and with `sources`.
     pub(crate) fn add_hidden_tests(
         &mut self,
         folder: &Path,
         sources: &Sources,
-        home: &Path,
-        runner: &Runner,
+        task: BuildTask<'_>,
     ) -> Result<(), GradeError> {
         if self.contains(folder) {
             let fact =
@@ -41,7 +56,7 @@ impl Framework {
         }
         self.hidden = Some(HiddenTests::read(folder)?);
         remark!("build   the hidden tests");
-        let why = match self.build_once(sources, home, runner) {
+        let why = match self.build_whole(sources, task) {
             Ok(battery) => {
                 self.battery = battery;
                 return Ok(());
@@ -59,25 +74,23 @@ impl Framework {
     pub(crate) fn build_checked(
         &self,
         reference: &Sources,
-        home: &Path,
-        runner: &Runner,
+        task: BuildTask<'_>,
     ) -> Result<(), NotBuilt> {
         if self.originals.is_some() {
             return Ok(());
         }
-        self.build_whole(reference, home, runner).map(drop)
+        self.build_whole(&self.only_needed(reference), task).map(drop)
     }
 
     /// Does the same as [`Framework::build_whole`], but leaves out the crates that do not
-    /// compile.
+    /// compile, and those that no test needs.
     pub(crate) fn build_what_compiles(
         &self,
         sources: &Sources,
-        home: &Path,
-        runner: &Runner,
+        task: BuildTask<'_>,
     ) -> Result<Built, NotBuilt> {
-        let build = |sources: &Sources| self.build_whole(sources, home, runner);
-        let (mut kept, mut left_out) = (sources.clone(), Vec::new());
+        let build = |sources: &Sources| self.build_whole(sources, task);
+        let (mut kept, mut left_out) = (self.only_needed(sources), Vec::new());
         loop {
             match build(&kept) {
                 Ok(battery) => return Ok(Built { battery, left_out }),
@@ -99,44 +112,71 @@ impl Framework {
         }
     }
 
-    /// Builds `sources`, checks the compiled code, and puts the binary into `home`, where runs can
-    /// reach it. Returns its path.
+    fn only_needed(&self, sources: &Sources) -> Sources {
+        sources.only(|krate| self.needed.contains(krate))
+    }
+
+    /// Builds `sources`, checks the compiled code, and returns the path of the binary.
+    fn build_whole(&self, sources: &Sources, task: BuildTask<'_>) -> Result<PathBuf, NotBuilt> {
+        match self.build_fairly(sources, task) {
+            // The optimiser removes statics and calls that have no effect, and those are allowed.
+            Err(NotBuilt::Refused(_)) if task.optimisation != Optimisation::Full => {
+                self.build_fairly(sources, BuildTask { optimisation: Optimisation::Full, ..task })
+            }
+            built => built,
+        }
+    }
+
+    /// Tries again if the machine may be the reason why `sources` are not built.
     ///
-    /// Some sources crash the compiler, or keep it waiting, or cannot even be written. Then the
-    /// machine seems to be the cause. To find out, this function builds the reference between two
-    /// tries that fail. If that works, the sources are the cause.
-    fn build_whole(
-        &self,
-        sources: &Sources,
-        home: &Path,
-        runner: &Runner,
-    ) -> Result<PathBuf, NotBuilt> {
-        let build = |sources: &Sources| self.build_once(sources, home, runner);
-        let first = build(sources);
-        if !matches!(first, Err(NotBuilt::ByMachine(_))) {
-            return first;
+    /// Some sources crash the compiler, or keep it busy, or cannot even be written. A slow or broken
+    /// machine looks the same. So this function builds the reference between two tries that fail. If
+    /// that works, and takes a fraction of the limits, the sources are the cause.
+    fn build_fairly(&self, sources: &Sources, task: BuildTask<'_>) -> Result<PathBuf, NotBuilt> {
+        let limits = self.limits();
+        let first = self.build_once(sources, task, limits);
+        let is_out_of_time = match &first {
+            Err(NotBuilt::ByMachine(_)) => false,
+            Err(NotBuilt::DoesNotCompile(why)) if why.is_out_of_time => true,
+            _ => return first,
+        };
+        let raised = match self.limits_by_reference(task) {
+            Ok(raised) if is_out_of_time && raised.cpu == limits.cpu => return first,
+            Ok(raised) => raised,
+            Err(NotBuilt::Interrupted) => return Err(NotBuilt::Interrupted),
+            Err(_) => return first,
+        };
+        match self.build_once(sources, task, raised) {
+            Err(NotBuilt::ByMachine(why)) => {
+                Err(NotBuilt::DoesNotCompile(Diagnosis::of_crash(why)))
+            }
+            second => second,
         }
-        match self.reference().map(|reference| build(&reference)) {
-            Ok(Ok(_)) => match build(sources) {
-                Err(NotBuilt::ByMachine(why)) => {
-                    Err(NotBuilt::DoesNotCompile(Diagnosis::of_crash(why)))
-                }
-                other => other,
-            },
-            Ok(Err(NotBuilt::Interrupted)) => Err(NotBuilt::Interrupted),
-            _ => first,
-        }
+    }
+
+    /// Builds the reference, and raises the limits for all later builds if it comes near them.
+    fn limits_by_reference(&self, task: BuildTask<'_>) -> Result<Limits, NotBuilt> {
+        let reference = self.only_needed(&sources_in(&self.root)?);
+        let (folder, mut generous) = (self.copy(&reference)?, self.limits());
+        generous.cpu *= TIMES_THE_LIMITS;
+        generous.wall *= TIMES_THE_LIMITS;
+        let took =
+            self.build(&reference, folder.path(), task.runner, task.optimisation, generous)?;
+        let mut limits = self.limits.lock();
+        limits.cpu = limits.cpu.max(took.cpu * TIMES_THE_REFERENCE);
+        limits.wall = limits.wall.max(took.wall * TIMES_THE_REFERENCE);
+        Ok(*limits)
     }
 
     fn build_once(
         &self,
         sources: &Sources,
-        home: &Path,
-        runner: &Runner,
+        BuildTask { home, runner, optimisation }: BuildTask<'_>,
+        limits: Limits,
     ) -> Result<PathBuf, NotBuilt> {
         let folder = self.copy(sources)?;
         let folder = folder.path();
-        let battery = match self.build(sources, folder, runner) {
+        let battery = match self.build(sources, folder, runner, optimisation, limits) {
             Err(NotBuilt::DoesNotCompile(why)) => {
                 return Err(without_quotes(&why, sources, folder)?);
             }

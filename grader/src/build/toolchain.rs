@@ -9,6 +9,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use super::base::Base;
+use super::settings::Settings;
 use crate::error::GradeError;
 use crate::sandbox::{AllowedPaths, Job, Limits, how_it_ended};
 
@@ -29,55 +31,74 @@ pub(super) struct Toolchain {
     pub(super) host: String,
     /// For example `rustc 1.95.0 (59807616e 2026-04-14)`.
     pub(super) version: String,
+    pub(super) settings: Settings,
+    /// The build of the framework that its commands must fit.
+    pub(super) base: Base,
 }
 
 impl Toolchain {
     /// Finds the toolchain that cargo uses in the folder `root`.
     pub(super) fn find(root: &Path) -> Result<Self, GradeError> {
-        let sysroot = PathBuf::from(ask_rustc(root, "--print=sysroot")?);
+        let said = ask_rustc(root, "--print=host-tuple --print=sysroot")?;
+        let (host, sysroot) = said.split_once('\n').unwrap_or_default();
+        let sysroot = PathBuf::from(sysroot);
         let of_sysroot = |name| Some(sysroot.join("bin").join(name)).filter(|it| it.exists());
         let cargo = of_sysroot("cargo").or_else(|| std::env::var_os("CARGO").map(PathBuf::from));
         let home = std::env::home_dir().unwrap_or_default();
         let cargo_home = std::env::var_os("CARGO_HOME").map_or(home.join(".cargo"), PathBuf::from);
+        let cargo_home = std::path::absolute(&cargo_home).unwrap_or(cargo_home);
         Ok(Toolchain {
             cargo: cargo.unwrap_or_else(|| "cargo".into()),
             rustc: of_sysroot("rustc").unwrap_or_else(|| "rustc".into()),
-            cargo_home: std::path::absolute(&cargo_home).unwrap_or(cargo_home),
-            host: ask_rustc(root, "--print=host-tuple")?,
+            settings: Settings::find(root, &cargo_home, variables().map(|(name, _)| name)),
+            base: Base::Optimised,
+            cargo_home,
+            host: host.to_owned(),
             version: ask_rustc(root, "--version")?,
             sysroot,
         })
     }
 
     /// The variables that overrule the user's files of settings, for a build into `target`.
-    fn settings(&self, target: &Path) -> Vec<(String, String)> {
-        let fixed = [
+    fn fixed(&self, target: &Path) -> Vec<(String, String)> {
+        let mut fixed = vec![
             ("RUSTC", text(&self.rustc)),
             ("CARGO_HOME", text(&self.cargo_home)),
             ("CARGO_TARGET_DIR", text(target)),
             ("CARGO_BUILD_BUILD_DIR", text(target)),
-            ("CARGO_BUILD_TARGET", self.host.clone()),
             ("CARGO_BUILD_WARNINGS", "warn".to_owned()),
-            ("CARGO_INCREMENTAL", "0".to_owned()),
-            // An empty value switches the setting off. A wrapper such as sccache would compile
-            // outside the sandbox.
-            ("RUSTC_WRAPPER", String::new()),
-            ("RUSTC_WORKSPACE_WRAPPER", String::new()),
             ("CARGO_ENCODED_RUSTFLAGS", String::new()),
         ];
-        let mut settings = fixed.map(|(name, value)| (name.to_owned(), value)).to_vec();
+        // A wrapper would compile outside the sandbox. An empty value switches it off, but also
+        // keeps cargo from remembering its six questions to the compiler.
+        if self.settings.name_a_wrapper {
+            fixed
+                .extend(["RUSTC_WRAPPER", "RUSTC_WORKSPACE_WRAPPER"].map(|it| (it, String::new())));
+        }
+        let fixed = fixed.into_iter().map(|(name, value)| (name.to_owned(), value));
+        let kept = variables().filter(|(name, _)| begins_with_any(name, &KEPT_EVERYWHERE));
+        fixed.chain(self.of_base()).chain(kept).collect()
+    }
+
+    fn of_base(&self) -> Vec<(String, String)> {
+        // With any other variable than the user's, cargo would build the framework again.
+        if self.base == Base::WorkingTree {
+            return variables().filter(|(name, _)| name.ends_with("_INCREMENTAL")).collect();
+        }
+        let mut fixed = vec![
+            ("CARGO_BUILD_TARGET".to_owned(), self.host.clone()),
+            ("CARGO_INCREMENTAL".to_owned(), "0".to_owned()),
+        ];
         // The user's own linker may be in a folder that the sandbox hides.
         if SYSTEM_PROGRAMS.iter().any(|folder| Path::new(folder).join("cc").exists()) {
             let host = self.host.to_uppercase().replace(['-', '.'], "_");
-            settings.push((format!("CARGO_TARGET_{host}_LINKER"), "cc".to_owned()));
+            fixed.push((format!("CARGO_TARGET_{host}_LINKER"), "cc".to_owned()));
         }
-        // By default, a binary for macOS only points to the line tables in the objects, and those are
-        // removed with the copy in which it was built.
+        // The compiler then keeps no objects next to the libraries.
         if self.host.contains("-apple-") {
-            settings.push(("CARGO_PROFILE_GRADE_SPLIT_DEBUGINFO".to_owned(), "packed".to_owned()));
+            fixed.push(("CARGO_PROFILE_GRADE_SPLIT_DEBUGINFO".to_owned(), "packed".to_owned()));
         }
-        settings.extend(variables().filter(|(name, _)| begins_with_any(name, &KEPT_EVERYWHERE)));
-        settings
+        fixed
     }
 
     /// Cargo for the framework's own workspace in `root`, outside the sandbox.
@@ -91,7 +112,11 @@ impl Toolchain {
                 cargo.env_remove(name);
             }
         }
-        cargo.envs(self.settings(target));
+        // The jobs do not have this variable, and cargo's notes about the compiler depend on it.
+        if self.rustc.is_absolute() {
+            cargo.env_remove("RUSTUP_TOOLCHAIN");
+        }
+        cargo.envs(self.fixed(target));
         cargo
     }
 
@@ -115,15 +140,11 @@ impl Toolchain {
             // A build uses at most two cores, because several run at the same time.
             ("CARGO_BUILD_JOBS", "2".to_owned()),
         ];
-        let mut env = self.settings(target);
+        let mut env = self.fixed(target);
         env.extend(of_job.map(|(name, value)| (name.to_owned(), value)));
 
         let mut read = vec![self.cargo_home.join("registry"), self.cargo_home.join("git")];
-        let above = folder.ancestors().map(|folder| folder.join(".cargo"));
-        for place in above.chain([self.cargo_home.clone()]) {
-            add_settings_file(place.join("config.toml"), &mut read);
-            add_settings_file(place.join("config"), &mut read);
-        }
+        read.extend(self.settings.paths.iter().cloned());
         let mut execute = ["/usr", "/bin", "/opt", "/nix/store"].map(PathBuf::from).to_vec();
         execute.push(self.sysroot.clone());
         Ok(Job {
@@ -138,35 +159,9 @@ impl Toolchain {
     }
 }
 
-/// Adds a file of cargo's settings to `paths`, with the files that it includes and the folders of
-/// vendored crates that it names. Cargo stops if it cannot read one of them.
-fn add_settings_file(file: PathBuf, paths: &mut Vec<PathBuf>) {
-    let Ok(file) = file.canonicalize() else { return };
-    if paths.contains(&file) {
-        return;
-    }
-    paths.push(file.clone());
-    let text = fs::read_to_string(&file).unwrap_or_default();
-    let Ok(settings) = toml::from_str::<toml::Table>(&text) else { return };
-    let Some(folder) = file.parent() else { return };
-
-    for entry in settings.get("include").and_then(toml::Value::as_array).into_iter().flatten() {
-        if let Some(path) = entry.get("path").unwrap_or(entry).as_str() {
-            add_settings_file(folder.join(path), paths);
-        }
-    }
-    let sources = settings.get("source").and_then(toml::Value::as_table);
-    for source in sources.into_iter().flat_map(toml::Table::values) {
-        let place = source.get("directory").or(source.get("local-registry"));
-        if let Some(path) = place.and_then(toml::Value::as_str) {
-            paths.push(folder.join("..").join(path));
-        }
-    }
-}
-
 fn ask_rustc(root: &Path, question: &str) -> Result<String, GradeError> {
     let mut rustc = Command::new("rustc");
-    rustc.arg(question).current_dir(root).stderr(Stdio::inherit());
+    rustc.args(question.split(' ')).current_dir(root).stderr(Stdio::inherit());
     let said = rustc.output().map_err(|source| GradeError::NoToolchain { source })?;
     if !said.status.success() {
         let why = format!("`rustc {question}` ended with {}", how_it_ended(said.status));

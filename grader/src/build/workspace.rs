@@ -1,6 +1,6 @@
 //! Makes a new copy of the framework's workspace for each submission, and builds the battery in it.
 //!
-//! The parts that all submissions share are built once, in `target/grading` of the framework. Each
+//! The parts that all submissions share are built once, as `base` explains. Each
 //! copy gets them in a target folder of its own, with links to the large files. So only the
 //! student's crates and the battery binary are compiled. This works because cargo's names for a
 //! workspace's packages do not depend on the workspace's place.
@@ -9,9 +9,13 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
+use parking_lot::Mutex;
 use tempfile::TempDir;
 
+use super::arguments::{self, OBJECT, Optimisation};
+use super::base::{self, Base, optimised_target};
 use super::hidden::HiddenTests;
 use super::manifests;
 use super::shared::SharedBuild;
@@ -29,30 +33,14 @@ use crate::support::digest::digest;
 use crate::support::files::{copy, files_below};
 use crate::support::scratch::Scratch;
 
-const PROFILE: &str = "grade";
-
-/// The battery's own object, from the root of a workspace. Cargo starts the compiler there.
-const OBJECT: &str = "target/battery.o";
-
-/// Cargo's arguments for the battery.
-const BATTERY: [&str; 8] = [
-    "--locked",
-    "--package",
-    "lab-tests",
-    "--test",
-    "battery",
-    "--profile",
-    PROFILE,
-    "--message-format=json",
-];
-
 /// The framework's own workspace, with the built parts that submissions share.
 #[derive(Debug)]
 pub(crate) struct Framework {
     pub(crate) root: PathBuf,
-    /// The optimisation level for the students' crates, if it is not that of the profile.
-    pub(crate) opt_level: Option<u8>,
-    pub(super) limits: Limits,
+    /// The students' crates that the tests can run. A submission is built without its other crates.
+    pub(super) needed: BTreeSet<&'static str>,
+    /// On a slow machine, they grow.
+    pub(super) limits: Mutex<Limits>,
     pieces: BTreeSet<PathBuf>,
     pub(super) toolchain: Toolchain,
     shared: SharedBuild,
@@ -73,6 +61,9 @@ pub(crate) struct Battery {
     /// The object of the binary itself. Generic or `#[inline]` student code is compiled where it is
     /// used, which is here.
     pub(crate) object: PathBuf,
+    /// The times that the build took.
+    pub(super) cpu: Duration,
+    pub(super) wall: Duration,
 }
 
 #[derive(Debug)]
@@ -108,29 +99,49 @@ pub(crate) fn sources_in(workspace: &Path) -> io::Result<Sources> {
 }
 
 impl Framework {
-    /// Finds the toolchain, and builds the shared parts. The limits are those of each later build.
-    pub(crate) fn prepare(workspace: &Path, limits: BuildLimits) -> Result<Self, GradeError> {
+    /// Finds the toolchain, and builds the shared parts, on `base` if that is possible. The limits are
+    /// those of each later build.
+    pub(crate) fn prepare(
+        workspace: &Path,
+        limits: BuildLimits,
+        base: Base,
+    ) -> Result<Self, GradeError> {
         let root = fs::canonicalize(workspace).map_err(no_files)?;
-        let toolchain = Toolchain::find(&root)?;
+        let mut toolchain = Toolchain::find(&root)?;
         let pieces = pieces(&root).map_err(no_files)?;
-        let target = grading_folder(&root).join("shared");
-        let what =
-            if target.exists() { "the framework" } else { "the framework, once: some minutes" };
-        let mut cargo = toolchain.command(&root, &target);
-        cargo.arg("build").args(BATTERY);
-        let (battery, built) = compile::run(cargo, what)?;
+        let of_working_tree = match base {
+            Base::WorkingTree => base::of_working_tree(&root, &toolchain)?,
+            Base::Optimised => None,
+        };
+        let (battery, shared) = match of_working_tree {
+            Some(built) => {
+                toolchain.base = Base::WorkingTree;
+                built
+            }
+            None => build_optimised(&root, &toolchain)?,
+        };
+        fs::create_dir_all(grading_folder(&root)).map_err(no_files)?;
         Ok(Framework {
-            opt_level: None,
+            needed: student_crates::names().collect(),
             hidden: None,
             originals: None,
-            limits: limits.limits(),
+            limits: Mutex::new(limits.limits()),
             pieces,
             toolchain,
-            shared: SharedBuild::new(target, &built.with_student_code),
+            shared,
             copies: Scratch::new_in(&grading_folder(&root)).map_err(no_files)?,
             battery,
             root,
         })
+    }
+
+    pub(crate) fn base(&self) -> Base {
+        self.toolchain.base
+    }
+
+    /// The limits for the next build.
+    pub(crate) fn limits(&self) -> Limits {
+        *self.limits.lock()
     }
 
     /// Builds the shared parts with the lab's own manifests too, if the working tree has changed them.
@@ -143,8 +154,8 @@ impl Framework {
         copy_pieces(&self.pieces, &self.root, &folder).map_err(no_files)?;
         manifests::restore(&folder).map_err(no_files)?;
         // Without `--locked`: cargo also takes the student's crates out of `Cargo.lock`.
-        let mut cargo = self.toolchain.command(&folder, &grading_folder(&self.root).join("shared"));
-        cargo.args(["build", "--package=lab-tests", "--lib", "--profile", PROFILE]);
+        let mut cargo = self.toolchain.command(&folder, &optimised_target(&self.root));
+        cargo.args(["build", "--package=lab-tests", "--lib", "--profile", self.base().profile()]);
         compile::run_quietly(cargo, "the framework with the lab's own manifests")?;
         self.originals = Some(folder);
         Ok(())
@@ -224,10 +235,13 @@ impl Framework {
         sources: &Sources,
         folder: &Path,
         runner: &Runner,
+        optimisation: Optimisation,
+        limits: Limits,
     ) -> Result<Battery, NotBuilt> {
         let object = folder.join(OBJECT);
-        let job =
-            self.toolchain.job(folder, &target_of(folder), self.args(sources), self.limits)?;
+        let args =
+            arguments::of_submission(sources, self.base(), optimisation, &self.toolchain.host);
+        let job = self.toolchain.job(folder, &target_of(folder), args, limits)?;
         let ended = runner.supervise(&job, None)?;
         let mut built = CargoReport::default();
         String::from_utf8_lossy(&ended.record).lines().for_each(|line| built.add_line(line));
@@ -236,29 +250,30 @@ impl Framework {
         }
         let succeeded = matches!(&ended.end, RunEnd::ByItself(status) if status.success());
         match built.binary.take() {
-            Some(path) if succeeded => Ok(Battery { object, path, libraries: built.libraries }),
+            Some(path) if succeeded => {
+                let (cpu, wall) = (ended.used.cpu, ended.wall);
+                Ok(Battery { object, path, libraries: built.libraries, cpu, wall })
+            }
             _ if is_fault_of_machine(&built, &ended) => {
                 Err(NotBuilt::ByMachine(Diagnosis::new(built, &ended).short))
             }
             _ => Err(NotBuilt::DoesNotCompile(Diagnosis::new(built, &ended))),
         }
     }
+}
 
-    /// Cargo's arguments for the battery of a submission.
-    fn args(&self, sources: &Sources) -> Vec<String> {
-        let mut args = vec!["rustc".to_owned()];
-        args.extend(BATTERY.map(str::to_owned));
-        if let Some(level) = self.opt_level {
-            for krate in student_crates::names().filter(|krate| sources.has_crate(krate)) {
-                args.push(format!("--config=profile.{PROFILE}.package.{krate}.opt-level={level}"));
-            }
-        }
-        // The compiler keeps the battery's own object, for the search for forbidden calls.
-        args.extend(["--", "-Ccodegen-units=1"].map(str::to_owned));
-        args.push(format!("--emit=obj={OBJECT}"));
-        args.extend(sources.missing_crates().map(|krate| format!("--cfg=without=\"{krate}\"")));
-        args
-    }
+/// Builds the optimised framework. Returns its own battery, and the parts that submissions share.
+fn build_optimised(
+    root: &Path,
+    toolchain: &Toolchain,
+) -> Result<(PathBuf, SharedBuild), GradeError> {
+    let target = optimised_target(root);
+    let what = if target.exists() { "the framework" } else { "the framework, once: some minutes" };
+    let crates = student_crates::names().filter(|krate| root.join(krate).is_dir());
+    let mut cargo = toolchain.command(root, &target);
+    cargo.args(arguments::of_framework(crates));
+    let (battery, built) = compile::run(cargo, what)?;
+    Ok((battery, SharedBuild::new(target, &built.with_student_code)))
 }
 
 /// Whether the machine is the reason why nothing was built. Sources that do not compile cause
@@ -300,8 +315,6 @@ fn pieces(root: &Path) -> io::Result<BTreeSet<PathBuf>> {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     /// Whether the machine counts as the cause if the compiler reported `line`.

@@ -7,6 +7,9 @@ use lab_picture::{Picture, View};
 use lab_record::Clock;
 
 use crate::build;
+use crate::build::arguments::Optimisation;
+use crate::build::base::Base;
+use crate::build::submission::BuildTask;
 use crate::build::workspace::NotBuilt;
 use crate::commands::cli::ReplayArgs;
 use crate::error::{GradeError, Indented};
@@ -191,7 +194,9 @@ fn build_in_sandbox(
     let (sandbox, words) = Sandbox::choose(Level::Contained, args.require_sandbox)?;
     remark!("sandbox: {words}");
     let runner = Runner::open(grading.file.limits, sandbox)?;
-    let framework = build::for_submissions(&args.battery.place.workspace, grading, &runner)?;
+    let (workspace, tests) = (&args.battery.place.workspace, std::slice::from_ref(&run.test));
+    let framework =
+        build::for_submissions(workspace, grading, tests, Base::for_few_runs(workspace), &runner)?;
     let not_built = |why: &str| {
         GradeError::Compile(format!(
             "error[build]: the submission cannot run: {why}\nmeans   no test was run; exit code 5"
@@ -202,7 +207,9 @@ fn build_in_sandbox(
         return Err(not_built(&format!("it has no crate `{krate}`")));
     }
     remark!("build   the submission");
-    match framework.build_what_compiles(sources, &runner.scratch().join("battery"), &runner) {
+    let home = &runner.scratch().join("battery");
+    let task = BuildTask { home, runner: &runner, optimisation: Optimisation::Full };
+    match framework.build_what_compiles(sources, task) {
         Ok(built) => {
             match built.left_out.iter().find(|(name, _)| student_crates::needs(krate, name)) {
                 Some((_, why)) => Err(not_built(&why.short)),

@@ -13,5 +13,6 @@ pub(crate) mod seeds;
 pub(crate) mod selection;
 mod series;
 pub(crate) mod shard;
+mod slowness;
 pub(crate) mod supervise;
 pub(crate) mod verdict;

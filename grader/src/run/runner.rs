@@ -17,6 +17,7 @@ use crate::run::plan::Run;
 use crate::run::report::RunReport;
 use crate::run::resources::Watch;
 use crate::run::series::Series;
+use crate::run::slowness::may_be_too_slow;
 use crate::run::supervise::{EndedRun, Output, Process, again_while_refused, supervise};
 use crate::run::verdict::{judge, not_started};
 use crate::sandbox::{Job, Sandbox, scratch};
@@ -52,6 +53,8 @@ pub(crate) enum Purpose {
 pub(crate) struct FinishedRun {
     pub(crate) report: RunReport,
     pub(crate) output: Output,
+    /// Whether the same code could get another verdict if it were better optimised.
+    pub(crate) may_be_too_slow: bool,
 }
 
 impl Runner {
@@ -109,7 +112,7 @@ impl Runner {
             Err(error) => {
                 let ended = EndedRun::default();
                 let report = RunReport::new(run, not_started(run, &error), &ended);
-                Some(FinishedRun { report, output: ended.output })
+                Some(FinishedRun { report, output: ended.output, may_be_too_slow: false })
             }
         }
     }
@@ -193,6 +196,8 @@ pub(super) fn order(run: &Run, purpose: Purpose) -> Order {
 
 /// Judges a run. `None` if there is nothing to judge.
 fn finished(run: &Run, order: &Order, ended: EndedRun) -> Option<FinishedRun> {
-    let report = RunReport::new(run, judge(run, order, &ended)?, &ended);
-    Some(FinishedRun { report, output: ended.output })
+    let judgement = judge(run, order, &ended)?;
+    let may_be_too_slow = may_be_too_slow(run.clock, &judgement, &ended);
+    let report = RunReport::new(run, judgement, &ended);
+    Some(FinishedRun { report, output: ended.output, may_be_too_slow })
 }

@@ -3,6 +3,7 @@
 
 mod again;
 mod browser;
+mod builds;
 mod canvas_class;
 mod causes;
 mod class_page;

@@ -109,6 +109,7 @@ fn a_submission_does_not_compile_if_all_due_parts_need_its_broken_service() {
     lab.assert_found("ann", "does_not_compile", "kvraft/src/lib.rs:1:");
     let said = lab.grade_to("other", &["2A"]);
     assert_eq!(said.code, 0, "{}", said.err);
+    assert!(!said.out.contains("kvraft"), "no due part needs it, so it is not built\n{}", said.out);
 }
 
 #[test]

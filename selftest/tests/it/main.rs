@@ -4,6 +4,8 @@
 mod arbitrary;
 mod broken;
 mod broken_kv;
+#[cfg(unix)]
+mod builds;
 mod catalogue;
 mod failures;
 mod features;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::BatteryArgs;
+use super::{BatteryArgs, Profile};
 use crate::lab::points::{Grading, PerClock};
 use crate::run::plan::{ClockChoice, Plan, default_widths};
 use crate::run::seeds::Seeds;
@@ -99,6 +99,11 @@ pub(crate) struct GradeArgs {
     /// Refuse to grade if the machine cannot isolate runs
     #[arg(long, value_enum, value_name = "LEVEL")]
     pub(crate) require_sandbox: Option<Required>,
+
+    /// The build of the framework. `release` also optimises all student code. The results are the same
+    /// [default: the one that is done first]
+    #[arg(long, value_enum, conflicts_with = "battery")]
+    pub(crate) profile: Option<Profile>,
 
     #[command(flatten)]
     pub(crate) battery: BatteryArgs,

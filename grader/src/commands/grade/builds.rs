@@ -3,9 +3,16 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::submission::Submission;
+use super::effort;
+use super::submission::{Speed, Submission};
+use crate::build;
+use crate::build::arguments::Optimisation;
+use crate::build::base::Base;
+use crate::build::submission::BuildTask;
 use crate::build::workspace::{Framework, NotBuilt};
+use crate::commands::cli::GradeArgs;
 use crate::error::{GradeError, Indented};
+use crate::reports::counted;
 use crate::reports::progress::until;
 use crate::run::plan::Plan;
 use crate::run::pool::in_parallel;
@@ -15,81 +22,148 @@ use crate::students::intake::Sources;
 use crate::support::interrupt::interrupted;
 use crate::support::print::remark;
 
-/// Builds all submissions that need a battery, and returns their number.
-pub(super) fn build(
-    submissions: &mut [Submission],
-    framework: &Framework,
-    plan: &Plan,
-    runner: &Runner,
-) -> Result<usize, GradeError> {
-    let tasks: Vec<_> = submissions
-        .iter_mut()
-        .enumerate()
-        .filter(|(_, submission)| submission.needs_battery())
-        .filter_map(|(index, submission)| Some((index, submission.sources.clone()?)))
-        .collect();
-    if tasks.is_empty() {
-        return Ok(0); // the logs already have all runs
+/// The place of a submission among all, and its sources.
+type Task = (usize, Arc<Sources>);
+
+pub(super) struct Builder<'a> {
+    pub(super) framework: Framework,
+    optimisation: Optimisation,
+    plan: &'a Plan,
+    runner: &'a Runner,
+}
+
+impl<'a> Builder<'a> {
+    /// Prepares the framework for `count` submissions.
+    pub(super) fn prepare(
+        args: &GradeArgs,
+        plan: &'a Plan,
+        count: usize,
+        runner: &'a Runner,
+    ) -> Result<Self, GradeError> {
+        let (workspace, runs) = (&args.battery.place.workspace, plan.runs_of(""));
+        let base = effort::base(args.profile, workspace, count * runs.len());
+        let framework =
+            build::for_submissions(workspace, &plan.grading, &plan.tests, base, runner)?;
+        Ok(Builder {
+            framework,
+            optimisation: effort::optimisation(args.profile, &runs),
+            plan,
+            runner,
+        })
     }
-    let count = tasks.len();
-    for sentence in framework.broken_bans()? {
-        remark!("warning {sentence}");
-    }
-    // A single submission may be a student's self-check.
-    if let [(_, sources)] = tasks.as_slice() {
-        let files = sources.files.iter().map(|(name, text)| (name.as_str(), text.as_str()));
-        lab_bans::warnings_of_files(files).iter().for_each(|it| remark!("warning {}", clean(it)));
-    }
-    remark!("build   {count} of the submissions, about ten seconds each");
-    // If a submission cannot be built, the reference shows whether the submission is the cause.
-    let (mut is_builder_checked, mut trouble) = (false, None);
-    let (began, mut built_count) = (Instant::now(), 0);
-    let build = |(index, sources): (usize, Arc<Sources>)| {
-        let home = runner.scratch().join(format!("battery-{index}"));
-        (!interrupted()).then(|| (index, framework.build_what_compiles(&sources, &home, runner)))
-    };
-    let width = plan.widths.of_virtual;
-    in_parallel(width, tasks.into_iter(), build, |(index, result)| {
-        let has_errors = !result.as_ref().is_ok_and(|built| built.left_out.is_empty());
-        if has_errors && !is_builder_checked {
-            is_builder_checked = true;
-            trouble = check_builder(framework, runner, submissions[index].sources.as_deref()).err();
+
+    /// Builds all submissions that need a battery, and returns their number.
+    pub(super) fn build(&self, submissions: &mut [Submission]) -> Result<usize, GradeError> {
+        let tasks = tasks(submissions, Submission::needs_battery);
+        let count = tasks.len();
+        if count == 0 {
+            return Ok(0); // the logs already have all runs
         }
-        if trouble.is_some() {
-            return false;
+        for sentence in self.framework.broken_bans()? {
+            remark!("warning {sentence}");
         }
-        let submission = &mut submissions[index];
-        submission.built(result, &plan.grading);
-        let name = &submission.report.submission;
-        let result = match submission.report.status {
-            status if status.is_of_runs() && submission.battery.is_none() => return true, // interrupted
-            status if status.is_of_runs() => "built",
-            status => status.name(),
+        // A single submission may be a student's self-check.
+        if let [(_, sources)] = tasks.as_slice() {
+            let files = sources.files.iter().map(|(name, text)| (name.as_str(), text.as_str()));
+            lab_bans::warnings_of_files(files)
+                .iter()
+                .for_each(|it| remark!("warning {}", clean(it)));
+        }
+        remark!("build   {count} of the submissions");
+        self.build_each(tasks, submissions)?;
+        Ok(count)
+    }
+
+    /// Builds the submissions again whose battery was too slow, with all optimisation.
+    pub(super) fn optimise(&mut self, submissions: &mut [Submission]) -> Result<(), GradeError> {
+        let tasks = tasks(submissions, |submission| submission.speed == Speed::TooSlow);
+        let which = counted(tasks.len(), "submission");
+        remark!(
+            "build   {which} again, optimised, because a run may have been too slow without that"
+        );
+        self.optimisation = Optimisation::Full;
+        if self.framework.base() != Base::Optimised {
+            let (root, Plan { grading, tests, .. }) = (&self.framework.root, self.plan);
+            self.framework =
+                build::for_submissions(root, grading, tests, Base::Optimised, self.runner)?;
+        }
+        self.build_each(tasks, submissions)
+    }
+
+    fn speed(&self) -> Speed {
+        match (self.framework.base(), self.optimisation) {
+            (Base::Optimised, Optimisation::Full) => Speed::Full,
+            _ => Speed::Reduced,
+        }
+    }
+
+    fn build_each(
+        &self,
+        tasks: Vec<Task>,
+        submissions: &mut [Submission],
+    ) -> Result<(), GradeError> {
+        let Builder { ref framework, optimisation, plan, runner } = *self;
+        let (count, speed) = (tasks.len(), self.speed());
+        // If a submission cannot be built, the reference shows whether the submission is the cause.
+        let (mut is_builder_checked, mut trouble) = (false, None);
+        let (began, mut built_count) = (Instant::now(), 0);
+        let build = |(index, sources): Task| {
+            // A process of the earlier battery may still wait for orders.
+            let home = &runner.scratch().join(format!("battery-{index}-{speed:?}"));
+            let (began, task) = (Instant::now(), BuildTask { home, runner, optimisation });
+            let result = (!interrupted()).then(|| framework.build_what_compiles(&sources, task))?;
+            Some((index, result, began.elapsed()))
         };
-        built_count += 1;
-        let left = began.elapsed() * (count - built_count) as u32 / built_count as u32;
-        let left = until("the tests begin", left);
-        remark!("{name:30} {result:17} {built_count} of {count}{left}");
-        true
-    })?;
-    trouble.map_or(Ok(count), Err)
+        in_parallel(plan.widths.of_virtual, tasks.into_iter(), build, |(index, result, took)| {
+            let has_errors = !result.as_ref().is_ok_and(|built| built.left_out.is_empty());
+            if has_errors && !is_builder_checked {
+                is_builder_checked = true;
+                let task =
+                    BuildTask { home: &runner.scratch().join("reference"), runner, optimisation };
+                trouble =
+                    check_builder(framework, task, submissions[index].sources.as_deref()).err();
+            }
+            if trouble.is_some() {
+                return false;
+            }
+            let submission = &mut submissions[index];
+            submission.speed = speed;
+            submission.built(result, &plan.grading);
+            let name = &submission.report.submission;
+            let result = match submission.report.status {
+                status if status.is_of_runs() && submission.battery.is_none() => return true, // interrupted
+                status if status.is_of_runs() => format!("built in {:.1} s", took.as_secs_f64()),
+                status => status.name().to_owned(),
+            };
+            built_count += 1;
+            let left = began.elapsed() * (count - built_count) as u32 / built_count as u32;
+            let left = until("the tests begin", left);
+            remark!("{name:30} {result:17} {built_count} of {count}{left}");
+            true
+        })?;
+        trouble.map_or(Ok(()), Err)
+    }
+}
+
+fn tasks(submissions: &[Submission], is_due: impl Fn(&Submission) -> bool) -> Vec<Task> {
+    let due = submissions.iter().enumerate().filter(|(_, submission)| is_due(submission));
+    due.filter_map(|(index, submission)| Some((index, submission.sources.clone()?))).collect()
 }
 
 /// Builds the reference in the same way. If that fails, a failed build says nothing about a
 /// submission.
 fn check_builder(
     framework: &Framework,
-    runner: &Runner,
+    task: BuildTask<'_>,
     failed: Option<&Sources>,
 ) -> Result<(), GradeError> {
-    let home = runner.scratch().join("reference");
     let wrong = |what, said: String| GradeError::Framework { what, said: Indented(said) };
     let reference = framework.reference()?;
     // In a self-check, the reference is the student's own code.
     let is_reference = failed.is_some_and(|sources| {
         sources.files.iter().all(|(name, text)| reference.files.get(name) == Some(text))
     });
-    match framework.build_checked(&reference, &home, runner) {
+    match framework.build_checked(&reference, task) {
         Ok(()) | Err(NotBuilt::Interrupted) => Ok(()),
         Err(NotBuilt::Refused(_)) if is_reference => Ok(()),
         Err(NotBuilt::DoesNotCompile(why)) => {

@@ -7,6 +7,7 @@ mod builds;
 mod changes;
 mod copies;
 mod course;
+mod effort;
 mod groups;
 pub(crate) mod recall;
 pub(crate) mod runs;
@@ -19,9 +20,8 @@ use std::sync::Arc;
 
 use lab_record::Clock;
 
-use crate::build;
-use crate::build::workspace::{Framework, sources_in};
-use crate::commands::cli::GradeArgs;
+use crate::build::workspace::sources_in;
+use crate::commands::cli::{GradeArgs, Profile};
 use crate::commands::grade::course::{Course, Request, Work};
 use crate::commands::merge::deadlines::Term;
 use crate::commands::outcome::Outcome;
@@ -38,9 +38,10 @@ use crate::run::selection::select;
 use crate::sandbox::Sandbox;
 use crate::support::interrupt::interrupted;
 use crate::support::print::{self, remark, say};
+use builds::Builder;
 use changes::Graded;
 use groups::Group;
-use runs::make_runs;
+use runs::{make_runs, make_runs_with};
 use setting::Setting;
 use submission::Submission;
 
@@ -58,7 +59,7 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
     let clocks = args.clock.unwrap_or(ClockChoice::Both);
     let plan = args.plan(grading, tests, Seeds::Counted(args.seed), clocks, args.runs);
     let (sandbox, _) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
-    let battery = args.battery.open(&plan.grading, false)?;
+    let battery = args.battery.open(&plan.grading, args.profile == Some(Profile::Release))?;
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
     let mut submission = Submission::new("working tree", Some(battery), &plan, sandbox);
     if args.battery.battery.is_none() {
@@ -127,9 +128,9 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let (sandbox, words) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
     remark!("sandbox: {words}");
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
-    let framework = build::for_submissions(&args.battery.place.workspace, &plan.grading, &runner)?;
+    let mut builder = Builder::prepare(args, &plan, groups.len(), &runner)?;
 
-    let setting = Setting::new(&plan, sandbox, ledger, &framework, shard)?;
+    let setting = Setting::new(&plan, sandbox, ledger, &builder.framework, shard)?;
     groups.retain(|group| match &group.first.work {
         Work::Kept(earlier) => setting.can_grade_again(earlier),
         _ => true,
@@ -137,7 +138,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let is_roster_old =
         roster.as_ref().map(|it| &it.bytes) == fs::read(out.join(ROSTER)).ok().as_ref();
     let (students, built_count) =
-        grade_groups(&groups, &setting, &framework, &runner, is_roster_old)?;
+        grade_groups(&groups, &setting, &mut builder, &runner, is_roster_old)?;
     let shown = students.iter().filter(|it| !is_one || !it.report.status.is_absent());
     let mut reports: Vec<Report> = shown.map(|student| student.report.clone()).collect();
     reports.sort_by(|one, other| one.submission.cmp(&other.submission));
@@ -156,7 +157,8 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         return Ok(exit_code::INTERRUPTED);
     }
 
-    let settings = Settings { hidden_hash: framework.hidden_hash(), overruled_roster, ..settings };
+    let settings =
+        Settings { hidden_hash: builder.framework.hidden_hash(), overruled_roster, ..settings };
     ledger.write(SETTINGS, &settings.bytes())?;
     roster.map_or(Ok(()), |roster| ledger.write(ROSTER, &roster.bytes))?;
     outdated.iter().try_for_each(|name| ledger.remove(name))?;
@@ -173,7 +175,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
 fn grade_groups<'a>(
     groups: &'a [Group],
     setting: &Setting<'_>,
-    framework: &Framework,
+    builder: &mut Builder<'_>,
     runner: &Runner,
     is_roster_old: bool,
 ) -> Result<(Vec<Graded<'a>>, usize), GradeError> {
@@ -196,8 +198,8 @@ fn grade_groups<'a>(
             changes::tell_old_lateness(&places);
         }
     }
-    let built_count = builds::build(&mut submissions, framework, plan, runner)?;
-    make_runs(&mut submissions, plan, runner)?;
+    let built_count = builder.build(&mut submissions)?;
+    make_runs_with(&mut submissions, plan, runner, |all| builder.optimise(all))?;
 
     let mut students = Vec::new();
     for ((mut submission, group), (entry, place)) in submissions.into_iter().zip(groups).zip(places)

@@ -9,7 +9,7 @@ use lab_record::Clock;
 use parking_lot::Mutex;
 use rand::seq::IndexedRandom;
 
-use super::submission::Submission;
+use super::submission::{Speed, Submission};
 use crate::error::GradeError;
 use crate::reports::number;
 use crate::reports::progress::Progress;
@@ -33,11 +33,30 @@ pub(crate) fn make_runs(
     plan: &Plan,
     runner: &Runner,
 ) -> Result<(), GradeError> {
-    let batteries: Vec<_> =
+    make_runs_with(submissions, plan, runner, |_| Ok(()))
+}
+
+/// Does the same as [`make_runs`], with batteries of any speed. `optimise` must give a faster battery
+/// to each submission that waits for one.
+pub(super) fn make_runs_with(
+    submissions: &mut [Submission],
+    plan: &Plan,
+    runner: &Runner,
+    mut optimise: impl FnMut(&mut [Submission]) -> Result<(), GradeError>,
+) -> Result<(), GradeError> {
+    let mut batteries: Vec<_> =
         submissions.iter_mut().map(|submission| submission.battery.take()).collect();
     let open_count = submissions.iter().map(|submission| submission.open.len() as u64).sum();
     let mut progress = Progress::start(Some(open_count));
     let ended = [Clock::Virtual, Clock::Real].into_iter().try_for_each(|clock| {
+        run_under(clock, submissions, &batteries, plan, runner, &mut progress)?;
+        if interrupted() || submissions.iter().all(|it| it.speed != Speed::TooSlow) {
+            return Ok(());
+        }
+        optimise(submissions)?;
+        for (battery, submission) in batteries.iter_mut().zip(submissions.iter_mut()) {
+            *battery = submission.battery.take().or(battery.take());
+        }
         run_under(clock, submissions, &batteries, plan, runner, &mut progress)
     });
     progress.end();
@@ -88,6 +107,14 @@ fn run_under(
                 Purpose::Control => return is_decided,
                 // It was left out after it had begun.
                 Purpose::Verdict if !is_needed(task) => return true,
+                Purpose::Verdict
+                    if finished.may_be_too_slow && submission.speed == Speed::Reduced =>
+                {
+                    submission.wait_for_faster_battery();
+                    let waiting = submission.open.iter().map(|run| (task.submission, run.clone()));
+                    left_out.lock().extend(waiting);
+                    return true;
+                }
                 Purpose::Verdict => {
                     progress.tell(if submission.is_controlled { &name } else { "" }, &result);
                     submission.add(result)

@@ -39,6 +39,18 @@ const TRACE: View = View {
     is_colored: true,
 };
 
+/// How fast the battery of a submission runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Speed {
+    /// The grader has no faster one.
+    #[default]
+    Full,
+    /// It was built sooner, with less optimisation.
+    Reduced,
+    /// The reduced speed may have decided a run. No further run happens with this battery.
+    TooSlow,
+}
+
 /// A submission during its grading.
 #[derive(Default)]
 pub(crate) struct Submission {
@@ -46,6 +58,7 @@ pub(crate) struct Submission {
     /// `None` if it was refused, or if the battery already existed.
     pub(crate) sources: Option<Arc<Sources>>,
     pub(crate) battery: Option<PathBuf>,
+    pub(crate) speed: Speed,
     /// All its runs, and those that are still to do.
     planned: Vec<Run>,
     pub(crate) open: Vec<Run>,
@@ -269,6 +282,13 @@ impl Submission {
         self.report.add(result);
         self.open.retain(|open| *open != run);
         self.give_up(&run.test)
+    }
+
+    /// Leaves its open and its undecided runs to a faster battery.
+    pub(crate) fn wait_for_faster_battery(&mut self) {
+        self.speed = Speed::TooSlow;
+        let undecided = self.report.runs().filter(|run| !run.verdict.counts());
+        self.open.extend(undecided.map(RunReport::run));
     }
 
     /// Closes the open runs that failures of `test` have made needless, and returns them.

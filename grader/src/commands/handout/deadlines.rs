@@ -29,7 +29,8 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<usiz
             continue;
         }
         say!("check   `{}` passes {} without a warning", solution.name, solution.due.join(" "));
-        sources(project, &solution)?.write(folder).map_err(GradeError::not_written(folder))?;
+        write_changed(&sources(project, &solution)?, folder)
+            .map_err(GradeError::not_written(folder))?;
         let runs = Runs { tests: Some(tests), clocks: ClockChoice::Virtual };
         let report = run_tests(&solution.name, folder, target, runs)?;
         mistakes += report_wrong_runs(&report, |run| {
@@ -37,6 +38,13 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<usiz
         });
     }
     Ok(mistakes)
+}
+
+/// Writes only the crates that differ from those in `folder`, so that cargo keeps the others.
+fn write_changed(sources: &Sources, folder: &Path) -> std::io::Result<()> {
+    let old = sources_in(folder)?;
+    let of = |sources: &Sources, name: &str| sources.only(|krate| krate == name).files;
+    sources.only(|krate| of(sources, krate) != of(&old, krate)).write(folder)
 }
 
 fn sources(project: &Path, solution: &Unfinished) -> Result<Sources, GradeError> {

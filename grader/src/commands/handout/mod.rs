@@ -10,6 +10,7 @@ mod update;
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use crate::build::base::share_with_hand_out;
 use crate::commands::cli::HandoutArgs;
 use crate::error::GradeError;
 use crate::exit_code;
@@ -42,7 +43,9 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
         &copy,
         &args.folder.as_deref().map(stage::parts_in).unwrap_or_default(),
     )?;
-    check::check(&project, &copy, &place.join("target"))
+    let target = place.join("target");
+    share_with_hand_out(&project, &target)?;
+    check::check(&project, &copy, &target)
 }
 
 /// Updates the hand-out in `folder`, and adds `parts` to those that it has. `source` is the project, or

@@ -15,6 +15,8 @@ use std::time::Instant;
 use lab_mutants::{Catalogue, Generated, apply, without_assertions};
 
 use crate::build;
+use crate::build::arguments::Optimisation;
+use crate::build::base::Base;
 use crate::build::workspace::{Framework, NotBuilt};
 use crate::commands::cli::MutantsArgs;
 use crate::error::{GradeError, Indented};
@@ -53,10 +55,7 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         return Ok(exit_code::ALL_PASSED);
     }
 
-    let mut framework = Framework::prepare(workspace, grading.file.build)?;
-    // A few short runs take less time than optimising the code for them.
-    let has_many_runs = options.variants || 30 < options.seeds.get();
-    framework.opt_level = Some(if has_many_runs { 1 } else { 0 });
+    let framework = Framework::prepare(workspace, grading.file.build, Base::Optimised)?;
     let tests = build::tests(&framework.battery)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let mut matrix = Matrix::new(options);
@@ -107,7 +106,10 @@ fn measure(
         said: Indented(why),
     };
     let folder = framework.copy(&sources).map_err(|error| not_built(error.to_string()))?;
-    match framework.build(&sources, folder.path(), runner) {
+    // A few short runs take less time than optimising the code for them.
+    let has_many_runs = options.variants || 30 < options.seeds.get();
+    let optimisation = if has_many_runs { Optimisation::Little } else { Optimisation::None };
+    match framework.build(&sources, folder.path(), runner, optimisation, framework.limits()) {
         Ok(battery) => {
             let took = began.elapsed();
             let results = hunt::hunt(candidate, options, &tests, &battery.path, runner);

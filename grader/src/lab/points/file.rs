@@ -365,6 +365,12 @@ impl Grading {
         }
     }
 
+    /// Whether `test` can run code of the student's crate `name`.
+    pub(crate) fn can_run(&self, test: &str, name: &str) -> bool {
+        student_crates::needs(self.crate_of(test), name)
+            || student_crates::is_run_by(name, part_of(test))
+    }
+
     pub(crate) fn runs_of(&self, test: &str) -> PerClock<NonZeroU32> {
         let part = self.file.part.get(part_of(test));
         part.and_then(|part| part.get_ref().runs).unwrap_or(self.file.runs)

@@ -1,0 +1,34 @@
+//! No verdict and no event hash depends on how much a grading optimises.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use serde_json::Value;
+
+/// Grades the reference as a submission, with one seed. Returns the result of each run.
+fn runs(profile: &str) -> BTreeSet<String> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("builds-{profile}"));
+    let _ = fs::remove_dir_all(&folder); // it may not exist
+    fs::create_dir_all(&folder).expect("a folder");
+    let script = r#"tar cf "$1/ann.tar" raft/src &&
+        ./grade.sh "$1/ann.tar" 2A 2B 2D 2X --clock virtual --runs 1 --out "$1/out" --profile "$2""#;
+    let mut shell = Command::new("sh");
+    shell.args(["-c", script, "sh"]).arg(&folder).arg(profile).current_dir(root);
+    let said = shell.output().expect("sh runs");
+    assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
+
+    let log = fs::read_to_string(folder.join("out/ann/runs.jsonl")).expect("a log");
+    let records = serde_json::Deserializer::from_str(&log).into_iter::<Value>().flatten();
+    let runs = records.filter(|record| record["event_hash"].is_string());
+    runs.map(|run| format!("{} {} {}", run["test"], run["verdict"], run["event_hash"])).collect()
+}
+
+#[test]
+fn the_least_and_the_most_optimised_build_have_the_same_runs() {
+    let (least, most) = (runs("dev"), runs("release"));
+    assert!(60 < most.len(), "{most:?}");
+    assert_eq!(least, most);
+}
