@@ -14,11 +14,22 @@ fn packages(args: &[&str]) -> BTreeSet<String> {
     text.lines().map(str::to_owned).collect()
 }
 
+/// The name and the version in a line of [`packages`].
+fn name(line: &str) -> Vec<&str> {
+    line.split(' ').take(2).collect()
+}
+
 #[test]
-fn the_battery_and_the_grader_share_the_build_of_cargo_test() {
+fn all_programs_share_the_build_of_cargo_test() {
     let of_cargo_test = packages(&[]);
-    for args in [&["-p", "lab-tests"][..], &["-p", "grader", "--edges=no-dev"]] {
-        let others = Vec::from_iter(packages(args).difference(&of_cargo_test).cloned());
-        assert_eq!(others, [""; 0], "{args:?}: add the missing features to harness/features");
+    let shared: BTreeSet<_> = of_cargo_test.iter().map(|line| name(line)).collect();
+    for args in [
+        ["-plab-tests", "-enormal,build,dev"],
+        ["-pgrader", "-eno-dev"],
+        ["-plab-serve", "-eno-dev"],
+    ] {
+        let mut others = packages(&args);
+        others.retain(|line| shared.contains(&name(line)) && !of_cargo_test.contains(line));
+        assert!(others.is_empty(), "{args:?}: give harness/features all features of {others:?}");
     }
 }
