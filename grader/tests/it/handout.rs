@@ -321,7 +321,10 @@ fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
             link(Path::new(&entry.file_name()));
         }
     }
-    ["tests/src", "tests/tests", "tests/Cargo.toml"].map(Path::new).into_iter().for_each(link);
+    ["tests/src", "tests/tests", "tests/crates", "tests/Cargo.toml"]
+        .map(Path::new)
+        .into_iter()
+        .for_each(link);
     let public = fs::read_to_string(project().join("tests/grading.toml")).expect("the points");
     let own =
         "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { trick = 5 }\n";
