@@ -8,8 +8,11 @@ use std::fmt;
 
 use serde::de::value::SeqDeserializer;
 use serde::de::{
-    DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, VariantAccess, Visitor,
+    Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess,
+    VariantAccess, Visitor,
 };
+
+use crate::identifier::Identifier;
 
 /// How bytes reach code that asks for no type.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -68,6 +71,10 @@ impl<'de, D: Deserializer<'de>> Deserializer<'de> for Reader<D> {
         self.0.deserialize_any(Visiting { visitor, own: self.1, parts: self.1 })
     }
 
+    fn deserialize_identifier<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, D::Error> {
+        Identifier::deserialize(self.0)?.visit(visitor)
+    }
+
     fn is_human_readable(&self) -> bool {
         self.0.is_human_readable()
     }
@@ -77,7 +84,7 @@ impl<'de, D: Deserializer<'de>> Deserializer<'de> for Reader<D> {
         deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128
         deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128
         deserialize_str deserialize_string deserialize_bytes deserialize_byte_buf
-        deserialize_unit deserialize_identifier deserialize_ignored_any
+        deserialize_unit deserialize_ignored_any
     }
 
     containers! {
@@ -214,7 +221,7 @@ impl<'de, A: EnumAccess<'de>> EnumAccess<'de> for Reader<A> {
     where
         S: DeserializeSeed<'de>,
     {
-        let (name, variant) = self.0.variant_seed(seed)?;
+        let (name, variant) = self.0.variant_seed(Reader(seed, self.1))?;
         Ok((name, Reader(variant, self.1)))
     }
 }

@@ -57,6 +57,7 @@ mod decode_error;
 mod decoder;
 mod encode_error;
 mod encoder;
+mod identifier;
 mod item;
 mod locate;
 mod output;
