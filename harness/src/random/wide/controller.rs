@@ -7,9 +7,10 @@ use labrt::thread::{self, JoinHandle};
 use rand::{RngExt, SeedableRng};
 
 use super::dimensions::{CONFIGURATIONS, FIRST_ID, MEMBERS, SERVERS};
-use super::episodes::{play, say};
+use super::episodes::play;
 use super::lasting::OUTAGE_MAX;
 use super::limits::{has_budget, patience, set_latency};
+use super::steps::say;
 use super::subject::Subject;
 use crate::cluster::{Admin, Ctrler, CtrlerCluster, Flag, Lab, Net};
 use crate::random::Features;

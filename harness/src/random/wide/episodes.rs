@@ -1,17 +1,17 @@
 //! Draws the episodes of a trial, and plays them. Each begins and ends with all servers connected.
 
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use labrpc_host::{Delay, Hold};
+use labrpc_host::Delay;
 use labrt::thread;
 use rand::{RngExt, SeedableRng};
 
 use super::dimensions::{IDLE_TIME, REPEATS};
 use super::lasting::{lose_majority, lose_minority};
-use super::limits::{draw_count, dwell, has_budget, has_large_requests, patience, round_trip};
+use super::limits::{draw_count, dwell, has_budget, has_large_requests, round_trip};
+use super::steps::{hold_some_replies, leader_of, say};
 use super::subject::Subject;
-use crate::cluster::{Group, GroupKind, Lab, discard};
+use crate::cluster::{Group, Lab, discard};
 use crate::random::draw::{Random, millis_up_to, other_than, pick, some};
 use crate::rules::{counted, servers};
 
@@ -126,15 +126,6 @@ fn play_one<S: Subject>(
     }
 }
 
-/// Describes the next phase of an episode.
-pub(super) fn say<K: GroupKind>(group: &Group<K>, words: impl AsRef<str>) {
-    group.describe_phase(&group.with_label(words.as_ref()));
-}
-
-pub(super) fn leader_of<K: GroupKind>(group: &Group<K>, among: &[usize]) -> usize {
-    group.leader_within(patience(group), among)
-}
-
 fn repeat_old_requests(lab: &Lab, random: &mut Random) {
     let spread = millis_up_to(random, 200);
     let count = lab.network().repeat_copies(Delay::uniform(Duration::ZERO, spread));
@@ -213,13 +204,4 @@ fn come_back<S: Subject>(subject: &mut S, group: &Group<S::Kind>, random: &mut R
         drop(replies);
     }
     group.network().mend_all();
-}
-
-/// Holds the next few replies of its peers to `server`.
-pub(super) fn hold_some_replies<K: GroupKind>(group: &Group<K>, server: usize) -> Hold {
-    let count = AtomicU32::new(0);
-    group.hold(move |it| {
-        let is_reply = !it.is_request() && it.caller() == Some(server) && it.called().is_some();
-        is_reply && count.fetch_add(1, Ordering::Relaxed) < 4
-    })
 }

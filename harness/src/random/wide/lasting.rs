@@ -12,8 +12,8 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 
 use super::dimensions::{FAULT_TIME, SLOW_REPLY};
-use super::episodes::{hold_some_replies, leader_of, say};
 use super::limits::{dwell, has_large_requests};
+use super::steps::{hold_some_replies, leader_of, say};
 use super::subject::Subject;
 use crate::cluster::{Group, GroupKind};
 use crate::random::draw::{Random, millis_up_to, pick};

@@ -13,10 +13,12 @@ mod limits;
 mod rafts;
 mod service;
 mod shard_episodes;
+mod shard_trial;
 mod shards;
+mod steps;
 mod subject;
 
 pub use controller::run_controller;
 pub use rafts::run_rafts;
 pub use service::run_service;
-pub use shards::run_shards;
+pub use shard_trial::run_shards;

@@ -10,8 +10,9 @@ use super::dimensions::{
     BATCH, BUSY_TIME, COMMAND_GAP, DELIVERY_TIME, SERVERS, SIZE, SLOW_REPLY, SNAPSHOT_INTERVAL,
     SNAPSHOT_LAG, TEXT,
 };
-use super::episodes::{leader_of, play, say};
+use super::episodes::play;
 use super::limits::{self, draw_count, dwell, has_budget, has_large_requests, set_latency};
+use super::steps::{leader_of, say};
 use super::subject::Subject;
 use crate::cluster::{Cluster, Command, Flag, Interval, Lab, Net, Rafts, ServiceLag, discard};
 use crate::random::Features;

@@ -8,11 +8,12 @@ use rand::RngExt;
 
 use super::clients::Clients;
 use super::dimensions::SERVERS;
-use super::episodes::{leader_of, play, say};
+use super::episodes::play;
 use super::lasting::{OUTAGE_MAX, fault_time};
 use super::limits::{
     check_service_logs, dwell, latency, patience, round_trip, set_latency, snapshot_above,
 };
+use super::steps::{leader_of, say};
 use super::subject::Subject;
 use crate::cluster::{Kv, KvCluster, KvSetup, Lab};
 use crate::random::Features;

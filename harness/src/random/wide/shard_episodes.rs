@@ -9,10 +9,10 @@ use labrt::thread;
 use rand::RngExt;
 
 use super::dimensions::CONFIGURATIONS;
-use super::episodes::{leader_of, say};
 use super::lasting::{OUTAGE_MAX, fault_time, heal, take_majority_away};
 use super::limits::{draw_count, dwell, round_trip};
 use super::shards::Shards;
+use super::steps::{leader_of, say};
 use super::subject::Subject;
 use crate::cluster::{A, Background, Flag, KEYS, ShardGroup};
 use crate::random::draw::{Random, pick};
