@@ -30,10 +30,12 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
             // It learns a term only with its vote. This vote shows that it listens to candidates.
             let _ = script.must_grant(term - 100, one, EntryId::BEST);
         }
+        // A server that ignores the logs has already voted for the candidate that taught it the term.
+        let has_voted = has_answered(&script, term, Field::VoteGranted);
         script.crash_in_steps(script.subject, steps);
         script.ask_vote(term, one, EntryId::BEST);
         script.restart_subject();
-        if has_answered(&script, term, Field::VoteGranted) {
+        if !has_voted && has_answered(&script, term, Field::VoteGranted) {
             vote_count += 1;
             let first = format!("it voted for server {one}, and then crashed");
             script.must_not_vote_again(term, other, &first);
