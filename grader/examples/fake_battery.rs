@@ -277,7 +277,7 @@ fn failed(symptom: &str, rule: Option<&str>, facts: &[&str]) -> Finding {
     };
     let text = "what is committed is applied without new traffic".to_owned();
     Finding::not_passed(Failure {
-        broken: rule.map(|id| RuleInWords { id: id.to_owned(), text }),
+        broken: rule.map(|id| RuleInWords { id: id.to_owned(), text, reason: None }),
         facts: facts.iter().map(|words| Fact::new(kind(words), *words)).collect(),
         ..Failure::new("", Outcome::Fail, symptom)
     })

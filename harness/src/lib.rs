@@ -18,13 +18,16 @@
 
 pub mod cluster;
 mod diagnosis;
+mod evidence;
 pub mod linearizability;
+mod logging;
 pub mod messages;
 mod party;
 mod plural;
 mod price;
 mod quorum;
 pub mod random;
+mod recording;
 mod role;
 pub mod rules;
 mod runner;

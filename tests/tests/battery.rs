@@ -11,6 +11,10 @@ use std::process::ExitCode;
 #[global_allocator]
 static ALLOCATOR: lab_tests::CountingAllocator = lab_tests::CountingAllocator;
 
+#[cfg(feature = "my-scenarios")]
+#[path = "../my_scenarios.rs"]
+mod my_scenarios;
+
 fn main() -> ExitCode {
     #[cfg(without = "raft")]
     let submission = lab_tests::Submission::without_raft();
@@ -24,5 +28,7 @@ fn main() -> ExitCode {
     let submission = submission.with_ctrler::<shardctrler::CtrlerServer, shardctrler::Clerk>();
     #[cfg(all(feature = "sharding", not(without = "shardkv")))]
     let submission = submission.with_shardkv::<shardkv::ShardKvServer, shardkv::Clerk>();
+    #[cfg(feature = "my-scenarios")]
+    let submission = submission.with_own_tests(my_scenarios::TESTS);
     lab_tests::main(submission)
 }

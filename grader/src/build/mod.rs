@@ -7,6 +7,7 @@ pub(crate) mod base;
 pub(crate) mod compile;
 mod foreign;
 pub(crate) mod hidden;
+pub(crate) mod log_crate;
 pub(crate) mod manifests;
 mod reach;
 mod settings;
@@ -14,6 +15,7 @@ mod shared;
 mod statics;
 pub(crate) mod submission;
 mod toolchain;
+pub(crate) mod working_tree;
 pub(crate) mod workspace;
 
 use std::path::{Path, PathBuf};
@@ -27,9 +29,9 @@ use crate::sandbox::{Sandbox, how_it_ended};
 use crate::support::files::remove_folder;
 use crate::support::print::remark;
 use arguments::Optimisation;
-use base::Base;
+use base::{Base, grading_folder};
 use submission::BuildTask;
-use workspace::{Framework, grading_folder};
+use workspace::Framework;
 
 /// The `named` battery, or the one of the working tree, which is built first.
 pub(crate) fn open(

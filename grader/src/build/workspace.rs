@@ -15,16 +15,16 @@ use parking_lot::Mutex;
 use tempfile::TempDir;
 
 use super::arguments::{self, OBJECT, Optimisation};
-use super::base::{self, Base, optimised_target};
+use super::base::{Base, grading_folder, optimised_target};
 use super::hidden::HiddenTests;
 use super::manifests;
 use super::shared::SharedBuild;
 use super::toolchain::Toolchain;
-use super::{bans, compile};
+use super::{bans, compile, working_tree};
 use crate::build::compile::{CargoReport, Diagnosis, Library};
 use crate::error::{GradeError, Indented};
 use crate::lab::points::{self, BuildLimits};
-use crate::lab::student_crates;
+use crate::lab::{own_scenarios, student_crates};
 use crate::run::runner::Runner;
 use crate::run::supervise::{EndedRun, Limit, RunEnd};
 use crate::sandbox::Limits;
@@ -110,7 +110,7 @@ impl Framework {
         let mut toolchain = Toolchain::find(&root)?;
         let pieces = pieces(&root).map_err(no_files)?;
         let of_working_tree = match base {
-            Base::WorkingTree => base::of_working_tree(&root, &toolchain)?,
+            Base::WorkingTree => working_tree::build(&root, &toolchain)?,
             Base::Optimised => None,
         };
         let (battery, shared) = match of_working_tree {
@@ -192,6 +192,7 @@ impl Framework {
                 student_crates::is_source(file)
                     || file.extension().is_some_and(|it| it == "toml" || it == "lock")
             });
+            files.retain(|file| *file != self.root.join(own_scenarios::FILE));
             // No run depends on the points, so a change of the points needs no new runs.
             for file in files.into_iter().filter(|file| *file != self.root.join(points::FILE)) {
                 let name = file.strip_prefix(&self.root).unwrap_or(&file);
@@ -224,6 +225,7 @@ impl Framework {
             all.files.insert(format!("{krate}/src/lib.rs"), "//! Not submitted.\n".to_owned());
         }
         all.write(folder)?;
+        own_scenarios::remove_from(folder)?;
         self.hidden.as_ref().map_or(Ok(()), |hidden| hidden.add_to(folder))?;
         self.shared.copy_to(&target_of(folder))?;
         Ok(own)
@@ -292,10 +294,6 @@ pub(crate) fn no_files(source: io::Error) -> GradeError {
 /// The target folder of the copy in `folder`.
 pub(super) fn target_of(folder: &Path) -> PathBuf {
     folder.join("target")
-}
-
-pub(super) fn grading_folder(root: &Path) -> PathBuf {
-    root.join("target").join("grading")
 }
 
 fn copy_pieces(pieces: &BTreeSet<PathBuf>, from: &Path, to: &Path) -> io::Result<()> {

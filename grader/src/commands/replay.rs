@@ -10,7 +10,7 @@ use crate::build;
 use crate::build::arguments::Optimisation;
 use crate::build::base::Base;
 use crate::build::submission::BuildTask;
-use crate::build::workspace::NotBuilt;
+use crate::build::workspace::{NotBuilt, sources_in};
 use crate::commands::cli::ReplayArgs;
 use crate::error::{GradeError, Indented};
 use crate::exit_code;
@@ -112,9 +112,14 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
         }
     };
     let head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
-    let Some(finished) = runner.make_alone(&battery, &run, Purpose::Verdict) else {
+    let Some(mut finished) = runner.make_alone(&battery, &run, Purpose::Verdict) else {
         return Ok(exit_code::INTERRUPTED);
     };
+    let of_working_tree = || sources_in(&args.battery.place.workspace).ok();
+    let quoted =
+        sources.clone().or_else(|| args.battery.battery.is_none().then(of_working_tree)?);
+    let read = |file: &str| quoted.as_ref()?.files.get(file).cloned();
+    finished.report.quote(read);
     let (mut description, code) = describe(&finished.report, &expected, &head.version());
     let is_of_working_tree = sources.is_none() && args.battery.battery.is_none();
     if code == exit_code::NOT_REPRODUCED && is_of_working_tree && run.clock == Clock::Virtual {
@@ -130,11 +135,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     if is_told || args.trace.is_some() {
         match runner.picture(&battery, &finished.report) {
             Ok(mut picture) => {
-                if let Some(sources) = &sources {
-                    picture.add_sources(|file| sources.files.get(file).cloned());
-                } else if args.battery.battery.is_none() {
-                    picture.add_sources_of(&args.battery.place.workspace);
-                }
+                picture.add_sources(read);
                 if is_told {
                     text = as_trace(&picture, args)?;
                 }
@@ -158,7 +159,10 @@ fn choose_run(
     results: Option<&Path>,
 ) -> Result<Run, GradeError> {
     let words = args.tests();
-    let tests = select(&words, grading)?;
+    let tests = match args.submission() {
+        Some(_) => select(&words, grading)?,
+        None => args.battery.select(&words, grading)?,
+    };
     let Some(seed) = args.seed else {
         let report = results.map(results::report).transpose()?;
         let failures = report.iter().flat_map(Report::runs).filter(|run| run.verdict.is_failure());

@@ -17,7 +17,6 @@ use crate::run::plan::{Run, default_widths};
 use crate::run::pool::in_parallel;
 use crate::run::report::RunReport;
 use crate::run::runner::{FinishedRun, Purpose, Runner};
-use crate::run::selection::select;
 use crate::run::shard;
 use crate::run::supervise::Output;
 use crate::run::verdict::Verdict;
@@ -35,7 +34,7 @@ const LONG_DURATION: Duration = Duration::from_secs(600);
 pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     args.edition.note();
     let grading = args.battery.grading()?;
-    let tests = select(&args.selection, &grading)?;
+    let tests = args.battery.select(&args.selection, &grading)?;
     let (shard, source) = shard::find(args.shard, args.shards, |name| std::env::var(name).ok())?;
     let has_other_end = args.until_fail || args.max_failures.is_some() || args.duration.is_some();
     let seed_count = args.runs.map(u64::from).or((!has_other_end).then_some(SEEDS));

@@ -86,13 +86,19 @@ fn missing_crates(report: &Report) -> Vec<Block> {
 
 fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
     let mut blocks = vec![
-        Block::Paragraph(format!("It costs {}. This is its shortest failure:", price(cause))),
+        Block::Paragraph(format!("It costs {}. This is its clearest failure:", price(cause))),
         Block::Code(cause.example.text.clone()),
     ];
     if let Some(PictureLink::Missing(why)) = &cause.example.picture {
         blocks.push(Block::Paragraph(format!("There is no picture: {why}.")));
     }
     blocks.extend(link("What the servers did", cause.example).map(Block::Link));
+    let consequences: Vec<_> = cause.consequences().map(|words| (words, None)).collect();
+    if !consequences.is_empty() {
+        let words = "These symptoms may follow from it. Look at them when you have fixed it:";
+        blocks.extend([Block::Paragraph(words.to_owned()), Block::List(consequences)]);
+        blocks.push(Block::Paragraph("These tests have lost points:".to_owned()));
+    }
     let line = |Cost { test, first, run_count, points }: &Cost<'_>| {
         let runs = format!("{run_count} of {}", counted(test.runs.len(), "run"));
         let (name, clock, seed) = (&first.test, first.clock, first.seed);

@@ -34,12 +34,15 @@ pub(crate) fn text(report: &Report) -> String {
     text
 }
 
-/// The tests and points that a cause costs, and its shortest failure.
+/// The tests and points that a cause costs, and its clearest failure.
 fn of_cause(cause: &Cause<'_>) -> String {
     let mut text = format!("costs   {}\n", price(cause));
     for Cost { test, first, run_count, points } in &cause.costs {
         let (points, runs) = (counted(number(*points), "point"), counted(test.runs.len(), "run"));
         let _ = writeln!(text, "        {}: {points}, {run_count} of {runs}", first.test);
+    }
+    for consequence in cause.consequences() {
+        let _ = writeln!(text, "also    {consequence}; it may follow from this cause");
     }
     let example = cause.example;
     let _ = writeln!(text, "\n{}", paint(example.verdict, example.text.trim_end()));

@@ -11,9 +11,11 @@ use crate::run::verdict::clean;
 /// The failures that `lab_record::causes` puts together, with their prices.
 pub(crate) struct Cause<'a> {
     title: String,
-    /// The shortest failure. One that can have a picture is preferred.
+    /// The clearest failure. One that can have a picture is preferred.
     pub(crate) example: &'a RunReport,
     pub(crate) costs: Vec<Cost<'a>>,
+    /// Its other symptoms: the title and the clearest failure of each.
+    consequences: Vec<(String, &'a RunReport)>,
 }
 
 /// The failures of one test that have the same cause.
@@ -34,6 +36,13 @@ impl Cause<'_> {
     pub(crate) fn title(&self) -> String {
         clean(&self.title)
     }
+
+    /// One line for each other symptom that may follow from it.
+    pub(crate) fn consequences(&self) -> impl Iterator<Item = String> {
+        self.consequences
+            .iter()
+            .map(|(title, run)| format!("{} ({}, seed {})", clean(title), run.test, run.seed))
+    }
 }
 
 /// Each failed run of a test, with its share of the lost points.
@@ -52,10 +61,13 @@ impl Report {
         let failures: Vec<&Failure> = failures.iter().map(AsRef::as_ref).collect();
         let rank = |place: usize| {
             let run = runs[place].first;
-            (run.clock, run.event_hash.is_none(), run.text.len())
+            (run.clock, run.event_hash.is_none())
         };
         let mut causes = Vec::new();
-        for lab_record::Cause { title, members, example } in lab_record::causes(&failures, rank) {
+        for cause in lab_record::causes(&failures, rank) {
+            let lab_record::Cause { title, members, example, consequences } = cause;
+            let consequences =
+                consequences.into_iter().map(|it| (it.title, runs[it.example].first));
             let of_tests =
                 members.chunk_by(|one, next| runs[*one].first.test == runs[*next].first.test);
             let cost = |places: &[usize]| Cost {
@@ -67,6 +79,7 @@ impl Report {
                 title,
                 example: runs[example].first,
                 costs: of_tests.map(cost).collect(),
+                consequences: consequences.collect(),
             });
         }
         causes.sort_by(|one, other| other.points().total_cmp(&one.points()));

@@ -17,10 +17,14 @@ pub(super) fn failure(test: &str, verdict: Verdict, text: &str, rule: Option<&st
         let of_line = after_label(text, &format!("broken  {id} "));
         let text = of_line.or(of_headline).unwrap_or_default().to_owned();
         symptom = of_headline.or(symptom.strip_suffix(&format!(" (rule {id})"))).unwrap_or(symptom);
-        broken = Some(RuleInWords { id: id.to_owned(), text });
+        broken = Some(RuleInWords { id: id.to_owned(), text, reason: None });
     }
     let guess = after_label(text, "look at ").and_then(|line| line.split_once(' '));
-    let guess = guess.map(|(id, text)| RuleInWords { id: id.to_owned(), text: text.to_owned() });
+    let guess = guess.map(|(id, text)| RuleInWords {
+        id: id.to_owned(),
+        text: text.to_owned(),
+        reason: None,
+    });
     Failure {
         broken,
         facts: lines.map_while(|line| line.strip_prefix("  ")).map(fact).collect(),

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::run::old_texts;
 use crate::run::plan::{Run, hash_text};
 use crate::run::supervise::EndedRun;
-use crate::run::verdict::{Judgement, Verdict};
+use crate::run::verdict::{Judgement, Verdict, clean};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct RunReport {
@@ -135,6 +135,16 @@ impl RunReport {
     pub(crate) fn of_verdict(run: &Run, verdict: Verdict) -> Self {
         let judgement = Judgement { verdict, failure: None, record: None };
         RunReport::new(run, judgement, &EndedRun::default())
+    }
+
+    /// Adds the lines of the submission that its failure names. `read` returns one of its files.
+    pub(crate) fn quote(&mut self, read: impl Fn(&str) -> Option<String>) {
+        let Some(failure) = &mut self.failure else { return };
+        let before = failure.to_string();
+        failure.quote(|file| read(file).map(|text| clean(&text.replace('\r', ""))));
+        if let Some(version) = self.text.strip_prefix(&before) {
+            self.text = format!("{failure}{version}");
+        }
     }
 
     /// Why the run did not pass.

@@ -148,7 +148,11 @@ impl Runner {
     pub(super) fn run(&self, battery: &Path, order: &Order) -> io::Result<EndedRun> {
         let home = self.home()?;
         let input = order.to_lines();
-        let job = Job { input, ..self.job(battery, home.path(), "stdio", order.clock) };
+        let mut job = Job { input, ..self.job(battery, home.path(), "stdio", order.clock) };
+        // A run that is judged gets no variable of the user, so that no score depends on one.
+        if let (true, Ok(filter)) = (order.picture, std::env::var("RUST_LOG")) {
+            job.env.push(("RUST_LOG".to_owned(), filter));
+        }
         again_while_refused(|| self.supervise(&job, Some(order.clock)))
     }
 

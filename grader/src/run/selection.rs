@@ -5,7 +5,16 @@ use crate::lab::points::{Grading, part_of};
 
 /// The tests that the words select: parts, full names, or names without their part.
 pub(crate) fn select(words: &[String], grading: &Grading) -> Result<Vec<String>, GradeError> {
-    let all: Vec<String> = grading.test_names().collect();
+    select_among(words, grading, Vec::new())
+}
+
+/// The same, with some `further` tests that have no points.
+pub(crate) fn select_among(
+    words: &[String],
+    grading: &Grading,
+    further: Vec<String>,
+) -> Result<Vec<String>, GradeError> {
+    let all: Vec<String> = grading.test_names().chain(further).collect();
     let means = |word: &String, name: &String| {
         let bare = name.split_once("::").map(|(_, bare)| bare);
         part_of(name) == word || name == word || bare == Some(word)

@@ -139,7 +139,20 @@ fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement 
         }
     };
     let fact = format!("{error}; it ran for {:.2} s", ended.wall.as_secs_f64());
-    own(run, Verdict::Aborted, &headline, &[&fact], Some(&ended.output), &meaning)
+    let mut judgement =
+        own(run, Verdict::Aborted, &headline, &[&fact], Some(&ended.output), &meaning);
+    if let (RunEnd::ByItself(_), RecordError::Unfinished(_), Some(failure)) =
+        (&ended.end, error, &mut judgement.failure)
+        && failure
+            .take_last_words(&clean(&String::from_utf8_lossy(&ended.output.shortened())))
+            .is_some()
+    {
+        failure.facts.insert(0, setting(run));
+        failure.output.clear();
+        failure.means =
+            Some("the lab cannot end such a thread, so it has ended the process".to_owned());
+    }
+    judgement
 }
 
 fn starved(run: &Run, headline: &str, missed: &MissedLimit) -> Judgement {
@@ -158,16 +171,19 @@ fn own(
     output: Option<&Output>,
     meaning: &str,
 ) -> Judgement {
-    let setting = Fact::new(FactKind::Setting, format!("{} clock, seed {}", run.clock, run.seed));
     let facts = facts.iter().map(|words| Fact::new(FactKind::Seen, *words));
     let failure = Failure {
-        facts: [setting].into_iter().chain(facts).collect(),
+        facts: [setting(run)].into_iter().chain(facts).collect(),
         replay: run.replay(None),
         output: output.map_or(Vec::new(), last_lines),
         means: Some(meaning.to_owned()),
         ..Failure::new(&run.test, verdict, headline)
     };
     Judgement { verdict, failure: Some(failure), record: None }
+}
+
+fn setting(run: &Run) -> Fact {
+    Fact::new(FactKind::Setting, format!("{} clock, seed {}", run.clock, run.seed))
 }
 
 fn last_lines(output: &Output) -> Vec<String> {

@@ -65,7 +65,9 @@ fn the_hand_out_has_the_skeletons_and_no_part_of_a_solution() {
         assert!(files.contains(wanted), "{wanted} is missing");
     }
     let student = |path: &&String| CRATES.iter().any(|name| path.starts_with(&format!("{name}/")));
-    for path in files.iter().filter(student).filter(|path| !path.ends_with("Cargo.toml")) {
+    let is_of_cargo =
+        |path: &str| path.ends_with("Cargo.toml") || path.ends_with(".cargo/config.toml");
+    for path in files.iter().filter(student).filter(|path| !is_of_cargo(path)) {
         let read = |root: &Path| fs::read_to_string(root.join(path)).ok();
         let skeleton = read(&project().join("handout"));
         assert!(skeleton.is_some(), "{path} does not belong to the skeleton");
@@ -262,21 +264,36 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
         assert_eq!(handout_with(project(), folder, &["2A"]).code, 0);
     }
     assert_eq!(parts(student), ["2A"]);
-    let own =
-        ["raft/src/raft.rs", "raft/src/mine.rs", "raft/Cargo.toml", "notes.txt", ".gitignore"];
+    let own = [
+        "raft/src/raft.rs",
+        "raft/src/mine.rs",
+        "raft/Cargo.toml",
+        "notes.txt",
+        ".gitignore",
+        "tests/my_scenarios.rs",
+    ];
     for name in own.iter().chain(&["labrt/src/lib.rs", "labrt/src/outdated.rs"]) {
         fs::write(student.join(name), "work of weeks").expect("a file");
     }
     fs::remove_file(student.join("raft/src/apply.rs")).expect("a skeleton");
+    // Older hand-outs have neither the crate `log` nor these settings.
+    let manifest = fs::read_to_string(student.join("kvraft/Cargo.toml")).expect("a manifest");
+    let older = manifest.replace("log.workspace = true\n", "");
+    assert_ne!(older, manifest);
+    fs::write(student.join("kvraft/Cargo.toml"), &older).expect("a file");
+    fs::remove_dir_all(student.join("kvraft/.cargo")).expect("the settings");
     fs::remove_dir_all(student.join("kvsrv")).expect("a crate that older hand-outs lack");
 
     assert_eq!(handout_with(project(), course, &["2B", "--update"]).code, 0);
     let said = handout_with(course, student, &["--update"]);
     assert_eq!(parts(student), ["2A", "2B"], "{}", said.err);
     let read = |name: &str| fs::read_to_string(student.join(name)).ok();
-    for name in ["kvsrv/Cargo.toml", "kvsrv/src/lock.rs"] {
+    for name in
+        ["kvsrv/Cargo.toml", "kvsrv/src/lock.rs", "kvraft/Cargo.toml", "kvraft/.cargo/config.toml"]
+    {
         assert_eq!(read(name), Some(fs::read_to_string(course.join(name)).expect(name)));
     }
+    assert_eq!(read(".before-update/1/kvraft/Cargo.toml"), Some(older));
     let binding = read("tests/tests/battery.rs").expect("the binding");
     assert!(binding.contains("\"2B::basic_agree\"") && !binding.contains("\"2C::"), "{binding}");
     for name in own.iter().chain(&[".before-update/1/labrt/src/lib.rs"]) {
@@ -321,7 +338,7 @@ fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
             link(Path::new(&entry.file_name()));
         }
     }
-    ["tests/src", "tests/tests", "tests/crates", "tests/Cargo.toml"]
+    ["tests/src", "tests/tests", "tests/crates", "tests/Cargo.toml", "tests/my_scenarios.rs"]
         .map(Path::new)
         .into_iter()
         .for_each(link);

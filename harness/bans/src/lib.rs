@@ -4,6 +4,7 @@
 //!
 //! * [`FORBIDDEN`] lists the parts of the standard library that servers could share.
 //! * [`find_hole`] finds the known bugs of the compiler that give safe code all memory.
+//! * [`find_log_level`] finds changes of the level of `log`, which all servers share.
 //!
 //! [`UNCONTROLLED`] lists std's threads, locks, channels and clocks, which only cause a warning.
 //! [`warnings`] finds all of this in a working tree, and also changes to the lab's own manifests
@@ -12,6 +13,7 @@
 mod forbidden;
 mod holes;
 mod imports;
+mod log_level;
 mod manifests;
 mod sources;
 mod statics;
@@ -21,6 +23,7 @@ mod warnings;
 
 pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden};
 pub use holes::find_hole;
+pub use log_level::find_log_level;
 pub use manifests::{Manifest, ROOT_ORIGINAL, manifest_warnings, original_manifests};
 pub use sources::STUDENT_CRATES;
 pub use uncontrolled::{UNCONTROLLED, Uncontrolled};

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use crate::forbidden::forbidden_in;
 use crate::imports::{FullPath, full_paths};
+use crate::log_level::log_level_in;
 use crate::manifests::manifest_warnings;
 use crate::sources::{self, STUDENT_CRATES, Source};
 use crate::statics::mutable_statics;
@@ -19,6 +20,7 @@ pub fn warnings(workspace: &Path) -> Vec<String> {
         let code = code_of(&sources);
         found.extend(uncontrolled_uses(&code));
         refused.extend(code.iter().flat_map(mutable_statics));
+        refused.extend(code.iter().filter_map(log_level_in));
         refused.extend(sources.iter().flat_map(forbidden_in));
     }
     found.extend(

@@ -100,7 +100,7 @@ function lengthened(page, count) {
 /** Runs before the page. Notes when the failure is first on the screen, and how many events are drawn by then. */
 function watchFirstPaint() {
   new MutationObserver((_, observer) => {
-    if (!document.querySelector(".event.failure")) return;
+    if (!document.querySelector(".event.failure, [aria-current]")) return;
     observer.disconnect();
     requestAnimationFrame(() => {
       const events = document.querySelectorAll(".event").length, afterPaint = new MessageChannel();
@@ -120,7 +120,7 @@ function tryEverything() {
   const room = Math.ceil(2 * innerHeight / ROW) * laneNames.length;
   check(firstPaint.events <= room, `the page draws ${firstPaint.events} events before it shows the failure, but two screens have room for ${room}`);
   check(isSeen(document.querySelector("h1")), "the headline is not on the screen");
-  check(isSeen(document.querySelector(".event.failure")), "the failure is not on the screen");
+  check(isSeen(document.querySelector(chosen === failure ? ".event.failure" : "[aria-current]")), "the failure or its evidence is not on the screen");
   check(document.querySelectorAll(".threads li").length === (picture.threads?.length ?? 0), "a thread is missing in the graph");
   check(document.querySelectorAll(".history .nowhere").length === (picture.history ? 1 : 0), "the history does not show what fits nowhere");
   check(document.querySelectorAll(".opens").length === (picture.columns?.length ?? 0), "a group cannot be opened");

@@ -56,7 +56,7 @@ function draw(name, attributes, parent) {
 // The failure.
 
 function drawFailure() {
-  const {test = "", outcome = "", symptom = "", broken, hint, replay = "", facts: all = []} = picture.report ?? {};
+  const {test = "", outcome = "", symptom = "", broken, hint, replay = "", facts: all = [], trail = [], guesses = []} = picture.report ?? {};
   // Threads and operations are drawn below.
   const facts = all.slice(0, picture.shards ? 2 : picture.history ? 4 : picture.threads ? 2 : 5);
   const verdict = outcome.replace("_", " ").toUpperCase();
@@ -67,6 +67,9 @@ function drawFailure() {
   document.getElementById("failure").append(
     make("h1", {}, `${test} `, make("b", {}, verdict), ` ${symptom}${broken ? ` (rule ${broken.id})` : ""}`),
     make("ul", {class: "facts"}, ...facts.map(fact => make("li", {}, ...linked(fact.words)))),
+    ...(trail.length ? [drawTrail(trail, whole.code ?? [], linked)] : []),
+    ...all.filter(fact => fact.source).slice(0, 1).map(fact => drawSource(whole.code ?? [], fact.source, false)),
+    ...guesses.slice(0, 1).filter(guess => guess.reason).map(guess => make("p", {}, make("b", {}, `look at ${guess.id} `), `because ${guess.reason}`)),
     ...(picture.note ? [make("p", {}, make("b", {}, "note "), picture.note)] : []),
     ...(hint ? [make("p", {}, make("b", {}, `hint ${hint.rule ?? ""} `), hint.words)] : []),
     make("p", {}, make("b", {}, "replay "), make("code", {}, replay), " ", copy),
@@ -267,12 +270,14 @@ function drawMoment() {
   const state = make("section", {}, make("h2", {}, `Servers at ${seconds(chosen.at)}${isFailure ? ", when the run failed" : ""}`), whole.groups ? drawGroupLogs(whole, servers, picture.columns[chosen.lane]?.group, indexOf(chosen)) : drawLogs(servers, indexOf(chosen)));
   const parts = [make("h2", {}, isFailure ? "The failure" : laneNames[chosen.lane]), make("p", {}, chosen.words, endOf(chosen) ? `, from ${timeOf(chosen)}` : "")];
   if (chosen.detail) parts.push(make("pre", {}, chosen.detail));
+  if (chosen.source) parts.push(drawSource(whole.code ?? [], chosen.source, true));
   if (cause) {
     parts.push(make("p", {}, isFailure ? "it shows in  " : "because of ", make("button", {type: "button", onclick: () => choose(cause, true)}, `${laneNames[cause.lane]}: ${cause.words}`)));
     if (cause.detail) parts.push(make("pre", {}, cause.detail));
+    if (cause.source) parts.push(drawSource(whole.code ?? [], cause.source, isFailure));
   }
   const text = make("details", {}, make("summary", {}, "the whole text of the failure"), make("pre", {}, picture.failure));
-  document.getElementById("moment").replaceChildren(whole.is_without_raft ? "" : state, make("section", {}, ...parts, text));
+  document.getElementById("moment").replaceChildren(whole.is_without_raft ? "" : state, drawWatched(whole, chosen.place), make("section", {}, ...parts, text));
 }
 
 /** The log index that an event is about. For the failure, it is that of the event that broke the rule. */
@@ -304,7 +309,7 @@ function drawLogs(servers, about) {
   const row = (server, number) => make("tr", {}, make("th", {scope: "row"}, `${number}`), ...indexes.map(index => cell(server, index)));
   // The text of the failure has the same words.
   const standing = {connected: "", cut_off: ", cut off", crashed: ", crashed"};
-  const state = (server, number) => make("li", {}, `${number} ${server.role}, term ${server.term}, commit ${server.commit}${tellsApplied ? `, applied ${server.applied}` : ""}${standing[server.standing]}`);
+  const state = (server, number) => make("li", {}, `${number} ${server.role}, term ${server.term || "?"}, commit ${server.commit}${tellsApplied ? `, applied ${server.applied}` : ""}${standing[server.standing]}`);
   return make("div", {class: "logs"},
     last ? make("table", {}, make("tr", {}, make("th", {}, "index"), ...indexes.map(index => make("th", {scope: "col"}, `${index}`))), ...servers.map(row)) : "",
     make("p", {class: "legend"}, last ? "A box is an entry, its number the term; filled if its server knows that it is committed." : "All logs are empty."),
@@ -336,7 +341,7 @@ function recall() {
   const hidden = (state.get("hide") ?? "").split(",");
   for (const box of form.querySelectorAll("[data-lane]")) box.checked = !hidden.includes(box.dataset.lane);
   drawStory();
-  choose(picture.events[state.get("at")] ?? failure, true);
+  choose(picture.events[state.get("at")] ?? openingOf(picture.events, failure, picture.report?.trail ?? []), true);
 }
 
 function fit() {

@@ -63,6 +63,7 @@ fn fold(event: &mut Event, server: usize, states: &[Change]) {
         role: Some(first.role.unwrap_or_default()),
         standing: Some(first.standing.unwrap_or_default()),
         until: event.now.until,
+        watched: Default::default(),
         ..first
     };
 }

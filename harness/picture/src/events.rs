@@ -1,5 +1,6 @@
 //! The events of a run, as JSON. The page and the terminal read them.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -49,6 +50,9 @@ pub struct Picture {
     /// The owners of the shards, if the service is sharded.
     #[serde(default, skip_serializing_if = "is_default")]
     pub shards: Option<Shards>,
+    /// The source around each line that an event or a fact names.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub code: Vec<lab_record::Excerpt>,
 }
 
 impl Picture {
@@ -167,6 +171,9 @@ pub struct Event {
     /// Details, such as the fields of the message.
     #[serde(default, skip_serializing_if = "is_default")]
     pub detail: String,
+    /// The line of the submission at which it happened, as `file:line`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub source: String,
     /// The changes in this lane.
     #[serde(default, skip_serializing_if = "is_default")]
     pub now: Change,
@@ -214,6 +221,9 @@ pub struct Change {
     /// An index, and the terms of all log entries from there on.
     #[serde(default, skip_serializing_if = "is_default")]
     pub log: Option<(u64, Vec<u64>)>,
+    /// New values of the variables that the submission watches. An empty one has no value any more.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub watched: BTreeMap<String, String>,
     /// The time of the last change, if the event sums up several, such as "new entry 2-3".
     #[serde(default, skip_serializing_if = "is_default")]
     pub until: Option<u64>,

@@ -20,6 +20,11 @@ impl Picture {
                 self.events[place].named_as = seconds(Duration::from_micros(at));
             }
         }
+        for fact in failure.iter().flat_map(|failure| &failure.trail) {
+            if let Some((at, place)) = fact.at_us.zip(self.event_of(fact)) {
+                self.events[place].named_as = seconds(Duration::from_micros(at));
+            }
+        }
         self.set_failure(failure);
     }
 
@@ -55,7 +60,10 @@ impl Picture {
         let events = self.events.iter().enumerate().rev();
         let fitting =
             events.filter(|(_, it)| it.kind != Kind::Failure && is_near(it) && is_about(it));
-        let best = fitting.min_by_key(|(_, it)| (it.kind == Kind::Fault, it.kind == Kind::Quiet));
+        let best = fitting.min_by_key(|(_, it)| {
+            let is_elsewhere = fact.source.as_ref().is_some_and(|source| *source != it.source);
+            (is_elsewhere, it.kind == Kind::Fault, it.kind == Kind::Quiet)
+        });
         best.map(|(place, _)| place)
     }
 }

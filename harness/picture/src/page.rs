@@ -6,10 +6,11 @@ use crate::Picture;
 
 const PAGE: &str = include_str!("../page/page.html");
 const STYLE: &str = include_str!("../page/page.css");
-const SCRIPTS: [&str; 4] = [
+const SCRIPTS: [&str; 5] = [
     include_str!("../page/story.js"),
     include_str!("../page/evidence.js"),
     include_str!("../page/groups.js"),
+    include_str!("../page/trail.js"),
     include_str!("../page/page.js"),
 ];
 

@@ -3,7 +3,7 @@
 use crate::{Change, Event, Kind, Picture};
 
 /// The picture keeps this many of the last events.
-const RECENT: usize = 2_500;
+const RECENT: usize = 4_000;
 /// The picture keeps this many of the last printed lines. A program may print more than it does.
 const RECENT_PRINTS: usize = 1_000;
 /// This many of the last events also keep the fields of their messages.
@@ -51,7 +51,8 @@ impl Picture {
             })
             .collect();
         let surplus = stays.iter().filter(|stays| **stays).count().saturating_sub(events_max);
-        stays.iter_mut().filter(|stays| **stays).take(surplus).for_each(|stays| *stays = false);
+        let unnamed = stays.iter_mut().zip(&self.events).filter(|(_, it)| it.named_as.is_empty());
+        unnamed.filter(|(stays, _)| **stays).take(surplus).for_each(|(stays, _)| *stays = false);
 
         let mut places = vec![None; count];
         let mut missed = vec![Change::default(); self.servers + 1];
@@ -83,6 +84,7 @@ impl Change {
         self.commit = later.commit.or(self.commit);
         self.applied = later.applied.or(self.applied);
         self.snapshot = later.snapshot.or(self.snapshot);
+        self.watched.extend(later.watched);
         self.until = later.until.or(self.until);
         self.log = match (self.log.take(), later.log) {
             (Some((from, mut terms)), Some((later_from, later_terms))) if from < later_from => {

@@ -1,13 +1,17 @@
 //! Adds the lines of code that a picture names.
 
-use std::path::{Component, Path};
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use lab_record::Excerpt;
 
 use crate::{Picture, Place};
 
 const CHARS_MAX: usize = 90;
+const EXCERPTS_MAX: usize = 100;
 
 impl Picture {
-    /// Adds the source line of each place at which a thread took a lock or waits. `read` returns a
+    /// Adds the source of each line that a thread, a fact or an event names. `read` returns a
     /// file of the project, by its path from the project's root.
     pub fn add_sources(&mut self, read: impl Fn(&str) -> Option<String>) {
         let places =
@@ -15,6 +19,12 @@ impl Picture {
         for place in places {
             place.source = source(place, &read).unwrap_or_default();
         }
+        let facts = self.report.iter().flat_map(|it| it.facts.iter().chain(&it.trail));
+        let of_facts = facts.filter_map(|fact| fact.source.as_ref());
+        let mut known = BTreeSet::new();
+        let places = of_facts.chain(self.events.iter().rev().map(|event| &event.source));
+        let places = places.filter(|place| known.insert(*place)).take(EXCERPTS_MAX);
+        self.code = places.filter_map(|place| Excerpt::of(place, &read)).collect();
     }
 
     /// Does the same with the files in this folder.
@@ -24,10 +34,7 @@ impl Picture {
 }
 
 fn source(place: &Place, read: impl Fn(&str) -> Option<String>) -> Option<String> {
-    let (file, line) = place.line.rsplit_once(':')?;
-    // A place may come from a submission, which must not choose files outside the project.
-    let is_inside = Path::new(file).components().all(|part| matches!(part, Component::Normal(_)));
-    let text = (is_inside && file.ends_with(".rs")).then_some(file).and_then(read)?;
-    let line = text.lines().nth(line.parse::<usize>().ok()?.checked_sub(1)?)?;
+    let excerpt = Excerpt::of(&place.line, read)?;
+    let line = excerpt.lines.get(excerpt.number()? - excerpt.first)?;
     Some(line.trim().chars().take(CHARS_MAX).collect())
 }

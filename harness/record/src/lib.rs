@@ -36,7 +36,8 @@ mod protocol;
 pub mod system;
 
 pub use failure::{
-    Cause, EarlierBreach, Fact, FactKind, Failure, Hint, Note, RuleInWords, Step, causes, seconds,
+    Cause, Consequence, EarlierBreach, Excerpt, Fact, FactKind, Failure, Hint, Note, RuleInWords,
+    Step, causes, seconds,
 };
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};

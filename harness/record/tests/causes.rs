@@ -3,7 +3,7 @@
 use lab_record::{Fact, FactKind, Failure, Outcome, RuleInWords, causes};
 
 fn failure(symptom: &str, broken: Option<&str>, guess: Option<&str>, fact_count: usize) -> Failure {
-    let rule = |id: &str| RuleInWords { id: id.to_owned(), text: String::new() };
+    let rule = |id: &str| RuleInWords { id: id.to_owned(), ..RuleInWords::default() };
     Failure {
         broken: broken.map(rule),
         guesses: guess.map(rule).into_iter().collect(),
@@ -38,4 +38,64 @@ fn symptoms_of_one_family_are_one_cause() {
     let members: Vec<_> =
         causes(&all.each_ref(), |_| ()).into_iter().map(|it| it.members).collect();
     assert_eq!(members, [vec![0, 2], vec![1]]);
+}
+
+fn of_test(test: &str, broken: Option<&str>, suspects: &[&str]) -> Failure {
+    let suspects = suspects.iter().map(|id| (*id).to_owned()).collect();
+    Failure { test: test.to_owned(), suspects, ..failure(test, broken, None, 0) }
+}
+
+#[test]
+fn a_symptom_that_a_clearer_one_explains_stands_below_it() {
+    let all = [
+        of_test("3A::hangs", None, &["K2"]),
+        of_test("2C::differs", None, &["C2", "P1"]),
+        of_test("2X::unsaved", Some("P1"), &["P1"]),
+        of_test("2X::kill", Some("S5"), &["S5"]),
+        of_test("1A::maybe", Some("V6"), &["V6"]),
+        of_test("3B::panics", None, &[]),
+    ];
+    let found = causes(&all.each_ref(), |_| ());
+    let members: Vec<_> = found.iter().map(|cause| cause.members.clone()).collect();
+    assert_eq!(members, [vec![4], vec![0, 1, 2], vec![3], vec![5]]);
+    let below: Vec<_> = found[1].consequences.iter().map(|it| it.example).collect();
+    assert_eq!((found[1].example, below), (2, vec![1, 0]));
+}
+
+#[test]
+fn the_example_has_the_best_supported_guess_even_if_it_is_longer() {
+    let with = |guess, clarity, facts| Failure {
+        clarity,
+        ..failure("it hangs", None, Some(guess), facts)
+    };
+    let all = [with("K7", 70, 0), with("K2", 50, 1), with("K2", 60, 5)];
+    assert_eq!(causes(&all.each_ref(), |_| ())[0].example, 2);
+}
+
+#[test]
+fn a_failure_quotes_only_rust_files_of_the_project() {
+    let quoted = |words: &str| {
+        let mut failure =
+            Failure { trail: vec![Fact::citing(FactKind::Seen, words)], ..Failure::default() };
+        failure
+            .quote(|_| Some("    pub fn vote(&self) {\r\n        let é = 1;\n    }\n".to_owned()));
+        failure.to_string()
+    };
+    let text = quoted("waits at raft/src/vote.rs:2:9");
+    assert!(text.contains("code    raft/src/vote.rs:2, in `vote`\n"), "{text}");
+    assert!(text.contains(">   2 |     let é = 1;\n"), "{text}");
+    for place in ["../secret.rs:2", "/etc/a.rs:2", "raft/src/vote.rs:0", "raft/src/vote.rs:4"] {
+        assert!(!quoted(place).contains("code"), "{place}");
+    }
+}
+
+#[test]
+fn the_last_words_of_the_watchdog_become_the_headline() {
+    let mut failure = Failure::new("2A::x", Outcome::Aborted, "signal 6");
+    assert_eq!(failure.take_last_words("seed 7 under the Virtual clock: all is well"), None);
+    assert_eq!(failure.symptom, "signal 6");
+    let output = "a line\nseed 7 under the Virtual clock: a lab thread reaches no scheduling point\n  it is at raft/src/a.rs:3, in f\n";
+    assert_eq!(failure.take_last_words(output), Some("a line\n".len()));
+    assert_eq!(failure.symptom, "a thread loops or waits outside labrt");
+    assert_eq!(failure.facts[1].source.as_deref(), Some("raft/src/a.rs:3"));
 }

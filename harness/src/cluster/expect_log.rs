@@ -5,6 +5,7 @@ use labrt::time::Duration;
 use super::samples::PlayedEntry;
 use super::scripted_peers::{INSTALL_PATIENCE, PlayResult, ScriptedPeers};
 use crate::messages::EntryId;
+use crate::rules::seconds;
 use crate::rules::{Act, Breach};
 
 impl ScriptedPeers {
@@ -80,7 +81,7 @@ impl ScriptedPeers {
         const LIMIT: Duration = Duration::from_secs(1);
         if !self.wait_until(LIMIT, 1, || index <= self.last_applied()) {
             let applied = self.last_applied();
-            let seen = format!("it has applied up to index {applied} {LIMIT:?} later");
+            let seen = format!("it has applied up to index {applied} after {}", seconds(LIMIT));
             self.fail_after(LIMIT, breach, expected, seen);
         }
     }

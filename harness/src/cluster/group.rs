@@ -307,7 +307,9 @@ impl<K: GroupKind> Group<K> {
             network.make_end_on(&machine, &self.end_name(server, to, incarnation), self.name(to))
         };
         let peers = self.all().map(end).collect();
-        let persister = Arc::new(self.checkers().begin_incarnation(server, &machine, saved));
+        let on_change = self.referee().watcher_of_saves(self.lane(server));
+        let persister =
+            Arc::new(self.checkers().begin_incarnation(server, &machine, saved, on_change));
         self.referee().record(|recorder| recorder.begins_incarnation(self.lane(server), &machine));
         let given = persister.clone();
         let made = machine.call("make", move || keep(make(peers, given)));

@@ -285,6 +285,9 @@ impl Applier {
             ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
             ApplyMsg::Command { index: index @ (0 | INDEX_LIMIT..), .. }
             | ApplyMsg::Snapshot { index: index @ INDEX_LIMIT.., .. } => {
+                cluster
+                    .referee()
+                    .tell(|trace| trace.delivered_no_entry(cluster.lane(server), index));
                 return Err(Violation::new(
                     Breach::NO_SUCH_INDEX,
                     format!("server {server} to deliver entries of its log; the first index is 1"),

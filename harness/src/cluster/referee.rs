@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use lab_picture::Standing;
 use lab_record::{Figures, Note};
+use labapi::SaveChange;
 use labrt_host::now;
 use parking_lot::Mutex;
 
@@ -88,6 +89,19 @@ impl Referee {
     /// Adds an event to the trace, if there is a recorder.
     pub(crate) fn tell(&self, event: impl FnOnce(&mut Trace)) {
         self.record(|recorder| recorder.tell(event));
+    }
+
+    pub(super) fn recorder(&self) -> Option<Recorder> {
+        self.recorder.clone()
+    }
+
+    /// Adds the saves of the server in this `lane` to the trace, if there is a recorder.
+    pub(super) fn watcher_of_saves(
+        &self,
+        lane: usize,
+    ) -> impl Fn(SaveChange) + Send + Sync + use<> {
+        let recorder = self.recorder();
+        move |change| recorder.iter().for_each(|it| it.tell(|trace| trace.saved(lane, change)))
     }
 
     /// Ends the run, because a rule is broken. The first violation counts.

@@ -76,7 +76,7 @@ impl World {
         self.remark(note);
     }
 
-    /// Notes that this scenario stalls threads to find a breach of `rule`.
+    /// Notes that this scenario now provokes a breach of `rule`, for example by stalling threads.
     pub fn suspect(&self, rule: &'static str) {
         self.referee.note(|notes| notes.suspect = Some(rule));
     }

@@ -1,11 +1,15 @@
 //! Tells the rules that a failed run proves to be broken from those that it only suggests.
 
-use labrt_host::{Failure, FailureKind, Finding, FindingKind};
+use lab_record::Fact;
+use labrt_host::{Failure, FailureKind, Finding};
 
 use super::locks::{rules_of_deadlock, waits_under_lock};
 use super::moves;
+use super::reasons::{Guess, Reasons};
 use crate::cluster::Notes;
-use crate::rules::{Severity, Violation, rule};
+use crate::evidence::Evidence;
+use crate::recording::Record;
+use crate::rules::{Breach, Severity, Violation, rule};
 use crate::test::Test;
 
 /// A longer list is no advice.
@@ -15,96 +19,120 @@ const OF_LEADERS: [&str; 12] =
     ["E7", "E12", "C1", "C2", "C5", "C6", "R1", "R2", "R3", "B3", "B4", "N6"];
 
 /// The symptom of a failure, and its rules.
+#[derive(Default)]
 pub(crate) struct Diagnosis {
     pub(crate) symptom: &'static str,
     /// The first rule that the run proves to be broken.
     pub(crate) proven: Option<&'static str>,
     /// Other rules that may be broken, the likeliest first.
-    pub(crate) guesses: Vec<&'static str>,
+    pub(crate) guesses: Vec<Guess>,
+    /// All rules whose breach can have this symptom in this run, with or without a reason.
+    pub(crate) suspects: Vec<&'static str>,
+    pub(crate) trail: Vec<Fact>,
 }
 
 impl Diagnosis {
-    pub(crate) fn of(failure: &Failure, findings: &[Finding], notes: &Notes, test: &Test) -> Self {
-        let mut diagnosis = match (failure.kind, &notes.violation) {
-            (FailureKind::Host, Some(violation)) => {
-                Self::of_violation(violation, failure, findings)
-            }
-            _ => Self::of_runtime(failure),
+    /// Without a `record`, there is no trail, and there are fewer reasons for guesses.
+    pub(crate) fn of(
+        failure: &Failure,
+        findings: &[Finding],
+        notes: &Notes,
+        test: &Test,
+        record: Option<&Record>,
+    ) -> Self {
+        let violation = notes.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
+        let mut reasons = Reasons::default();
+        let mut diagnosis = match violation {
+            Some(violation) => Self::of_violation(violation, failure, notes, test),
+            None => Self::of_runtime(failure, &mut reasons),
         };
-        if let (Some(_), Some(violation)) = (&notes.journal, &notes.violation) {
-            diagnosis.suspect_moves(violation, test);
-        }
-        // A hazard that came first is the likeliest cause of whatever followed.
-        let mut hazards = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
-        let may_be_cause = |it: &&Violation| notes.has_restarts || !it.breach.keeps_facts();
-        if let Some(hazard) = hazards.find(may_be_cause)
-            && !notes.violation.as_ref().is_some_and(|it| it.breach.rules.is_empty())
-        {
-            let rules = hazard.rules().into_iter().filter(|rule| is_possible(rule, notes));
-            diagnosis.guesses.splice(..0, rules.chain(diagnosis.proven));
+        let hazard = first_hazard(notes);
+        if let Some(hazard) = hazard {
+            diagnosis.suspects.splice(..0, hazard.rules());
             diagnosis.proven = hazard.proven_rule().or(diagnosis.proven);
+            reasons.add_violation(hazard, "the earlier facts", notes.suspect);
         }
-        let mut guesses = Vec::new();
-        for guess in diagnosis.guesses {
-            if Some(guess) != diagnosis.proven
-                && !guesses.contains(&guess)
-                && (failure.kind != FailureKind::Host || is_possible(guess, notes))
+        if let Some(violation) = violation {
+            reasons.add_violation(violation, "the facts above", notes.suspect);
+            if notes.journal.is_some()
+                && [Breach::LOG_NOT_TRIMMED, Breach::UNWANTED_SNAPSHOT].contains(&violation.breach)
             {
-                guesses.push(guess);
+                reasons.add_fact("M9", "the facts above are about the snapshots of a group");
+            }
+            if hazard.is_some() {
+                reasons.add_proof(violation);
             }
         }
+        // The trail of a panic or a deadlock belongs to its own thread.
+        let shown = violation.and(hazard).or(violation);
+        let evidence = record.and_then(|it| Evidence::of(it, shown, (failure, findings), notes));
+        let Evidence { trail, clues, kept } = evidence.unwrap_or_default();
+        reasons.add_clues(clues, &mut diagnosis.suspects);
+        if violation.is_some() {
+            reasons.add_test(test, notes.suspect);
+        }
+        let proven = diagnosis.proven;
+        diagnosis
+            .suspects
+            .retain(|it| violation.is_none() || proven == Some(it) || is_possible(it, notes));
+        let mut candidates = diagnosis.suspects.clone();
+        candidates.retain(|it| Some(*it) != proven && !kept.contains(it));
+        let mut guesses = reasons.guesses(&candidates);
         guesses.truncate(GUESSES_MAX);
-        Self { guesses, ..diagnosis }
+        Self { guesses, trail, ..diagnosis }
     }
 
-    /// In a sharded service, a move is a likelier cause than the rules of a single group.
-    fn suspect_moves(&mut self, violation: &Violation, test: &Test) {
-        const OTHERS_MAX: usize = 2;
-        let causes = moves::causes(violation.breach, test.rules);
-        if !causes.is_empty() {
-            self.guesses.truncate(OTHERS_MAX);
-            self.guesses.splice(..0, causes);
+    fn of_violation(violation: &Violation, failure: &Failure, notes: &Notes, test: &Test) -> Self {
+        let mut suspects = violation.rules();
+        if notes.journal.is_some() {
+            // In a sharded service, a move is a likelier cause than the rules of a single group.
+            suspects.splice(..0, moves::causes(violation.breach, test.rules));
         }
-    }
-
-    fn of_violation(violation: &Violation, failure: &Failure, findings: &[Finding]) -> Self {
-        let (symptom, mut proven, mut guesses) =
-            (violation.breach.symptom, violation.proven_rule(), violation.rules());
-        let is_wait = |finding: &Finding| matches!(finding.kind, FindingKind::WaitUnderLock { .. });
-        if violation.breach.is_safety() {
-            return Self { symptom, proven, guesses };
-        }
-        if waits_under_lock(failure) {
+        let mut proven = violation.proven_rule();
+        if !violation.breach.is_safety() && waits_under_lock(failure) {
             proven = Some("L4");
-        } else if findings.iter().any(is_wait) {
-            // Nobody needs such a lock at this moment, but it may have made a thread late.
-            guesses.insert(guesses.len().min(1), "L4");
         }
-        Self { symptom, proven, guesses }
+        suspects.extend(proven);
+        Self { symptom: violation.breach.symptom, proven, suspects, ..Self::default() }
     }
 
     /// A failure that the runtime has found.
-    fn of_runtime(failure: &Failure) -> Self {
-        let (proven, guesses): (Option<&'static str>, &[&'static str]) = match failure.kind {
-            FailureKind::Panic => (rule_of_assertion(&failure.message), &[]),
+    fn of_runtime(failure: &Failure, reasons: &mut Reasons) -> Self {
+        let (proven, guess) = match failure.kind {
+            FailureKind::Panic => (rule_of_assertion(&failure.message), None),
             FailureKind::WaitUnderLock => {
                 // A thread that handles a request has the name of its method.
                 let method = failure.thread.as_deref().unwrap_or_default().to_lowercase();
-                (Some("L4"), if method.contains("snapshot") { &["N8"] } else { &[] })
+                let guess = ("N8", "the waiting thread handles a snapshot");
+                (Some("L4"), method.contains("snapshot").then_some(guess))
             }
             FailureKind::DeadlockCycle => {
                 let rules = rules_of_deadlock(failure);
-                (rules.first().copied(), rules)
+                let reason = "a channel without room is in the cycle, and acts like a second lock";
+                (rules.first().copied(), rules.get(1).map(|rule| (*rule, reason)))
             }
-            FailureKind::StepLimit => (None, &["R3"]),
-            _ => (None, &[]),
+            FailureKind::StepLimit => (None, Some(("R3", "a thread takes steps without a pause"))),
+            _ => (None, None),
         };
         let symptom = match failure.kind {
             FailureKind::WaitUnderLock => "a thread waits while it holds a lock",
             kind => kind.title(),
         };
-        Self { symptom, proven, guesses: guesses.to_vec() }
+        if let Some((rule, reason)) = guess {
+            reasons.add_fact(rule, reason);
+        }
+        let suspects = proven.into_iter().chain(guess.map(|(rule, _)| rule)).collect();
+        Self { symptom, proven, suspects, ..Self::default() }
     }
+}
+
+/// A hazard that came first is the likeliest cause of whatever followed.
+fn first_hazard(notes: &Notes) -> Option<&Violation> {
+    if notes.violation.as_ref().is_some_and(|it| it.breach.rules.is_empty()) {
+        return None;
+    }
+    let mut hazards = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
+    hazards.find(|it| notes.has_restarts || !it.breach.keeps_facts())
 }
 
 /// An assertion of a submission may begin with the ID of the rule that it checks.
@@ -124,8 +152,12 @@ fn is_possible(rule: &str, notes: &Notes) -> bool {
             notes.has_restarts || is_unsaved
         }
         "P2" | "P3" => notes.has_restarts,
-        "N3" => notes.has_restarts && notes.has_snapshots,
-        _ if rule == "K8" || rule.starts_with('N') => notes.has_snapshots,
+        "N3" => {
+            let mut all = notes.warnings.iter().chain(&notes.violation);
+            notes.has_restarts
+                && (notes.has_snapshots || all.any(|it| it.breach == Breach::APPLIED_AFTER_RESTART))
+        }
+        _ if rule == "K8" || rule == "M9" || rule.starts_with('N') => notes.has_snapshots,
         _ if rule.starts_with('K') => notes.has_clients || rule == "K10",
         _ => true,
     }

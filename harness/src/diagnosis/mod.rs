@@ -1,7 +1,8 @@
 //! The likely cause of a symptom. A check in `rules` finds the symptom, and `price` says which tests it
 //! fails.
 //!
-//! `guesses` chooses the rules that a failure names. The other files read the observations of a run
+//! `guesses` chooses the rules that a failure names, and `reasons` weighs them.
+//! The other files read the observations of a run
 //! for one kind of symptom each, and say what they show.
 
 mod agreement;
@@ -12,5 +13,6 @@ mod guesses;
 mod history;
 mod locks;
 mod moves;
+mod reasons;
 
 pub(crate) use guesses::Diagnosis;

@@ -2,15 +2,15 @@
 
 use crate::rules::Breach;
 
-/// A failure names at most this many of these rules.
-const CAUSES_MAX: usize = 5;
-
 /// The rules about moves that may cause a symptom of the key/value service. Those of the test come
 /// first, in its order.
 pub(super) fn causes(breach: Breach, of_test: &[&str]) -> Vec<&'static str> {
     let causes: &[&str] = match breach {
         Breach::APPLIED_TWICE => &["M6", "M7", "M9", "M1"],
         Breach::APPEND_LOST
+        | Breach::APPEND_SKIPPED
+        | Breach::STATE_DIFFERS
+        | Breach::WRONG_VALUE
         | Breach::APPEND_FORGOTTEN
         | Breach::WRITE_MISSING
         | Breach::STALE_READ
@@ -23,7 +23,6 @@ pub(super) fn causes(breach: Breach, of_test: &[&str]) -> Vec<&'static str> {
     };
     let mut causes = causes.to_vec();
     causes.sort_by_key(|rule| of_test.iter().position(|it| it == rule).unwrap_or(usize::MAX));
-    causes.truncate(CAUSES_MAX);
     causes
 }
 
@@ -33,7 +32,7 @@ mod tests {
 
     #[test]
     fn a_rule_of_the_test_comes_first_only_if_it_can_cause_the_symptom() {
-        assert_eq!(causes(Breach::APPEND_LOST, &["M9", "M4"]), ["M9", "M4", "M3", "M5", "M2"]);
+        assert_eq!(causes(Breach::APPEND_LOST, &["M9", "M4"])[..5], ["M9", "M4", "M3", "M5", "M2"]);
         assert_eq!(causes(Breach::APPLIED_TWICE, &["M11"]), ["M6", "M7", "M9", "M1"]);
         assert_eq!(causes(Breach::TWO_VOTES, &["M9"]), [""; 0], "it is a mistake of Raft");
     }

@@ -28,6 +28,27 @@ pub(crate) fn in_one_line(value: Value<'_>) -> String {
     }
 }
 
+/// Like [`in_one_line`], for a sentence. Long lists and texts are shortened, so that all fields fit.
+pub(crate) fn in_brief(value: Value<'_>) -> String {
+    const FIELD_CHARS_MAX: usize = 60;
+    const CHARS_MAX: usize = 220;
+    let cut = |text: String, most: usize| match text.char_indices().nth(most) {
+        Some((end, _)) => format!("{}...", &text[..end]),
+        None => text,
+    };
+    let whole = in_one_line(value);
+    if whole.len() <= FIELD_CHARS_MAX / 2 {
+        whole
+    } else if let Some(fields) = value.fields() {
+        let fields = fields.map(|(name, it)| format!("{}: {}", name.escape_ascii(), in_brief(it)));
+        cut(format!("{{{}}}", fields.collect::<Vec<_>>().join(", ")), CHARS_MAX)
+    } else if let Some(elements) = value.elements() {
+        format!("<{}>", crate::plural::counted(elements.count(), "item", "items"))
+    } else {
+        cut(whole, FIELD_CHARS_MAX)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use labgob::to_bytes;

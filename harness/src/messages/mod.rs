@@ -11,7 +11,7 @@ mod template;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use contents::in_one_line;
+pub(crate) use contents::{in_brief, in_one_line};
 pub use envelope::{Envelope, Kind, request_term};
 pub use fields::Field;
 pub(crate) use fields::{Fields, INDEX_LIMIT, TERM_LIMIT};

@@ -13,6 +13,7 @@ use super::network::NetworkFaults;
 use super::plan::{Fault, Step, Target};
 use crate::cluster::{Group, GroupKind, Omission};
 use crate::messages::Kind;
+use crate::rules::seconds;
 use crate::rules::{counted, servers};
 
 /// A step waits at most this long for its occasion. That is enough for an election.
@@ -47,7 +48,10 @@ impl<K: GroupKind> Nemesis<K> {
         if let Some(stalls) = conditions.stalls
             && self.group.begin_step().is_none()
         {
-            self.say(format!("from now on, all threads stall for up to {:?}", stalls.longest));
+            self.say(format!(
+                "from now on, all threads stall for up to {}",
+                seconds(stalls.longest)
+            ));
             self.lasting_stalls = Some(stalls);
             self.group.stall_all(Some(stalls));
         }
@@ -236,7 +240,7 @@ impl<K: GroupKind> Nemesis<K> {
         let which = if random.random_bool(0.3) { self.group.everyone() } else { vec![server] };
         let longest = Duration::from_millis(pick(random, &[5, 30, 150, 600]));
         let stalls = Stalls { one_in: pick(random, &[2, 4, 16]), longest };
-        self.say(format!("threads of {} stall for up to {longest:?}", servers(&which)));
+        self.say(format!("threads of {} stall for up to {}", servers(&which), seconds(longest)));
         which.iter().for_each(|server| self.group.stall(*server, Some(stalls)));
         self.stalled.extend(which);
     }

@@ -85,12 +85,13 @@ impl Checkers {
     }
 
     /// `server` starts on `machine`, with the saved state in `persister`. Its earlier incarnation is over.
-    /// The server must use the returned persister.
+    /// The server must use the returned persister. `on_change` sees each save that changes something.
     pub(crate) fn begin_incarnation(
         &self,
         server: usize,
         machine: &Machine,
         persister: Persister,
+        on_change: impl Fn(SaveChange) + Send + Sync + 'static,
     ) -> Persister {
         {
             let mut cluster = self.shared.cluster.lock();
@@ -103,7 +104,8 @@ impl Checkers {
             machines.resize(machines.len().max(number + 1), None);
             machines[number] = Some(who);
         }
-        persister.observed_by(Arc::new(Saves { checkers: self.clone(), server }))
+        let on_change = Box::new(on_change);
+        persister.observed_by(Arc::new(Saves { checkers: self.clone(), server, on_change }))
     }
 
     /// Ends the checks when the test is over.
@@ -274,6 +276,7 @@ impl WatchedCluster {
 struct Saves {
     checkers: Checkers,
     server: usize,
+    on_change: Box<dyn Fn(SaveChange) + Send + Sync>,
 }
 
 impl SaveObserver for Saves {
@@ -282,6 +285,7 @@ impl SaveObserver for Saves {
     }
 
     fn changed(&self, change: SaveChange) {
+        (self.on_change)(change);
         self.checkers.shared.cluster.lock().observations.servers[self.server].saved.note(change);
     }
 }

@@ -386,6 +386,7 @@ impl Observations {
             ),
             format!("leader {server} of term {term} sent an entry of term {} there", entry.term),
         )
+        .by(super::Act::Sent { server, index: entry.index })
         .recalling(
             self.elections.leader(committed.leader_term).map(|it| Moment::Server(it, committed.at)),
         ))

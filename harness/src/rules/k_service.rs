@@ -75,11 +75,11 @@ breaches! {
         "a server saves a snapshot although it was told to make none";
     SNAPSHOT_TOO_LARGE: Harm, suggests ["K6", "K8"],
         "a snapshot is too large";
-    SERVER_GROWS: Limit, proves ["K11", "K6"],
+    SERVER_GROWS: Limit, proves ["K11", "K8", "K6"],
         "a server grows with the number of operations";
     CLERK_FLOODS: Limit, proves ["K7"],
         "a clerk tries again without a pause";
-    ANSWERED_FOR_ANOTHER: Harm, suggests ["K4", "K2", "K9"],
+    ANSWERED_FOR_ANOTHER: Harm, suggests ["K2", "K4", "K9"],
         "an append is acknowledged although another operation took its index";
     NOT_LINEARIZABLE: Harm, suggests ["K3", "K2", "K1", "K4", "K5", "K8", "K9"],
         "no order of the operations explains what a client has read";
@@ -89,7 +89,7 @@ breaches! {
         "a client stays with a server that cannot help it";
     FOREIGN_VALUE: Harm, suggests ["K5", "K2", "K4"],
         "a read returns text that no client has written to that key";
-    WRITE_MISSING: Harm, suggests ["K9", "K2", "K1", "K3", "K4", "K8"],
+    WRITE_MISSING: Harm, suggests ["K9", "K2", "K1", "K3", "K4", "K5", "K8"],
         "a read lacks a write that was acknowledged before it";
 }
 
@@ -177,8 +177,10 @@ pub fn check_speed(count: u32, all: Duration, travel: Duration) -> Check {
     if each <= EACH_MAX + travel {
         return Ok(());
     }
-    let expected = format!("at most {EACH_MAX:?} an operation, a third of a heartbeat interval");
-    let seen = format!("{count} operations took {each:?} each");
+    let millis = |time: Duration| format!("{:.1} ms", time.as_secs_f64() * 1e3);
+    let expected =
+        format!("at most {} an operation, a third of a heartbeat interval", millis(EACH_MAX));
+    let seen = format!("{count} operations took {} each", millis(each));
     Err(Violation::new(Breach::OPERATIONS_TOO_SLOW, expected, seen).within(all))
 }
 

@@ -21,7 +21,7 @@ pub(super) const RULES: &[Rule] = &[
 breaches! {
     COMMAND_LOST: Harm, suggests ["P1", "C1", "E6", "A2"],
         "an applied command disappears from the log";
-    VOTE_FORGOTTEN: Hazard, proves ["E5", "P1", "P3"],
+    VOTE_FORGOTTEN: Hazard, proves ["E5", "P1", "P3", "E8"],
         "a restarted server votes twice in one term";
     STATE_FORGOTTEN: Hazard, suggests ["P1", "P3", "P2", "E5"],
         "a server stands again in a term in which it voted before a crash";

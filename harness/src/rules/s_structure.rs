@@ -3,6 +3,7 @@
 //! The harness sees only the effects of S1, S2 and S4: a late election, a late delivery, a wrong
 //! commit. So the checks of these name them as alternatives.
 
+use crate::rules::seconds;
 use std::time::Duration;
 
 use labrt_host::watch::ThreadReport;
@@ -17,7 +18,7 @@ pub(super) const RULES: &[Rule] = &[
     r("S2", "one thread delivers committed entries, woken by a condition variable",
         "each place that makes the condition true notifies the thread, under the same lock"),
     r("S3", "every RPC goes out in a thread of its own",
-        "a call to an unreachable peer takes seconds, and no other thread may wait for it"),
+        "a call can take seconds: no other thread may wait for it, and a slow reply still counts"),
     r("S4", "a reply may answer a request from long ago",
         "check the term of the request, then use the values in it, not your log as it is now"),
     r("S5", "after `kill`, the server does not lead, and all its threads end soon",
@@ -60,6 +61,7 @@ pub fn check_threads_ended(server: usize, live: &[ThreadReport], limit: Duration
     for thread in live.iter().take(NAMED_MAX) {
         seen += &format!("\n{}", thread.to_string().trim());
     }
-    let expected = format!("all threads of server {server} to end in under {limit:?} after `kill`");
+    let expected =
+        format!("all threads of server {server} to end in under {} after `kill`", seconds(limit));
     Err(Violation::new(Breach::THREADS_LEFT, expected, seen).within(limit))
 }

@@ -178,6 +178,15 @@ impl Violation {
         self
     }
 
+    pub(crate) fn found_at(&self) -> Option<Duration> {
+        self.report.found_at
+    }
+
+    /// The rule that explains this run better than those of the breach.
+    pub(crate) fn likely_cause(&self) -> Option<&'static str> {
+        self.report.cause
+    }
+
     /// The client whose operation has missed the limit.
     pub(crate) fn waiting_client(&self) -> Option<usize> {
         let client = |moment: &Moment| match *moment {

@@ -13,6 +13,7 @@ use super::series::SEED_LIMIT;
 use super::trial::{Runner, config};
 use super::{folders, picture, process, suite};
 use crate::cluster::Submission;
+use crate::logging;
 use crate::test::{Battery, Test};
 
 /// The exit code for a mistake in the arguments.
@@ -20,7 +21,9 @@ const USAGE: u8 = 2;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
 pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
-    // This must come first, so that no other code can read the order.
+    let tests = [battery.tests, &submission.own_tests_for(battery)].concat();
+    let battery = Battery { tests: &tests, ..battery };
+    // This must come before any code of the submission, which could read the order.
     if let Some(answered) = answer(battery, submission) {
         return answered;
     }
@@ -77,10 +80,15 @@ fn list(battery: Battery<'_>, args: &Args, submission: Submission) {
 fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: Replay) -> bool {
     let config = &config(replay.clock, replay.seed);
     let mut has_passed = true;
+    logging::print_lines();
     for test in selected(battery, args, submission) {
         println!("Test ({}): {} ...", test.part, test.title);
         let runner = Runner { battery, test, submission, config };
-        let run = runner.run();
+        let mut run = runner.run();
+        if let Some(failure) = &mut run.failure {
+            failure.quote(folders::read_source);
+            run.text = format!("{failure}\n");
+        }
         print!("{}", run.text);
         if run.verdict != Outcome::Pass || args.libtest.show_output {
             // With another framework or another hash, a replay is not the same run.

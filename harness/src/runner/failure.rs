@@ -11,6 +11,7 @@ use super::notes;
 use super::own_panics::place_of_panic;
 use crate::cluster::{Notes, ServerStatus};
 use crate::diagnosis::Diagnosis;
+use crate::recording::is_of_submission;
 use crate::rules::{Breach, ShownState, Violation, rule, seconds};
 use crate::test::Test;
 
@@ -65,6 +66,7 @@ impl Report<'_> {
         let described = lab_record::Failure {
             family: self.breach().and_then(Breach::family).map(str::to_owned),
             facts,
+            trail: self.diagnosis.trail.clone(),
             earlier: notes.warnings.iter().map(earlier_breach).collect(),
             steps_left_out,
             steps: steps.map(|it| Step { at_us: micros(it.at), words: it.words.clone() }).collect(),
@@ -116,21 +118,29 @@ impl Report<'_> {
 
     /// Adds the rules to look at, and a hint for the likeliest one.
     fn with_advice(&self, failure: lab_record::Failure) -> lab_record::Failure {
-        let Diagnosis { proven, guesses, .. } = &self.diagnosis;
+        let Diagnosis { proven, guesses, suspects, .. } = &self.diagnosis;
         // A reader compares these with the facts, so the IDs alone would not help.
-        let in_words =
-            |id: &&str| Some(RuleInWords { id: (*id).to_owned(), text: rule(id)?.text.to_owned() });
+        let in_words = |id: &str, reason: Option<String>| {
+            Some(RuleInWords { id: id.to_owned(), text: rule(id)?.text.to_owned(), reason })
+        };
+        let first = guesses.first().filter(|guess| proven.is_none() || guess.is_strong());
+        let likeliest = first.map(|guess| guess.rule).or(*proven);
         let hint = match self.breach().and_then(Breach::hint) {
             Some(words) => Some(Hint { rule: None, words: words.to_owned() }),
-            None => (proven.or(guesses.first().copied()).and_then(rule)).map(|first| Hint {
+            None => likeliest.and_then(rule).map(|first| Hint {
                 rule: Some(first.id.to_owned()),
                 words: first.hint.to_owned(),
             }),
         };
         lab_record::Failure {
             late: self.overload.filter(|overload| overload.missed.is_some()).map(excuse_of),
-            broken: proven.as_ref().and_then(in_words),
-            guesses: guesses.iter().filter_map(in_words).collect(),
+            broken: proven.and_then(|id| in_words(id, None)),
+            guesses: guesses
+                .iter()
+                .filter_map(|it| in_words(it.rule, Some(it.reason.clone())))
+                .collect(),
+            suspects: suspects.iter().map(|id| (*id).to_owned()).collect(),
+            clarity: guesses.first().map_or(0, |guess| guess.weight),
             hint,
             ..failure
         }
@@ -177,14 +187,21 @@ fn facts(failure: &Failure, notes: &Notes) -> Vec<Fact> {
         facts.push(Fact {
             server: servers.position(|name| Some(name) == failure.machine.as_ref()),
             at_us: Some(micros(failure.at)),
-            source: place_of_panic(failure).and_then(|it| Some(it.rsplit_once(':')?.0.to_owned())),
+            source: place_of_panic(failure).and_then(|it| cited(FactKind::Seen, &it).source),
             ..Fact::new(FactKind::Seen, words)
         });
     }
-    facts.extend(failure.message.lines().map(|line| Fact::new(FactKind::Seen, line)));
+    facts.extend(failure.message.lines().map(|line| cited(FactKind::Seen, line)));
     let frames = failure.backtrace.as_deref().unwrap_or_default().lines();
-    facts.extend(frames.map(|frame| Fact::new(FactKind::Frame, frame)));
+    facts.extend(frames.map(|frame| cited(FactKind::Frame, frame)));
     facts
+}
+
+/// A fact that cites the line in its words, if that is one of the submission.
+fn cited(kind: FactKind, words: &str) -> Fact {
+    let mut fact = Fact::citing(kind, words);
+    fact.source.take_if(|source| !is_of_submission(source));
+    fact
 }
 
 /// The state of each server when the run failed. The page shows the same words next to the trace.
@@ -212,6 +229,8 @@ fn server(status: &ServerStatus, tells_applied: bool) -> String {
         Standing::CutOff => ", cut off",
         Standing::Crashed => ", crashed",
     };
+    // No message shows the term of a server that has sent none.
+    let term = if term == 0 { "?".to_owned() } else { term.to_string() };
     format!("{role}, term {term}, commit {commit}{applied}{standing}")
 }
 

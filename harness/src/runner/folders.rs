@@ -49,3 +49,11 @@ fn cache_around_binary() -> PathBuf {
     let cache = binary.ancestors().find(|folder| folder.join("CACHEDIR.TAG").is_file());
     cache.or(binary.parent()).map(Path::to_owned).unwrap_or_default()
 }
+
+/// A file of the workspace, by its path from the root.
+pub(super) fn read_source(file: &str) -> Option<String> {
+    // An adapter's workspace is not the lab's, and cargo starts its tests in the package's folder.
+    let package = env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from).unwrap_or_default();
+    let roots = package.ancestors().map(Path::to_owned).chain([own_workspace()]);
+    roots.into_iter().find_map(|root| std::fs::read_to_string(root.join(file)).ok())
+}

@@ -12,10 +12,10 @@ use super::trial::{Runner, TestRun, Trial};
 use crate::cluster::{Submission, cpu_time};
 use crate::rules::Breach;
 use crate::test::{Battery, Test};
-use crate::trace::Recorder;
+use crate::trace::{Purpose, Recorder};
 
 /// If a trace has more events, the battery looks for a shorter one with the same failure.
-const READABLE: usize = 250;
+const READABLE: usize = 400;
 
 /// Writes the picture. Returns its path, or the reason why there is none.
 pub(super) fn write(runner: &Runner<'_>, failed: &TestRun) -> String {
@@ -76,7 +76,7 @@ pub fn run_with_picture(
 }
 
 fn record_trial(runner: &Runner<'_>, trial: Trial) -> (TestRun, Picture) {
-    let recorder = Recorder::new();
+    let recorder = Recorder::new(Purpose::Picture);
     let run = runner.run_trial(trial, Some(recorder.clone()));
     let picture = of_recorded(&recorder, &run);
     (run, picture)

@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use super::failure::Replay;
+use super::folders::read_source;
 use super::trial::TestRun;
 use crate::test::Test;
 
@@ -53,17 +54,17 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
         replay: replay.command(test),
         ..Failure::new(test.name, outcome, symptom)
     };
-    let (Output { printed, result }, status) = match run(test, replay, is_shown) {
+    let (Output { printed: output, result }, status) = match run(test, replay, is_shown) {
         Ok(ended) => ended,
         Err(error) => {
             let symptom = format!("the test's process cannot be run: {error}");
             return without_result("", failure(Outcome::FrameworkError, symptom));
         }
     };
-    let mut printed = if is_shown { String::new() } else { printed };
+    let mut printed = if is_shown { String::new() } else { output.clone() };
     let aborted = |symptom: String| failure(Outcome::Aborted, symptom);
     let Some(status) = status else {
-        let symptom = format!("its process did not end within {PROCESS_LIMIT:?}");
+        let symptom = format!("its process did not end within {} s", PROCESS_LIMIT.as_secs());
         return without_result(&printed, aborted(symptom));
     };
     let code = status.code().and_then(|code| u8::try_from(code).ok());
@@ -80,7 +81,10 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
         }
         _ => {
             let mut failure = aborted(format!("its process ended early: {status}"));
-            if is_memory_fault(status) {
+            if let Some(message) = failure.take_last_words(&output) {
+                failure.quote(read_source);
+                printed.truncate(message.min(printed.len()));
+            } else if is_memory_fault(status) {
                 let words = "in safe Rust that is usually a stack overflow: does a function call \
                              itself without end?";
                 failure.facts.push(Fact::new(FactKind::Seen, words));

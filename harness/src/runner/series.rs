@@ -46,7 +46,7 @@ impl Runner<'_> {
             let noted: String = all.notes.iter().map(|note| format!("note    {note}\n")).collect();
             all.text.insert_str(0, &noted);
         }
-        self.shrink(all)
+        self.with_evidence(self.shrink(all))
     }
 
     /// The first trial that gets into the situation of its test. If none does, the first of all.

@@ -12,9 +12,11 @@ use super::own_panics::is_own_panic;
 use crate::cluster::{Choices, Lab, Notes, Omissions, Referee, Submission, cpu_time};
 use crate::diagnosis::Diagnosis;
 use crate::linearizability::Evidence;
+use crate::logging;
+use crate::recording::Record;
 use crate::rules::{Breach, Situation, Violation};
 use crate::test::{Battery, Test};
-use crate::trace::{Prints, Recorder};
+use crate::trace::{Prints, Purpose, Recorder};
 
 /// The result of a test.
 #[derive(Clone, Debug, Default)]
@@ -126,8 +128,34 @@ impl Runner<'_> {
         self.run_trial(trial, None)
     }
 
+    /// Repeats a failed trial with a recorder, which gives its failure a trail and better guesses.
+    pub(super) fn with_evidence(&self, failed: TestRun) -> TestRun {
+        /// A longer run could reach the limit of its process if it took three times as long.
+        const STEPS_MAX: u64 = 10_000_000;
+        let is_repeatable =
+            self.config.clock == labrt_host::Clock::Virtual && failed.steps <= STEPS_MAX;
+        if !failed.verdict.is_failure() || !is_repeatable || self.test.is_control {
+            return failed;
+        }
+        let recorder = Recorder::new(Purpose::Evidence);
+        let repeat = || self.run_trial(failed.trial.clone(), Some(recorder.clone()));
+        // The search reads whatever a submission has sent. A mistake in it must not cost the verdict.
+        let again = std::panic::catch_unwind(std::panic::AssertUnwindSafe(repeat));
+        recorder.end();
+        let Ok(again) = again else { return failed };
+        if again.event_hash != failed.event_hash || !again.fails_like(&failed) {
+            return failed;
+        }
+        // A recorder needs memory, so it could change the bytes that a test has measured.
+        if again.violation != failed.violation {
+            return failed;
+        }
+        TestRun { failure: again.failure, text: again.text, guesses: again.guesses, ..failed }
+    }
+
     /// Runs one trial. `recorder` records it if there is one.
     pub(super) fn run_trial(&self, trial: Trial, recorder: Option<Recorder>) -> TestRun {
+        logging::install();
         let (test, submission) = (*self.test, self.submission);
         let referee =
             Arc::new(Referee::new(move |breach| test.fails_for(breach), recorder.clone()));
@@ -140,6 +168,7 @@ impl Runner<'_> {
 
         let (cpu_before, of_the_run) = (cpu_time(), referee.clone());
         let mut outcome = run(&config, move || {
+            of_the_run.record(Recorder::begin);
             let lab = Lab::begin(submission, of_the_run);
             (test.scenario)(&lab);
             if test.needs_figure2
@@ -170,14 +199,21 @@ impl Runner<'_> {
                 };
                 referee.note(|notes| notes.violation = Some(violation));
             }
-            if let Some(recorder) = recorder {
+            if let Some(recorder) = &recorder {
                 recorder.fails(failure);
             }
         }
-        TestRun { trial, ..self.judge(&outcome, referee.notes(), overload) }
+        let record = recorder.map(|recorder| recorder.take_record());
+        TestRun { trial, ..self.judge(&outcome, referee.notes(), overload, record.as_ref()) }
     }
 
-    fn judge(&self, outcome: &Outcome<()>, seen: Notes, overload: Option<Overload>) -> TestRun {
+    fn judge(
+        &self,
+        outcome: &Outcome<()>,
+        seen: Notes,
+        overload: Option<Overload>,
+        record: Option<&Record>,
+    ) -> TestRun {
         let warned = seen.warnings.iter().map(|warning| notes::of_warning(warning, self.battery));
         let findings = outcome.findings.iter().map(notes::of_finding);
         let typed_notes: Vec<_> = warned.chain(seen.remarks.clone()).chain(findings).collect();
@@ -204,7 +240,7 @@ impl Runner<'_> {
             test: self.test,
             verdict: verdict(failure, &seen, overload, outcome.report.live_max as u64),
             replay: Replay { clock, seed: outcome.report.seed },
-            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen, self.test),
+            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen, self.test, record),
             failure,
             findings: &outcome.findings,
             notes: &seen,
@@ -220,7 +256,7 @@ impl Runner<'_> {
                 && report.verdict != Verdict::FrameworkError,
             text: format!("{described}\n"),
             failure: Some(described),
-            guesses: report.diagnosis.guesses,
+            guesses: report.diagnosis.guesses.iter().map(|guess| guess.rule).collect(),
             fault_count: seen.steps.taken_numbers().len(),
             taken: seen.steps.taken_numbers(),
             shards: seen.journal.as_ref().map(|journal| journal.shards(&seen)),

@@ -2,11 +2,13 @@
 
 use lab_picture::{Kind, micros};
 use labrpc_host::{Cause, Message, Stage};
+use labrt_host::now;
 
 use super::events::{Call, Trace};
 use super::lane::Round;
 use super::words::{Description, Happening, Repeats};
 use crate::messages::in_one_line;
+use crate::recording::line_of;
 
 /// Requests with the same content are one event if less than this time lies between them, in
 /// microseconds.
@@ -20,6 +22,10 @@ const DETAIL_CHARS_MAX: usize = 240;
 impl Trace {
     /// Records what the network did with a message.
     pub(super) fn on_message(&mut self, event: &labrpc_host::Event<'_>) {
+        self.record.see(event, &self.directory);
+        if !self.is_drawn {
+            return;
+        }
         let (message, number) = (&event.message, event.message.call().0);
         match event.stage {
             Stage::RequestSent => {
@@ -107,13 +113,16 @@ impl Trace {
             self.touch(from, place);
             return place;
         }
-        let kind = if is_turning_point(&what) { Kind::Step } else { Kind::Quiet };
+        // The first call to another group shows even if it never gets an answer.
+        let is_first = between_groups && self.is_first_call(call, message);
+        let kind = if is_first || is_turning_point(&what) { Kind::Step } else { Kind::Quiet };
         let place = self.push(from, what, kind);
         self.meanings[place].is_request = true;
         self.lanes[from].round = Some(Round { place, to, count: 1, until: at });
         let event = &mut self.events[place];
         (event.detail, event.index, event.client) = (detail, index, client);
         event.between_groups = between_groups;
+        event.source = line_of(message.place()).unwrap_or_default();
         place
     }
 
@@ -126,6 +135,7 @@ impl Trace {
             let place = self.push_answer(server, description, kind, sent);
             (self.events[place].between_groups, self.events[place].detail) =
                 (true, detail(message));
+            self.events[place].source = self.record.first_line().unwrap_or_default();
             self.calls.insert(number, Call { answered: Some(place), ..call });
             return;
         }
@@ -138,13 +148,14 @@ impl Trace {
         let place = self.push_answer(server, description, kind, asked.unwrap_or(sent));
         let event = &mut self.events[place];
         (event.index, event.client, event.detail) = (index, client, detail(message));
+        event.source = self.record.first_line().unwrap_or_default();
         if let Some(client) = client {
             self.answers.insert(client, place);
         }
         self.calls.insert(number, Call { answered: Some(place), ..call });
     }
 
-    /// A reply arrives. It is an event if it has a vote, or a term that is new to the caller.
+    /// A reply arrives. It is quiet, unless it is late, or has a term that is new to the caller.
     fn on_reply_delivered(&mut self, number: u64, message: &Message<'_>) {
         let Some(call) = self.calls.get(&number).copied() else { return };
         if let Some(answered) = call.answered {
@@ -153,10 +164,22 @@ impl Trace {
         if call.from == self.others() {
             return;
         }
-        if let Some((what, kind)) = self.hears(&call, message) {
-            let place = self.push(call.from, what, kind);
-            self.events[place].cause = call.answered;
-        }
+        let place = match self.hears(&call, message) {
+            Some((what, kind)) => self.push(call.from, what, kind),
+            None => {
+                let (peer, age) = (self.peer_name(&call), micros(now()).saturating_sub(call.at));
+                let is_late = 2 * LATE < age && !self.is_between_groups(&call);
+                if is_late {
+                    let words =
+                        format!("gets a reply of {peer}, {} ms after its request", age / 1000);
+                    self.say_aside(call.from, words, Kind::Step)
+                } else {
+                    self.say_aside(call.from, format!("gets a reply of {peer}"), Kind::Quiet)
+                }
+            }
+        };
+        let event = &mut self.events[place];
+        (event.cause, event.detail) = (call.answered, detail(message));
     }
 }
 

@@ -17,7 +17,7 @@ impl Trace {
             Action::Put(value) => format!("put {key} = {}", end_of(value)),
             Action::Append(value) => format!("append {key} + {}", end_of(value)),
         };
-        self.client_asks(client, &words);
+        self.begins_operation(client, &words, Some(input));
     }
 
     pub(crate) fn operation_returned(&mut self, client: usize, answer: Option<&str>) {
@@ -27,6 +27,11 @@ impl Trace {
 
     /// A client begins a request to any service.
     pub(crate) fn client_asks(&mut self, client: usize, words: &str) {
+        self.begins_operation(client, words, None);
+    }
+
+    fn begins_operation(&mut self, client: usize, words: &str, input: Option<&KvInput>) {
+        self.record.begins_operation(client, words, input);
         let place = self.say(self.others(), format!("client {client}: {words}"), Kind::Step);
         self.events[place].client = Some(client);
         self.operations.insert(client, place);
@@ -34,14 +39,21 @@ impl Trace {
 
     /// The request of a client has ended.
     pub(crate) fn client_hears(&mut self, client: usize, words: &str) {
+        self.record.ends_operation(client);
         let place = self.say(self.others(), format!("client {client}: {words}"), Kind::Step);
         self.events[place].client = Some(client);
         let answer = self.answers.remove(&client);
         self.events[place].cause = answer.or(self.operations.get(&client).copied());
     }
 
+    /// The party with this name has got a configuration from the controller.
+    pub(crate) fn queried(&mut self, party: &str, asked: Option<u64>, got: u64) {
+        self.record.queried(self.directory.party(party), asked, got);
+    }
+
     /// The controller has a new configuration.
     pub(crate) fn configured(&mut self, config: &Config) {
+        self.record.configured(config);
         let place =
             self.say(self.others(), format!("configuration {}", config.number), Kind::Fault);
         self.events[place].detail = format!("owners {:?}", config.shards);

@@ -114,7 +114,12 @@ impl Trace {
                 } else if let Some(own) = refused_in.filter(|own| *own < args.term) {
                     return Some((refuses(Refusal::StaysInTerm(own)), span));
                 } else if !accepts {
-                    return Some((refuses(Refusal::LogDiffers), Some((prev, last))));
+                    let why = if lane.lacks(args.prev) {
+                        Refusal::LogDiffers
+                    } else {
+                        Refusal::Unexplained
+                    };
+                    return Some((refuses(why), Some((prev, last))));
                 }
                 let (is_new, dropped) = lane.add_entries(prev, &terms);
                 let (takes, commit) = (if is_new { span } else { None }, lane.new_commit());

@@ -5,13 +5,15 @@ use std::sync::Arc;
 
 use lab_picture::{Event, FORMAT, Kind, Picture, Standing, Thread, micros};
 use labapi::{Started, State};
+use labrt_host::watch::Journal;
 use labrt_host::{Failure, FailureKind, Stalls, now};
 
 use super::lane::Lane;
 use super::links::Links;
 use super::prints::Prints;
 use super::words::{Description, Happening, Repeats};
-use crate::party::{Members, Parties, Party};
+use crate::party::{GroupIndex, Members, Parties, Party};
+use crate::recording::{Action, Record};
 use crate::role::Role;
 use crate::rules::{Act, Violation, shown};
 
@@ -46,6 +48,13 @@ pub(crate) struct Trace {
     pub(super) threads: Vec<Thread>,
     /// The output of the submission, if it can be caught.
     pub(super) prints: Option<Prints>,
+    /// The requests between groups, each with the calling and the called group.
+    pub(super) sent_between_groups: BTreeSet<([Option<GroupIndex>; 2], Vec<u8>)>,
+    pub(super) cuts: Cuts,
+    pub(super) journal: Journal,
+    pub(super) record: Record,
+    /// Whether it is for a picture.
+    pub(super) is_drawn: bool,
     pub(super) is_over: bool,
 }
 
@@ -70,9 +79,17 @@ pub(super) struct Call {
     pub(super) answered: Option<usize>,
 }
 
+/// The cuts of single links.
+#[derive(Default)]
+pub(super) struct Cuts {
+    /// The parties that each party cannot reach, since the last event.
+    pub(super) new: BTreeMap<String, Vec<String>>,
+    pub(super) is_any: bool,
+}
+
 impl Trace {
     pub(super) fn with_prints(prints: Option<Prints>) -> Self {
-        Self { prints, lanes: vec![Lane::default()], ..Self::default() }
+        Self { prints, is_drawn: true, lanes: vec![Lane::default()], ..Self::default() }
     }
 
     /// Adds a lane for each server of a new group. The lane of the clients stays the last one.
@@ -94,10 +111,19 @@ impl Trace {
 
     /// The lane of the party with this name.
     pub(super) fn lane_of(&self, name: &str) -> usize {
-        match self.directory.party(name) {
+        self.lane_of_party(self.directory.party(name))
+    }
+
+    pub(super) fn lane_of_party(&self, party: Party) -> usize {
+        match party {
             Party::Server(server) => self.groups[server.group.0].0 + server.number,
             Party::Client(_) | Party::Test => self.others(),
         }
+    }
+
+    /// Adds an action of the server in this lane to the record.
+    pub(super) fn note(&mut self, server: usize, action: Action) {
+        self.record.add(self.lanes[server].party(), action);
     }
 
     /// Adds an event that is only words, and returns its place.
@@ -201,12 +227,16 @@ impl Trace {
         place
     }
 
-    pub(super) fn begins_incarnation(&mut self, server: usize) {
+    pub(super) fn begins_incarnation(&mut self, server: usize, machine: u32) {
+        self.record.add_machine(machine, self.lanes[server].party());
         if self.lanes[server].standing == Standing::Crashed {
             let Lane { group, number, .. } = self.lanes[server];
             let alone = group.is_some_and(|group| self.groups[group.0].1.was_alone(number));
             self.lanes[server].restart(if alone { Standing::CutOff } else { Standing::Connected });
-            self.say(server, "restarts", Kind::Fault);
+            let place = self.say(server, "restarts", Kind::Fault);
+            let names = std::mem::take(&mut self.lanes[server].watched).into_keys();
+            self.events[place].now.watched = names.map(|name| (name, String::new())).collect();
+            self.note(server, Action::Restarts);
         }
     }
 
@@ -223,6 +253,7 @@ impl Trace {
 
     /// `server` has returned its state to the harness.
     pub(crate) fn state_returned(&mut self, server: usize, state: State) {
+        self.note(server, Action::Tells(state));
         let shown = &mut self.lanes[server].shown;
         let before = *shown;
         shown.tell(state);
@@ -235,6 +266,7 @@ impl Trace {
     /// `start` of `server` has accepted a command.
     pub(crate) fn started(&mut self, server: usize, started: Started) {
         let Started { index, term } = started;
+        self.note(server, Action::Accepts(index));
         self.lanes[server].shown.act(Role::Leader, term);
         self.add_leader_entries(server, index.saturating_sub(1), &[term]);
     }
@@ -254,6 +286,16 @@ impl Trace {
     pub(crate) fn applied(&mut self, server: usize, index: u64, command: &[u8]) {
         self.lanes[server].apply(index);
         self.push_entry(server, Happening::Applies, index, shown(command));
+        self.note(server, Action::Delivers(index));
+        if let Some((place, _)) = self.lanes[server].latest.filter(|_| self.is_drawn) {
+            self.events[place].source = self.record.line_of_delivery().unwrap_or_default();
+        }
+    }
+
+    /// `server` has delivered an index that no log can have.
+    pub(crate) fn delivered_no_entry(&mut self, server: usize, index: u64) {
+        self.note(server, Action::Delivers(index));
+        self.say(server, format!("delivers index {index}"), Kind::Step);
     }
 
     pub(crate) fn snapshot_made(&mut self, server: usize, index: u64) {
@@ -269,6 +311,7 @@ impl Trace {
     /// `server` has applied a snapshot.
     pub(crate) fn applied_snapshot(&mut self, server: usize, index: u64) {
         self.lanes[server].apply(index);
+        self.note(server, Action::DeliversSnapshot(index));
         self.say(server, format!("applies snapshot up to {index}"), Kind::Step);
     }
 
@@ -354,7 +397,7 @@ impl Trace {
 
     /// Adds new lines of the submission's output. A thread of `machine` printed them.
     pub(super) fn prints_of(&mut self, machine: Option<&str>) {
-        let Some(prints) = &mut self.prints else { return };
+        let Some(prints) = self.prints.as_mut().filter(|_| self.is_drawn) else { return };
         let lines = prints.new_lines();
         let lane = machine.map_or(self.others(), |machine| self.lane_of(machine));
         for line in lines {

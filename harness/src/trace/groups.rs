@@ -41,6 +41,20 @@ impl Trace {
         self.called_group(call).is_some()
     }
 
+    /// The called server, as its caller would name it.
+    pub(super) fn peer_name(&self, call: &Call) -> String {
+        let group = self.called_group(call).map_or(String::new(), |group| format!(" of {group}"));
+        format!("{}{group}", self.lanes[call.to].number)
+    }
+
+    /// Whether the caller's group has not sent this request to the called group before. The queries
+    /// to the controller do not count.
+    pub(super) fn is_first_call(&mut self, call: &Call, message: &Message<'_>) -> bool {
+        let groups = [call.from, call.to].map(|lane| self.lanes[lane].group);
+        self.called_group(call).is_some_and(|group| group != CONTROLLER)
+            && self.sent_between_groups.insert((groups, message.bytes().to_vec()))
+    }
+
     /// The event of a request to another group.
     pub(super) fn call_to_group(&self, call: &Call, message: &Message<'_>) -> Option<Happening> {
         let (group, method) = (self.called_group(call)?, message.method().method);

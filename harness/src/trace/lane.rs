@@ -1,10 +1,12 @@
 //! The state of one server, as its messages show it.
 
+use std::collections::BTreeMap;
+
 use lab_picture::{Change, Standing, micros};
 use labrt_host::now;
 
 use crate::messages::EntryId;
-use crate::party::GroupIndex;
+use crate::party::{GroupIndex, Party, ServerId};
 use crate::rules::ShownState;
 
 /// The same request to several servers, perhaps several times.
@@ -31,6 +33,8 @@ pub(super) struct Lane {
     /// The last index that the snapshot covers, and the terms of the entries after it.
     base: (u64, u64),
     terms: Vec<u64>,
+    /// The last value of each variable that the submission watches.
+    pub(super) watched: BTreeMap<String, String>,
     pub(super) led: u64,
     /// The term and the candidate of its last vote.
     pub(super) vote: Option<(u64, usize)>,
@@ -55,6 +59,11 @@ impl Lane {
         Self { group: Some(group), number, ..Self::default() }
     }
 
+    pub(super) fn party(&self) -> Party {
+        self.group
+            .map_or(Party::Test, |group| Party::Server(ServerId { group, number: self.number }))
+    }
+
     /// The server starts again, with its saved state.
     pub(super) fn restart(&mut self, standing: Standing) {
         self.shown.restart(self.base.0);
@@ -70,6 +79,13 @@ impl Lane {
     pub(super) fn last_entry(&self) -> EntryId {
         let term = self.terms.last().copied().unwrap_or(self.base.1);
         EntryId { index: self.base.0 + self.terms.len() as u64, term }
+    }
+
+    /// Whether the known part of the log shows that it lacks this entry.
+    pub(super) fn lacks(&self, entry: EntryId) -> bool {
+        let has_other =
+            self.term_at(entry.index).is_some_and(|term| term != 0 && term != entry.term);
+        has_other || self.last_entry().index < entry.index
     }
 
     fn term_at(&self, index: u64) -> Option<u64> {
@@ -153,6 +169,7 @@ impl Lane {
             applied: update(&mut reported.applied, self.applied),
             snapshot: update(&mut reported.snapshot, base),
             log,
+            watched: BTreeMap::new(),
             until: Some(micros(now())),
         }
     }

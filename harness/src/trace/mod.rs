@@ -2,13 +2,15 @@
 //!
 //! Most runs have no recorder, so they cost no more. The battery repeats a failed run with a
 //! recorder: under the virtual clock, the same seed leads to the same steps. The recorder gets the
-//! same events as the checkers, and describes each in words.
+//! same events as the checkers. It keeps them for `evidence`, and describes each in words.
 
 mod calls;
 mod clients;
+mod cuts;
 mod effects;
 mod events;
 mod groups;
+mod journal;
 mod lane;
 mod links;
 mod prints;
@@ -21,11 +23,12 @@ use std::sync::Arc;
 
 use lab_picture::Picture;
 use labrpc_host::Network;
-use labrt_host::watch::after_turns;
+use labrt_host::watch::{after_turns, keep_journal};
 use labrt_host::{Failure, Machine};
 use parking_lot::Mutex;
 
 use crate::party::{GroupIndex, Members, Parties};
+use crate::recording::Record;
 pub(crate) use events::Trace;
 pub(crate) use prints::Prints;
 use threads::threads;
@@ -34,10 +37,30 @@ use threads::threads;
 #[derive(Clone)]
 pub(crate) struct Recorder(Arc<Mutex<Trace>>);
 
+/// The reason why a run is recorded.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// Only the record is wanted. That saves the words for all messages.
+    Evidence,
+    Picture,
+}
+
 impl Recorder {
     /// From now on, until [`Recorder::end`], the output of this process goes into the trace.
-    pub(crate) fn new() -> Self {
-        Self(Arc::new(Mutex::new(Trace::with_prints(Prints::catch().ok()))))
+    pub(crate) fn new(purpose: Purpose) -> Self {
+        let mut trace = Trace::with_prints(Prints::catch().ok());
+        trace.is_drawn = purpose == Purpose::Picture;
+        Self(Arc::new(Mutex::new(trace)))
+    }
+
+    /// Records the threads of the calling run from now on.
+    pub(crate) fn begin(&self) {
+        keep_journal(&self.0.lock().journal);
+    }
+
+    /// Takes the record out, when the run is over.
+    pub(crate) fn take_record(&self) -> Record {
+        std::mem::take(&mut self.0.lock().record)
     }
 
     /// Records the messages of `network` from now on.
@@ -45,6 +68,8 @@ impl Recorder {
         self.0.lock().directory = directory.clone();
         let recorder = self.clone();
         network.tap(move |event| recorder.tell(|trace| trace.on_message(event)));
+        let recorder = self.clone();
+        network.watch_cuts(move |cut| recorder.add(|trace| trace.on_cut(cut)));
         let recorder = self.clone();
         after_turns(move |machine| recorder.add(|trace| trace.prints_of(machine)));
     }
@@ -55,7 +80,7 @@ impl Recorder {
 
     /// The server in this lane starts on `machine`.
     pub(crate) fn begins_incarnation(&self, server: usize, machine: &Machine) {
-        self.add(|trace| trace.begins_incarnation(server));
+        self.add(|trace| trace.begins_incarnation(server, machine.id()));
         let recorder = self.clone();
         machine.on_crash(move || recorder.add(|trace| trace.crashes(server)));
     }
@@ -70,6 +95,7 @@ impl Recorder {
     pub(crate) fn tell(&self, event: impl FnOnce(&mut Trace)) {
         self.add(|trace| {
             trace.push_link_changes();
+            trace.push_cuts();
             trace.prints_of(Machine::current().map(|it| it.name()).as_deref());
             event(trace);
         });
@@ -79,6 +105,7 @@ impl Recorder {
     fn add(&self, event: impl FnOnce(&mut Trace)) {
         let mut trace = self.0.lock();
         if !trace.is_over {
+            trace.read_journal();
             event(&mut trace);
         }
     }

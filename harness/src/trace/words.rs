@@ -86,6 +86,7 @@ pub(super) enum Refusal {
     VotedFor(usize),
     OlderLog,
     LogDiffers,
+    Unexplained,
 }
 
 /// An event, and how it came about.
@@ -201,6 +202,7 @@ impl fmt::Display for Refusal {
             Self::VotedFor(other) => write!(f, "refuses: voted for {other}"),
             Self::OlderLog => write!(f, "refuses: older log"),
             Self::LogDiffers => write!(f, "refuses: log differs"),
+            Self::Unexplained => write!(f, "refuses"),
         }
     }
 }

@@ -76,7 +76,7 @@ impl Shared {
         if state.registry.get_end(end).revoked {
             return;
         }
-        let packet = state.packet(end, method, request);
+        let packet = state.packet(end, method, request, place);
         let route = state.route(&packet);
         drop(state);
 

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use labgob::Value;
-use labrpc::MethodName;
+use labrpc::{MethodName, Place};
 
 use crate::registry::{EndId, MachineId, Names, PartyId};
 
@@ -28,6 +28,7 @@ pub(crate) struct Packet {
     pub(crate) id: CallId,
     pub(crate) end: EndId,
     pub(crate) method: MethodName,
+    pub(crate) place: Place,
     pub(crate) source: PartyId,
     pub(crate) destination: PartyId,
     /// The machine that the end belongs to.
@@ -79,6 +80,11 @@ impl Message<'_> {
     /// The method that the caller called.
     pub fn method(&self) -> MethodName {
         self.0.method
+    }
+
+    /// The line at which the call was made.
+    pub fn place(&self) -> Place {
+        self.0.place
     }
 
     /// The source of the end through which the call was made.

@@ -175,11 +175,23 @@ impl Network {
             let link = (registry.party(source), registry.party(destination));
             faults.links.entry(link).or_default().is_cut = true;
         });
+        if let Some(watcher) = self.shared.cut_watcher.get() {
+            watcher(Some((source, destination)));
+        }
     }
 
     /// Ends all [cuts](Self::cut) and delays of single links.
     pub fn mend_all(&self) {
         self.set(|state| state.faults.links.clear());
+        if let Some(watcher) = self.shared.cut_watcher.get() {
+            watcher(None);
+        }
+    }
+
+    /// From now on, calls `watcher` with the source and the destination of each [cut](Self::cut),
+    /// and with `None` when all end. A network keeps only its first watcher.
+    pub fn watch_cuts(&self, watcher: impl Fn(Option<(&str, &str)>) + Send + Sync + 'static) {
+        self.shared.cut_watcher.get_or_init(|| Box::new(watcher));
     }
 
     /// From now on, shows every message to `tap`, at each stage of its life, as long as the network

@@ -1,9 +1,9 @@
 //! The state that all handles of one network share.
 
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, OnceLock};
 
-use labrpc::MethodName;
+use labrpc::{MethodName, Place};
 use labrt_host::event;
 use parking_lot::{Mutex, RwLock};
 use rand::rngs::ChaCha8Rng;
@@ -16,10 +16,14 @@ use crate::message::{CallId, Packet};
 use crate::registry::{EndId, Registry};
 use crate::tap::{Event, Stage, Taps};
 
+/// See [`Network::watch_cuts`](crate::Network::watch_cuts).
+type CutWatcher = dyn Fn(Option<(&str, &str)>) + Send + Sync;
+
 #[derive(Default)]
 pub(crate) struct Shared {
     pub(crate) state: Mutex<State>,
     pub(crate) taps: Taps,
+    pub(crate) cut_watcher: OnceLock<Box<CutWatcher>>,
     /// The network's part of its holds, in order of creation.
     pub(crate) filters: RwLock<Vec<Arc<HoldFilter>>>,
     /// Whether it has ever had a hold. Most have none, and their messages need no lock for them.
@@ -56,7 +60,13 @@ impl Default for State {
 
 impl State {
     /// Counts a call on this end, and describes it.
-    pub(crate) fn packet(&mut self, end: EndId, method: MethodName, request: Vec<u8>) -> Packet {
+    pub(crate) fn packet(
+        &mut self,
+        end: EndId,
+        method: MethodName,
+        request: Vec<u8>,
+        place: Place,
+    ) -> Packet {
         self.calls += 1;
         self.bytes += request.len() as u64;
         let from = self.registry.get_end(end);
@@ -64,6 +74,7 @@ impl State {
             id: CallId(self.calls),
             end,
             method,
+            place,
             source: from.source,
             destination: from.destination,
             machine: from.machine,

@@ -74,8 +74,16 @@ fn a_mutant_prints_the_sample_failure_of_the_guide() {
     assert_eq!(shared_lines(sample), shared_lines(&text), "the guide must show\n{text}");
 }
 
-/// The lines of a failure that are the same under `cargo test` and under the grader.
+/// The lines of a failure that are the same under `cargo test` and under the grader, without the trail
+/// and the source. The guide shortens these, because it must not quote the reference.
 fn shared_lines(text: &str) -> Vec<&str> {
     let lines = text.lines().take_while(|line| !line.starts_with("version") && *line != "```");
-    lines.filter(|line| !line.starts_with("replay")).collect()
+    let (before, after): (Vec<&str>, Vec<&str>) = (
+        lines
+            .clone()
+            .take_while(|line| !line.starts_with("trail") && !line.starts_with("replay"))
+            .collect(),
+        lines.skip_while(|line| !line.starts_with("replay")).skip(1).collect(),
+    );
+    [before, after].concat()
 }

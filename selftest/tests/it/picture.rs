@@ -27,6 +27,7 @@ fn servers(picture: &Picture) -> Vec<String> {
             }
         }
         let [term, commit, applied] = numbers;
+        let term = if term == 0 { "?".to_owned() } else { term.to_string() };
         format!("{lane} {role}, term {term}, commit {commit}, applied {applied}{standing}")
     };
     (0..picture.servers).map(state).collect()

@@ -108,21 +108,3 @@ fn every_file_begins_with_a_description() {
     });
     assert!(found.is_empty(), "files without a description\n{found}");
 }
-
-/// After `use crate::*`, a path such as `log::Entry` is ambiguous if `log` is also a dependency.
-#[test]
-fn no_new_dependency_can_clash_with_a_module_of_an_older_submission() {
-    const RELEASED: [&str; 6] = ["labapi", "labgob", "labrpc", "labrt", "raft", "serde"];
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../harness/bans/manifests");
-    for entry in fs::read_dir(folder).expect("the manifests of the students' crates") {
-        let path = entry.expect("a file").path();
-        let manifest: toml::Table = fs::read_to_string(&path).expect("text").parse().expect("TOML");
-        for name in manifest["dependencies"].as_table().expect("dependencies").keys() {
-            assert!(
-                RELEASED.contains(&name.as_str()),
-                "{} adds `{name}`; the grader must first learn to build older submissions without it",
-                path.display()
-            );
-        }
-    }
-}

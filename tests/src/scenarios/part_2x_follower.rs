@@ -6,9 +6,10 @@ use super::*;
 /// stay, even after a crash.
 pub(crate) fn conflicts(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
-    for crash in [false, true] {
-        script.play(|term| play_conflicts(&script, term, crash));
-    }
+    script.play(|term| play_conflicts(&script, term, false));
+    // The same requests have just passed without restarts.
+    lab.suspect("P1");
+    script.play(|term| play_conflicts(&script, term, true));
 }
 
 /// Goal: a follower commits only entries that the message confirms, and applies them immediately.

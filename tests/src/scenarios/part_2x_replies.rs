@@ -1,6 +1,7 @@
 //! Part 2X: replies that arrive late, when the state of the sender has changed.
 
 use lab_harness::messages::Zeros;
+use lab_harness::rules::seconds;
 use labrpc_host::Message;
 
 use super::*;
@@ -96,7 +97,7 @@ pub(crate) fn sent_then(lab: &Lab) {
         cluster.fail(
             Breach::NEVER_COMMITTED,
             "2 acknowledgements of one command",
-            format!("{} came within {PATIENCE:?}", acks.list().len()),
+            format!("{} came within {}", acks.list().len(), seconds(PATIENCE)),
         );
     }
     cluster.sleep_ms(5);
@@ -217,7 +218,7 @@ fn hold_acknowledgements(cluster: &Cluster, leader: usize, follower: Option<usiz
 /// Waits for `count` messages, which must come.
 fn expect_held(cluster: &Cluster, hold: &Hold, count: usize, what: &str) -> Vec<Message<'static>> {
     hold.wait(count, PATIENCE).unwrap_or_else(|| {
-        let seen = format!("{} came within {PATIENCE:?}", hold.list().len());
+        let seen = format!("{} came within {}", hold.list().len(), seconds(PATIENCE));
         cluster.fail_after(PATIENCE, Breach::NO_LEADER, format!("{count} {what}"), seen)
     })
 }

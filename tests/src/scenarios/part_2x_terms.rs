@@ -2,6 +2,7 @@
 
 use super::part_2x_waits::at_once;
 use super::*;
+use lab_harness::rules::seconds;
 
 /// The time limit for a server without a leader to send a vote or pre-vote request (E9).
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -92,7 +93,10 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
         cluster.fail_after(
             PATIENCE,
             Breach::NEVER_STANDS_AGAIN,
-            format!("server {old}, which hears from no leader, to stand for election within {PATIENCE:?}"),
+            format!(
+                "server {old}, which hears from no leader, to stand for election within {}",
+                seconds(PATIENCE)
+            ),
             "it led before, stepped down, and has sent no request in that time",
         );
     }

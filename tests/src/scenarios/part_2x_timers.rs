@@ -1,6 +1,7 @@
 //! Part 2X: the election timer. Some messages restart it, others must not. The tests first measure
 //! how long the submission usually waits, and judge by that.
 
+use lab_harness::rules::seconds;
 use std::cell::Cell;
 
 use super::*;
@@ -23,7 +24,7 @@ pub(crate) fn random_timeouts(lab: &Lab) {
         script.fail(
             Breach::TIMEOUTS_NOT_RANDOM,
             format!("waits of different lengths before {} elections of one server", waits.len()),
-            format!("the shortest took {shortest:?}, the longest {longest:?}"),
+            format!("the shortest took {}, the longest {}", seconds(*shortest), seconds(*longest)),
         );
     }
     script.play(|term| {

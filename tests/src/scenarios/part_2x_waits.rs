@@ -1,6 +1,7 @@
 //! Part 2X: no thread waits for a network that does not answer.
 
 use super::*;
+use lab_harness::rules::seconds;
 
 /// Goal: `start` and `state` return immediately while no call is answered. A server that does not
 /// lead appends no command.
@@ -24,8 +25,11 @@ pub(crate) fn returns_at_once(lab: &Lab) {
                     cluster.fail_after(
                         begin.elapsed(),
                         Breach::CALL_WAITS,
-                        format!("`{call}` of server {server} to return within {:?}", at_once()),
-                        format!("it took {took:?} while the network does not answer"),
+                        format!(
+                            "`{call}` of server {server} to return within {}",
+                            seconds(at_once())
+                        ),
+                        format!("it took {} while the network does not answer", seconds(took)),
                     );
                 }
             }

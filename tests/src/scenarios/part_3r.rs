@@ -2,6 +2,7 @@
 //! faults. The history of each run must be linearizable.
 
 use lab_harness::random::{Features, Nemesis, Plan, Random, Workload, pick};
+use lab_harness::rules::seconds;
 use rand::{RngExt, SeedableRng};
 
 use super::*;
@@ -117,7 +118,7 @@ fn long_outage(cluster: &KvCluster, random: &mut Random) {
         (random.random_range(0..2000), Duration::from_secs(random.random_range(6..=16)));
     if cluster.begin_step().is_none() {
         cluster.sleep_ms(before_ms);
-        cluster.describe_step(&format!("all servers are cut off for {time:?}"));
+        cluster.describe_step(&format!("all servers are cut off for {}", seconds(time)));
         let alone: Vec<[usize; 1]> = cluster.all().map(|server| [server]).collect();
         cluster.divide(&alone.iter().map(|side| &side[..]).collect::<Vec<_>>());
         thread::sleep(time);

@@ -14,8 +14,10 @@ use clap::{Args, Parser, Subcommand};
 use crate::build;
 use crate::error::GradeError;
 use crate::lab::installed;
+use crate::lab::own_scenarios;
 use crate::lab::points::Grading;
 use crate::lab::version;
+use crate::run::selection;
 use crate::support::print::remark;
 
 pub(crate) use grade::GradeArgs;
@@ -187,6 +189,20 @@ impl BatteryArgs {
         is_optimised: bool,
     ) -> Result<PathBuf, GradeError> {
         build::open(&self.place.workspace, self.battery.as_deref(), grading, is_optimised)
+    }
+
+    /// The tests that the words select, among those with points and the user's own scenarios.
+    pub(crate) fn select(
+        &self,
+        words: &[String],
+        grading: &Grading,
+    ) -> Result<Vec<String>, GradeError> {
+        if !words.iter().any(|word| own_scenarios::may_be_named_by(word, &self.place.workspace)) {
+            return selection::select(words, grading);
+        }
+        let mut own = build::tests(&self.open(grading, false)?)?;
+        own.retain(|name| own_scenarios::has(name));
+        selection::select_among(words, grading, own)
     }
 
     /// Empty for a battery that the user names, because it may come from another framework.

@@ -272,7 +272,8 @@ impl Submission {
     }
 
     /// Adds a result, and writes it to the log. Returns the open runs that are no longer needed.
-    pub(crate) fn add(&mut self, result: RunReport) -> Vec<Run> {
+    pub(crate) fn add(&mut self, mut result: RunReport) -> Vec<Run> {
+        result.quote(|file| self.sources.as_ref()?.files.get(file).cloned());
         let run = result.run();
         if let Some(results) = &mut self.results {
             let logged = LoggedRun { test: run.test.clone(), kept: None, run: result.clone() };

@@ -10,7 +10,7 @@ mod update;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::build::base::share_with_hand_out;
+use crate::build::working_tree::share_with_hand_out;
 use crate::commands::cli::HandoutArgs;
 use crate::error::GradeError;
 use crate::exit_code;

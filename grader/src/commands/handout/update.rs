@@ -1,4 +1,4 @@
-//! Gives a hand-out the framework of a newer one. The students' crates stay as they are, and every
+//! Gives a hand-out the framework of a newer one. The students' sources stay as they are, and every
 //! file that the update replaces or removes is kept.
 
 use std::collections::BTreeSet;
@@ -6,16 +6,20 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::{files, stage};
+use crate::build::log_crate;
+use crate::build::workspace::sources_in;
 use crate::error::GradeError;
-use crate::lab::student_crates;
+use crate::lab::{own_scenarios, student_crates};
 use crate::reports::counted;
-use crate::support::files::{files_below, last_number_in, move_to, write_bytes};
+use crate::support::files::{copy, files_below, last_number_in, move_to, write_bytes};
 use crate::support::print::{remark, some_of};
 
 /// The folder in the hand-out for the files of before each update.
 const KEPT: &str = ".before-update";
-/// Students change these settings, and nothing depends on them.
-const SETTINGS: [&str; 2] = [".gitignore", ".vscode"];
+/// Students change these, and nothing in a grading depends on them.
+const SETTINGS: [&str; 3] = [".gitignore", ".vscode", own_scenarios::FILE];
+/// The file in a student's crate with which `cargo test` finds the battery from there.
+const CARGO_SETTINGS: &str = ".cargo/config.toml";
 
 /// Makes the hand-out in `folder` like the one in `new`.
 pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
@@ -52,7 +56,8 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
             made.and_then(|()| fs::copy(&from, &to)).map_err(GradeError::not_written(&to))?;
         }
     }
-    remark!("handout {} changed in {}", counted(changed.len(), "file"), folder.display());
+    let count = changed.len() + update_crates(new, folder, &kept)?;
+    remark!("handout {} changed in {}", counted(count, "file"), folder.display());
     if kept.exists() {
         write_bytes(b"*\n", &all_kept.join(".gitignore"))?;
         remark!("kept    the files of before in `{}`", kept.display());
@@ -67,4 +72,32 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
         );
     }
     Ok(())
+}
+
+/// Adds to the students' crates in `folder` what those in `new` have got since. Returns the number of
+/// changed files.
+fn update_crates(new: &Path, folder: &Path, kept: &Path) -> Result<usize, GradeError> {
+    let (sources, mut count) = (sources_in(folder).unwrap_or_default(), 0);
+    for krate in student_crates::names() {
+        let settings = Path::new(krate).join(CARGO_SETTINGS);
+        if new.join(&settings).exists() && !folder.join(&settings).exists() {
+            let to = folder.join(&settings);
+            copy(&new.join(&settings), &to).map_err(GradeError::not_written(to))?;
+            count += 1;
+        }
+        let manifest = Path::new(krate).join("Cargo.toml");
+        let text = fs::read_to_string(folder.join(&manifest)).unwrap_or_default();
+        let Some(text) = log_crate::added_to(&text) else { continue };
+        if let Some(file) = log_crate::ambiguous_file(&sources, krate) {
+            remark!(
+                "note    `{krate}` does not get the crate `log`, because `use log::` in {file} would be \
+                 ambiguous; to get it, write `use crate::log::` there, and update again"
+            );
+            continue;
+        }
+        move_to(&folder.join(&manifest), &kept.join(&manifest))?;
+        write_bytes(text.as_bytes(), &folder.join(&manifest))?;
+        count += 1;
+    }
+    Ok(count)
 }

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use colored::Colorize;
 use lab_mutants::HARMLESS_FILE;
+use lab_record::Failure;
 use serde::Serialize;
 
 use super::candidate::Candidate;
-use crate::commands::cli::MutantsArgs;
+use crate::commands::cli::{MutantsArgs, Until};
 use crate::exit_code;
 use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
@@ -21,6 +22,8 @@ const AT_ONCE_PERCENT: u32 = 80;
 /// For this share of the mutants, the headline or the first guess should name the mutant's
 /// own rule.
 const OWN_PERCENT: u32 = 95;
+/// The report about a mutant should have at most this many causes, on average.
+const CAUSES_MAX: f64 = 1.5;
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Matrix {
@@ -32,6 +35,8 @@ pub(crate) struct Matrix {
     gradings: Option<u32>,
     first_seed: u64,
     interrupted: bool,
+    #[serde(skip)]
+    runs_all_tests: bool,
     rows: Vec<Row>,
 }
 
@@ -61,6 +66,10 @@ pub(crate) struct Row {
     /// The catches whose headline, or the first guess, names the mutant's own rule: the first
     /// of `rules`.
     own: u32,
+    /// The number of causes that a report of its failures has. Only `--until over` gives all of them.
+    causes: usize,
+    /// Whether the first of these causes names the mutant's own rule in that way.
+    own_cause: bool,
     tests: BTreeMap<String, Count>,
     /// The message of the compiler, if it refused the sources.
     does_not_compile: Option<String>,
@@ -125,6 +134,7 @@ impl Row {
             row.named += u32::from(rule.or(guess).is_some_and(is_right));
             row.accused += u32::from(rule.is_some_and(|rule| !is_right(rule)));
         }
+        row.find_causes(seen);
         row.caught = caught.len() as u32;
         row.panicked = panicked.difference(&caught).count() as u32;
         row.messages.sort_by_key(|message| std::cmp::Reverse(message.count));
@@ -134,6 +144,18 @@ impl Row {
     /// The row for a mutant that the compiler refused.
     pub(crate) fn does_not_compile(candidate: &Candidate<'_>, said: String) -> Self {
         Row { does_not_compile: Some(said), ..Row::new(candidate, Duration::ZERO, &[]) }
+    }
+
+    fn find_causes(&mut self, seen: &[RunReport]) {
+        let failed = seen.iter().filter(|run| run.verdict.is_failure());
+        let failures: Vec<_> = failed.map(RunReport::failure).collect();
+        let failures: Vec<&Failure> = failures.iter().map(AsRef::as_ref).collect();
+        let causes = lab_record::causes(&failures, |_| ());
+        self.causes = causes.len();
+        if let (Some(first), Some(own)) = (causes.first(), self.rules.first()) {
+            let example = failures[first.example];
+            self.own_cause = [example.rule(), example.first_guess()].contains(&Some(own));
+        }
     }
 
     fn hear(&mut self, run: &RunReport) {
@@ -179,6 +201,7 @@ impl Matrix {
             gradings: options.gradings.map(u32::from),
             first_seed: options.first_seed,
             interrupted: false,
+            runs_all_tests: options.until == Until::Over,
             rows: Vec::new(),
         }
     }
@@ -238,6 +261,12 @@ impl Matrix {
         });
         let own = format!("own rule first or second in most catches ({OWN_PERCENT} % should be)");
         self.print_bar(&own, &|row| row.catches < 2 * row.own);
+        if self.runs_all_tests {
+            self.print_bar("own rule first or second in the first cause", &|row| row.own_cause);
+            let counts = self.rows.iter().map(|row| row.causes).filter(|count| 0 < *count);
+            let mean = counts.clone().sum::<usize>() as f64 / counts.count().max(1) as f64;
+            say!("causes for one mistake: {mean:.2} on average (at most {CAUSES_MAX} should be)");
+        }
     }
 
     /// Prints what has become of the generated mutants.

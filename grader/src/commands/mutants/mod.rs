@@ -112,7 +112,8 @@ fn measure(
     match framework.build(&sources, folder.path(), runner, optimisation, framework.limits()) {
         Ok(battery) => {
             let took = began.elapsed();
-            let results = hunt::hunt(candidate, options, &tests, &battery.path, runner);
+            let mut results = hunt::hunt(candidate, options, &tests, &battery.path, runner);
+            results.iter_mut().for_each(|run| run.quote(|file| sources.files.get(file).cloned()));
             let head = Head { clock: Some(options.clock), ..Head::new(sources.digest()) };
             let folder = results::latest(&options.place.workspace, "mutants").join(candidate.name);
             results::write(&folder, head, &results);

@@ -11,6 +11,7 @@ use toml::Spanned;
 
 use super::mistakes::{fraction_in, nearest, place, wrong_at};
 use crate::error::{GradeError, Indented};
+use crate::lab::own_scenarios;
 use crate::lab::student_crates;
 use crate::sandbox::Limits;
 
@@ -333,7 +334,10 @@ impl Grading {
 
     /// A sentence about the tests of the battery that the file does not name, if there are any.
     pub(crate) fn unnamed(&self, listed: &[String]) -> Option<String> {
-        let tests: Vec<&String> = listed.iter().filter(|name| self.test(name).is_none()).collect();
+        let tests: Vec<&String> = listed
+            .iter()
+            .filter(|name| self.test(name).is_none() && !own_scenarios::has(name))
+            .collect();
         let mut names = Vec::new();
         for test in &tests {
             let part = part_of(test);

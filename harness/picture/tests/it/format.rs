@@ -18,6 +18,8 @@ fn whole() -> Picture {
         applied: Some(1),
         snapshot: Some(1),
         log: Some((1, vec![1])),
+        // Its names are those of a submission, so this one is a word that the page has.
+        watched: [("term".to_owned(), "1".to_owned())].into(),
         until: Some(1),
     };
     let event = Event {
@@ -27,6 +29,7 @@ fn whole() -> Picture {
         index: Some((1, 1)),
         client: Some(1),
         detail: "detail".to_owned(),
+        source: "a.rs:1".to_owned(),
         now,
         between_groups: true,
         ..Event::default()
@@ -44,6 +47,7 @@ fn whole() -> Picture {
         format: FORMAT,
         note: "note".to_owned(),
         left_out: 1,
+        code: vec![Default::default()],
         events: vec![event],
         threads: vec![thread],
         history: Some(History { operations: vec![operation], ..History::default() }),

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::excerpt::Excerpt;
 use crate::Outcome;
 
 /// Everything that the lab says about a run that did not pass.
@@ -20,6 +21,13 @@ pub struct Failure {
     pub broken: Option<RuleInWords>,
     /// The facts that contradict each other, one line each.
     pub facts: Vec<Fact>,
+    /// The events that led to it, each with its line of the submission. The last ones are closest
+    /// to the mistake.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub trail: Vec<Fact>,
+    /// The source around the most telling of these lines. See [`Failure::quote`].
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub code: Vec<Excerpt>,
     /// The breaches of the same run that did not fail it.
     pub earlier: Vec<EarlierBreach>,
     /// The number of drawn steps before those in `steps`.
@@ -40,6 +48,12 @@ pub struct Failure {
     pub late: Option<String>,
     /// Other rules that may be broken, the likeliest first.
     pub guesses: Vec<RuleInWords>,
+    /// The IDs of all rules whose breach can have this symptom. They tell which failures belong
+    /// together, and no text shows them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub suspects: Vec<String>,
+    /// How well the run supports its first guess. Higher is better, and 0 is not at all.
+    pub clarity: u32,
     /// Advice.
     pub hint: Option<Hint>,
     /// The end of the output of a process that died, below a line that describes it.
@@ -55,6 +69,9 @@ pub struct RuleInWords {
     pub id: String,
     /// Its sentence.
     pub text: String,
+    /// For a guess: the fact of this run that points to it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
 }
 
 /// One line of evidence.
@@ -98,6 +115,16 @@ impl Fact {
     /// A fact that names no server, time or line.
     pub fn new(kind: FactKind, words: impl Into<String>) -> Self {
         Self { kind, words: words.into(), ..Self::default() }
+    }
+
+    /// A fact about the first line of Rust code that its words name, as in "at raft/src/log.rs:7:9".
+    pub fn citing(kind: FactKind, words: &str) -> Self {
+        let source = words.split_whitespace().find_map(|word| {
+            let (file, rest) = word.split_once(".rs:")?;
+            let line = rest.split(|symbol: char| !symbol.is_ascii_digit()).next()?;
+            (!line.is_empty()).then(|| format!("{}.rs:{line}", file.replace('\\', "/")))
+        });
+        Self { source, ..Self::new(kind, words) }
     }
 }
 
@@ -157,8 +184,8 @@ impl Failure {
     pub fn change_texts(&mut self, mut change: impl FnMut(&mut String)) {
         let Self { test, symptom, broken, facts, earlier, steps, shard, replay, .. } = self;
         [test, symptom, replay].into_iter().for_each(&mut change);
-        for RuleInWords { id, text } in broken.iter_mut().chain(&mut self.guesses) {
-            [id, text].into_iter().for_each(&mut change);
+        for RuleInWords { id, text, reason } in broken.iter_mut().chain(&mut self.guesses) {
+            [id, text].into_iter().chain(reason).for_each(&mut change);
         }
         if let Some(Hint { rule, words }) = &mut self.hint {
             rule.iter_mut().chain([words]).for_each(&mut change);
@@ -167,8 +194,12 @@ impl Failure {
         let lists =
             [&mut self.servers, &mut self.locks, &mut self.remarks, shard, &mut self.output];
         lists.into_iter().flatten().for_each(&mut change);
+        self.suspects.iter_mut().for_each(&mut change);
+        for Excerpt { place, function, lines, .. } in &mut self.code {
+            lines.iter_mut().chain([place]).chain(function).for_each(&mut change);
+        }
         steps.iter_mut().for_each(|step| change(&mut step.words));
-        let mut all_facts: Vec<&mut Fact> = facts.iter_mut().collect();
+        let mut all_facts: Vec<&mut Fact> = self.trail.iter_mut().chain(facts).collect();
         for EarlierBreach { symptom, rule, facts } in earlier {
             rule.iter_mut().chain([symptom]).for_each(&mut change);
             all_facts.extend(facts);
@@ -190,6 +221,10 @@ impl Failure {
             list.truncate(LIST_MAX);
         }
         self.output.truncate(LIST_MAX);
+        self.suspects.truncate(LIST_MAX);
+        self.trail.truncate(LIST_MAX);
+        // The reader of a record quotes the sources itself.
+        self.code.clear();
         let mut room = TEXT_BYTES_MAX;
         self.change_texts(|text| {
             cut(text, room.min(LINE_BYTES_MAX));

@@ -3,10 +3,13 @@
 
 mod cause;
 mod data;
+mod excerpt;
+mod last_words;
 mod note;
 mod words;
 
-pub use cause::{Cause, causes};
+pub use cause::{Cause, Consequence, causes};
 pub use data::{EarlierBreach, Fact, FactKind, Failure, Hint, RuleInWords, Step};
+pub use excerpt::Excerpt;
 pub use note::Note;
 pub use words::seconds;

@@ -5,6 +5,7 @@ use std::fmt;
 use std::time::Duration;
 
 use super::data::{Fact, FactKind, Failure, Hint, RuleInWords};
+use super::excerpt::Excerpt;
 
 /// A time for a message, such as "1.250 s".
 pub fn seconds(duration: Duration) -> String {
@@ -38,9 +39,46 @@ impl fmt::Display for Fact {
 impl fmt::Display for Hint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.rule {
-            Some(id) => write!(f, "hint {id} {} (student guide, {id})", self.words),
+            Some(id) => write!(f, "hint {id} {} ({}, {id})", self.words, page_of(id)),
             None => write!(f, "hint    {}", self.words),
         }
+    }
+}
+
+/// The page that explains the rule with this ID.
+fn page_of(id: &str) -> &'static str {
+    match id.chars().next() {
+        _ if ["E6", "E12", "S2", "S4"].contains(&id) => "docs/lab2.md",
+        Some('V' | 'D') => "docs/lab1.md",
+        Some('E' | 'L' | 'S') => "student guide",
+        Some('K') => "docs/lab3.md",
+        Some('G' | 'M') => "docs/lab4.md",
+        _ => "docs/lab2.md",
+    }
+}
+
+impl Excerpt {
+    fn in_lines(&self) -> impl Iterator<Item = String> {
+        let function = self.function.as_ref().map_or(String::new(), |it| format!(", in `{it}`"));
+        let lines = (self.first..=usize::MAX).zip(&self.lines).map(|(number, line)| {
+            let mark = if Some(number) == self.number() { '>' } else { ' ' };
+            format!("{mark}{number:4} | {line}").trim_end().to_owned()
+        });
+        std::iter::once(format!("{}{function}", self.place)).chain(lines)
+    }
+}
+
+impl RuleInWords {
+    fn in_lines(&self) -> impl Iterator<Item = String> {
+        let reason = self.reason.iter().map(|reason| format!("  because {reason}"));
+        std::iter::once(self.to_string()).chain(reason)
+    }
+}
+
+impl Fact {
+    fn with_source(&self) -> String {
+        let source = self.source.as_ref().map_or(String::new(), |it| format!(" [{it}]"));
+        format!("{self}{source}")
     }
 }
 
@@ -83,6 +121,8 @@ impl fmt::Display for Failure {
             let facts = breach.facts.iter().map(ToString::to_string);
             lines.extend(labelled("earlier", std::iter::once(title).chain(facts)));
         }
+        lines.extend(labelled("trail", self.trail.iter().map(Fact::with_source)));
+        lines.extend(labelled("code", self.code.iter().flat_map(Excerpt::in_lines)));
         lines.extend(labelled("steps", self.step_lines()));
         lines.extend(labelled("shard", &self.shard));
         lines.push(format!("replay  {}", self.replay));
@@ -91,7 +131,7 @@ impl fmt::Display for Failure {
         lines.extend(self.remarks.iter().map(|remark| format!("note    {remark}")));
         lines.extend(labelled("late", &self.late));
         lines.extend(labelled("broken", &self.broken));
-        lines.extend(labelled("look at", &self.guesses));
+        lines.extend(labelled("look at", self.guesses.iter().flat_map(RuleInWords::in_lines)));
         lines.extend(self.hint.iter().map(ToString::to_string));
         lines.extend(labelled("output", &self.output));
         lines.extend(labelled("means", &self.means));

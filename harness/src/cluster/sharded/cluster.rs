@@ -160,7 +160,7 @@ impl Lab {
         };
         let ShardedSetup { net, snapshot_above, .. } = setup;
         self.set_network(net, latency());
-        let wiring = Arc::new(Wiring::new(ctrler));
+        let wiring = Arc::new(Wiring::new(ctrler, self.referee().recorder()));
         let add_group = |(id, &servers): (GroupId, &usize)| {
             let kind = ShardKv { id, submission, snapshot_above, wiring: wiring.clone() };
             self.add_group(kind, Some(format!("group {id}")), servers, SnapshotSource::Submission)

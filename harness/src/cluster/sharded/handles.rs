@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use super::script::{Script, ScriptedController};
 use crate::cluster::ctrler::CtrlerCluster;
 use crate::cluster::submission::{Handles, MakeCtrlerClerk};
+use crate::trace::Recorder;
 
 /// Everything that the handles lead to. It has no [`Network`], because the network owns the servers.
 pub(super) struct Wiring {
@@ -19,6 +20,7 @@ pub(super) struct Wiring {
     pub(super) script: Arc<Mutex<Script>>,
     /// The submission's own controller, if it replaces the script.
     pub(super) ctrler: Option<OwnCtrler>,
+    recorder: Option<Recorder>,
 }
 
 pub(super) struct OwnCtrler {
@@ -27,12 +29,12 @@ pub(super) struct OwnCtrler {
 }
 
 impl Wiring {
-    pub(super) fn new(ctrler: Option<&CtrlerCluster>) -> Self {
+    pub(super) fn new(ctrler: Option<&CtrlerCluster>, recorder: Option<Recorder>) -> Self {
         let ctrler = ctrler.map(|ctrler| OwnCtrler {
             server_names: ctrler.shared.members.names.clone(),
             make_clerk: ctrler.shared.kind.submission.make_clerk,
         });
-        Self { server_names: Mutex::default(), script: Arc::default(), ctrler }
+        Self { server_names: Mutex::default(), script: Arc::default(), ctrler, recorder }
     }
 
     pub(super) fn add_servers(&self, names: &[String]) {
@@ -53,10 +55,37 @@ impl Wiring {
         let directory = Arc::new(Ends { ends, nowhere: end("an unknown server") });
         let Some(OwnCtrler { server_names, make_clerk }) = &self.ctrler else {
             let (script, party) = (self.script.clone(), machine.name());
-            return (Arc::new(ScriptedController { script, party }), directory);
+            return (self.recorded(ScriptedController { script, party }, &machine), directory);
         };
         let ends = server_names.iter().map(|name| end(name)).collect();
-        (Arc::new(Clerks { ends, make: *make_clerk, idle: Mutex::default() }), directory)
+        let clerks = Clerks { ends, make: *make_clerk, idle: Mutex::default() };
+        (self.recorded(clerks, &machine), directory)
+    }
+
+    fn recorded(
+        &self,
+        controller: impl Controller + 'static,
+        machine: &Machine,
+    ) -> Arc<dyn Controller> {
+        match self.recorder.clone() {
+            Some(recorder) => Arc::new(Recorded { controller, recorder, party: machine.name() }),
+            None => Arc::new(controller),
+        }
+    }
+}
+
+/// Tells the recorder which configurations a party gets.
+struct Recorded<C> {
+    controller: C,
+    recorder: Recorder,
+    party: String,
+}
+
+impl<C: Controller> Controller for Recorded<C> {
+    fn query(&self, number: Option<u64>) -> Config {
+        let config = self.controller.query(number);
+        self.recorder.tell(|trace| trace.queried(&self.party, number, config.number));
+        config
     }
 }
 

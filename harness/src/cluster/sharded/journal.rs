@@ -229,7 +229,10 @@ impl Operation {
             }
             (Some(_), None) => format!("{what} ends without a reply of any group"),
             (None, _) if self.asked.is_empty() => format!("{what} begins, and reaches no group"),
-            (None, _) => format!("{what} begins, reaches {:?}, and does not end", self.asked),
+            (None, _) => {
+                let groups: Vec<_> = self.asked.iter().map(|it| format!("group {it}")).collect();
+                format!("{what} begins, reaches {}, and does not end", groups.join(" and "))
+            }
         };
         PathStep { at: self.returned.unwrap_or(self.called), words }
     }

@@ -1,0 +1,92 @@
+//! The crate `log` next to a module `log`.
+//!
+//! The skeleton of Raft has such a module. A file with `use super::*` and `use log::Entry` compiles
+//! without the crate, and is ambiguous with it. Code that was written without the crate must keep
+//! compiling.
+
+use std::path::Path;
+use std::{fs, io};
+
+use crate::students::intake::Sources;
+
+/// The line in a manifest of the lab.
+const DEPENDENCY: &str = "log.workspace = true";
+
+/// Whether the compiler's messages complain of that.
+pub(crate) fn is_ambiguous(messages: &str) -> bool {
+    messages.contains("`log` is ambiguous")
+}
+
+/// Gives the crate another name in the manifest of `krate`. `Cargo.lock` stays valid.
+pub(crate) fn hide(workspace: &Path, krate: &str) -> io::Result<()> {
+    let path = workspace.join(krate).join("Cargo.toml");
+    let text = fs::read_to_string(&path)?;
+    fs::remove_file(&path)?;
+    fs::write(
+        path,
+        text.replace(DEPENDENCY, r#"hidden_log = { package = "log", version = "0.4" }"#),
+    )
+}
+
+/// A file of `krate` that the crate would probably make ambiguous.
+pub(crate) fn ambiguous_file<'a>(sources: &'a Sources, krate: &str) -> Option<&'a str> {
+    let mut files = sources.files.iter().filter(|(name, _)| name.split('/').next() == Some(krate));
+    if !files.clone().any(|(_, text)| text.contains("mod log;") || text.contains("mod log {")) {
+        return None;
+    }
+    let has_both = |text: &str| {
+        text.contains("use log::")
+            && (text.contains("use super::*") || text.contains("use crate::*"))
+    };
+    files
+        .find(|(name, text)| !name.ends_with("/src/lib.rs") && has_both(text))
+        .map(|(name, _)| name.as_str())
+}
+
+/// The `manifest` with the crate. `None` if it has the crate already, or cannot be read.
+pub(crate) fn added_to(manifest: &str) -> Option<String> {
+    let table: toml::Table = manifest.parse().ok()?;
+    if table.get("dependencies")?.get("log").is_some() {
+        return None;
+    }
+    let mut lines: Vec<&str> = manifest.split_inclusive('\n').collect();
+    let head = lines.iter().position(|line| line.trim() == "[dependencies]")?;
+    // There it is in the lab's own manifests.
+    let mut dependencies = lines[head + 1..].iter().take_while(|line| !line.starts_with('['));
+    let labrt = dependencies
+        .position(|line| line.trim() == "labrt.workspace = true" && line.ends_with('\n'));
+    let line = format!("{DEPENDENCY}{}", if manifest.contains("\r\n") { "\r\n" } else { "\n" });
+    lines.insert(head + 1 + labrt.map_or(0, |place| place + 1), &line);
+    Some(lines.concat())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_earlier_manifest_becomes_the_present_one() {
+        let present = include_str!("../../../raft/Cargo.toml").replace('\r', "");
+        let earlier = present.replace("log.workspace = true\n", "");
+        assert_eq!(added_to(&earlier).as_ref(), Some(&present));
+        assert_eq!(added_to(&earlier.replace('\n', "\r\n")), Some(present.replace('\n', "\r\n")));
+        assert_eq!(added_to(&present), None, "it has the crate");
+        assert_eq!(added_to("[dependencies]\nlog = \"0.4\"\n"), None, "the student has added it");
+        assert_eq!(added_to("[dependencies"), None, "it is no TOML");
+    }
+
+    #[test]
+    fn only_a_glob_next_to_an_import_from_the_module_is_ambiguous() {
+        let file_with = |text: &str| {
+            let mut sources = Sources::default();
+            sources
+                .files
+                .insert("raft/src/lib.rs".to_owned(), "mod log;\nuse log::Entry;".to_owned());
+            sources.files.insert("raft/src/state.rs".to_owned(), text.to_owned());
+            ambiguous_file(&sources, "raft").map(str::to_owned)
+        };
+        assert_eq!(file_with("use super::*;\nuse log::Log;").as_deref(), Some("raft/src/state.rs"));
+        assert_eq!(file_with("use super::*;\nuse crate::log::Log;"), None);
+        assert_eq!(file_with("use log::debug;"), None);
+    }
+}

@@ -1,0 +1,36 @@
+//! Shares the framework that `cargo test` has built.
+
+use std::path::{Path, PathBuf};
+
+use super::base::has_battery;
+use super::shared::SharedBuild;
+use super::toolchain::Toolchain;
+use super::{compile, manifests};
+use crate::error::GradeError;
+use crate::support::files::remove_folder;
+
+/// Brings the build of the working tree up to date, and returns its battery and its framework. `None` if
+/// the user's settings or manifests make it another framework than the lab's.
+pub(super) fn build(
+    workspace: &Path,
+    toolchain: &Toolchain,
+) -> Result<Option<(PathBuf, SharedBuild)>, GradeError> {
+    if toolchain.settings.change_builds || manifests::has_changes(workspace) {
+        return Ok(None);
+    }
+    let (battery, built) = compile::build_and_report(workspace, false, None)?;
+    let shared = SharedBuild::of_working_tree(&battery, &built.of_framework);
+    Ok(shared.map(|shared| (battery, shared)))
+}
+
+/// Makes `target` a target folder with the framework of the working tree, if that is built. A hand-out
+/// of `workspace` then compiles only the students' crates.
+pub(crate) fn share_with_hand_out(workspace: &Path, target: &Path) -> Result<(), GradeError> {
+    if has_battery(workspace)
+        && let Some((_, shared)) = build(workspace, &Toolchain::find(workspace)?)?
+    {
+        remove_folder(target)?;
+        shared.copy_to(target).map_err(GradeError::not_written(target))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,88 @@
+// The submission's side of a failure: its trail, the source around each line, and the variables that
+// it watches.
+/* global make */
+
+/** @typedef {{place: string, function?: string, first: number, lines: string[]}} Excerpt */
+/** @typedef {{words: string, source?: string}} TrailFact */
+/** @typedef {{lane: number, kind?: string, named_as?: string, now?: {watched?: Record<string, string>}}} Watching */
+
+/**
+ * A line of the submission. It unfolds into the source around it, if the picture has that.
+ * @param {Excerpt[]} code
+ * @param {string} place
+ * @param {boolean} isOpen
+ * @returns {HTMLElement}
+ */
+function drawSource(code, place, isOpen) {
+  const excerpt = code.find(it => it.place === place);
+  if (!excerpt) return make("code", {class: "source"}, place);
+  const lines = excerpt.lines.map((line, offset) => {
+    const number = excerpt.first + offset;
+    return make(place.endsWith(`:${number}`) ? "mark" : "span", {}, `${`${number}`.padStart(4)}  ${line}\n`);
+  });
+  const title = make("code", {}, place, excerpt.function ? `, in ${excerpt.function}` : "");
+  return make("details", isOpen ? {class: "source", open: ""} : {class: "source"}, make("summary", {}, title), make("pre", {}, ...lines));
+}
+
+/**
+ * The events that led to the failure, each with its line.
+ * @param {TrailFact[]} trail
+ * @param {Excerpt[]} code
+ * @param {(words: string) => (Node | string)[]} linked Turns the times in some words into links.
+ * @returns {HTMLElement}
+ */
+function drawTrail(trail, code, linked) {
+  const item = (/** @type {TrailFact} */ fact) => make("li", {}, ...linked(fact.words), " ", fact.source ? drawSource(code, fact.source, false) : "");
+  return make("ol", {class: "trail", "aria-label": "the events that led to the failure"}, ...trail.map(item));
+}
+
+/**
+ * The watched variables of each lane after the event at `place`.
+ * @param {Watching[]} events
+ * @param {number} place
+ * @returns {Map<number, Map<string, string>>}
+ */
+function watchedAt(events, place) {
+  /** @type {Map<number, Map<string, string>>} */
+  const lanes = new Map();
+  for (const {lane, now} of events.slice(0, place + 1)) {
+    for (const [name, value] of Object.entries(now?.watched ?? {})) {
+      const values = lanes.get(lane) ?? new Map();
+      if (value) values.set(name, value); else values.delete(name);
+      if (values.size) lanes.set(lane, values); else lanes.delete(lane);
+    }
+  }
+  return lanes;
+}
+
+/**
+ * A table with the watched variables of each server.
+ * @param {{events: Watching[], servers: number, others: string, groups?: {name: string, servers: number}[]}} picture
+ * @param {number} place
+ * @returns {HTMLElement | string}
+ */
+function drawWatched({events, servers, others, groups}, place) {
+  const lanes = [...watchedAt(events, place)].sort(([a], [b]) => a - b);
+  if (!lanes.length) return "";
+  const names = (groups ?? [{name: "", servers}]).flatMap(group =>
+    Array.from({length: group.servers}, (_, number) => group.name ? `${group.name}: ${number}` : `server ${number}`));
+  const rows = lanes.flatMap(([lane, values]) => [...values].map(([name, value], row) =>
+    make("tr", {}, make("th", {scope: "row"}, row ? "" : names[lane] ?? others), make("td", {}, name), make("td", {}, make("code", {}, value)))));
+  return make("section", {}, make("h2", {}, "Your variables"), make("table", {class: "watched"}, ...rows));
+}
+
+/**
+ * The event at which a picture opens: the failure if an event has broken a rule, or else the last event
+ * that the trail names. After that one, a run that hangs has only its wait for the limit.
+ * @template {{kind?: string, cause?: number, named_as?: string}} Event
+ * @param {Event[]} events
+ * @param {Event} failure
+ * @param {TrailFact[]} trail
+ * @returns {Event}
+ */
+function openingOf(events, failure, trail) {
+  if (failure.cause !== undefined) return failure;
+  return events.findLast(({named_as: time}) => time && trail.some(fact => fact.words.includes(time))) ?? failure;
+}
+
+if (typeof module !== "undefined") module.exports = {drawSource, drawTrail, watchedAt, drawWatched, openingOf};

@@ -1,0 +1,26 @@
+// Tests of trail.js that need no browser.
+const assert = require("node:assert");
+const {test} = require("node:test");
+const {watchedAt, openingOf} = require("./trail.js");
+
+test("a variable keeps its value until the next one, and a restart clears it", () => {
+  const events = [
+    {lane: 0, now: {watched: {term: "1"}}},
+    {lane: 1, now: {watched: {term: "7"}}},
+    {lane: 0, now: {watched: {next: "[1, 2]"}}},
+    {lane: 0, now: {watched: {term: "", next: ""}}},
+  ];
+  const at = place => [...watchedAt(events, place)].map(([lane, values]) => [lane, Object.fromEntries(values)]);
+  assert.deepEqual(at(0), [[0, {term: "1"}]]);
+  assert.deepEqual(at(2), [[0, {term: "1", next: "[1, 2]"}], [1, {term: "7"}]]);
+  assert.deepEqual(at(3), [[1, {term: "7"}]]);
+});
+
+test("the picture of a hang opens at its trail, and any other at its failure", () => {
+  const events = [{named_as: "1.000 s"}, {named_as: "2.000 s"}, {}, {kind: "failure"}];
+  const trail = [{words: "at 1.000 s, server 0 got a snapshot"}];
+  assert.equal(openingOf(events, events[3], trail), events[0]);
+  assert.equal(openingOf(events, events[3], []), events[3]);
+  const withCause = {kind: "failure", cause: 2};
+  assert.equal(openingOf(events, withCause, trail), withCause);
+});

@@ -1,0 +1,82 @@
+//! The source code around a line that a failure names.
+
+use std::path::{Component, Path};
+
+use serde::{Deserialize, Serialize};
+
+use super::data::Failure;
+
+/// Most lines that a failure names take a lock, so the work comes after them.
+const LINES_BEFORE: usize = 1;
+const LINES_AFTER: usize = 3;
+const CHARS_MAX: usize = 100;
+/// The text of a failure quotes at most this many places.
+const EXCERPTS_MAX: usize = 3;
+
+/// Some lines of a submission.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Excerpt {
+    /// The line that it is about, as `file:line`.
+    pub place: String,
+    /// The last function that begins before that line.
+    pub function: Option<String>,
+    /// The number of the first of `lines`.
+    pub first: usize,
+    /// The lines, without their common indentation.
+    pub lines: Vec<String>,
+}
+
+impl Excerpt {
+    /// The lines around `place`, which is `file:line`. `read` returns a file of the project, by its
+    /// path from the project's root.
+    pub fn of(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
+        let (file, number) = place.rsplit_once(':')?;
+        // A place may come from a submission, which must not choose files outside the project.
+        let is_inside = Path::new(file).components().all(|it| matches!(it, Component::Normal(_)));
+        let text = (is_inside && file.ends_with(".rs")).then_some(file).and_then(read)?;
+        let all: Vec<&str> = text.lines().collect();
+        let at = number.parse::<usize>().ok()?.checked_sub(1).filter(|at| *at < all.len())?;
+        let first = at.saturating_sub(LINES_BEFORE);
+        let lines = &all[first..all.len().min(at + 1 + LINES_AFTER)];
+        let indentation = |line: &&str| line.chars().take_while(|it| it.is_whitespace()).count();
+        let common = lines.iter().filter(|line| !line.trim().is_empty()).map(indentation).min();
+        let shown = |line: &&str| {
+            let symbols = line.trim_end().chars().skip(common.unwrap_or(0)).take(CHARS_MAX);
+            symbols.map(|symbol| if symbol.is_control() { ' ' } else { symbol }).collect()
+        };
+        Some(Self {
+            place: place.to_owned(),
+            function: all[..=at].iter().rev().find_map(|line| function_in(line)),
+            first: first + 1,
+            lines: lines.iter().map(shown).collect(),
+        })
+    }
+
+    /// The number of the line that it is about.
+    pub fn number(&self) -> Option<usize> {
+        self.place.rsplit_once(':')?.1.parse().ok()
+    }
+}
+
+/// The name of the function that this line begins.
+fn function_in(line: &str) -> Option<String> {
+    let code = line.split("//").next()?;
+    let name = code.split_whitespace().skip_while(|word| *word != "fn").nth(1)?;
+    let name = name.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_').next()?;
+    (!name.is_empty()).then(|| name.to_owned())
+}
+
+impl Failure {
+    /// Quotes the last lines that its facts and its trail name. `read` is as for [`Excerpt::of`].
+    pub fn quote(&mut self, read: impl Fn(&str) -> Option<String>) {
+        self.code.clear();
+        let facts = self.facts.iter().chain(self.trail.iter().rev());
+        for place in facts.filter_map(|fact| fact.source.as_deref()) {
+            if self.code.len() < EXCERPTS_MAX && self.code.iter().all(|known| known.place != place)
+            {
+                self.code.extend(Excerpt::of(place, &read));
+            }
+        }
+    }
+}

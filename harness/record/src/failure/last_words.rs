@@ -1,0 +1,30 @@
+//! Reads the message with which the runtime's watchdog ends a process.
+
+use super::data::{Fact, FactKind, Failure};
+
+/// The beginnings of its messages, each with its symptom.
+const SYMPTOMS: [(&str, &str); 2] = [
+    ("a lab thread reaches no scheduling point", "a thread loops or waits outside labrt"),
+    ("stack overflow", "a thread has used up its stack"),
+];
+const LINES_MAX: usize = 12;
+const CHARS_MAX: usize = 200;
+
+impl Failure {
+    /// If the `output` of a dead process ends with such a message, it becomes the symptom and the
+    /// facts. Returns where the message begins.
+    ///
+    /// A submission can print the same text. That changes no verdict.
+    pub fn take_last_words(&mut self, output: &str) -> Option<usize> {
+        const CLOCK: &str = " under the Virtual clock: ";
+        let (before, message) = output.rsplit_once(CLOCK)?;
+        let (_, symptom) = SYMPTOMS.iter().find(|(title, _)| message.starts_with(title))?;
+        (*symptom).clone_into(&mut self.symptom);
+        let lines = message.lines().map(str::trim).filter(|line| *line != "backtrace");
+        let fact = |line: &str| {
+            Fact::citing(FactKind::Seen, &line.chars().take(CHARS_MAX).collect::<String>())
+        };
+        self.facts = lines.take(LINES_MAX).map(fact).collect();
+        before.rfind("seed ")
+    }
+}

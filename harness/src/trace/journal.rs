@@ -1,0 +1,103 @@
+//! The events that the submission adds itself: the lines of its log, its variables, and its saves.
+
+use lab_picture::Kind;
+use labapi::SaveChange;
+use labrt_host::watch::{Action, JournalEntry, position};
+
+use super::events::Trace;
+use super::words::Happening;
+use crate::recording::{self, line_of};
+
+const TEXT_CHARS_MAX: usize = 400;
+
+impl Trace {
+    /// Reads what the threads have done since the last event.
+    pub(super) fn read_journal(&mut self) {
+        for entry in self.journal.take() {
+            self.record.read(&entry);
+            if self.is_drawn {
+                self.draw_entry(entry);
+            }
+        }
+    }
+
+    fn draw_entry(&mut self, JournalEntry { by, action, .. }: JournalEntry) {
+        let party = by.and_then(|by| self.record.party_on(by.machine?));
+        let lane = party.map_or(self.others(), |party| self.lane_of_party(party));
+        let client = party.and_then(|party| party.client());
+        let subject = client.map_or(String::new(), |client| format!("client {client}: "));
+        let shortened = |text: &str| text.chars().take(TEXT_CHARS_MAX).collect::<String>();
+        let (place, source) = match action {
+            Action::Logs { words, source } => {
+                (self.say_aside(lane, subject + &shortened(&words), Kind::Print), source)
+            }
+            Action::Watches(name, value) => {
+                let (name, value) = (subject + name_of_row(name), shortened(&value));
+                if self.lanes[lane].watched.insert(name.clone(), value.clone()).as_ref()
+                    == Some(&value)
+                {
+                    return;
+                }
+                let place = self.say_aside(lane, format!("{name} = {value}"), Kind::Quiet);
+                self.events[place].now.watched.insert(name, value);
+                (place, by.and_then(|by| line_of(by.place)))
+            }
+            _ => return,
+        };
+        self.events[place].source = source.unwrap_or_default();
+        self.events[place].client = client;
+    }
+
+    /// `server` has saved something new.
+    pub(crate) fn saved(&mut self, server: usize, change: SaveChange) {
+        self.note(server, recording::Action::Saves(change));
+        if self.is_drawn {
+            let words = match change {
+                SaveChange::RaftState => "saves",
+                SaveChange::Snapshot => "saves a snapshot",
+            };
+            let place = self.say_aside(server, words, Kind::Quiet);
+            self.events[place].source =
+                position().and_then(|it| line_of(it.place)).unwrap_or_default();
+        }
+    }
+
+    /// Adds an event that is never the one that broke a rule, and does not divide a series of others.
+    pub(super) fn say_aside(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
+        let (latest, last_event) = (self.lanes[lane].latest, self.lanes[lane].last_event);
+        let place = self.push(lane, Happening::Said(words.into()), kind);
+        self.lanes[lane].latest = latest;
+        // Later events must not join one that is before a line that the reader sees.
+        if kind == Kind::Quiet {
+            self.lanes[lane].last_event = last_event;
+        }
+        place
+    }
+}
+
+/// A watched expression without its first `variable.`, unless only a call of a method would be left.
+fn name_of_row(expression: &str) -> &str {
+    let is_name = |text: &str| text.chars().all(|it| it.is_alphanumeric() || it == '_');
+    match expression.split_once('.') {
+        Some((first, rest))
+            if is_name(first) && rest.split(['.', '[']).next().is_some_and(is_name) =>
+        {
+            rest
+        }
+        _ => expression,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_row_has_the_same_name_in_every_function() {
+        let expressions = ["self.term", "state.log.len()", "log.len()", "self.next[peer]", "term"];
+        assert_eq!(
+            expressions.map(name_of_row),
+            ["term", "log.len()", "log.len()", "next[peer]", "term"]
+        );
+    }
+}
