@@ -4,7 +4,7 @@
 
 /** @typedef {{place: string, function?: string, first: number, lines: string[]}} Excerpt */
 /** @typedef {{words: string, source?: string}} TrailFact */
-/** @typedef {{lane: number, kind?: string, named_as?: string, now?: {watched?: Record<string, string>}}} Watching */
+/** @typedef {{lane: number, at?: number, kind?: string, named_as?: string, now?: {watched?: Record<string, string>}}} Watching */
 
 /**
  * A line of the submission. It unfolds into the source around it, if the picture has that.
@@ -37,7 +37,8 @@ function drawTrail(trail, code, linked) {
 }
 
 /**
- * The watched variables of each lane after the event at `place`.
+ * The watched variables of each lane after the event at `place`. New values are hidden events, so those
+ * that follow at the same moment count too.
  * @param {Watching[]} events
  * @param {number} place
  * @returns {Map<number, Map<string, string>>}
@@ -45,7 +46,9 @@ function drawTrail(trail, code, linked) {
 function watchedAt(events, place) {
   /** @type {Map<number, Map<string, string>>} */
   const lanes = new Map();
-  for (const {lane, now} of events.slice(0, place + 1)) {
+  let end = place + 1;
+  while (!events[place].now?.watched && events[end]?.now?.watched && events[end].kind === "quiet" && events[end].at === events[place].at) end++;
+  for (const {lane, now} of events.slice(0, end)) {
     for (const [name, value] of Object.entries(now?.watched ?? {})) {
       const values = lanes.get(lane) ?? new Map();
       if (value) values.set(name, value); else values.delete(name);

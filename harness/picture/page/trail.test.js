@@ -16,6 +16,12 @@ test("a variable keeps its value until the next one, and a restart clears it", (
   assert.deepEqual(at(3), [[1, {term: "7"}]]);
 });
 
+test("a line of the log shows the values that its handler watches next, and no later ones", () => {
+  const watch = (at, term) => ({lane: 0, at, kind: "quiet", now: {watched: {term}}});
+  const events = [{lane: 0, at: 5, kind: "print"}, watch(5, "2"), watch(6, "3")];
+  assert.equal(watchedAt(events, 0).get(0).get("term"), "2");
+});
+
 test("the picture of a hang opens at its trail, and any other at its failure", () => {
   const events = [{named_as: "1.000 s"}, {named_as: "2.000 s"}, {}, {kind: "failure"}];
   const trail = [{words: "at 1.000 s, server 0 got a snapshot"}];
