@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use labrt_host::Operation;
 
+use super::operations::AT_ONCE;
 use super::scene::{Scene, Strength};
 use super::words::span;
 use crate::party::{GroupIndex, Party};
@@ -61,6 +62,7 @@ impl<'a> Scene<'a> {
             counted(voters.len(), "vote", "votes")
         );
         self.tell_timeless(last.from, words.clone(), None);
+        self.note_common_pause(group);
         if self.term_before(last.from, self.at) == term
             && requests.first().is_some_and(|first| first.sent + TIMEOUT_MAX < last.sent)
         {
@@ -100,6 +102,19 @@ impl<'a> Scene<'a> {
         }
     }
 
+    /// Notes servers whose first elections began late, and at the very same moment.
+    fn note_common_pause(&mut self, group: GroupIndex) {
+        let Some(first) = self.candidacies(group).next() else { return };
+        let is_twin = |call: &Call| call.from != first.from && call.sent < first.sent + AT_ONCE;
+        if TIMEOUT_MAX < first.sent && self.candidacies(group).any(is_twin) {
+            let reason = format!(
+                "several servers first stood at {}, so a fixed pause has decided that, and no random timeout",
+                seconds(first.sent)
+            );
+            self.clue(&["S1"], Strength::Strong, &reason);
+        }
+    }
+
     /// `server` has no leader, and does not stand for election.
     fn explain_silence(&mut self, server: Party) {
         let name = self.name(server);
@@ -136,13 +151,21 @@ impl<'a> Scene<'a> {
             Some(_) => {
                 let reason =
                     format!("{name} led until {}, and has not stood since", seconds(since));
-                let is_woken = |call: &Call| call.to == server && Some(since) < call.arrived;
-                if self.calls().any(is_woken) {
-                    self.clue(&["E1", "E2"], Strength::Sign, &reason);
-                } else {
-                    let reason =
-                        format!("{reason}, although no request can have restarted its timer");
-                    self.clue(&["E2"], Strength::Strong, &reason);
+                let waits =
+                    self.waiting_threads(server).into_iter().filter_map(|it| it.waits.as_ref());
+                match waits
+                    .map(|wait| wait.since)
+                    .max()
+                    .filter(|last| *last + TIMEOUT_MAX < self.at)
+                {
+                    Some(last) => {
+                        let reason = format!(
+                            "{reason}; no timer has woken a thread of it after {}",
+                            seconds(last)
+                        );
+                        self.clue(&["E2"], Strength::Strong, &reason);
+                    }
+                    None => self.clue(&["E1", "E2"], Strength::Sign, &reason),
                 }
             }
             None => {

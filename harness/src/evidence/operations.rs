@@ -253,7 +253,13 @@ impl<'a> Scene<'a> {
             self.clue(&["K2", "K4"], Strength::Sign, &words);
             let is_copy = |entry: &&SentEntry| contains(&entry.command, &last.request);
             let copy_count = self.record.entries.values().filter(is_copy).count();
-            if 2 < copy_count && operation.input.is_some() {
+            let is_lost_try = |call: &&Call| {
+                (call.delivered.is_none() || call.to != last.to)
+                    && call.reply.is_some()
+                    && self.entry_during(call).is_some()
+            };
+            let has_lost_try = self.calls_of(operation).iter().any(is_lost_try);
+            if 2 < copy_count && has_lost_try && operation.input.is_some() {
                 let reason = format!(
                     "the log has this request {copy_count} times, and the clerk got no result for a repetition"
                 );

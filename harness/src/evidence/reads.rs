@@ -42,8 +42,11 @@ impl Scene<'_> {
                 ),
             )
         } else if let Some(number) = self.config_without(read, call) {
+            let is_snapshot =
+                |it: &Call| it.to == call.to && it.rpc.is_snapshot() && it.reply.is_some();
             (
-                &["M3"],
+                // A snapshot that is merged into the old state leaves the old shards there.
+                if self.calls().any(is_snapshot) { &["M3", "M9"] } else { &["M3"] },
                 format!(
                     "{name} answered after its group had got configuration {number}, which gives the shard to another"
                 ),

@@ -1,9 +1,13 @@
-//! The clues in a step that does not fit the role of its server, as its messages show that role.
+//! The clues in a step that does not fit the role or the past of its server.
 
 use std::time::Duration;
 
+use labapi::SaveChange;
+
+use super::operations::AT_ONCE;
 use super::scene::{Scene, Strength};
 use crate::party::Party;
+use crate::recording::line_of;
 use crate::recording::record::{Action, Call, Deed, Rpc};
 use crate::recording::threads::Stimulus;
 use crate::rules::seconds;
@@ -17,7 +21,65 @@ impl Scene<'_> {
                 Rpc::Snapshot { .. } | Rpc::Other => {}
             },
             Action::Delivers(index) => self.note_half(deed, index),
+            Action::Answers(call) if self.record.calls[call].rpc.is_vote() => {
+                self.note_old_vote(deed)
+            }
             _ => {}
+        }
+        self.note_split_save(deed.by);
+    }
+
+    /// Notes one of the last votes of this server that went to a candidate of an earlier term.
+    fn note_old_vote(&mut self, deed: &Deed) {
+        const VOTES_MAX: usize = 5;
+        let is_vote = |call: &&Call| call.to == deed.by && call.rpc.is_vote() && call.is_accepted();
+        for call in self.calls().rev().filter(is_vote).take(VOTES_MAX) {
+            let (Some(term), Some(at)) = (call.rpc.term(), call.arrived) else { continue };
+            let own = self.term_before(deed.by, at);
+            if term < own && self.last_restart(deed.by).is_none_or(|restart| at < restart) {
+                let words = format!(
+                    "{} had been in term {own}, and voted in term {term}",
+                    self.name(deed.by)
+                );
+                self.clue(&["E10"], Strength::Strong, &words);
+                return self.tell_exchange(&format!("{words}, for"), call);
+            }
+        }
+    }
+
+    /// Notes a crash right after the save of a snapshot, if the code always saves its state after that.
+    fn note_split_save(&mut self, server: Party) {
+        let before_restart =
+            self.deeds(server).rev().skip_while(|deed| deed.action != Action::Restarts);
+        let last_save =
+            before_restart.map(|deed| deed.action).find(|it| matches!(it, Action::Saves(_)));
+        let Some(group) =
+            server.group().filter(|_| last_save == Some(Action::Saves(SaveChange::Snapshot)))
+        else {
+            return;
+        };
+        let thread = |deed: &Deed| deed.context.map(|it| it.thread);
+        for other in self.servers(group) {
+            let deeds: Vec<&Deed> = self.deeds(other).collect();
+            let mut pairs =
+                deeds.windows(2).filter(|it| it[0].action == Action::Saves(SaveChange::Snapshot));
+            let is_split = |it: &[&Deed]| {
+                it[1].action == Action::Saves(SaveChange::RaftState)
+                    && thread(it[0]) == thread(it[1])
+                    && it[1].at < it[0].at + AT_ONCE
+            };
+            if let Some(first) = pairs.clone().next().filter(|_| pairs.all(is_split)) {
+                let words = format!(
+                    "{} saves each snapshot and its state one after the other",
+                    self.name(other)
+                );
+                self.clue(&["N2"], Strength::Decisive, &words);
+                return self.tell_timeless(
+                    other,
+                    words,
+                    first[0].context.and_then(|it| line_of(it.place)),
+                );
+            }
         }
     }
 
