@@ -62,6 +62,21 @@ fn each_grading_ends_with_its_first_catch() {
 }
 
 #[test]
+fn a_vote_for_an_empty_log_is_not_taken_for_a_second_vote() {
+    let tests = "2X::crash_at_vote,2B::backup";
+    grade(&["mutants", "E6c", "--seeds", "1", "--until", "over", "--tests", tests]);
+    let log = root().join("target/results/mutants/E6c/runs.jsonl");
+    let log = fs::read_to_string(log).expect("a log");
+    assert!(log.contains("2X::crash_at_vote") && !log.contains("votes twice"), "{log}");
+}
+
+#[test]
+fn a_mutant_runs_no_scenario_of_a_student() {
+    let out = grade(&["mutants", "C7c", "--until", "over", "--tests", "leader_"]);
+    assert!(!out.contains("FRAMEWORK ERROR") && !out.contains("my::"), "{out}");
+}
+
+#[test]
 fn a_mutant_prints_the_sample_failure_of_the_guide() {
     grade(&["mutants", "C1a", "--seeds", "1", "--tests", "2X::figure8_steps"]);
     let log =

@@ -21,6 +21,7 @@ use crate::build::workspace::{Framework, NotBuilt};
 use crate::commands::cli::MutantsArgs;
 use crate::error::{GradeError, Indented};
 use crate::exit_code;
+use crate::lab::own_scenarios;
 use crate::lab::points::{Grading, part_of};
 use crate::lab::student_crates;
 use crate::reports::files;
@@ -56,7 +57,9 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     }
 
     let framework = Framework::prepare(workspace, grading.file.build, Base::Optimised)?;
-    let tests = build::tests(&framework.battery)?;
+    let mut tests = build::tests(&framework.battery)?;
+    // A mutant is built like a submission, so it lacks the user's own scenarios.
+    tests.retain(|test| !own_scenarios::has(test));
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let mut matrix = Matrix::new(options);
     let measure = |candidate: &Candidate<'_>| {
