@@ -1,4 +1,4 @@
-//! No verdict and no event hash depends on how much a grading optimises.
+//! No verdict and no event hash depends on how a grading builds a submission.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -31,4 +31,30 @@ fn the_least_and_the_most_optimised_build_have_the_same_runs() {
     let (least, most) = (runs("dev"), runs("release"));
     assert!(60 < most.len(), "{most:?}");
     assert_eq!(least, most);
+}
+
+/// Submissions of earlier releases had no crate `log`, and the skeleton has a module with that name.
+#[test]
+fn both_the_crate_log_and_a_module_of_that_name_compile() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("builds-log");
+    let _ = fs::remove_dir_all(&folder); // it may not exist
+    for (name, code) in [
+        ("module", "mod own { use crate::*; use log::Log; fn take(_: &Log) {} }"),
+        ("crate", "fn talk() { ::log::debug!(\"a line\"); }"),
+    ] {
+        let sources = folder.join("class").join(name).join("raft/src");
+        fs::create_dir_all(&sources).expect("a folder");
+        for file in fs::read_dir(root.join("raft/src")).expect("the reference").flatten() {
+            let text = fs::read_to_string(file.path()).unwrap_or_default();
+            let added = if file.file_name() == "lib.rs" { code } else { "" };
+            fs::write(sources.join(file.file_name()), text + added).expect("a file");
+        }
+    }
+    let mut grade = Command::new(root.join("grade.sh"));
+    grade.arg(folder.join("class")).arg("--out").arg(folder.join("out")).current_dir(&root);
+    grade.args(["2A", "--clock", "virtual", "--runs", "1", "--profile", "dev"]);
+    let said = grade.output().expect("grade.sh runs");
+    let table = String::from_utf8_lossy(&said.stdout);
+    assert!(table.contains("2 submissions, 15 points on average"), "{table}");
 }
