@@ -9,7 +9,7 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 
 use super::dimensions::{BATCH, CLERKS, KEYS, SIZE, TEXT};
-use super::limits::{draw_count, has_budget, has_large_requests};
+use super::limits::{draw_count, has_budget, has_large_requests, round_trip};
 use crate::cluster::{Background, Client, Flag, Lab};
 use crate::random::draw::{Random, millis_up_to, pick};
 use crate::rules::counted;
@@ -23,6 +23,10 @@ const UNUSUAL_VALUES: [&str; 6] = ["", "", " ", "a,b;c:d=e|f\\", "größe 🙂",
 /// These clients stay through the trial, so they remember old leaders and old configurations.
 const REGULAR_COUNT: usize = 2;
 const WORK_OPERATIONS_MAX: u32 = 12;
+/// A Raft may send only a few dozen entries in each round trip. Over slower links, the retries of more
+/// clerks would come faster than that, and no operation would end.
+const FAST_ROUND_TRIP_MAX: Duration = Duration::from_millis(20);
+const SLOW_CLERKS_MAX: usize = 40;
 const LARGE_VALUES_MAX: u32 = 1;
 /// The last reads cover at most this many keys of the batches.
 const READ_KEYS_MAX: usize = 24;
@@ -188,6 +192,8 @@ impl Clients {
     pub(super) fn check_batch(&mut self, keys_max: usize, limit: Duration) {
         let lab = self.lab.clone();
         let clerk_count = if has_budget(&lab) { draw_count(&lab, &CLERKS) as usize } else { 1 };
+        let is_slow = FAST_ROUND_TRIP_MAX < round_trip(&lab);
+        let clerk_count = if is_slow { clerk_count.min(SLOW_CLERKS_MAX) } else { clerk_count };
         let count = (draw_count(&lab, &BATCH) as usize).max(clerk_count);
         // Few clerks share a key, because the search for an order grows fast with their number.
         let key_count =
