@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use labrt_host::Operation;
 
-use super::operations::AT_ONCE;
 use super::scene::{Scene, Strength};
-use super::words::span;
+use super::words::{AT_ONCE, span};
 use crate::party::{GroupIndex, Party};
 use crate::recording::places::line_of;
 use crate::recording::record::{Action, Call, Deed};

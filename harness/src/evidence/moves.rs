@@ -5,9 +5,8 @@ use std::time::Duration;
 
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
-use super::operations::AT_ONCE;
 use super::scene::{Scene, Strength};
-use super::words::LATE;
+use super::words::{AT_ONCE, LATE};
 use crate::party::{GroupIndex, Party};
 use crate::recording::places::line_of;
 use crate::recording::record::{Action, Call, Deed, Operation, Query};

@@ -5,7 +5,7 @@ use std::time::Duration;
 use labrt_host::Operation as Wait;
 
 use super::scene::{Scene, Strength};
-use super::words::span;
+use super::words::{AT_ONCE, span};
 use super::writes::contains;
 use crate::linearizability::Action;
 use crate::party::{GroupIndex, Party};
@@ -15,9 +15,6 @@ use crate::rules::{Act, Breach, Violation, counted, seconds};
 
 /// A handler or a clerk that has done nothing for this long is stuck.
 const PATIENCE: Duration = Duration::from_secs(2);
-
-/// No entry is committed in less time.
-pub(super) const AT_ONCE: Duration = Duration::from_millis(1);
 
 impl<'a> Scene<'a> {
     /// The operation that has missed the limit.

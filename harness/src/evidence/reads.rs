@@ -8,9 +8,8 @@ use labapi::shard_of;
 use labgob::Value;
 
 use super::moves::Move;
-use super::operations::AT_ONCE;
 use super::scene::{Scene, Strength};
-use super::words::span;
+use super::words::{AT_ONCE, span};
 use super::writes::{Logged, contains, written};
 use crate::party::{GroupIndex, Party};
 use crate::recording::record::{Action, Call, Deed, Operation, Query};

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use labapi::SaveChange;
 
-use super::operations::AT_ONCE;
 use super::scene::{Scene, Strength};
+use super::words::AT_ONCE;
 use crate::party::Party;
 use crate::recording::line_of;
 use crate::recording::record::{Action, Call, Deed, Rpc};

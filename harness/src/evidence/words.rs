@@ -12,6 +12,9 @@ use crate::recording::record::Call;
 use crate::recording::threads::Stimulus;
 use crate::rules::seconds;
 
+/// No entry is committed in less time.
+pub(super) const AT_ONCE: Duration = Duration::from_millis(1);
+
 /// A message is late after this time. An unreliable network takes up to 27 ms.
 pub(super) const LATE: Duration = Duration::from_millis(40);
 

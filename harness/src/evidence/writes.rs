@@ -3,9 +3,8 @@
 
 use std::time::Duration;
 
-use super::operations::AT_ONCE;
 use super::scene::{Scene, Strength};
-use super::words::span;
+use super::words::{AT_ONCE, span};
 use crate::linearizability::Action as Request;
 use crate::party::{GroupIndex, Party};
 use crate::recording::record::{Call, Operation, SentEntry};
