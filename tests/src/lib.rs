@@ -57,6 +57,19 @@ pub fn main_with(submission: Submission, own: &[Test]) -> ExitCode {
     lab_harness::main(Battery { tests, points: points::of_test }, submission)
 }
 
+/// Like [`main_with`], without the scenarios whose first rule belongs to a lab that a staged hand-out
+/// does not have yet.
+pub fn main_with_scenarios(submission: Submission, scenarios: &[Test]) -> ExitCode {
+    let letter = |rule: &&str| rule.chars().next();
+    let is_out = |rule: &&str| {
+        let mut tested = TESTS.iter().flat_map(|test| test.rules);
+        RULES.iter().all(|known| known.id != *rule) || tested.any(|it| letter(it) == letter(rule))
+    };
+    let mut scenarios = scenarios.to_vec();
+    scenarios.retain(|scenario| scenario.rules.first().is_none_or(is_out));
+    main_with(submission, &scenarios)
+}
+
 /// Runs `test` against `submission` in this process, as `config` says.
 pub fn run_test(test: &Test, submission: Submission, config: &RunConfig) -> TestRun {
     lab_harness::run_test(Battery::of(TESTS), test, submission, config)

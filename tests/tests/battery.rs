@@ -29,6 +29,8 @@ fn main() -> ExitCode {
     #[cfg(all(feature = "sharding", not(without = "shardkv")))]
     let submission = submission.with_shardkv::<shardkv::ShardKvServer, shardkv::Clerk>();
     #[cfg(feature = "my-scenarios")]
-    let submission = submission.with_own_tests(my_scenarios::TESTS);
+    if !my_scenarios::TESTS.is_empty() {
+        return lab_tests::main_with_scenarios(submission, my_scenarios::TESTS);
+    }
     lab_tests::main(submission)
 }

@@ -11,8 +11,6 @@ use labapi::{
 use labrpc::ClientEnd;
 use labrt::channel::Sender;
 
-use crate::test::{Battery, Test};
-
 /// The submission that the battery tests. It has functions instead of types, so the harness and the
 /// scenarios are compiled only once for all submissions. `tests/tests/battery.rs` makes one.
 #[derive(Clone, Copy)]
@@ -22,7 +20,6 @@ pub struct Submission {
     pub(super) kv: Option<KvSubmission>,
     pub(super) ctrler: Option<CtrlerSubmission>,
     pub(super) shardkv: Option<ShardKvSubmission>,
-    own_tests: &'static [Test],
 }
 
 #[derive(Clone, Copy)]
@@ -93,7 +90,7 @@ impl Submission {
                  `Submission::of` in tests/tests/battery.rs binds one",
             )
         };
-        Self { make_raft, kvsrv: None, kv: None, ctrler: None, shardkv: None, own_tests: &[] }
+        Self { make_raft, kvsrv: None, kv: None, ctrler: None, shardkv: None }
     }
 
     /// Adds lab 1, with the server `S`, the clerk `C` and the lock `L`. One of its tests needs
@@ -140,25 +137,6 @@ impl Submission {
             make_clerk: |(controller, directory)| Box::new(C::make(controller, directory)),
         };
         Self { shardkv: Some(shardkv), ..self }
-    }
-
-    /// Adds the tests that its author has written. [`main`](crate::main) runs them after the others.
-    pub fn with_own_tests(self, own_tests: &'static [Test]) -> Self {
-        Self { own_tests, ..self }
-    }
-
-    /// Its own tests, except for those about a lab that is not in `battery` yet.
-    pub(crate) fn own_tests_for(&self, battery: Battery<'_>) -> Vec<Test> {
-        let letter = |rule: &&str| rule.chars().next();
-        let is_out = |rule: &&str| {
-            let mut known = battery.tests.iter().flat_map(|test| test.rules);
-            crate::rules::rule(rule).is_none() || known.any(|it| letter(it) == letter(rule))
-        };
-        self.own_tests
-            .iter()
-            .filter(|test| test.rules.first().is_none_or(is_out))
-            .copied()
-            .collect()
     }
 
     /// Whether it has the crate of lab 1.

@@ -21,8 +21,6 @@ const USAGE: u8 = 2;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
 pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
-    let tests = [battery.tests, &submission.own_tests_for(battery)].concat();
-    let battery = Battery { tests: &tests, ..battery };
     // This must come before any code of the submission, which could read the order.
     if let Some(answered) = answer(battery, submission) {
         return answered;
