@@ -1,31 +1,81 @@
-//! The crate `log` next to a module `log`.
+//! The crate `log` next to a submission's own names.
 //!
-//! The skeleton of Raft has such a module. A file with `use super::*` and `use log::Entry` compiles
+//! The skeleton of Raft has a module `log`. A file with `use super::*` and `use log::Entry` compiles
 //! without the crate, and is ambiguous with it. Code that was written without the crate must keep
 //! compiling.
 
 use std::path::Path;
 use std::{fs, io};
 
+use lab_bans::find_log_level;
+
+use super::workspace::{Battery, NotBuilt};
+use crate::lab::student_crates;
 use crate::students::intake::Sources;
 
 /// The line in a manifest of the lab.
 const DEPENDENCY: &str = "log.workspace = true";
+/// The name of the crate while it is hidden.
+const HIDDEN: &str = "hidden_log_of_the_lab";
 
-/// Whether the compiler's messages complain of that.
-pub(crate) fn is_ambiguous(messages: &str) -> bool {
-    messages.contains("`log` is ambiguous")
+/// Calls `build` for the workspace in `folder`, and hides the crate if `sources` need that.
+pub(super) fn build_with_or_without(
+    build: impl Fn() -> Result<Battery, NotBuilt>,
+    sources: &Sources,
+    folder: &Path,
+) -> Result<Battery, NotBuilt> {
+    let uses = find_log_level(sources.files.iter().map(|(name, text)| (&**name, &**text)));
+    if uses.is_empty() {
+        return without_ambiguous_log(build, folder);
+    }
+    // If the sources compile without the crate, the forbidden name is their own.
+    let refused = Err(NotBuilt::Refused(uses.join("\n")));
+    if sources.files.values().any(|text| text.contains(HIDDEN)) {
+        return refused;
+    }
+    for krate in student_crates::names().filter(|krate| sources.has_crate(krate)) {
+        hide(folder, krate)?;
+    }
+    match build() {
+        Err(NotBuilt::DoesNotCompile(why)) if why.full.contains("`log`") => refused,
+        built => built,
+    }
+}
+
+/// Builds again without the crate `log` if a module of that name is in its way. If that does not help,
+/// the first messages count.
+fn without_ambiguous_log(
+    build: impl Fn() -> Result<Battery, NotBuilt>,
+    folder: &Path,
+) -> Result<Battery, NotBuilt> {
+    let mut built = build();
+    let mut first = None;
+    let mut hidden = Vec::new();
+    while let Err(NotBuilt::DoesNotCompile(why)) = &built
+        && why.full.contains("`log` is ambiguous")
+        && let Some(krate) =
+            student_crates::names().find(|it| why.crates.contains(*it) && !hidden.contains(it))
+    {
+        hide(folder, krate)?;
+        hidden.push(krate);
+        first.get_or_insert(why.clone());
+        built = build();
+    }
+    match (built, first) {
+        (Err(NotBuilt::DoesNotCompile(why)), Some(first)) if why.crates == first.crates => {
+            Err(NotBuilt::DoesNotCompile(first))
+        }
+        (built, _) => built,
+    }
 }
 
 /// Gives the crate another name in the manifest of `krate`. `Cargo.lock` stays valid.
-pub(crate) fn hide(workspace: &Path, krate: &str) -> io::Result<()> {
+fn hide(workspace: &Path, krate: &str) -> io::Result<()> {
     let path = workspace.join(krate).join("Cargo.toml");
     let text = fs::read_to_string(&path)?;
     fs::remove_file(&path)?;
-    fs::write(
-        path,
-        text.replace(DEPENDENCY, r#"hidden_log = { package = "log", version = "0.4" }"#),
-    )
+    let renamed = format!(r#"{HIDDEN} = {{ package = "log", version = "0.4" }}"#);
+    fs::write(path, text.replace(DEPENDENCY, &renamed))
 }
 
 /// A file of `krate` that the crate would probably make ambiguous.

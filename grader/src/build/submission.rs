@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use lab_bans::{Forbidden, find_hole, find_log_level};
+use lab_bans::{Forbidden, find_hole};
 
 use super::arguments::Optimisation;
 use super::hidden::{self, HiddenTests};
@@ -178,7 +178,7 @@ impl Framework {
         let folder = self.copy(sources)?;
         let folder = folder.path();
         let build = || self.build(sources, folder, runner, optimisation, limits);
-        let battery = match without_ambiguous_log(build, folder) {
+        let battery = match log_crate::build_with_or_without(build, sources, folder) {
             Err(NotBuilt::DoesNotCompile(why)) => {
                 return Err(without_quotes(&why, sources, folder)?);
             }
@@ -229,38 +229,10 @@ fn broken_service(
     Ok((last, why))
 }
 
-/// Builds again without the crate `log` if a module of that name is in its way. If that does not help,
-/// the first messages count.
-fn without_ambiguous_log(
-    build: impl Fn() -> Result<Battery, NotBuilt>,
-    folder: &Path,
-) -> Result<Battery, NotBuilt> {
-    let mut built = build();
-    let mut first = None;
-    let mut hidden = Vec::new();
-    while let Err(NotBuilt::DoesNotCompile(why)) = &built
-        && log_crate::is_ambiguous(&why.full)
-        && let Some(krate) =
-            student_crates::names().find(|it| why.crates.contains(*it) && !hidden.contains(it))
-    {
-        log_crate::hide(folder, krate)?;
-        hidden.push(krate);
-        first.get_or_insert(why.clone());
-        built = build();
-    }
-    match (built, first) {
-        (Err(NotBuilt::DoesNotCompile(why)), Some(first)) if why.crates == first.crates => {
-            Err(NotBuilt::DoesNotCompile(first))
-        }
-        (built, _) => built,
-    }
-}
-
 /// The reasons why the binary must not run. Empty if there are none.
 fn objections(battery: &Battery, sources: &Sources, root: &Path) -> io::Result<String> {
     let mut lines: Vec<String> =
         sources.files.iter().filter_map(|(name, text)| find_hole(name, text)).collect();
-    lines.extend(find_log_level(sources.files.iter().map(|(name, text)| (&**name, &**text))));
     let mut forbidden = statics::find(&battery.object)?.forbidden;
     for library in &battery.libraries {
         let found = statics::find(&library.path)?;

@@ -13,8 +13,8 @@ pub fn find_log_level<'a>(files: impl Iterator<Item = (&'a str, &'a str)>) -> Ve
 pub(crate) fn log_level_in(code: &Code<'_>) -> Option<String> {
     let call = code.tokens.iter().find(|it| it.text.trim_start_matches("r#") == "set_max_level")?;
     Some(format!(
-        "{}:{} uses `log::set_max_level`: all servers share the level, and the lab has its own logger; \
-         choose the lines with RUST_LOG",
+        "{}:{} uses the name `set_max_level`, which code with the crate `log` must not do: all servers \
+         share that level; choose the lines with RUST_LOG",
         code.name, call.line
     ))
 }

@@ -35,12 +35,14 @@ fn the_least_and_the_most_optimised_build_have_the_same_runs() {
 
 /// Submissions of earlier releases had no crate `log`, and the skeleton has a module with that name.
 #[test]
-fn both_the_crate_log_and_a_module_of_that_name_compile() {
+fn the_crate_log_takes_no_name_away_and_its_level_is_refused() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("builds-log");
     let _ = fs::remove_dir_all(&folder); // it may not exist
     for (name, code) in [
         ("module", "mod own { use crate::*; use log::Log; fn take(_: &Log) {} }"),
+        ("own_level", "fn set_max_level() {}"),
+        ("shared_level", "fn quiet() { ::log::set_max_level(::log::LevelFilter::Off) }"),
         ("crate", "fn talk() { ::log::debug!(\"a line\"); }"),
     ] {
         let sources = folder.join("class").join(name).join("raft/src");
@@ -56,5 +58,10 @@ fn both_the_crate_log_and_a_module_of_that_name_compile() {
     grade.args(["2A", "--clock", "virtual", "--runs", "1", "--profile", "dev"]);
     let said = grade.output().expect("grade.sh runs");
     let table = String::from_utf8_lossy(&said.stdout);
-    assert!(table.contains("2 submissions, 15 points on average"), "{table}");
+    let scores = fs::read_to_string(folder.join("out/scores.csv")).expect(&table);
+    for row in
+        ["module,graded,15", "crate,graded,15", "own_level,graded,15", "shared_level,refused,0"]
+    {
+        assert!(scores.contains(row), "{row} is not in\n{scores}");
+    }
 }
