@@ -31,6 +31,12 @@ pub(super) fn count_requests<K: GroupKind>(group: &Group<K>) -> u64 {
     ((count().sum::<u64>() - before) as f64 / (now() - began).as_secs_f64()) as u64
 }
 
+/// One clerk waits for `group`, which has no leader.
+pub(super) fn check_clerk_pauses<K: GroupKind>(group: &Group<K>) {
+    let what = "requests of one clerk in a second, while no server leads";
+    group.check(check_at_most(REQUESTS_MAX, count_requests(group), Breach::CLERK_FLOODS, what));
+}
+
 /// Goal: a clerk pauses while no server leads.
 pub(crate) fn clerk_pauses(lab: &Lab) {
     let cluster = lab.kv_cluster(KvSetup::THREE);
@@ -39,13 +45,7 @@ pub(crate) fn clerk_pauses(lab: &Lab) {
     make_links_fast(&cluster);
     restart_without_leader(&cluster);
     let waiting = Background::start(client, "the append", |client| client.append("k", " after"));
-    let what = "requests of one clerk in a second, while no server leads";
-    cluster.check(check_at_most(
-        REQUESTS_MAX,
-        count_requests(&cluster),
-        Breach::CLERK_FLOODS,
-        what,
-    ));
+    check_clerk_pauses(&cluster);
     cluster.connect_all();
     waiting.finish(Duration::from_secs(10)).check_value("k", "before after");
 }

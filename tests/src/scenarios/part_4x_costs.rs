@@ -1,8 +1,8 @@
 //! Part 4X: the cost of waiting and of many operations. Rules K7, K11, M8, M11.
 
 use super::part_3x_costs::{
-    FEW, MORE, REQUESTS_MAX, count_requests, make_links_fast, restart_without_leader,
-    write_and_read,
+    FEW, MORE, REQUESTS_MAX, check_clerk_pauses, count_requests, make_links_fast,
+    restart_without_leader, write_and_read,
 };
 use super::part_4b::begin;
 use super::part_4x_configs::finish;
@@ -19,13 +19,7 @@ pub(crate) fn admin_pauses(lab: &Lab) {
     make_links_fast(&cluster);
     restart_without_leader(&cluster);
     let waiting = thread::spawn(move || admin.join(&[2]));
-    let what = "requests of one clerk in a second, while no server leads";
-    cluster.check(check_at_most(
-        REQUESTS_MAX,
-        count_requests(&cluster),
-        Breach::CLERK_FLOODS,
-        what,
-    ));
+    check_clerk_pauses(&cluster);
     cluster.connect_all();
     waiting.join().expect("a client ends");
     cluster.check_configs();
