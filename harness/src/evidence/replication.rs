@@ -233,8 +233,9 @@ impl<'a> Scene<'a> {
         };
         let next = self.record.entries.keys().filter(is_next).map(|(.., term)| *term).max();
         if let Some(older) = next.filter(|term| 0 < announced && *term < journey.term) {
-            let reason =
-                format!("{reason}; the first uncommitted entry is of the earlier term {older}");
+            let reason = format!(
+                "{reason}; the first uncommitted entry comes from the earlier term {older}"
+            );
             self.clue(&["C1"], Strength::Strong, &reason);
         }
         self.tell_timeless(journey.leader, words, self.resuming_line(last));

@@ -24,7 +24,7 @@ pub(super) const OUTAGE_MAX: Duration = Duration::from_secs(130);
 /// A solution may rely on each call to return, so a hold ends by itself.
 const HOLD_MAX: Duration = Duration::from_secs(12);
 
-/// What happens to a minority. Clients still reach all servers that are up.
+/// The fault of a minority. Clients still reach all servers that are up.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fate {
     Crash,
