@@ -20,7 +20,7 @@ pub fn warnings(workspace: &Path) -> Vec<String> {
         let code = code_of(&sources);
         found.extend(uncontrolled_uses(&code));
         refused.extend(code.iter().flat_map(mutable_statics));
-        refused.extend(code.iter().filter_map(log_level_in));
+        found.extend(code.iter().filter_map(log_level_in));
         refused.extend(sources.iter().flat_map(forbidden_in));
     }
     found.extend(
