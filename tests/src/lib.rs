@@ -31,6 +31,9 @@
 #![cfg(not(test))]
 #![forbid(unsafe_code)]
 
+#[macro_use]
+mod kinds;
+
 mod battery;
 mod points;
 mod scenarios;

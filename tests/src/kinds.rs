@@ -1,0 +1,94 @@
+//! The kinds of tests, and the macro that turns the table in `battery.rs` into tests.
+
+use lab_harness::{Approach, Test};
+use labrt_host::{LockWatch, Policy, RunConfig};
+
+/// With this option, a wait under a lock fails the test. In other tests it is only a note.
+pub(crate) fn watch_locks(config: &mut RunConfig) {
+    config.lock_watch = LockWatch::Strict;
+}
+
+/// Interrupts threads at every operation, to find mistakes between two critical sections. In other
+/// tests, the seed decides how often that happens.
+pub(crate) fn interrupt_everywhere(config: &mut RunConfig) {
+    if config.policy == Policy::Seeded {
+        config.policy = Policy::EveryOperation;
+    }
+}
+
+/// A trial of the wide world may have several faults and idle times of a quarter of an hour.
+pub(crate) fn allow_hours(config: &mut RunConfig) {
+    config.limits.virtual_time = std::time::Duration::from_secs(6 * 3600);
+}
+
+pub(crate) const fn classic(test: Test) -> Test {
+    test.with_approach(Approach::Classic)
+}
+
+pub(crate) const fn aimed(test: Test) -> Test {
+    test
+}
+
+/// An aimed test that reads and writes the messages of Raft.
+pub(crate) const fn aimed_at_messages(test: Test) -> Test {
+    test.needing_figure2()
+}
+
+/// A grading has ten runs of each test, so it has ten times this many trials.
+pub(crate) const fn random<const TRIALS: u32>(test: Test) -> Test {
+    test.with_approach(Approach::Random { trials: TRIALS })
+}
+
+/// A random test with scripted peers. Its trials are short.
+pub(crate) const fn random_script(test: Test) -> Test {
+    random::<30>(test).needing_figure2()
+}
+
+pub(crate) const fn classic_of_kvsrv(test: Test) -> Test {
+    classic(test).needing_kvsrv()
+}
+
+pub(crate) const fn aimed_at_kvsrv(test: Test) -> Test {
+    test.needing_kvsrv()
+}
+
+pub(crate) const fn random_of_kvsrv(test: Test) -> Test {
+    random::<10>(test).needing_kvsrv()
+}
+
+pub(crate) const fn classic_of_shards(test: Test) -> Test {
+    classic(test).needing_sharding()
+}
+
+pub(crate) const fn aimed_at_shards(test: Test) -> Test {
+    test.needing_sharding()
+}
+
+pub(crate) const fn random_of_shards<const TRIALS: u32>(test: Test) -> Test {
+    random::<TRIALS>(test).needing_sharding()
+}
+
+macro_rules! tests {
+    ($($part:literal $kind:path { $(
+        $file:ident::$scenario:ident $title:literal [$($rule:ident)+] $({$($breach:ident)+})?
+        $(+ $more:ident)?,
+    )+ })+) => {
+        use lab_harness::Test;
+        use lab_harness::rules::Breach;
+
+        use crate::kinds::*;
+        use crate::scenarios::*;
+
+        /// All tests.
+        pub const TESTS: &[Test] = &[$($($kind(
+            Test::new(
+                concat!($part, "::", stringify!($scenario)),
+                $title,
+                &[$(stringify!($rule)),+],
+                $file::$scenario,
+            )
+            .failing_for(&[$($(Breach::$breach),+)?])
+            $(.configured($more))?
+        ),)+)+];
+    };
+}
