@@ -34,7 +34,7 @@ mod runner;
 mod test;
 mod trace;
 
-pub use cluster::Submission;
+pub use cluster::{StudentCrate, Submission};
 /// The result of a run.
 pub use lab_record::Outcome as Verdict;
 pub use lab_record::heap::CountingAllocator;

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use labrt_host::RunConfig;
 
-use crate::cluster::{Lab, Submission};
+use crate::cluster::{Lab, StudentCrate, Submission};
 use crate::rules::Breach;
 
 /// One test of a battery.
@@ -37,6 +37,9 @@ pub struct Test {
     pub scenario: fn(&Lab),
     /// How it looks for mistakes.
     pub approach: Approach,
+    /// The students' crates whose servers or clerks it starts. It gets no others. If this is empty, it
+    /// gets all that the submission has.
+    pub crates: &'static [StudentCrate],
     /// Whether it can only judge messages with the field names of Figure 2.
     pub needs_figure2: bool,
     /// Whether it needs a shard controller or a sharded service. `cargo test` shows it as ignored
@@ -85,6 +88,7 @@ impl Test {
             breaches: None,
             scenario,
             approach: Approach::Aimed,
+            crates: &[],
             needs_figure2: false,
             needs_sharding: false,
             needs_kvsrv: false,
@@ -101,6 +105,21 @@ impl Test {
     /// The same aimed test, which fails for harm and for these breaches.
     pub const fn failing_for(self, breaches: &'static [Breach]) -> Self {
         Self { breaches: Some(breaches), ..self }
+    }
+
+    /// The same test, which starts servers or clerks of these crates, and of no other.
+    ///
+    /// The grader does not see this in a hidden test. It reads the key `crate` of the test's part.
+    pub const fn running(mut self, crates: &'static [StudentCrate]) -> Self {
+        self.crates = crates;
+        let mut rest = crates;
+        while let [first, others @ ..] = rest {
+            self.needs_kvsrv |= matches!(first, StudentCrate::KvSrv);
+            self.needs_sharding |=
+                matches!(first, StudentCrate::ShardCtrler | StudentCrate::ShardKv);
+            rest = others;
+        }
+        self
     }
 
     /// The same test, which reads or writes messages by the field names of Figure 2.

@@ -44,32 +44,14 @@ pub(crate) const fn random_script(test: Test) -> Test {
     random::<30>(test).needing_figure2()
 }
 
-pub(crate) const fn classic_of_kvsrv(test: Test) -> Test {
-    classic(test).needing_kvsrv()
-}
-
-pub(crate) const fn aimed_at_kvsrv(test: Test) -> Test {
-    test.needing_kvsrv()
-}
-
-pub(crate) const fn random_of_kvsrv(test: Test) -> Test {
-    random::<10>(test).needing_kvsrv()
-}
-
-pub(crate) const fn classic_of_shards(test: Test) -> Test {
-    classic(test).needing_sharding()
-}
-
-pub(crate) const fn aimed_at_shards(test: Test) -> Test {
-    test.needing_sharding()
-}
-
-pub(crate) const fn random_of_shards<const TRIALS: u32>(test: Test) -> Test {
-    random::<TRIALS>(test).needing_sharding()
+macro_rules! crates {
+    ([$($krate:ident)+]) => {
+        &[$(lab_harness::StudentCrate::$krate),+]
+    };
 }
 
 macro_rules! tests {
-    ($($part:literal $kind:path { $(
+    ($($part:literal $kind:path: $crates:tt { $(
         $file:ident::$scenario:ident $title:literal [$($rule:ident)+] $({$($breach:ident)+})?
         $(+ $more:ident)?,
     )+ })+) => {
@@ -87,6 +69,7 @@ macro_rules! tests {
                 &[$(stringify!($rule)),+],
                 $file::$scenario,
             )
+            .running(crates!($crates))
             .failing_for(&[$($(Breach::$breach),+)?])
             $(.configured($more))?
         ),)+)+];

@@ -47,7 +47,9 @@ pub use battery::TESTS;
 /// The former name of [`Act`].
 pub use lab_harness::rules::Act as Deed;
 pub use lab_harness::rules::{Act, Breach, RULES, Rule, Violation, rule};
-pub use lab_harness::{CountingAllocator, Submission, Test, TestRun, Verdict, linearizability};
+pub use lab_harness::{
+    CountingAllocator, StudentCrate, Submission, Test, TestRun, Verdict, linearizability,
+};
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
 pub fn main(submission: Submission) -> ExitCode {

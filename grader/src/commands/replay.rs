@@ -15,7 +15,6 @@ use crate::commands::cli::ReplayArgs;
 use crate::error::{GradeError, Indented};
 use crate::exit_code;
 use crate::lab::points::Grading;
-use crate::lab::student_crates;
 use crate::reports::files;
 use crate::reports::terminal::paint;
 use crate::results::{self, Entry, Head, Report};
@@ -206,20 +205,17 @@ fn build_in_sandbox(
             "error[build]: the submission cannot run: {why}\nmeans   no test was run; exit code 5"
         ))
     };
-    let krate = grading.crate_of(&run.test);
-    if !sources.has_crate(krate) {
+    if let Some(krate) = sources.missing_crates().find(|krate| grading.needs(&run.test, krate)) {
         return Err(not_built(&format!("it has no crate `{krate}`")));
     }
     remark!("build   the submission");
     let home = &runner.scratch().join("battery");
     let task = BuildTask { home, runner: &runner, optimisation: Optimisation::Full };
     match framework.build_what_compiles(sources, task) {
-        Ok(built) => {
-            match built.left_out.iter().find(|(name, _)| student_crates::needs(krate, name)) {
-                Some((_, why)) => Err(not_built(&why.short)),
-                None => Ok((runner, built.battery)),
-            }
-        }
+        Ok(built) => match built.left_out.iter().find(|(name, _)| grading.needs(&run.test, name)) {
+            Some((_, why)) => Err(not_built(&why.short)),
+            None => Ok((runner, built.battery)),
+        },
         Err(NotBuilt::DoesNotCompile(why)) => Err(not_built(&why.short)),
         Err(NotBuilt::Refused(why)) => Err(not_built(&clean(&why))),
         Err(NotBuilt::ByMachine(why)) => Err(GradeError::CargoFailed { said: Indented(why) }),

@@ -4,4 +4,5 @@ pub(crate) mod installed;
 pub(crate) mod own_scenarios;
 pub(crate) mod points;
 pub(crate) mod student_crates;
+pub(crate) mod test_crates;
 pub(crate) mod version;

@@ -65,6 +65,6 @@ pub use sharded::{
 pub(crate) use sharded::{Journal, ShardKv};
 pub use steps::Omission;
 pub(crate) use steps::Omissions;
-pub use submission::Submission;
+pub use submission::{StudentCrate, Submission};
 pub use wiretap::{RecordedMessage, Wiretap};
 pub use world::World;

@@ -59,7 +59,7 @@ impl GroupKind for Rafts {
             let cluster = group.clone();
             move |peers, persister| {
                 let (apply, deliveries) = bounded(0);
-                let make_raft = cluster.shared.kind.submission.make_raft;
+                let make_raft = cluster.shared.kind.submission.make_raft();
                 let raft = make_raft(peers, server, persister, apply);
                 let services = raft.services();
                 let applier = Applier {

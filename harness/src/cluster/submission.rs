@@ -11,11 +11,27 @@ use labapi::{
 use labrpc::ClientEnd;
 use labrt::channel::Sender;
 
+/// A crate that students write. Its name is that of the variant, in lower case.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum StudentCrate {
+    /// The single server and the lock of lab 1.
+    KvSrv,
+    /// Raft, without a service.
+    Raft,
+    /// The key/value service of lab 3.
+    KvRaft,
+    /// The controller of lab 4.
+    ShardCtrler,
+    /// The sharded service of lab 4.
+    ShardKv,
+}
+
 /// The submission that the battery tests. It has functions instead of types, so the harness and the
 /// scenarios are compiled only once for all submissions. `tests/tests/battery.rs` makes one.
 #[derive(Clone, Copy)]
 pub struct Submission {
-    pub(super) make_raft: MakeRaft,
+    make_raft: Option<MakeRaft>,
     pub(super) kvsrv: Option<KvSrvSubmission>,
     pub(super) kv: Option<KvSubmission>,
     pub(super) ctrler: Option<CtrlerSubmission>,
@@ -70,7 +86,8 @@ type MakeShardKvServer = fn(
     Handles,
 ) -> Arc<dyn ShardKvServer>;
 type MakeLock = fn(Box<dyn VersionedStore>, &str) -> Box<dyn NamedLock>;
-type MakeRaft = fn(Vec<ClientEnd>, usize, Arc<Persister>, Sender<ApplyMsg>) -> Arc<dyn Raft>;
+pub(super) type MakeRaft =
+    fn(Vec<ClientEnd>, usize, Arc<Persister>, Sender<ApplyMsg>) -> Arc<dyn Raft>;
 type MakeServer = fn(Vec<ClientEnd>, usize, Arc<Persister>, Option<usize>) -> Arc<dyn KvServer>;
 
 impl Submission {
@@ -79,18 +96,12 @@ impl Submission {
     pub fn of<R: Raft>() -> Self {
         let make_raft: MakeRaft =
             |peers, me, persister, apply| Arc::new(R::make(peers, me, persister, apply));
-        Self { make_raft, ..Self::without_raft() }
+        Self { make_raft: Some(make_raft), ..Self::without_raft() }
     }
 
     /// A submission that has no Raft yet. It fails every test that needs one.
     pub fn without_raft() -> Self {
-        let make_raft: MakeRaft = |_, _, _, _| {
-            labrt_host::fail(
-                "this battery was built without a Raft\n\
-                 `Submission::of` in tests/tests/battery.rs binds one",
-            )
-        };
-        Self { make_raft, kvsrv: None, kv: None, ctrler: None, shardkv: None }
+        Self { make_raft: None, kvsrv: None, kv: None, ctrler: None, shardkv: None }
     }
 
     /// Adds lab 1, with the server `S`, the clerk `C` and the lock `L`. One of its tests needs
@@ -137,6 +148,39 @@ impl Submission {
             make_clerk: |(controller, directory)| Box::new(C::make(controller, directory)),
         };
         Self { shardkv: Some(shardkv), ..self }
+    }
+
+    /// Whether it has this crate.
+    pub fn has(&self, krate: StudentCrate) -> bool {
+        match krate {
+            StudentCrate::KvSrv => self.kvsrv.is_some(),
+            StudentCrate::Raft => self.make_raft.is_some(),
+            StudentCrate::KvRaft => self.kv.is_some(),
+            StudentCrate::ShardCtrler => self.ctrler.is_some(),
+            StudentCrate::ShardKv => self.shardkv.is_some(),
+        }
+    }
+
+    /// Leaves only the `crates` that a test declares, if it declares any. So a test with a wrong
+    /// declaration fails for the reference, and not only for a student who lacks the other crate.
+    pub(crate) fn limited_to(self, crates: &[StudentCrate]) -> Self {
+        let is_kept = |krate| crates.is_empty() || crates.contains(&krate);
+        Self {
+            make_raft: self.make_raft.filter(|_| is_kept(StudentCrate::Raft)),
+            kvsrv: self.kvsrv.filter(|_| is_kept(StudentCrate::KvSrv)),
+            kv: self.kv.filter(|_| is_kept(StudentCrate::KvRaft)),
+            ctrler: self.ctrler.filter(|_| is_kept(StudentCrate::ShardCtrler)),
+            shardkv: self.shardkv.filter(|_| is_kept(StudentCrate::ShardKv)),
+        }
+    }
+
+    pub(super) fn make_raft(&self) -> MakeRaft {
+        self.make_raft.unwrap_or(|_, _, _, _| {
+            labrt_host::fail(
+                "this battery was built without a Raft\n\
+                 `Submission::of` in tests/tests/battery.rs binds one",
+            )
+        })
     }
 
     /// Whether it has the crate of lab 1.

@@ -156,7 +156,7 @@ impl Runner<'_> {
     /// Runs one trial. `recorder` records it if there is one.
     pub(super) fn run_trial(&self, trial: Trial, recorder: Option<Recorder>) -> TestRun {
         logging::install();
-        let (test, submission) = (*self.test, self.submission);
+        let (test, submission) = (*self.test, self.submission.limited_to(self.test.crates));
         let referee =
             Arc::new(Referee::new(move |breach| test.fails_for(breach), recorder.clone()));
         referee.note(|notes| {

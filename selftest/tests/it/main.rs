@@ -7,6 +7,7 @@ mod broken_kv;
 #[cfg(unix)]
 mod builds;
 mod catalogue;
+mod crates;
 mod evidence;
 mod failures;
 mod features;

@@ -13,7 +13,6 @@ use crate::build::workspace::NotBuilt;
 use crate::commands::grade::course::Entry;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
-use crate::lab::student_crates;
 use crate::reports::files;
 use crate::results::{self, Head, Log, LoggedRun, PICTURES, Report, SOURCES, Status, Workplace};
 use crate::run::picture::NoPicture;
@@ -115,7 +114,7 @@ impl Submission {
             Some(sources) => {
                 for krate in sources.missing_crates() {
                     mark_missing(report, &plan.grading, krate, None);
-                    open.retain(|run| !needs(run, krate, &plan.grading));
+                    open.retain(|run| !plan.grading.needs(&run.test, krate));
                 }
                 if open.is_empty() {
                     report.status = Status::Graded; // there is nothing to run
@@ -217,9 +216,9 @@ impl Submission {
         self.write_build_errors(&texts.join("\n"));
         for (krate, why) in crates {
             mark_missing(&mut self.report, grading, krate, Some(&why.short));
-            self.open.retain(|run| !needs(run, krate, grading));
+            self.open.retain(|run| !grading.needs(&run.test, krate));
             if let Some(results) = &mut self.results {
-                results.head.planned.retain(|run| !needs(run, krate, grading));
+                results.head.planned.retain(|run| !grading.needs(&run.test, krate));
             }
             let remark = format!("{krate} does not compile, so its tests get no points");
             if !self.report.remarks.contains(&remark) {
@@ -387,16 +386,12 @@ fn open_log(folder: &Path, head: &Head) -> Result<(Log, Vec<RunReport>), GradeEr
     }
 }
 
-fn needs(run: &Run, krate: &str, grading: &Grading) -> bool {
-    student_crates::needs(grading.crate_of(&run.test), krate)
-}
-
 /// Notes that the tests of `krate` cannot run. With `errors`, the crate does not compile.
 fn mark_missing(report: &mut Report, grading: &Grading, krate: &str, errors: Option<&str>) {
     for part in &mut report.parts {
         for test in &mut part.tests {
             let name = format!("{}::{}", part.part, test.test);
-            if student_crates::needs(grading.crate_of(&name), krate) {
+            if grading.needs(&name, krate) {
                 test.is_missing = true;
                 test.build_errors = errors.map(str::to_owned);
             }

@@ -150,7 +150,7 @@ pub(super) fn write(
     } else {
         stage::limit_points(folder, parts)?;
         stage::limit_tests(folder, parts)?;
-        stage::limit_crates(folder, parts)?;
+        stage::limit_crates(folder)?;
     }
     Ok(file_count + 1)
 }

@@ -69,15 +69,16 @@ pub(super) fn limit_tests(folder: &Path, parts: &BTreeSet<String>) -> Result<(),
     write_bytes(names.as_bytes(), &folder.join(FILE))
 }
 
-/// Makes `cargo test` in `folder` compile only the students' crates that `parts` run.
-pub(super) fn limit_crates(folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
+/// Makes `cargo test` in `folder` compile only the students' crates that its tests run.
+pub(super) fn limit_crates(folder: &Path) -> Result<(), GradeError> {
+    let grading = Grading::of_project(folder)?;
     let replace = |file: &str, from: String, to: &str| {
         let path = folder.join(file);
         let text = fs::read_to_string(&path).map_err(GradeError::not_written(&path))?;
         write_bytes(text.replace(&from, to).as_bytes(), &path)
     };
     for krate in student_crates::names() {
-        if !parts.iter().any(|part| student_crates::is_run_by(krate, part)) {
+        if !grading.test_names().any(|test| grading.can_run(&test, krate)) {
             let comment = format!("\n# No part of this stage runs {krate}.");
             replace("tests/Cargo.toml", format!("\n{krate}.workspace = true"), &comment)?;
             replace(BINDING, format!("without = \"{krate}\""), "true")?;

@@ -4,8 +4,7 @@ use lab_mutants::{Catalogue, CatalogueError, Change, Generated, rule_of};
 
 use crate::commands::cli::MutantsArgs;
 use crate::error::GradeError;
-use crate::lab::points::part_of;
-use crate::lab::student_crates;
+use crate::lab::test_crates;
 use crate::run::report::RunReport;
 
 /// A mutant or a variant that the grader builds and tests.
@@ -36,7 +35,7 @@ impl Candidate<'_> {
     /// Whether `test` runs any of the changed code.
     pub(crate) fn concerns(&self, test: &str) -> bool {
         let mut crates = self.changes.iter().filter_map(|change| change.file.split('/').next());
-        crates.any(|krate| student_crates::is_run_by(krate, part_of(test)))
+        crates.any(|krate| test_crates::can_run(test, krate))
     }
 
     /// Whether this run caught the mistake. A panic counts only if it is the mistake itself.

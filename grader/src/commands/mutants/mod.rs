@@ -22,8 +22,8 @@ use crate::commands::cli::MutantsArgs;
 use crate::error::{GradeError, Indented};
 use crate::exit_code;
 use crate::lab::own_scenarios;
-use crate::lab::points::{Grading, part_of};
-use crate::lab::student_crates;
+use crate::lab::points::Grading;
+use crate::lab::{student_crates, test_crates};
 use crate::reports::files;
 use crate::results::{self, Head};
 use crate::run::picture::NoPicture;
@@ -97,8 +97,8 @@ fn measure(
     sources.files.extend(changed.map_err(|source| candidate.does_not_fit(source))?);
     // A build takes longer than most hunts, so it leaves out the crates that no test runs.
     let tests = hunt::wanted(candidate, options, tests);
-    let mut sources = sources
-        .only(|krate| tests.iter().any(|test| student_crates::is_run_by(krate, part_of(test))));
+    let mut sources =
+        sources.only(|krate| tests.iter().any(|test| test_crates::can_run(test, krate)));
     for krate in student_crates::names() {
         if let Some(root) = sources.files.get_mut(&format!("{krate}/src/lib.rs")) {
             *root = without_assertions(root);

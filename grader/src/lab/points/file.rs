@@ -12,7 +12,7 @@ use toml::Spanned;
 use super::mistakes::{fraction_in, nearest, place, wrong_at};
 use crate::error::{GradeError, Indented};
 use crate::lab::own_scenarios;
-use crate::lab::student_crates;
+use crate::lab::{student_crates, test_crates};
 use crate::sandbox::Limits;
 
 /// The checked contents of the file: the points add up, and so do the weights.
@@ -361,18 +361,22 @@ impl Grading {
         ))
     }
 
-    /// The student's crate that `test` is about.
-    pub(crate) fn crate_of(&self, test: &str) -> &str {
-        match self.file.part.get(part_of(test)).and_then(|part| part.get_ref().krate.as_ref()) {
-            Some(krate) => krate.get_ref(),
-            None => student_crates::of_test(test),
+    /// The crate that the part of `test` names with its key `crate`.
+    fn named_crate(&self, test: &str) -> Option<&str> {
+        Some(self.file.part.get(part_of(test))?.get_ref().krate.as_ref()?.get_ref())
+    }
+
+    /// Whether `test` cannot run without the student's crate `name`.
+    pub(crate) fn needs(&self, test: &str, name: &str) -> bool {
+        match self.named_crate(test) {
+            Some(krate) => student_crates::needs(krate, name),
+            None => test_crates::needs(test, name),
         }
     }
 
     /// Whether `test` can run code of the student's crate `name`.
     pub(crate) fn can_run(&self, test: &str, name: &str) -> bool {
-        student_crates::needs(self.crate_of(test), name)
-            || student_crates::is_run_by(name, part_of(test))
+        self.needs(test, name) || test_crates::can_run(test, name)
     }
 
     pub(crate) fn runs_of(&self, test: &str) -> PerClock<NonZeroU32> {
