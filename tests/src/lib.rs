@@ -35,6 +35,7 @@
 mod kinds;
 
 mod battery;
+mod lineup;
 mod points;
 mod scenarios;
 
@@ -50,29 +51,21 @@ pub use lab_harness::rules::{Act, Breach, RULES, Rule, Violation, rule};
 pub use lab_harness::{
     CountingAllocator, StudentCrate, Submission, Test, TestRun, Verdict, linearizability,
 };
+pub use lineup::Lineup;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
 pub fn main(submission: Submission) -> ExitCode {
-    main_with(submission, &[])
+    Lineup::new(submission).main()
 }
 
 /// Like [`main`], with tests of your own after those of the battery.
 pub fn main_with(submission: Submission, own: &[Test]) -> ExitCode {
-    let tests = &[TESTS, own].concat();
-    lab_harness::main(Battery { tests, points: points::of_test }, submission)
+    Lineup::new(submission).with(own).main()
 }
 
-/// Like [`main_with`], without the scenarios whose first rule belongs to a lab that a staged hand-out
-/// does not have yet.
+/// Like [`main_with`], without the scenarios of a lab that `submission` does not have.
 pub fn main_with_scenarios(submission: Submission, scenarios: &[Test]) -> ExitCode {
-    let letter = |rule: &&str| rule.chars().next();
-    let is_out = |rule: &&str| {
-        let mut tested = TESTS.iter().flat_map(|test| test.rules);
-        RULES.iter().all(|known| known.id != *rule) || tested.any(|it| letter(it) == letter(rule))
-    };
-    let mut scenarios = scenarios.to_vec();
-    scenarios.retain(|scenario| scenario.rules.first().is_none_or(is_out));
-    main_with(submission, &scenarios)
+    Lineup::new(submission).with_scenarios(scenarios).main()
 }
 
 /// Runs `test` against `submission` in this process, as `config` says.

@@ -15,6 +15,12 @@ static ALLOCATOR: lab_tests::CountingAllocator = lab_tests::CountingAllocator;
 #[path = "../my_scenarios.rs"]
 mod my_scenarios;
 
+/// A hand-out has its points file here, and so has only the tests that this file names.
+const POINTS: Option<&str> = None;
+
+/// The grader puts an instructor's own tests here, in its copies of the framework.
+const OWN_TESTS: &[lab_tests::Test] = &[];
+
 fn main() -> ExitCode {
     #[cfg(without = "raft")]
     let submission = lab_tests::Submission::without_raft();
@@ -28,9 +34,8 @@ fn main() -> ExitCode {
     let submission = submission.with_ctrler::<shardctrler::CtrlerServer, shardctrler::Clerk>();
     #[cfg(all(feature = "sharding", not(without = "shardkv")))]
     let submission = submission.with_shardkv::<shardkv::ShardKvServer, shardkv::Clerk>();
+    let lineup = lab_tests::Lineup::new(submission).limited_to(POINTS).with(OWN_TESTS);
     #[cfg(feature = "my-scenarios")]
-    if !my_scenarios::TESTS.is_empty() {
-        return lab_tests::main_with_scenarios(submission, my_scenarios::TESTS);
-    }
-    lab_tests::main(submission)
+    let lineup = lineup.with_scenarios(my_scenarios::TESTS);
+    lineup.main()
 }

@@ -5,16 +5,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::{fs, io};
 
+use super::binding;
 use crate::error::{GradeError, Indented};
 use crate::lab::student_crates;
 use crate::support::digest::digest;
 use crate::support::files::files_below;
 
-/// The source that binds the battery to a submission.
-pub(crate) const BINDING: &str = "tests/tests/battery.rs";
-/// The call in it that starts the battery.
-pub(crate) const MAIN_CALL: &str = "lab_tests::main(";
-/// The sources' folder next to it.
+/// The folder of their sources, next to the file that binds the battery.
 const FOLDER: &str = "hidden";
 
 #[derive(Debug)]
@@ -59,21 +56,14 @@ impl HiddenTests {
 
     /// Adds the tests to the battery in this copy of the framework.
     pub(super) fn add_to(&self, workspace: &Path) -> io::Result<()> {
-        let binding = workspace.join(BINDING);
-        let folder = binding.with_file_name(FOLDER);
+        let folder = workspace.join(binding::FILE).with_file_name(FOLDER);
         for (name, bytes) in &self.files {
             let path = folder.join(name);
             fs::create_dir_all(path.parent().unwrap_or(&folder))?;
             fs::write(path, bytes)?;
         }
-        let text = fs::read_to_string(&binding)?;
-        if !text.contains(MAIN_CALL) {
-            let why =
-                format!("`{BINDING}` does not call `{MAIN_CALL})`; a hand-out needs all parts");
-            return Err(io::Error::other(why));
-        }
-        let text = text.replace(MAIN_CALL, "(|it| lab_tests::main_with(it, hidden::TESTS))(");
         let root = format!("{FOLDER}/{}", self.root);
-        fs::write(binding, format!("{text}\n#[path = {root:?}]\nmod hidden;\n"))
+        let code = format!("use hidden::TESTS as OWN_TESTS;\n#[path = {root:?}]\nmod hidden;");
+        binding::replace_constant(workspace, "OWN_TESTS", &code)
     }
 }

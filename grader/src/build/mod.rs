@@ -4,9 +4,10 @@
 pub(crate) mod arguments;
 mod bans;
 pub(crate) mod base;
+pub(crate) mod binding;
 pub(crate) mod compile;
 mod foreign;
-pub(crate) mod hidden;
+mod hidden;
 pub(crate) mod log_crate;
 pub(crate) mod manifests;
 mod reach;

@@ -13,6 +13,7 @@ use crate::build::compile::Diagnosis;
 use crate::build::log_crate;
 use crate::build::workspace::{Battery, Framework, NotBuilt, sources_in, target_of};
 use crate::error::GradeError;
+use crate::lab::STAGE_FILE;
 use crate::lab::student_crates::{self, BASE, STANDALONE};
 use crate::run::runner::Runner;
 use crate::sandbox::Limits;
@@ -54,6 +55,14 @@ impl Framework {
             let fact =
                 "they are inside a crate of the lab, so a hand-out could have them".to_owned();
             return Err(hidden::wrong(folder, fact, "move them to a folder of their own"));
+        }
+        if self.root.join(STAGE_FILE).exists() {
+            let fact = "this hand-out is staged, so its battery may lack their crates".to_owned();
+            return Err(hidden::wrong(
+                folder,
+                fact,
+                "grade in the project, or in a whole hand-out",
+            ));
         }
         self.hidden = Some(HiddenTests::read(folder)?);
         remark!("build   the hidden tests");

@@ -6,3 +6,6 @@ pub(crate) mod points;
 pub(crate) mod student_crates;
 pub(crate) mod test_crates;
 pub(crate) mod version;
+
+/// A hand-out with only some parts lists them in this file.
+pub(crate) const STAGE_FILE: &str = ".stage";

@@ -294,8 +294,6 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
         assert_eq!(read(name), Some(fs::read_to_string(course.join(name)).expect(name)));
     }
     assert_eq!(read(".before-update/1/kvraft/Cargo.toml"), Some(older));
-    let binding = read("tests/tests/battery.rs").expect("the binding");
-    assert!(binding.contains("\"2B::basic_agree\"") && !binding.contains("\"2C::"), "{binding}");
     for name in own.iter().chain(&[".before-update/1/labrt/src/lib.rs"]) {
         assert_eq!(read(name).as_deref(), Some("work of weeks"), "{name}");
     }

@@ -15,6 +15,9 @@ fn lab() -> Lab {
         main(tampers)
     }"#;
     lab.write("lab/tests/src/lib.rs", format!("{CLAIMING}{main_with}"));
+    let binding = "const OWN_TESTS: &[&str] = &[];\n\
+                   fn main() { lab_tests::main_with(raft::make, OWN_TESTS) }\n";
+    lab.write("lab/tests/tests/battery.rs", binding);
     lab.write("own/mod.rs", "mod more;\npub const TESTS: &[&str] = &[more::NAME];\n");
     lab.write("own/more.rs", "pub const NAME: &str = \"2H::own\"; // the trick\n");
     lab.write("own/grading.toml", PART);
@@ -47,6 +50,7 @@ fn a_mistake_in_hidden_tests_is_named_and_costs_no_student_anything() {
         ("own/more.rs", "pub const NAME: &str = 1;", "own", "own/more.rs:1:"),
         ("own/grading.toml", &PART.replace("= 5\n", "= 4\n"), "own", "own/grading.toml:3 "),
         ("lab/tests/own/mod.rs", "", "lab/tests/own", "a hand-out could have them"),
+        ("lab/.stage", "2A", "own", "this hand-out is staged"),
         ("empty/notes.txt", "", "empty", "there is no file `mod.rs`"),
     ] {
         let lab = lab();

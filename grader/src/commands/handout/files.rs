@@ -11,6 +11,7 @@ use super::stage;
 use crate::build::manifests;
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
+use crate::lab::STAGE_FILE;
 use crate::lab::points::Grading;
 use crate::support::files::copy;
 
@@ -98,7 +99,7 @@ pub(super) fn is_project(folder: &Path) -> bool {
 /// Copies the hand-out in `from`, without the files that its user has added.
 pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError> {
     replace_sources(from, folder)?;
-    for path in framework().chain(["Cargo.toml", stage::FILE]).filter(|it| from.join(it).exists()) {
+    for path in framework().chain(["Cargo.toml", STAGE_FILE]).filter(|it| from.join(it).exists()) {
         copy(&from.join(path), &folder.join(path)).map_err(GradeError::not_written(folder))?;
     }
     Ok(())
@@ -149,9 +150,10 @@ pub(super) fn write(
         stage::limit_points(folder, &public)?;
     } else {
         stage::limit_points(folder, parts)?;
-        stage::limit_tests(folder, parts)?;
         stage::limit_crates(folder)?;
+        stage::write_parts(folder, parts)?;
     }
+    stage::limit_tests(folder)?;
     Ok(file_count + 1)
 }
 

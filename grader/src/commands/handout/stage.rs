@@ -7,18 +7,15 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use crate::build::hidden::{BINDING, MAIN_CALL};
+use crate::build::binding;
 use crate::error::{GradeError, Indented};
 use crate::lab::points::{self, Grading, part_of};
-use crate::lab::student_crates;
+use crate::lab::{STAGE_FILE, student_crates};
 use crate::support::files::{files_below, write_bytes};
-
-/// A hand-out with only some parts lists them in this file.
-pub(super) const FILE: &str = ".stage";
 
 /// The parts of the hand-out in `folder`. Empty if it has all.
 pub(super) fn parts_in(folder: &Path) -> BTreeSet<String> {
-    let text = fs::read_to_string(folder.join(FILE)).unwrap_or_default();
+    let text = fs::read_to_string(folder.join(STAGE_FILE)).unwrap_or_default();
     text.split_whitespace().map(str::to_owned).collect()
 }
 
@@ -54,19 +51,16 @@ pub(super) fn limit_points(folder: &Path, parts: &BTreeSet<String>) -> Result<()
 }
 
 /// Makes `cargo test` in `folder` run only the tests that have points there.
-pub(super) fn limit_tests(folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
-    let grading = Grading::of_project(folder)?;
-    let row = |name: String| {
-        format!("    ({name:?}, {}),\n", grading.test(&name).map_or(0, |test| test.points))
-    };
-    let rows: String = grading.test_names().map(row).collect();
-    let path = folder.join(BINDING);
-    let text = fs::read_to_string(&path).map_err(GradeError::not_written(&path))?;
-    let text = text.replace(MAIN_CALL, "main_of_stage(");
-    let stage = include_str!("stage.txt").replace("\r\n", "\n").replace("ROWS\n", &rows);
-    write_bytes(format!("{text}\n{stage}").as_bytes(), &path)?;
+pub(super) fn limit_tests(folder: &Path) -> Result<(), GradeError> {
+    let code = r#"const POINTS: Option<&str> = Some(include_str!("../grading.toml"));"#;
+    binding::replace_constant(folder, "POINTS", code)
+        .map_err(GradeError::not_written(folder.join(binding::FILE)))
+}
+
+/// Notes that the hand-out in `folder` has only `parts`, for its next update.
+pub(super) fn write_parts(folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
     let names: String = parts.iter().map(|part| format!("{part}\n")).collect();
-    write_bytes(names.as_bytes(), &folder.join(FILE))
+    write_bytes(names.as_bytes(), &folder.join(STAGE_FILE))
 }
 
 /// Makes `cargo test` in `folder` compile only the students' crates that its tests run.
@@ -81,7 +75,7 @@ pub(super) fn limit_crates(folder: &Path) -> Result<(), GradeError> {
         if !grading.test_names().any(|test| grading.can_run(&test, krate)) {
             let comment = format!("\n# No part of this stage runs {krate}.");
             replace("tests/Cargo.toml", format!("\n{krate}.workspace = true"), &comment)?;
-            replace(BINDING, format!("without = \"{krate}\""), "true")?;
+            replace(binding::FILE, format!("without = \"{krate}\""), "true")?;
         }
     }
     Ok(())

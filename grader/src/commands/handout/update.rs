@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::{files, stage};
+use super::files;
 use crate::build::log_crate;
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
-use crate::lab::{own_scenarios, student_crates};
+use crate::lab::{STAGE_FILE, own_scenarios, student_crates};
 use crate::reports::counted;
 use crate::support::files::{copy, files_below, last_number_in, move_to, write_bytes};
 use crate::support::print::{remark, some_of};
@@ -39,7 +39,7 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
 
     // A source that the lab no longer has can keep it from compiling.
     let mut paths = below(new, new);
-    for place in files::framework().chain([stage::FILE]) {
+    for place in files::framework().chain([STAGE_FILE]) {
         paths.extend(below(folder, &folder.join(place)));
     }
     let all_kept = folder.join(KEPT);

@@ -1,0 +1,85 @@
+//! Chooses the tests of a battery binary: those of the table that are out, and further ones.
+
+use std::process::ExitCode;
+
+use lab_harness::{Battery, StudentCrate, Submission, Test};
+
+use crate::{TESTS, points};
+
+/// The exit code of the battery for a mistake in its use.
+const USAGE: u8 = 2;
+
+/// The tests of a battery binary. `tests/tests/battery.rs` makes one.
+pub struct Lineup {
+    submission: Submission,
+    /// The text of the points file, if only the tests with points are out.
+    points: Option<&'static str>,
+    further: Vec<Test>,
+}
+
+impl Lineup {
+    /// All tests of the table, for `submission`.
+    pub fn new(submission: Submission) -> Self {
+        Self { submission, points: None, further: Vec::new() }
+    }
+
+    /// Of the table, keeps only the tests that this text of a points file names. `None` keeps all.
+    pub fn limited_to(self, points: Option<&'static str>) -> Self {
+        Self { points, ..self }
+    }
+
+    /// Adds `tests` after those of the table.
+    pub fn with(mut self, tests: &[Test]) -> Self {
+        self.further.extend(tests);
+        self
+    }
+
+    /// Adds those of a student's `scenarios` whose crates the submission has. A staged hand-out binds
+    /// only the crates of the parts that are out.
+    pub fn with_scenarios(mut self, scenarios: &[Test]) -> Self {
+        let submission = self.submission;
+        let can_run = |it: &&Test| crates_of(it).iter().all(|&krate| submission.has(krate));
+        self.further.extend(scenarios.iter().filter(can_run));
+        self
+    }
+
+    /// The main function of the binary. Tests the submission with the arguments of the process.
+    pub fn main(self) -> ExitCode {
+        let (mut tests, withheld) = match self.points.map(points::parse) {
+            None => (TESTS.to_vec(), Vec::new()),
+            Some(Ok(file)) => TESTS.iter().partition(|it| points::line(&file, it.name).is_some()),
+            Some(Err(error)) => {
+                eprintln!(
+                    "error[config]: `tests/grading.toml` is not a valid points file\n{error}"
+                );
+                return ExitCode::from(USAGE);
+            }
+        };
+        tests.extend(self.further);
+        note_withheld(&tests, &withheld);
+        lab_harness::main(Battery { tests: &tests, points: points::of_test }, self.submission)
+    }
+}
+
+/// The crates that `scenario` declares, or else those of the lab that its first rule belongs to.
+fn crates_of(scenario: &Test) -> &'static [StudentCrate] {
+    let letter = |test: &Test| test.rules.first()?.chars().next();
+    let of_same_lab = TESTS.iter().find(|test| letter(test) == letter(scenario));
+    match of_same_lab {
+        Some(test) if scenario.crates.is_empty() => test.crates,
+        _ => scenario.crates,
+    }
+}
+
+/// Names the arguments that ask for tests which are not out. The line "ok. 0 passed" would mislead.
+fn note_withheld(tests: &[Test], withheld: &[Test]) {
+    for word in std::env::args_os().skip(1).filter_map(|word| word.into_string().ok()) {
+        let is_named =
+            |test: &Test| test.name == word || test.name.split("::").any(|it| it == word);
+        if withheld.iter().any(is_named) && !tests.iter().any(is_named) {
+            eprintln!(
+                "note    `{word}` is not in this hand-out; an update from your course may add it"
+            );
+        }
+    }
+}
