@@ -95,6 +95,10 @@ fn act(asked: Ordered) {
             complete(asked, Finding { event_hash: Some(0xbad), notes, picture, ..finding });
         }
         "fails" => complete(asked, failure()),
+        "fails_with_a_variable" if std::env::var_os("FAST_TIMERS").is_some() => {
+            complete(asked, failure());
+        }
+        "fails_with_a_variable" => complete(asked, pass()),
         "fails_on_odd_seeds" if asked.order().seed % 2 == 1 => complete(asked, failure()),
         "fails_on_odd_seeds" => complete(asked, pass()),
         "fails_under_the_real_clock" if asked.order().clock == Clock::Real => {

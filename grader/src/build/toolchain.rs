@@ -13,6 +13,7 @@ use super::base::Base;
 use super::settings::Settings;
 use crate::error::GradeError;
 use crate::sandbox::{AllowedPaths, Job, Limits, how_it_ended};
+use crate::support::environment::variables;
 
 /// The folders in which a build finds the linker.
 const SYSTEM_PROGRAMS: [&str; 3] = ["/usr/local/bin", "/usr/bin", "/bin"];
@@ -168,12 +169,6 @@ fn ask_rustc(root: &Path, question: &str) -> Result<String, GradeError> {
         return Err(GradeError::NoToolchain { source: io::Error::other(why) });
     }
     Ok(String::from_utf8_lossy(&said.stdout).trim().to_owned())
-}
-
-/// The environment, without the variables that are not text.
-fn variables() -> impl Iterator<Item = (String, String)> {
-    let all = std::env::vars_os();
-    all.filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
 }
 
 fn begins_with_any(name: &str, beginnings: &[&str]) -> bool {

@@ -20,7 +20,7 @@ use crate::reports::terminal::paint;
 use crate::results::{self, Entry, Head, Report};
 use crate::run::plan::{Run, hash_text};
 use crate::run::report::RunReport;
-use crate::run::runner::{Purpose, Runner};
+use crate::run::runner::{FinishedRun, Purpose, Runner};
 use crate::run::selection::select;
 use crate::run::verdict::{Verdict, clean};
 use crate::sandbox::{Level, Sandbox};
@@ -96,7 +96,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
         }
         _ => of_flag,
     };
-    let (runner, battery, sources) = match submission {
+    let (mut runner, battery, sources) = match submission {
         Some(path) => {
             let kept = results.map(|results| results.join(results::SOURCES));
             let sources = intake::take(kept.as_deref().unwrap_or(path)).map_err(|why| {
@@ -107,11 +107,11 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
         }
         None => {
             let battery = args.battery.open(&grading, false)?;
-            (Runner::open(grading.file.limits, Sandbox::PLAIN)?, battery, None)
+            (Runner::at_home(grading.file.limits)?, battery, None)
         }
     };
     let head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
-    let Some(mut finished) = runner.make_alone(&battery, &run, Purpose::Verdict) else {
+    let Some(mut finished) = repeat(&mut runner, &battery, &run, &expected) else {
         return Ok(exit_code::INTERRUPTED);
     };
     let of_working_tree = || sources_in(&args.battery.place.workspace).ok();
@@ -149,6 +149,31 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     text.push_str(&description);
     print::out(text);
     Ok(code)
+}
+
+/// Runs the test. The expected run may be one of a grading, which has none of the user's variables. So
+/// if the run differs, this function tries that too, and leaves `runner` as the returned run had it.
+fn repeat(
+    runner: &mut Runner,
+    battery: &Path,
+    run: &Run,
+    expected: &Expected,
+) -> Option<FinishedRun> {
+    let first = runner.make_alone(battery, run, Purpose::Verdict)?;
+    let differs = expected.contradicted_by(&first.report).is_some();
+    if !differs || run.clock == Clock::Real || runner.variables.is_empty() {
+        return Some(first);
+    }
+    let variables = std::mem::take(&mut runner.variables);
+    let second = runner.make_alone(battery, run, Purpose::Verdict)?;
+    if expected.contradicted_by(&second.report).is_some() {
+        runner.variables = variables;
+        return Some(first);
+    }
+    remark!(
+        "note    the run differed with your environment variables, so it ran without them, as in a grading"
+    );
+    Some(second)
 }
 
 /// The run in the flags. Without a seed, the shortest failure in a submission's `results`.

@@ -20,7 +20,6 @@ use crate::run::runner::{FinishedRun, Purpose, Runner};
 use crate::run::shard;
 use crate::run::supervise::Output;
 use crate::run::verdict::Verdict;
-use crate::sandbox::Sandbox;
 use crate::support::interrupt;
 use crate::support::print::{self, remark};
 
@@ -40,7 +39,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let seed_count = args.runs.map(u64::from).or((!has_other_end).then_some(SEEDS));
     let run_count = seed_count.map(|count| count.saturating_mul(tests.len() as u64));
     let (battery, head) = open_battery(args, &grading, run_count)?;
-    let mut runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
+    let mut runner = Runner::at_home(grading.file.limits)?;
     runner.trials_max = args.trials;
     let mut head = head.of_share(Some(shard));
     let mut results = Results::open(args, &mut head)?;

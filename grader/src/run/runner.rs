@@ -21,6 +21,7 @@ use crate::run::slowness::may_be_too_slow;
 use crate::run::supervise::{EndedRun, Output, Process, again_while_refused, supervise};
 use crate::run::verdict::{judge, not_started};
 use crate::sandbox::{Job, Sandbox, scratch};
+use crate::support::environment::variables;
 use crate::support::files::set_mode;
 use crate::support::interrupt::interrupted;
 use crate::support::scratch::Scratch;
@@ -33,6 +34,8 @@ pub(crate) struct Runner {
     sandbox: Sandbox,
     /// The most trials in a run of a random test.
     pub(crate) trials_max: Option<NonZeroU32>,
+    /// The environment of each run. A grading has none, so that no score depends on a variable.
+    pub(crate) variables: Vec<(String, String)>,
     watch: Watch,
     /// The folder in which each process has a folder of its own.
     scratch: Scratch,
@@ -67,11 +70,19 @@ impl Runner {
             limits,
             sandbox,
             trials_max: None,
+            variables: Vec::new(),
             watch: Watch::start(),
             scratch,
             cpu: Mutex::default(),
             idle: Mutex::default(),
         })
+    }
+
+    /// A runner for the user's own code. Its runs get the user's variables, as under `cargo test`.
+    pub(crate) fn at_home(limits: RunLimits) -> Result<Self, GradeError> {
+        let mut runner = Runner::open(limits, Sandbox::PLAIN)?;
+        runner.variables = variables().collect();
+        Ok(runner)
     }
 
     /// A folder that every run can read. It is removed with the runner.
@@ -149,7 +160,7 @@ impl Runner {
         let home = self.home()?;
         let input = order.to_lines();
         let mut job = Job { input, ..self.job(battery, home.path(), "stdio", order.clock) };
-        // A run that is judged gets no variable of the user, so that no score depends on one.
+        // This filter only chooses the lines of a picture, so it holds for a submission too.
         if let (true, Ok(filter)) = (order.picture, std::env::var("RUST_LOG")) {
             job.env.push(("RUST_LOG".to_owned(), filter));
         }
@@ -166,9 +177,11 @@ impl Runner {
     /// A battery process that gets its orders in this `way`, which `lab_record` explains. It has no
     /// arguments: the code under test could read there which test it runs in.
     pub(super) fn job(&self, battery: &Path, folder: &Path, way: &str, clock: Clock) -> Job {
+        let mut env = self.variables.clone();
+        env.push((VARIABLE.to_owned(), way.to_owned()));
         Job {
             program: Some(battery.to_owned()),
-            env: vec![(VARIABLE.to_owned(), way.to_owned())],
+            env,
             folder: folder.to_owned(),
             limits: self.limits.of(clock),
             is_run: true,

@@ -1,6 +1,7 @@
 //! Small tools that know nothing of grading: files, text, hashes, printing and Ctrl-C.
 
 pub(crate) mod digest;
+pub(crate) mod environment;
 pub(crate) mod files;
 pub(crate) mod interrupt;
 pub(crate) mod print;

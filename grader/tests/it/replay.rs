@@ -38,6 +38,26 @@ fn another_event_hash_is_never_called_passed() {
 }
 
 #[test]
+fn replay_and_stress_get_the_variables_of_the_user_and_a_grading_gets_none() {
+    let fixture = Fixture::new(&["fails_with_a_variable"]);
+    let with_variable = |mut command: std::process::Command| {
+        command.env("FAST_TIMERS", "1");
+        run(command)
+    };
+    let seed = ["2A", "--seed", "7"];
+    assert_eq!(replay(&fixture, &seed).code, 0, "without the variable it passes");
+    assert_eq!(with_variable(fixture.subcommand("replay", &seed)).code, 1);
+    assert_eq!(with_variable(fixture.subcommand("stress", &["--runs", "2"])).code, 1);
+    assert_eq!(with_variable(fixture.command(&[])).code, 0, "no score depends on a variable");
+
+    let of_grading = ["2A", "--seed", "7", "--expect", "000000000000feed"];
+    let said = with_variable(fixture.subcommand("replay", &of_grading));
+    assert_eq!(said.code, 0, "{}", said.out);
+    assert!(said.err.contains("so it ran without them, as in a grading"), "{}", said.err);
+    assert!(!replay(&fixture, &of_grading).err.contains("variables"), "the first run is the same");
+}
+
+#[test]
 fn a_replay_needs_one_test_and_a_seed() {
     let fixture = Fixture::new(&["passes", "fails"]);
     let said = replay(&fixture, &["2A", "--seed", "7"]);
