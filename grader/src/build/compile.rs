@@ -176,6 +176,8 @@ pub(crate) struct Diagnosis {
     pub(crate) short: String,
     pub(crate) full: String,
     pub(crate) crates: BTreeSet<String>,
+    /// The names that the compiler calls ambiguous, each after its crate.
+    pub(super) ambiguous: BTreeSet<(String, String)>,
     /// Whether the compiler was stopped at its limit of CPU time.
     pub(super) is_out_of_time: bool,
 }
@@ -195,6 +197,7 @@ impl Diagnosis {
             full.push_str("\n(cut here; the rest is similar)\n");
         }
         let crates = built.errors.iter().map(|error| error.package.clone()).collect();
+        let ambiguous = built.errors.iter().filter_map(CodeError::ambiguous_name).collect();
         let short = if let RunEnd::AtLimit(limit) = &ended.end {
             format!("the compiler was stopped at its limit of {}", limit.name())
         } else if built.errors.is_empty() {
@@ -203,7 +206,7 @@ impl Diagnosis {
             counted(built.errors.len()) + &foreign_crate(&built.errors) + &places(&built.errors)
         };
         let is_out_of_time = matches!(ended.end, RunEnd::AtLimit(Limit::Cpu { .. }));
-        Diagnosis { short: clean(&short), full, crates, is_out_of_time }
+        Diagnosis { short: clean(&short), full, crates, ambiguous, is_out_of_time }
     }
 
     /// The same diagnosis, with `why` in place of the compiler's messages.
@@ -216,7 +219,13 @@ impl Diagnosis {
         let first = why.lines().next().unwrap_or_default();
         let cause = "the reference was built right before, so these sources are the cause";
         let short = format!("{first}\n{cause}");
-        Diagnosis { short, full: why, crates: BTreeSet::new(), is_out_of_time: false }
+        Diagnosis {
+            short,
+            full: why,
+            crates: BTreeSet::new(),
+            ambiguous: BTreeSet::new(),
+            is_out_of_time: false,
+        }
     }
 }
 
@@ -265,6 +274,13 @@ impl CargoReport {
 }
 
 impl CodeError {
+    /// The crate and the name, if the error is that a name has several meanings.
+    fn ambiguous_name(&self) -> Option<(String, String)> {
+        let name = self.text.strip_prefix('`')?.strip_suffix("` is ambiguous")?;
+        let is_name = name.chars().all(|it| it.is_alphanumeric() || it == '_');
+        is_name.then(|| (self.package.clone(), name.to_owned()))
+    }
+
     /// `None` for a warning, and for the compiler's last message, which is only the number of errors.
     fn of(CompilerMessage { package_id, message, .. }: CompilerMessage) -> Option<Self> {
         let headline = message.message.as_str();

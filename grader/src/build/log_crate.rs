@@ -20,7 +20,7 @@ const HIDDEN: &str = "hidden_log_of_the_lab";
 
 /// Calls `build` for the workspace in `folder`, and hides the crate if `sources` need that.
 pub(super) fn build_with_or_without(
-    build: impl Fn() -> Result<Battery, NotBuilt>,
+    mut build: impl FnMut() -> Result<Battery, NotBuilt>,
     sources: &Sources,
     folder: &Path,
 ) -> Result<Battery, NotBuilt> {
@@ -45,7 +45,7 @@ pub(super) fn build_with_or_without(
 /// Builds again without the crate `log` if a module of that name is in its way. If that does not help,
 /// the first messages count.
 fn without_ambiguous_log(
-    build: impl Fn() -> Result<Battery, NotBuilt>,
+    mut build: impl FnMut() -> Result<Battery, NotBuilt>,
     folder: &Path,
 ) -> Result<Battery, NotBuilt> {
     let mut built = build();

@@ -7,6 +7,7 @@ use lab_bans::{Forbidden, find_hole};
 
 use super::arguments::Optimisation;
 use super::hidden::{self, HiddenTests};
+use super::own_names::OwnNames;
 use super::shared::LINE_TABLES;
 use super::{foreign, statics};
 use crate::build::compile::Diagnosis;
@@ -186,7 +187,9 @@ impl Framework {
     ) -> Result<PathBuf, NotBuilt> {
         let folder = self.copy(sources)?;
         let folder = folder.path();
-        let build = || self.build(sources, folder, runner, optimisation, limits);
+        let mut own_names = OwnNames::new(sources, folder);
+        let build =
+            || own_names.build(|| self.build(sources, folder, runner, optimisation, limits));
         let battery = match log_crate::build_with_or_without(build, sources, folder) {
             Err(NotBuilt::DoesNotCompile(why)) => {
                 return Err(without_quotes(&why, sources, folder)?);

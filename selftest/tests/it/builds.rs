@@ -33,18 +33,13 @@ fn the_least_and_the_most_optimised_build_have_the_same_runs() {
     assert_eq!(least, most);
 }
 
-/// Submissions of earlier releases had no crate `log`, and the skeleton has a module with that name.
-#[test]
-fn the_crate_log_takes_no_name_away_and_its_level_is_refused() {
+/// Grades 2A of some copies of the reference, each with more code in its `lib.rs`. Each has its name,
+/// that code, and the status and the points that it must get.
+fn assert_grades(folder: &str, class: &[(&str, &str, &str)]) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("builds-log");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(folder);
     let _ = fs::remove_dir_all(&folder); // it may not exist
-    for (name, code) in [
-        ("module", "mod own { use crate::*; use log::Log; fn take(_: &Log) {} }"),
-        ("own_level", "fn set_max_level() {}"),
-        ("shared_level", "fn quiet() { ::log::set_max_level(::log::LevelFilter::Off) }"),
-        ("crate", "fn talk() { ::log::debug!(\"a line\"); }"),
-    ] {
+    for (name, code, _) in class {
         let sources = folder.join("class").join(name).join("raft/src");
         fs::create_dir_all(&sources).expect("a folder");
         for file in fs::read_dir(root.join("raft/src")).expect("the reference").flatten() {
@@ -59,9 +54,50 @@ fn the_crate_log_takes_no_name_away_and_its_level_is_refused() {
     let said = grade.output().expect("grade.sh runs");
     let table = String::from_utf8_lossy(&said.stdout);
     let scores = fs::read_to_string(folder.join("out/scores.csv")).expect(&table);
-    for row in
-        ["module,graded,15", "crate,graded,15", "own_level,graded,15", "shared_level,refused,0"]
-    {
-        assert!(scores.contains(row), "{row} is not in\n{scores}");
+    for (name, _, grade) in class {
+        assert!(scores.contains(&format!("\n{name},{grade},")), "{name} must be {grade}\n{scores}");
     }
+}
+
+/// Submissions of earlier releases had no crate `log`, and the skeleton has a module with that name.
+#[test]
+fn the_crate_log_takes_no_name_away_and_its_level_is_refused() {
+    let level = "fn quiet() { ::log::set_max_level(::log::LevelFilter::Off) }";
+    assert_grades(
+        "builds-log",
+        &[
+            ("module", "mod own { use crate::*; use log::Log; fn take(_: &Log) {} }", "graded,15"),
+            ("own_level", "fn set_max_level() {}", "graded,15"),
+            ("shared_level", level, "refused,0"),
+            ("crate", "fn talk() { ::log::debug!(\"a line\"); }", "graded,15"),
+        ],
+    );
+}
+
+/// Release 0.3.1 had no `labrt::watch!` and no `labapi::Versioned`. The types show which name wins.
+#[test]
+fn a_new_name_of_the_lab_takes_no_name_away_from_a_glob() {
+    let own_macro = "macro_rules! watch { () => { 7 }; }
+        mod own { use labrt::*; fn seven() -> u8 { thread::sleep(time::Duration::ZERO); watch!() } }";
+    let both_macros = "macro_rules! watch { () => { 7 }; }
+        mod own { use labrt::{sync::{Arc, Mutex}, *}; fn seven() -> u8 { labrt::watch!(1); watch!() } }";
+    let type_and_log = "mod types { pub(crate) struct Versioned(pub(crate) u8); }
+        mod own {
+            use {crate::types::*, crate::*, labapi::*};
+            use log::Log;
+            fn take(_: &Log, _: Config) -> u8 { Versioned(7).0 }
+        }";
+    let only_the_labs = "mod own { use labrt::*; fn show() { watch!(1); } }";
+    let two_own = "mod one { pub struct Two; } mod other { pub struct Two; }
+        mod own { use {crate::one::*, crate::other::*, labrt::*}; fn take(_: Two) {} }";
+    assert_grades(
+        "builds-names",
+        &[
+            ("own_macro", own_macro, "graded,15"),
+            ("both_macros", both_macros, "graded,15"),
+            ("type_and_log", type_and_log, "graded,15"),
+            ("only_the_labs", only_the_labs, "graded,15"),
+            ("two_own", two_own, "does not compile,0"),
+        ],
+    );
 }

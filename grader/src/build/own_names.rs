@@ -1,0 +1,197 @@
+//! A submission's own names next to those that the lab has added since.
+//!
+//! With `use labrt::*`, each new public item of labrt can make a name of the student ambiguous. Such
+//! code must keep compiling, so its own name wins: in the grader's copy, the glob imports a module that
+//! has all items of the lab's crate but that one. A path such as `labrt::watch!` still finds the lab's.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::path::Path;
+use std::{fs, io};
+
+use rustc_lexer::TokenKind;
+
+use super::workspace::{Battery, NotBuilt};
+use crate::lab::student_crates::BASE;
+use crate::students::intake::Sources;
+
+/// The crates of the lab that a submission can import from.
+const LAB_CRATES: [&str; 4] = ["labapi", "labgob", "labrpc", "labrt"];
+/// The module in a student's crate that has the stand-ins for them.
+const MODULE: &str = "__lab_without_own_names";
+
+/// Builds the copy of a submission, and hides the lab's names that are in the way.
+pub(super) struct OwnNames<'a> {
+    sources: &'a Sources,
+    folder: &'a Path,
+    /// For each of the student's crates, the names that its globs no longer import.
+    hidden: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl<'a> OwnNames<'a> {
+    /// For the workspace in `folder`, which has `sources`.
+    pub(super) fn new(sources: &'a Sources, folder: &'a Path) -> Self {
+        OwnNames { sources, folder, hidden: BTreeMap::new() }
+    }
+
+    /// Calls `build` again as long as the compiler finds further names ambiguous.
+    pub(super) fn build(
+        &mut self,
+        build: impl Fn() -> Result<Battery, NotBuilt>,
+    ) -> Result<Battery, NotBuilt> {
+        loop {
+            let built = build();
+            let Err(NotBuilt::DoesNotCompile(why)) = &built else { return built };
+            let mut has_changed = false;
+            for (krate, name) in &why.ambiguous {
+                // A service can also get the lab's names through a glob of its Raft.
+                has_changed |= self.hide(krate, name)? || self.hide(BASE, name)?;
+            }
+            if !has_changed {
+                return built;
+            }
+        }
+    }
+
+    /// Takes `name` out of the globs of `krate`. Returns whether that has changed its sources.
+    fn hide(&mut self, krate: &str, name: &str) -> io::Result<bool> {
+        let names = self.hidden.entry(krate.to_owned()).or_default();
+        if !names.insert(name.to_owned()) {
+            return Ok(false);
+        }
+        let mut files = self.sources.only(|other| other == krate).files;
+        let mut paths = Vec::new();
+        files.values_mut().for_each(|text| redirect_globs(text, &mut paths));
+        match files.get_mut(&format!("{krate}/src/lib.rs")) {
+            Some(root) if !paths.is_empty() => root.push_str(&stand_ins(&paths, names)),
+            _ => return Ok(false),
+        }
+        files.iter().try_for_each(|(file, text)| fs::write(self.folder.join(file), text))?;
+        Ok(true)
+    }
+}
+
+/// Lets each glob of a lab's module in `text` import a stand-in. Adds the module to `paths`; its
+/// place there is the number of the stand-in. Every line keeps its number.
+fn redirect_globs(text: &mut String, paths: &mut Vec<Vec<String>>) {
+    for (place, path) in globs(text).into_iter().rev() {
+        let line_breaks = "\n".repeat(text[place.clone()].matches('\n').count());
+        let last = path.last().map_or("", String::as_str);
+        let stand_in = format!("crate::{MODULE}::glob_{}::{last}{line_breaks}", paths.len());
+        text.replace_range(place, &stand_in);
+        paths.push(path);
+    }
+}
+
+/// The paths into the lab's crates that `::*` follows, or a list with `*` in it, each with its place.
+fn globs(text: &str) -> Vec<(Range<usize>, Vec<String>)> {
+    let (places, words): (Vec<Range<usize>>, Vec<&str>) = tokens(text).into_iter().unzip();
+    let mut found = Vec::new();
+    for first in (0..words.len()).filter(|&at| LAB_CRATES.contains(&words[at])) {
+        let (mut path, mut last) = (vec![words[first].to_owned()], first);
+        while let [":", ":", name, ..] = words[last + 1..]
+            && name.starts_with(char::is_alphabetic)
+        {
+            path.push(name.to_owned());
+            last += 3;
+        }
+        let start = match words[..first] {
+            [.., "use" | "{" | ",", ":", ":"] => first - 2,
+            [.., "use" | "{" | ","] => first,
+            _ => continue,
+        };
+        if let [":", ":", imported @ ..] = &words[last + 1..]
+            && has_star(imported)
+        {
+            found.push((places[start].start..places[last].end, path));
+        }
+    }
+    found
+}
+
+/// Whether `words` begin with `*`, or with a list of imports that has `*` as one of its items.
+fn has_star(words: &[&str]) -> bool {
+    let mut depth = 0;
+    for (at, word) in words.iter().enumerate() {
+        match *word {
+            "*" if at == 0 || depth == 1 && words[at - 1] != ":" => return true,
+            "{" => depth += 1,
+            "}" => depth -= 1,
+            _ => {}
+        }
+        if depth <= 0 {
+            break;
+        }
+    }
+    false
+}
+
+/// The tokens of `text` with their places, without spaces and comments.
+fn tokens(text: &str) -> Vec<(Range<usize>, &str)> {
+    let (mut tokens, mut start) = (Vec::new(), 0);
+    for token in rustc_lexer::tokenize(text) {
+        let place = start..start + token.len;
+        start = place.end;
+        if !matches!(
+            token.kind,
+            TokenKind::Whitespace | TokenKind::LineComment | TokenKind::BlockComment { .. }
+        ) {
+            tokens.push((place.clone(), &text[place]));
+        }
+    }
+    tokens
+}
+
+/// The code of [`MODULE`]. A private item hides the item of the same name that a glob exports.
+fn stand_ins(paths: &[Vec<String>], names: &BTreeSet<String>) -> String {
+    let hide = |name: &String| format!("struct {name}; use ::core::line as {name}; ");
+    let private: String = names.iter().map(hide).collect();
+    let stand_in = |(number, path): (usize, &Vec<String>)| {
+        let (last, path) = (path.last().map_or("", String::as_str), path.join("::"));
+        format!("pub mod glob_{number} {{ pub mod {last} {{ pub use ::{path}::*; {private}}} }}\n")
+    };
+    let modules: String = paths.iter().enumerate().map(stand_in).collect();
+    let lints = "unused, nonstandard_style, hidden_glob_reexports, unreachable_pub";
+    format!("\n#[doc(hidden)]\n#[allow({lints})]\npub mod {MODULE} {{\n{modules}}}\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn redirected(text: &str) -> String {
+        let mut text = text.to_owned();
+        redirect_globs(&mut text, &mut Vec::new());
+        text.replace(&format!("crate::{MODULE}::glob_0::"), "@")
+    }
+
+    #[test]
+    fn every_form_of_a_glob_is_redirected_and_no_line_moves() {
+        for (text, expected) in [
+            ("use labrt::*;", "use @labrt::*;"),
+            ("pub use ::labapi :: *;", "pub use @labapi :: *;"),
+            ("use labrt::\n    sync::*;", "use @sync\n::*;"),
+            (
+                "use labrt::{self, sync::{Arc, Mutex}, *};",
+                "use @labrt::{self, sync::{Arc, Mutex}, *};",
+            ),
+            ("use {std::fmt, labrt::*};", "use {std::fmt, @labrt::*};"),
+        ] {
+            assert_eq!(redirected(text), expected);
+        }
+    }
+
+    #[test]
+    fn other_code_stays_as_it_is() {
+        for text in [
+            "use labrt::{thread, watch}; use std::io::*;",
+            "use labrt::{sync::*, time};",
+            "fn f() { labrt::watch!(2 * 3); } // use labrt::*;",
+            "const TEXT: &str = \"use labrt::*;\";",
+            "use own::labrt::*;",
+            "use labrt::",
+        ] {
+            assert_eq!(redirected(text), text);
+        }
+    }
+}
