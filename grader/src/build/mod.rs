@@ -10,7 +10,7 @@ mod foreign;
 mod hidden;
 pub(crate) mod log_crate;
 pub(crate) mod manifests;
-mod own_names;
+pub(crate) mod own_names;
 mod reach;
 mod settings;
 mod shared;

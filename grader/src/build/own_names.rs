@@ -16,7 +16,7 @@ use crate::lab::student_crates::BASE;
 use crate::students::intake::Sources;
 
 /// The crates of the lab that a submission can import from.
-const LAB_CRATES: [&str; 4] = ["labapi", "labgob", "labrpc", "labrt"];
+pub(crate) const LAB_CRATES: [&str; 4] = ["labapi", "labgob", "labrpc", "labrt"];
 /// The module in a student's crate that has the stand-ins for them.
 const MODULE: &str = "__lab_without_own_names";
 
@@ -69,6 +69,11 @@ impl<'a> OwnNames<'a> {
         files.iter().try_for_each(|(file, text)| fs::write(self.folder.join(file), text))?;
         Ok(true)
     }
+}
+
+/// The crates of the lab from which `text` imports with a glob.
+pub(crate) fn globbed_crates(text: &str) -> Vec<String> {
+    globs(text).into_iter().filter_map(|(_, path)| path.into_iter().next()).collect()
 }
 
 /// Lets each glob of a lab's module in `text` import a stand-in. Adds the module to `paths`; its

@@ -305,6 +305,47 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
 }
 
 #[test]
+fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let old = folder.path();
+    assert_eq!(handout(project(), old).code, 0);
+    let said = handout_with(project(), old, &["--update"]);
+    assert_eq!(said.err.lines().count(), 1, "nothing has changed\n{}", said.err);
+
+    // It now looks like an edited hand-out of a release without lab 1 and without `watch!`.
+    let path = old.join("tests/grading.toml");
+    let mut points: toml::Table = fs::read_to_string(&path).expect("points").parse().expect("TOML");
+    points["part"].as_table_mut().expect("parts").retain(|name, _| !name.starts_with('1'));
+    points["part"]["2A"]["points"] = 30.into();
+    points["runs"]["virtual"] = 3.into();
+    fs::write(&path, points.to_string()).expect("a file");
+    fs::remove_dir_all(old.join("kvsrv")).expect("a crate");
+    fs::remove_file(old.join("labrt/src/watch.rs")).expect("a source");
+    for (file, text) in [
+        ("macros.rs", "use labrt::*;\nmacro_rules! watch { () => {}; }\n"),
+        ("globs.rs", "use labrt::*;\nfn f() { watch!() }\n"),
+        ("by_name.rs", "use labrt::thread;\nfn f() { watch!() }\n"),
+    ] {
+        fs::write(old.join("raft/src").join(file), text).expect("a file");
+    }
+
+    let said = handout_with(project(), old, &["--update"]);
+    let kept = old.join(".before-update/1/tests/grading.toml");
+    for words in [
+        "adds    part 1A, with 10 points\n",
+        "adds    the crate `kvsrv`\n",
+        "part 2A now has 15 points, and had 30\n",
+        "runs.virtual from 3 to 10\n",
+        &format!("is replaced; if it had edits, they are now only in `{}`", kept.display()),
+        "labrt now has a `watch` too, and raft/src/globs.rs imports `labrt::*`",
+    ] {
+        assert!(said.err.contains(words), "`{words}` is not in\n{}", said.err);
+    }
+    assert_eq!(said.err.matches("now has a `").count(), 1, "{}", said.err);
+    assert_eq!(fs::read_to_string(kept).ok(), Some(points.to_string()));
+}
+
+#[test]
 fn cargo_test_builds_only_the_crates_of_the_stage_and_cargo_check_all() {
     let folder = tempfile::tempdir().expect("a folder");
     let crates_of = |args: &[&str]| {

@@ -3,6 +3,8 @@
 mod check;
 mod deadlines;
 mod files;
+mod new_names;
+mod new_points;
 mod runs;
 mod stage;
 mod update;

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::files;
+use super::{files, new_names, new_points};
 use crate::build::log_crate;
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
-use crate::lab::{STAGE_FILE, own_scenarios, student_crates};
+use crate::lab::{STAGE_FILE, own_scenarios, points, student_crates};
 use crate::reports::counted;
 use crate::support::files::{copy, files_below, last_number_in, move_to, write_bytes};
 use crate::support::print::{remark, some_of};
@@ -44,6 +44,7 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
     }
     let all_kept = folder.join(KEPT);
     let kept = all_kept.join((last_number_in(&all_kept) + 1).to_string());
+    let news = news(new, folder, &kept);
     let changed: Vec<&PathBuf> = paths.iter().filter(is_framework).filter(differs).collect();
     for path in &changed {
         let (from, to) = (new.join(path), folder.join(path));
@@ -58,6 +59,7 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
     }
     let count = changed.len() + update_crates(new, folder, &kept)?;
     remark!("handout {} changed in {}", counted(count, "file"), folder.display());
+    news.iter().for_each(|line| remark!("{line}"));
     if kept.exists() {
         write_bytes(b"*\n", &all_kept.join(".gitignore"))?;
         remark!("kept    the files of before in `{}`", kept.display());
@@ -72,6 +74,20 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
         );
     }
     Ok(())
+}
+
+/// The lines about those changes that matter to a course: its parts, its points and its crates.
+fn news(new: &Path, folder: &Path, kept: &Path) -> Vec<String> {
+    let [before, after] =
+        [folder, new].map(|root| fs::read_to_string(root.join(points::FILE)).unwrap_or_default());
+    let mut lines = new_points::describe(&before, &after, &kept.join(points::FILE));
+    for krate in student_crates::names() {
+        if new.join(krate).exists() && !folder.join(krate).exists() {
+            lines.push(format!("adds    the crate `{krate}`"));
+        }
+    }
+    lines.extend(new_names::clashes(new, folder));
+    lines
 }
 
 /// Adds to the students' crates in `folder` what those in `new` have got since. Returns the number of

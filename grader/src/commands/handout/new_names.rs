@@ -1,0 +1,49 @@
+//! Finds the names of a student that an update makes ambiguous.
+//!
+//! A grading resolves them in its own copy (`build/own_names.rs`). At home, only the student may change
+//! the sources, so the update says which file needs a change.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use regex_lite::Regex;
+
+use crate::build::own_names::{LAB_CRATES, globbed_crates};
+use crate::build::workspace::sources_in;
+use crate::support::files::files_below;
+
+/// A note for each file in the hand-out `folder` that may not compile with the framework of `new`.
+pub(super) fn clashes(new: &Path, folder: &Path) -> Vec<String> {
+    let sources = sources_in(folder).unwrap_or_default();
+    let own: BTreeSet<String> = sources.files.values().flat_map(|text| defined_in(text)).collect();
+    let mut notes = Vec::new();
+    for lab_crate in LAB_CRATES {
+        let [before, after] = [folder, new].map(|root| defined_below(&root.join(lab_crate)));
+        let globs = |text: &str| globbed_crates(text).iter().any(|it| it == lab_crate);
+        for name in after.difference(&before).filter(|name| own.contains(*name)) {
+            // In the file that defines a name, the definition wins over a glob.
+            let clashes = |text: &str| text.contains(name) && !defined_in(text).contains(name);
+            for (file, _) in sources.files.iter().filter(|(_, text)| globs(text) && clashes(text)) {
+                notes.push(format!(
+                    "note    {lab_crate} now has a `{name}` too, and {file} imports `{lab_crate}::*`; if \
+                     cargo calls the name ambiguous, import by name there. A grading takes your own"
+                ));
+            }
+        }
+    }
+    notes
+}
+
+fn defined_below(krate: &Path) -> BTreeSet<String> {
+    let files = files_below(&krate.join("src")).unwrap_or_default();
+    let texts = files.iter().filter_map(|file| fs::read_to_string(file).ok());
+    texts.flat_map(|text| defined_in(&text)).collect()
+}
+
+/// The macros and the public items that begin a line of `text`.
+fn defined_in(text: &str) -> BTreeSet<String> {
+    let pattern = r"(?m)^(?:macro_rules!|pub\S* (?:struct|enum|trait|type|fn|const)) (\w+)";
+    let pattern = Regex::new(pattern).expect("a valid pattern");
+    pattern.captures_iter(text).map(|found| found[1].to_owned()).collect()
+}
