@@ -62,6 +62,18 @@ fn each_grading_ends_with_its_first_catch() {
 }
 
 #[test]
+fn a_test_that_may_fail_a_variant_does_not_end_its_other_tests() {
+    let file = format!("{}/variants.json", env!("CARGO_TARGET_TMPDIR"));
+    let tests = "2X::crash_at_snapshot,2X::storm";
+    grade(&["mutants", "--variants", "conditional-install", "--tests", tests, "--json", &file]);
+    let text = fs::read_to_string(&file).expect("the matrix as JSON");
+    let matrix: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    let tests = &matrix["rows"][0]["tests"];
+    assert_eq!(tests["2X::crash_at_snapshot"]["caught"], 1, "it is exempt from this one: {text}");
+    assert_eq!(tests["2X::storm"]["runs"], 1, "{text}");
+}
+
+#[test]
 fn a_vote_for_an_empty_log_is_not_taken_for_a_second_vote() {
     let tests = "2X::crash_at_vote,2B::backup";
     grade(&["mutants", "E6c", "--seeds", "1", "--until", "over", "--tests", tests]);

@@ -38,9 +38,11 @@ impl Candidate<'_> {
         crates.any(|krate| test_crates::can_run(test, krate))
     }
 
-    /// Whether this run caught the mistake. A panic counts only if it is the mistake itself.
+    /// Whether this run caught the mistake. A panic counts only if it is the mistake itself, and
+    /// a test that may fail a variant never counts.
     pub(crate) fn is_caught_by(&self, run: &RunReport) -> bool {
-        run.verdict.is_failure() && (self.panics || !run.has_panicked)
+        let is_exempt = self.exempt.contains(&run.test.as_str());
+        run.verdict.is_failure() && !is_exempt && (self.panics || !run.has_panicked)
     }
 }
 
