@@ -1,74 +1,113 @@
 //! Runs the tests for one mutant with many seeds.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::candidate::Candidate;
 use crate::commands::cli::{MutantsArgs, Until};
-use crate::lab::points::part_of;
+use crate::lab::points::{Grading, part_of};
 use crate::run::plan::Run;
 use crate::run::report::RunReport;
 use crate::run::runner::{Purpose, Runner};
 
-/// Those of `all` tests that the flags select, and that run any of the changed code.
-pub(crate) fn wanted<'a>(
-    candidate: &Candidate<'_>,
-    options: &MutantsArgs,
-    all: &'a [String],
-) -> Vec<&'a String> {
-    let is_selected = |test: &str| {
-        options.tests.is_empty() || options.tests.iter().any(|part| test.contains(part.as_str()))
-    };
-    all.iter().filter(|test| is_selected(test) && candidate.concerns(test)).collect()
+/// The runs of one mutant. They come in rounds: a round is a grading, or else a single seed.
+pub(super) struct Hunt<'a> {
+    candidate: &'a Candidate<'a>,
+    options: &'a MutantsArgs,
+    grading: &'a Grading,
+    round_count: u64,
+    seeds_per_round: u64,
+    /// The rounds that a catch has ended.
+    ended: BTreeSet<u64>,
+    pub(super) results: Vec<RunReport>,
 }
 
-/// Tests the battery that was built with `candidate`, seed after seed; the test with the
-/// most catches so far runs first.
-pub(crate) fn hunt(
-    candidate: &Candidate<'_>,
-    options: &MutantsArgs,
-    tests: &[&String],
-    battery: &Path,
-    runner: &Runner,
-) -> Vec<RunReport> {
-    let mut tests: Vec<(&String, u32)> = tests.iter().map(|test| (*test, 0)).collect();
-    tests.sort_by_key(|(test, _)| {
-        candidate.first.iter().position(|first| first == *test).unwrap_or(usize::MAX)
-    });
+impl<'a> Hunt<'a> {
+    pub(super) fn new(
+        candidate: &'a Candidate<'a>,
+        options: &'a MutantsArgs,
+        grading: &'a Grading,
+    ) -> Self {
+        let seeds = u64::from(options.seeds.get());
+        let (round_count, seeds_per_round) = match (candidate.harmless, options.gradings) {
+            (Some(_), _) => (1, 1),
+            (None, Some(gradings)) => (u64::from(gradings.get()), seeds),
+            (None, None) => (seeds, 1),
+        };
+        let (ended, results) = (BTreeSet::new(), Vec::new());
+        Hunt { candidate, options, grading, round_count, seeds_per_round, ended, results }
+    }
 
-    let (seeds, gradings) = match candidate.harmless {
-        Some(_) => (1, None),
-        None => (u64::from(options.seeds.get()), options.gradings),
-    };
-    let (mut results, mut caught_in) = (Vec::new(), None);
-    for number in 0..seeds * gradings.map_or(1, |count| u64::from(count.get())) {
-        let (seed, grading) = (options.first_seed.wrapping_add(number), number / seeds);
-        if gradings.is_some() && caught_in == Some(grading) {
-            continue;
+    /// Those of `all` tests that the flags select and that run any of the changed code, in two lists.
+    /// The first has the `likely` ones, if a catch by them saves the others.
+    pub(super) fn split<'t>(&self, all: &'t [String], likely: &[String]) -> [Vec<&'t str>; 2] {
+        let names = &self.options.tests;
+        let is_selected =
+            |test: &str| names.is_empty() || names.iter().any(|part| test.contains(part.as_str()));
+        let mut tests: Vec<&str> = all.iter().map(String::as_str).collect();
+        tests.retain(|test| is_selected(test) && self.candidate.concerns(test));
+        let rank = |test: &str| likely.iter().position(|it| it == test);
+        tests.sort_by_key(|test| rank(test).unwrap_or(usize::MAX));
+        let ends_early = self.options.until == Until::Caught;
+        let (first, others) = tests.iter().partition(|test| ends_early && rank(test).is_some());
+        [first, others]
+    }
+
+    pub(super) fn is_over(&self) -> bool {
+        self.ended.len() as u64 == self.round_count
+    }
+
+    /// Runs `tests` in each round that has not ended. The test with the most catches so far runs first.
+    pub(super) fn run(&mut self, tests: &[&str], battery: &Path, runner: &Runner) {
+        let mut tests: Vec<(&str, u32)> = tests.iter().map(|test| (*test, 0)).collect();
+        for number in 0..self.round_count * self.seeds_per_round {
+            if self.run_seed(number, &mut tests, battery, runner).is_none() {
+                return;
+            }
+            tests.sort_by_key(|(_, catches)| std::cmp::Reverse(*catches));
         }
+    }
+
+    /// Runs the tests with the seed of this number, and counts their catches. `None` after Ctrl-C.
+    fn run_seed(
+        &mut self,
+        number: u64,
+        tests: &mut [(&str, u32)],
+        battery: &Path,
+        runner: &Runner,
+    ) -> Option<()> {
+        let MutantsArgs { until, clock, first_seed, .. } = *self.options;
+        let (round, seed) = (number / self.seeds_per_round, first_seed.wrapping_add(number));
         // Whether a classic test has caught it with this seed, and whether an aimed one has.
         let (mut by_classic, mut by_aimed) = (false, false);
-        for (test, catches) in &mut tests {
+        for (test, catches) in tests {
             let by_column =
                 if part_of(test).ends_with('X') { &mut by_aimed } else { &mut by_classic };
-            if *by_column && options.until == Until::Columns {
+            let has_run_enough = self.seed_count(test) <= number % self.seeds_per_round;
+            if self.ended.contains(&round)
+                || has_run_enough
+                || *by_column && until == Until::Columns
+            {
                 continue;
             }
-            let run = Run { test: (*test).clone(), clock: options.clock, seed };
-            let Some(finished) = runner.make(battery, &run, Purpose::Verdict) else {
-                return results;
-            };
-            let is_caught = candidate.is_caught_by(&finished.report);
+            let run = Run { test: (*test).to_owned(), clock, seed };
+            let report = runner.make(battery, &run, Purpose::Verdict)?.report;
+            let is_caught = self.candidate.is_caught_by(&report);
             *catches += u32::from(is_caught);
             *by_column |= is_caught;
-            if is_caught {
-                caught_in = Some(grading);
+            if is_caught && until == Until::Caught {
+                self.ended.insert(round);
             }
-            results.push(finished.report);
-            if is_caught && options.until == Until::Caught {
-                break;
-            }
+            self.results.push(report);
         }
-        tests.sort_by_key(|(_, catches)| std::cmp::Reverse(*catches));
+        Some(())
     }
-    results
+
+    /// The seeds of `test` in one round. If a grading runs its part less often than the others, so
+    /// does a round.
+    fn seed_count(&self, test: &str) -> u64 {
+        let [own, usual] = [self.grading.runs_of(test), self.grading.file.runs]
+            .map(|runs| u64::from(runs.of(self.options.clock).get()));
+        (self.seeds_per_round * own).div_ceil(usual)
+    }
 }

@@ -1,0 +1,135 @@
+//! Builds one mutant or variant, runs its tests, and makes its row of the matrix.
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use lab_mutants::{apply, without_assertions};
+
+use super::candidate::Candidate;
+use super::hunt::Hunt;
+use super::matrix::Row;
+use crate::build::arguments::Optimisation;
+use crate::build::workspace::{Framework, NotBuilt};
+use crate::commands::cli::MutantsArgs;
+use crate::error::{GradeError, Indented};
+use crate::lab::points::Grading;
+use crate::lab::{student_crates, test_crates};
+use crate::reports::files;
+use crate::results::{self, Head};
+use crate::run::picture::NoPicture;
+use crate::run::report::RunReport;
+use crate::run::runner::Runner;
+use crate::students::intake::Sources;
+use crate::support::interrupt::interrupted;
+use crate::support::print::say;
+
+/// With more seeds, a mutant's runs take longer than optimising its code.
+const FEW_SEEDS_MAX: u32 = 30;
+
+/// Everything that the mutants of one command share.
+pub(super) struct Bench<'a> {
+    pub(super) options: &'a MutantsArgs,
+    pub(super) grading: &'a Grading,
+    /// All tests of the battery.
+    pub(super) tests: &'a [String],
+    pub(super) framework: &'a Framework,
+    pub(super) runner: &'a Runner,
+}
+
+impl Bench<'_> {
+    /// The reference with the changes of `candidate`, and without its assertions.
+    pub(super) fn sources(&self, candidate: &Candidate<'_>) -> Result<Sources, GradeError> {
+        let changed = apply(candidate.changes, &self.options.place.workspace);
+        let mut sources = self.framework.reference()?;
+        sources.files.extend(changed.map_err(|source| candidate.does_not_fit(source))?);
+        for krate in student_crates::names() {
+            if let Some(root) = sources.files.get_mut(&format!("{krate}/src/lib.rs")) {
+                *root = without_assertions(root);
+            }
+        }
+        Ok(sources)
+    }
+
+    /// Tests `candidate`, whose code is `sources`. A build takes longer than most hunts. So the
+    /// `likely` tests come first, and get a battery with only their crates.
+    pub(super) fn measure(
+        &self,
+        candidate: &Candidate<'_>,
+        sources: &Sources,
+        likely: &[String],
+    ) -> Result<Row, GradeError> {
+        let Bench { options, grading, framework, runner, .. } = *self;
+        let mut hunt = Hunt::new(candidate, options, grading);
+        let (mut build_time, mut has_picture) = (Duration::ZERO, false);
+        for tests in hunt.split(self.tests, likely) {
+            if tests.is_empty() || hunt.is_over() || interrupted() {
+                continue;
+            }
+            let began = Instant::now();
+            let needed = sources.only(|it| tests.iter().any(|test| test_crates::can_run(test, it)));
+            let folder = framework.copy(&needed).map_err(|error| not_built(error.to_string()))?;
+            let optimisation = self.optimisation();
+            let built =
+                framework.build(&needed, folder.path(), runner, optimisation, framework.limits());
+            let battery = match built {
+                Ok(battery) => battery.path,
+                Err(NotBuilt::DoesNotCompile(why)) => {
+                    return Ok(Row::does_not_compile(candidate, why.full));
+                }
+                Err(NotBuilt::ByMachine(why) | NotBuilt::Refused(why)) => {
+                    return Err(not_built(why));
+                }
+                Err(NotBuilt::Interrupted) => {
+                    return Err(not_built("it was interrupted".to_owned()));
+                }
+            };
+            build_time += began.elapsed();
+            let earlier_count = hunt.results.len();
+            hunt.run(&tests, &battery, runner);
+            let new_runs = &mut hunt.results[earlier_count..];
+            new_runs.iter_mut().for_each(|run| run.quote(|file| sources.files.get(file).cloned()));
+            if options.picture
+                && !has_picture
+                && let Some(failed) = new_runs.iter().find(|run| candidate.is_caught_by(run))
+            {
+                self.draw(candidate.name, sources, &battery, failed)?;
+                has_picture = true;
+            }
+        }
+        if options.picture && !has_picture {
+            say!("picture none of {}: {}", candidate.name, NoPicture::Passed);
+        }
+        let head = Head { clock: Some(options.clock), ..Head::new(sources.digest()) };
+        let folder = results::latest(&options.place.workspace, "mutants").join(candidate.name);
+        results::write(&folder, head, &hunt.results);
+        Ok(Row::new(candidate, build_time, &hunt.results))
+    }
+
+    fn optimisation(&self) -> Optimisation {
+        let has_many_runs = self.options.variants || FEW_SEEDS_MAX < self.options.seeds.get();
+        if has_many_runs { Optimisation::Little } else { Optimisation::None }
+    }
+
+    fn draw(
+        &self,
+        name: &str,
+        sources: &Sources,
+        battery: &Path,
+        failed: &RunReport,
+    ) -> Result<(), GradeError> {
+        let file = self.options.place.workspace.join(format!("target/failures/{name}.html"));
+        match self.runner.picture(battery, failed) {
+            Ok(mut picture) => {
+                picture.add_sources(|file| sources.files.get(file).cloned());
+                files::write_page(&picture, &file)?;
+                say!("picture {}", file.display());
+            }
+            Err(why) => say!("picture none of {name}: {why}"),
+        }
+        Ok(())
+    }
+}
+
+fn not_built(why: String) -> GradeError {
+    GradeError::Framework { what: "a mutant cannot be built", said: Indented(why) }
+}
