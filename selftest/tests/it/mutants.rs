@@ -62,6 +62,23 @@ fn each_grading_ends_with_its_first_catch() {
 }
 
 #[test]
+fn a_resumed_command_keeps_its_rows_and_begins_with_the_last_catch() {
+    let folder = format!("{}/resumed-mutants", env!("CARGO_TARGET_TMPDIR"));
+    let _ = fs::remove_dir_all(&folder); // it may not exist
+    let resume = |tests| grade(&["mutants", "C4a", "--resume", &folder, "--tests", tests]);
+    let first = resume("2B::rejoin");
+    assert!(first.contains("2B::rejoin 1/1\n"), "{first}");
+    let log = root().join("target/results/mutants/C4a");
+    fs::remove_dir_all(&log).expect("the log of its runs");
+    assert_eq!(resume("2B::rejoin"), first);
+    assert!(!log.exists(), "no test has run again");
+
+    let outdated = resume("2B");
+    assert!(log.exists(), "other flags need other runs");
+    assert!(outdated.contains("2B::rejoin 1/1\n"), "not the first test of its file: {outdated}");
+}
+
+#[test]
 fn a_test_that_may_fail_a_variant_does_not_end_its_other_tests() {
     let file = format!("{}/variants.json", env!("CARGO_TARGET_TMPDIR"));
     let tests = "2X::crash_at_snapshot,2X::storm";

@@ -60,6 +60,11 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "FILE")]
     pub(crate) json: Option<PathBuf>,
 
+    /// Keep each finished row in DIR, and measure only the rows that are missing there or outdated.
+    /// A mutant then begins with the test that caught it last
+    #[arg(long, value_name = "DIR", conflicts_with = "picture")]
+    pub(crate) resume: Option<PathBuf>,
+
     /// Also write a page with the effect of the mistake: the first failure, as
     /// target/failures/MUTANT.html
     #[arg(long)]

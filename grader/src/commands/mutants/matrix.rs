@@ -7,7 +7,7 @@ use std::time::Duration;
 use colored::Colorize;
 use lab_mutants::HARMLESS_FILE;
 use lab_record::Failure;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::candidate::Candidate;
 use crate::commands::cli::{MutantsArgs, Until};
@@ -41,7 +41,7 @@ pub(crate) struct Matrix {
 }
 
 /// The results for one mutant, or for one variant.
-#[derive(Debug, Default, Serialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Row {
     name: String,
     #[serde(rename = "break")]
@@ -78,13 +78,13 @@ pub(crate) struct Row {
     build_s: f64,
 }
 
-#[derive(Clone, Copy, Debug, Default, Serialize)]
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 struct Count {
     caught: u32,
     runs: u32,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, Deserialize)]
 struct Message {
     headline: String,
     count: u32,
@@ -144,6 +144,15 @@ impl Row {
     /// The row for a mutant that the compiler refused.
     pub(crate) fn does_not_compile(candidate: &Candidate<'_>, said: String) -> Self {
         Row { does_not_compile: Some(said), ..Row::new(candidate, Duration::ZERO, &[]) }
+    }
+
+    /// Whether the machine has had no part in it, so that another measurement gives the same row.
+    pub(super) fn is_decided(&self) -> bool {
+        self.undecided == 0 && self.does_not_compile.is_none()
+    }
+
+    pub(super) fn catching_tests(&self) -> impl Iterator<Item = String> {
+        self.tests.iter().filter(|(_, count)| 0 < count.caught).map(|(test, _)| test.clone())
     }
 
     fn find_causes(&mut self, seen: &[RunReport]) {

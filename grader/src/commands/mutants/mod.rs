@@ -10,6 +10,7 @@ mod bench;
 mod candidate;
 mod hunt;
 mod matrix;
+mod resume;
 
 use lab_mutants::{Catalogue, Generated, apply};
 
@@ -61,8 +62,10 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let bench =
         Bench { options, grading: &grading, tests: &tests, framework: &framework, runner: &runner };
     let measure = |candidate: &Candidate<'_>| {
-        let sources = bench.sources(candidate);
-        let row = sources.and_then(|sources| bench.measure(candidate, &sources, candidate.first));
+        let row = bench.sources(candidate).and_then(|sources| match &options.resume {
+            Some(folder) => resume::kept_or_measured(&bench, candidate, &sources, folder),
+            None => bench.measure(candidate, &sources, candidate.first),
+        });
         // Ctrl-C also stops a build. The matrix so far is printed all the same.
         (row.is_ok() || !interrupted()).then_some(row)
     };
