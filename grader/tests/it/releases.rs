@@ -8,7 +8,7 @@ use crate::canvas_class::Class;
 use crate::common::{Fixture, GraderOutput, grader, run, zip};
 use crate::small_lab::{HONEST, Lab, POINTS};
 
-const RELEASES: [&str; 4] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1"];
+const RELEASES: [&str; 5] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0"];
 /// Their gradings have `ann` and `bob`. Later ones have a class on Canvas.
 const WITHOUT_ROSTER: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
 
@@ -93,6 +93,38 @@ fn an_old_class_is_merged_and_its_last_grading_is_undone() {
     }
 }
 
+#[test]
+fn a_ledger_of_0_6_0_keeps_its_scores_its_history_and_its_settings() {
+    let lab = lab_with("0.6.0");
+    let scores = lab.read("scores.csv");
+    lab.run(&["merge", "results", "--out", "copy"]);
+    assert_eq!(fs::read_to_string(lab.folder.path().join("copy/scores.csv")).ok(), Some(scores));
+    let history = lab.run(&["history", "results"]).out;
+    for words in ["the points of perrindov_4105 from none to 15", "/course/late.toml"] {
+        assert!(history.contains(words), "`{words}` is not in\n{history}");
+    }
+
+    lab.run(&["undo", "results"]);
+    assert_eq!(final_points(&lab, "results"), ["0", "0", "15", "12"], "without the late student");
+    lab.run(&["undo", "results"]);
+    assert_eq!(final_points(&lab, "results"), ["0", "15", "15", "12"]);
+}
+
+#[test]
+fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
+    let lab = lab_with("0.6.0");
+    copy(&of_release("0.6.0", "term"), &lab.folder.path().join("term"));
+    copy(&of_release("0.6.0", "grading"), &lab.folder.path().join("2A"));
+    let totals = || lab.columns("term/gradebook.csv", &["ID", "Raft total (3303)"]).split_off(1);
+    let said = lab.run(&["merge", "2A", "--out", "term"]);
+    assert_eq!(final_points(&lab, "term"), ["30", "45", "45", "42"], "{}", said.err);
+    assert_eq!(totals(), ["4101 45", "4102 30", "4103 42", "4105 45"]);
+
+    lab.run(&["undo", "2A"]);
+    let said = lab.run(&["merge", "2A", "--out", "term"]);
+    assert_eq!(final_points(&lab, "term"), ["30", "30", "45", "42"], "{}", said.err);
+}
+
 /// Before 0.4.0, a term had only the copies of its deadlines, and their order was not stored.
 #[test]
 fn an_old_term_takes_a_further_deadline() {
@@ -167,6 +199,7 @@ fn an_old_stress_run_is_merged_and_resumed() {
             let version = match release {
                 "0.3.0" => "0.3.0 (34293db7)",
                 "0.3.1" => "0.3.1 (ccf26921)",
+                "0.6.0" => "0.6.0 (98406729)",
                 _ => "0.1.0",
             };
             let earlier = format!("; with runs of framework {version}, build ");

@@ -5,4 +5,5 @@ mod cluster;
 mod common;
 mod folder;
 mod http;
+mod releases;
 mod usage;

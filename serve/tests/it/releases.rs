@@ -1,0 +1,32 @@
+//! The data of a cluster that an earlier release has run still opens.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use crate::common::{PROGRAM, Running};
+
+fn percent_encoded(key: &str) -> String {
+    key.bytes().map(|byte| format!("%{byte:02X}")).collect()
+}
+
+#[test]
+fn a_cluster_of_0_6_0_returns_all_its_keys() {
+    let release = Path::new(env!("CARGO_MANIFEST_DIR")).join("../grader/tests/releases/0.6.0");
+    let data = tempfile::tempdir().expect("a folder");
+    let mut tar = Command::new("tar");
+    tar.arg("-xzf").arg(release.join("cluster/data.tar.gz")).current_dir(&data);
+    assert!(tar.status().expect("tar runs").success(), "the folders are unpacked");
+    let keys = fs::read_to_string(release.join("cluster/keys.json")).expect("the keys");
+    let keys: BTreeMap<String, String> = serde_json::from_str(&keys).expect("JSON");
+    assert!(!keys.is_empty(), "there is something to read");
+
+    let mut command = Command::new(PROGRAM);
+    command.args(["cluster", "3", "--http", "0", "--timeout", "60", "--data"]).arg(data.path());
+    let cluster = Running::start(&mut command);
+    for (server, (key, value)) in (0..3).cycle().zip(keys) {
+        let line = format!("GET /servers/{server}/kv?{}", percent_encoded(&key));
+        assert_eq!(cluster.ask(&line, ""), (200, value), "the key {key:?}");
+    }
+}
