@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use crate::pictures::{DRAWING, with};
+use crate::drawing::{DRAWING, with};
 use crate::small_lab::Lab;
 
 #[test]

@@ -10,6 +10,7 @@ mod class_page;
 mod common;
 mod configuration;
 mod corpus;
+mod drawing;
 mod ended_early;
 mod handout;
 mod hidden;
