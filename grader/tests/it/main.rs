@@ -2,7 +2,6 @@
 #![cfg(target_os = "linux")]
 
 mod again;
-mod browser;
 mod builds;
 mod canvas_class;
 mod causes;

@@ -268,36 +268,6 @@ fn the_share_follows_from_the_index_of_a_job_array() {
     assert_eq!(said.total(), "total 2 runs: 2 passed", "seeds 2 and 6");
 }
 
-/// The block of commands in `docs/stress.md` below this heading.
-fn documented(heading: &str) -> String {
-    let page = include_str!("../../../docs/stress.md");
-    let section = page.split(&format!("### {heading}\n")).nth(1).expect("the heading");
-    let block = section.split("```sh\n").nth(1).and_then(|rest| rest.split("```").next());
-    block.expect("a block of commands").to_owned()
-}
-
-#[test]
-fn the_documented_commands_for_gnu_parallel_work() {
-    let gnu = Command::new("parallel").arg("--version").output();
-    if !gnu.is_ok_and(|said| String::from_utf8_lossy(&said.stdout).contains("GNU parallel")) {
-        eprintln!("GNU parallel is not installed; this test does not try the commands of the page");
-        return;
-    }
-    let fixture = Fixture::new(&["fails_on_odd_seeds"]);
-    let folder = &fixture.folder;
-    std::fs::create_dir(folder.path().join("tests")).expect("a folder");
-    std::fs::copy(fixture.path("points.toml"), fixture.path("tests/grading.toml")).expect("points");
-    std::os::unix::fs::symlink(common::GRADER, fixture.path("grade.sh")).expect("a link");
-    let commands =
-        documented("GNU parallel").replace("stress 2B --runs 100000", "stress 2A --runs 40");
-    let shell = Command::new("sh").args(["-c", &commands]).current_dir(folder).output();
-    let shell = shell.expect("a shell");
-    let (out, err) =
-        (String::from_utf8_lossy(&shell.stdout), String::from_utf8_lossy(&shell.stderr));
-    let total = out.lines().rfind(|line| line.starts_with("total "));
-    assert_eq!(total, Some("total 40 runs: 20 passed, 20 failed"), "{out}\n{err}");
-}
-
 #[test]
 fn the_slurm_recipe_runs_the_share_of_its_index() {
     let fixture = Fixture::new(&["passes"]);

@@ -1,8 +1,8 @@
 //! Submissions as they really arrive: `tests/archives.toml` has them, with the tools that make
 //! them.
 //!
-//! If a tool is not installed, the test leaves out its archives and says so. This installs all of
-//! them on Debian: `apt-get install zip p7zip-full libarchive-tools git default-jdk-headless`.
+//! If a tool is not installed, the test leaves out its archives and says so. With `CI=true` it fails
+//! instead, and `.ci/tools` installs them all.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -94,6 +94,7 @@ fn archives_by_the_tools_of_honest_students_are_taken() {
     for (expected, by_tool) in [("taken", &archives.taken), ("refused", &archives.refused)] {
         for (tool, scripts) in by_tool {
             if !is_installed(tool) {
+                assert!(!std::env::var("CI").is_ok_and(|it| it == "true"), "CI needs `{tool}`");
                 println!("left out, since `{tool}` is not installed: {} archives", scripts.len());
                 continue;
             }

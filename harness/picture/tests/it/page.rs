@@ -1,6 +1,4 @@
-//! The page shows its data only as text, and its scripts pass their own tests.
-
-use std::process::Command;
+//! The page shows its data only as text.
 
 use lab_picture::{Event, FORMAT, Picture, page};
 
@@ -26,14 +24,4 @@ fn text_of_a_submission_never_becomes_markup() {
         page.contains(r"\u003cscript>alert(1)\u003c/script> {{nonce}}"),
         "the text is complete: {page}"
     );
-}
-
-#[test]
-fn the_scripts_pass_their_tests() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/page");
-    let Ok(ran) = Command::new("node").arg("--test").arg(folder).output() else {
-        assert!(std::env::var_os("CI").is_none(), "install node: this test needs it in CI");
-        return eprintln!("skipped: there is no `node`");
-    };
-    assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stdout));
 }

@@ -1,4 +1,14 @@
-//! The pages of a grading in a real browser. Without Chromium, the test says so and ends.
+//! The pages of a grading in a real browser. It needs Chromium, so a plain `cargo test` does not run it:
+//! `cargo test -p grader --test browser` does.
+#![cfg(target_os = "linux")]
+#![allow(dead_code, reason = "it needs only a part of the other tests' helpers")]
+
+#[path = "../it/common.rs"]
+mod common;
+#[path = "../it/drawing.rs"]
+mod drawing;
+#[path = "../it/small_lab.rs"]
+mod small_lab;
 
 use std::process::Command;
 
@@ -7,9 +17,6 @@ use crate::small_lab::Lab;
 
 #[test]
 fn links_lead_from_the_class_to_a_picture_and_each_page_fits_a_phone() {
-    if Command::new("chromium").arg("--version").output().is_err() {
-        return println!("left out, since `chromium` is not installed");
-    }
     let event = r#"{"at":1,"lane":0,"words":"the end","kind":"failure"}"#;
     let picture =
         format!(r#"{{"format":1,"failure":"","servers":5,"others":"","events":[{event}]}}"#);
@@ -32,7 +39,7 @@ fn links_lead_from_the_class_to_a_picture_and_each_page_fits_a_phone() {
         format!("--user-data-dir={folder}/profile"),
         format!("file://{folder}/browser.html"),
     ]);
-    let page = String::from_utf8(browser.output().expect("a browser").stdout).expect("text");
+    let page = String::from_utf8(browser.output().expect("install chromium").stdout).expect("text");
     let notes = page.split_once("<output>").and_then(|(_, rest)| rest.split_once("</output>"));
     let notes = notes.expect(&page).0;
     assert!(
