@@ -61,11 +61,33 @@ pub(super) fn of_submission(
     args.extend(["--".to_owned(), format!("-C{level}"), format!("--emit=obj={OBJECT}")]);
     let flags = ["-Ccodegen-units=1", "-Cdebug-assertions=off", "-Coverflow-checks=off"];
     args.extend(flags.map(str::to_owned));
+    args.extend(of_binary(sources, host));
+    args
+}
+
+/// For the battery of a mutant, whose build reuses what is unchanged since the last one.
+pub(super) fn of_mutant(sources: &Sources, optimisation: Optimisation, host: &str) -> Vec<String> {
+    let level = format!("opt-level={}", optimisation as u8);
+    // A change compiles its whole codegen unit again, so the units are small.
+    let settings = [level.as_str(), "incremental=true", "codegen-units=256"];
+    let mut args = battery("rustc", Base::Optimised);
+    for krate in student_crates::names().filter(|krate| sources.has_crate(krate)) {
+        args.extend(settings.map(|it| setting(Base::Optimised, krate, it)));
+    }
+    args.extend(["--".to_owned(), format!("-C{level}")]);
+    args.extend(["-Cincremental=target/battery", "-Ccodegen-units=256"].map(str::to_owned));
+    args.extend(of_binary(sources, host));
+    args
+}
+
+/// The compiler's flags for the binary of every battery with `sources`.
+fn of_binary(sources: &Sources, host: &str) -> Vec<String> {
+    let mut flags = Vec::new();
     // By default, a binary for macOS only points to the line tables in the objects, and those are
     // removed with the copy in which it was built.
     if host.contains("-apple-") {
-        args.push("-Csplit-debuginfo=packed".to_owned());
+        flags.push("-Csplit-debuginfo=packed".to_owned());
     }
-    args.extend(sources.missing_crates().map(|krate| format!("--cfg=without=\"{krate}\"")));
-    args
+    flags.extend(sources.missing_crates().map(|krate| format!("--cfg=without=\"{krate}\"")));
+    flags
 }

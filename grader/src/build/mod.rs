@@ -12,6 +12,7 @@ pub(crate) mod log_crate;
 pub(crate) mod manifests;
 pub(crate) mod own_names;
 mod reach;
+pub(crate) mod reused;
 mod settings;
 mod shared;
 mod statics;

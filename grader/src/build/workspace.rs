@@ -27,7 +27,7 @@ use crate::lab::points::{self, BuildLimits};
 use crate::lab::{own_scenarios, student_crates};
 use crate::run::runner::Runner;
 use crate::run::supervise::{EndedRun, Limit, RunEnd};
-use crate::sandbox::Limits;
+use crate::sandbox::{Job, Limits};
 use crate::students::intake::Sources;
 use crate::support::digest::digest;
 use crate::support::files::{copy, files_below};
@@ -232,7 +232,7 @@ impl Framework {
     }
 
     /// Builds the battery of the copy with `sources` in `folder`, in the runner's sandbox.
-    pub(crate) fn build(
+    pub(super) fn build(
         &self,
         sources: &Sources,
         folder: &Path,
@@ -240,11 +240,15 @@ impl Framework {
         optimisation: Optimisation,
         limits: Limits,
     ) -> Result<Battery, NotBuilt> {
-        let object = folder.join(OBJECT);
         let args =
             arguments::of_submission(sources, self.base(), optimisation, &self.toolchain.host);
-        let job = self.toolchain.job(folder, &target_of(folder), args, limits)?;
-        let ended = runner.supervise(&job, None)?;
+        self.compile(&self.toolchain.job(folder, &target_of(folder), args, limits)?, runner)
+    }
+
+    /// Runs a `job` in which cargo builds the battery of a copy.
+    pub(super) fn compile(&self, job: &Job, runner: &Runner) -> Result<Battery, NotBuilt> {
+        let object = job.folder.join(OBJECT);
+        let ended = runner.supervise(job, None)?;
         let mut built = CargoReport::default();
         String::from_utf8_lossy(&ended.record).lines().for_each(|line| built.add_line(line));
         if let RunEnd::Interrupted = ended.end {

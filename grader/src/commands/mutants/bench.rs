@@ -9,6 +9,7 @@ use super::candidate::Candidate;
 use super::hunt::Hunt;
 use super::matrix::Row;
 use crate::build::arguments::Optimisation;
+use crate::build::reused::ReusedCopies;
 use crate::build::workspace::{Framework, NotBuilt};
 use crate::commands::cli::MutantsArgs;
 use crate::error::{GradeError, Indented};
@@ -33,6 +34,7 @@ pub(super) struct Bench<'a> {
     /// All tests of the battery.
     pub(super) tests: &'a [String],
     pub(super) framework: &'a Framework,
+    pub(super) copies: &'a ReusedCopies<'a>,
     pub(super) runner: &'a Runner,
 }
 
@@ -58,7 +60,7 @@ impl Bench<'_> {
         sources: &Sources,
         likely: &[String],
     ) -> Result<Row, GradeError> {
-        let Bench { options, grading, framework, runner, .. } = *self;
+        let Bench { options, grading, copies, runner, .. } = *self;
         let mut hunt = Hunt::new(candidate, options, grading);
         let (mut build_time, mut has_picture) = (Duration::ZERO, false);
         for tests in hunt.split(self.tests, likely) {
@@ -67,12 +69,8 @@ impl Bench<'_> {
             }
             let began = Instant::now();
             let needed = sources.only(|it| tests.iter().any(|test| test_crates::can_run(test, it)));
-            let folder = framework.copy(&needed).map_err(|error| not_built(error.to_string()))?;
-            let optimisation = self.optimisation();
-            let built =
-                framework.build(&needed, folder.path(), runner, optimisation, framework.limits());
-            let battery = match built {
-                Ok(battery) => battery.path,
+            let battery = match copies.build(&needed, runner) {
+                Ok(battery) => battery,
                 Err(NotBuilt::DoesNotCompile(why)) => {
                     return Ok(Row::does_not_compile(candidate, why.full));
                 }
@@ -85,14 +83,14 @@ impl Bench<'_> {
             };
             build_time += began.elapsed();
             let earlier_count = hunt.results.len();
-            hunt.run(&tests, &battery, runner);
+            hunt.run(&tests, &battery.path, runner);
             let new_runs = &mut hunt.results[earlier_count..];
             new_runs.iter_mut().for_each(|run| run.quote(|file| sources.files.get(file).cloned()));
             if options.picture
                 && !has_picture
                 && let Some(failed) = new_runs.iter().find(|run| candidate.is_caught_by(run))
             {
-                self.draw(candidate.name, sources, &battery, failed)?;
+                self.draw(candidate.name, sources, &battery.path, failed)?;
                 has_picture = true;
             }
         }
@@ -103,11 +101,6 @@ impl Bench<'_> {
         let folder = results::latest(&options.place.workspace, "mutants").join(candidate.name);
         results::write(&folder, head, &hunt.results);
         Ok(Row::new(candidate, build_time, &hunt.results))
-    }
-
-    fn optimisation(&self) -> Optimisation {
-        let has_many_runs = self.options.variants || FEW_SEEDS_MAX < self.options.seeds.get();
-        if has_many_runs { Optimisation::Little } else { Optimisation::None }
     }
 
     fn draw(
@@ -128,6 +121,12 @@ impl Bench<'_> {
         }
         Ok(())
     }
+}
+
+/// The optimisation that saves more time in the runs than it takes.
+pub(super) fn optimisation(options: &MutantsArgs) -> Optimisation {
+    let has_many_runs = options.variants || FEW_SEEDS_MAX < options.seeds.get();
+    if has_many_runs { Optimisation::Little } else { Optimisation::None }
 }
 
 fn not_built(why: String) -> GradeError {

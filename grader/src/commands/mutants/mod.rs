@@ -16,6 +16,7 @@ use lab_mutants::{Catalogue, Generated, apply};
 
 use crate::build;
 use crate::build::base::Base;
+use crate::build::reused::ReusedCopies;
 use crate::build::workspace::Framework;
 use crate::commands::cli::MutantsArgs;
 use crate::error::GradeError;
@@ -59,8 +60,15 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     tests.retain(|test| !own_scenarios::has(test));
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let mut matrix = Matrix::new(options);
-    let bench =
-        Bench { options, grading: &grading, tests: &tests, framework: &framework, runner: &runner };
+    let copies = &ReusedCopies::new(&framework, bench::optimisation(options));
+    let bench = Bench {
+        options,
+        grading: &grading,
+        tests: &tests,
+        framework: &framework,
+        copies,
+        runner: &runner,
+    };
     let measure = |candidate: &Candidate<'_>| {
         let row = bench.sources(candidate).and_then(|sources| match &options.resume {
             Some(folder) => resume::kept_or_measured(&bench, candidate, &sources, folder),
