@@ -7,6 +7,7 @@
 //! Start here:
 //! * [`TESTS`] is the table of all tests
 //! * [`main`] is the main function of the battery binary: it runs tests and prints their verdicts
+//! * [`Lineup`] does the same with a choice of tests
 //! * [`run_test`] runs one test in this process
 //!
 //! ```text
