@@ -7,6 +7,10 @@ use crate::small_lab::{CLAIMING, HONEST, Lab, POINTS};
 const PART: &str =
     "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { own = 5 }\n";
 
+/// It has the place for hidden tests, and gives them to a function `main_with`.
+pub(crate) const BINDING: &str =
+    "const OWN_TESTS: &[&str] = &[];\nfn main() { lab_tests::main_with(raft::make, OWN_TESTS) }\n";
+
 /// A lab whose battery lists further tests, which are only names here.
 fn lab() -> Lab {
     let lab = Lab::claiming();
@@ -15,9 +19,7 @@ fn lab() -> Lab {
         main(tampers)
     }"#;
     lab.write("lab/tests/src/lib.rs", format!("{CLAIMING}{main_with}"));
-    let binding = "const OWN_TESTS: &[&str] = &[];\n\
-                   fn main() { lab_tests::main_with(raft::make, OWN_TESTS) }\n";
-    lab.write("lab/tests/tests/battery.rs", binding);
+    lab.write("lab/tests/tests/battery.rs", BINDING);
     lab.write("own/mod.rs", "mod more;\npub const TESTS: &[&str] = &[more::NAME];\n");
     lab.write("own/more.rs", "pub const NAME: &str = \"2H::own\"; // the trick\n");
     lab.write("own/grading.toml", PART);

@@ -75,6 +75,7 @@ fn hidden_tests_are_remembered_also_for_a_replay() {
     }"#;
     class.lab.write("lab/tests/src/lib.rs", format!("{CLAIMING}{main_with}"));
     class.lab.write("lab/tests/grading.toml", crate::small_lab::POINTS);
+    class.lab.write("lab/tests/tests/battery.rs", crate::hidden::BINDING);
     class.lab.write("own/mod.rs", "pub const TESTS: &[&str] = &[];\n");
     let part =
         "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { own = 5 }\n";
