@@ -19,4 +19,5 @@ mod server;
 
 pub use crate::clerk::Clerk;
 pub use crate::lock::Lock;
+pub use crate::rpc::{GetArgs, GetReply, KvClient, KvRpc, PutArgs, PutReply};
 pub use crate::server::Server;

@@ -24,6 +24,9 @@
 //! with its trait, and the field names of the messages: the tests use them. Begin where the code
 //! says "not implemented yet".
 
+// The skeleton has code that is not used yet. Remove this line when part 2C passes.
+#![allow(dead_code)]
+
 mod append_entries;
 mod apply;
 mod election;

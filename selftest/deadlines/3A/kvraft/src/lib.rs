@@ -17,6 +17,9 @@
 //! Files, messages and private types are a proposal, and you may change them. Keep only
 //! [`KvServer`], [`Clerk`] and their traits: the tests use them.
 
+// The skeleton has code that is not used yet. Remove this line when part 3B passes.
+#![allow(dead_code)]
+
 mod clerk;
 mod rpc;
 mod server;
