@@ -1,0 +1,101 @@
+//! An instructor's checkout, the hand-outs that it writes, and the solutions that students put into them.
+
+use std::path::Path;
+use std::sync::Once;
+
+use lab_mutants::Unfinished;
+use lab_tests::TESTS;
+use toml::{Table, Value};
+
+use crate::act::Act;
+use crate::pages::project;
+use crate::shell::Shell;
+
+/// The only test that a grading of the course runs under the real clock.
+const REAL_TEST: (&str, &str) = ("2A", "initial_election");
+
+/// A copy of the project that is already built. Its instructor has chosen one run for each test.
+pub(crate) fn checkout(act: &Act) -> Shell {
+    static BUILT: Once = Once::new();
+    let original = Shell::at(project());
+    BUILT.call_once(|| {
+        original.run("cargo test --no-run --test battery && cargo build -p lab-serve").succeeds();
+        original.run("./grade.sh mutants V5a").succeeds(); // it builds the optimised framework
+    });
+    let course = Shell::at(act.folder.join("course"));
+    let to = course.folder.display();
+    // This format keeps the times of the files exactly, so cargo knows what is built.
+    let copy = format!(
+        "mkdir -p '{to}/target/grading'
+         git ls-files -z --cached --others --exclude-standard | tar -c --format=posix --null -T - | tar -x -C '{to}'
+         cp -a target/grading/shared '{to}/target/grading'"
+    );
+    original.run(copy).succeeds();
+    share_build(&course);
+    course.write("tests/grading.toml", &with_few_runs(points_file()).to_string());
+    course
+}
+
+/// Saves the first build of the framework in `lab`.
+pub(crate) fn share_build(lab: &Shell) {
+    Shell::at(project()).run(format!(".ci/share-build '{}'", lab.folder.display())).succeeds();
+}
+
+fn points_file() -> Table {
+    include_str!("../../../tests/grading.toml").parse().expect("TOML")
+}
+
+fn with_few_runs(mut file: Table) -> Table {
+    file["runs"]["virtual"] = 1.into();
+    for (name, part) in file["part"].as_table_mut().expect("parts") {
+        let part = part.as_table_mut().expect("a part");
+        let real_tests = Vec::from_iter((name == REAL_TEST.0).then_some(REAL_TEST.1));
+        part.insert("real_tests".to_owned(), real_tests.into());
+        part.remove("runs");
+    }
+    file
+}
+
+/// The tests of `parts`, which are words with blanks between them.
+pub(crate) fn tests_of(parts: &str) -> Vec<&'static str> {
+    let is_named = |part: &str| parts.split(' ').any(|it| it == part);
+    TESTS.iter().filter(|test| is_named(test.part)).map(|test| test.name).collect()
+}
+
+pub(crate) fn points_of(parts: &str) -> i64 {
+    points_of_tests(&tests_of(parts))
+}
+
+pub(crate) fn points_of_tests(tests: &[&str]) -> i64 {
+    let file = points_file();
+    let points = |test: &&str| {
+        let (part, name) = test.split_once("::").expect("a full name");
+        let line = &file["part"][part]["tests"][name];
+        line.get("points").map_or(line.as_integer(), Value::as_integer).expect("points")
+    };
+    tests.iter().map(points).sum()
+}
+
+/// Gives a hand-out the solution of this name from `selftest/deadlines`. It writes only the files that
+/// differ, as a student would.
+pub(crate) fn solve(lab: &Shell, name: &str) {
+    let all = Unfinished::read_all(project()).expect("the solutions");
+    let solution = all.iter().find(|it| it.name == name).expect(name);
+    let mut files = std::collections::BTreeMap::new();
+    for overlay in solution.overlays.iter().map(Shell::at) {
+        for file in files_in(&overlay.folder) {
+            let text = overlay.read(&file);
+            files.insert(file, text);
+        }
+    }
+    for (file, text) in files {
+        if !lab.folder.join(&file).exists() || lab.read(&file) != text {
+            lab.write(&file, &text);
+        }
+    }
+}
+
+fn files_in(folder: &Path) -> Vec<String> {
+    let found = Shell::at(folder).run("find . -name '*.rs'").succeeds();
+    found.text.lines().map(str::to_owned).collect()
+}
