@@ -1,0 +1,204 @@
+//! A whole term. The instructor gives out the parts one after another, and Ann hands in a correct
+//! solution at each deadline. The term ends with one gradebook, and with her service as a real cluster.
+
+use lab_tests::{StudentCrate, TESTS};
+
+use super::cluster;
+use crate::act::Act;
+use crate::class::{self, ANN, BOB};
+use crate::course::{self, points_of, points_of_tests, tests_of};
+use crate::shell::Shell;
+
+pub(super) const NAME: &str = "term";
+
+const INSTRUCTOR: &str = "docs/instructor-guide.md";
+const HANDING_IN: &str = "docs/handing-in.md";
+
+/// The parts that are due, and the folders to hand in. The first part names the deadline and its solution.
+const DEADLINES: [(&str, &str); 10] = [
+    ("1A", "kvsrv/src"),
+    ("1B 1X 1R", "kvsrv/src"),
+    ("2A", "raft/src"),
+    ("2B", "raft/src"),
+    ("2C", "raft/src"),
+    ("2D 2X 2R", "raft/src"),
+    ("3A", "raft/src kvraft/src"),
+    ("3B 3X 3R", "raft/src kvraft/src"),
+    ("4A", "raft/src shardctrler/src"),
+    ("4B 4X 4R", "raft/src shardctrler/src shardkv/src"),
+];
+
+struct Term {
+    act: Act,
+    course: Shell,
+    /// The hand-out that the instructor publishes, and Ann's copy of it.
+    published: Shell,
+    ann: Shell,
+}
+
+fn name(parts: &str) -> &str {
+    &parts[..2]
+}
+
+#[test]
+fn a_term_from_the_first_hand_out_to_the_gradebook_and_a_real_cluster() {
+    let act = Act::begin(NAME);
+    let course = course::checkout(&act);
+    let [published, ann] = ["lab-2026", "my-lab"].map(|it| Shell::at(act.folder.join(it)));
+    let term = Term { act, course, published, ann };
+    term.course.write("export.csv", &class::export(&DEADLINES.map(|(parts, _)| name(parts)), 0));
+
+    let mut out = Vec::new();
+    for (parts, folders) in DEADLINES {
+        if out.is_empty() {
+            term.begin(parts);
+        } else {
+            term.give_out(parts);
+        }
+        out.push(parts);
+        term.before_the_work(name(parts));
+        course::solve(&term.ann, name(parts));
+        term.test_at_home(parts, &out.join(" "));
+        term.hand_in(parts, folders);
+        term.grade(parts);
+    }
+    term.merge(&out.join(" "));
+    cluster::play(&term.act, &term.ann);
+    term.act.end();
+}
+
+impl Term {
+    fn begin(&self, parts: &str) {
+        let hand_out = self.act.quote(INSTRUCTOR, "./grade.sh handout ../lab-2026 2A 2B");
+        self.course.run(&*hand_out.with("2A 2B", parts)).is_clean();
+        self.course.run("cp -a ../lab-2026 ../my-lab").succeeds();
+        course::share_build(&self.published);
+        course::share_build(&self.ann);
+
+        // Another course begins with Raft.
+        let of_raft = self.act.quote(INSTRUCTOR, "./grade.sh handout ../lab-2026 2A");
+        self.course.run(&*of_raft.with("lab-2026", "lab-raft")).is_clean();
+        assert_eq!(self.course.read("../lab-raft/.stage"), "2A\n");
+    }
+
+    /// Both updates name the new parts, and leave Ann's work as it is.
+    fn give_out(&self, parts: &str) {
+        let work = || self.ann.run("cat kv*/src/* raft/src/* shard*/src/*").succeeds().text;
+        let before = work();
+        let publish = self.act.quote(INSTRUCTOR, "./grade.sh handout ../lab-2026 2C");
+        let fetch = self.act.quote("handout/README.md", "./grade.sh handout");
+        for (shell, command) in
+            [(&self.course, publish.with("2C", parts)), (&self.published, fetch)]
+        {
+            let mut said = shell.run(&*command).is_clean().does_not_say("replaced");
+            for part in parts.split(' ') {
+                said = said.says(&format!("adds    part {part}, with {} points", points_of(part)));
+            }
+        }
+        assert!(work() == before, "the update has changed Ann's sources");
+    }
+
+    /// The steps of the pages that come before the solution of this deadline.
+    fn before_the_work(&self, deadline: &str) {
+        match deadline {
+            "1A" => self.fail_as_unwritten("docs/lab1.md", deadline),
+            "2A" => self.fail_as_unwritten("docs/student-guide.md", deadline),
+            "4B" => {
+                let script = self.act.script("docs/lab4.md", "cargo test --test battery -- 4R");
+                self.ann.run(&*script).is_clean().has_run(of_controller());
+                self.ann.run("tar czf ../controller.tar.gz raft/src shardctrler/src").succeeds();
+            }
+            _ => {}
+        }
+    }
+
+    fn fail_as_unwritten(&self, page: &str, part: &str) {
+        let command = self.act.quote(page, &format!("cargo test {part}"));
+        let said = self.ann.run(&*command).exits_with(101).has_run(tests_of(part));
+        said.says("not implemented yet").says(" 0 passed;").does_not_say("\nwarning");
+    }
+
+    /// `due` are the parts of this deadline, and `out` all parts so far.
+    fn test_at_home(&self, due: &str, out: &str) {
+        let Term { act, ann, .. } = self;
+        let of_part = act.quote("handout/README.md", "cargo test").with("1A", name(due));
+        ann.run(&*of_part).is_clean().has_run(tests_of(name(due)));
+        let example = out.contains("2A").then_some("my::leader_comes_back");
+        let all = act.quote("README.md", "cargo test");
+        ann.run(&*all).is_clean().has_run(tests_of(out).into_iter().chain(example));
+
+        if due == "1A" {
+            let one = act.quote("docs/lab1.md", "cargo test 1A::");
+            ann.run(&*one).is_clean().has_run(["1A::one_client"]);
+            ann.run(&*act.quote("docs/lab1.md", "./grade.sh 1A")).is_clean().gives(points_of(due));
+            let stress = act.quote("docs/lab1.md", "./grade.sh stress").with("100", "2");
+            ann.run(&*stress).is_clean().says("total 8 runs: 8 passed");
+        }
+        // Later, all her points would take as long as the plain `cargo test` again.
+        if ["1B", "2A", "2C"].contains(&name(due)) {
+            ann.run(&*act.quote("README.md", "./grade.sh")).is_clean().gives(points_of(out));
+        } else {
+            let grade = act.quote("handout/README.md", "./grade.sh 1A").with("1A", due);
+            ann.run(&*grade).is_clean().gives(points_of(due));
+        }
+    }
+
+    fn hand_in(&self, parts: &str, folders: &str) {
+        let checked = format!("checked-{}", name(parts));
+        let script = self.act.script(HANDING_IN, "tar czf").with("raft/src kvraft/src", folders);
+        self.ann.run(&*script.with("3B 3X 3R", parts).with("checked-3B", &checked)).is_clean();
+        for column in ["total", "of"] {
+            assert_eq!(
+                class::score(&self.ann, &checked, "lab", column),
+                points_of(parts).to_string()
+            );
+        }
+    }
+
+    /// At the last deadline, Bob hands in a finished controller without the sharded service.
+    fn grade(&self, parts: &str) {
+        let Term { act, course, .. } = self;
+        let (deadline, mut uploads) = (name(parts), vec![(ANN, "../my-lab/lab.tar.gz")]);
+        uploads.extend((deadline == "4B").then_some((BOB, "../controller.tar.gz")));
+        class::download(course, &uploads);
+        let script = match deadline {
+            "1A" => act.quote(
+                INSTRUCTOR,
+                "./grade.sh download.zip 2A --roster export.csv --out results-2A",
+            ),
+            _ => act.script(INSTRUCTOR, "head -c 32"),
+        };
+        let script = script.with("zip 2A", &format!("zip {parts}"));
+        let said = course.run(&*script.with("-2A", &format!("-{deadline}")));
+        said.exits_with(if deadline == "4B" { 1 } else { 0 }).does_not_say("\nwarning");
+
+        let (results, points) = (format!("results-{deadline}"), points_of(parts));
+        assert_eq!(class::score(course, &results, ANN, "total"), points.to_string());
+        let gradebook = course.read(&format!("{results}/gradebook.csv"));
+        let has_grade =
+            |line: &str| line.starts_with("Ann,") && line.ends_with(&format!(",{points}"));
+        assert!(gradebook.contains(&format!("Lab {deadline} (")), "{gradebook}");
+        assert!(gradebook.lines().any(has_grade), "{gradebook}");
+    }
+
+    fn merge(&self, all_parts: &str) {
+        let Term { act, course, .. } = self;
+        let two = act.quote(INSTRUCTOR, "./grade.sh merge results-2A results-2B --out");
+        course.run(&*two).succeeds();
+        assert_eq!(class::score(course, "term", ANN, "total"), points_of("2A 2B").to_string());
+
+        let folders = DEADLINES.map(|(parts, _)| format!("results-{}", name(parts))).join(" ");
+        let all = act.quote(INSTRUCTOR, "./grade.sh merge results-2A results-2B results-2C");
+        course.run(&*all.with("results-2A results-2B results-2C", &folders)).exits_with(1);
+        assert_eq!(class::score(course, "term", ANN, "total"), points_of(all_parts).to_string());
+        let of_bob = points_of_tests(&of_controller());
+        assert_eq!(class::score(course, "term", BOB, "total"), of_bob.to_string());
+    }
+}
+
+/// The tests of 4X and 4R that need no sharded service.
+fn of_controller() -> Vec<&'static str> {
+    let tests =
+        TESTS.iter().filter(|it| it.part != "4A" && it.crates == [StudentCrate::ShardCtrler]);
+    tests.map(|test| test.name).collect()
+}
