@@ -1,0 +1,125 @@
+//! A student's ordinary day in a staged hand-out: tests, logs, replays, stress runs and own scenarios.
+
+use crate::act::Act;
+use crate::course::{self, points_of, tests_of};
+use crate::shell::Shell;
+
+pub(super) const NAME: &str = "student";
+
+const GUIDE: &str = "docs/student-guide.md";
+const DEBUGGING: &str = "docs/debugging.md";
+const FAILURES: &str = "docs/failures.md";
+const PICTURE: &str = "docs/picture.md";
+const STRESS: &str = "docs/stress.md";
+
+/// The student's code in `Raft::make`, which every test calls. With the variable it has a bug.
+const ADDED: &str = r#"
+        ::log::info!("has read its state");
+        assert!(std::env::var_os("MY_BUG").is_none(), "my bug");"#;
+const UNIT_TEST: &str = "\n#[test]\nfn my_unit_test() {\n    assert_eq!(5 / 2 + 1, 3);\n}\n";
+
+#[test]
+fn a_student_uses_each_tool_in_a_staged_hand_out() {
+    let act = Act::begin(NAME);
+    course::checkout(&act).run("./grade.sh handout ../lab 2A 2B 2C").is_clean();
+    let lab = Shell::at(act.folder.join("lab"));
+    course::share_build(&lab);
+    course::solve(&lab, "2C");
+    let restore = "state.restore();";
+    lab.edit("raft/src/raft.rs", restore, &format!("{restore}{ADDED}"));
+    lab.write("raft/src/lib.rs", &(lab.read("raft/src/lib.rs") + UNIT_TEST));
+
+    run_tests(&act, &lab);
+    read_the_log(&act, &lab);
+    replay(&act, &lab);
+    follow_a_failure(&act, &lab);
+    stress(&act, &lab);
+    run_own_scenarios(&act, &lab);
+    act.end();
+}
+
+fn run_tests(act: &Act, lab: &Shell) {
+    lab.run(&*act.quote(GUIDE, "cargo test 2A")).is_clean().has_run(tests_of("2A"));
+    lab.run(&*act.quote(GUIDE, "cargo test initial")).is_clean().has_run(["2A::initial_election"]);
+    lab.run(&*act.quote(GUIDE, "cargo test -p raft")).is_clean().says("my_unit_test ... ok");
+    lab.run(&*act.quote(GUIDE, "./grade.sh 2A")).is_clean().gives(points_of("2A"));
+    Shell::at(lab.folder.join("raft")).run("cargo test 2A").is_clean().has_run(tests_of("2A"));
+
+    let several = act.quote("docs/handing-in.md", "cargo test --test battery -- 2A");
+    lab.run(&*several).is_clean().has_run(tests_of("2A 2B"));
+    let help = act.quote("docs/handing-in.md", "cargo test --test battery -- --help");
+    lab.run(&*help).is_clean().says("--seed");
+
+    lab.run("cargo test 2D").has_run([""; 0]).says("`2D` is not in this hand-out");
+    lab.run("./grade.sh 2D").exits_with(3).says("there are the parts 2A, 2B, 2C\n");
+}
+
+fn read_the_log(act: &Act, lab: &Shell) {
+    let line = "has read its state";
+    let of_failure = act.quote(DEBUGGING, "RUST_LOG=debug");
+    lab.run(&*of_failure).is_clean().does_not_say(line);
+    lab.run(format!("MY_BUG=1 {}", &*of_failure)).exits_with(101).says(line);
+    lab.run(&*act.quote(DEBUGGING, "RUST_LOG=raft::election")).is_clean().says(line);
+    let trace = act.quote(DEBUGGING, "RUST_LOG=info");
+    lab.run(&*trace).is_clean().says(line);
+    lab.run(&*trace.with("=info", "=warn")).is_clean().does_not_say(line);
+}
+
+fn replay(act: &Act, lab: &Shell) {
+    let command = "./grade.sh replay 2B::rejoin --seed 7719";
+    let first = lab.run(&*act.quote(FAILURES, command)).is_clean().says("2B::rejoin passed");
+    lab.run(&*act.quote(STRESS, command)).is_clean().says(first.after("\nversion "));
+    lab.run(&*act.quote(FAILURES, &format!("{command} --all"))).is_clean().says("server 2");
+
+    let expecting = act.quote(FAILURES, &format!("{command} --expect"));
+    let own = expecting.with("5be1c1d1d7b1a0c4", &first.after("event hash ")[..16]);
+    lab.run(&*own).is_clean().says("same    as expected");
+    act.compare(STRESS, "2B::rejoin did not reproduce", &lab.run(&*expecting).exits_with(6));
+}
+
+/// The failure needs a variable of the student, and every tool must find it again.
+fn follow_a_failure(act: &Act, lab: &Shell) {
+    let with_bug = |command: &str| lab.run(format!("export MY_BUG=1\n{command}"));
+    let failed = with_bug(&act.quote(PICTURE, "cargo test")).exits_with(101).says("my bug");
+    lab.has(failed.after("\npicture "));
+    with_bug(failed.after("\nreplay  ")).exits_with(101).says("my bug");
+
+    let command = "./grade.sh replay 2B::rejoin --seed 7";
+    with_bug(&act.quote(PICTURE, command))
+        .exits_with(1)
+        .says("my bug")
+        .does_not_say("trace   none");
+    with_bug(&act.quote(PICTURE, &format!("{command} --picture"))).exits_with(1);
+    assert!(lab.read("rejoin.html").contains("my bug"), "the picture shows the failure");
+
+    for page in [FAILURES, STRESS] {
+        let found =
+            with_bug(&act.quote(page, "./grade.sh stress 2C").and("--runs 10")).exits_with(1);
+        let replay = format!("./grade.sh replay {}", found.after("./grade.sh replay "));
+        with_bug(&replay).exits_with(1).says("same    as expected");
+    }
+    with_bug("./grade.sh 2A --clock virtual").is_clean().gives(points_of("2A"));
+}
+
+fn stress(act: &Act, lab: &Shell) {
+    let few = act.quote(GUIDE, "./grade.sh stress").with("1000", "10");
+    lab.run(&*few).is_clean().says("total 30 runs: 30 passed");
+    for (page, count) in [(FAILURES, "1000"), (STRESS, "10000")] {
+        let command = act.quote(page, "./grade.sh stress 2B").with(count, "2");
+        lab.run(&*command).is_clean().says("total 20 runs: 20 passed");
+    }
+    lab.run(&*act.quote(STRESS, "./grade.sh stress --duration").with("8h", "2s")).is_clean();
+    lab.has("night/runs.jsonl");
+    let real = act.quote(STRESS, "./grade.sh stress 2A --clock real").and("--runs 1");
+    lab.run(&*real.with("400", "3")).is_clean().says("total 3 runs: 3 passed");
+}
+
+fn run_own_scenarios(act: &Act, lab: &Shell) {
+    lab.run(&*act.quote(DEBUGGING, "cargo test my::"))
+        .is_clean()
+        .has_run(["my::leader_comes_back"]);
+    let stress = act.quote(DEBUGGING, "./grade.sh stress my").with("1000", "10");
+    lab.run(&*stress).is_clean().says("total 10 runs: 10 passed");
+    let replay = act.quote(DEBUGGING, "./grade.sh replay my::");
+    lab.run(&*replay).is_clean().says("my::leader_comes_back passed");
+}
