@@ -148,17 +148,6 @@ fn a_lock_that_never_waits_gets_two_holders() {
     assert_breach(&run("1B::many_lockers", submission), Breach::TWO_HOLDERS);
 }
 
-#[test]
-fn the_guide_shows_a_real_failure() {
-    let run = run("1A::lost_messages", misreporting::<MAYBE, WRONG_VERSION>());
-    let mut failure = run.failure.expect("the test fails");
-    // The guide leaves out the trail, whose lines are those of the reference.
-    let trail = std::mem::take(&mut failure.trail);
-    assert!(trail[0].words.contains("for `put("), "it is about the put: {}", run.text);
-    let text = format!("{failure}\n").replace("--release ", "");
-    assert!(include_str!("../../../docs/lab1.md").contains(&text), "the guide must show\n{text}");
-}
-
 /// A clerk that stops to listen for the reply to a put after 50 ms, and then pauses.
 struct Impatient(kvsrv::Clerk, KvClient);
 

@@ -5,15 +5,17 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use parking_lot::Mutex;
+use parking_lot::ReentrantMutex;
+
+/// The commands share one folder of logs, so they take turns. A test that reads a log keeps its turn.
+static TURN: ReentrantMutex<()> = ReentrantMutex::new(());
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// The output of a successful `./grade.sh`. The calls share one folder, so they take turns.
+/// The output of a successful `./grade.sh`.
 fn grade(arguments: &[&str]) -> String {
-    static TURN: Mutex<()> = Mutex::new(());
     let _turn = TURN.lock();
     let mut command = Command::new(root().join("grade.sh"));
     let output = command.args(arguments).current_dir(root()).output().expect("grade.sh runs");
@@ -29,6 +31,7 @@ fn grade(arguments: &[&str]) -> String {
 
 #[test]
 fn a_mutant_is_built_and_caught() {
+    let _turn = TURN.lock();
     let file = format!("{}/mutants.json", env!("CARGO_TARGET_TMPDIR"));
     let out =
         grade(&["mutants", "C7c", "--seeds", "2", "--tests", "2B::basic_agree", "--json", &file]);
@@ -103,31 +106,4 @@ fn a_vote_for_an_empty_log_is_not_taken_for_a_second_vote() {
 fn a_mutant_runs_no_scenario_of_a_student() {
     let out = grade(&["mutants", "C7c", "--until", "over", "--tests", "leader_"]);
     assert!(!out.contains("FRAMEWORK ERROR") && !out.contains("my::"), "{out}");
-}
-
-#[test]
-fn a_mutant_prints_the_sample_failure_of_the_guide() {
-    grade(&["mutants", "C1a", "--seeds", "1", "--tests", "2X::figure8_steps"]);
-    let log =
-        fs::read_to_string(root().join("target/results/mutants/C1a/runs.jsonl")).expect("a log");
-    let records = serde_json::Deserializer::from_str(&log).into_iter::<serde_json::Value>();
-    let text = records.flatten().find_map(|record| Some(record["text"].as_str()?.to_owned()));
-    let text = text.expect("a failed run");
-    let guide = fs::read_to_string(root().join("docs/student-guide.md")).expect("the guide");
-    let (_, sample) = guide.split_once("<!-- sample failure -->\n```text\n").expect("a sample");
-    assert_eq!(shared_lines(sample), shared_lines(&text), "the guide must show\n{text}");
-}
-
-/// The lines of a failure that are the same under `cargo test` and under the grader, without the trail
-/// and the source. The guide shortens these, because it must not quote the reference.
-fn shared_lines(text: &str) -> Vec<&str> {
-    let lines = text.lines().take_while(|line| !line.starts_with("version") && *line != "```");
-    let (before, after): (Vec<&str>, Vec<&str>) = (
-        lines
-            .clone()
-            .take_while(|line| !line.starts_with("trail") && !line.starts_with("replay"))
-            .collect(),
-        lines.skip_while(|line| !line.starts_with("replay")).skip(1).collect(),
-    );
-    [before, after].concat()
 }

@@ -1,0 +1,140 @@
+//! The commands that run in a checkout: for newcomers, stress runs, autograders, and work on the lab.
+
+use lab_tests::TESTS;
+
+use crate::act::Act;
+use crate::course::{self, points_of, points_of_tests, tests_of};
+use crate::shell::Shell;
+
+pub(super) const NAME: &str = "project";
+
+const README: &str = "README.md";
+const STRESS: &str = "docs/stress.md";
+const MUTANTS: &str = "docs/mutants.md";
+const FIGURES: &str = "docs/figures.md";
+const OWN_RAFT: &str = "docs/your-own-raft.md";
+
+#[test]
+fn the_commands_for_a_checkout_work() {
+    let act = Act::begin(NAME);
+    let course = course::checkout(&act);
+    follow_the_readme(&act, &course);
+    share_a_stress_run(&act, &course);
+    test_a_library(&act, &course);
+    pack_autograders(&act, &course);
+    measure_mutants(&act, &course);
+    measure_figures(&act, &course);
+    write_generated_pages(&act, &course);
+    act.end();
+}
+
+fn follow_the_readme(act: &Act, course: &Shell) {
+    // `.ci/run` begins with the whole command, which also tests the framework.
+    let all = Vec::from_iter(TESTS.iter().map(|test| test.name));
+    let test = act.quote(README, "cargo test").and("--test battery");
+    course.run(&*test).is_clean().has_run(all.iter().copied().chain(["my::leader_comes_back"]));
+    course.run(&*act.quote(README, "./grade.sh")).is_clean().gives(points_of_tests(&all));
+
+    let part = act.quote(README, "./grade.sh 2B").with("100", "3");
+    course.run(&*part).is_clean().gives(points_of("2B")).says("30 runs: 30 passed");
+    course.run(&*act.quote(README, "./grade.sh replay")).is_clean().says("2B::rejoin passed");
+    let stress = act.quote(README, "./grade.sh stress").with("10000", "2");
+    course.run(&*stress).is_clean().says("total 20 runs: 20 passed");
+    // The term has the page on its usual port.
+    drop(course.start(&act.quote(README, "./grade.sh cluster").and("--http 0"), "page    http://"));
+    course.run(&*act.quote(README, "./grade.sh handout")).is_clean();
+    course.has("../lab/docs/lab1.md");
+
+    course.run("mkdir submissions && tar czf submissions/ann.tar.gz kvsrv/src").succeeds();
+    course.run(&*act.quote(README, "./grade.sh submissions/")).exits_with(1);
+    let total = crate::class::score(course, "results", "ann", "total");
+    assert_eq!(total, points_of("1A 1B 1X 1R").to_string(), "she has written only lab 1");
+    course.run("rm -r results").succeeds();
+}
+
+fn share_a_stress_run(act: &Act, course: &Shell) {
+    // A release build of the battery takes minutes.
+    course.run(&*act.quote(STRESS, "cargo test --release").with("--release ", "")).succeeds();
+    let shares = act.script(STRESS, "parallel --halt never").with("100000", "8");
+    course.run(&*shares).succeeds().says("total 80 runs: 80 passed");
+}
+
+/// The reference stands for the library. `.ci/install adapter` builds the project of that page.
+fn test_a_library(act: &Act, course: &Shell) {
+    for parts in ["2A 2B 2C 2D", "2X 2R"] {
+        let test = act.quote(OWN_RAFT, &format!("cargo test --test battery -- {parts}"));
+        course.run(&*test).is_clean().has_run(tests_of(parts));
+    }
+    course
+        .run(&*act.quote(OWN_RAFT, "cargo test --test battery -- --help"))
+        .is_clean()
+        .says("--trials");
+    let stress = act.quote(OWN_RAFT, "raftlab stress").with("raftlab", "target/debug/raftlab");
+    let stress = stress.with("1000", "2").with("PATH", "./battery");
+    course.run(&*stress).is_clean().says("total 26 runs: 26 passed");
+}
+
+fn pack_autograders(act: &Act, course: &Shell) {
+    let page = "docs/autograders.md";
+    let commit = "git init -q && git add grade.sh recipes
+                  git -c user.name=instructor -c user.email=instructor@course.invalid commit -qm lab";
+    course.run(commit).succeeds();
+    course.run(&*act.quote(page, "git archive")).succeeds();
+    let packed = course.run("unzip -Z1 autograder.zip").succeeds();
+    for file in ["setup.sh", "run_autograder", "settings.sh", "grade.sh"] {
+        assert!(packed.text.lines().any(|it| it == file), "{file} is not at the top of\n{packed}");
+    }
+
+    course.run(&*act.script(page, "./grade.sh handout CLASSROOM")).is_clean();
+    course.has("CLASSROOM/autograders/ASSIGNMENT/autograder.py");
+    course.has("CLASSROOM/autograders/ASSIGNMENT/lab/grade.sh");
+}
+
+/// Commands for the whole catalogue get one mutant or variant. `.ci/prove` runs all.
+fn measure_mutants(act: &Act, course: &Shell) {
+    let quote =
+        |beginning: &str| act.quote(MUTANTS, format!("./grade.sh mutants {beginning}").trim());
+    for (command, promise) in [
+        (quote("").and("V5a"), "caught at least once: 1 of 1"),
+        (quote("E5"), "caught at least once: 2 of 2"),
+        (quote("L5b2").with("150", "3"), "caught at least once: 1 of 1"),
+        (quote("K3").with("K3", "K3a").with("20", "2"), "caught in 2 of 2 gradings: 1 of 1"),
+        (quote("--tests 2R,3R").and("E5a"), "caught in 1 of 1 gradings: 1 of 1"),
+        (quote("--variants").and("kvsrv-long-pauses"), "no test failed: 1 of 1"),
+        (quote("--clock real").and("C7c"), "caught at least once: 1 of 1"),
+    ] {
+        course.run(&*command).is_clean().says(promise);
+    }
+}
+
+fn measure_figures(act: &Act, course: &Shell) {
+    let in_script = |build: &str, script: &str| {
+        let built = course.run(build).succeeds();
+        let binary = built.after("Executable ").split(['(', ')']).nth(1).expect("a path");
+        course.run(script.replace("BINARY", binary))
+    };
+    let build = act.quote(FIGURES, "cargo test --release").with("--release ", "");
+    let timed = act.quote(FIGURES, "time for seed").with("1 2 3 4 5 6 7 8 9 10", "1");
+    in_script(&build, &timed).succeeds().says("\nuser\t");
+
+    let overload = act.script(FIGURES, "export LAB_TESTS_OF_BATTERY").with("400", "2");
+    let (build, runs) = overload.split_once('\n').expect("several commands");
+    let said = in_script(build, runs);
+    assert_eq!(said.text.matches("FAIL  two servers lead one term").count(), 2, "{said}");
+
+    let traffic =
+        act.script(FIGURES, "./grade.sh 2A 2B 2C 2D").with("2A 2B 2C 2D", "2B::basic_agree");
+    course.run(&*traffic.with("10", "1")).succeeds().says("basic_agree");
+}
+
+/// The pages in the project must be those that these commands write.
+fn write_generated_pages(act: &Act, course: &Shell) {
+    for (command, file) in [
+        (act.quote("CONTRIBUTING.md", "cargo run -p lab-selftest"), "docs/mistakes.md"),
+        (act.script("docs/picture.md", ".ci/pages --shots"), "docs/example/C1a.html"),
+    ] {
+        let before = course.read(file);
+        course.run(format!("rm {file}\n{}", &*command)).succeeds();
+        assert!(course.read(file) == before, "{file} is outdated; run\n{}", &*command);
+    }
+}

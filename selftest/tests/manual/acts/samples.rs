@@ -1,0 +1,79 @@
+//! The samples of output in the pages. Each is compared with the real output for a real mistake.
+
+use std::collections::BTreeMap;
+
+use lab_mutants::{Catalogue, apply};
+
+use crate::act::Act;
+use crate::course;
+use crate::pages::project;
+use crate::shell::{Said, Shell};
+
+pub(super) const NAME: &str = "samples";
+
+#[test]
+fn each_sample_is_real_output() {
+    let act = Act::begin(NAME);
+    let course = course::checkout(&act);
+    // In this stage, a change of Raft compiles no service.
+    course.run("./grade.sh handout ../lab 1A 2A 2B 2X").succeeds();
+    course
+        .run("for it in kvsrv raft; do rm -r ../lab/$it/src; cp -r $it/src ../lab/$it; done")
+        .succeeds();
+    let lab = Shell::at(act.folder.join("lab"));
+    course::share_build(&lab);
+
+    let figure8 = "2X::figure8_steps FAIL";
+    with_mutant(&lab, "C1a", || {
+        act.compare("README.md", figure8, &lab.run("./grade.sh 2X::figure8_steps").exits_with(1));
+        act.compare("docs/student-guide.md", figure8, &failure(&lab, "2X::figure8_steps"));
+    });
+    with_mutant(&lab, "V5a", || {
+        act.compare("docs/lab1.md", "1A::lost_messages FAIL", &failure(&lab, "1A::lost_messages"));
+    });
+    with_mutant(&course, "M7a", || {
+        let said = failure(&course, "4X::retry_after_refusal");
+        act.compare("docs/lab4.md", "4X::retry_after_refusal FAIL", &said);
+    });
+    with_mutant(&lab, "E10b", || {
+        act.compare("docs/failures.md", "warning: ", &lab.run("cargo test 2A").succeeds());
+    });
+
+    let nap = "fn _nap() { std::thread::sleep(Default::default()) }\nimpl ";
+    with_change(&lab, "raft/src/election.rs", ("impl ", nap), || {
+        let said = lab.run("./grade.sh 2A --clock virtual").succeeds();
+        act.compare_words("docs/platforms.md", "warning raft/src", &said);
+    });
+    with_mutant(&lab, "E4b", || {
+        let said = lab.run("./grade.sh stress 2A --runs 100").exits_with(1);
+        act.compare("docs/stress.md", "test ", &said);
+    });
+    with_change(&lab, "raft/src/timing.rs", ("400..=800", "60000..=80000"), || {
+        let said = lab.run("LAB_CLOCK=real cargo test 2A::initial_election").exits_with(101);
+        act.compare_words("docs/design/overload.md", "late ", &said);
+    });
+    act.end();
+}
+
+fn failure(lab: &Shell, test: &str) -> Said {
+    lab.run(format!("cargo test --test battery {test}")).exits_with(101)
+}
+
+/// Calls `look` while the working tree has the mistake of this mutant.
+fn with_mutant(lab: &Shell, name: &str, look: impl FnOnce()) {
+    let catalogue = Catalogue::read(project()).expect("the catalogue");
+    let (_, mutant) = catalogue.mutants().find(|(_, mutant)| mutant.name == name).expect(name);
+    with_files(lab, apply(&mutant.changes, project()).expect("changes that fit"), look);
+}
+
+fn with_change(lab: &Shell, file: &str, (old, new): (&str, &str), look: impl FnOnce()) {
+    let text = lab.read(file);
+    assert!(text.contains(old), "{file} no longer has `{old}`");
+    with_files(lab, [(file.to_owned(), text.replacen(old, new, 1))].into(), look);
+}
+
+fn with_files(lab: &Shell, files: BTreeMap<String, String>, look: impl FnOnce()) {
+    files.iter().for_each(|(file, text)| lab.write(file, text));
+    look();
+    files.keys().for_each(|file| lab.write(file, &Shell::at(project()).read(file)));
+}

@@ -1,0 +1,28 @@
+//! Plays the manual: runs the commands of its pages as an instructor and as a student would, and checks
+//! what the pages promise.
+//!
+//! Each block of commands or of output has a mark in the line above it. `<!-- played in ACT -->` names the
+//! test that must play all of it, and `<!-- not played: REASON -->` says why none does.
+//!
+//! It takes minutes and needs the programs of `.ci/tools`, so only
+//! `cargo test -p lab-selftest --test manual` runs it. Each act leaves its folders in `target/tmp/manual`.
+#![cfg(target_os = "linux")]
+
+mod act;
+mod class;
+mod course;
+mod pages;
+mod shell;
+
+mod acts {
+    mod cluster;
+    mod deadline;
+    mod project;
+    mod samples;
+    mod student;
+    mod term;
+
+    /// The acts that a mark can name.
+    pub(crate) const NAMES: [&str; 5] =
+        [deadline::NAME, project::NAME, samples::NAME, student::NAME, term::NAME];
+}
