@@ -51,7 +51,7 @@ impl RaftNetworkV2<Types> for Peer {
                 NativeClient::new(end).vote(&request)
             }
         };
-        call(option.soft_ttl(), send).await
+        call(option.hard_ttl(), send).await
     }
 
     async fn append_entries(
@@ -67,7 +67,7 @@ impl RaftNetworkV2<Types> for Peer {
                 NativeClient::new(end).append(&request)
             }
         };
-        call(option.soft_ttl(), send).await
+        call(option.hard_ttl(), send).await
     }
 
     async fn full_snapshot(
@@ -87,7 +87,7 @@ impl RaftNetworkV2<Types> for Peer {
                 NativeClient::new(end).install(&request)
             }
         };
-        call(option.soft_ttl(), send).await.map_err(|error| match error {
+        call(option.hard_ttl(), send).await.map_err(|error| match error {
             RPCError::Unreachable(error) => StreamingError::Unreachable(error),
             other => StreamingError::Network(NetworkError::from_string(other)),
         })

@@ -74,11 +74,12 @@ impl Server {
 
 fn config() -> Arc<Config> {
     let config = Config {
-        // These are milliseconds. The lab allows ten heartbeats a second.
-        heartbeat_interval: 100,
+        // These are milliseconds. openraft waits only one interval for the reply to an AppendEntries, and a
+        // round trip in the wide world takes up to 220.
+        heartbeat_interval: 230,
         heartbeat_min_interval: Some(0),
-        election_timeout_min: 300,
-        election_timeout_max: 600,
+        election_timeout_min: 400,
+        election_timeout_max: 700,
         // The service decides when the log is too long, and expects it to shrink then.
         snapshot_policy: SnapshotPolicy::Never,
         max_in_snapshot_log_to_keep: 0,
