@@ -133,8 +133,15 @@ fn write_generated_pages(act: &Act, course: &Shell) {
         (act.quote("CONTRIBUTING.md", "cargo run -p lab-selftest"), "docs/mistakes.md"),
         (act.script("docs/picture.md", ".ci/pages --shots"), "docs/example/C1a.html"),
     ] {
-        let before = course.read(file);
+        let before = without_nonces(&course.read(file));
         course.run(format!("rm {file}\n{}", &*command)).succeeds();
-        assert!(course.read(file) == before, "{file} is outdated; run\n{}", &*command);
+        let after = without_nonces(&course.read(file));
+        assert!(after == before, "{file} is outdated; run\n{}", &*command);
     }
+}
+
+/// Each picture has a new nonce, with which it allows its own script and style.
+fn without_nonces(page: &str) -> String {
+    let nonce = page.split_once(" nonce=\"").and_then(|(_, rest)| rest.split('"').next());
+    nonce.map_or_else(|| page.to_owned(), |nonce| page.replace(nonce, ""))
 }
