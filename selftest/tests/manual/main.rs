@@ -25,4 +25,10 @@ mod acts {
     /// The acts that a mark can name.
     pub(crate) const NAMES: [&str; 5] =
         [deadline::NAME, project::NAME, samples::NAME, student::NAME, term::NAME];
+
+    /// Tests start in the order of their names. This one is as long as all others, so it must be the first.
+    #[test]
+    fn a_term_from_the_first_hand_out_to_the_gradebook_and_a_real_cluster() {
+        term::play();
+    }
 }

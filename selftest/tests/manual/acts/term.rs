@@ -40,8 +40,7 @@ fn name(parts: &str) -> &str {
     &parts[..2]
 }
 
-#[test]
-fn a_term_from_the_first_hand_out_to_the_gradebook_and_a_real_cluster() {
+pub(super) fn play() {
     let act = Act::begin(NAME);
     let course = course::checkout(&act);
     let [published, ann] = ["lab-2026", "my-lab"].map(|it| Shell::at(act.folder.join(it)));
