@@ -71,8 +71,8 @@ def headline(proof: Proof) -> str:
         ["what", "measured"],
         [
             ["mutants that a grading catches", f"{caught} of {len(proof.mutants)}"],
-            ["correct variants that pass all tests that apply to them", f"{fair} of {len(proof.variants)}"],
-            ["independent Rafts that pass all tests that apply to them", f"{len(rafts - failed)} of {len(rafts)}"],
+            ["variants that fail no test, except those from which their design is exempt", f"{fair} of {len(proof.variants)}"],
+            ["independent Rafts that fail no run of the proof", f"{len(rafts - failed)} of {len(rafts)}"],
         ],
     )
 
