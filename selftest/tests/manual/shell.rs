@@ -132,7 +132,7 @@ impl Said {
 
     /// It succeeds, and neither the lab nor the compiler has a warning or a note.
     #[track_caller]
-    pub(crate) fn is_clean(self) -> Self {
+    pub(crate) fn succeeds_cleanly(self) -> Self {
         let is_remark =
             |line: &str| ["warning", "note", "error"].iter().any(|it| line.starts_with(it));
         assert!(!self.text.lines().any(is_remark), "correct use gets a remark\n{self}");

@@ -7,7 +7,7 @@ const PAGE: &str = "docs/real-cluster.md";
 
 pub(super) fn play(act: &Act, lab: &Shell) {
     let check = act.quote(PAGE, "./grade.sh cluster 3 --check").and("--kills 3");
-    lab.run(&*check).is_clean().says("PASS    the history is linearizable");
+    lab.run(&*check).succeeds_cleanly().says("PASS    the history is linearizable");
 
     // Each `start` returns only when its own program has the port.
     let cluster = lab.start(&act.quote(PAGE, "./grade.sh cluster 3"), "http://127.0.0.1:8000/");

@@ -32,17 +32,23 @@ fn follow_the_readme(act: &Act, course: &Shell) {
     // `.ci/run` begins with the whole command, which also tests the framework.
     let all = Vec::from_iter(TESTS.iter().map(|test| test.name));
     let test = act.quote(README, "cargo test").and("--test battery");
-    course.run(&*test).is_clean().has_run(all.iter().copied().chain(["my::leader_comes_back"]));
-    course.run(&*act.quote(README, "./grade.sh")).is_clean().gives(points_of_tests(&all));
+    course
+        .run(&*test)
+        .succeeds_cleanly()
+        .has_run(all.iter().copied().chain(["my::leader_comes_back"]));
+    course.run(&*act.quote(README, "./grade.sh")).succeeds_cleanly().gives(points_of_tests(&all));
 
     let part = act.quote(README, "./grade.sh 2B").with("100", "3");
-    course.run(&*part).is_clean().gives(points_of("2B")).says("30 runs: 30 passed");
-    course.run(&*act.quote(README, "./grade.sh replay")).is_clean().says("2B::rejoin passed");
+    course.run(&*part).succeeds_cleanly().gives(points_of("2B")).says("30 runs: 30 passed");
+    course
+        .run(&*act.quote(README, "./grade.sh replay"))
+        .succeeds_cleanly()
+        .says("2B::rejoin passed");
     let stress = act.quote(README, "./grade.sh stress").with("10000", "2");
-    course.run(&*stress).is_clean().says("total 20 runs: 20 passed");
+    course.run(&*stress).succeeds_cleanly().says("total 20 runs: 20 passed");
     // The term has the page on its usual port.
     drop(course.start(&act.quote(README, "./grade.sh cluster").and("--http 0"), "page    http://"));
-    course.run(&*act.quote(README, "./grade.sh handout")).is_clean();
+    course.run(&*act.quote(README, "./grade.sh handout")).succeeds_cleanly();
     course.has("../lab/docs/lab1.md");
 
     course.run("mkdir submissions && tar czf submissions/ann.tar.gz kvsrv/src").succeeds();
@@ -63,15 +69,15 @@ fn share_a_stress_run(act: &Act, course: &Shell) {
 fn test_a_library(act: &Act, course: &Shell) {
     for parts in ["2A 2B 2C 2D", "2X 2R"] {
         let test = act.quote(OWN_RAFT, &format!("cargo test --test battery -- {parts}"));
-        course.run(&*test).is_clean().has_run(tests_of(parts));
+        course.run(&*test).succeeds_cleanly().has_run(tests_of(parts));
     }
     course
         .run(&*act.quote(OWN_RAFT, "cargo test --test battery -- --help"))
-        .is_clean()
+        .succeeds_cleanly()
         .says("--trials");
     let stress = act.quote(OWN_RAFT, "raftlab stress").with("raftlab", "target/debug/raftlab");
     let stress = stress.with("1000", "2").with("PATH", "./battery");
-    course.run(&*stress).is_clean().says("total 26 runs: 26 passed");
+    course.run(&*stress).succeeds_cleanly().says("total 26 runs: 26 passed");
 }
 
 fn pack_autograders(act: &Act, course: &Shell) {
@@ -85,7 +91,7 @@ fn pack_autograders(act: &Act, course: &Shell) {
         assert!(packed.text.lines().any(|it| it == file), "{file} is not at the top of\n{packed}");
     }
 
-    course.run(&*act.script(page, "./grade.sh handout CLASSROOM")).is_clean();
+    course.run(&*act.script(page, "./grade.sh handout CLASSROOM")).succeeds_cleanly();
     course.has("CLASSROOM/autograders/ASSIGNMENT/autograder.py");
     course.has("CLASSROOM/autograders/ASSIGNMENT/lab/grade.sh");
 }
@@ -103,7 +109,7 @@ fn measure_mutants(act: &Act, course: &Shell) {
         (quote("--variants").and("kvsrv-long-pauses"), "no test failed: 1 of 1"),
         (quote("--clock real").and("C7c"), "caught at least once: 1 of 1"),
     ] {
-        course.run(&*command).is_clean().says(promise);
+        course.run(&*command).succeeds_cleanly().says(promise);
     }
 }
 

@@ -21,7 +21,7 @@ const UNIT_TEST: &str = "\n#[test]\nfn my_unit_test() {\n    assert_eq!(5 / 2 + 
 #[test]
 fn a_student_uses_each_tool_in_a_staged_hand_out() {
     let act = Act::begin(NAME);
-    course::checkout(&act).run("./grade.sh handout ../lab 2A 2B 2C").is_clean();
+    course::checkout(&act).run("./grade.sh handout ../lab 2A 2B 2C").succeeds_cleanly();
     let lab = Shell::at(act.folder.join("lab"));
     course::share_build(&lab);
     course::solve(&lab, "2C");
@@ -39,16 +39,23 @@ fn a_student_uses_each_tool_in_a_staged_hand_out() {
 }
 
 fn run_tests(act: &Act, lab: &Shell) {
-    lab.run(&*act.quote(GUIDE, "cargo test 2A")).is_clean().has_run(tests_of("2A"));
-    lab.run(&*act.quote(GUIDE, "cargo test initial")).is_clean().has_run(["2A::initial_election"]);
-    lab.run(&*act.quote(GUIDE, "cargo test -p raft")).is_clean().says("my_unit_test ... ok");
-    lab.run(&*act.quote(GUIDE, "./grade.sh 2A")).is_clean().gives(points_of("2A"));
-    Shell::at(lab.folder.join("raft")).run("cargo test 2A").is_clean().has_run(tests_of("2A"));
+    lab.run(&*act.quote(GUIDE, "cargo test 2A")).succeeds_cleanly().has_run(tests_of("2A"));
+    lab.run(&*act.quote(GUIDE, "cargo test initial"))
+        .succeeds_cleanly()
+        .has_run(["2A::initial_election"]);
+    lab.run(&*act.quote(GUIDE, "cargo test -p raft"))
+        .succeeds_cleanly()
+        .says("my_unit_test ... ok");
+    lab.run(&*act.quote(GUIDE, "./grade.sh 2A")).succeeds_cleanly().gives(points_of("2A"));
+    Shell::at(lab.folder.join("raft"))
+        .run("cargo test 2A")
+        .succeeds_cleanly()
+        .has_run(tests_of("2A"));
 
     let several = act.quote("docs/handing-in.md", "cargo test --test battery -- 2A");
-    lab.run(&*several).is_clean().has_run(tests_of("2A 2B"));
+    lab.run(&*several).succeeds_cleanly().has_run(tests_of("2A 2B"));
     let help = act.quote("docs/handing-in.md", "cargo test --test battery -- --help");
-    lab.run(&*help).is_clean().says("--seed");
+    lab.run(&*help).succeeds_cleanly().says("--seed");
 
     lab.run("cargo test 2D").has_run([""; 0]).says("`2D` is not in this hand-out");
     lab.run("./grade.sh 2D").exits_with(3).says("there are the parts 2A, 2B, 2C\n");
@@ -57,23 +64,24 @@ fn run_tests(act: &Act, lab: &Shell) {
 fn read_the_log(act: &Act, lab: &Shell) {
     let line = "has read its state";
     let of_failure = act.quote(DEBUGGING, "RUST_LOG=debug");
-    lab.run(&*of_failure).is_clean().does_not_say(line);
+    lab.run(&*of_failure).succeeds_cleanly().does_not_say(line);
     lab.run(format!("MY_BUG=1 {}", &*of_failure)).exits_with(101).says(line);
-    lab.run(&*act.quote(DEBUGGING, "RUST_LOG=raft::election")).is_clean().says(line);
+    lab.run(&*act.quote(DEBUGGING, "RUST_LOG=raft::election")).succeeds_cleanly().says(line);
     let trace = act.quote(DEBUGGING, "RUST_LOG=info");
-    lab.run(&*trace).is_clean().says(line);
-    lab.run(&*trace.with("=info", "=warn")).is_clean().does_not_say(line);
+    lab.run(&*trace).succeeds_cleanly().says(line);
+    lab.run(&*trace.with("=info", "=warn")).succeeds_cleanly().does_not_say(line);
 }
 
 fn replay(act: &Act, lab: &Shell) {
     let command = "./grade.sh replay 2B::rejoin --seed 7719";
-    let first = lab.run(&*act.quote(FAILURES, command)).is_clean().says("2B::rejoin passed");
-    lab.run(&*act.quote(STRESS, command)).is_clean().says(first.after("\nversion "));
-    lab.run(&*act.quote(FAILURES, &format!("{command} --all"))).is_clean().says("server 2");
+    let first =
+        lab.run(&*act.quote(FAILURES, command)).succeeds_cleanly().says("2B::rejoin passed");
+    lab.run(&*act.quote(STRESS, command)).succeeds_cleanly().says(first.after("\nversion "));
+    lab.run(&*act.quote(FAILURES, &format!("{command} --all"))).succeeds_cleanly().says("server 2");
 
     let expecting = act.quote(FAILURES, &format!("{command} --expect"));
     let own = expecting.with("5be1c1d1d7b1a0c4", &first.after("event hash ")[..16]);
-    lab.run(&*own).is_clean().says("same    as expected");
+    lab.run(&*own).succeeds_cleanly().says("same    as expected");
     act.compare(STRESS, "2B::rejoin did not reproduce", &lab.run(&*expecting).exits_with(6));
 }
 
@@ -98,28 +106,29 @@ fn follow_a_failure(act: &Act, lab: &Shell) {
         let replay = format!("./grade.sh replay {}", found.after("./grade.sh replay "));
         with_bug(&replay).exits_with(1).says("same    as expected");
     }
-    with_bug("./grade.sh 2A --clock virtual").is_clean().gives(points_of("2A"));
+    with_bug("./grade.sh 2A --clock virtual").succeeds_cleanly().gives(points_of("2A"));
 }
 
 fn stress(act: &Act, lab: &Shell) {
     let few = act.quote(GUIDE, "./grade.sh stress").with("1000", "10");
-    lab.run(&*few).is_clean().says("total 30 runs: 30 passed");
+    lab.run(&*few).succeeds_cleanly().says("total 30 runs: 30 passed");
     for (page, count) in [(FAILURES, "1000"), (STRESS, "10000")] {
         let command = act.quote(page, "./grade.sh stress 2B").with(count, "2");
-        lab.run(&*command).is_clean().says("total 20 runs: 20 passed");
+        lab.run(&*command).succeeds_cleanly().says("total 20 runs: 20 passed");
     }
-    lab.run(&*act.quote(STRESS, "./grade.sh stress --duration").with("8h", "2s")).is_clean();
+    lab.run(&*act.quote(STRESS, "./grade.sh stress --duration").with("8h", "2s"))
+        .succeeds_cleanly();
     lab.has("night/runs.jsonl");
     let real = act.quote(STRESS, "./grade.sh stress 2A --clock real").and("--runs 1");
-    lab.run(&*real.with("400", "3")).is_clean().says("total 3 runs: 3 passed");
+    lab.run(&*real.with("400", "3")).succeeds_cleanly().says("total 3 runs: 3 passed");
 }
 
 fn run_own_scenarios(act: &Act, lab: &Shell) {
     lab.run(&*act.quote(DEBUGGING, "cargo test my::"))
-        .is_clean()
+        .succeeds_cleanly()
         .has_run(["my::leader_comes_back"]);
     let stress = act.quote(DEBUGGING, "./grade.sh stress my").with("1000", "10");
-    lab.run(&*stress).is_clean().says("total 10 runs: 10 passed");
+    lab.run(&*stress).succeeds_cleanly().says("total 10 runs: 10 passed");
     let replay = act.quote(DEBUGGING, "./grade.sh replay my::");
-    lab.run(&*replay).is_clean().says("my::leader_comes_back passed");
+    lab.run(&*replay).succeeds_cleanly().says("my::leader_comes_back passed");
 }

@@ -69,14 +69,14 @@ pub(super) fn play() {
 impl Term {
     fn begin(&self, parts: &str) {
         let hand_out = self.act.quote(INSTRUCTOR, "./grade.sh handout ../lab-2026 2A 2B");
-        self.course.run(&*hand_out.with("2A 2B", parts)).is_clean();
+        self.course.run(&*hand_out.with("2A 2B", parts)).succeeds_cleanly();
         self.course.run("cp -a ../lab-2026 ../my-lab").succeeds();
         course::share_build(&self.published);
         course::share_build(&self.ann);
 
         // Another course begins with Raft.
         let of_raft = self.act.quote(INSTRUCTOR, "./grade.sh handout ../lab-2026 2A");
-        self.course.run(&*of_raft.with("lab-2026", "lab-raft")).is_clean();
+        self.course.run(&*of_raft.with("lab-2026", "lab-raft")).succeeds_cleanly();
         assert_eq!(self.course.read("../lab-raft/.stage"), "2A\n");
     }
 
@@ -89,7 +89,7 @@ impl Term {
         for (shell, command) in
             [(&self.course, publish.with("2C", parts)), (&self.published, fetch)]
         {
-            let mut said = shell.run(&*command).is_clean().does_not_say("replaced");
+            let mut said = shell.run(&*command).succeeds_cleanly().does_not_say("replaced");
             for part in parts.split(' ') {
                 said = said.says(&format!("adds    part {part}, with {} points", points_of(part)));
             }
@@ -104,7 +104,7 @@ impl Term {
             "2A" => self.fail_as_unwritten("docs/student-guide.md", deadline),
             "4B" => {
                 let script = self.act.script("docs/lab4.md", "cargo test --test battery -- 4R");
-                self.ann.run(&*script).is_clean().has_run(of_controller());
+                self.ann.run(&*script).succeeds_cleanly().has_run(of_controller());
                 self.ann.run("tar czf ../controller.tar.gz raft/src shardctrler/src").succeeds();
             }
             _ => {}
@@ -121,31 +121,37 @@ impl Term {
     fn test_at_home(&self, due: &str, out: &str) {
         let Term { act, ann, .. } = self;
         let of_part = act.quote("handout/README.md", "cargo test").with("1A", name(due));
-        ann.run(&*of_part).is_clean().has_run(tests_of(name(due)));
+        ann.run(&*of_part).succeeds_cleanly().has_run(tests_of(name(due)));
         let example = out.contains("2A").then_some("my::leader_comes_back");
         let all = act.quote("README.md", "cargo test");
-        ann.run(&*all).is_clean().has_run(tests_of(out).into_iter().chain(example));
+        ann.run(&*all).succeeds_cleanly().has_run(tests_of(out).into_iter().chain(example));
 
         if due == "1A" {
             let one = act.quote("docs/lab1.md", "cargo test 1A::");
-            ann.run(&*one).is_clean().has_run(["1A::one_client"]);
-            ann.run(&*act.quote("docs/lab1.md", "./grade.sh 1A")).is_clean().gives(points_of(due));
+            ann.run(&*one).succeeds_cleanly().has_run(["1A::one_client"]);
+            ann.run(&*act.quote("docs/lab1.md", "./grade.sh 1A"))
+                .succeeds_cleanly()
+                .gives(points_of(due));
             let stress = act.quote("docs/lab1.md", "./grade.sh stress").with("100", "2");
-            ann.run(&*stress).is_clean().says("total 8 runs: 8 passed");
+            ann.run(&*stress).succeeds_cleanly().says("total 8 runs: 8 passed");
         }
         // Later, all her points would take as long as the plain `cargo test` again.
         if ["1B", "2A", "2C"].contains(&name(due)) {
-            ann.run(&*act.quote("README.md", "./grade.sh")).is_clean().gives(points_of(out));
+            ann.run(&*act.quote("README.md", "./grade.sh"))
+                .succeeds_cleanly()
+                .gives(points_of(out));
         } else {
             let grade = act.quote("handout/README.md", "./grade.sh 1A").with("1A", due);
-            ann.run(&*grade).is_clean().gives(points_of(due));
+            ann.run(&*grade).succeeds_cleanly().gives(points_of(due));
         }
     }
 
     fn hand_in(&self, parts: &str, folders: &str) {
         let checked = format!("checked-{}", name(parts));
         let script = self.act.script(HANDING_IN, "tar czf").with("raft/src kvraft/src", folders);
-        self.ann.run(&*script.with("3B 3X 3R", parts).with("checked-3B", &checked)).is_clean();
+        self.ann
+            .run(&*script.with("3B 3X 3R", parts).with("checked-3B", &checked))
+            .succeeds_cleanly();
         for column in ["total", "of"] {
             assert_eq!(
                 class::score(&self.ann, &checked, "lab", column),
