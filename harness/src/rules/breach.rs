@@ -71,6 +71,8 @@ macro_rules! breaches {
                 is_proof: breaches!(@is_proof $verb),
             });)+
         }
+
+        pub(super) const BREACHES: &[super::Breach] = &[$(super::Breach::$name),+];
     };
 }
 pub(super) use breaches;
@@ -81,6 +83,11 @@ breaches! {
 }
 
 impl Breach {
+    /// The name of its constant.
+    pub fn name(self) -> &'static str {
+        self.0.name
+    }
+
     /// Whether nothing can excuse the breach: it depends on the submission's actions, not on their
     /// time.
     pub fn is_safety(self) -> bool {
