@@ -64,12 +64,9 @@ fn the_largest_values_show_in_the_network() {
 }
 
 #[test]
-fn the_page_of_a_lab_names_each_dimension() {
-    let pages = [
-        include_str!("../../../docs/lab2.md"),
-        include_str!("../../../docs/lab3.md"),
-        include_str!("../../../docs/lab4.md"),
-    ];
+fn the_pages_of_the_battery_name_each_dimension() {
+    let pages =
+        [include_str!("../../../docs/battery.md"), include_str!("../../../docs/battery-4.md")];
     for Dimension { name, .. } in dimensions::ALL {
         let row = format!("\n| {name}");
         assert!(pages.iter().any(|page| page.contains(&row)), "no table has a row for `{name}`");
