@@ -1,4 +1,5 @@
 //! The student guide and the pages of the labs must explain every rule that hints and comments name.
+//! They must also stay short.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -10,7 +11,7 @@ use lab_tests::RULES;
 const LETTERS: &str = "VDLSEACRPBNKGM";
 
 /// The text of the student guide and of every page `docs/lab*.md`.
-fn guide() -> String {
+pub(crate) fn guide() -> String {
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
     let mut text = String::new();
     for entry in fs::read_dir(docs).expect("the project has docs").flatten() {
@@ -31,7 +32,7 @@ fn explained() -> Vec<String> {
 }
 
 /// Words that look like a rule: `C4`, not `2C`, `Clock` or `C4x`.
-fn rules_named(text: &str) -> BTreeSet<String> {
+pub(crate) fn rules_named(text: &str) -> BTreeSet<String> {
     let words = text.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
     let is_rule = |word: &&str| {
         let (letter, number) = word.split_at(word.len().min(1));
@@ -97,4 +98,21 @@ fn no_source_names_a_rule_that_the_guide_does_not_have() {
 fn rules_are_distinguished_from_other_words() {
     let named = rules_named("C4: 2C, Clock, C4x, R2D2, E12; (N1, Z3) C0 P");
     assert_eq!(named.into_iter().collect::<Vec<_>>(), ["C4", "E12", "N1"]);
+}
+
+#[test]
+fn the_pages_for_labs_1_to_3_stay_short() {
+    const WORDS_MAX: usize = 8500;
+    let pages = [
+        include_str!("../../../handout/README.md"),
+        include_str!("../../../docs/student-guide.md"),
+        include_str!("../../../docs/lab1.md"),
+        include_str!("../../../docs/lab2.md"),
+        include_str!("../../../docs/lab3.md"),
+        include_str!("../../../docs/handing-in.md"),
+        include_str!("../../../docs/failures.md"),
+        include_str!("../../../docs/debugging.md"),
+    ];
+    let words: usize = pages.iter().map(|page| page.split_whitespace().count()).sum();
+    assert!(words <= WORDS_MAX, "{words} words; shorten the pages to {WORDS_MAX}");
 }

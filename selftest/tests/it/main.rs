@@ -8,6 +8,7 @@ mod broken_kv;
 mod builds;
 mod catalogue;
 mod crates;
+mod demands;
 mod evidence;
 mod failures;
 mod features;
