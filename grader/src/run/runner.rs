@@ -49,6 +49,8 @@ pub(crate) enum Purpose {
     Verdict,
     /// The run must fail at its end, whatever the submission does.
     Control,
+    /// The run goes on after a hazard, and fails only for harm.
+    Harm,
 }
 
 /// A run that has ended, with its verdict.
@@ -208,6 +210,7 @@ pub(super) fn order(run: &Run, purpose: Purpose) -> Order {
     let nonce = format!("{:032x}", rand::random::<u128>()); // nobody can guess 128 random bits
     let mut order = Order::new(nonce, run.test.clone(), run.clock, run.seed);
     order.is_control = purpose == Purpose::Control;
+    order.only_harm = purpose == Purpose::Harm;
     order
 }
 

@@ -94,6 +94,11 @@ impl Breach {
         self.severity != Severity::Limit
     }
 
+    /// Whether a client could suffer from it: by a wrong answer, or by one that does not come in time.
+    pub(crate) fn is_harm(self) -> bool {
+        matches!(self.severity, Severity::Harm | Severity::Limit) && self != Self::NOT_REACHED
+    }
+
     /// A hint for a breach that has no rule of Raft.
     pub(crate) fn hint(self) -> Option<&'static str> {
         match self {

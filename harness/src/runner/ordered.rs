@@ -8,7 +8,7 @@ use super::picture::run_with_picture;
 use super::series::run_test;
 use super::trial::config;
 use crate::cluster::Submission;
-use crate::test::{Battery, Test};
+use crate::test::{Approach, Battery, Test};
 
 /// If there is an order for this process, runs its test, and returns the record.
 pub(super) fn answer(battery: Battery<'_>, submission: Submission) -> Option<ExitCode> {
@@ -44,6 +44,14 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
     };
     let test = Test { is_control: order.is_control, ..test.with_trials_max(order.trials_max) };
     let config = config(order.clock, order.seed);
+    if order.only_harm {
+        let run = run_test(battery, &test.with_approach(Approach::Classic), submission, &config);
+        if run.breach().is_some_and(|breach| !breach.is_harm()) {
+            let message = "the scenario ended the run before any harm".to_owned();
+            return Finding::not_passed(Failure::new(test.name, Outcome::Inconclusive, message));
+        }
+        return run.finding(order.clock);
+    }
     let (run, picture) = if order.picture {
         let (run, picture) = run_with_picture(battery, &test, submission, &config);
         (run, Some(picture.to_json()))

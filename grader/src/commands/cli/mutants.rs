@@ -27,6 +27,10 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "FILE", conflicts_with = "variants")]
     pub(crate) generated: Option<PathBuf>,
 
+    /// Let runs go on after a hazard, and count only harm as a catch. A random run has one trial
+    #[arg(long, conflicts_with_all = ["picture", "resume"])]
+    pub(crate) only_harm: bool,
+
     /// How many seeds to use
     #[arg(long, value_name = "N", default_value = "1")]
     pub(crate) seeds: NonZeroU32,

@@ -104,7 +104,7 @@ fn run_under(
                     progress.line(&format!("{name:30} {}", submission.report.message));
                     open
                 }
-                Purpose::Control => return is_decided,
+                Purpose::Control | Purpose::Harm => return is_decided,
                 // It was left out after it had begun.
                 Purpose::Verdict if !is_needed(task) => return true,
                 Purpose::Verdict

@@ -76,7 +76,8 @@ impl<'a> Hunt<'a> {
         battery: &Path,
         runner: &Runner,
     ) -> Option<()> {
-        let MutantsArgs { until, clock, first_seed, .. } = *self.options;
+        let MutantsArgs { until, clock, first_seed, only_harm, .. } = *self.options;
+        let purpose = if only_harm { Purpose::Harm } else { Purpose::Verdict };
         let (round, seed) = (number / self.seeds_per_round, first_seed.wrapping_add(number));
         // Whether a classic test has caught it with this seed, and whether an aimed one has.
         let (mut by_classic, mut by_aimed) = (false, false);
@@ -91,7 +92,7 @@ impl<'a> Hunt<'a> {
                 continue;
             }
             let run = Run { test: (*test).to_owned(), clock, seed };
-            let report = runner.make(battery, &run, Purpose::Verdict)?.report;
+            let report = runner.make(battery, &run, purpose)?.report;
             let is_caught = self.candidate.is_caught_by(&report);
             *catches += u32::from(is_caught);
             *by_column |= is_caught;

@@ -72,6 +72,10 @@ pub struct Order {
     /// The most trials that a run of a random test may have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trials_max: Option<NonZeroU32>,
+    /// Whether the run goes on after a hazard, to show where that leads. It has one trial, and only
+    /// harm fails it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub only_harm: bool,
 }
 
 impl Order {
@@ -86,6 +90,7 @@ impl Order {
             picture: false,
             is_control: false,
             trials_max: None,
+            only_harm: false,
         }
     }
 
