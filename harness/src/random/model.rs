@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::history::{Leader, Log, TERM_GAP, common_length, entry_at};
+use super::history::{Leader, Log, PEERS, TERM_GAP, common_length, entry_at};
 use crate::cluster::Answer;
 use crate::messages::EntryId;
 use crate::rules::{Breach, Check, Violation};
@@ -17,6 +17,8 @@ pub(super) struct Model {
     term: u64,
     term_sent: u64,
     votes: BTreeMap<u64, usize>,
+    /// The leaders whose requests have reached it, by their terms.
+    winners: BTreeMap<u64, usize>,
     /// Its log begins with these entries, because it has acknowledged them.
     held: Log,
     /// Its log is a first part of one of these.
@@ -38,6 +40,7 @@ impl Model {
             term,
             term_sent: term,
             votes: BTreeMap::new(),
+            winners: BTreeMap::new(),
             held: log.clone(),
             possible: vec![log.clone()],
             commit_min: 0,
@@ -92,7 +95,9 @@ impl Model {
 
     fn votes_for(&mut self, term: u64, candidate: usize) -> Check {
         let first = *self.votes.entry(term).or_insert(candidate);
-        if first == candidate {
+        // A second leader needs a vote from the winner's majority.
+        let has_lost = self.winners.get(&term).is_some_and(|winner| *winner != first);
+        if first == candidate || (has_lost && candidate != self.server) {
             return Ok(());
         }
         Err(Violation::new(
@@ -161,8 +166,11 @@ impl Model {
             }
             return Ok(());
         }
+        // Such a vote gives the candidate nothing new, so a log that has grown since does not matter.
+        let is_needless =
+            [self.votes.get(&term), self.winners.get(&term)].contains(&Some(&candidate));
         self.votes_for(term, candidate)?;
-        if last.is_behind(self.last_held()) {
+        if !is_needless && last.is_behind(self.last_held()) {
             return Err(Violation::new(
                 self.either(Breach::VOTE_FOR_STALE_LOG, Breach::VOTE_AFTER_CRASH),
                 format!(
@@ -178,6 +186,7 @@ impl Model {
     /// A request of `leader` is about to arrive. From now on, the server may remove all entries that
     /// this leader does not have.
     pub(super) fn hears_from(&mut self, leader: &Leader) {
+        self.winners.insert(leader.term, (self.server + leader.peer + 1) % (PEERS + 1));
         if self.term <= leader.term {
             self.held.truncate(common_length(&self.held, &leader.log));
         }
@@ -365,5 +374,16 @@ mod tests {
         assert_eq!([votes(3, true), votes(2, false)], [None, None]);
         assert_eq!(votes(2, true), Some(Breach::VOTE_FOR_STALE_LOG));
         assert_eq!(votes(3, false), Some(Breach::VOTE_WITHHELD));
+    }
+
+    #[test]
+    fn only_a_voter_of_a_loser_may_vote_again() {
+        let votes_again = |first| {
+            let (mut model, last) = (follower(), EntryId { index: 3, term: 2 });
+            assert_eq!(model.answers_candidate(5, first, last, answer(5, true)), Ok(()));
+            model.hears_from(&leader(5, &[1, 2, 2])); // This is server 1.
+            breach(model.answers_candidate(5, 3, last, answer(5, true)))
+        };
+        assert_eq!([votes_again(2), votes_again(1)], [None, Some(Breach::TWO_VOTES)]);
     }
 }

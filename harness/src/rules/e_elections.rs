@@ -65,6 +65,8 @@ breaches! {
         "no agreement: another election begins";
     TWO_VOTES: Hazard, proves ["E5", "E8", "L2", "L5"],
         "a server votes twice in one term";
+    SPARE_VOTE: Letter, proves ["E5", "E8"],
+        "a server votes again after its first candidate has lost";
     VOTE_IN_OLD_TERM: Hazard, proves ["E10", "E3"],
         "a server votes in a term that it has left";
     VOTE_FOR_STALE_LOG: Hazard, suggests ["E6", "N7"],
@@ -183,7 +185,12 @@ impl Observations {
         // A server that remembers a term stands for election in a later one.
         let has_forgotten_term = has_crashed && candidate == server;
         let saves = self.servers[server].saved.count;
-        let (breach, why) = if has_forgotten_term && 0 < saves {
+        // A second leader needs a vote from the winner's majority, and this server is not in it.
+        let knows_of_defeat = term <= self.servers[server].log_end.last_leader
+            && self.elections.has_won_without(term, server, first.candidate);
+        let (breach, why) = if knows_of_defeat && !has_forgotten_term {
+            (Breach::SPARE_VOTE, "")
+        } else if has_forgotten_term && 0 < saves {
             let why = "; so it has also forgotten the term, although it does save";
             (Breach::STATE_FORGOTTEN, why)
         } else if has_crashed {
@@ -191,7 +198,7 @@ impl Observations {
         } else {
             (Breach::TWO_VOTES, "")
         };
-        Err(Violation::new(
+        let violation = Violation::new(
             breach,
             format!(
                 "one vote of server {server} in term {term}: it gave it to {} at {}{}",
@@ -201,7 +208,8 @@ impl Observations {
             ),
             format!("it gave it to {} too{why}", receiver(candidate)),
         )
-        .recalling([Moment::Server(server, first.at)]))
+        .recalling([Moment::Server(server, first.at)]);
+        self.unless_letter(violation)
     }
 
     /// Checks E6 when `voter` has voted for a candidate whose log ends with `last`.

@@ -18,7 +18,7 @@ use super::server::{KnownState, Server, ServerIncarnation};
 use super::situations::Situation;
 use super::snapshots::{SnapshotSource, Snapshots};
 use crate::quorum::Quorum;
-use crate::rules::{Check, Violation};
+use crate::rules::{Check, Severity, Violation};
 
 /// Everything that the harness can see of a cluster. Each event comes in here, and is compared with
 /// its rules.
@@ -63,7 +63,18 @@ impl Observations {
 
     /// Keeps the result of a check until the whole message is handled.
     pub(crate) fn check_aside(&mut self, check: Check) {
-        self.side_finding = self.side_finding.take().or(check.err());
+        let findings = [self.side_finding.take(), check.err()].into_iter().flatten();
+        // A breach of the letter must not hide a hazard in the same message.
+        self.side_finding = findings.min_by_key(|it| it.breach.severity == Severity::Letter);
+    }
+
+    /// Ends the checks of a message with `violation`, unless that breaks only the letter of a rule.
+    pub(crate) fn unless_letter(&mut self, violation: Violation) -> Check {
+        if violation.breach.severity != Severity::Letter {
+            return Err(violation);
+        }
+        self.check_aside(Err(violation));
+        Ok(())
     }
 
     /// The result for a whole message.

@@ -106,6 +106,18 @@ impl Elections {
         self.by_term.get(&term).is_some_and(|election| election.votes.contains_key(&server))
     }
 
+    /// Whether `term` has a leader that is neither `voter` nor its first `candidate`.
+    pub(crate) fn has_won_without(&self, term: u64, voter: usize, candidate: usize) -> bool {
+        self.leader(term).is_some_and(|winner| winner != voter && winner != candidate)
+    }
+
+    /// Whether a vote of `voter` gives `candidate` nothing new: it has that vote, or has won anyway.
+    pub(super) fn is_needless(&self, term: u64, voter: usize, candidate: usize) -> bool {
+        let first = self.by_term.get(&term).and_then(|election| election.votes.get(&voter));
+        first.is_some_and(|vote| vote.candidate == candidate)
+            || self.leader(term) == Some(candidate)
+    }
+
     /// The terms that had a leader, and their leaders. The last one is first.
     pub(crate) fn leaders(&self) -> impl Iterator<Item = (u64, usize)> {
         self.by_term.iter().rev().filter_map(|(term, it)| Some((*term, it.leader?.server)))

@@ -124,10 +124,14 @@ impl Observations {
         let is_first = !self.elections.has_voted(call.term, who.server);
         self.reach_if(is_first && call.arrival.shown_term == call.term, Situation::VoteInKnownTerm);
         self.check_term_not_over(who.server, call, Breach::VOTE_IN_OLD_TERM, "the candidacy")?;
+        // The voter may have got entries from this term's leader since the candidate asked.
+        let is_settled = call.term <= call.arrival.log_end.last_leader
+            && self.servers[call.from].stood_again != Some(call.term)
+            && self.elections.is_needless(call.term, who.server, call.from);
         self.check_one_vote(call.term, who, call.from)?;
         let saved = self.check_vote_saved(who.server, call);
         self.check_aside(saved);
-        self.check_vote_for_log(who.server, call, last)
+        if is_settled { Ok(()) } else { self.check_vote_for_log(who.server, call, last) }
     }
 
     fn accepted(&mut self, server: usize, call: &Call, prev: EntryId) -> Check {

@@ -6,6 +6,7 @@ mod applies;
 mod commits;
 mod coverage;
 mod entries;
+mod harmless;
 mod held;
 mod snapshots;
 mod terms;
