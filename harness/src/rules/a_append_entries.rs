@@ -59,6 +59,8 @@ breaches! {
         "a server's log or commit index is wrong after requests of a former leader";
     STALE_ENTRIES_STORED: Hazard, suggests ["A6", "A2", "E10"],
         "a follower acts as if it had lost entries, after a request of a former leader";
+    STAND_IN_TERM: Letter, suggests ["N7", "A1"],
+        "a heartbeat names a committed entry with another term";
     COMMIT_WENT_BACK: Harm, suggests ["A7", "C3", "S2"],
         "a server delivers entries again after a message with a lower commit index";
 }
@@ -74,6 +76,25 @@ impl Observations {
             format!("leader {server} of term {term} to keep {earlier}, which it sent before"),
             format!("it sent an entry of term {} there", id.term),
         ))
+    }
+
+    /// Checks the letter of N7 when leader `server` sends a heartbeat after `prev`. Returns whether the
+    /// term of `prev` may be a stand-in: the leader has got an entry for this index, and nobody has sent
+    /// this one. No follower can match it, so the heartbeat shows nothing of the leader's log.
+    pub(super) fn check_stand_in(&mut self, server: usize, prev: EntryId) -> bool {
+        // The leader keeps the term of its snapshot's last entry, and needs it in elections.
+        let is_kept = prev.index == self.servers[server].saved.snapshot_index;
+        if is_kept || !self.entries.is_unsent(prev) || self.never_got(server, prev.index) {
+            return false;
+        }
+        if let Some(known) = self.committed.entry_at(prev.index).filter(|known| *known != prev) {
+            self.check_aside(Err(Violation::new(
+                Breach::STAND_IN_TERM,
+                format!("leader {server} to name {known} with that term"),
+                format!("its heartbeat named that index with term {}", prev.term),
+            )));
+        }
+        true
     }
 
     /// Checks A4 when `server` sends an entry after one of `prev_term`: all entries with this index
@@ -103,11 +124,22 @@ impl Observations {
         .recalling([Moment::Server(first.sender, first.at)]))
     }
 
+    /// Whether `call` is a heartbeat after an entry that nobody has sent.
+    pub(super) fn is_after_unsent(&self, call: &Call) -> bool {
+        call.is_heartbeat() && call.confirmed_entry().is_some_and(|it| self.entries.is_unsent(it))
+    }
+
     /// Checks A1, A3 and A4 when `server` accepts entries after `prev`, or a heartbeat.
     pub(super) fn check_success(&self, server: usize, call: &Call, prev: EntryId) -> Check {
         let has_prev = prev.index <= self.servers[server].snapshot_sent_max()
             || self.entries.has_reached(prev, server);
-        if has_prev {
+        // Its committed entries match every leader's, so it need not look at a stand-in for their term.
+        let is_committed = self.is_after_unsent(call)
+            && self
+                .committed
+                .entry_at(prev.index)
+                .is_some_and(|it| self.entries.has_reached(it, server));
+        if has_prev || is_committed {
             return Ok(());
         }
         let has_other = self.entries.has_reached_index(prev.index, server);
@@ -163,7 +195,7 @@ impl Observations {
         if self.coverage.may_hide_blank_entries() {
             covered = self.committed.max;
         }
-        let is_covered = goes_on_later || prev.index <= covered;
+        let is_covered = goes_on_later || prev.index <= covered || self.is_after_unsent(call);
         let Some(held) = held.filter(|held| !is_covered && prev.index <= held.entry.index) else {
             return Ok(());
         };

@@ -65,6 +65,11 @@ impl Entries {
         self.at(id.index).iter().find(|entry| entry.term == id.term)
     }
 
+    /// Whether servers have sent only entries of other terms for this index.
+    pub(crate) fn is_unsent(&self, id: EntryId) -> bool {
+        !self.at(id.index).is_empty() && self.get(id).is_none()
+    }
+
     fn get_mut(&mut self, id: EntryId) -> Option<&mut SentEntry> {
         let place = usize::try_from(id.index.checked_sub(1)?).ok()?;
         self.by_index.get_mut(place)?.iter_mut().find(|entry| entry.term == id.term)

@@ -170,7 +170,7 @@ impl Observations {
         // A server may answer a snapshot first, and install it when its service has taken it.
         let may_be_pending = matches!(call.content, Content::Snapshot { .. })
             && self.servers[server].saved.snapshot_index < last.index;
-        if !may_be_pending {
+        if !may_be_pending && !self.is_after_unsent(call) {
             self.hold(server, last, call.term, Reason::Acknowledged);
         }
         self.counted(server, call, last.index)

@@ -66,12 +66,19 @@ impl Observations {
         known_state.commit = known_state.commit.max(Some(commit));
         self.check_sender(server, term, "AppendEntries")?;
         self.check_leader(term, who, "it sent AppendEntries")?;
-        self.check_term_known(server, args.prev)?;
-        self.sent_entries(server, args).map_err(|violation| {
-            // A leader that has seen a later term may have received another log since.
-            let is_deposed = term < self.servers[server].terms.shown;
-            if is_deposed { violation.seen_as(Breach::DEPOSED_LEADER_SPEAKS) } else { violation }
-        })?;
+        let has_stand_in = args.entries.is_empty() && self.check_stand_in(server, args.prev);
+        if !has_stand_in {
+            self.check_term_known(server, args.prev)?;
+            self.sent_entries(server, args).map_err(|violation| {
+                // A leader that has seen a later term may have received another log since.
+                let is_deposed = term < self.servers[server].terms.shown;
+                if is_deposed {
+                    violation.seen_as(Breach::DEPOSED_LEADER_SPEAKS)
+                } else {
+                    violation
+                }
+            })?;
+        }
         if self.coverage.is_whole() {
             self.check_commit_index(server, term, commit, "commit index")?;
             if self.committed.counts_itself(term, commit) {

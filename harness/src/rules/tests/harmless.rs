@@ -35,3 +35,44 @@ fn only_the_winner_may_get_a_late_vote_for_a_shorter_log() {
     late_vote_for(0).is_accepted();
     late_vote_for(4).breaks(Breach::VOTE_FOR_STALE_LOG);
 }
+
+/// Index 1 of term 1 is committed on servers 0 and 1. Then `leader` wins term 2.
+fn after_commit(leader: usize) -> History {
+    let mut h = History::of(3);
+    h.elect(0, 1, (0, 0), &[1]);
+    h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
+    h.replicate(0, 1, (1, 1), &[], 1, &[1]);
+    h.elect(leader, 2, (1, 1), &[0]);
+    h
+}
+
+#[test]
+fn a_wrong_term_is_a_stand_in_only_in_a_heartbeat_of_a_leader_that_has_the_entry() {
+    for (leader, prev_term, entries, breach) in [
+        (1, 2, &[][..], Breach::STAND_IN_TERM),
+        (1, 0, &[], Breach::STAND_IN_TERM),
+        (1, 2, &[2], Breach::COMMITTED_MISSING),
+        (2, 2, &[], Breach::COMMITTED_MISSING),
+    ] {
+        let mut h = after_commit(leader);
+        h.append(leader, 2, (1, prev_term), entries, 0);
+        h.breaks(breach);
+    }
+}
+
+#[test]
+fn only_a_follower_with_the_committed_entry_may_accept_a_stand_in() {
+    let accepted_by = |follower| {
+        let mut h = after_commit(1);
+        let heartbeat = h.append(1, 2, (1, 2), &[], 1);
+        h.found = None;
+        h.arrive(heartbeat, follower);
+        h.save(follower);
+        h.accept(heartbeat, follower);
+        h.save(follower);
+        h.ask(follower, 3, (1, 1));
+        h
+    };
+    accepted_by(0).is_accepted();
+    accepted_by(2).breaks(Breach::SUCCESS_BEYOND_END);
+}
