@@ -59,16 +59,21 @@ impl ScriptedPeers {
 
     /// The subject was in `term`, so it may not return to an earlier one.
     pub fn must_not_be_below(&self, term: u64) {
+        let has_restarted = self.has_restarted(self.subject);
+        self.must_know_term(
+            term,
+            if has_restarted { Breach::TERM_FORGOTTEN } else { Breach::TERM_FELL },
+        );
+    }
+
+    /// The same, if a lower term is this `breach`.
+    pub fn must_know_term(&self, term: u64, breach: Breach) {
         // The answer to an old request has the current term. `state` may return a copy that is
         // updated later.
         let answer = self.ask_vote(1, self.peer(1), EntryId::default());
         if let Some(answer) = answer.filter(|answer| answer.term < term) {
             self.fail(
-                if self.has_restarted(self.subject) {
-                    Breach::TERM_FORGOTTEN
-                } else {
-                    Breach::TERM_FELL
-                },
+                breach,
                 format!("server {} in term {term} or a later one", self.subject),
                 format!("it answered with term {}", answer.term),
             );

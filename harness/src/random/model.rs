@@ -16,6 +16,8 @@ pub(super) struct Model {
     /// The highest term that it has shown, and the highest one that it has been sent.
     term: u64,
     term_sent: u64,
+    /// The highest term in which it has voted, or has acknowledged an entry of that term.
+    term_promised: u64,
     votes: BTreeMap<u64, usize>,
     /// The leaders whose requests have reached it, by their terms.
     winners: BTreeMap<u64, usize>,
@@ -39,6 +41,7 @@ impl Model {
             server,
             term,
             term_sent: term,
+            term_promised: term,
             votes: BTreeMap::new(),
             winners: BTreeMap::new(),
             held: log.clone(),
@@ -51,6 +54,7 @@ impl Model {
     }
 
     pub(super) fn restart(&mut self) {
+        self.term = self.term_promised; // No other server depends on a later one.
         self.commit_min = 0;
         self.has_restarted = true;
     }
@@ -94,6 +98,7 @@ impl Model {
     }
 
     fn votes_for(&mut self, term: u64, candidate: usize) -> Check {
+        self.term_promised = self.term_promised.max(term);
         let first = *self.votes.entry(term).or_insert(candidate);
         // A second leader needs a vote from the winner's majority.
         let has_lost = self.winners.get(&term).is_some_and(|winner| *winner != first);
@@ -296,6 +301,7 @@ impl Model {
     }
 
     fn hold(&mut self, leader: &Leader, last: usize) {
+        self.term_promised = self.term_promised.max(entry_at(&leader.log, last).term);
         if self.held.len() < last {
             self.held = leader.log[..last].to_vec();
         }
@@ -385,5 +391,17 @@ mod tests {
             breach(model.answers_candidate(5, 3, last, answer(5, true)))
         };
         assert_eq!([votes_again(2), votes_again(1)], [None, Some(Breach::TWO_VOTES)]);
+    }
+
+    #[test]
+    fn a_crash_may_lose_the_term_of_a_refusal_but_not_of_a_vote() {
+        let follows_old_leader = |index, has_voted| {
+            let (mut model, last) = (follower(), EntryId { index, term: 2 });
+            assert_eq!(model.answers_candidate(5, 1, last, answer(5, has_voted)), Ok(()));
+            model.restart();
+            breach(model.answers_entries(&leader(2, &[1, 2, 2]), 3, 3, 1, answer(2, true)))
+        };
+        assert_eq!(follows_old_leader(2, false), None);
+        assert_eq!(follows_old_leader(3, true), Some(Breach::TERM_FORGOTTEN));
     }
 }

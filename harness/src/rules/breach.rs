@@ -119,6 +119,7 @@ impl Breach {
     pub(crate) fn is_missing_save(self) -> bool {
         [
             Self::UNSAVED_TERM,
+            Self::TERM_SAVED_LATE,
             Self::UNSAVED_VOTE,
             Self::UNSAVED_ENTRIES,
             Self::CONFLICT_KEPT,

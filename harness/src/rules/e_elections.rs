@@ -1,7 +1,9 @@
 //! Rules E1 to E12: terms, votes and leaders.
 
 use super::breach::{Rule, breaches, r};
-use super::observations::{Call, LateReply, Leader, Observations, ServerIncarnation, Vote};
+use super::observations::{
+    Binding, Call, LateReply, Leader, Observations, ServerIncarnation, Vote,
+};
 use super::{Breach, Check, Moment, Violation, before_crash, seconds, servers};
 use crate::messages::EntryId;
 
@@ -136,7 +138,7 @@ impl Observations {
     /// later incarnation.
     pub(super) fn check_sender(&mut self, server: usize, term: u64, how: &'static str) -> Check {
         self.check_term(server, term, self.servers[server].terms.before_this_incarnation, how)?;
-        let saved = self.check_term_saved(server, term, how);
+        let saved = self.check_term_saved(server, term, how, Binding::Promise);
         self.check_aside(saved);
         Ok(())
     }

@@ -4,7 +4,7 @@
 //! server has forgotten.
 
 use super::breach::{Rule, breaches, r};
-use super::observations::{Call, Observations, ServerIncarnation, SnapshotSource};
+use super::observations::{Binding, Call, Observations, ServerIncarnation, SnapshotSource};
 use super::{Breach, Check, Violation};
 
 #[rustfmt::skip]
@@ -35,6 +35,8 @@ breaches! {
         "a restarted server acts in an earlier term than it has shown";
     UNSAVED_TERM: Hazard, proves ["P1"],
         "a server sends a term that it has not saved";
+    TERM_SAVED_LATE: Letter, proves ["P1"],
+        "a server does not save the term of a heartbeat or of a refused request";
     ENTRIES_FORGOTTEN: Hazard, suggests ["P1", "A2", "N2", "P2"],
         "a restarted server denies entries that it has acknowledged";
     ENTRY_TERM_LOST: Hazard, suggests ["P2", "P3", "P1", "E6", "A4"],
@@ -57,13 +59,17 @@ impl Observations {
         server: usize,
         term: u64,
         how: &'static str,
+        binding: Binding,
     ) -> Check {
         let known = &mut self.servers[server];
         let saves = known.saved.count;
-        let needed = known.terms.show(term, how, saves, self.at);
+        let needed = known.terms.show(term, how, binding, saves, self.at);
         let Some(number) = needed.filter(|needed| saves < *needed) else { return Ok(()) };
         Err(Violation::new(
-            Breach::UNSAVED_TERM,
+            match binding {
+                Binding::Promise => Breach::UNSAVED_TERM,
+                Binding::Mention => Breach::TERM_SAVED_LATE,
+            },
             format!("server {server} to save term {term} before it shows it to others"),
             format!(
                 "it showed it with {how}: {number} terms so far, and {saves} saves that changed something"

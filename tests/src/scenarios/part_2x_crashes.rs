@@ -90,11 +90,11 @@ pub(crate) fn crash_at_append(lab: &Lab) {
                 "it crashed, and then refused the entries after it",
             );
         }
-        // A heartbeat brings only a term. A server that forgets it would follow the old leader again.
+        // A heartbeat brings only a term. Nothing depends on it, so only this test demands its save.
         let later = term + 500;
         if script.ask_append(later, leader, last, &[], base.index).is_some_and(|it| it.yes) {
             script.restart_subject();
-            script.must_not_be_below(later);
+            script.must_know_term(later, Breach::TERM_SAVED_LATE);
         }
     }
     if acknowledged_count == 0 {

@@ -45,10 +45,12 @@ pub(super) struct Heartbeat {
 
 impl CommitIndex {
     /// The last incarnation may have accepted the messages that it handled, and saved the result.
-    pub(super) fn begin_incarnation(&mut self) {
+    /// The new one is in `term_min` or a later term.
+    pub(super) fn begin_incarnation(&mut self, term_min: u64) {
         for heartbeat in std::mem::take(&mut self.handling) {
             self.follow(heartbeat);
         }
+        self.term = self.term.min(term_min);
         self.latest = None;
         self.lower.clear();
         self.is_alone = 0 < self.known;

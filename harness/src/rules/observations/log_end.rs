@@ -94,6 +94,11 @@ impl LogEnd {
         self.sent = None;
     }
 
+    /// Drops an acknowledgement of old entries to a leader after `term`, which could not count it.
+    pub(super) fn release_after(&mut self, term: u64) {
+        self.acknowledged.take_if(|held| term.max(held.entry.term) < held.leader_term);
+    }
+
     pub(crate) fn last(&self) -> Option<HeldEntry> {
         let known = [self.acknowledged, self.sent].into_iter().flatten();
         known.max_by_key(|held| (held.entry.term, held.entry.index))

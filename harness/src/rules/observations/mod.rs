@@ -32,3 +32,4 @@ pub(crate) use server::{KnownState, LateReply, Refusals, ServerIncarnation};
 pub(crate) use shown_state::{Question, ShownState};
 pub use situations::Situation;
 pub(crate) use snapshots::SnapshotSource;
+pub(super) use terms::Binding;

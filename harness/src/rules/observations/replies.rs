@@ -6,6 +6,7 @@ use super::log_end::Reason;
 use super::occasions::Occasion;
 use super::server::{LateReply, Refusals, ServerIncarnation, ShortLog};
 use super::situations::Situation;
+use super::terms::Binding;
 use crate::messages::{EntryId, Reply};
 use crate::role::Role;
 use crate::rules::{Act, Breach, Check, Violation};
@@ -65,7 +66,9 @@ impl Observations {
             term = call.term.max(call.arrival.shown_term);
         }
         self.check_term(server, term, call.arrival.shown_term, "a reply")?;
-        let saved = self.check_term_saved(server, term, "a reply");
+        let can_count = call.confirmed_entry().is_none_or(|last| last.term == call.term);
+        let binding = if is_yes && can_count { Binding::Promise } else { Binding::Mention };
+        let saved = self.check_term_saved(server, term, "a reply", binding);
         self.check_aside(saved);
         match &call.content {
             Content::Vote { last } if reply.vote_granted == Some(true) => {
@@ -139,6 +142,10 @@ impl Observations {
         known.known_state.act(Role::Follower, call.term);
         known.known_state.refusals = Refusals::default();
         self.check_term_not_over(server, call, Breach::STALE_LEADER_ACCEPTED, "the entries")?;
+        if call.term < call.arrival.log_end.last_leader && 1 < self.servers[server].incarnation {
+            // It has forgotten a later term without a promise, so this leader may replace its entries.
+            self.servers[server].log_end.release_after(call.term);
+        }
         if self.coverage.is_whole() {
             self.check_success(server, call, prev)?;
         }

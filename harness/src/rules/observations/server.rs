@@ -97,7 +97,7 @@ impl Server {
         self.last_stuck_handler = None;
         self.terms.begin_incarnation();
         self.log_end.begin_incarnation();
-        self.commit.begin_incarnation();
+        self.commit.begin_incarnation(self.terms.shown);
         self.known_state = KnownState::default();
         self.shown.restart(self.saved.snapshot_index);
     }

@@ -4,18 +4,31 @@ use std::time::Duration;
 
 use labrt_host::{Clock, clock};
 
+/// Whether other servers depend on the term in a message.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Binding {
+    /// A request, a vote, or an acknowledgement that the leader can count for a commit.
+    Promise,
+    /// Any other reply. If its server forgets the term, the request might as well have been lost.
+    Mention,
+}
+
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Terms {
     /// The highest term that it has shown, and when and how.
     pub(crate) shown: u64,
     pub(crate) shown_at: Duration,
     pub(crate) how: &'static str,
-    /// The same for its messages alone.
-    sent: (u64, Duration, &'static str),
-    /// The highest term that it sent before its current incarnation.
+    /// The same for its promises alone.
+    promised: (u64, Duration, &'static str),
+    /// The highest term of its promises before its current incarnation.
     pub(crate) before_this_incarnation: u64,
+    /// The highest term that it has sent in any incarnation.
+    sent: u64,
     /// How many different terms it has sent to others, each higher than the one before.
     sent_count: u64,
+    /// How many of these it first sent in a promise.
+    promised_count: u64,
     /// The highest term that it received, and the number of its saves before that.
     heard: (u64, u64),
     /// The highest term of all servers that it has heard from, whatever their messages said.
@@ -26,8 +39,8 @@ pub(crate) struct Terms {
 
 impl Terms {
     pub(super) fn begin_incarnation(&mut self) {
-        // A crash may lose a term that only the harness was told: no other server depends on it.
-        (self.shown, self.shown_at, self.how) = self.sent;
+        // A crash may lose a term on which no other server depends.
+        (self.shown, self.shown_at, self.how) = self.promised;
         self.returned = self.returned.min(self.shown);
         self.before_this_incarnation = self.shown;
     }
@@ -46,22 +59,29 @@ impl Terms {
         &mut self,
         term: u64,
         how: &'static str,
+        binding: Binding,
         saves: u64,
         at: Duration,
     ) -> Option<u64> {
-        if self.sent.0 < term {
-            self.sent = (term, at, how);
+        if binding == Binding::Promise && self.promised.0 < term {
+            self.promised = (term, at, how);
         }
+        let is_new = self.sent < term;
+        self.sent = self.sent.max(term);
         if term <= self.shown {
             return None;
         }
         (self.shown, self.shown_at, self.how) = (term, at, how);
         let (heard, saves_then) = self.heard;
-        if term <= heard && saves_then < saves {
+        if !is_new || (term <= heard && saves_then < saves) {
             return None;
         }
         self.sent_count += 1;
-        Some(self.sent_count)
+        if binding == Binding::Mention {
+            return Some(self.sent_count);
+        }
+        self.promised_count += 1;
+        Some(self.promised_count)
     }
 
     /// The lowest term that it may return to the harness now. Some servers return a copy that they

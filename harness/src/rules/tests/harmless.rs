@@ -76,3 +76,30 @@ fn only_a_follower_with_the_committed_entry_may_accept_a_stand_in() {
     accepted_by(0).is_accepted();
     accepted_by(2).breaks(Breach::SUCCESS_BEYOND_END);
 }
+
+#[test]
+fn an_unsaved_term_is_a_hazard_only_in_a_promise() {
+    for (entries, breach) in [(&[][..], Breach::TERM_SAVED_LATE), (&[1], Breach::UNSAVED_TERM)] {
+        let mut h = History::of(3);
+        h.elect(0, 1, (0, 0), &[1]);
+        let sent = h.append(0, 1, (0, 0), entries, 0);
+        h.arrive(sent, 2);
+        h.accept(sent, 2);
+        h.breaks(breach);
+    }
+}
+
+#[test]
+fn a_crash_may_lose_a_term_without_a_promise() {
+    let forgets_after = |entries| {
+        let mut h = History::of(3);
+        h.elect(0, 5, (0, 0), &[1]);
+        h.replicate(0, 5, (0, 0), entries, 0, &[2]);
+        h.restart(2);
+        h.save(2);
+        h.ask(2, 1, (0, 0));
+        h
+    };
+    forgets_after(&[]).is_accepted();
+    forgets_after(&[5]).breaks(Breach::TERM_FORGOTTEN);
+}
