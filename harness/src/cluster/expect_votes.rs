@@ -71,7 +71,12 @@ impl ScriptedPeers {
         // The answer to an old request has the current term. `state` may return a copy that is
         // updated later.
         let answer = self.ask_vote(1, self.peer(1), EntryId::default());
-        if let Some(answer) = answer.filter(|answer| answer.term < term) {
+        // A refusal may only repeat the term of its request. Other tests are about that.
+        let tells_term = || self.state(self.subject).is_some_and(|state| term <= state.term);
+        if let Some(answer) = answer
+            && answer.term < term
+            && !(answer.term == 1 && tells_term())
+        {
             self.fail(
                 breach,
                 format!("server {} in term {term} or a later one", self.subject),
