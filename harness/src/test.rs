@@ -33,6 +33,8 @@ pub struct Test {
     /// The hazards and breaches of the letter that fail an aimed test. With `None`, the hazards of its
     /// rules do. See [`Test::fails_for`].
     pub breaches: Option<&'static [Breach]>,
+    /// Whether a mere cost fails it only if `breaches` names that cost. Otherwise each cost does.
+    pub names_costs: bool,
     /// The steps of the test.
     pub scenario: fn(&Lab),
     /// How it looks for mistakes.
@@ -86,6 +88,7 @@ impl Test {
             title,
             rules,
             breaches: None,
+            names_costs: false,
             scenario,
             approach: Approach::Aimed,
             crates: &[],
@@ -105,6 +108,11 @@ impl Test {
     /// The same aimed test, which fails for harm and for these breaches.
     pub const fn failing_for(self, breaches: &'static [Breach]) -> Self {
         Self { breaches: Some(breaches), ..self }
+    }
+
+    /// The same test, which only warns of the costs that [`Test::failing_for`] does not name.
+    pub const fn naming_costs(self) -> Self {
+        Self { names_costs: true, ..self }
     }
 
     /// The same test, which starts servers or clerks of these crates, and of no other.

@@ -71,6 +71,7 @@ macro_rules! tests {
             )
             .running(crates!($crates))
             .failing_for(&[$($(Breach::$breach),+)?])
+            .naming_costs()
             $(.configured($more))?
         ),)+)+];
     };

@@ -171,7 +171,7 @@ impl<K: GroupKind> Group<K> {
 
     /// Ends the test if the check has found a violation in this group.
     pub fn check(&self, check: Check) {
-        check.unwrap_or_else(|violation| self.fail_with(violation));
+        check.unwrap_or_else(|it| self.referee.charge(it.in_group(&self.shared.members)));
     }
 
     /// Ends the test with this violation. Its numbers of servers are those of this group.

@@ -129,6 +129,19 @@ impl Referee {
         }
     }
 
+    /// The scenario has found a breach. Ends the run, unless that is a cost at which this test does not
+    /// aim.
+    pub(crate) fn charge(&self, violation: Violation) {
+        if !self.tolerates(violation.breach) {
+            self.fail(violation);
+        }
+        self.report(violation);
+    }
+
+    pub(super) fn tolerates(&self, breach: Breach) -> bool {
+        breach.is_cost && !(self.fails_for)(breach)
+    }
+
     fn found(&self, violation: Violation) -> String {
         let suspect =
             if violation.breach.is_safety() { self.note(|notes| notes.suspect) } else { None };

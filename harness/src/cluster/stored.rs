@@ -138,7 +138,8 @@ impl<K: GroupKind> Group<K> {
     fn check_snapshots(&self, bytes_max: usize, breach: Breach, expected: &str) {
         let (bytes, server) = self.saved_bytes_max(Persister::snapshot_bytes);
         if bytes_max < bytes {
-            self.fail(breach, expected, format!("server {server} has saved one of {bytes} bytes"));
+            let seen = format!("server {server} has saved one of {bytes} bytes");
+            self.check(Err(Violation::new(breach, expected, seen)));
         }
     }
 }

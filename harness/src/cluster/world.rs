@@ -134,9 +134,10 @@ impl World {
         });
     }
 
-    /// Ends the test if the check has found a violation.
+    /// Ends the test if the check has found a violation. A cost at which the test does not aim is only
+    /// a warning.
     pub fn check(&self, check: Check) {
-        check.unwrap_or_else(|violation| self.referee.fail(violation));
+        check.unwrap_or_else(|violation| self.referee.charge(violation));
     }
 
     /// Ends the test, because the submission broke a rule.

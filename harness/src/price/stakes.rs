@@ -6,8 +6,11 @@ use crate::test::{Approach, Battery, Test};
 
 impl Test {
     /// Whether this test fails if a checker finds `breach`. Otherwise the breach is a warning. A breach
-    /// that the scenario finds itself always ends the run.
+    /// that the scenario finds itself always ends the run, unless it is a mere cost.
     pub fn fails_for(&self, breach: Breach) -> bool {
+        if breach.is_cost {
+            return !self.names_costs || self.breaches.is_some_and(|named| named.contains(&breach));
+        }
         match (breach.severity, self.approach) {
             (Severity::Harm | Severity::Limit, _) => true,
             (_, Approach::Classic) => false,
@@ -21,8 +24,9 @@ impl Test {
 }
 
 impl<'a> Battery<'a> {
-    /// The first aimed test that fails for `breach`.
+    /// The first test that aims at `breach`. A classic test can aim at a cost.
     pub(crate) fn test_aimed_at(&self, breach: Breach) -> Option<&'a Test> {
-        self.tests.iter().find(|test| test.approach == Approach::Aimed && test.fails_for(breach))
+        let can_aim = |test: &Test| breach.is_cost || test.approach == Approach::Aimed;
+        self.tests.iter().find(|test| can_aim(test) && test.fails_for(breach))
     }
 }

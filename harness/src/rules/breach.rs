@@ -40,6 +40,8 @@ pub struct Description {
     /// Whether the symptom itself is a breach of the first rule. The other rules are then its
     /// possible causes.
     pub is_proof: bool,
+    /// Whether it only wastes work or time, and many scenarios see it. See [`Test::fails_for`](crate::Test::fails_for).
+    pub is_cost: bool,
 }
 
 /// How bad a breach is. That decides which tests it fails.
@@ -60,7 +62,12 @@ pub enum Severity {
 macro_rules! breaches {
     (@is_proof proves) => { true };
     (@is_proof suggests) => { false };
-    ($($name:ident: $severity:ident, $verb:ident [$($rule:literal),*], $symptom:literal;)+) => {
+    (@is_cost cost) => { true };
+    (@is_cost) => { false };
+    ($(
+        $name:ident: $severity:ident $(+ $cost:ident)?, $verb:ident [$($rule:literal),*],
+        $symptom:literal;
+    )+) => {
         impl super::Breach {
             $(#[doc = $symptom]
             pub const $name: Self = Self(&super::breach::Description {
@@ -69,6 +76,7 @@ macro_rules! breaches {
                 severity: super::Severity::$severity,
                 rules: &[$($rule),*],
                 is_proof: breaches!(@is_proof $verb),
+                is_cost: breaches!(@is_cost $($cost)?),
             });)+
         }
 
@@ -96,7 +104,9 @@ impl Breach {
 
     /// Whether a client could suffer from it: by a wrong answer, or by one that does not come in time.
     pub(crate) fn is_harm(self) -> bool {
-        matches!(self.severity, Severity::Harm | Severity::Limit) && self != Self::NOT_REACHED
+        matches!(self.severity, Severity::Harm | Severity::Limit)
+            && !self.is_cost
+            && self != Self::NOT_REACHED
     }
 
     /// A hint for a breach that has no rule of Raft.

@@ -38,9 +38,9 @@ breaches! {
         "no change explains a configuration";
     WRONG_OWNER: Harm, proves ["G4"],
         "a shard has an owner that is no group of its configuration";
-    UNBALANCED: Harm, proves ["G4"],
+    UNBALANCED: Letter + cost, proves ["G4"],
         "the shards are not spread evenly";
-    TOO_MANY_MOVES: Harm, proves ["G5"],
+    TOO_MANY_MOVES: Letter + cost, proves ["G5"],
         "a change moves more shards than necessary";
     CONTROLLER_HANGS: Limit, suggests ["G1", "K2", "K7", "C4"],
         "a request to the controller does not end";

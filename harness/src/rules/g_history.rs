@@ -115,21 +115,22 @@ impl ConfigHistory {
     }
 
     /// Finds the change that made each configuration, and checks its balance. Queries must have
-    /// returned all configurations.
-    pub(crate) fn check_configs(&self) -> Check {
+    /// returned all configurations. Returns all violations, so that a mere cost hides no other.
+    pub(crate) fn violations(&self) -> Vec<Violation> {
         let configs: Vec<&Config> = self.configs.values().map(|(config, _)| config).collect();
         if let Some(first) = configs.first().filter(|first| ***first != Config::default()) {
             let expected = "a configuration 0 without groups and owners";
-            return Err(Violation::new(Breach::CONFIG_UNEXPLAINED, expected, in_words(first)));
+            return vec![Violation::new(Breach::CONFIG_UNEXPLAINED, expected, in_words(first))];
         }
         let mut search = Search { history: self, configs, tried: BTreeSet::new(), longest: vec![] };
         let is_explained = search.extend(&mut Vec::new());
         let Search { configs, longest: order, .. } = &search;
+        let mut found = Vec::new();
         for (pair, place) in configs.windows(2).zip(order) {
-            self.changes[*place].change.check_balance(pair[0], pair[1])?;
+            found.extend(self.changes[*place].change.check_balance(pair[0], pair[1]).err());
         }
         if is_explained {
-            return Ok(());
+            return found;
         }
         let (before, after) = (configs[order.len()], configs[order.len() + 1]);
         let next = self.may_follow(order).map(|place| self.changes[place].change.to_string());
@@ -139,7 +140,8 @@ impl ConfigHistory {
             seen += &format!("\nits servers are {:?}", after.groups);
         }
         let expected = format!("configuration {} to be the result of {next}", after.number);
-        Err(Violation::new(Breach::CONFIG_UNEXPLAINED, expected, seen))
+        found.push(Violation::new(Breach::CONFIG_UNEXPLAINED, expected, seen));
+        found
     }
 
     /// The changes that can come after those in `order`, because no other had returned before them.
@@ -258,7 +260,7 @@ mod tests {
             history.begin_change(Change::Move { shard: 6, group: 1 });
             assert_eq!(query(&mut history, Some(2), &config(2, &[5, 7, 8, 9])), None);
             assert_eq!(query(&mut history, Some(3), &config(3, &[7, 8, 9])), None);
-            history.check_configs().err().map(|it| it.breach)
+            history.violations().first().map(|it| it.breach)
         };
         assert_eq!(second_comes_first(true), None);
         assert_eq!(second_comes_first(false), Some(Breach::CONFIG_UNEXPLAINED));

@@ -71,7 +71,7 @@ breaches! {
         "clients ask other servers although they know the leader";
     LOG_NOT_TRIMMED: Limit, suggests ["K8", "N10", "N1"],
         "the saved log grows beyond the limit";
-    UNWANTED_SNAPSHOT: Harm, suggests ["K8", "N2"],
+    UNWANTED_SNAPSHOT: Letter + cost, suggests ["K8", "N2"],
         "a server saves a snapshot although it was told to make none";
     SNAPSHOT_TOO_LARGE: Harm, suggests ["K6", "K8"],
         "a snapshot is too large";

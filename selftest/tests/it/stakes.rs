@@ -2,6 +2,7 @@
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
+use lab_harness::rules::check_at_most;
 use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
 use labrt_host::RunConfig;
 
@@ -116,4 +117,38 @@ fn each_group_of_a_run_has_its_own_checkers() {
     });
     let failed = run(test, submission::<VotesForAll<false>>());
     assert!(failed.text.contains("these are servers of group 1"), "{}", failed.text);
+}
+
+fn wasteful() -> Test {
+    Test::new("4H::wasteful", "", &["G1"], |lab| {
+        lab.check(check_at_most(1, 2, Breach::TOO_MANY_MOVES, "moves"));
+    })
+}
+
+#[test]
+fn a_cost_fails_only_the_tests_that_name_it() {
+    for approach in [Approach::Classic, Approach::Aimed, Approach::Random { trials: 1 }] {
+        let test = wasteful().with_approach(approach).naming_costs();
+        let passed = without_saves(test);
+        assert_eq!(passed.verdict, Verdict::Pass, "{}", passed.text);
+        assert!(passed.text.contains("this can fail 4A::minimal_joins"), "{}", passed.text);
+        let aimed = test.failing_for(&[Breach::TOO_MANY_MOVES]);
+        assert_eq!(without_saves(aimed).verdict, Verdict::Fail);
+    }
+}
+
+#[test]
+fn an_instructors_test_fails_for_each_cost_that_it_checks() {
+    for test in [wasteful(), wasteful().failing_for(&[])] {
+        assert_eq!(without_saves(test).verdict, Verdict::Fail);
+    }
+}
+
+#[test]
+fn each_cost_fails_some_test_and_no_random_run() {
+    for cost in Breach::all().filter(|breach| breach.is_cost) {
+        let tests: Vec<_> = TESTS.iter().filter(|test| test.fails_for(cost)).collect();
+        assert!(!tests.is_empty(), "no test names {}", cost.name());
+        assert!(tests.iter().all(|test| !test.part.ends_with('R')), "{}", cost.name());
+    }
 }

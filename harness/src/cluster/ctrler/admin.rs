@@ -64,8 +64,8 @@ impl CtrlerCluster {
         for number in 0..=latest + 1 {
             admin.query(Some(number));
         }
-        let check = self.shared.kind.history.lock().check_configs();
-        self.check(check);
+        let violations = self.shared.kind.history.lock().violations();
+        violations.into_iter().for_each(|violation| self.check(Err(violation)));
     }
 }
 
