@@ -6,6 +6,7 @@ use labrt_host::now;
 
 use super::group::{Group, GroupKind};
 use super::rafts::Cluster;
+use crate::messages::{Envelope, Kind};
 use crate::rules::{Act, Breach, Observations, seconds, servers};
 
 const ELECTION_LIMIT: Duration = Duration::from_secs(5);
@@ -16,20 +17,34 @@ const TERMS_AGREE_WITHIN: Duration = Duration::from_secs(1);
 
 impl<K: GroupKind> Group<K> {
     /// Waits up to five seconds for a leader among these servers. If several claim to lead, returns
-    /// the one with the highest term.
+    /// the one with the highest term. A winner whose AppendEntries the test holds need not claim it.
     pub fn leader_among(&self, among: &[usize]) -> usize {
         self.leader_within(ELECTION_LIMIT, among)
     }
 
     /// The same with another limit, for elections that not every server can win.
     pub fn leader_within(&self, limit: Duration, among: &[usize]) -> usize {
-        self.wait_for(limit, 20, || self.leader_now(among)).unwrap_or_else(|| {
+        let leader = || self.leader_now(among).or_else(|| self.held_winner(among));
+        self.wait_for(limit, 20, leader).unwrap_or_else(|| {
             self.fail_after(
                 limit,
                 Breach::NO_LEADER,
                 format!("a leader among {} in under {}", servers(among), seconds(limit)),
                 "none of them claims to lead",
             )
+        })
+    }
+
+    /// A server of `among` whose AppendEntries of its current term the test holds. It has won, but it may
+    /// claim to lead only after a majority has answered.
+    fn held_winner(&self, among: &[usize]) -> Option<usize> {
+        let (group, pre_votes) = (self.id(), self.checkers().pre_votes());
+        self.network().held().iter().find_map(|message| {
+            let held = Envelope { message, group, directory: &self.directory, pre_votes };
+            let sender = held.caller().filter(|sender| among.contains(sender))?;
+            let is_current = held.kind() == Some(Kind::AppendEntries)
+                && held.request_term() == Some(self.state(sender)?.term);
+            is_current.then_some(sender)
         })
     }
 

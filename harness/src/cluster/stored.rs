@@ -106,7 +106,18 @@ impl World {
 
     pub(crate) fn check_none_hangs(&self) {
         let check = k_service::check_none_hangs(self.history.lock().operations(), now());
-        self.check(check);
+        check.unwrap_or_else(|hangs| self.fail_for_wait(hangs));
+    }
+
+    /// Ends the run because a client still waits. If the test holds that client's message, the test is
+    /// in its own way, and blames nobody.
+    pub(super) fn fail_for_wait(&self, hangs: Violation) -> ! {
+        let held = self.network().held();
+        let mut callers = held.iter().filter_map(|it| self.directory.party(it.caller()).client());
+        if let Some(client) = callers.find(|client| hangs.waiting_client() == Some(*client)) {
+            self.not_reached(format!("its next step, while it held a message of client {client}"));
+        }
+        self.referee.fail(hangs)
     }
 }
 

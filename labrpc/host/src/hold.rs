@@ -21,6 +21,12 @@ pub(crate) struct HoldFilter {
     pub(crate) held: Mutex<BTreeMap<CallId, Call>>,
 }
 
+impl HoldFilter {
+    pub(crate) fn list(&self) -> Vec<Message<'static>> {
+        self.held.lock().values().map(|call| Message(Cow::Owned(call.packet.clone()))).collect()
+    }
+}
+
 /// How often [`Hold::wait`] checks.
 const LOOK_EVERY: Duration = Duration::from_millis(1);
 
@@ -48,8 +54,7 @@ impl Hold {
 
     /// Copies of the messages that are held now, in the order of the calls.
     pub fn list(&self) -> Vec<Message<'static>> {
-        let held = self.filter.held.lock();
-        held.values().map(|call| Message(Cow::Owned(call.packet.clone()))).collect()
+        self.filter.list()
     }
 
     /// Waits until `wanted` messages are held, and returns them. `None` if that takes longer than

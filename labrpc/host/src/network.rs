@@ -228,6 +228,11 @@ impl Network {
         Hold::new(&self.shared, Box::new(predicate))
     }
 
+    /// Copies of the messages that all holds have now.
+    pub fn held(&self) -> Vec<Message<'static>> {
+        self.shared.filters.read().iter().flat_map(|filter| filter.list()).collect()
+    }
+
     /// Makes a call on an end with encoded arguments, and waits for the encoded reply. With this
     /// the host can repeat a message that it has seen, or send one of its own. `None` if no reply
     /// came. Only for lab threads.

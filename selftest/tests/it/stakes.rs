@@ -1,7 +1,7 @@
 //! Which breach fails which test, and that a pass is earned.
 
 use lab_harness::Approach;
-use lab_harness::cluster::{Lab, Net};
+use lab_harness::cluster::{KvSetup, Lab, Net};
 use lab_harness::rules::check_at_most;
 use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
 use labrt_host::RunConfig;
@@ -151,4 +151,20 @@ fn each_cost_fails_some_test_and_no_random_run() {
         assert!(!tests.is_empty(), "no test names {}", cost.name());
         assert!(tests.iter().all(|test| !test.part.ends_with('R')), "{}", cost.name());
     }
+}
+
+#[test]
+fn a_client_is_not_blamed_for_a_request_that_the_test_holds() {
+    fn waits<const IS_HELD: bool>(lab: &Lab) {
+        let cluster = lab.kv_cluster(KvSetup::THREE);
+        cluster.divide(&[&[0], &[1], &[2]]);
+        let _hold = cluster.hold(|message| IS_HELD && message.client().is_some());
+        cluster.client(&cluster.everyone()).put("k", "v");
+    }
+    let breach = |scenario| {
+        let service = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, kvraft::Clerk>();
+        run(Test::new("3H::waits", "", &["K2"], scenario), service).violation.map(|it| it.breach)
+    };
+    assert_eq!(breach(waits::<true>), Some(Breach::NOT_REACHED));
+    assert_eq!(breach(waits::<false>), Some(Breach::OPERATION_HANGS));
 }

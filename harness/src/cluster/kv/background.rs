@@ -82,7 +82,7 @@ impl Background {
                 let expected = format!("{} to end in under {}", self.what, seconds(limit));
                 let why = "it still waits, although it reaches a majority";
                 let hangs = Violation::new(Breach::OPERATION_HANGS, expected, why).within(limit);
-                self.world.referee.fail(hangs.recalling([Moment::Client(self.client, since)]));
+                self.world.fail_for_wait(hangs.recalling([Moment::Client(self.client, since)]));
             }
         }
     }
@@ -100,7 +100,7 @@ impl Background {
         if self.done.recv_timeout(limit).is_err() {
             let expected = format!("{} to end in under {}", self.what, seconds(limit));
             let hangs = Violation::new(breach, expected, why).within(limit);
-            self.world.referee.fail(hangs.recalling([Moment::Client(self.client, self.began)]));
+            self.world.fail_for_wait(hangs.recalling([Moment::Client(self.client, self.began)]));
         }
     }
 }
