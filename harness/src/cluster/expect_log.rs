@@ -3,10 +3,15 @@
 use labrt::time::Duration;
 
 use super::samples::PlayedEntry;
-use super::scripted_peers::{INSTALL_PATIENCE, PlayResult, ScriptedPeers};
+use super::scripted_peers::{
+    Answer, INSTALL_PATIENCE, Overtaken, PlayResult, Reminder, ScriptedPeers,
+};
 use crate::messages::EntryId;
 use crate::rules::seconds;
 use crate::rules::{Act, Breach};
+
+/// The time for the delivery of a committed entry (C4).
+const LIMIT: Duration = Duration::from_secs(1);
 
 impl ScriptedPeers {
     /// With `crash`, the subject crashes and starts again. It stays cut off.
@@ -71,6 +76,33 @@ impl ScriptedPeers {
         self.must_reach(index, Breach::NOT_APPLIED_IN_SILENCE, expected);
     }
 
+    /// The subject must apply `index` soon, while its leader goes on with heartbeats. A delivery that
+    /// waits for the next message does no harm, so only a test of C4 uses [`Self::must_apply`].
+    pub fn must_apply_with_heartbeats(&self, index: u64) -> PlayResult {
+        if !self.applies_with_heartbeats(index)? {
+            let expected = format!("server {} to apply the committed index {index}", self.subject);
+            self.fail_as_unapplied(Breach::NOT_APPLIED_IN_SILENCE, expected);
+        }
+        Ok(())
+    }
+
+    pub(super) fn applies_with_heartbeats(&self, index: u64) -> Result<bool, Overtaken> {
+        const HEARTBEATS: u32 = 20;
+        for _ in 0..HEARTBEATS {
+            if self.wait_until(LIMIT / HEARTBEATS, 1, || index <= self.last_applied()) {
+                return Ok(true);
+            }
+            let Reminder { term, leader, prev, commit } = *self.reminder.lock();
+            let is_in_term = |answer: Answer| answer.term <= term;
+            if commit < index
+                || !self.ask_append(term, leader, prev, &[], commit).is_some_and(is_in_term)
+            {
+                return Err(Overtaken);
+            }
+        }
+        Ok(index <= self.last_applied())
+    }
+
     /// The subject has acknowledged a snapshot up to `index`, so it must soon have applied that much.
     pub fn must_apply_snapshot(&self, index: u64) {
         let expected = format!("server {} to deliver a snapshot up to index {index}", self.subject);
@@ -78,12 +110,15 @@ impl ScriptedPeers {
     }
 
     fn must_reach(&self, index: u64, breach: Breach, expected: String) {
-        const LIMIT: Duration = Duration::from_secs(1);
         if !self.wait_until(LIMIT, 1, || index <= self.last_applied()) {
-            let applied = self.last_applied();
-            let seen = format!("it has applied up to index {applied} after {}", seconds(LIMIT));
-            self.fail_after(LIMIT, breach, expected, seen);
+            self.fail_as_unapplied(breach, expected);
         }
+    }
+
+    fn fail_as_unapplied(&self, breach: Breach, expected: String) -> ! {
+        let applied = self.last_applied();
+        let seen = format!("it has applied up to index {applied} after {}", seconds(LIMIT));
+        self.fail_after(LIMIT, breach, expected, seen)
     }
 
     /// The subject must not apply entries after `index`; `why` gives the reason.

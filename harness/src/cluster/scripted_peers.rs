@@ -58,6 +58,15 @@ struct History {
     committed: u64,
 }
 
+/// A heartbeat that tells the subject only what it has accepted already.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Reminder {
+    pub(super) term: u64,
+    pub(super) leader: usize,
+    pub(super) prev: EntryId,
+    pub(super) commit: u64,
+}
+
 /// A cluster in which the scenario plays all servers but one.
 pub struct ScriptedPeers {
     cluster: Cluster,
@@ -66,6 +75,7 @@ pub struct ScriptedPeers {
     /// All messages since the cluster started.
     pub wiretap: Wiretap,
     history: Mutex<History>,
+    pub(super) reminder: Mutex<Reminder>,
     samples: Samples,
     /// The number of blank entries that the subject's deliveries leave out.
     hidden_count: u64,
@@ -135,7 +145,15 @@ impl ScriptedPeers {
         cluster.set_latency(END, cluster.name(subject), Delay::NONE);
         let terms = BTreeMap::from([(base.index, base.term)]);
         let history = Mutex::new(History { terms, committed: base.index });
-        Self { cluster, subject, wiretap, history, samples, hidden_count }
+        Self {
+            cluster,
+            subject,
+            wiretap,
+            history,
+            reminder: Mutex::default(),
+            samples,
+            hidden_count,
+        }
     }
 
     /// Starts the subject again with its saved state. If it still runs, it crashes first.
@@ -225,7 +243,20 @@ impl ScriptedPeers {
         commit: u64,
     ) -> Option<Answer> {
         let reply = self.send(self.samples.append(term, leader, prev, entries, commit)?)?;
-        Some(self.read(&reply, Field::Success))
+        let answer = self.read(&reply, Field::Success);
+        if answer.yes {
+            let index = prev.index + entries.len() as u64;
+            let last = entries.last().map_or(prev, |(term, _)| EntryId { index, term: *term });
+            self.keep_reminder(Reminder { term, leader, prev: last, commit: commit.min(index) });
+        }
+        Some(answer)
+    }
+
+    fn keep_reminder(&self, new: Reminder) {
+        let mut kept = self.reminder.lock();
+        if (kept.term, kept.commit) < (new.term, new.commit) {
+            *kept = new;
+        }
     }
 
     /// Like [`ScriptedPeers::ask_append`], but the subject must not refuse the term. Returns whether it
@@ -269,6 +300,7 @@ impl ScriptedPeers {
         let yes = own <= term && reply.success != Some(false);
         if yes && is_new {
             self.let_install(data)?;
+            self.keep_reminder(Reminder { term, leader, prev: last, commit: last.index });
         }
         Some(Answer { term: own, told_term, yes })
     }

@@ -78,7 +78,8 @@ impl Play<'_> {
             }
             Event::Pause if script.last_applied() < self.model.commit_min as u64 => {
                 script.describe_step(&format!("server {server} has time to apply"));
-                script.must_apply(self.model.commit_min as u64);
+                // If its leader's term is over, the end of the history checks the delivery.
+                let _ = script.must_apply_with_heartbeats(self.model.commit_min as u64);
             }
             Event::Pause => {}
         }
@@ -231,6 +232,8 @@ impl Play<'_> {
                 break;
             }
         }
-        self.script.must_apply(last as u64);
+        if self.script.must_apply_with_heartbeats(last as u64).is_err() {
+            self.script.must_apply(last as u64);
+        }
     }
 }

@@ -98,7 +98,7 @@ fn play_conflicts(script: &ScriptedPeers, term: u64, crash: bool) -> PlayResult 
     script.must_match(term + 7, base, &all, base.index)?;
     script.restart_if(crash);
     script.must_match(term + 7, on(last, 3), &[], base.index + 3)?;
-    script.must_apply(base.index + 3);
+    script.must_apply_with_heartbeats(base.index + 3)?;
     Ok(())
 }
 
@@ -178,7 +178,7 @@ fn play_stale_leader(script: &ScriptedPeers, term: u64) -> PlayResult {
         }
     }
     script.must_match(term + 3, base, &entries, base.index + 2)?;
-    script.must_apply(base.index + 2);
+    script.must_apply_with_heartbeats(base.index + 2)?;
     Ok(())
 }
 

@@ -318,7 +318,7 @@ fn conflict_after_snapshot(script: &ScriptedPeers, term: u64) -> PlayResult {
     let end = EntryId { index: base.index + 1, term };
     script.install_up_to(term, end)?;
     script.must_match(term, end, &[script.entry(term)], end.index)?;
-    script.must_apply(end.index);
+    script.must_apply_with_heartbeats(end.index)?;
 
     let entries = [script.committed_entry(end), script.committed_entry(next(end, term + 1))];
     script.suspect("A2");
@@ -331,7 +331,7 @@ fn conflict_after_snapshot(script: &ScriptedPeers, term: u64) -> PlayResult {
 fn must_continue(script: &ScriptedPeers, term: u64, last: EntryId) -> PlayResult {
     let next = next(last, term);
     script.must_match(term, last, &[script.committed_entry(next)], next.index)?;
-    script.must_apply(next.index);
+    script.must_apply_with_heartbeats(next.index)?;
     Ok(())
 }
 
@@ -345,7 +345,7 @@ fn play_partial_snapshot(script: &ScriptedPeers, term: u64, crash: bool) -> Play
     let at = |steps| EntryId { index: base.index + steps, term };
     let entries: Vec<_> = (1..=8).map(|steps| script.committed_entry(at(steps))).collect();
     script.must_match(term, base, &entries, base.index + 2)?;
-    script.must_apply(base.index + 2);
+    script.must_apply_with_heartbeats(base.index + 2)?;
     script.must_match(term, at(6), &[], base.index + 2)?;
 
     // A snapshot of the first four entries arrives. So two more are committed, and four stay in
@@ -360,14 +360,14 @@ fn play_partial_snapshot(script: &ScriptedPeers, term: u64, crash: bool) -> Play
     // An older snapshot arrives, and changes nothing.
     script.install_up_to(term, at(3))?;
     script.must_match(term, at(6), &[], base.index + 5)?;
-    script.must_apply(base.index + 5);
+    script.must_apply_with_heartbeats(base.index + 5)?;
     script.install_up_to(term, at(4))?;
     script.restart_if(crash);
     script.must_match(term, at(6), &[], base.index + 6)?;
-    script.must_apply(base.index + 6);
+    script.must_apply_with_heartbeats(base.index + 6)?;
 
     script.must_match(term, at(8), &[], base.index + 8)?;
-    script.must_apply(base.index + 8);
+    script.must_apply_with_heartbeats(base.index + 8)?;
 
     // This snapshot is newer than the last one, but older than the applied entries. It changes
     // nothing either.

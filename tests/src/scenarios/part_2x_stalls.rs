@@ -100,7 +100,7 @@ fn append_at_once(script: &Arc<ScriptedPeers>, term: u64) -> PlayResult {
     let last = EntryId { index: base.index + entries.len() as u64, term };
     for commit in last.index - 3..=last.index {
         script.must_match(term, last, &[], commit)?;
-        script.must_apply(commit);
+        script.must_apply_with_heartbeats(commit)?;
         script.sleep_ms(script.random(0..=20));
     }
     Ok(())
