@@ -1,12 +1,15 @@
 //! Requests of the submission, from which scripted peers make their own.
 
+use std::collections::BTreeMap;
+
 use labrpc::MethodName;
 
 use super::applied::Command;
 use super::rafts::Cluster;
 use super::wiretap::{RecordedMessage, Wiretap};
 use crate::messages::{
-    EntryId, Field, Kind, Zeros, encoded, is_complete, rewrite_entry, sample_entry, sequence,
+    Counter, EntryId, Field, Kind, Zeros, encoded, entries_of, extras_of, is_complete,
+    rewrite_entry, sample_entry, sequence,
 };
 
 /// The term and the command of an entry from a scripted peer.
@@ -21,6 +24,7 @@ pub(super) struct Samples {
     append: RecordedMessage,
     snapshot: Option<RecordedMessage>,
     zeros: Zeros,
+    counters: Vec<Counter>,
 }
 
 impl Samples {
@@ -41,7 +45,18 @@ impl Samples {
             all.iter().filter(fits).max_by_key(|it| it.to == subject).cloned()
         };
         let (vote, append) = (best(Kind::RequestVote)?, best(Kind::AppendEntries)?);
-        Some(Self { vote, append, snapshot: best(Kind::InstallSnapshot), zeros })
+        let counters = counters_of(&all).unwrap_or_default();
+        Some(Self { vote, append, snapshot: best(Kind::InstallSnapshot), zeros, counters })
+    }
+
+    /// The names of the additional fields of an entry.
+    pub(super) fn entry_extras(&self) -> Vec<&str> {
+        sample_entry(&self.append.bytes).into_iter().flat_map(extras_of).map(|it| it.0).collect()
+    }
+
+    /// Whether an AppendEntries or its entries have additional fields.
+    pub(super) fn has_extras(&self) -> bool {
+        self.append.has_extras() || !self.entry_extras().is_empty()
     }
 
     pub(super) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> Call {
@@ -66,7 +81,9 @@ impl Samples {
         let sample = sample_entry(&self.append.bytes)?;
         let entries = (prev.index + 1..).zip(entries);
         let entries: Vec<_> = entries
-            .map(|(index, (term, command))| rewrite_entry(sample, index, *term, command))
+            .map(|(index, (term, command))| {
+                rewrite_entry(sample, EntryId { index, term: *term }, command, &self.counters)
+            })
             .collect();
         let numbers = [
             (Field::Term, term),
@@ -98,4 +115,12 @@ impl Samples {
             self.zeros.rewrite(&sample.bytes, &numbers, Some((Field::Data, encoded(data)))),
         ))
     }
+}
+
+/// The counters that the last two entries in these requests show.
+fn counters_of(requests: &[RecordedMessage]) -> Option<Vec<Counter>> {
+    let mut log = BTreeMap::new();
+    log.extend(requests.iter().filter_map(|request| entries_of(&request.bytes)).flatten());
+    let (index, last) = log.pop_last()?;
+    Some(Counter::all_of(*log.get(&(index - 1))?, last, index))
 }

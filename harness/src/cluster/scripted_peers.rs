@@ -117,6 +117,11 @@ impl ScriptedPeers {
             index = cluster.agree(cluster.len());
             samples = Samples::of(&cluster, &wiretap, subject);
         }
+        if samples.as_ref().is_some_and(|samples| !samples.entry_extras().is_empty()) {
+            // Two commands in a row show which of these fields count the entries.
+            index = cluster.agree_times(2, cluster.len());
+            samples = Samples::of(&cluster, &wiretap, subject);
+        }
         let Some(samples) = samples else {
             cluster.fail(
                 Breach::UNREADABLE_MESSAGE,

@@ -21,4 +21,6 @@ pub(crate) use figure2::{
 };
 pub(crate) use pre_votes::PreVotes;
 pub use template::Zeros;
-pub(crate) use template::{encoded, is_complete, rewrite_entry, sample_entry, sequence};
+pub(crate) use template::{
+    Counter, encoded, entries_of, extras_of, is_complete, rewrite_entry, sample_entry, sequence,
+};

@@ -4,7 +4,8 @@
 use labgob::Value;
 use serde::Serialize;
 
-use super::fields::{Field, Fields, find, first_bytes, unwrapped};
+use super::fields::{Field, Fields, find, first_bytes, number, unwrapped};
+use super::figure2::EntryId;
 
 /// How a submission writes 0 in each field, for example as `None` or as -1.
 #[derive(Clone, Default)]
@@ -81,14 +82,60 @@ pub(crate) fn sample_entry(request: &[u8]) -> Option<Value<'_>> {
     unwrapped(Fields::of(request).value(Field::Entries)?).elements()?.find(has_command)
 }
 
+/// The entries of an AppendEntries, each with its index.
+pub(crate) fn entries_of(request: &[u8]) -> Option<impl Iterator<Item = (u64, Value<'_>)>> {
+    let fields = Fields::of(request);
+    let entries = unwrapped(fields.value(Field::Entries)?).elements()?;
+    Some((fields.number(Field::PrevLogIndex)? + 1..).zip(entries))
+}
+
+/// The fields of an entry that the paper does not have, with their names.
+pub(crate) fn extras_of(entry: Value<'_>) -> impl Iterator<Item = (&str, Value<'_>)> {
+    let fields = entry.fields().into_iter().flatten();
+    let named = fields.filter_map(|(name, value)| Some((str::from_utf8(name).ok()?, value)));
+    named.filter(|(name, _)| !["term", "index", "command"].contains(name))
+}
+
+/// An additional field that grows by one with each entry, such as an index without blank entries.
+pub(crate) struct Counter {
+    name: String,
+    /// Its value minus the index of its entry.
+    lead: i128,
+}
+
+impl Counter {
+    /// The counters of the entry `last` at `index`, which follows the entry `before`.
+    pub(crate) fn all_of(before: Value<'_>, last: Value<'_>, index: u64) -> Vec<Self> {
+        let counter = |(name, value): (&str, Value<'_>)| {
+            let (earlier, later) = (number(before.field(name)?)?, number(value)?);
+            let lead = i128::from(later) - i128::from(index);
+            (later.checked_sub(earlier) == Some(1)).then(|| Self { name: name.to_owned(), lead })
+        };
+        extras_of(last).filter_map(counter).collect()
+    }
+
+    fn at(&self, index: u64) -> u64 {
+        u64::try_from(self.lead + i128::from(index)).unwrap_or_default()
+    }
+}
+
 /// A copy of the `sample` entry with another place and command.
-pub(crate) fn rewrite_entry(sample: Value<'_>, index: u64, term: u64, command: &[u8]) -> Vec<u8> {
+pub(crate) fn rewrite_entry(
+    sample: Value<'_>,
+    EntryId { index, term }: EntryId,
+    command: &[u8],
+    counters: &[Counter],
+) -> Vec<u8> {
+    let counted = |it: &Counter| Some((unwrapped(sample.field(&it.name)?), encoded(&it.at(index))));
     let changes = [
         find(sample, "term").map(|old| (unwrapped(old), encoded(&term))),
         find(sample, "index").map(|old| (unwrapped(old), encoded(&index))),
         find(sample, "command").and_then(first_bytes).map(|old| (old, encoded(command))),
     ];
-    replaced(sample.bytes(), changes.into_iter().flatten().collect())
+    replaced(
+        sample.bytes(),
+        changes.into_iter().chain(counters.iter().map(counted)).flatten().collect(),
+    )
 }
 
 /// `bytes` with new contents for some values inside them.
