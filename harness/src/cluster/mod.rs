@@ -32,6 +32,7 @@ mod overload;
 mod rafts;
 mod referee;
 mod samples;
+mod script_fit;
 mod scripted_peers;
 mod server;
 mod sharded;

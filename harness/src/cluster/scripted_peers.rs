@@ -76,7 +76,7 @@ pub struct ScriptedPeers {
     pub wiretap: Wiretap,
     history: Mutex<History>,
     pub(super) reminder: Mutex<Reminder>,
-    samples: Samples,
+    pub(super) samples: Samples,
     /// The number of blank entries that the subject's deliveries leave out.
     hidden_count: u64,
 }

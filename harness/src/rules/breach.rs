@@ -88,6 +88,8 @@ pub(super) use breaches;
 breaches! {
     NOT_REACHED: Limit, suggests [],
         "the test did not reach its situation";
+    SCRIPT_MISFIT: Letter + cost, suggests [],
+        "a server with additional fields in its messages does not take the entries of a scripted leader";
 }
 
 impl Breach {
@@ -115,6 +117,9 @@ impl Breach {
             Self::UNREADABLE_MESSAGE => {
                 Some("restore the names in raft/src/rpc.rs; additional fields do no harm")
             }
+            Self::SCRIPT_MISFIT => Some(
+                "a script cannot compute a field such as a checksum; let the follower do without it",
+            ),
             Self::TEST_TOO_LONG => {
                 Some("has one of the servers above stopped? If so, what does it wait for?")
             }

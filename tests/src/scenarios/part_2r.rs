@@ -47,6 +47,7 @@ fn draw_size(lab: &Lab) -> usize {
 }
 
 fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
+    let faults_end = now() + FAULTS_END;
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     let pause_ms = pick(random, &[60, 250, 1000, 3000]);
     let client_count = pick(random, &[1, 1, 1, 2]);
@@ -80,7 +81,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     // every few steps that all servers make progress.
     let rounds = plan.steps.chunks(pick(random, &[STEPS, STEPS, 6, 2]));
     let mut nemesis = Nemesis::new(&cluster);
-    for (round, steps) in rounds.enumerate().take_while(|_| now() < FAULTS_END) {
+    for (round, steps) in rounds.enumerate().take_while(|_| now() < faults_end) {
         if 0 < round && cluster.begin_step().is_none() {
             cluster.describe_step("all faults end, and the cluster must agree");
             heal_and_agree(&cluster, &mut nemesis);
@@ -91,7 +92,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
             spawn_client(&cluster, format!("{round}.{client}"), pause_ms, seed, &stop);
         }
         nemesis.impose(&plan.conditions);
-        for step in steps.iter().take_while(|_| now() < FAULTS_END) {
+        for step in steps.iter().take_while(|_| now() < faults_end) {
             nemesis.take(step, |target, random| work(&cluster, target, random));
         }
         nemesis.recover(&plan.conditions);
@@ -163,7 +164,11 @@ fn spawn_client(cluster: &Cluster, name: String, pause_ms: u64, seed: u64, stop:
 pub(crate) fn scripted(lab: &Lab) {
     let (cluster, wiretap, subject) = with_subject(lab, None);
     let index = cluster.agree(5);
-    play_history(&ScriptedPeers::of(cluster, wiretap, subject, index), false);
+    let script = ScriptedPeers::of(cluster, wiretap, subject, index);
+    if !script.fits_design() {
+        return faults(lab);
+    }
+    play_history(&script, false);
 }
 
 /// Goal: the same with snapshots of its service and of its leaders, as Figure 13 says. The leaders
@@ -172,7 +177,11 @@ pub(crate) fn scripted_with_snapshots(lab: &Lab) {
     let entries = lab.random(1..=6);
     let (cluster, wiretap, subject) = with_subject(lab, Some(Interval { entries, only: None }));
     let (index, can_copy) = cluster.sample_snapshots(&wiretap, subject, entries);
-    play_history(&ScriptedPeers::of(cluster, wiretap, subject, index), can_copy);
+    let script = ScriptedPeers::of(cluster, wiretap, subject, index);
+    if !script.fits_design() {
+        return faults_with_snapshots(lab);
+    }
+    play_history(&script, can_copy);
 }
 
 /// A cluster of five, its messages, and a follower.

@@ -66,6 +66,9 @@ pub(crate) fn crash_at_candidacy(lab: &Lab) {
 /// that it removed do not return. It also remembers the term of its leader.
 pub(crate) fn crash_at_append(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.fits_design() {
+        return storm(lab);
+    }
     let leader = script.peer(1);
     script.network().set_crashed_traffic_arrives(true);
     let base = script.base();

@@ -6,6 +6,9 @@ use super::*;
 /// stay, even after a crash.
 pub(crate) fn conflicts(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.fits_design() {
+        return part_2x_crashes::storm(lab);
+    }
     script.play(|term| play_conflicts(&script, term, false));
     // The same requests have just passed without restarts.
     lab.suspect("P1");
@@ -16,6 +19,9 @@ pub(crate) fn conflicts(lab: &Lab) {
 /// It ignores a smaller commit index.
 pub(crate) fn vouched(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.fits_design() {
+        return part_2x_crashes::storm(lab);
+    }
     for _ in 0..5 {
         script.play(|term| play_vouched(&script, term));
     }
@@ -25,6 +31,9 @@ pub(crate) fn vouched(lab: &Lab) {
 /// nothing.
 pub(crate) fn stale_leader(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.fits_design() {
+        return part_2x_crashes::storm(lab);
+    }
     script.play(|term| play_stale_leader(&script, term));
 }
 

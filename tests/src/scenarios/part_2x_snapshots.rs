@@ -28,6 +28,9 @@ pub(crate) fn partial_snapshot(lab: &Lab) {
         return repeat_own_snapshots(&cluster, &wiretap, away);
     }
     let script = Arc::new(ScriptedPeers::of(cluster, wiretap, away, index));
+    if !script.fits_design() {
+        return part_2x_old_requests::old_snapshots(lab);
+    }
     for crash in [false, true] {
         script.play(|term| play_partial_snapshot(&script, term, crash));
         // The replaced entries are older than the snapshot's last one, and then newer (Figure 8).

@@ -79,6 +79,9 @@ pub(crate) fn stalled_votes(lab: &Lab) {
 pub(crate) fn stalled_appends(lab: &Lab) {
     const ROUNDS: usize = 20;
     let script = Arc::new(ScriptedPeers::take_over(lab.cluster(3, Net::Reliable)));
+    if !script.fits_design() {
+        return stalled_threads(lab);
+    }
     script.suspect("L3");
     script.stall(script.subject, often(20));
     for _ in 0..ROUNDS {

@@ -105,6 +105,9 @@ pub(super) fn ask_at_once(
 /// the lengths.
 pub(crate) fn up_to_date(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.fits_design() {
+        return part_2x_crashes::storm(lab);
+    }
     let candidate = script.peer(2);
 
     script.play(|term| {
