@@ -133,6 +133,10 @@ fn act(asked: Ordered) {
             ..=2 => complete(asked, inconclusive()),
             _ => complete(asked, pass()),
         },
+        "is_inconclusive_and_then_fails" => match count(does) {
+            ..=1 => complete(asked, inconclusive()),
+            _ => complete(asked, ended(Outcome::Fail, "a read returns a wrong value")),
+        },
         "finds_a_framework_error" => {
             complete(asked, ended(Outcome::FrameworkError, "a checker lost its history"));
         }

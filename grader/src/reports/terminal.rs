@@ -105,10 +105,13 @@ fn notes(report: &Report, text: &mut String) {
     let undecided = report.runs().filter(|run| !run.verdict.counts());
     for run in undecided {
         let (test, clock, seed, verdict) = (&run.test, run.clock, run.seed, run.verdict.name());
-        let tries = run.attempts;
+        let tries = match run.attempts {
+            1 => String::new(),
+            count => format!(" in each of {count} tries"),
+        };
         let _ = writeln!(
             text,
-            "note    {test}, {clock} clock, seed {seed}: {verdict} in each of {tries} tries; left out"
+            "note    {test}, {clock} clock, seed {seed}: {verdict}{tries}; left out"
         );
     }
     if let Some(why) = report.why_no_real_runs() {

@@ -279,6 +279,20 @@ impl Report {
         left_out
     }
 
+    /// Whether the test of `run` has lost its points under that clock, so that repeating an undecided run
+    /// would only take time.
+    pub(crate) fn is_lost(&self, run: &Run, planned: &[Run]) -> bool {
+        let has_test = |part: &&PartReport| part.part == part_of(&run.test);
+        let Some(part) = self.parts.iter().find(has_test) else { return false };
+        let is_alike = |test: &str, clock| test == run.test && clock == run.clock;
+        let done = || self.runs().filter(|it| is_alike(&it.test, it.clock));
+        let failed_count = done().filter(|it| it.verdict.is_failure()).count();
+        let decided_count = done().filter(|it| it.verdict.counts()).count();
+        let planned_count = planned.iter().filter(|it| is_alike(&it.test, it.clock)).count();
+        let best_share = part.curve.share(1.0 - failed_count as f64 / planned_count as f64);
+        best_share <= 0.0 || (HOPELESS <= failed_count && failed_count == decided_count)
+    }
+
     /// The reason why the report has no runs under the real clock, if they were left out.
     pub(crate) fn why_no_real_runs(&self) -> Option<&'static str> {
         self.is_real_left_out.then_some(

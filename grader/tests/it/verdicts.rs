@@ -118,6 +118,17 @@ fn inconclusive_is_repeated_three_times_and_left_out() {
 }
 
 #[test]
+fn inconclusive_is_repeated_only_while_its_test_can_get_points() {
+    for (runs, counts) in
+        [("2", "2 runs: 0 passed, 2 failed"), ("6", "6 runs: 0 passed, 5 failed, 1 inconclusive")]
+    {
+        let fixture = Fixture::new(&["is_inconclusive_and_then_fails"]);
+        let said = fixture.run(&["--clock", "virtual", "--runs", runs, "--jobs", "1"]);
+        assert_eq!((said.code, said.counts().as_str()), (1, counts), "{}", said.out);
+    }
+}
+
+#[test]
 fn inconclusive_counts_as_what_a_repeat_says() {
     let fixture = Fixture::new(&["is_inconclusive_twice"]);
     let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);

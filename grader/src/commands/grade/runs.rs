@@ -82,6 +82,7 @@ fn run_under(
     let mut virtual_count = open().filter(|run| run.clock == Clock::Virtual).count() as u32;
     let mut real_time: Duration = open().map(|run| plan.real_time(run)).sum();
     let left_out = Mutex::new(BTreeSet::new());
+    let mut undecided: BTreeSet<(usize, Run)> = BTreeSet::new();
     let is_needed = |task: &Task| {
         task.purpose == Purpose::Control
             || !left_out.lock().contains(&(task.submission, task.run.clone()))
@@ -117,7 +118,23 @@ fn run_under(
                 }
                 Purpose::Verdict => {
                     progress.tell(if submission.is_controlled { &name } else { "" }, &result);
-                    submission.add(result)
+                    let needless = submission.add(result);
+                    if !is_decided {
+                        undecided.insert((task.submission, task.run.clone()));
+                    }
+                    let is_futile = |(index, run): &&(usize, Run)| {
+                        (*index, &run.test) == (task.submission, &task.run.test)
+                            && submission.has_lost(run)
+                    };
+                    // Until the last seed of the test has had a try, the order of the runs could decide.
+                    if !submission
+                        .open
+                        .iter()
+                        .any(|it| it.test == task.run.test && it.clock == clock)
+                    {
+                        left_out.lock().extend(undecided.iter().filter(is_futile).cloned());
+                    }
+                    needless
                 }
             };
             let is_planned = task.purpose == Purpose::Verdict && attempts == 1;

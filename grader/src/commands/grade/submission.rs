@@ -141,9 +141,12 @@ impl Submission {
         submission.is_controlled = true;
         submission.results = Some(Results { folder, head, log });
         submission.pictures = Some(pictures);
-        // Undecided runs are repeated.
-        for run in earlier.into_iter().filter(|run| run.verdict.counts()) {
-            if submission.open.contains(&run.run()) {
+        // Undecided runs are repeated, unless the decided ones have lost their test.
+        let (decided, undecided): (Vec<_>, _) =
+            earlier.into_iter().partition(|run| run.verdict.counts());
+        for run in decided.into_iter().chain(undecided) {
+            let is_settled = run.verdict.counts() || submission.has_lost(&run.run());
+            if is_settled && submission.open.contains(&run.run()) {
                 submission.open.retain(|open| *open != run.run());
                 let test = run.test.clone();
                 submission.report.add(run);
@@ -282,6 +285,11 @@ impl Submission {
         self.report.add(result);
         self.open.retain(|open| *open != run);
         self.give_up(&run.test)
+    }
+
+    /// Whether the test of `run` is lost, whatever that run says.
+    pub(crate) fn has_lost(&self, run: &Run) -> bool {
+        self.report.is_lost(run, &self.planned)
     }
 
     /// Leaves its open and its undecided runs to a faster battery.
