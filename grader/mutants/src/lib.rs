@@ -4,6 +4,7 @@
 //!   [`Mutant`]s with this mistake, or the reason why there is none.
 //! * `selftest/variants/*.toml`: correct Rafts that work in another way than the reference.
 //! * `selftest/deadlines/`: correct solutions that are [`Unfinished`].
+//! * `selftest/witnesses.toml`: a [`Witness`] for each hazard.
 //! * `selftest/harmless.toml`: those of the [`Generated`] mutants that may pass all tests.
 //!
 //! A change names a file, a text that occurs exactly once in it, and the new text. If a change no
@@ -17,9 +18,11 @@ mod change;
 mod deadlines;
 mod generated;
 mod guide;
+mod witnesses;
 
 pub use catalogue::{Break, Catalogue, CatalogueError, Mutant, Variant, rule_of};
 pub use change::{Change, apply, without_assertions};
 pub use deadlines::Unfinished;
 pub use generated::{Generated, HARMLESS_FILE};
 pub use guide::guide;
+pub use witnesses::{Sighting, WITNESSES_FILE, Witness};

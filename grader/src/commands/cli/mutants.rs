@@ -31,6 +31,14 @@ pub(crate) struct MutantsArgs {
     #[arg(long, conflicts_with_all = ["picture", "resume"])]
     pub(crate) only_harm: bool,
 
+    /// Repeat the runs in selftest/witnesses.toml, which show that each hazard turns into harm. If
+    /// one no longer does, try the next seeds, up to --seeds in all
+    #[arg(long, conflicts_with_all = [
+        "variants", "generated", "only_harm", "gradings", "first_seed", "until", "tests", "clock",
+        "json", "resume", "picture",
+    ])]
+    pub(crate) witnesses: bool,
+
     /// How many seeds to use
     #[arg(long, value_name = "N", default_value = "1")]
     pub(crate) seeds: NonZeroU32,

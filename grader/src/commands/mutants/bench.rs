@@ -9,7 +9,7 @@ use super::candidate::Candidate;
 use super::hunt::Hunt;
 use super::matrix::Row;
 use crate::build::arguments::Optimisation;
-use crate::build::reused::ReusedCopies;
+use crate::build::reused::{DetachedBattery, ReusedCopies};
 use crate::build::workspace::{Framework, NotBuilt};
 use crate::commands::cli::MutantsArgs;
 use crate::error::{GradeError, Indented};
@@ -60,7 +60,7 @@ impl Bench<'_> {
         sources: &Sources,
         likely: &[String],
     ) -> Result<Row, GradeError> {
-        let Bench { options, grading, copies, runner, .. } = *self;
+        let Bench { options, grading, runner, .. } = *self;
         let mut hunt = Hunt::new(candidate, options, grading);
         let (mut build_time, mut has_picture) = (Duration::ZERO, false);
         for tests in hunt.split(self.tests, likely) {
@@ -68,18 +68,9 @@ impl Bench<'_> {
                 continue;
             }
             let began = Instant::now();
-            let needed = sources.only(|it| tests.iter().any(|test| test_crates::can_run(test, it)));
-            let battery = match copies.build(&needed, runner) {
+            let battery = match self.build(sources, &tests)? {
                 Ok(battery) => battery,
-                Err(NotBuilt::DoesNotCompile(why)) => {
-                    return Ok(Row::does_not_compile(candidate, why.full));
-                }
-                Err(NotBuilt::ByMachine(why) | NotBuilt::Refused(why)) => {
-                    return Err(not_built(why));
-                }
-                Err(NotBuilt::Interrupted) => {
-                    return Err(not_built("it was interrupted".to_owned()));
-                }
+                Err(said) => return Ok(Row::does_not_compile(candidate, said)),
             };
             build_time += began.elapsed();
             let earlier_count = hunt.results.len();
@@ -101,6 +92,21 @@ impl Bench<'_> {
         let folder = results::latest(&options.place.workspace, "mutants").join(candidate.name);
         results::write(&folder, head, &hunt.results);
         Ok(Row::new(candidate, build_time, &hunt.results))
+    }
+
+    /// A battery with only the crates that `tests` run, or else the messages of the compiler.
+    pub(super) fn build(
+        &self,
+        sources: &Sources,
+        tests: &[&str],
+    ) -> Result<Result<DetachedBattery, String>, GradeError> {
+        let needed = sources.only(|it| tests.iter().any(|test| test_crates::can_run(test, it)));
+        match self.copies.build(&needed, self.runner) {
+            Ok(battery) => Ok(Ok(battery)),
+            Err(NotBuilt::DoesNotCompile(why)) => Ok(Err(why.full)),
+            Err(NotBuilt::ByMachine(why) | NotBuilt::Refused(why)) => Err(not_built(why)),
+            Err(NotBuilt::Interrupted) => Err(not_built("it was interrupted".to_owned())),
+        }
     }
 
     fn draw(
@@ -125,7 +131,8 @@ impl Bench<'_> {
 
 /// The optimisation that saves more time in the runs than it takes.
 pub(super) fn optimisation(options: &MutantsArgs) -> Optimisation {
-    let has_many_runs = options.variants || FEW_SEEDS_MAX < options.seeds.get();
+    let has_many_runs =
+        options.variants || (!options.witnesses && FEW_SEEDS_MAX < options.seeds.get());
     if has_many_runs { Optimisation::Little } else { Optimisation::None }
 }
 

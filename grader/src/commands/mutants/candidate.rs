@@ -1,6 +1,6 @@
 //! The mutants, or the variants, that the words on the command line select.
 
-use lab_mutants::{Catalogue, CatalogueError, Change, Generated, rule_of};
+use lab_mutants::{Catalogue, CatalogueError, Change, Generated, WITNESSES_FILE, Witness, rule_of};
 
 use crate::commands::cli::MutantsArgs;
 use crate::error::GradeError;
@@ -24,6 +24,8 @@ pub(crate) struct Candidate<'a> {
     /// The reason why a generated mutant may pass all tests.
     pub(crate) harmless: Option<&'a str>,
     pub(crate) changes: &'a [Change],
+    /// The runs that show its hazards and its harm, with `--witnesses`.
+    pub(crate) witness: Option<&'a Witness>,
 }
 
 impl Candidate<'_> {
@@ -52,9 +54,13 @@ impl MutantsArgs {
         &self,
         catalogue: &'a Catalogue,
         generated: Option<&'a [Generated]>,
+        witnesses: &'a [Witness],
     ) -> Result<Vec<Candidate<'a>>, GradeError> {
         let all = match generated {
             Some(generated) => generated.iter().map(of_generated).collect(),
+            None if self.witnesses => {
+                witnesses.iter().map(|it| of_witness(it, catalogue)).collect::<Result<_, _>>()?
+            }
             None if self.variants => variants(catalogue),
             None => mutants(catalogue),
         };
@@ -100,6 +106,7 @@ fn mutants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         panics: mutant.panics,
         harmless: None,
         changes: &mutant.changes,
+        witness: None,
     });
     candidates.collect()
 }
@@ -125,4 +132,20 @@ fn of_generated(mutant: &Generated) -> Candidate<'_> {
         changes: &mutant.changes,
         ..Candidate::default()
     }
+}
+
+fn of_witness<'a>(
+    witness: &'a Witness,
+    catalogue: &'a Catalogue,
+) -> Result<Candidate<'a>, GradeError> {
+    let Witness { mutant: name, changes, .. } = witness;
+    let mutant = if changes.is_empty() {
+        mutants(catalogue).into_iter().find(|it| it.name == name).ok_or_else(|| {
+            let why = format!("{WITNESSES_FILE} names `{name}`, which is no mutant");
+            GradeError::usage(why, "./grade.sh mutants --list")
+        })?
+    } else {
+        Candidate { name, changes, ..Candidate::default() }
+    };
+    Ok(Candidate { witness: Some(witness), ..mutant })
 }

@@ -11,8 +11,9 @@ mod candidate;
 mod hunt;
 mod matrix;
 mod resume;
+mod witnesses;
 
-use lab_mutants::{Catalogue, Generated, apply};
+use lab_mutants::{Catalogue, Generated, Witness, apply};
 
 use crate::build;
 use crate::build::base::Base;
@@ -40,7 +41,8 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let catalogue = Catalogue::read(workspace)?;
     let generated = options.generated.as_ref().map(|list| Generated::read_all(list, workspace));
     let generated = generated.transpose()?;
-    let candidates = options.select(&catalogue, generated.as_deref())?;
+    let witnesses = if options.witnesses { Witness::read_all(workspace)? } else { Vec::new() };
+    let candidates = options.select(&catalogue, generated.as_deref(), &witnesses)?;
     for candidate in &candidates {
         apply(candidate.changes, workspace).map_err(|source| candidate.does_not_fit(source))?;
     }
@@ -59,7 +61,6 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     // A mutant is built like a submission, so it lacks the user's own scenarios.
     tests.retain(|test| !own_scenarios::has(test));
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
-    let mut matrix = Matrix::new(options);
     let copies = &ReusedCopies::new(&framework, bench::optimisation(options));
     let bench = Bench {
         options,
@@ -69,6 +70,11 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         copies,
         runner: &runner,
     };
+    let width = options.jobs.map_or(default_widths().of_virtual, usize::from);
+    if options.witnesses {
+        return witnesses::check(&bench, &candidates, width);
+    }
+    let mut matrix = Matrix::new(options);
     let measure = |candidate: &Candidate<'_>| {
         let row = bench.sources(candidate).and_then(|sources| match &options.resume {
             Some(folder) => resume::kept_or_measured(&bench, candidate, &sources, folder),
@@ -78,7 +84,6 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         (row.is_ok() || !interrupted()).then_some(row)
     };
     let mut trouble = None;
-    let width = options.jobs.map_or(default_widths().of_virtual, usize::from);
     in_parallel(width, candidates.iter(), measure, |row| {
         match row {
             Ok(row) => matrix.add(row),
