@@ -105,9 +105,7 @@ impl Observations {
     /// repeats the term of its request.
     fn hides_term(&mut self, server: usize, call: &Call, term: u64, is_yes: bool) -> bool {
         let known = call.arrival.shown_term;
-        let is_echo = !is_yes
-            && term == call.term
-            && self.servers[server].terms.before_this_incarnation <= term;
+        let is_echo = !is_yes && term == call.term;
         if known <= term || (term != 0 && !is_echo) {
             return false;
         }
