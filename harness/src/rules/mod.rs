@@ -24,6 +24,7 @@ mod c_commit;
 mod checkers;
 pub(crate) mod d_distributed_lock;
 mod e_elections;
+mod e_one_vote;
 pub(crate) mod g_controller;
 pub(crate) mod g_history;
 mod guide;
