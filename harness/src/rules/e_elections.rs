@@ -67,6 +67,8 @@ breaches! {
         "a server votes twice in one term";
     SPARE_VOTE: Letter, proves ["E5", "E8"],
         "a server votes again after its first candidate has lost";
+    STRAY_VOTE_REQUEST: Letter, suggests ["E5", "L5", "E8"],
+        "a server asks for votes in a term in which it votes for another server";
     VOTE_IN_OLD_TERM: Hazard, proves ["E10", "E3"],
         "a server votes in a term that it has left";
     VOTE_FOR_STALE_LOG: Hazard, suggests ["E6", "N7"],

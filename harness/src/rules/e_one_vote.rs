@@ -1,6 +1,6 @@
 //! Checks that a server has one vote in each term.
 
-use super::observations::{Observations, ServerIncarnation, Vote};
+use super::observations::{Observations, SavedState, ServerIncarnation, SnapshotSource, Vote};
 use super::{Breach, Check, Moment, Violation, before_crash, seconds};
 
 impl Observations {
@@ -12,7 +12,11 @@ impl Observations {
         candidate: usize,
     ) -> Check {
         let ServerIncarnation { server, incarnation } = who;
-        let vote = Vote { candidate, incarnation, at: self.at };
+        let known = &self.servers[server];
+        let (saves, has_heard_leader) = (known.saved.count, term <= known.log_end.last_leader);
+        let is_term_of_others = term <= known.terms.met;
+        let vote =
+            Vote { candidate, incarnation, at: self.at, saved: known.saved, is_term_of_others };
         let first = *self.elections.of(term).votes.entry(server).or_insert(vote);
         if first.candidate == candidate {
             return Ok(());
@@ -27,12 +31,29 @@ impl Observations {
         };
         // A server that remembers a term stands for election in a later one.
         let has_forgotten_term = has_crashed && candidate == server;
-        let saves = self.servers[server].saved.count;
+        // A thread that reads the term late asks in the name of a follower, which counts no votes. A real
+        // candidate saves its own vote first, and begins a term that it has not met yet.
+        let has_other_saves = has_heard_leader
+            || term < known.terms.met
+            || self.may_have_made_snapshot(server, first.saved);
+        let may_be_stray = if candidate == server {
+            !has_crashed && (first.saved.count == saves || has_other_saves)
+        } else {
+            first.candidate == server && first.is_term_of_others
+        };
         // A second leader needs a vote from the winner's majority, and this server is not in it.
-        let knows_of_defeat = term <= self.servers[server].log_end.last_leader
-            && self.elections.has_won_without(term, server, first.candidate);
+        let knows_of_defeat =
+            has_heard_leader && self.elections.has_won_without(term, server, first.candidate);
         let (breach, why) = if knows_of_defeat && !has_forgotten_term {
             (Breach::SPARE_VOTE, "")
+        } else if may_be_stray && self.elections.leader(term) != Some(server) {
+            // If it does count its own vote, the check of E7 finds that.
+            self.elections.withdraw_own_vote(
+                term,
+                server,
+                if candidate == server { first } else { vote },
+            );
+            (Breach::STRAY_VOTE_REQUEST, "")
         } else if has_forgotten_term && 0 < saves {
             let why = "; so it has also forgotten the term, although it does save";
             (Breach::STATE_FORGOTTEN, why)
@@ -53,5 +74,15 @@ impl Observations {
         )
         .recalling([Moment::Server(server, first.at)]);
         self.unless_letter(violation)
+    }
+
+    /// Whether a snapshot may explain the saves of `server` since it had saved `before`.
+    fn may_have_made_snapshot(&self, server: usize, before: SavedState) -> bool {
+        let saved = self.servers[server].saved;
+        match self.snapshots.source {
+            SnapshotSource::Battery => before.snapshot_count < saved.snapshot_count,
+            // After mere reads, the snapshot of a service may have the same bytes as its last one.
+            SnapshotSource::Submission => 0 < saved.snapshot_bytes,
+        }
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::saves::SavedState;
 use super::server::ServerIncarnation;
 
 #[derive(Default)]
@@ -40,6 +41,10 @@ pub(crate) struct Vote {
     pub(crate) candidate: usize,
     pub(crate) incarnation: u32,
     pub(crate) at: Duration,
+    /// The voter's saves so far.
+    pub(crate) saved: SavedState,
+    /// Whether the voter had met another server of this term or a later one.
+    pub(crate) is_term_of_others: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -65,6 +70,13 @@ impl Elections {
         election.candidacies.insert(candidate.server, candidate.incarnation);
         *election.requests.entry(candidate.server).or_default() += 1;
         self.receive(term, candidate.server, candidate.server);
+    }
+
+    /// `server` has asked for votes, but its own is this `vote` for another server.
+    pub(crate) fn withdraw_own_vote(&mut self, term: u64, server: usize, vote: Vote) {
+        let election = self.of(term);
+        election.received.retain(|received| *received != (server, server));
+        election.votes.insert(server, vote);
     }
 
     /// A vote request arrives at `voter`. `saves` is the number of its saves so far.

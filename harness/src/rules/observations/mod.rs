@@ -28,6 +28,7 @@ pub(super) use calls::Call;
 pub(crate) use cluster::Observations;
 pub(super) use elections::{Leader, Vote};
 pub use occasions::Occasion;
+pub(super) use saves::SavedState;
 pub(crate) use server::{KnownState, LateReply, Refusals, ServerIncarnation};
 pub(crate) use shown_state::{Question, ShownState};
 pub use situations::Situation;

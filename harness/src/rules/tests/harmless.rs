@@ -103,3 +103,25 @@ fn a_crash_may_lose_a_term_without_a_promise() {
     forgets_after(&[]).is_accepted();
     forgets_after(&[5]).breaks(Breach::TERM_FORGOTTEN);
 }
+
+#[test]
+fn a_request_after_a_vote_for_another_is_a_hazard_if_its_sender_saves_or_counts_its_own_vote() {
+    let asks_too = |saves_own_vote| {
+        let mut h = History::of(3);
+        h.save(0);
+        h.ask_and_vote(0, 1, (0, 0), 1);
+        if saves_own_vote {
+            h.save(1);
+        }
+        (h.ask(1, 1, (0, 0)), h)
+    };
+    asks_too(true).1.breaks(Breach::TWO_VOTES);
+    let (asked, mut h) = asks_too(false);
+    assert_eq!(h.found.take().map(|it| it.breach), Some(Breach::STRAY_VOTE_REQUEST));
+    h.arrive(asked, 2);
+    h.save(2);
+    h.vote(asked, 2, true);
+    h.deliver(asked);
+    h.tell(1, 1, true);
+    h.breaks(Breach::LEADER_WITHOUT_VOTES);
+}
