@@ -88,6 +88,12 @@ impl Observations {
         if voter == candidate || has_won || before.is_none_or(|before| before < saves) {
             return Ok(());
         }
+        // A server that keeps its old vote in a new term has saved this one together with the term.
+        if term <= call.arrival.met_term
+            && self.elections.vote_before(term, voter) == Some(candidate)
+        {
+            return Ok(());
+        }
         Err(Violation::new(
             Breach::UNSAVED_VOTE,
             format!("server {voter} to save its vote for server {candidate} in term {term} first"),

@@ -58,6 +58,8 @@ pub(super) enum Content {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Arrival {
     pub(crate) shown_term: u64,
+    /// The highest term of all servers that it had heard from.
+    pub(crate) met_term: u64,
     pub(crate) log_end: LogEnd,
     /// Its saves so far, if the request brings its last entry or snapshot for the first time.
     pub(crate) saves: Option<SavedState>,

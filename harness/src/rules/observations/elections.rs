@@ -118,6 +118,11 @@ impl Elections {
         self.by_term.get(&term).is_some_and(|election| election.votes.contains_key(&server))
     }
 
+    /// The candidate of the last vote of `voter` before `term`.
+    pub(crate) fn vote_before(&self, term: u64, voter: usize) -> Option<usize> {
+        self.by_term.range(..term).rev().find_map(|(_, it)| Some(it.votes.get(&voter)?.candidate))
+    }
+
     /// Whether `term` has a leader that is neither `voter` nor its first `candidate`.
     pub(crate) fn has_won_without(&self, term: u64, voter: usize, candidate: usize) -> bool {
         self.leader(term).is_some_and(|winner| winner != voter && winner != candidate)

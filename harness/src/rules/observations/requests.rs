@@ -165,6 +165,7 @@ impl Observations {
         if is_first {
             call.arrival = Arrival {
                 shown_term: known.terms.shown,
+                met_term: known.terms.met,
                 log_end: known.log_end,
                 ..Arrival::default()
             };

@@ -125,3 +125,23 @@ fn a_request_after_a_vote_for_another_is_a_hazard_if_its_sender_saves_or_counts_
     h.tell(1, 1, true);
     h.breaks(Breach::LEADER_WITHOUT_VOTES);
 }
+
+#[test]
+fn a_vote_in_a_known_term_needs_a_save_unless_it_repeats_the_last_one() {
+    let votes_for = |candidate| {
+        let mut h = History::of(5);
+        h.elect(0, 1, (0, 0), &[1]);
+        h.save(4);
+        let refused = h.ask(4, 2, (0, 0));
+        h.arrive(refused, 1);
+        h.save(1);
+        h.vote(refused, 1, false);
+        h.save(candidate);
+        let asked = h.ask(candidate, 2, (0, 0));
+        h.arrive(asked, 1);
+        h.vote(asked, 1, true);
+        h
+    };
+    votes_for(0).is_accepted();
+    votes_for(2).breaks(Breach::UNSAVED_VOTE);
+}
