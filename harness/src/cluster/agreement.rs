@@ -94,6 +94,13 @@ impl Cluster {
             return behind().is_none();
         }
         let Some(server) = behind() else { return true };
+        // A new leader may announce less than it has applied, until it commits an entry of its own.
+        let (term, announced) = self.checkers().look_up(|known| known.servers[leader].announced);
+        let is_new = !self.checkers().look_up(|known| known.entries.has_entry_of(term));
+        let has_announced = |server| announced <= self.applied().last_applied(server);
+        if is_new && state.is_some_and(|it| it.term == term) && self.all().all(has_announced) {
+            return true;
+        }
         let reached = self.applied().last_applied(server);
         let fact = format!("server {server} has applied only up to index {reached}");
         let (breach, fact) = self.cause_of(Breach::NOT_APPLIED_BY_ALL, index, fact);

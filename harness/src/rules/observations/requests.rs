@@ -64,6 +64,7 @@ impl Observations {
         let known_state = &mut self.servers[server].known_state;
         known_state.act(Role::Leader, term);
         known_state.commit = known_state.commit.max(Some(commit));
+        self.servers[server].announced = (term, commit);
         self.check_sender(server, term, "AppendEntries")?;
         self.check_leader(term, who, "it sent AppendEntries")?;
         let has_stand_in = args.entries.is_empty() && self.check_stand_in(server, args.prev);

@@ -58,6 +58,8 @@ pub(crate) struct Server {
     /// that begin before this end. These are the last index of the log, and the index after which
     /// the leader's entries begin.
     pub(crate) sent_too_much: Option<(u64, u64)>,
+    /// The term and the commit index in its last AppendEntries.
+    pub(crate) announced: (u64, u64),
     pub(super) known_state: KnownState,
     /// Its state for the text and the picture of a failure, and to notice late replies. Unlike the
     /// known state, it stays after a crash. The checks of terms use `terms.shown`, not `shown.term`.
