@@ -76,6 +76,9 @@ impl Cluster {
         others.iter().for_each(|(other, _)| self.crash(*other));
         if self.state(server).is_some_and(|state| state.is_leader) {
             self.restart(server); // The term of a leader would not rise.
+            if self.state(server).is_some_and(|state| state.is_leader) {
+                self.not_reached(format!("server {server} to be a follower after its restart"));
+            }
         }
         let term = || self.state(server).map_or(0, |state| state.term);
         let before = term();

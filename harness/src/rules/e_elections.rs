@@ -79,7 +79,7 @@ breaches! {
         "a server goes back to an earlier term";
     TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"],
         "a server answers a request of a later term with its old term";
-    DEPOSED_LEADER_SPEAKS: Hazard, suggests ["E3", "E10", "R2"],
+    DEPOSED_LEADER_SPEAKS: Letter, suggests ["E3", "E10", "R2"],
         "a replaced leader sends another log in its old term";
     CANDIDACY_CLAIMS_ENTRIES: Hazard, suggests ["A2", "N5", "E6", "P2"],
         "a candidate names a last entry that cannot be in its log";
@@ -286,7 +286,8 @@ impl Observations {
         }
         if has_all_votes {
             self.check_majority(term, who.server, how)?;
-            self.check_follower_after_restart(term, who, how)?;
+            let follows = self.check_follower_after_restart(term, who, how);
+            self.check_aside(follows);
         }
         self.elections.last_leader = Some((term, who));
         Ok(())

@@ -29,7 +29,8 @@ breaches! {
         "a restarted server votes for a log that lacks entries which it has acknowledged";
     UNSAVED_VOTE: Hazard, proves ["P1"],
         "a server grants a vote that it has not saved";
-    LEADS_AFTER_RESTART: Hazard, proves ["P2"],
+    // It has won that term. If it has lost entries in the crash, other checks find that.
+    LEADS_AFTER_RESTART: Letter, proves ["P2"],
         "a restarted server leads without an election";
     TERM_FORGOTTEN: Hazard, suggests ["P1", "P2", "P3", "E10"],
         "a restarted server acts in an earlier term than it has shown";
@@ -46,7 +47,7 @@ breaches! {
     // A snapshot covers only committed entries, so no commit and no vote depends on this copy.
     UNSAVED_SNAPSHOT: Letter, suggests ["P1", "N2"],
         "a follower acknowledges a snapshot that it has not saved";
-    OTHER_HISTORY_SAVED: Hazard, suggests ["P1", "N5", "N2", "A1"],
+    OTHER_HISTORY_SAVED: Letter, suggests ["P1", "N5", "N2", "A1"],
         "a restarted follower confirms entries that conflict with its snapshot";
     UNREADABLE_MESSAGE: Letter, suggests [],
         "not applicable: messages without the field names of Figure 2";

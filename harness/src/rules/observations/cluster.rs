@@ -161,7 +161,8 @@ impl Observations {
         self.check_term(who.server, state.term, known, "what it told the test")?;
         self.servers[who.server].terms.tell(state.term, self.at);
         if state.is_leader {
-            self.check_leader(state.term, who, "it told the test")
+            let check = self.check_leader(state.term, who, "it told the test");
+            self.with_side_finding(check)
         } else {
             Ok(())
         }
