@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lab_mutants::{Catalogue, Change, apply, guide};
+use lab_harness::rules::{Breach, Severity};
+use lab_mutants::{Catalogue, Change, Witness, apply, guide};
 use lab_tests::{RULES, TESTS};
 
 /// Rules without mutants: nobody can break L1 in safe Rust, and the mutants of other rules break
@@ -124,4 +125,28 @@ fn the_page_of_mistakes_is_current() {
         "docs/mistakes.md does not match the catalogue; write it again with\n  \
          cargo run -p lab-selftest --example mistakes"
     );
+}
+
+/// `.ci/prove` repeats the runs of the witnesses.
+#[test]
+fn exactly_the_hazards_have_witnesses() {
+    let witnesses = Witness::read_all(root()).unwrap_or_else(|error| panic!("{error}"));
+    let shown: BTreeSet<&str> =
+        witnesses.iter().flat_map(|it| it.hazards.keys()).map(String::as_str).collect();
+    let mut hazards: BTreeSet<&str> =
+        Breach::all().filter(|it| it.severity == Severity::Hazard).map(|it| it.symptom).collect();
+    // This is `COMMITTED_MISSING` one step later. That one comes first, and a run reports only its first hazard.
+    hazards.remove(Breach::COMMITTED_OVERWRITTEN.symptom);
+    let unmatched: Vec<_> = shown.symmetric_difference(&hazards).collect();
+    assert!(unmatched.is_empty(), "a hazard without a witness, or the reverse: {unmatched:?}");
+
+    let catalogue = catalogue();
+    for Witness { mutant, changes, harm, hazards } in &witnesses {
+        let is_listed = catalogue.mutants().any(|(_, it)| it.name == *mutant);
+        assert_eq!(is_listed, changes.is_empty(), "{mutant} is in the catalogue, or has changes");
+        apply(changes, root()).unwrap_or_else(|error| panic!("{mutant}: {error}"));
+        for run in hazards.values().chain([harm]) {
+            assert!(TESTS.iter().any(|test| test.name == run.test), "{mutant}: no {}", run.test);
+        }
+    }
 }

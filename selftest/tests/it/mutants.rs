@@ -107,3 +107,21 @@ fn a_mutant_runs_no_scenario_of_a_student() {
     let out = grade(&["mutants", "C7c", "--until", "over", "--tests", "leader_"]);
     assert!(!out.contains("FRAMEWORK ERROR") && !out.contains("my::"), "{out}");
 }
+
+#[test]
+fn a_witness_shows_its_hazard_and_its_harm() {
+    let out = grade(&["mutants", "--witnesses", "C1a", "--seeds", "100"]);
+    assert!(out.contains("hazard  a leader commits an entry of an older term"), "{out}");
+    assert!(out.contains("harm    two servers apply different commands"), "{out}");
+}
+
+#[test]
+fn a_hazard_alone_is_no_harm() {
+    let tests = "2X::one_vote,2X::stalled_threads";
+    let out = grade(&["mutants", "E5a", "--only-harm", "--until", "over", "--tests", tests]);
+    assert!(out.contains("2X::stalled_threads 1/1"), "two votes lead to harm here: {out}");
+    assert!(
+        out.contains("2X::one_vote INCONCLUSIVE"),
+        "this script ends at the second vote: {out}"
+    );
+}
