@@ -28,7 +28,7 @@ fn said(args: &[&str], code: i32) -> GraderOutput {
 #[test]
 fn rules_breaks_and_mutants_are_selected_by_name() {
     let of_rule = said(&["E5", "--list"], 0).out;
-    assert_eq!(of_rule.lines().count(), 2, "E5a and E5b, and none of E5's neighbours:\n{of_rule}");
+    assert_eq!(of_rule.lines().count(), 3, "E5a, E5b and E5c, and no other rule:\n{of_rule}");
     let of_break = said(&["E10a", "--list"], 0).out;
     assert_eq!(of_break.lines().count(), 2, "E10a and E10a2:\n{of_break}");
     let one = said(&["E10a2", "--list"], 0).out;
