@@ -279,18 +279,18 @@ impl Report {
         left_out
     }
 
-    /// Whether the test of `run` has lost its points under that clock, so that repeating an undecided run
-    /// would only take time.
+    /// Whether the test of `run` gets no points under that clock, even if all its undecided runs pass.
     pub(crate) fn is_lost(&self, run: &Run, planned: &[Run]) -> bool {
-        let has_test = |part: &&PartReport| part.part == part_of(&run.test);
-        let Some(part) = self.parts.iter().find(has_test) else { return false };
-        let is_alike = |test: &str, clock| test == run.test && clock == run.clock;
-        let done = || self.runs().filter(|it| is_alike(&it.test, it.clock));
-        let failed_count = done().filter(|it| it.verdict.is_failure()).count();
-        let decided_count = done().filter(|it| it.verdict.counts()).count();
-        let planned_count = planned.iter().filter(|it| is_alike(&it.test, it.clock)).count();
-        let best_share = part.curve.share(1.0 - failed_count as f64 / planned_count as f64);
-        best_share <= 0.0 || (HOPELESS <= failed_count && failed_count == decided_count)
+        let Some(part) = self.parts.iter().find(|it| it.part == part_of(&run.test)) else {
+            return false;
+        };
+        let failed: Vec<Run> =
+            self.runs().filter(|it| it.verdict.is_failure()).map(RunReport::run).collect();
+        let of_test = || planned.iter().filter(|it| it.test == run.test && it.clock == run.clock);
+        let is_given_up =
+            run.clock == Clock::Virtual && of_test().take(HOPELESS).all(|it| failed.contains(it));
+        let passed_max = of_test().filter(|it| !failed.contains(it)).count();
+        is_given_up || part.curve.share(passed_max as f64 / of_test().count() as f64) <= 0.0
     }
 
     /// The reason why the report has no runs under the real clock, if they were left out.

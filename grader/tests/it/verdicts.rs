@@ -119,12 +119,11 @@ fn inconclusive_is_repeated_three_times_and_left_out() {
 
 #[test]
 fn inconclusive_is_repeated_only_while_its_test_can_get_points() {
-    for (runs, counts) in
-        [("2", "2 runs: 0 passed, 2 failed"), ("6", "6 runs: 0 passed, 5 failed, 1 inconclusive")]
-    {
-        let fixture = Fixture::new(&["is_inconclusive_and_then_fails"]);
-        let said = fixture.run(&["--clock", "virtual", "--runs", runs, "--jobs", "1"]);
-        assert_eq!((said.code, said.counts().as_str()), (1, counts), "{}", said.out);
+    for (curve, repeat_count) in [("quadratic", 1), ("all-or-nothing", 0)] {
+        let fixture = Fixture::new(&["is_inconclusive_and_then_fails"]).changed("quadratic", curve);
+        let said = fixture.run(&["--clock", "virtual", "--runs", "6", "--jobs", "1"]);
+        let repeats = said.err.matches(" again: ").count();
+        assert_eq!((said.code, repeats), (1, repeat_count), "{curve}\n{}", said.err);
     }
 }
 

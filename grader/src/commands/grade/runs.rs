@@ -126,14 +126,7 @@ fn run_under(
                         (*index, &run.test) == (task.submission, &task.run.test)
                             && submission.has_lost(run)
                     };
-                    // Until the last seed of the test has had a try, the order of the runs could decide.
-                    if !submission
-                        .open
-                        .iter()
-                        .any(|it| it.test == task.run.test && it.clock == clock)
-                    {
-                        left_out.lock().extend(undecided.iter().filter(is_futile).cloned());
-                    }
+                    left_out.lock().extend(undecided.iter().filter(is_futile).cloned());
                     needless
                 }
             };
