@@ -11,7 +11,7 @@ use crate::rules::seconds;
 use crate::rules::{Act, Breach};
 
 /// The time for the delivery of a committed entry (C4).
-const LIMIT: Duration = Duration::from_secs(1);
+pub(super) const DELIVERY_LIMIT: Duration = Duration::from_secs(1);
 
 impl ScriptedPeers {
     /// With `crash`, the subject crashes and starts again. It stays cut off.
@@ -89,7 +89,7 @@ impl ScriptedPeers {
     pub(super) fn applies_with_heartbeats(&self, index: u64) -> Result<bool, Overtaken> {
         const HEARTBEATS: u32 = 20;
         for _ in 0..HEARTBEATS {
-            if self.wait_until(LIMIT / HEARTBEATS, 1, || index <= self.last_applied()) {
+            if self.wait_until(DELIVERY_LIMIT / HEARTBEATS, 1, || index <= self.last_applied()) {
                 return Ok(true);
             }
             let Reminder { term, leader, prev, commit } = *self.reminder.lock();
@@ -110,15 +110,16 @@ impl ScriptedPeers {
     }
 
     fn must_reach(&self, index: u64, breach: Breach, expected: String) {
-        if !self.wait_until(LIMIT, 1, || index <= self.last_applied()) {
+        if !self.wait_until(DELIVERY_LIMIT, 1, || index <= self.last_applied()) {
             self.fail_as_unapplied(breach, expected);
         }
     }
 
     fn fail_as_unapplied(&self, breach: Breach, expected: String) -> ! {
         let applied = self.last_applied();
-        let seen = format!("it has applied up to index {applied} after {}", seconds(LIMIT));
-        self.fail_after(LIMIT, breach, expected, seen)
+        let seen =
+            format!("it has applied up to index {applied} after {}", seconds(DELIVERY_LIMIT));
+        self.fail_after(DELIVERY_LIMIT, breach, expected, seen)
     }
 
     /// The subject must not apply entries after `index`; `why` gives the reason.

@@ -1,5 +1,6 @@
 //! Checks that scripted leaders can write entries in the form of a submission.
 
+use super::expect_log::DELIVERY_LIMIT;
 use super::scripted_peers::{Overtaken, ScriptedPeers};
 use crate::messages::EntryId;
 use crate::rules::{Breach, Violation};
@@ -20,8 +21,9 @@ impl ScriptedPeers {
         self.check(Err(Violation::new(
             Breach::SCRIPT_MISFIT,
             format!("server {} to apply two committed entries of a scripted leader", self.subject),
-            format!("it applied only those of its real leader; the test had copied {fields}"),
-        )));
+            format!("it did not apply both; the test had copied {fields}"),
+        )
+        .within(DELIVERY_LIMIT)));
         self.all().for_each(|server| self.crash(server));
         self.referee().note(|notes| (notes.is_scripted, notes.stage) = (false, None));
         false

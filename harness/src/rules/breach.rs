@@ -88,7 +88,7 @@ pub(super) use breaches;
 breaches! {
     NOT_REACHED: Limit, suggests [],
         "the test did not reach its situation";
-    SCRIPT_MISFIT: Letter + cost, suggests [],
+    SCRIPT_MISFIT: Limit + cost, suggests [],
         "a server with additional fields in its messages does not take the entries of a scripted leader";
 }
 
