@@ -97,7 +97,10 @@ impl ScriptedPeers {
             if commit < index
                 || !self.ask_append(term, leader, prev, &[], commit).is_some_and(is_in_term)
             {
-                return Err(Overtaken);
+                // No heartbeat can help now, but a slow applier still gets its time.
+                let has_applied =
+                    self.wait_until(DELIVERY_LIMIT, 1, || index <= self.last_applied());
+                return if has_applied { Ok(true) } else { Err(Overtaken) };
             }
         }
         Ok(index <= self.last_applied())
