@@ -17,14 +17,29 @@ const TERMS_AGREE_WITHIN: Duration = Duration::from_secs(1);
 
 impl<K: GroupKind> Group<K> {
     /// Waits up to five seconds for a leader among these servers. If several claim to lead, returns
-    /// the one with the highest term. A winner whose AppendEntries the test holds need not claim it.
+    /// the one with the highest term.
     pub fn leader_among(&self, among: &[usize]) -> usize {
         self.leader_within(ELECTION_LIMIT, among)
     }
 
     /// The same with another limit, for elections that not every server can win.
     pub fn leader_within(&self, limit: Duration, among: &[usize]) -> usize {
-        let leader = || self.leader_now(among).or_else(|| self.held_winner(among));
+        self.wait_for_leader(limit, among, || self.leader_now(among))
+    }
+
+    /// The same for a test that holds the AppendEntries of the winner, which then need not claim to lead.
+    pub fn winner_within(&self, limit: Duration, among: &[usize]) -> usize {
+        self.wait_for_leader(limit, among, || {
+            self.leader_now(among).or_else(|| self.held_winner(among))
+        })
+    }
+
+    fn wait_for_leader(
+        &self,
+        limit: Duration,
+        among: &[usize],
+        leader: impl Fn() -> Option<usize>,
+    ) -> usize {
         self.wait_for(limit, 20, leader).unwrap_or_else(|| {
             self.fail_after(
                 limit,

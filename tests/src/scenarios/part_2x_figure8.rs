@@ -25,7 +25,7 @@ pub(crate) fn figure8_steps(lab: &Lab) {
         cluster.hold(|message| message.is_request() && message.kind() == Some(Kind::AppendEntries));
     let sent = Wiretap::on(&cluster);
     others.iter().for_each(|server| cluster.connect(*server));
-    let fifth = cluster.leader_among(&others);
+    let fifth = cluster.winner_within(Duration::from_secs(5), &others);
     // Some leaders refuse commands until a majority has answered. Their blank entry does as well.
     let sends_blank_entry = || {
         let is_own = |(entry, _): &(EntryId, &[u8])| started.term < entry.term;

@@ -58,7 +58,7 @@ pub(crate) fn reused_index(lab: &Lab) {
         cluster.hold(move |message| message.is_of(Direction::Request, Kind::AppendEntries, s1));
     cluster.divide(&[&[s1, voters[0], voters[1]], &[s2], &[s3]]);
     let trio = [s1, voters[0], voters[1]];
-    if cluster.leader_within(LONE_ELECTION_LIMIT, &trio) != s1 {
+    if cluster.winner_within(LONE_ELECTION_LIMIT, &trio) != s1 {
         cluster
             .not_reached(format!("server {s1} to win with the entry that it got from server {s3}"));
     }
