@@ -1,7 +1,7 @@
 //! Checks that a server has one vote in each term.
 
 use super::observations::{Observations, SavedState, ServerIncarnation, SnapshotSource, Vote};
-use super::{Breach, Check, Moment, Violation, before_crash, seconds};
+use super::{Breach, Check, Moment, Severity, Violation, before_crash, seconds};
 
 impl Observations {
     /// Checks E5 and E8 when `who` votes for `candidate` in `term`. A candidate votes for itself.
@@ -62,6 +62,16 @@ impl Observations {
         } else {
             (Breach::TWO_VOTES, "")
         };
+        // A stray request shows no vote of its sender, so the words claim none.
+        if breach.severity == Severity::Letter && may_be_stray {
+            let other = if candidate == server { first.candidate } else { candidate };
+            let expected = format!(
+                "server {server} either to ask for votes in term {term}, or to vote for server {other}"
+            );
+            let seen = format!("it did one at {}, and then the other", seconds(first.at));
+            let violation = Violation::new(breach, expected, seen);
+            return self.unless_letter(violation.recalling([Moment::Server(server, first.at)]));
+        }
         let violation = Violation::new(
             breach,
             format!(

@@ -117,7 +117,9 @@ fn a_request_after_a_vote_for_another_is_a_hazard_if_its_sender_saves_or_counts_
     };
     asks_too(true).1.breaks(Breach::TWO_VOTES);
     let (asked, mut h) = asks_too(false);
-    assert_eq!(h.found.take().map(|it| it.breach), Some(Breach::STRAY_VOTE_REQUEST));
+    let stray = h.found.take().expect("a breach of the letter");
+    assert_eq!(stray.breach, Breach::STRAY_VOTE_REQUEST);
+    assert!(!stray.to_string().contains("itself"), "no message shows its own vote: {stray}");
     h.arrive(asked, 2);
     h.save(2);
     h.vote(asked, 2, true);
