@@ -1,7 +1,7 @@
 //! The hazards that fail an aimed test which names only rules, as an instructor's test may do.
 //!
 //! This table decides grades, so it is written out. It must not follow the hints of the breaches.
-//! It also has a few breaches of the letter, because such tests have always failed for them.
+//! It also has a few breaches of the letter, because a test of their rule aims at them.
 
 use crate::rules::Breach;
 
