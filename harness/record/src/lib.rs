@@ -31,6 +31,7 @@
 mod failure;
 pub mod heap;
 mod overload;
+pub mod places;
 mod protocol;
 #[cfg(unix)]
 pub mod system;

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use lab_record::places::line_of;
 use labapi::{SaveChange, State};
 
 use super::scene::{Scene, Strength};
 use super::words::span;
 use crate::party::{GroupIndex, Party};
-use crate::recording::places::line_of;
 use crate::recording::record::{Action, Call, Deed, Rpc};
 use crate::recording::threads::Stimulus;
 use crate::rules::{Act, Breach, Violation, seconds};

@@ -1,12 +1,12 @@
 //! The weakest clues: the situation of a rule has come up for a server of the trail. Without one, the
 //! run has not tested that rule, and it is no guess.
 
+use lab_record::places::line_of;
 use labapi::SaveChange;
 use labrt_host::FindingKind;
 
 use super::scene::{Scene, Strength};
 use crate::party::Party;
-use crate::recording::places::line_of;
 use crate::recording::record::{Action, Call};
 use crate::rules::seconds;
 

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use lab_record::places::line_of;
 use labrt_host::Operation;
 
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, span};
 use crate::party::{GroupIndex, Party};
-use crate::recording::places::line_of;
 use crate::recording::record::{Action, Call, Deed};
 use crate::recording::threads::Stimulus;
 use crate::rules::{counted, seconds};

@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
+use lab_record::places::line_of;
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, LATE};
 use crate::party::{GroupIndex, Party};
-use crate::recording::places::line_of;
 use crate::recording::record::{Action, Call, Deed, Operation, Query};
 use crate::recording::threads::Stimulus;
 use crate::rules::{counted, seconds};

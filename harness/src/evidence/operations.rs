@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use lab_record::places::line_of;
 use labrt_host::Operation as Wait;
 
 use super::scene::{Scene, Strength};
@@ -9,7 +10,6 @@ use super::words::{AT_ONCE, span};
 use super::writes::contains;
 use crate::linearizability::Action;
 use crate::party::{GroupIndex, Party};
-use crate::recording::places::line_of;
 use crate::recording::record::{self, Call, Deed, Operation, SentEntry};
 use crate::rules::{Act, Breach, Violation, counted, seconds};
 

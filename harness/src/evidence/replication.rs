@@ -3,13 +3,13 @@
 
 use std::time::Duration;
 
+use lab_record::places::line_of;
 use labapi::SaveChange;
 use labrt_host::watch::ThreadReport;
 
 use super::scene::{Scene, Strength};
 use super::words::{LATE, span};
 use crate::party::{GroupIndex, Party};
-use crate::recording::places::line_of;
 use crate::recording::record::{Action, Call, Deed, Rpc};
 use crate::recording::threads::{Gap, Stimulus};
 use crate::rules::{counted, seconds};

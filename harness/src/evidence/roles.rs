@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use lab_record::places::line_of;
 use labapi::SaveChange;
 
 use super::scene::{Scene, Strength};
 use super::words::AT_ONCE;
 use crate::party::Party;
-use crate::recording::line_of;
 use crate::recording::record::{Action, Call, Deed, Rpc};
 use crate::recording::threads::Stimulus;
 use crate::rules::seconds;

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use lab_picture::{Standing, micros};
+use lab_record::places::is_of_submission;
 use lab_record::{Fact, FactKind};
 use labrt_host::watch::ThreadReport;
 use labrt_host::{Failure, FailureKind, Finding};
 
 use crate::cluster::Notes;
 use crate::party::{GroupIndex, Party, ServerId};
-use crate::recording::places::is_of_submission;
 use crate::recording::record::{Action, Call, Deed, Record};
 use crate::rules::{Act, Breach, Severity, Violation};
 

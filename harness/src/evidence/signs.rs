@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use lab_record::places::line_of;
 use labapi::SaveChange;
 
 use super::acts::RECENTLY;
@@ -10,7 +11,6 @@ use super::scene::{Scene, Strength};
 use super::words::{LATE, span};
 use crate::messages::Reply;
 use crate::party::Party;
-use crate::recording::places::line_of;
 use crate::recording::record::{Action, Call, Deed, Rpc};
 use crate::recording::threads::Stimulus;
 use crate::rules::{Breach, Violation, seconds};

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use lab_record::places::line_of;
 use labgob::Value;
 
 use super::scene::Scene;
 use crate::messages::{in_brief, sender};
 use crate::party::{GroupIndex, Party};
-use crate::recording::places::line_of;
 use crate::recording::record::Call;
 use crate::recording::threads::Stimulus;
 use crate::rules::seconds;

@@ -1,5 +1,6 @@
 //! Fills the record while the run goes on.
 
+use lab_record::places::line_of;
 use labapi::Config;
 use labgob::Value;
 use labrpc_host::{Event, Stage};
@@ -47,12 +48,12 @@ impl Record {
     }
 
     pub(crate) fn line_of_thread(&self, thread: u64) -> Option<String> {
-        self.threads.all.get(&thread)?.places.iter().find_map(|place| super::places::line_of(place))
+        self.threads.all.get(&thread)?.places.iter().find_map(|place| line_of(place))
     }
 
     /// The line at which a Raft has sent the message that the calling thread has just received.
     pub(crate) fn line_of_delivery(&self) -> Option<String> {
-        super::places::line_of(self.delivering()?.place)
+        line_of(self.delivering()?.place)
     }
 
     fn delivering(&self) -> Option<Context> {

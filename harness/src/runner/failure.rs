@@ -1,6 +1,7 @@
 //! Collects what a failed trial has left behind, as a [`lab_record::Failure`].
 
 use lab_picture::{Standing, micros};
+use lab_record::places::is_of_submission;
 use lab_record::{
     Clock, EarlierBreach, Fact, FactKind, Hint, MissedLimit, Outcome as Verdict, Overload,
     RuleInWords, Step,
@@ -11,7 +12,6 @@ use super::notes;
 use super::own_panics::place_of_panic;
 use crate::cluster::{Notes, ServerStatus};
 use crate::diagnosis::Diagnosis;
-use crate::recording::is_of_submission;
 use crate::rules::{Breach, ShownState, Violation, rule, seconds};
 use crate::test::Test;
 

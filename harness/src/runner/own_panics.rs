@@ -1,5 +1,6 @@
 //! Tells a panic of the battery itself from one of a submission, by its place in the sources.
 
+use lab_record::places::is_of_battery;
 use labrt_host::{Failure, FailureKind};
 
 /// The place of a panic, as `file:line:column`. `None` for another failure.
@@ -13,14 +14,9 @@ pub(super) fn place_of_panic(failure: &Failure) -> Option<String> {
 /// may fail a submission with an assertion.
 pub(super) fn is_own_panic(failure: &Failure) -> bool {
     let Some(place) = place_of_panic(failure) else { return false };
-    let this_file = file!().replace('\\', "/");
-    let harness = this_file.trim_end_matches("runner/own_panics.rs");
-    // The two crates are neighbours, in the project and in a registry.
-    let scenarios = harness.rsplit_once("harness").map(|(root, rest)| format!("{root}tests{rest}"));
-    let is_ours = place.starts_with(harness) || scenarios.is_some_and(|it| place.starts_with(&it));
     // A `make` with `#[track_caller]` would put its own panics there.
-    let calls_submission = place.contains("cluster/submission.rs");
+    let calls_submission = place.contains("/submission.rs");
     // No thread without a machine runs code of the submission.
     let is_in_std = place.contains("library/") && failure.machine.is_none();
-    is_ours && !calls_submission || is_in_std
+    is_of_battery(&place) && !calls_submission || is_in_std
 }

@@ -1,6 +1,7 @@
 //! The calls between servers and clients: requests, replies, and lost messages.
 
 use lab_picture::{Kind, micros};
+use lab_record::places::line_of;
 use labrpc_host::{Cause, Message, Stage};
 use labrt_host::now;
 
@@ -8,7 +9,6 @@ use super::events::{Call, Trace};
 use super::lane::Round;
 use super::words::{Description, Happening, Repeats};
 use crate::messages::in_one_line;
-use crate::recording::line_of;
 
 /// Requests with the same content are one event if less than this time lies between them, in
 /// microseconds.

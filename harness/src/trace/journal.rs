@@ -1,12 +1,13 @@
 //! The events that the submission adds itself: the lines of its log, its variables, and its saves.
 
 use lab_picture::Kind;
+use lab_record::places::line_of;
 use labapi::SaveChange;
 use labrt_host::watch::{Action, JournalEntry, position};
 
 use super::events::Trace;
 use super::words::Happening;
-use crate::recording::{self, line_of};
+use crate::recording;
 
 const TEXT_CHARS_MAX: usize = 400;
 

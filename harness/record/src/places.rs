@@ -1,0 +1,78 @@
+//! Tells the source files of the lab from those of a submission.
+//!
+//! In the project, the harness is the folder `harness` and the crates in it. In a registry, each of
+//! them is a folder `lab-NAME-VERSION`.
+
+use std::panic::Location;
+
+/// Whether this file is none of the lab's, and none of the standard library's.
+pub fn is_of_submission(file: &str) -> bool {
+    let folders: Vec<&str> = file.split(['/', '\\']).collect();
+    let is_of_lab = |rest: &[&str]| {
+        let name = rest[0].split('-').next();
+        matches!(name, Some("labrt" | "labrpc" | "labapi"))
+            || rest[0] == "library"
+            || begins_in_battery(rest)
+    };
+    !(0..folders.len()).any(|first| is_of_lab(&folders[first..]))
+}
+
+/// The place as `file:line`, if it is in the submission.
+pub fn line_of(place: &Location<'_>) -> Option<String> {
+    is_of_submission(place.file())
+        .then(|| format!("{}:{}", place.file().replace('\\', "/"), place.line()))
+}
+
+/// Whether the harness or the scenarios of this very build have this file. The answer decides verdicts,
+/// so a submission's folder of the same name does not count.
+pub fn is_of_battery(file: &str) -> bool {
+    is_in_battery_of(file!(), file)
+}
+
+fn is_in_battery_of(this_file: &str, file: &str) -> bool {
+    let [own, folders] = [this_file, file].map(|it| Vec::from_iter(it.split(['/', '\\'])));
+    let root = (0..own.len()).rfind(|first| begins_in_battery(&own[*first..]));
+    root.and_then(|root| folders.strip_prefix(&own[..root])).is_some_and(begins_in_battery)
+}
+
+fn begins_in_battery(path: &[&str]) -> bool {
+    match path {
+        ["harness" | "tests", "src", ..] | ["harness", _, "src", ..] => true,
+        [name, "src", ..] => name.starts_with("lab-") && name.ends_with(env!("CARGO_PKG_VERSION")),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn any_crate_of_the_harness_belongs_to_the_battery() {
+        let packaged = |name| format!("/registry/{name}-{}/src/a.rs", env!("CARGO_PKG_VERSION"));
+        for (own, file) in [
+            (file!(), "harness/src/a.rs"),
+            (file!(), "harness\\new\\src\\a.rs"),
+            ("/git/harness/record/src/places.rs", "/git/tests/src/a.rs"),
+            (&packaged("lab-record"), &packaged("lab-new")),
+        ] {
+            assert!(is_in_battery_of(own, file) && !is_of_submission(file), "{file}");
+        }
+    }
+
+    #[test]
+    fn a_similar_name_does_not_make_a_file_the_batterys() {
+        for file in [
+            "raft/src/harness/mod.rs",
+            "tests/my_scenarios.rs",
+            "lab-2/src/lib.rs",
+            "library-2/src/lib.rs",
+        ] {
+            assert!(!is_of_battery(file) && is_of_submission(file), "{file}");
+        }
+        assert!(
+            !is_of_battery("raft/src/harness/new/src/a.rs"),
+            "a student has made these folders"
+        );
+    }
+}
