@@ -4,9 +4,9 @@ use labapi::{Started, State};
 use rand::RngExt;
 use rand::distr::Alphanumeric;
 
-use super::applied::Command;
 use super::rafts::Cluster;
 use crate::messages::{EntryId, INDEX_LIMIT};
+use crate::rules::applied::Command;
 use crate::rules::{Act, Breach, KnownState, Observations, shown};
 
 impl Cluster {

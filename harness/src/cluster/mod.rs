@@ -11,7 +11,6 @@
 
 mod agreement;
 mod aim;
-mod applied;
 mod attempts;
 mod calls;
 mod catch_up;
@@ -42,8 +41,8 @@ mod submission;
 mod wiretap;
 mod world;
 
+pub use crate::rules::applied::{AppliedLog, Command, Committed};
 pub use aim::{discard, drop_all};
-pub use applied::{AppliedLog, Command, Committed};
 pub use calls::command;
 pub(crate) use ctrler::Ctrler;
 pub use ctrler::{Admin, CtrlerCluster};

@@ -12,11 +12,11 @@ use labrt::time::Duration;
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use super::applied::AppliedLog;
 use super::group::{Group, GroupKind};
 use super::lab::{Lab, Net};
 use super::submission::Submission;
 use crate::messages::INDEX_LIMIT;
+use crate::rules::applied::AppliedLog;
 use crate::rules::{
     Act, Breach, Check, Observations, ServerIncarnation, SnapshotSource, Violation,
 };

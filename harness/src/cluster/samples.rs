@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use labrpc::MethodName;
 
-use super::applied::Command;
 use super::rafts::Cluster;
 use super::wiretap::{RecordedMessage, Wiretap};
 use crate::messages::{
     Counter, EntryId, Field, Kind, Zeros, encoded, entries_of, extras_of, is_complete,
     rewrite_entry, sample_entry, sequence,
 };
+use crate::rules::applied::Command;
 
 /// The term and the command of an entry from a scripted peer.
 pub type PlayedEntry = (u64, Command);

@@ -5,12 +5,8 @@
 //! The other files read the observations of a run
 //! for one kind of symptom each, and say what they show.
 
-mod agreement;
-mod commits;
-mod elections;
 mod families;
 mod guesses;
-mod history;
 mod locks;
 mod moves;
 mod reasons;

@@ -18,17 +18,21 @@
 //! module `price` decides whether a breach fails the test or is a warning.
 
 mod a_append_entries;
+pub(crate) mod applied;
 pub mod b_backing_up;
 mod breach;
 mod c_commit;
+mod c_wrong_commit;
 mod checkers;
 pub(crate) mod d_distributed_lock;
 mod e_elections;
+mod e_no_winner;
 mod e_one_vote;
 pub(crate) mod g_controller;
 pub(crate) mod g_history;
 mod guide;
 pub mod k_service;
+mod k_wrong_read;
 mod l_locks;
 mod m_moves;
 mod n_snapshots;
@@ -36,6 +40,7 @@ mod observations;
 mod p_persistence;
 pub mod r_replies;
 pub mod s_structure;
+mod standstill;
 #[cfg(test)]
 mod tests;
 pub(crate) mod v_versions;
