@@ -5,7 +5,7 @@ use labrt::time::{Duration, Instant};
 use labrt_host::now;
 
 use crate::cluster::{Cluster, Command, Committed};
-use crate::rules::{Act, Breach, Violation, counted, servers, shown};
+use crate::rules::{Act, Breach, Standstill, Violation, counted, servers, shown};
 
 const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
 /// How long one attempt waits before the command is submitted again.
@@ -103,7 +103,8 @@ impl Cluster {
         }
         let reached = self.applied().last_applied(server);
         let fact = format!("server {server} has applied only up to index {reached}");
-        let (breach, fact) = self.cause_of(Breach::NOT_APPLIED_BY_ALL, index, fact);
+        let (breach, fact) =
+            self.at_standstill(|it| it.cause_of(Breach::NOT_APPLIED_BY_ALL, index, fact));
         let expected = format!("all servers to apply index {index}, as leader {leader} has");
         self.fail_with(Violation::new(breach, expected, fact).within(limit))
     }
@@ -171,7 +172,15 @@ impl Cluster {
                 break;
             }
         }
-        self.no_agreement(command, expected, begin.elapsed(), &all)
+        let waited = begin.elapsed();
+        self.fail_with(self.at_standstill(|it| it.no_agreement(command, expected, waited, &all)))
+    }
+
+    fn at_standstill<T>(&self, judge: impl FnOnce(Standstill<'_>) -> T) -> T {
+        let up = self.all().filter(|server| self.is_up(*server)).collect();
+        let silent = self.all().filter(|server| self.status(*server).applied.is_none()).collect();
+        let (applied, connected) = (self.applied(), self.connected());
+        self.checkers().look_up(|known| judge(Standstill { known, applied, up, connected, silent }))
     }
 
     /// Gives `command` to all connected servers, and returns those that accepted it. An old leader
@@ -203,7 +212,8 @@ impl Cluster {
             let is_committed = self.committed(index).command.is_some();
             let breach =
                 if is_committed { Breach::NOT_APPLIED_BY_ALL } else { Breach::NEVER_COMMITTED };
-            let (breach, seen) = self.cause_of(breach, index, self.positions());
+            let (breach, seen) =
+                self.at_standstill(|it| it.cause_of(breach, index, it.positions()));
             let expected =
                 format!("{} to apply index {index}", counted(expected, "server", "servers"));
             self.fail_after(WAIT_LIMIT, breach, expected, seen);

@@ -7,7 +7,7 @@ use rand::distr::Alphanumeric;
 use super::rafts::Cluster;
 use crate::messages::{EntryId, INDEX_LIMIT};
 use crate::rules::applied::Command;
-use crate::rules::{Act, Breach, KnownState, Observations, shown};
+use crate::rules::{Act, Breach, Observations, shown};
 
 impl Cluster {
     /// Gives `command` to `server`. `None` if it is down or says that it does not lead.
@@ -90,11 +90,6 @@ impl Cluster {
     /// byte of one is compared thousands of times.
     pub fn random_command(&self) -> Command {
         command(format!("{:x}", self.random(0..1_u64 << 48)))
-    }
-
-    /// The last known role and term of `server` in its current incarnation. They come from its messages.
-    pub(crate) fn known_state(&self, server: usize) -> KnownState {
-        self.checkers().look_up(|known| known.known_state(server))
     }
 
     /// A random command of this length.

@@ -7,7 +7,7 @@ use labrt_host::now;
 use super::group::{Group, GroupKind};
 use super::rafts::Cluster;
 use crate::messages::{Envelope, Kind};
-use crate::rules::{Act, Breach, Observations, seconds, servers};
+use crate::rules::{Act, Breach, seconds, servers};
 
 const ELECTION_LIMIT: Duration = Duration::from_secs(5);
 const ROUNDS: u32 = 10;
@@ -101,24 +101,15 @@ impl Cluster {
         }
         let waited = now() - begin;
         let terms = in_words(&self.terms());
-        let why = self.checkers().look_up(|known| {
-            known.late_candidacy(begin, begin + waited).or_else(|| known.why_nobody_won())
-        });
-        let but = if self.uses_pre_votes() { ", except for pre-votes" } else { "" };
-        let (breach, fact) = match why {
-            Some((breach, why)) => (breach, format!("\n{why}")),
-            None => match self.checkers().look_up(Observations::last_candidacy) {
-                Some(last) => (Breach::NO_LEADER, format!("\n{last}")),
-                None => {
-                    (Breach::NOBODY_STANDS, format!("\nno vote request has reached a server{but}"))
-                }
-            },
-        };
+        let has_pre_votes = self.uses_pre_votes();
+        let (breach, fact) = self
+            .checkers()
+            .look_up(|known| known.why_no_leader(begin, begin + waited, has_pre_votes));
         self.fail_after(
             waited,
             breach,
             format!("one leader among {} in under {}", servers(&self.connected()), seconds(waited)),
-            format!("none of them claims to lead; {terms}{fact}"),
+            format!("none of them claims to lead; {terms}\n{fact}"),
         )
     }
 

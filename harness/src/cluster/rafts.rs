@@ -17,9 +17,7 @@ use super::lab::{Lab, Net};
 use super::submission::Submission;
 use crate::messages::INDEX_LIMIT;
 use crate::rules::applied::AppliedLog;
-use crate::rules::{
-    Act, Breach, Check, Observations, ServerIncarnation, SnapshotSource, Violation,
-};
+use crate::rules::{Act, Breach, Check, ServerIncarnation, SnapshotSource, Violation};
 
 /// The delay of a message under the virtual clock. Without it, a command would be committed at the
 /// moment when a client gives it, and time would stand still while a client never waits.
@@ -236,33 +234,6 @@ impl Applier {
         }
     }
 
-    /// A lower commit index from a leader, if it explains why the Raft delivers `index` again.
-    fn lower_commit(&self, index: u64) -> Option<u64> {
-        let last = self.cluster.applied().last_applied_in(self.who)?;
-        let of =
-            |known: &Observations| known.servers[self.who.server].commit.moved_back(last, index);
-        self.cluster.checkers().look_up(of)
-    }
-
-    fn out_of_order(&self, index: u64) -> Breach {
-        let last = self.cluster.applied().last_applied_in(self.who).unwrap_or_default();
-        let after_snapshot = index == self.cluster.known_state(self.who.server).snapshot + 1;
-        let before = index.saturating_sub(1);
-        let was_sent =
-            |known: &Observations| known.servers[self.who.server].snapshots_sent.contains(&before);
-        if last + 1 < index && after_snapshot {
-            Breach::SNAPSHOT_NOT_DELIVERED
-        } else if 1 < self.who.incarnation && !self.has_delivered {
-            Breach::OUT_OF_ORDER_AFTER_RESTART
-        } else if index < last && self.cluster.checkers().look_up(was_sent) {
-            Breach::APPLIED_SET_BACK
-        } else if index < last {
-            Breach::DELIVERED_AGAIN
-        } else {
-            Breach::OUT_OF_ORDER
-        }
-    }
-
     /// Hands over each due snapshot that is far enough behind the index `applied`.
     fn hand_over_snapshots(&mut self, applied: u64) {
         let Self { cluster, who, raft, due_snapshots, .. } = self;
@@ -308,17 +279,12 @@ impl Applier {
                     .tell(|trace| trace.applied(cluster.lane(server), index, &command));
                 cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
                 let recorded = cluster.applied().record(*who, index, command);
-                recorded.map_err(|mut violation| {
-                    match (violation.breach, self.lower_commit(index)) {
-                        (Breach::OUT_OF_ORDER, Some(commit)) => {
-                            let why =
-                                format!("; a leader's message had the lower commit index {commit}");
-                            violation.seen += &why;
-                            violation.seen_as(Breach::COMMIT_WENT_BACK)
-                        }
-                        (Breach::OUT_OF_ORDER, None) => violation.seen_as(self.out_of_order(index)),
-                        _ => violation,
-                    }
+                recorded.map_err(|violation| {
+                    let last = cluster.applied().last_applied_in(*who).unwrap_or_default();
+                    let is_first = !self.has_delivered;
+                    cluster
+                        .checkers()
+                        .look_up(|it| it.why_out_of_order(violation, *who, last, index, is_first))
                 })?;
                 let is_due = |snapshots: &Interval| {
                     (index + 1).is_multiple_of(snapshots.entries)

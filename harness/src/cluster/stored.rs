@@ -87,7 +87,7 @@ impl World {
         let (broken, seen) = match check(history.operations(), Budget::default()).0 {
             Conclusion::Linearizable => return,
             Conclusion::NotLinearizable(evidence) => {
-                let (breach, wrong) = evidence.symptom(history.operations());
+                let (breach, wrong) = crate::rules::symptom(history.operations(), &evidence);
                 let fact =
                     wrong.as_ref().map_or(String::new(), |wrong| format!("{}\n", wrong.fact));
                 let seen = fact + &evidence.to_string();

@@ -1,8 +1,6 @@
 //! Rules C1 to C7: commits, and the delivery of committed entries.
 //!
-//! Other files report some breaches of these rules: `cluster/applied.rs` reports
-//! `DIFFERENT_COMMANDS`, and `cluster/agreement.rs` reports `COMMITTED_BY_MINORITY` and
-//! `HELD_AND_NOT_COMMITTED`.
+//! `applied` checks the order of deliveries, and `standstill` judges an agreement that does not come.
 
 use super::breach::{Rule, breaches, r};
 use super::observations::Observations;

@@ -1,8 +1,9 @@
-//! The likely cause after a check of `c_commit` has found a wrong commit or a wrong delivery.
+//! Chooses the breach after a check of `c_commit` has found a wrong commit or a wrong delivery.
 
 use crate::role::Role;
 use crate::rules::{
-    Breach, KnownState, LateReply, Observations, Violation, seconds, servers, shown,
+    Breach, KnownState, LateReply, Observations, ServerIncarnation, Violation, seconds, servers,
+    shown,
 };
 
 impl Observations {
@@ -158,5 +159,36 @@ impl Observations {
             let at = seconds(at);
             format!("server {server} got a late reply of server {from} at {at}, to a request of term {asked}")
         })
+    }
+
+    /// Narrows `violation` down if `who` has delivered `index` out of order, after `last`. `is_first` says
+    /// that it had delivered nothing in this incarnation.
+    pub(crate) fn why_out_of_order(
+        &self,
+        mut violation: Violation,
+        who: ServerIncarnation,
+        last: u64,
+        index: u64,
+        is_first: bool,
+    ) -> Violation {
+        if violation.breach != Breach::OUT_OF_ORDER {
+            return violation;
+        }
+        let known = &self.servers[who.server];
+        let breach = if let Some(commit) = known.commit.moved_back(last, index) {
+            violation.seen += &format!("; a leader's message had the lower commit index {commit}");
+            Breach::COMMIT_WENT_BACK
+        } else if last + 1 < index && index == known.saved.snapshot_index + 1 {
+            Breach::SNAPSHOT_NOT_DELIVERED
+        } else if 1 < who.incarnation && is_first {
+            Breach::OUT_OF_ORDER_AFTER_RESTART
+        } else if index < last && known.snapshots_sent.contains(&(index - 1)) {
+            Breach::APPLIED_SET_BACK
+        } else if index < last {
+            Breach::DELIVERED_AGAIN
+        } else {
+            Breach::OUT_OF_ORDER
+        };
+        violation.seen_as(breach)
     }
 }

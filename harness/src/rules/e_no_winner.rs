@@ -1,13 +1,28 @@
-//! The likely cause if no leader is elected in time.
+//! Chooses the breach if no leader is elected in time.
 
 use std::time::Duration;
 
 use crate::rules::{Breach, Observations, seconds, servers};
 
 impl Observations {
+    /// The breach if nobody has led from `begin` to `end`, and the fact that shows it.
+    pub(crate) fn why_no_leader(
+        &self,
+        begin: Duration,
+        end: Duration,
+        has_pre_votes: bool,
+    ) -> (Breach, String) {
+        let but = if has_pre_votes { ", except for pre-votes" } else { "" };
+        let why = self.late_candidacy(begin, end).or_else(|| self.why_nobody_won());
+        why.unwrap_or_else(|| match self.last_candidacy() {
+            Some(last) => (Breach::NO_LEADER, last),
+            None => (Breach::NOBODY_STANDS, format!("no vote request has reached a server{but}")),
+        })
+    }
+
     /// The reason why the last elections had no winner, with the fact that shows it. `None` if the
     /// votes do not show a reason.
-    pub(crate) fn why_nobody_won(&self) -> Option<(Breach, String)> {
+    pub(super) fn why_nobody_won(&self) -> Option<(Breach, String)> {
         /// A single election can fail by chance.
         const ELECTIONS: usize = 3;
         let elections: Vec<_> = self.elections.last().take(ELECTIONS).collect();
@@ -45,11 +60,7 @@ impl Observations {
 
     /// The breach if all servers let at least half of the time from `begin` to `end` pass before one
     /// of them stood for election. `None` if nobody stood for election at all.
-    pub(crate) fn late_candidacy(
-        &self,
-        begin: Duration,
-        end: Duration,
-    ) -> Option<(Breach, String)> {
+    pub(super) fn late_candidacy(&self, begin: Duration, end: Duration) -> Option<(Breach, String)> {
         let first = self.elections.first_candidacy_after(begin)?;
         let is_late = begin + (end - begin) / 2 < first;
         let fact =
@@ -58,7 +69,7 @@ impl Observations {
     }
 
     /// The last candidate that began a new term, in words. `None` if nobody has asked for a vote.
-    pub(crate) fn last_candidacy(&self) -> Option<String> {
+    fn last_candidacy(&self) -> Option<String> {
         let (term, election) = self.elections.last().next()?;
         let stood = |server: usize| Some((election.votes.get(&server)?.at, server));
         let (at, server) = election.candidates().into_iter().filter_map(stood).max()?;

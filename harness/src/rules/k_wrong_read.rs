@@ -10,14 +10,8 @@ pub(crate) struct WrongText {
     pub(crate) fact: String,
 }
 
-impl Evidence {
-    /// The breach for the read that has no place, and the text that shows it.
-    pub(crate) fn symptom(&self, history: &[Operation]) -> (Breach, Option<WrongText>) {
-        symptom(history, self)
-    }
-}
-
-fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Option<WrongText>) {
+/// The breach for the read that has no place, and the text that shows it.
+pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Option<WrongText>) {
     let of_key: Vec<&Operation> =
         history.iter().filter(|it| it.input.key == evidence.key).collect();
     let Some(read) = blocked_read(&of_key, evidence) else {

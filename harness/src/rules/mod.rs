@@ -49,12 +49,13 @@ mod violation;
 pub use breach::{Breach, Description, Rule, Severity};
 pub(crate) use checkers::Checkers;
 pub use guide::{RULES, rule};
+pub(crate) use k_wrong_read::symptom;
 pub use lab_record::seconds;
 pub(crate) use observations::{
-    KnownState, LateReply, Observations, Question, Refusals, ServerIncarnation, ShownState,
-    SnapshotSource,
+    KnownState, LateReply, Observations, Question, ServerIncarnation, ShownState, SnapshotSource,
 };
 pub use observations::{Occasion, Situation};
+pub(crate) use standstill::Standstill;
 use violation::before_crash;
 pub use violation::{Act, Moment, Violation};
 pub use violation::{check_at_most, servers, shown};

@@ -1,45 +1,61 @@
-//! The diagnosis when a cluster does not agree in time: what its messages show of the cause.
+//! Chooses the breach when a cluster does not agree in time, from what its messages show.
+
+use std::time::Duration;
 
 use labapi::Started;
-use labrt::time::Duration;
 
-use crate::cluster::{Cluster, Command};
+use super::applied::{AppliedLog, Command};
+use super::observations::{KnownState, Observations, Refusals};
+use super::{Act, Breach, Violation, counted, seconds, servers, shown};
 use crate::role::Role;
-use crate::rules::{
-    Act, Breach, KnownState, Observations, Refusals, Violation, counted, seconds, servers, shown,
-};
 
-impl Cluster {
+/// A cluster that has missed the limit for an agreement.
+pub(crate) struct Standstill<'a> {
+    /// Its messages and saves.
+    pub(crate) known: &'a Observations,
+    /// Its deliveries.
+    pub(crate) applied: &'a AppliedLog,
+    /// The servers that are up.
+    pub(crate) up: Vec<usize>,
+    /// The servers that are connected.
+    pub(crate) connected: Vec<usize>,
+    /// The servers that have delivered nothing in their incarnation.
+    pub(crate) silent: Vec<usize>,
+}
+
+impl Standstill<'_> {
+    /// Fewer than `expected` servers have applied `command`, which these leaders have `accepted`.
     pub(crate) fn no_agreement(
         &self,
         command: &Command,
         expected: usize,
         waited: Duration,
         accepted: &[(usize, Started)],
-    ) -> ! {
+    ) -> Violation {
         let (given, limit) = (shown(command), seconds(waited));
         let appliers = counted(expected, "server", "servers");
         let expectation = format!("{appliers} to apply command {given} in under {limit}");
         let Some((leader, started)) = accepted.last() else {
             let seen = format!("none of the connected servers accepts it; {}", self.positions());
-            self.fail_after(waited, Breach::NOBODY_ACCEPTS, expectation, seen);
+            return Violation::new(Breach::NOBODY_ACCEPTS, expectation, seen).within(waited);
         };
-        let committed = self.committed(started.index);
+        let committed = self.applied.committed(started.index);
         let Started { index, term } = *started;
         let put = format!("server {leader} put it at index {index} in term {term}");
         // The index may be off by one. Then the command is next to its place.
         let neighbours = [started.index.wrapping_sub(1), started.index + 1];
         let misplaced = neighbours.into_iter().find(|index| {
-            self.committed(*index).command.as_ref() == Some(command)
+            self.applied.committed(*index).command.as_ref() == Some(command)
                 && !accepted.iter().any(|(_, started)| started.index == *index)
         });
         if let Some(index) = misplaced {
             let seen = format!("{put}; it was applied at index {index}");
-            self.fail(Breach::WRONG_INDEX, expectation, seen);
+            return Violation::new(Breach::WRONG_INDEX, expectation, seen);
         }
         // Whether a server has received or sent a message that commits this index.
-        let knows = |server: &usize| self.known_state(*server).commit.is_some_and(|it| index <= it);
-        let knowing: Vec<usize> = self.all().filter(knows).collect();
+        let knows =
+            |server: &usize| self.known.known_state(*server).commit.is_some_and(|it| index <= it);
+        let knowing: Vec<usize> = (0..self.known.servers.len()).filter(knows).collect();
         let (breach, fact) =
             match (&committed.command, self.leader_not_deposed(), self.later_term(term)) {
                 (Some(other), ..) if other != command => {
@@ -48,10 +64,10 @@ impl Cluster {
                 (_, Some((server, fact)), _) => {
                     let seen = format!("{put}; {fact}");
                     let violation = Violation::new(Breach::LEADER_NOT_DEPOSED, expectation, seen);
-                    self.fail_with(violation.within(waited).by(Act::Request(server)))
+                    return violation.within(waited).by(Act::Request(server));
                 }
                 (.., Some((server, later))) => {
-                    let all_answer = self.connected().len() == self.len();
+                    let all_answer = self.connected.len() == self.known.servers.len();
                     let breach = if all_answer {
                         Breach::LEADER_REPLACED
                     } else {
@@ -71,21 +87,18 @@ impl Cluster {
                     }
                 }
                 (None, ..) => {
-                    let holders =
-                        |known: &Observations| known.committed.holders(*leader, term, index);
-                    let reads_all = self.checkers().look_up(|known| known.coverage.is_whole());
-                    let breach = match self.checkers().look_up(holders).len() {
-                        holders if self.quorum().is_reached_by(holders) => {
+                    let breach = match self.known.committed.holders(*leader, term, index).len() {
+                        holders if self.known.quorum().is_reached_by(holders) => {
                             Breach::HELD_AND_NOT_COMMITTED
                         }
-                        1 if reads_all => Breach::NEVER_SENT,
+                        1 if self.known.coverage.is_whole() => Breach::NEVER_SENT,
                         _ => Breach::NEVER_COMMITTED,
                     };
                     self.cause_of(breach, index, "no server has applied that index".to_owned())
                 }
                 (Some(_), ..) => self.cause_of(Breach::NOT_APPLIED_BY_ALL, index, self.positions()),
             };
-        self.fail_after(waited, breach, expectation, format!("{put}; {fact}"))
+        Violation::new(breach, expectation, format!("{put}; {fact}")).within(waited)
     }
 
     /// The cause if too few servers have applied the entry at `index`. It is `breach`, unless the
@@ -100,9 +113,10 @@ impl Cluster {
 
     /// The breach if all connected servers that have not applied `index` know that it is committed.
     fn not_delivering(&self, index: u64) -> Option<(Breach, String)> {
-        let mut late = self.connected();
-        late.retain(|server| self.applied().last_applied(*server) < index);
-        let knows = |server: &usize| self.known_state(*server).commit.is_some_and(|it| index <= it);
+        let mut late = self.connected.clone();
+        late.retain(|server| self.applied.last_applied(*server) < index);
+        let knows =
+            |server: &usize| self.known.known_state(*server).commit.is_some_and(|it| index <= it);
         if late.is_empty() || !late.iter().all(knows) {
             return None;
         }
@@ -115,10 +129,9 @@ impl Cluster {
     /// The breach if one of these servers began its incarnation with a snapshot, and has delivered nothing
     /// since.
     fn silent_since_restart(&self, among: &[usize]) -> Option<(Breach, String)> {
-        let first_snapshot =
-            |server: usize| self.checkers().look_up(|known| known.servers[server].first_snapshot);
+        let first_snapshot = |server: usize| self.known.servers[server].first_snapshot;
         let is_silent =
-            |server: &usize| self.status(*server).applied.is_none() && 0 < first_snapshot(*server);
+            |server: &usize| self.silent.contains(server) && 0 < first_snapshot(*server);
         let server = among.iter().copied().find(is_silent)?;
         let fact = format!(
             "server {server} has delivered nothing since its restart with a snapshot up to index {}",
@@ -129,12 +142,11 @@ impl Cluster {
 
     /// The breach if a connected server never got the last entry of its leader's snapshot.
     fn without_snapshot(&self) -> Option<(Breach, String)> {
-        let (leader, covered) = self.checkers().look_up(Observations::snapshot_of_leader)?;
+        let (leader, covered) = self.known.snapshot_of_leader()?;
         let lacks = |server: &usize| {
-            self.applied().last_applied(*server) < covered
-                && self.checkers().look_up(|known| known.never_got(*server, covered))
+            self.applied.last_applied(*server) < covered && self.known.never_got(*server, covered)
         };
-        let server = self.connected().into_iter().find(lacks)?;
+        let server = self.connected.iter().copied().find(lacks)?;
         let fact = format!(
             "server {server} never got index {covered}, which the snapshot of leader {leader} covers"
         );
@@ -144,11 +156,11 @@ impl Cluster {
     /// Finds a connected server that leads a term, although it has heard from a server of a later
     /// one. Returns this server and the facts.
     fn leader_not_deposed(&self) -> Option<(usize, String)> {
-        let seen = |server| (server, self.checkers().shown(server));
-        let seen: Vec<_> = self.connected().into_iter().map(seen).collect();
+        let seen = |server: usize| (server, self.known.servers[server].shown);
+        let seen: Vec<_> = self.connected.iter().copied().map(seen).collect();
         let (other, latest) = seen.iter().max_by_key(|(_, shown)| shown.term)?;
         let (server, leader) = seen.iter().find(|(server, shown)| {
-            let met = self.known_state(*server).met;
+            let met = self.known.known_state(*server).met;
             shown.role == Role::Leader && shown.term < latest.term.min(met)
         })?;
         let fact = format!(
@@ -162,11 +174,11 @@ impl Cluster {
     fn refusing(&self) -> Option<(Breach, String)> {
         /// After so many tries, a leader should have found the index at which the logs differ.
         const TIMES: u32 = 8;
-        let refuses = |server: &usize| TIMES <= self.known_state(*server).refusals.count;
-        let server = self.connected().into_iter().find(refuses)?;
-        let KnownState { refusals, snapshot, .. } = self.known_state(server);
+        let refuses = |server: &usize| TIMES <= self.known.known_state(*server).refusals.count;
+        let server = self.connected.iter().copied().find(refuses)?;
+        let KnownState { refusals, snapshot, .. } = self.known.known_state(server);
         let Refusals { after, count } = refusals;
-        let of_leader = self.checkers().look_up(Observations::snapshot_of_leader);
+        let of_leader = self.known.snapshot_of_leader();
         let (breach, why) = if 0 < snapshot && after <= snapshot {
             (Breach::REFUSED_BEHIND_SNAPSHOT, ", which its own snapshot covers")
         } else if of_leader.is_some_and(|(_, covered)| after <= covered) {
@@ -182,20 +194,23 @@ impl Cluster {
 
     /// A connected server in a later term than `term`, with that term.
     fn later_term(&self, term: u64) -> Option<(usize, u64)> {
-        let terms =
-            self.connected().into_iter().map(|server| (server, self.known_state(server).term));
+        let terms = self
+            .connected
+            .iter()
+            .copied()
+            .map(|server| (server, self.known.known_state(server).term));
         terms.max_by_key(|(_, term)| *term).filter(|(_, later)| term < *later)
     }
 
     /// The last applied index of each server, in words.
     pub(crate) fn positions(&self) -> String {
-        let each = self.all().map(|server| {
-            let standing = match (self.is_up(server), self.is_connected(server)) {
+        let each = (0..self.known.servers.len()).map(|server| {
+            let standing = match (self.up.contains(&server), self.connected.contains(&server)) {
                 (false, _) => " (crashed)",
                 (true, false) => " (cut off)",
                 (true, true) => "",
             };
-            let index = self.applied().last_applied(server);
+            let index = self.applied.last_applied(server);
             format!("server {server}{standing} has applied up to {index}")
         });
         each.collect::<Vec<_>>().join(", ")
