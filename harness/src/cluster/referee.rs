@@ -122,7 +122,7 @@ impl Referee {
             |notes: &mut Notes| notes.warnings.iter().any(|known| known.breach == violation.breach);
         if !self.note(is_known) {
             // Only the end of the run shows whether a missing save is worth a warning.
-            if !violation.breach.is_missing_save() {
+            if !violation.breach.is_missing_save {
                 self.tell(|trace| trace.warns(&violation));
             }
             self.note(|notes| notes.warnings.push(violation.at(now())));
@@ -233,7 +233,7 @@ impl Referee {
         }
         // Saving matters only where servers restart. The tests before part 2C say nothing about it.
         if !notes.has_restarts {
-            notes.warnings.retain(|warning| !warning.breach.is_missing_save());
+            notes.warnings.retain(|warning| !warning.breach.is_missing_save);
         }
         notes
     }

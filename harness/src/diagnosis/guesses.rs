@@ -4,7 +4,6 @@ use lab_record::Fact;
 use labrt_host::{Failure, FailureKind, Finding};
 
 use super::locks::{rules_of_deadlock, waits_under_lock};
-use super::moves;
 use super::reasons::{Guess, Reasons};
 use crate::cluster::Notes;
 use crate::evidence::Evidence;
@@ -54,9 +53,7 @@ impl Diagnosis {
         }
         if let Some(violation) = violation {
             reasons.add_violation(violation, "the facts above", notes.suspect);
-            if notes.journal.is_some()
-                && [Breach::LOG_NOT_TRIMMED, Breach::UNWANTED_SNAPSHOT].contains(&violation.breach)
-            {
+            if notes.journal.is_some() && violation.breach.move_rules == Some(&["M9"]) {
                 reasons.add_fact("M9", "the facts above are about the snapshots of a group");
             }
             if hazard.is_some() {
@@ -86,7 +83,7 @@ impl Diagnosis {
         let mut suspects = violation.rules();
         if notes.journal.is_some() {
             // In a sharded service, a move is a likelier cause than the rules of a single group.
-            suspects.splice(..0, moves::causes(violation.breach, test.rules));
+            suspects.splice(..0, move_rules(violation.breach, test.rules));
         }
         let mut proven = violation.proven_rule();
         if !violation.breach.is_safety() && waits_under_lock(failure) {
@@ -148,7 +145,7 @@ fn is_possible(rule: &str, notes: &Notes) -> bool {
     match rule {
         _ if notes.is_scripted && OF_LEADERS.contains(&rule) => false,
         "P1" => {
-            let is_unsaved = notes.violation.as_ref().is_some_and(|it| it.breach.is_missing_save());
+            let is_unsaved = notes.violation.as_ref().is_some_and(|it| it.breach.is_missing_save);
             notes.has_restarts || is_unsaved
         }
         "P2" | "P3" => notes.has_restarts,
@@ -160,5 +157,27 @@ fn is_possible(rule: &str, notes: &Notes) -> bool {
         _ if rule == "K8" || rule == "M9" || rule.starts_with('N') => notes.has_snapshots,
         _ if rule.starts_with('K') => notes.has_clients || rule == "K10",
         _ => true,
+    }
+}
+
+/// The rules about moves that may cause `breach`. Those of the test come first, in its order.
+fn move_rules(breach: Breach, of_test: &[&str]) -> Vec<&'static str> {
+    let mut rules = breach.move_rules.unwrap_or_default().to_vec();
+    rules.sort_by_key(|rule| of_test.iter().position(|it| it == rule).unwrap_or(usize::MAX));
+    rules
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rule_of_the_test_comes_first_only_if_it_can_cause_the_symptom() {
+        assert_eq!(
+            move_rules(Breach::APPEND_LOST, &["M9", "M4"])[..5],
+            ["M9", "M4", "M3", "M5", "M2"]
+        );
+        assert_eq!(move_rules(Breach::APPLIED_TWICE, &["M11"]), ["M6", "M7", "M9", "M1"]);
+        assert_eq!(move_rules(Breach::TWO_VOTES, &["M9"]), [""; 0], "it is a mistake of Raft");
     }
 }

@@ -5,10 +5,8 @@
 //! The other files read the observations of a run
 //! for one kind of symptom each, and say what they show.
 
-mod families;
 mod guesses;
 mod locks;
-mod moves;
 mod reasons;
 
 pub(crate) use guesses::Diagnosis;

@@ -1,33 +1,8 @@
 //! Weighs the reasons that a run gives for each rule. A rule without a reason is no guess.
 
 use crate::evidence::{Clue, Strength};
-use crate::rules::{Breach, Violation};
+use crate::rules::Violation;
 use crate::test::{Approach, Test};
-
-/// Many mistakes have these symptoms. So the symptom alone is no reason for any rule.
-const VAGUE: [Breach; 21] = [
-    Breach::NO_LEADER,
-    Breach::NOBODY_ACCEPTS,
-    Breach::LEADER_REPLACED,
-    Breach::NEVER_COMMITTED,
-    Breach::NOT_APPLIED_BY_ALL,
-    Breach::DIFFERENT_COMMANDS,
-    Breach::COMMAND_LOST,
-    Breach::TEST_TOO_LONG,
-    Breach::OPERATION_HANGS,
-    Breach::CONTROLLER_HANGS,
-    Breach::MOVE_UNFINISHED,
-    Breach::WRONG_VALUE,
-    Breach::STATE_DIFFERS,
-    Breach::NOT_LINEARIZABLE,
-    Breach::WRITE_MISSING,
-    Breach::STALE_READ,
-    Breach::APPEND_LOST,
-    Breach::APPEND_SKIPPED,
-    Breach::APPEND_FORGOTTEN,
-    Breach::APPLIED_TWICE,
-    Breach::VERSIONS_NOT_LINEARIZABLE,
-];
 
 // The weights of a rule's reasons add up, but only one of each kind counts.
 const DECISIVE_CLUE: u32 = 170;
@@ -93,9 +68,7 @@ impl Reasons {
         if let Some(cause) = violation.likely_cause() {
             self.add(Kind::Symptom, cause, STRONG_CLUE / share, reason());
         }
-        if let Some(first) =
-            violation.breach.rules.first().filter(|_| !VAGUE.contains(&violation.breach))
-        {
+        if let Some(first) = violation.breach.rules.first().filter(|_| !violation.breach.is_vague) {
             self.add(
                 Kind::Symptom,
                 first,

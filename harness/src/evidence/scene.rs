@@ -11,7 +11,7 @@ use labrt_host::{Failure, FailureKind, Finding};
 use crate::cluster::Notes;
 use crate::party::{GroupIndex, Party, ServerId};
 use crate::recording::record::{Action, Call, Deed, Record};
-use crate::rules::{Act, Breach, Severity, Violation};
+use crate::rules::{Act, Severity, Trail, Violation};
 
 /// The result of the search.
 #[derive(Clone, Debug, Default)]
@@ -55,47 +55,6 @@ pub(super) struct Scene<'a> {
     evidence: Evidence,
 }
 
-const WITHOUT_LEADER: [Breach; 8] = [
-    Breach::NO_LEADER,
-    Breach::NOBODY_STANDS,
-    Breach::VOTES_SPLIT,
-    Breach::VOTES_KEPT,
-    Breach::VOTES_ASKED_IN_TURN,
-    Breach::NOBODY_ACCEPTS,
-    Breach::ELECTION_TIMER_RESTARTED,
-    Breach::NEVER_STANDS_AGAIN,
-];
-const NEEDLESS_ELECTION: [Breach; 6] = [
-    Breach::LEADER_REPLACED,
-    Breach::LEADER_LOST_WITH_PEER,
-    Breach::TERM_CHANGES_TOO_OFTEN,
-    Breach::PEER_DELAYS_OTHERS,
-    Breach::LEADER_NOT_FOLLOWED,
-    Breach::VOTE_WITHOUT_WAIT,
-];
-const WITHOUT_AGREEMENT: [Breach; 11] = [
-    Breach::HELD_AND_NOT_COMMITTED,
-    Breach::NOT_APPLIED_BY_ALL,
-    Breach::NOT_APPLIED_IN_SILENCE,
-    Breach::NEVER_COMMITTED,
-    Breach::NEVER_SENT,
-    Breach::REFUSED_AGAIN,
-    Breach::REFUSED_BEHIND_SNAPSHOT,
-    Breach::SNAPSHOT_WITHHELD,
-    Breach::SILENT_AFTER_RESTART,
-    Breach::SNAPSHOT_IGNORED,
-    Breach::BACK_UP_TOO_SLOW,
-];
-const TOO_MUCH_TRAFFIC: [Breach; 7] = [
-    Breach::TOO_MANY_RPCS,
-    Breach::TOO_MANY_IDLE_RPCS,
-    Breach::TOO_MANY_BYTES,
-    Breach::SHORT_LOG_IGNORED,
-    Breach::CONFLICT_COSTS_TOO_MUCH,
-    Breach::SNAPSHOT_SENT_AGAIN,
-    Breach::POLLS_TOO_OFTEN,
-];
-
 impl Evidence {
     /// Explains `violation`, or else a failure that the runtime has found. `None` if the run was too
     /// long for its record.
@@ -131,30 +90,34 @@ impl<'a> Scene<'a> {
             .and_then(Act::server)
             .filter(|number| self.notes.groups.get(group.0).is_some_and(|it| *number < it.len()))
             .map(|number| Party::Server(ServerId { group, number }));
-        if self.notes.groups.len() <= group.0 || breach.rules.is_empty() {
+        if self.notes.groups.len() <= group.0 {
             return;
         }
-        if WITHOUT_LEADER.contains(&breach) {
-            self.follow_election(group, actor.or_else(|| named_server(violation, group)));
-        } else if breach == Breach::HIGHER_TERM_IGNORED {
-            self.explain_ignored_reply();
-        } else if NEEDLESS_ELECTION.contains(&breach) {
-            self.explain_candidacy(group);
-        } else if WITHOUT_AGREEMENT.contains(&breach) {
-            self.follow_entry(group);
-        } else if TOO_MUCH_TRAFFIC.contains(&breach) {
-            self.explain_traffic();
-        } else if let Some(answer) = self.wrong_answer(violation) {
-            self.explain_answer(answer, violation);
-        } else if let (Some(actor), Some(act)) = (actor, act) {
-            self.explain_act(actor, act, violation);
-        } else if let Some(waiting) = self.waiting_operation(violation) {
-            self.follow_operation(waiting);
-        } else if breach.is_safety() && !self.notes.has_clients {
-            self.explain_last_act(group, violation);
+        match breach.trail {
+            Trail::Actor => self.follow_actor(group, actor, violation),
+            Trail::Election => {
+                self.follow_election(group, actor.or_else(|| named_server(violation, group)))
+            }
+            Trail::Candidacy => self.explain_candidacy(group),
+            Trail::Reply => self.explain_ignored_reply(),
+            Trail::Entry => self.follow_entry(group),
+            Trail::Traffic => self.explain_traffic(),
+            Trail::Nothing => return,
         }
         if breach.severity == Severity::Limit {
             self.note_findings();
+        }
+    }
+
+    fn follow_actor(&mut self, group: GroupIndex, actor: Option<Party>, violation: &Violation) {
+        if let Some(answer) = self.wrong_answer(violation) {
+            self.explain_answer(answer, violation);
+        } else if let (Some(actor), Some(act)) = (actor, violation.act.as_deref()) {
+            self.explain_act(actor, *act, violation);
+        } else if let Some(waiting) = self.waiting_operation(violation) {
+            self.follow_operation(waiting);
+        } else if violation.breach.is_safety() && !self.notes.has_clients {
+            self.explain_last_act(group, violation);
         }
     }
 

@@ -42,6 +42,51 @@ pub struct Description {
     pub is_proof: bool,
     /// Whether it only wastes work or time, and many scenarios see it. See [`Test::fails_for`](crate::Test::fails_for).
     pub is_cost: bool,
+    /// An aimed test that names only rules fails for it if it names one of these. They decide grades, so
+    /// they do not follow `rules`.
+    pub(crate) hazard_of: &'static [&'static str],
+    /// Whether its only evidence is that a server did not save something.
+    pub(crate) is_missing_save: bool,
+    /// Whether so many mistakes have its symptom that the symptom is no reason for any rule.
+    pub(crate) is_vague: bool,
+    /// The way back to the lines of the submission.
+    pub(crate) trail: Trail,
+    /// A report shows the failures of one family as one cause.
+    pub(crate) family: Option<Family>,
+    /// The rules about moves that may cause it in a sharded service.
+    pub(crate) move_rules: Option<&'static [&'static str]>,
+    /// Advice that replaces the hint of a rule.
+    pub(crate) hint: Option<&'static str>,
+}
+
+/// The thing that the trail of a breach follows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Trail {
+    /// The server or the client that shows the breach.
+    Actor,
+    /// An election without a winner.
+    Election,
+    /// A server that stands for election although it has a leader.
+    Candidacy,
+    /// A reply of a later term.
+    Reply,
+    /// An entry on its way to all servers.
+    Entry,
+    /// The line that sends most.
+    Traffic,
+    /// No line of the submission has led to it.
+    Nothing,
+}
+
+/// The symptoms that one mistake shows in turn, depending on the test and on the seed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Family(pub(crate) &'static str);
+
+impl Family {
+    pub(super) const WRITE_MISSING: Self = Self("a write is missing");
+    pub(super) const NO_LEADER: Self = Self("no leader");
+    pub(super) const NOT_APPLIED: Self = Self("a committed entry is not applied");
+    pub(super) const HANG: Self = Self("an operation hangs");
 }
 
 /// How bad a breach is. That decides which tests it fails.
@@ -59,14 +104,31 @@ pub enum Severity {
     Letter,
 }
 
+/// Declares breaches. No other list sorts them, and only `+`, `family`, `moves` and `hint` are optional:
+///
+/// ```text
+/// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved,
+///     proves | suggests | fits [RULES], follows TRAIL,
+///     "symptom", family FAMILY, moves LIST, hint "advice";
+/// ```
+///
+/// [`Description`] explains each part. A vague symptom only `fits` its rules.
 macro_rules! breaches {
-    (@is_proof proves) => { true };
-    (@is_proof suggests) => { false };
-    (@is_cost cost) => { true };
-    (@is_cost) => { false };
+    (@proof_and_vague proves) => { (true, false) };
+    (@proof_and_vague suggests) => { (false, false) };
+    (@proof_and_vague fits) => { (false, true) };
+    (@cost_and_unsaved) => { (false, false) };
+    (@cost_and_unsaved cost) => { (true, false) };
+    (@cost_and_unsaved unsaved) => { (false, true) };
+    (@hazard_of Hazard) => { compile_error!("write `Hazard of [RULES]`: whose tests does it fail?") };
+    (@hazard_of $severity:ident) => { [] };
+    (@hazard_of $severity:ident $rules:tt) => { $rules };
+    (@option) => { None };
+    (@option $value:expr) => { Some($value) };
     ($(
-        $name:ident: $severity:ident $(+ $cost:ident)?, $verb:ident [$($rule:literal),*],
-        $symptom:literal;
+        $name:ident: $severity:ident $(of $priced:tt)? $(+ $mark:ident)?,
+        $verb:ident $rules:tt, follows $trail:ident, $symptom:literal
+        $(, family $family:ident)? $(, moves $moves:ident)? $(, hint $hint:literal)?;
     )+) => {
         impl super::Breach {
             $(#[doc = $symptom]
@@ -74,22 +136,30 @@ macro_rules! breaches {
                 name: stringify!($name),
                 symptom: $symptom,
                 severity: super::Severity::$severity,
-                rules: &[$($rule),*],
-                is_proof: breaches!(@is_proof $verb),
-                is_cost: breaches!(@is_cost $($cost)?),
+                rules: &$rules,
+                is_proof: breaches!(@proof_and_vague $verb).0,
+                is_vague: breaches!(@proof_and_vague $verb).1,
+                is_cost: breaches!(@cost_and_unsaved $($mark)?).0,
+                is_missing_save: breaches!(@cost_and_unsaved $($mark)?).1,
+                hazard_of: &breaches!(@hazard_of $severity $($priced)?),
+                trail: super::Trail::$trail,
+                family: breaches!(@option $(super::breach::Family::$family)?),
+                move_rules: breaches!(@option $(super::m_moves::$moves)?),
+                hint: breaches!(@option $($hint)?),
             });)+
         }
-
         pub(super) const BREACHES: &[super::Breach] = &[$(super::Breach::$name),+];
     };
 }
 pub(super) use breaches;
 
 breaches! {
-    NOT_REACHED: Limit, suggests [],
-        "the test did not reach its situation";
-    SCRIPT_MISFIT: Limit + cost, suggests [],
-        "a server with additional fields in its messages does not take the entries of a scripted leader";
+    NOT_REACHED: Limit, suggests [], follows Nothing,
+        "the test did not reach its situation",
+        hint "a test earns its points only if it gets to its check; look at other failures first";
+    SCRIPT_MISFIT: Limit + cost, suggests [], follows Nothing,
+        "a server with additional fields in its messages does not take the entries of a scripted leader",
+        hint "a script cannot compute a field such as a checksum; let the follower do without it";
 }
 
 impl Breach {
@@ -111,42 +181,9 @@ impl Breach {
             && self != Self::NOT_REACHED
     }
 
-    /// A hint for a breach that has no rule of Raft.
-    pub(crate) fn hint(self) -> Option<&'static str> {
-        match self {
-            Self::UNREADABLE_MESSAGE => {
-                Some("restore the names in raft/src/rpc.rs; additional fields do no harm")
-            }
-            Self::SCRIPT_MISFIT => Some(
-                "a script cannot compute a field such as a checksum; let the follower do without it",
-            ),
-            Self::TEST_TOO_LONG => {
-                Some("has one of the servers above stopped? If so, what does it wait for?")
-            }
-            Self::NOT_REACHED => Some(
-                "a test earns its points only if it gets to its check; look at other failures first",
-            ),
-            _ => None,
-        }
-    }
-
-    /// Whether its only evidence is that a server did not save something.
-    pub(crate) fn is_missing_save(self) -> bool {
-        [
-            Self::UNSAVED_TERM,
-            Self::TERM_SAVED_LATE,
-            Self::UNSAVED_VOTE,
-            Self::UNSAVED_ENTRIES,
-            Self::CONFLICT_KEPT,
-            Self::UNSAVED_SNAPSHOT,
-            Self::SNAPSHOT_LOST,
-        ]
-        .contains(&self)
-    }
-
     /// Whether the checkers still know the state of the servers after this breach. A missing save
     /// changes nothing until a server restarts.
     pub(crate) fn keeps_facts(self) -> bool {
-        self.severity == Severity::Letter || self.is_missing_save()
+        self.severity == Severity::Letter || self.is_missing_save
     }
 }

@@ -26,47 +26,47 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    LEADER_REFUSED: Limit, suggests ["C7", "E9"],
+    LEADER_REFUSED: Limit, suggests ["C7", "E9"], follows Actor,
         "a leader refuses or loses a command";
-    WRONG_INDEX: Harm, suggests ["C7", "C3"],
+    WRONG_INDEX: Harm, suggests ["C7", "C3"], follows Actor,
         "a command has another index than it should";
-    HELD_AND_NOT_COMMITTED: Limit, suggests ["C2", "C6", "C5", "C4"],
+    HELD_AND_NOT_COMMITTED: Limit, suggests ["C2", "C6", "C5", "C4"], follows Entry,
         "no agreement: a majority holds the command, and nobody applies it";
-    NOT_APPLIED_BY_ALL: Limit, suggests ["C4", "R3", "B3", "A5", "N6"],
-        "some servers do not apply a committed command";
-    COMMITTED_BY_MINORITY: Harm, suggests ["C2", "E7", "C3"],
+    NOT_APPLIED_BY_ALL: Limit, fits ["C4", "R3", "B3", "A5", "N6"], follows Entry,
+        "some servers do not apply a committed command", family NOT_APPLIED;
+    COMMITTED_BY_MINORITY: Harm, suggests ["C2", "E7", "C3"], follows Actor,
         "a command is applied that no leader can have committed";
-    DIFFERENT_COMMANDS: Harm, suggests ["C2", "C1", "A2", "A4", "A5", "E6", "E7", "P1"],
+    DIFFERENT_COMMANDS: Harm, fits ["C2", "C1", "A2", "A4", "A5", "E6", "E7", "P1"], follows Actor,
         "two servers apply different commands at one index";
-    OUT_OF_ORDER: Harm, proves ["C3", "S2", "N8", "N3"],
+    OUT_OF_ORDER: Harm, proves ["C3", "S2", "N8", "N3"], follows Actor,
         "a server delivers entries out of order";
-    NO_SUCH_INDEX: Harm, proves ["C3"],
+    NO_SUCH_INDEX: Harm, proves ["C3"], follows Actor,
         "a server delivers an index that no entry has";
-    DELIVERED_AGAIN: Harm, proves ["C3", "N4", "N8", "S2"],
+    DELIVERED_AGAIN: Harm, proves ["C3", "N4", "N8", "S2"], follows Actor,
         "a server delivers an entry again";
-    COMMIT_WITHOUT_MAJORITY: Hazard, proves ["C2", "C5", "C6", "R1"],
+    COMMIT_WITHOUT_MAJORITY: Hazard of ["C2", "C5"], proves ["C2", "C5", "C6", "R1"], follows Actor,
         "a leader commits an entry that no majority has acknowledged";
-    COMMIT_UNACKNOWLEDGED: Hazard, proves ["C2", "C6", "C5", "R1"],
+    COMMIT_UNACKNOWLEDGED: Hazard of ["C2", "C6"], proves ["C2", "C6", "C5", "R1"], follows Actor,
         "a leader commits an entry that no follower has acknowledged";
-    COMMIT_OF_OLD_TERM: Hazard, proves ["C1"],
+    COMMIT_OF_OLD_TERM: Hazard of ["C1"], proves ["C1"], follows Actor,
         "a leader commits an entry of an older term by counting its copies";
-    OLD_ENTRY_APPLIED: Hazard, suggests ["C1", "C2", "C6", "E12"],
+    OLD_ENTRY_APPLIED: Hazard of ["C1", "C2"], suggests ["C1", "C2", "C6", "E12"], follows Actor,
         "a leader applies an entry of an older term before a majority has one of its own";
-    COMMITTED_OVERWRITTEN: Hazard, suggests ["C1", "E6", "A2", "P1"],
+    COMMITTED_OVERWRITTEN: Hazard of ["C1", "E6"], suggests ["C1", "E6", "A2", "P1"], follows Actor,
         "a committed entry is replaced";
-    APPLIED_UNCOMMITTED: Hazard, suggests ["C3", "C2", "C1"],
+    APPLIED_UNCOMMITTED: Hazard of ["C2", "C3"], suggests ["C3", "C2", "C1"], follows Actor,
         "a server applies an entry that it cannot know to be committed";
-    APPLIED_FROM_NOWHERE: Hazard, suggests ["C3", "L1"],
+    APPLIED_FROM_NOWHERE: Hazard of ["C3", "L1"], suggests ["C3", "L1"], follows Actor,
         "a server delivers something that it never received";
-    REFUSED_COMMAND_APPLIED: Hazard, proves ["C7", "C3"],
+    REFUSED_COMMAND_APPLIED: Hazard of ["C3", "C7"], proves ["C7", "C3"], follows Actor,
         "a server applies a command that its `start` has refused";
-    START_MISPLACED: Hazard, suggests ["C7", "L3"],
+    START_MISPLACED: Hazard of ["C7", "L3"], suggests ["C7", "L3"], follows Actor,
         "a leader sends another command than `start` promised for that index";
-    NOT_APPLIED_IN_SILENCE: Limit, suggests ["C4", "S2", "N8", "A5"],
-        "a server does not apply an entry that it can know to be committed";
-    CALL_HANGS: Limit, suggests ["C7", "L4", "S3"],
+    NOT_APPLIED_IN_SILENCE: Limit, suggests ["C4", "S2", "N8", "A5"], follows Entry,
+        "a server does not apply an entry that it can know to be committed", family NOT_APPLIED;
+    CALL_HANGS: Limit, suggests ["C7", "L4", "S3"], follows Actor,
         "a call to a server does not return";
-    FOLLOWER_APPENDED: Hazard, suggests ["C7", "P2"],
+    FOLLOWER_APPENDED: Hazard of ["C7", "P2"], suggests ["C7", "P2"], follows Actor,
         "a server names or applies an entry that no leader has accepted";
 }
 

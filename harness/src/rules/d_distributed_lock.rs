@@ -22,17 +22,17 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    TWO_HOLDERS: Harm, proves ["D1", "D2", "D3"],
+    TWO_HOLDERS: Harm, proves ["D1", "D2", "D3"], follows Actor,
         "two clients hold one lock";
-    ACQUIRE_HANGS: Limit, suggests ["D2", "D3", "D5"],
+    ACQUIRE_HANGS: Limit, suggests ["D2", "D3", "D5"], follows Actor,
         "`acquire` does not return";
-    RELEASE_HANGS: Limit, suggests ["D3"],
+    RELEASE_HANGS: Limit, suggests ["D3"], follows Actor,
         "`release` does not return";
-    MAKE_HANGS: Limit, suggests ["D4"],
+    MAKE_HANGS: Limit, suggests ["D4"], follows Actor,
         "`make` of a lock does not return";
-    NAMES_INTERFERE: Limit, suggests ["D4", "D5"],
+    NAMES_INTERFERE: Limit, suggests ["D4", "D5"], follows Actor,
         "a client cannot acquire a free lock while another lock is held";
-    POLLS_TOO_OFTEN: Limit, proves ["D5"],
+    POLLS_TOO_OFTEN: Limit, proves ["D5"], follows Traffic,
         "a waiting client sends too many requests";
 }
 

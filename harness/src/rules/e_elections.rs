@@ -35,79 +35,79 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    TWO_LEADERS: Harm, suggests ["E5", "E7", "L5", "P1"],
+    TWO_LEADERS: Harm, suggests ["E5", "E7", "L5", "P1"], follows Actor,
         "two servers lead one term";
-    NO_LEADER: Limit, suggests ["E2", "E1", "E3", "E4", "E9", "S1", "S3"],
-        "no leader is elected";
-    NOBODY_STANDS: Limit, suggests ["E9", "S1", "E1", "E2"],
-        "no leader is elected: nobody stands for election in time";
-    VOTES_SPLIT: Limit, suggests ["E4", "E9", "E2"],
-        "no leader is elected: the votes are split again and again";
-    VOTES_KEPT: Limit, suggests ["E3", "E6", "E5"],
-        "no leader is elected: a server refuses the only candidate";
-    LEADER_NOT_DEPOSED: Limit, suggests ["E3", "R2", "E10"],
+    NO_LEADER: Limit, fits ["E2", "E1", "E3", "E4", "E9", "S1", "S3"], follows Election,
+        "no leader is elected", family NO_LEADER;
+    NOBODY_STANDS: Limit, suggests ["E9", "S1", "E1", "E2"], follows Election,
+        "no leader is elected: nobody stands for election in time", family NO_LEADER;
+    VOTES_SPLIT: Limit, suggests ["E4", "E9", "E2"], follows Election,
+        "no leader is elected: the votes are split again and again", family NO_LEADER;
+    VOTES_KEPT: Limit, suggests ["E3", "E6", "E5"], follows Election,
+        "no leader is elected: a server refuses the only candidate", family NO_LEADER;
+    LEADER_NOT_DEPOSED: Limit, suggests ["E3", "R2", "E10"], follows Actor,
         "no agreement: a leader stays in office after it has met a server of a later term";
-    LEADER_OF_MINORITY: Harm, proves ["E7"],
+    LEADER_OF_MINORITY: Harm, proves ["E7"], follows Actor,
         "a minority elects a leader";
-    OLD_COPIES_COUNTED: Hazard, proves ["C2", "E12", "R1", "C5"],
+    OLD_COPIES_COUNTED: Hazard of ["C2", "E12"], proves ["C2", "E12", "R1", "C5"], follows Actor,
         "a leader commits an entry that no majority has acknowledged in this term";
-    NO_TERM: Harm, suggests ["E2"],
+    NO_TERM: Harm, suggests ["E2"], follows Actor,
         "a leader is elected in term 0";
-    IMPOSSIBLE_TERM: Harm, suggests ["E2", "E3"],
+    IMPOSSIBLE_TERM: Harm, suggests ["E2", "E3"], follows Actor,
         "a server is in a term that no election can have reached";
-    TERMS_DISAGREE: Limit, suggests ["E3", "E9", "E10"],
+    TERMS_DISAGREE: Limit, suggests ["E3", "E9", "E10"], follows Actor,
         "connected servers stay in different terms";
-    TERM_CHANGES_TOO_OFTEN: Limit, suggests ["E1", "E4", "E9", "E11"],
+    TERM_CHANGES_TOO_OFTEN: Limit, suggests ["E1", "E4", "E9", "E11"], follows Candidacy,
         "the term changes or a request is refused, although nothing disturbs the leader";
-    NOBODY_ACCEPTS: Limit, suggests ["E2", "E9", "C7", "E6"],
+    NOBODY_ACCEPTS: Limit, fits ["E2", "E9", "C7", "E6"], follows Election,
         "no agreement: no server accepts a command";
-    LEADER_REPLACED: Limit, suggests ["E9", "S3", "S1", "R3", "E1", "L4"],
+    LEADER_REPLACED: Limit, fits ["E9", "S3", "S1", "R3", "E1", "L4"], follows Candidacy,
         "no agreement: another election begins";
-    TWO_VOTES: Hazard, proves ["E5", "E8", "L2", "L5"],
+    TWO_VOTES: Hazard of ["E5", "E8"], proves ["E5", "E8", "L2", "L5"], follows Actor,
         "a server votes twice in one term";
-    SPARE_VOTE: Letter, proves ["E5", "E8"],
+    SPARE_VOTE: Letter, proves ["E5", "E8"], follows Actor,
         "a server votes again after its first candidate has lost";
-    STRAY_VOTE_REQUEST: Letter, suggests ["E5", "L5", "E8"],
+    STRAY_VOTE_REQUEST: Letter, suggests ["E5", "L5", "E8"], follows Actor,
         "a server asks for votes in a term in which it votes for another server";
-    VOTE_IN_OLD_TERM: Hazard, proves ["E10", "E3"],
+    VOTE_IN_OLD_TERM: Hazard of ["E3", "E10"], proves ["E10", "E3"], follows Actor,
         "a server votes in a term that it has left";
-    VOTE_FOR_STALE_LOG: Hazard, suggests ["E6", "N7"],
+    VOTE_FOR_STALE_LOG: Hazard of ["E6", "N7"], suggests ["E6", "N7"], follows Actor,
         "a server votes for a log that is behind its own";
-    LEADER_WITHOUT_VOTES: Hazard, proves ["E7", "L5", "E8"],
+    LEADER_WITHOUT_VOTES: Hazard of ["E7", "L5"], proves ["E7", "L5", "E8"], follows Actor,
         "a server leads without the votes of a majority";
-    TERM_FELL: Hazard, suggests ["E10", "E3", "L3"],
+    TERM_FELL: Hazard of ["E3", "E10"], suggests ["E10", "E3", "L3"], follows Actor,
         "a server goes back to an earlier term";
-    TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"],
+    TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"], follows Actor,
         "a server answers a request of a later term with its old term";
-    DEPOSED_LEADER_SPEAKS: Letter, suggests ["E3", "E10", "R2"],
+    DEPOSED_LEADER_SPEAKS: Letter of ["E3", "E10"], suggests ["E3", "E10", "R2"], follows Actor,
         "a replaced leader sends another log in its old term";
-    CANDIDACY_CLAIMS_ENTRIES: Hazard, suggests ["A2", "N5", "E6", "P2"],
-        "a candidate names a last entry that cannot be in its log";
-    CANDIDACY_HIDES_ENTRIES: Hazard, suggests ["E6", "A2", "N7"],
+    CANDIDACY_CLAIMS_ENTRIES: Hazard of ["A2", "N5"], suggests ["A2", "N5", "E6", "P2"],
+        follows Actor, "a candidate names a last entry that cannot be in its log";
+    CANDIDACY_HIDES_ENTRIES: Hazard of ["A2", "E6"], suggests ["E6", "A2", "N7"], follows Actor,
         "a candidate names an older log than it has acknowledged or sent";
-    COMMITTED_MISSING: Hazard, suggests ["E6", "C1", "P1", "A2", "N7"],
-        "a leader lacks a committed entry";
-    VOTE_WITHHELD: Hazard, suggests ["E6", "E3"],
+    COMMITTED_MISSING: Hazard of ["C1", "E6"], suggests ["E6", "C1", "P1", "A2", "N7"],
+        follows Actor, "a leader lacks a committed entry";
+    VOTE_WITHHELD: Hazard of ["E3", "E6"], suggests ["E6", "E3"], follows Actor,
         "a server refuses the first candidate of a term, whose log is up to date";
-    STALE_TERM_ACCEPTED: Hazard, proves ["E10", "A6"],
+    STALE_TERM_ACCEPTED: Hazard of ["A6", "E10"], proves ["E10", "A6"], follows Actor,
         "a server accepts a request of an earlier term";
-    TERM_HIDDEN: Letter, proves ["E10"],
+    TERM_HIDDEN: Letter, proves ["E10"], follows Actor,
         "a reply does not have the current term of its server";
-    HIGHER_TERM_IGNORED: Limit, proves ["E3", "R2"],
+    HIGHER_TERM_IGNORED: Limit, proves ["E3", "R2"], follows Reply,
         "a server ignores a later term in a reply";
-    ELECTION_TIMER_RESTARTED: Limit, suggests ["E1", "E2"],
+    ELECTION_TIMER_RESTARTED: Limit, suggests ["E1", "E2"], follows Election,
         "a server without a leader does not stand for election";
-    VOTE_WITHOUT_WAIT: Limit, suggests ["E1", "E5"],
+    VOTE_WITHOUT_WAIT: Limit, suggests ["E1", "E5"], follows Candidacy,
         "a server stands for election right after it has voted";
-    NEVER_STANDS_AGAIN: Limit, suggests ["E1", "E2", "S1"],
+    NEVER_STANDS_AGAIN: Limit, suggests ["E1", "E2", "S1"], follows Election,
         "a former leader does not stand for election again";
-    TIMEOUTS_NOT_RANDOM: Limit, suggests ["E4", "S1"],
+    TIMEOUTS_NOT_RANDOM: Limit, suggests ["E4", "S1"], follows Actor,
         "a server waits almost equally long before each election";
-    LEADER_NOT_FOLLOWED: Limit, suggests ["E11", "E1"],
+    LEADER_NOT_FOLLOWED: Limit, suggests ["E11", "E1"], follows Candidacy,
         "a server stands for election although it hears from its leader";
-    TOO_MANY_IDLE_RPCS: Limit, suggests ["E9", "R3"],
+    TOO_MANY_IDLE_RPCS: Limit, suggests ["E9", "R3"], follows Traffic,
         "an idle cluster sends too many messages";
-    TOO_FEW_RPCS: Harm, proves ["E7"],
+    TOO_FEW_RPCS: Harm, proves ["E7"], follows Actor,
         "a leader is elected without a message";
 }
 

@@ -26,23 +26,23 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    EXTRA_CONFIG: Harm, proves ["G1", "K3", "K7"],
+    EXTRA_CONFIG: Harm, proves ["G1", "K3", "K7"], follows Actor,
         "the number of a configuration is higher than the number of changes";
-    CHANGE_MISSING: Harm, suggests ["G3", "G1", "K1", "K2", "K9"],
+    CHANGE_MISSING: Harm, suggests ["G3", "G1", "K1", "K2", "K9"], follows Actor,
         "a query misses a change that had finished before it";
-    OTHER_CONFIG: Harm, proves ["G3"],
+    OTHER_CONFIG: Harm, proves ["G3"], follows Actor,
         "a query returns a later configuration than the named one";
-    CONFIG_DIFFERS: Harm, suggests ["G2", "G3", "G1"],
+    CONFIG_DIFFERS: Harm, suggests ["G2", "G3", "G1"], follows Actor,
         "two queries return different configurations with the same number";
-    CONFIG_UNEXPLAINED: Harm, suggests ["G1", "G3", "G5", "G2"],
+    CONFIG_UNEXPLAINED: Harm, suggests ["G1", "G3", "G5", "G2"], follows Actor,
         "no change explains a configuration";
-    WRONG_OWNER: Harm, proves ["G4"],
+    WRONG_OWNER: Harm, proves ["G4"], follows Actor,
         "a shard has an owner that is no group of its configuration";
-    UNBALANCED: Letter + cost, proves ["G4"],
+    UNBALANCED: Letter + cost, proves ["G4"], follows Actor,
         "the shards are not spread evenly";
-    TOO_MANY_MOVES: Letter + cost, proves ["G5"],
+    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Actor,
         "a change moves more shards than necessary";
-    CONTROLLER_HANGS: Limit, suggests ["G1", "K2", "K7", "C4"],
+    CONTROLLER_HANGS: Limit, fits ["G1", "K2", "K7", "C4"], follows Actor,
         "a request to the controller does not end";
 }
 

@@ -43,54 +43,55 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    WRONG_VALUE: Harm, suggests ["K3", "K2", "K5", "K1", "K8", "K9"],
-        "a read returns a wrong value";
-    STATE_DIFFERS: Harm, suggests ["K5", "K3", "K8", "K2"],
-        "a key keeps a wrong value";
-    STALE_READ: Harm, suggests ["K1", "K9"],
-        "a read misses a write that was acknowledged before it";
-    APPEND_LOST: Harm, suggests ["K9", "K2", "K4"],
-        "no read returns an acknowledged append";
-    APPEND_SKIPPED: Harm, suggests ["K3", "K8", "K5", "K2"],
-        "an acknowledged append is in the log, but not in the value";
-    APPEND_FORGOTTEN: Harm, suggests ["K8", "K5", "K3", "N2", "N3"],
-        "an append that was read disappears";
-    APPLIED_TWICE: Harm, suggests ["K3", "K7", "K8"],
-        "a write takes effect twice";
-    APPENDS_REORDERED: Harm, suggests ["K3", "K9", "K4"],
+    WRONG_VALUE: Harm, fits ["K3", "K2", "K5", "K1", "K8", "K9"], follows Actor,
+        "a read returns a wrong value", moves LOSES;
+    STATE_DIFFERS: Harm, fits ["K5", "K3", "K8", "K2"], follows Actor,
+        "a key keeps a wrong value", moves LOSES;
+    STALE_READ: Harm, fits ["K1", "K9"], follows Actor,
+        "a read misses a write that was acknowledged before it", family WRITE_MISSING, moves LOSES;
+    APPEND_LOST: Harm, fits ["K9", "K2", "K4"], follows Actor,
+        "no read returns an acknowledged append", family WRITE_MISSING, moves LOSES;
+    APPEND_SKIPPED: Harm, fits ["K3", "K8", "K5", "K2"], follows Actor,
+        "an acknowledged append is in the log, but not in the value", family WRITE_MISSING,
+        moves LOSES;
+    APPEND_FORGOTTEN: Harm, fits ["K8", "K5", "K3", "N2", "N3"], follows Actor,
+        "an append that was read disappears", family WRITE_MISSING, moves LOSES;
+    APPLIED_TWICE: Harm, fits ["K3", "K7", "K8"], follows Actor,
+        "a write takes effect twice", moves DOUBLES;
+    APPENDS_REORDERED: Harm, suggests ["K3", "K9", "K4"], follows Actor,
         "the appends of one client are out of order";
-    MINORITY_SERVES: Harm, suggests ["K1", "K9", "C2"],
+    MINORITY_SERVES: Harm, suggests ["K1", "K9", "C2"], follows Actor,
         "a server without a majority completes an operation";
-    REUSED_INDEX_HANGS: Limit, suggests ["K4", "K2", "K7"],
-        "an operation hangs although an earlier one at the same server has ended";
-    OPERATION_HANGS: Limit, suggests ["K2", "K7", "C4", "R3"],
-        "an operation does not end";
-    OPERATIONS_TOO_SLOW: Limit, proves ["K10", "K7"],
+    REUSED_INDEX_HANGS: Limit, suggests ["K4", "K2", "K7"], follows Actor,
+        "an operation hangs although an earlier one at the same server has ended", family HANG;
+    OPERATION_HANGS: Limit, fits ["K2", "K7", "C4", "R3"], follows Actor,
+        "an operation does not end", family HANG, moves HANGS;
+    OPERATIONS_TOO_SLOW: Limit, proves ["K10", "K7"], follows Actor,
         "operations take too long";
-    LEADER_NOT_REMEMBERED: Limit, proves ["K7"],
+    LEADER_NOT_REMEMBERED: Limit, proves ["K7"], follows Actor,
         "clients ask other servers although they know the leader";
-    LOG_NOT_TRIMMED: Limit, suggests ["K8", "N10", "N1"],
-        "the saved log grows beyond the limit";
-    UNWANTED_SNAPSHOT: Letter + cost, suggests ["K8", "N2"],
-        "a server saves a snapshot although it was told to make none";
-    SNAPSHOT_TOO_LARGE: Harm, suggests ["K6", "K8"],
+    LOG_NOT_TRIMMED: Limit, suggests ["K8", "N10", "N1"], follows Actor,
+        "the saved log grows beyond the limit", moves SNAPSHOTS;
+    UNWANTED_SNAPSHOT: Letter + cost, suggests ["K8", "N2"], follows Actor,
+        "a server saves a snapshot although it was told to make none", moves SNAPSHOTS;
+    SNAPSHOT_TOO_LARGE: Harm, suggests ["K6", "K8"], follows Actor,
         "a snapshot is too large";
-    SERVER_GROWS: Limit, proves ["K11", "K8", "K6"],
+    SERVER_GROWS: Limit, proves ["K11", "K8", "K6"], follows Actor,
         "a server grows with the number of operations";
-    CLERK_FLOODS: Limit, proves ["K7"],
+    CLERK_FLOODS: Limit, proves ["K7"], follows Actor,
         "a clerk tries again without a pause";
-    ANSWERED_FOR_ANOTHER: Harm, suggests ["K2", "K4", "K9"],
+    ANSWERED_FOR_ANOTHER: Harm, suggests ["K2", "K4", "K9"], follows Actor,
         "an append is acknowledged although another operation took its index";
-    NOT_LINEARIZABLE: Harm, suggests ["K3", "K2", "K1", "K4", "K5", "K8", "K9"],
-        "no order of the operations explains what a client has read";
-    NOT_DECIDED: Limit, suggests ["K1"],
+    NOT_LINEARIZABLE: Harm, fits ["K3", "K2", "K1", "K4", "K5", "K8", "K9"], follows Actor,
+        "no order of the operations explains what a client has read", moves LOSES;
+    NOT_DECIDED: Limit, suggests ["K1"], follows Actor,
         "the history was too hard to check";
-    STAYS_WITH_SERVER: Harm, proves ["K7"],
+    STAYS_WITH_SERVER: Harm, proves ["K7"], follows Actor,
         "a client stays with a server that cannot help it";
-    FOREIGN_VALUE: Harm, suggests ["K5", "K2", "K4"],
+    FOREIGN_VALUE: Harm, suggests ["K5", "K2", "K4"], follows Actor,
         "a read returns text that no client has written to that key";
-    WRITE_MISSING: Harm, suggests ["K9", "K2", "K1", "K3", "K4", "K5", "K8"],
-        "a read lacks a write that was acknowledged before it";
+    WRITE_MISSING: Harm, fits ["K9", "K2", "K1", "K3", "K4", "K5", "K8"], follows Actor,
+        "a read lacks a write that was acknowledged before it", family WRITE_MISSING, moves LOSES;
 }
 
 /// Reads a key again, and returns the breach that explains why the value lacks this append.

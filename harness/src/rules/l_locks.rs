@@ -25,12 +25,13 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    LEADS_OTHER_TERM: Hazard, proves ["E7", "L5", "E3"],
+    LEADS_OTHER_TERM: Hazard of ["E7", "L5"], proves ["E7", "L5", "E3"], follows Actor,
         "a server leads a term in which it never stood for election";
-    LATE_VOTE_COUNTED: Hazard, proves ["E7", "L5", "R1"],
+    LATE_VOTE_COUNTED: Hazard of ["E7", "L5"], proves ["E7", "L5", "R1"], follows Actor,
         "a server leads without the votes of a majority, after a vote of an earlier term";
-    CALL_WAITS: Limit, suggests ["L4", "C7", "S3"],
+    CALL_WAITS: Limit, suggests ["L4", "C7", "S3"], follows Actor,
         "`start` or `state` takes too long while the network does not answer";
-    TEST_TOO_LONG: Limit, suggests ["L4", "B3"],
-        "the test does not end within its limit";
+    TEST_TOO_LONG: Limit, fits ["L4", "B3"], follows Actor,
+        "the test does not end within its limit", moves HANGS,
+        hint "has one of the servers above stopped? If so, what does it wait for?";
 }

@@ -44,19 +44,25 @@ pub(super) const RULES: &[Rule] = &[
         "give each shard a state of its own, and each transfer a thread of its own"),
 ];
 
+// The rules about moves that may cause each kind of symptom of a key/value service.
+pub(super) const DOUBLES: &[&str] = &["M6", "M7", "M9", "M1"];
+pub(super) const LOSES: &[&str] = &["M3", "M4", "M5", "M2", "M1", "M7", "M9", "M12"];
+pub(super) const HANGS: &[&str] = &["M8", "M2", "M10", "M11", "M5", "M9", "M1", "M12"];
+pub(super) const SNAPSHOTS: &[&str] = &["M9"];
+
 breaches! {
-    SERVED_WITHOUT_OWNER: Harm, suggests ["M3", "M2", "K1"],
+    SERVED_WITHOUT_OWNER: Harm, suggests ["M3", "M2", "K1"], follows Actor,
         "a client gets an answer while the owner of its shard is down";
-    MOVE_UNFINISHED: Limit, suggests ["M8", "M12", "M9", "M5", "M2"],
-        "the new owner does not serve a shard, although its move had time to finish";
-    STAYS_WITH_GROUP: Limit, proves ["M11"],
+    MOVE_UNFINISHED: Limit, fits ["M8", "M12", "M9", "M5", "M2"], follows Actor,
+        "the new owner does not serve a shard, although its move had time to finish", family HANG;
+    STAYS_WITH_GROUP: Limit, proves ["M11"], follows Actor,
         "a clerk stays with a group that is gone, and never asks the controller";
-    SHARD_CLERK_FLOODS: Limit, proves ["M11"],
+    SHARD_CLERK_FLOODS: Limit, proves ["M11"], follows Actor,
         "a clerk of the groups tries again without a pause";
-    GROUP_FLOODS: Limit, proves ["M8"],
+    GROUP_FLOODS: Limit, proves ["M8"], follows Actor,
         "a group calls another group or the controller again without a pause";
-    SHARD_KEPT: Limit, suggests ["M12", "M9", "K8"],
+    SHARD_KEPT: Limit, suggests ["M12", "M9", "K8"], follows Actor,
         "a group keeps more bytes than its shards need";
-    OTHER_SHARD_WAITS: Limit, suggests ["M13", "M8", "M10"],
+    OTHER_SHARD_WAITS: Limit, suggests ["M13", "M8", "M10"], follows Actor,
         "a shard gets no answer while the move of another one cannot finish";
 }

@@ -46,6 +46,7 @@ mod tests;
 pub(crate) mod v_versions;
 mod violation;
 
+pub(crate) use breach::Trail;
 pub use breach::{Breach, Description, Rule, Severity};
 pub(crate) use checkers::Checkers;
 pub use guide::{RULES, rule};

@@ -32,43 +32,43 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    APPLIED_SET_BACK: Harm, suggests ["N4", "C3", "N8"],
+    APPLIED_SET_BACK: Harm, suggests ["N4", "C3", "N8"], follows Actor,
         "a server delivers entries again after an old snapshot";
-    REFUSED_BEHIND_SNAPSHOT: Limit, suggests ["N7", "B3", "A3"],
+    REFUSED_BEHIND_SNAPSHOT: Limit, suggests ["N7", "B3", "A3"], follows Entry,
         "no agreement: a follower refuses entries after one that its snapshot covers";
-    SNAPSHOT_WITHHELD: Limit, suggests ["N6", "N7", "B3", "R3"],
+    SNAPSHOT_WITHHELD: Limit, suggests ["N6", "N7", "B3", "R3"], follows Entry,
         "no agreement: a follower lacks entries that its leader's snapshot covers";
-    SNAPSHOT_NOT_DELIVERED: Harm, suggests ["N8", "C3", "N3"],
+    SNAPSHOT_NOT_DELIVERED: Harm, suggests ["N8", "C3", "N3"], follows Actor,
         "a server delivers the entries after a snapshot, but not the snapshot";
-    SILENT_AFTER_RESTART: Limit, suggests ["N3", "C4", "N8"],
-        "a server delivers nothing after a restart with a snapshot";
-    OUT_OF_ORDER_AFTER_RESTART: Harm, suggests ["N3", "N2", "C3", "N8"],
+    SILENT_AFTER_RESTART: Limit, suggests ["N3", "C4", "N8"], follows Entry,
+        "a server delivers nothing after a restart with a snapshot", family NOT_APPLIED;
+    OUT_OF_ORDER_AFTER_RESTART: Harm, suggests ["N3", "N2", "C3", "N8"], follows Actor,
         "a server delivers from a wrong index after a restart";
-    LOG_MOVED_BY_SNAPSHOT: Hazard, suggests ["N1", "C3", "N2"],
+    LOG_MOVED_BY_SNAPSHOT: Hazard of ["C3", "N1"], suggests ["N1", "C3", "N2"], follows Actor,
         "entries have other indexes after a snapshot";
-    WRONG_SNAPSHOT: Harm, suggests ["N1", "N2"],
+    WRONG_SNAPSHOT: Harm, suggests ["N1", "N2"], follows Actor,
         "a server saves or delivers a snapshot that the service did not make for that index";
-    STALE_SNAPSHOT: Harm, suggests ["N4", "N8"],
+    STALE_SNAPSHOT: Harm, suggests ["N4", "N8"], follows Actor,
         "a server delivers a snapshot that is older than what it has applied";
-    APPLIED_AFTER_RESTART: Hazard, suggests ["N3", "C2", "P2"],
+    APPLIED_AFTER_RESTART: Hazard of ["C2", "N3"], suggests ["N3", "C2", "P2"], follows Actor,
         "a restarted server applies entries that it cannot know to be committed";
-    OTHER_HISTORY_KEPT: Hazard, suggests ["N5", "N7", "A2", "A1"],
+    OTHER_HISTORY_KEPT: Hazard of ["N5", "N7"], suggests ["N5", "N7", "A2", "A1"], follows Actor,
         "a follower claims entries that conflict with its snapshot";
-    SNAPSHOT_IGNORED: Limit, suggests ["N8", "N4", "C4", "S2"],
-        "a server does not deliver a snapshot that it has acknowledged";
-    SNAPSHOT_LOST: Hazard, proves ["N2", "P1"],
+    SNAPSHOT_IGNORED: Limit, suggests ["N8", "N4", "C4", "S2"], follows Entry,
+        "a server does not deliver a snapshot that it has acknowledged", family NOT_APPLIED;
+    SNAPSHOT_LOST: Hazard of ["N2", "P1"] + unsaved, proves ["N2", "P1"], follows Actor,
         "a server saves its state without its snapshot";
-    OLDER_SNAPSHOT_TAKEN: Hazard, suggests ["N9", "N1", "N2"],
+    OLDER_SNAPSHOT_TAKEN: Hazard of ["N1", "N9"], suggests ["N9", "N1", "N2"], follows Actor,
         "a server replaces its snapshot by an older one";
-    SNAPSHOT_WENT_BACK: Hazard, suggests ["N4", "N9", "N2"],
+    SNAPSHOT_WENT_BACK: Hazard of ["N4", "N9"], suggests ["N4", "N9", "N2"], follows Actor,
         "a server that has received a snapshot replaces its own by an older one";
-    SNAPSHOT_TERM: Hazard, suggests ["N7", "N1", "E6"],
+    SNAPSHOT_TERM: Hazard of ["N1", "N7"], suggests ["N7", "N1", "E6"], follows Actor,
         "a server with a snapshot gets the term of an entry wrong";
-    SNAPSHOT_CONTENT: Hazard, proves ["N1", "N2"],
+    SNAPSHOT_CONTENT: Hazard of ["N1", "N2"], proves ["N1", "N2"], follows Actor,
         "a leader sends a snapshot with the index of another one";
-    SNAPSHOT_SENT_AGAIN: Limit, suggests ["N6"],
+    SNAPSHOT_SENT_AGAIN: Limit, suggests ["N6"], follows Traffic,
         "a leader sends a snapshot that no follower needs";
-    LOG_TOO_LARGE: Limit, suggests ["N10", "N1", "C4"],
+    LOG_TOO_LARGE: Limit, suggests ["N10", "N1", "C4"], follows Actor,
         "the saved state stays large in a cluster with snapshots";
 }
 

@@ -19,38 +19,40 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    COMMAND_LOST: Harm, suggests ["P1", "C1", "E6", "A2"],
+    COMMAND_LOST: Harm, fits ["P1", "C1", "E6", "A2"], follows Actor,
         "an applied command disappears from the log";
-    VOTE_FORGOTTEN: Hazard, proves ["E5", "P1", "P3", "E8"],
+    VOTE_FORGOTTEN: Hazard of ["E5", "P1"], proves ["E5", "P1", "P3", "E8"], follows Actor,
         "a restarted server votes twice in one term";
-    STATE_FORGOTTEN: Hazard, suggests ["P1", "P3", "P2", "E5"],
+    STATE_FORGOTTEN: Hazard of ["P1", "P3"], suggests ["P1", "P3", "P2", "E5"], follows Actor,
         "a server stands again in a term in which it voted before a crash";
-    VOTE_AFTER_CRASH: Hazard, suggests ["P1", "E6", "P2", "P3", "N7"],
+    VOTE_AFTER_CRASH: Hazard of ["E6", "P1"], suggests ["P1", "E6", "P2", "P3", "N7"],
+        follows Actor,
         "a restarted server votes for a log that lacks entries which it has acknowledged";
-    UNSAVED_VOTE: Hazard, proves ["P1"],
+    UNSAVED_VOTE: Hazard of ["P1"] + unsaved, proves ["P1"], follows Actor,
         "a server grants a vote that it has not saved";
     // It has won that term. If it has lost entries in the crash, other checks find that.
-    LEADS_AFTER_RESTART: Letter, proves ["P2"],
+    LEADS_AFTER_RESTART: Letter of ["P2"], proves ["P2"], follows Actor,
         "a restarted server leads without an election";
-    TERM_FORGOTTEN: Hazard, suggests ["P1", "P2", "P3", "E10"],
+    TERM_FORGOTTEN: Hazard of ["P1", "P2"], suggests ["P1", "P2", "P3", "E10"], follows Actor,
         "a restarted server acts in an earlier term than it has shown";
-    UNSAVED_TERM: Hazard, proves ["P1"],
+    UNSAVED_TERM: Hazard of ["P1"] + unsaved, proves ["P1"], follows Actor,
         "a server sends a term that it has not saved";
-    TERM_SAVED_LATE: Letter, proves ["P1"],
+    TERM_SAVED_LATE: Letter + unsaved, proves ["P1"], follows Actor,
         "a server does not save the term of a heartbeat or of a refused request";
-    ENTRIES_FORGOTTEN: Hazard, suggests ["P1", "A2", "N2", "P2"],
+    ENTRIES_FORGOTTEN: Hazard of ["A2", "P1"], suggests ["P1", "A2", "N2", "P2"], follows Actor,
         "a restarted server denies entries that it has acknowledged";
-    ENTRY_TERM_LOST: Hazard, suggests ["P2", "P3", "P1", "E6", "A4"],
+    ENTRY_TERM_LOST: Hazard of ["P2", "P3"], suggests ["P2", "P3", "P1", "E6", "A4"], follows Actor,
         "a server names a wrong term for an entry";
-    UNSAVED_ENTRIES: Hazard, suggests ["P1", "A2"],
+    UNSAVED_ENTRIES: Hazard of ["P1"] + unsaved, suggests ["P1", "A2"], follows Actor,
         "a follower acknowledges entries that it has not saved";
     // A snapshot covers only committed entries, so no commit and no vote depends on this copy.
-    UNSAVED_SNAPSHOT: Letter, suggests ["P1", "N2"],
+    UNSAVED_SNAPSHOT: Letter + unsaved, suggests ["P1", "N2"], follows Actor,
         "a follower acknowledges a snapshot that it has not saved";
-    OTHER_HISTORY_SAVED: Letter, suggests ["P1", "N5", "N2", "A1"],
+    OTHER_HISTORY_SAVED: Letter of ["N5", "P1"], suggests ["P1", "N5", "N2", "A1"], follows Actor,
         "a restarted follower confirms entries that conflict with its snapshot";
-    UNREADABLE_MESSAGE: Letter, suggests [],
-        "not applicable: messages without the field names of Figure 2";
+    UNREADABLE_MESSAGE: Letter, suggests [], follows Nothing,
+        "not applicable: messages without the field names of Figure 2",
+        hint "restore the names in raft/src/rpc.rs; additional fields do no harm";
 }
 
 impl Observations {

@@ -16,15 +16,15 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    NEVER_COMMITTED: Limit, suggests ["R3", "A3", "B3", "C2", "C4", "C6"],
+    NEVER_COMMITTED: Limit, fits ["R3", "A3", "B3", "C2", "C4", "C6"], follows Entry,
         "no agreement: a command is not committed";
-    NEVER_SENT: Limit, suggests ["R3", "K10", "S3", "A3"],
+    NEVER_SENT: Limit, suggests ["R3", "K10", "S3", "A3"], follows Entry,
         "no agreement: no follower acknowledges the command";
-    LATE_REPLY_COUNTED: Hazard, proves ["C2", "R1", "L5", "E12"],
+    LATE_REPLY_COUNTED: Hazard of ["C2", "R1"], proves ["C2", "R1", "L5", "E12"], follows Actor,
         "a leader commits an entry that no majority has acknowledged, after a late reply";
-    LEADER_FLOODS: Limit, proves ["R3"],
+    LEADER_FLOODS: Limit, proves ["R3"], follows Actor,
         "a leader calls a peer again without a pause";
-    TOO_MANY_RPCS: Limit, suggests ["R3", "E9"],
+    TOO_MANY_RPCS: Limit, suggests ["R3", "E9"], follows Traffic,
         "agreement costs too many messages";
 }
 

@@ -28,19 +28,19 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    WRONG_READ: Harm, suggests ["V1", "V2", "V4"],
+    WRONG_READ: Harm, suggests ["V1", "V2", "V4"], follows Actor,
         "a get returns a wrong value or version";
-    WRONG_OUTCOME: Harm, suggests ["V2", "V4", "V5"],
+    WRONG_OUTCOME: Harm, suggests ["V2", "V4", "V5"], follows Actor,
         "a put returns a wrong outcome";
-    REFUSED_BUT_APPLIED: Harm, proves ["V5"],
+    REFUSED_BUT_APPLIED: Harm, proves ["V5"], follows Actor,
         "a put is reported as refused, although it took effect";
-    NEEDLESS_MAYBE: Harm, proves ["V6", "V4"],
+    NEEDLESS_MAYBE: Harm, proves ["V6", "V4"], follows Actor,
         "a put ends as `Maybe`, although the clerk could know its outcome";
-    VERSIONS_NOT_LINEARIZABLE: Harm, suggests ["V3", "V2", "V1", "V5", "V4"],
+    VERSIONS_NOT_LINEARIZABLE: Harm, fits ["V3", "V2", "V1", "V5", "V4"], follows Actor,
         "no order of the gets and puts explains their answers";
-    CLERK_HANGS: Limit, suggests ["V4", "V3"],
+    CLERK_HANGS: Limit, suggests ["V4", "V3"], follows Actor,
         "a get or a put does not end";
-    MEMORY_GROWS: Harm, proves ["V7"],
+    MEMORY_GROWS: Harm, proves ["V7"], follows Actor,
         "the memory grows with the number of clerks";
 }
 

@@ -64,7 +64,7 @@ impl Report<'_> {
         let findings = self.findings.iter().take(FINDINGS_MAX);
         locks.extend(findings.map(|finding| notes::of_finding(finding).to_string()));
         let described = lab_record::Failure {
-            family: self.breach().and_then(Breach::family).map(str::to_owned),
+            family: self.breach().and_then(|it| it.family).map(|family| family.0.to_owned()),
             facts,
             trail: self.diagnosis.trail.clone(),
             earlier: notes.warnings.iter().map(earlier_breach).collect(),
@@ -125,7 +125,7 @@ impl Report<'_> {
         };
         let first = guesses.first().filter(|guess| proven.is_none() || guess.is_strong());
         let likeliest = first.map(|guess| guess.rule).or(*proven);
-        let hint = match self.breach().and_then(Breach::hint) {
+        let hint = match self.breach().and_then(|it| it.hint) {
             Some(words) => Some(Hint { rule: None, words: words.to_owned() }),
             None => likeliest.and_then(rule).map(|first| Hint {
                 rule: Some(first.id.to_owned()),

@@ -1,6 +1,5 @@
 //! Decides whether a breach fails a test, from the severity of the breach and the line of the test.
 
-use super::by_rule::hazards_of;
 use crate::rules::{Breach, Severity};
 use crate::test::{Approach, Battery, Test};
 
@@ -17,7 +16,7 @@ impl Test {
             (severity, Approach::Random { .. }) => severity == Severity::Hazard,
             (_, Approach::Aimed) => match self.breaches {
                 Some(named) => named.contains(&breach),
-                None => self.rules.iter().any(|rule| hazards_of(rule).contains(&breach)),
+                None => self.rules.iter().any(|rule| breach.hazard_of.contains(rule)),
             },
         }
     }
