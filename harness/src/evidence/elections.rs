@@ -71,7 +71,7 @@ impl<'a> Scene<'a> {
                 &format!("{name} keeps asking for votes in term {term}"),
             );
         }
-        if self.servers(group).len() < 2 * (voters.len() + 1) {
+        if self.quorum(group).is_reached_by(voters.len() + 1) {
             let Some(vote) = requests.iter().filter(is_granted).max_by_key(|it| it.delivered)
             else {
                 return;

@@ -22,7 +22,7 @@ impl Scene<'_> {
         let (Some(group), Some(at)) = (call.to.group(), call.answered()) else { return false };
         let name = self.name(call.to);
         let is_minority =
-            |index: &u64| 2 * self.holder_count(call.to, *index, at) <= self.servers(group).len();
+            |index: &u64| !self.quorum(group).is_reached_by(self.holder_count(call.to, *index, at));
         let (rules, words): (&[_], _) = if let Some(index) =
             self.entry_during(call).filter(is_minority)
         {

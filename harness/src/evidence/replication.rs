@@ -54,7 +54,7 @@ impl<'a> Scene<'a> {
         );
         self.tell_timeless(leader, words, None);
         let announced = self.commit_of(group);
-        let has_majority = self.servers(group).len() < 2 * (holders.len() + 1);
+        let has_majority = self.quorum(group).is_reached_by(holders.len() + 1);
         if has_majority && announced < index {
             self.explain_uncommitted(journey, &holders, announced);
         } else if let Some(follower) = lacking.first() {

@@ -125,7 +125,7 @@ impl Scene<'_> {
         let brings_it = |call: &Call| call.to == deed.by && Some(index) <= call.rpc.last();
         let (holders, all) =
             (self.holder_count(deed.by, index, deed.at), self.servers(group).len());
-        if 2 * holders == all && !self.calls().any(brings_it) {
+        if self.quorum(group).is_tied_by(holders) && !self.calls().any(brings_it) {
             let reason = format!(
                 "{} can count {holders} of {all} servers for index {index}, which is exactly half",
                 self.name(deed.by)

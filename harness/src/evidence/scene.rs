@@ -10,6 +10,7 @@ use labrt_host::{Failure, FailureKind, Finding};
 
 use crate::cluster::Notes;
 use crate::party::{GroupIndex, Party, ServerId};
+use crate::quorum::Quorum;
 use crate::recording::record::{Action, Call, Deed, Record};
 use crate::rules::{Act, Severity, Trail, Violation};
 
@@ -161,6 +162,10 @@ impl<'a> Scene<'a> {
     pub(super) fn servers(&self, group: GroupIndex) -> Vec<Party> {
         let numbers = 0..self.notes.groups[group.0].len();
         numbers.map(|number| Party::Server(ServerId { group, number })).collect()
+    }
+
+    pub(super) fn quorum(&self, group: GroupIndex) -> Quorum {
+        Quorum::of(self.notes.groups[group.0].len())
     }
 
     /// Whether it was up and connected when the run failed.

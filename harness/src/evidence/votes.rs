@@ -25,7 +25,7 @@ impl<'a> Scene<'a> {
     pub(super) fn explain_second_leader(&mut self, server: Party, term: u64) {
         let Some(group) = server.group().filter(|_| self.has_stood(server, term)) else { return };
         let (votes, all) = (self.votes_for(server, term), self.servers(group));
-        if 2 * (votes.len() + 1) <= all.len() {
+        if !self.quorum(group).is_reached_by(votes.len() + 1) {
             let count = counted(votes.len(), "vote", "votes");
             let words = format!(
                 "{} leads term {term} with {count} besides its own, of {} servers",
