@@ -1,11 +1,31 @@
 //! The parties of a run: servers in groups, clients, and the test itself.
 
 use std::collections::HashMap;
+use std::fmt;
 
+use labapi::GroupId;
 use parking_lot::RwLock;
 
-/// The name of the submission's controller in reports.
-pub(crate) const CONTROLLER: &str = "the controller";
+/// The name of a group in a run that has several.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Label {
+    /// The submission's controller.
+    Controller,
+    /// The group of a sharded service with this ID.
+    Shards(GroupId),
+    /// Any other group.
+    Place(GroupIndex),
+}
+
+impl fmt::Display for Label {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Controller => write!(f, "the controller"),
+            Self::Shards(id) => write!(f, "group {id}"),
+            Self::Place(place) => write!(f, "group {}", place.0),
+        }
+    }
+}
 
 /// A group of servers that run one Raft together, by its place in the run. The first group has 0.
 /// A configuration of part 4 names a group by a [`labapi::GroupId`] instead.
@@ -70,7 +90,7 @@ impl Parties {
 pub(crate) struct Members {
     pub(crate) group: GroupIndex,
     /// The name of the group in reports. `None` if it is the only group of its run.
-    pub(crate) label: Option<String>,
+    pub(crate) label: Option<Label>,
     /// The names of its servers in the network.
     pub(crate) names: Vec<String>,
     /// The number of servers in all earlier groups. Reports list all servers of a run in one row.

@@ -237,7 +237,7 @@ function drawArrows(svg, drawn) {
     const cause = picture.events[event.cause];
     if (!cause || !lineOf.has(cause) || cause.lane === event.lane) continue;
     const side = cause.lane < event.lane ? -1 : 1, end = laneAt(event.lane) + side * 10;
-    const refused = /^refuses/.test(event.words);
+    const refused = event.is_refusal;
     const y = event.y + ROW / 2 - 1, line = {x1: laneAt(cause.lane), y1: cause.y + ROW / 2 - 1, x2: end, y2: y};
     draw("line", {...line, stroke: refused ? "var(--bad)" : color(cause.after.term), class: refused ? "way refused" : "way"}, svg);
     draw("path", {d: `M${end} ${y}l${side * 6} -3v6z`, fill: refused ? "var(--bad)" : color(cause.after.term)}, svg);

@@ -165,6 +165,9 @@ pub struct Event {
     /// Whether it is a call from one group to another, or the answer to one.
     #[serde(default, skip_serializing_if = "is_default")]
     pub between_groups: bool,
+    /// Whether a server refuses a request with it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_refusal: bool,
     /// The words by which the facts of the failure name this event: its time, or "crashed".
     #[serde(default, skip_serializing_if = "is_default")]
     pub named_as: String,

@@ -6,7 +6,7 @@ use labrt::time::Duration;
 use super::group::{Group, GroupKind};
 use super::rafts::Cluster;
 use crate::messages::Kind;
-use crate::rules::{Breach, seconds};
+use crate::rules::{Act, Breach, Violation, seconds};
 
 /// The time for an election with only one candidate.
 const ELECTION_LIMIT: Duration = Duration::from_secs(15);
@@ -51,14 +51,14 @@ impl Cluster {
             self.get_ahead(server);
         }
         let state = self.wait_for(ELECTION_LIMIT, 10, leads).unwrap_or_else(|| {
-            self.fail_after(
-                ELECTION_LIMIT,
+            let late = Violation::new(
                 Breach::NO_LEADER,
                 format!(
                     "server {server} to be elected: the test holds the vote requests of all others"
                 ),
                 format!("it does not claim to lead after a wait of {}", seconds(ELECTION_LIMIT)),
-            )
+            );
+            self.fail_with(late.within(ELECTION_LIMIT).by(Act::Nothing(server)))
         });
         discard(others);
         state.term

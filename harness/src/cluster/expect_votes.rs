@@ -4,7 +4,7 @@ use labrt::time::{Duration, Instant};
 
 use super::scripted_peers::{Overtaken, PlayResult, ScriptedPeers};
 use crate::messages::EntryId;
-use crate::rules::{Breach, seconds};
+use crate::rules::{Act, Breach, Violation, seconds};
 
 /// A server may take this many times as long as its longest wait while others send messages to it.
 const PATIENCE: u32 = 8;
@@ -145,8 +145,7 @@ impl ScriptedPeers {
             let (begin, heard) = (Instant::now(), seconds(labrt_host::now()));
             while self.wiretap.last_candidacy(self.subject).is_none_or(|stood| stood <= term) {
                 if limit < begin.elapsed() {
-                    self.fail_after(
-                        limit,
+let late = Violation::new(
                         Breach::ELECTION_TIMER_RESTARTED,
                         format!(
                             "server {} to start an election in under {}: it last heard from its leader \
@@ -155,7 +154,8 @@ impl ScriptedPeers {
                             seconds(limit)
                         ),
                         format!("it started none; it only got {others}"),
-                    );
+);
+self.fail_with(late.within(limit).by(Act::Nothing(self.subject)));
                 }
                 speak(term);
                 self.sleep_ms(PAUSE_MS);

@@ -15,7 +15,7 @@ use super::overload;
 use super::referee::Referee;
 use super::submission::Submission;
 use super::world::World;
-use crate::party::{GroupIndex, Members, Party, ServerId};
+use crate::party::{GroupIndex, Label, Members, Party, ServerId};
 use crate::rules::{Breach, SnapshotSource, Violation, seconds};
 
 /// The time limit of a test.
@@ -135,7 +135,7 @@ impl Lab {
     pub(super) fn add_group<K: GroupKind>(
         &self,
         kind: K,
-        label: Option<String>,
+        label: Option<Label>,
         servers: usize,
         snapshots: SnapshotSource,
     ) -> Group<K> {
@@ -143,7 +143,7 @@ impl Lab {
         let group = GroupIndex(earlier.len());
         let mut label = label;
         if label.is_none() && !earlier.is_empty() {
-            label = Some(format!("group {}", group.0));
+            label = Some(Label::Place(group));
         }
         let name = |number| match &label {
             Some(label) => format!("server {number} of {label}"),

@@ -58,8 +58,6 @@ pub(crate) struct Notes {
     pub(crate) has_restarts: bool,
     /// The reason why no order explains the answers of the clients.
     pub(crate) evidence: Option<Evidence>,
-    /// The written text that this history has lost or doubled.
-    pub(crate) wrong_text: Option<String>,
     /// The owners of the shards and their answers, if the service is sharded.
     pub(crate) journal: Option<super::Journal>,
 }

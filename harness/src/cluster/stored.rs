@@ -8,7 +8,7 @@ use labrt_host::now;
 use crate::cluster::{Client, Group, GroupKind, World};
 use crate::linearizability::{Budget, Conclusion, check};
 use crate::rules::k_service::{self, breach_of_wrong_value, excerpt, markers};
-use crate::rules::{Act, Breach, Moment, Violation, counted, seconds};
+use crate::rules::{Act, Breach, Moment, ONE_ORDER, Violation, counted, seconds, wrong_read};
 
 /// The saved Raft state may be this many times as large as the size that causes a snapshot.
 const LOG_FACTOR_MAX: usize = 8;
@@ -42,7 +42,8 @@ impl Client {
             format!("key `{key}` to hold {}", excerpt(expected, at)),
             format!("client {number} read {} between {called} and {until}", excerpt(&value, at)),
         );
-        self.world.referee.fail(violation.by(read).recalling([answered]));
+        let write = k_service::wrong_write(&value, expected);
+        self.world.referee.fail(violation.about_write(write).by(read).recalling([answered]));
     }
 
     /// The breach if the client missed this when it read `key`, to which it was appended.
@@ -84,24 +85,16 @@ impl World {
     /// that as a pass.
     pub fn check_linearizable(&self) {
         let history = self.history();
-        let (broken, seen) = match check(history.operations(), Budget::default()).0 {
+        let violation = match check(history.operations(), Budget::default()).0 {
             Conclusion::Linearizable => return,
             Conclusion::NotLinearizable(evidence) => {
-                let (breach, wrong) = crate::rules::symptom(history.operations(), &evidence);
-                let fact =
-                    wrong.as_ref().map_or(String::new(), |wrong| format!("{}\n", wrong.fact));
-                let seen = fact + &evidence.to_string();
-                self.referee().note(|notes| {
-                    notes.evidence = Some(evidence);
-                    notes.wrong_text = wrong.map(|wrong| wrong.text);
-                });
-                (breach, seen)
+                let violation = wrong_read(history.operations(), &evidence);
+                self.referee().note(|notes| notes.evidence = Some(evidence));
+                violation
             }
-            Conclusion::GaveUp(gave_up) => (Breach::NOT_DECIDED, gave_up),
+            Conclusion::GaveUp(gave_up) => Violation::new(Breach::NOT_DECIDED, ONE_ORDER, gave_up),
         };
-        let expected =
-            "operations that take effect one after the other, each between its call and its answer";
-        self.fail(broken, expected, seen);
+        self.referee.fail(violation);
     }
 
     pub(crate) fn check_none_hangs(&self) {

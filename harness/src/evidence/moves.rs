@@ -8,7 +8,7 @@ use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, LATE};
-use crate::party::{GroupIndex, Party};
+use crate::party::{GroupIndex, Label, Party};
 use crate::recording::record::{Action, Call, Deed, Operation, Query};
 use crate::recording::threads::Stimulus;
 use crate::rules::{counted, seconds};
@@ -27,8 +27,7 @@ pub(super) struct Move {
 
 impl<'a> Scene<'a> {
     pub(super) fn group_with(&self, id: GroupId) -> Option<GroupIndex> {
-        let label = format!("group {id}");
-        Some(self.notes.groups.iter().find(|it| it.label.as_ref() == Some(&label))?.group)
+        Some(self.notes.groups.iter().find(|it| it.label == Some(Label::Shards(id)))?.group)
     }
 
     /// The group that owns the key of `operation` in the latest configuration.
@@ -309,8 +308,8 @@ impl<'a> Scene<'a> {
         self.tell_timeless(Party::Test, words, None);
         let is_transfer = |call: &&Call| {
             let is_of_shards = |party: Party| {
-                let label = party.group().and_then(|it| self.notes.groups[it.0].label.as_ref());
-                label.is_some_and(|label| label.starts_with("group "))
+                let label = party.group().and_then(|it| self.notes.groups[it.0].label);
+                matches!(label, Some(Label::Shards(_)))
             };
             is_of_shards(call.from) && is_of_shards(call.to) && call.from.group() != call.to.group()
         };

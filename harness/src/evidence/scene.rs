@@ -96,9 +96,7 @@ impl<'a> Scene<'a> {
         }
         match breach.trail {
             Trail::Actor => self.follow_actor(group, actor, violation),
-            Trail::Election => {
-                self.follow_election(group, actor.or_else(|| named_server(violation, group)))
-            }
+            Trail::Election => self.follow_election(group, actor),
             Trail::Candidacy => self.explain_candidacy(group),
             Trail::Reply => self.explain_ignored_reply(),
             Trail::Entry => self.follow_entry(group),
@@ -227,12 +225,4 @@ impl<'a> Scene<'a> {
         };
         self.failure.threads.iter().filter(waits).collect()
     }
-}
-
-/// The server with which the expectation begins, as in "server 1 to stand for election".
-fn named_server(violation: &Violation, group: GroupIndex) -> Option<Party> {
-    let rest = violation.expected.strip_prefix("server ")?;
-    let number = rest.split([' ', ',']).next()?.parse().ok()?;
-    let is_known = violation.group.as_ref().is_some_and(|members| number < members.len());
-    is_known.then_some(Party::Server(ServerId { group, number }))
 }

@@ -49,7 +49,7 @@ impl Scene<'_> {
     }
 
     pub(super) fn group_name(&self, group: GroupIndex) -> String {
-        self.notes.groups[group.0].label.clone().unwrap_or_else(|| "the cluster".to_owned())
+        self.notes.groups[group.0].label.map_or("the cluster".to_owned(), |it| it.to_string())
     }
 
     pub(super) fn caller(&self, call: &Call) -> String {

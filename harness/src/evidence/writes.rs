@@ -8,7 +8,6 @@ use super::words::{AT_ONCE, span};
 use crate::linearizability::Action as Request;
 use crate::party::{GroupIndex, Party};
 use crate::recording::record::{Call, Operation, SentEntry};
-use crate::rules::k_service::markers;
 use crate::rules::{Breach, Violation, counted, seconds};
 
 /// A command is at most this much longer than the request that it was made of.
@@ -33,7 +32,8 @@ impl<'a> Scene<'a> {
             Some(it.called) < read.returned && written(it).is_some_and(|(of, _)| of == key)
         };
         let writes: Vec<&Operation> = self.record.operations.iter().filter(is_earlier).collect();
-        let Some(write) = self.wrong_write(&writes, violation) else { return false };
+        let is_wrong = |it: &&Operation| written(it).map(|(_, text)| text) == violation.write();
+        let Some(write) = writes.iter().copied().rfind(is_wrong) else { return false };
         let is_unique = writes.iter().filter(|it| written(it) == written(write)).count() == 1;
         // A service may encode its commands in a way that hides the value.
         let is_readable = writes.iter().rev().take(20).any(|it| !self.copies(it).is_empty());
@@ -93,29 +93,6 @@ impl<'a> Scene<'a> {
                 return self.tell(call.to, arrived, words, None);
             }
         }
-    }
-
-    fn wrong_write(
-        &self,
-        writes: &[&'a Operation],
-        violation: &Violation,
-    ) -> Option<&'a Operation> {
-        let with = |text: &str| {
-            writes.iter().copied().rfind(|it| written(it).is_some_and(|(_, it)| it == text))
-        };
-        if let Some(text) = &self.notes.wrong_text {
-            return with(text);
-        }
-        // The facts of such a violation quote the write, or the value that was expected.
-        let quoted: Vec<&str> = violation.expected.split('`').skip(1).step_by(2).collect();
-        let read = violation.seen.split('`').nth(1).unwrap_or_default();
-        let expected = quoted.last().copied().unwrap_or_default();
-        let differs = |text: &&str| {
-            let (times, wanted) = (read.matches(text).count(), expected.matches(text).count());
-            times < wanted || 1 < times && wanted < times
-        };
-        with(expected)
-            .or_else(|| markers(expected).chain(markers(read)).find(differs).and_then(with))
     }
 
     /// The entries with this write, in the order in which they were first sent.

@@ -118,7 +118,8 @@ pub fn check_applied_once(value: &str) -> Check {
         Breach::APPLIED_TWICE,
         format!("`{repeated}` in the value once, since it was written once"),
         format!("it is there more than once: {}", excerpt(value, at)),
-    ))
+    )
+    .about_write(repeated))
 }
 
 /// Checks K1, K3 and K9: `value` has the `count` appends of client `me`, each once, and in their order.
@@ -135,14 +136,16 @@ pub fn check_appends(value: &str, me: u32, count: u32, why: WhyMissing<'_>) -> C
                 why(&appended),
                 format!("`{appended}` in the value, to which it was appended"),
                 format!("it is missing in {}", excerpt(value, end_of_last)),
-            ));
+            )
+            .about_write(&appended));
         };
         check_applied_once(value)?;
         return Err(Violation::new(
             Breach::APPENDS_REORDERED,
             format!("`{appended}` after what its client had appended before"),
             format!("it comes before that: {}", excerpt(value, at)),
-        ));
+        )
+        .about_write(&appended));
     }
     // If there are more, some are there again.
     let is_all = value.matches(&format!("x {me} ")).count() == count as usize;
@@ -195,6 +198,15 @@ pub fn breach_of_wrong_value(first: &str, later: &str, expected: &str) -> Breach
     }
 }
 
+/// The first write that `read` lacks or repeats. Without one, a put of `expected` is missing.
+pub(crate) fn wrong_write<'a>(read: &'a str, expected: &'a str) -> &'a str {
+    let differs = |text: &&str| {
+        let (times, wanted) = (read.matches(text).count(), expected.matches(text).count());
+        times < wanted || 1 < times && wanted < times
+    };
+    markers(expected).chain(markers(read)).find(differs).unwrap_or(expected)
+}
+
 /// A value for a message. Shows only the part around `at` if the value is long.
 pub fn excerpt(value: &str, at: usize) -> String {
     const AROUND: usize = 32;
@@ -225,5 +237,12 @@ mod tests {
         assert_eq!(breach_of_wrong_value("13", "14", "14"), Breach::STALE_READ);
         assert_eq!(breach_of_wrong_value("13", "13", "14"), Breach::STATE_DIFFERS);
         assert_eq!(breach_of_wrong_value("13", "15", "14"), Breach::WRONG_VALUE);
+    }
+
+    #[test]
+    fn the_wrong_write_is_the_lost_or_the_doubled_one() {
+        assert_eq!(wrong_write("x 1 0 y", "x 1 0 yx 1 1 y"), "x 1 1 y");
+        assert_eq!(wrong_write("x 1 0 yx 1 1 yx 1 0 y", "x 1 0 yx 1 1 y"), "x 1 0 y");
+        assert_eq!(wrong_write("13", "a `quoted` value"), "a `quoted` value");
     }
 }

@@ -1,38 +1,36 @@
 //! The symptom of a history that is not linearizable: what is wrong with the value that was read.
 
 use crate::linearizability::{Action, Evidence, Operation};
-use crate::rules::{Breach, counted};
+use crate::rules::{Breach, Violation, counted};
 
-/// A written text that a read has lost or doubled.
-pub(crate) struct WrongText {
-    pub(crate) text: String,
-    /// The sentence that shows it.
-    pub(crate) fact: String,
-}
+/// The expectation of each check of a history.
+pub(crate) const ONE_ORDER: &str =
+    "operations that take effect one after the other, each between its call and its answer";
 
-/// The breach for the read that has no place, and the text that shows it.
-pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Option<WrongText>) {
+/// The violation of the read that has no place in any order.
+pub(crate) fn wrong_read(history: &[Operation], evidence: &Evidence) -> Violation {
+    let found = |breach, fact: &str| Violation::new(breach, ONE_ORDER, format!("{fact}{evidence}"));
     let of_key: Vec<&Operation> =
         history.iter().filter(|it| it.input.key == evidence.key).collect();
     let Some(read) = blocked_read(&of_key, evidence) else {
-        return (Breach::NOT_LINEARIZABLE, None);
+        return found(Breach::NOT_LINEARIZABLE, "");
     };
     let (value, answered) = (evidence.answer.as_str(), read.returned);
     let earlier_writes =
         of_key.iter().copied().filter(|it| Some(it.call) < answered && written(it).is_some());
     let writes: Vec<&Operation> = earlier_writes.collect();
 
-    let Some(parts) = split(value, &writes) else { return (Breach::FOREIGN_VALUE, None) };
+    let Some(parts) = split(value, &writes) else { return found(Breach::FOREIGN_VALUE, "") };
     let times_read = |text: &str| parts.iter().filter(|part| **part == text).count();
     for part in &parts {
         let times = writes.iter().filter(|it| written(it) == Some(part)).count();
         if times < times_read(part) {
             let fact = format!(
-                "`{part}` is in the value {} times; clients wrote it {}",
+                "`{part}` is in the value {} times; clients wrote it {}\n",
                 times_read(part),
                 counted(times, "time", "times")
             );
-            return (Breach::APPLIED_TWICE, Some(WrongText { text: (*part).to_owned(), fact }));
+            return found(Breach::APPLIED_TWICE, &fact).about_write(part);
         }
     }
 
@@ -54,7 +52,7 @@ pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Op
             && times_read(text) < due.iter().filter(|it| written(it) == Some(text)).count()
     };
     let Some(missing) = due.iter().copied().find(is_missing) else {
-        return (Breach::NOT_LINEARIZABLE, None);
+        return found(Breach::NOT_LINEARIZABLE, "");
     };
     let text = written(missing).unwrap_or_default();
     let has_it = |it: &&&Operation| {
@@ -74,8 +72,8 @@ pub(crate) fn symptom(history: &[Operation], evidence: &Evidence) -> (Breach, Op
         Some(_) => Breach::APPEND_FORGOTTEN,
         None => Breach::APPEND_LOST,
     };
-    let fact = format!("`{text}` is missing; its write was acknowledged before the read began");
-    (breach, Some(WrongText { text: text.to_owned(), fact }))
+    let fact = format!("`{text}` is missing; its write was acknowledged before the read began\n");
+    found(breach, &fact).about_write(text)
 }
 
 fn blocked_read<'a>(of_key: &[&'a Operation], evidence: &Evidence) -> Option<&'a Operation> {
@@ -129,7 +127,7 @@ mod tests {
         else {
             panic!("no order explains {values:?}")
         };
-        symptom(history.operations(), &evidence).0
+        wrong_read(history.operations(), &evidence).breach
     }
 
     #[test]

@@ -50,7 +50,7 @@ pub(crate) use breach::Trail;
 pub use breach::{Breach, Description, Rule, Severity};
 pub(crate) use checkers::Checkers;
 pub use guide::{RULES, rule};
-pub(crate) use k_wrong_read::symptom;
+pub(crate) use k_wrong_read::{ONE_ORDER, wrong_read};
 pub use lab_record::seconds;
 pub(crate) use observations::{
     KnownState, LateReply, Observations, Question, ServerIncarnation, ShownState, SnapshotSource,

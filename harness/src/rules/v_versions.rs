@@ -85,11 +85,8 @@ pub(crate) fn check_linearizable(
     operations: &[Operation],
 ) -> Result<(), Box<(Violation, Evidence)>> {
     let Err(misfit) = check(operations) else { return Ok(()) };
-    let violation = Violation::new(
-        Breach::VERSIONS_NOT_LINEARIZABLE,
-        "operations that take effect one after the other, each between its call and its answer",
-        misfit.to_string(),
-    );
+    let violation =
+        Violation::new(Breach::VERSIONS_NOT_LINEARIZABLE, super::ONE_ORDER, misfit.to_string());
     let is_repeated_refusal =
         |put: &Operation| put.has_missed_reply && put.outcome() == Some(PutOutcome::WrongVersion);
     let is_clerk = check(&changed(operations, is_repeated_refusal, PutOutcome::Maybe)).is_ok();

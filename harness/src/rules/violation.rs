@@ -39,6 +39,8 @@ struct ForReport {
     /// The time at which the breach was found.
     found_at: Option<Duration>,
     moments: Vec<Moment>,
+    /// The text of the write that a read has lost or doubled.
+    write: Option<String>,
 }
 
 /// A time that the facts of a violation name, and whose event it was.
@@ -176,6 +178,17 @@ impl Violation {
     pub fn recalling(mut self, moments: impl IntoIterator<Item = Moment>) -> Self {
         self.report.moments.extend(moments);
         self
+    }
+
+    /// A read has lost or doubled the write of this `text`. The trail follows that write.
+    pub fn about_write(mut self, text: &str) -> Self {
+        self.report.write = Some(text.to_owned());
+        self
+    }
+
+    /// The text that [`Violation::about_write`] has named.
+    pub(crate) fn write(&self) -> Option<&str> {
+        self.report.write.as_deref()
     }
 
     pub(crate) fn found_at(&self) -> Option<Duration> {

@@ -12,7 +12,7 @@ use super::lane::Lane;
 use super::links::Links;
 use super::prints::Prints;
 use super::words::{Description, Happening, Repeats};
-use crate::party::{GroupIndex, Members, Parties, Party};
+use crate::party::{GroupIndex, Label, Members, Parties, Party};
 use crate::recording::{Action, Record};
 use crate::role::Role;
 use crate::rules::{Act, Violation, shown};
@@ -35,7 +35,7 @@ pub(crate) struct Trace {
     /// The first lane and the links of each group.
     pub(super) groups: Vec<(usize, Links)>,
     /// The names of the groups, if they have any.
-    pub(super) labels: Vec<Option<String>>,
+    pub(super) labels: Vec<Option<Label>>,
     pub(super) has_raft: bool,
     pub(super) directory: Arc<Parties>,
     pub(super) calls: BTreeMap<u64, Call>,
@@ -98,7 +98,7 @@ impl Trace {
         let lanes = (0..members.len()).map(|number| Lane::of_server(members.group, number));
         self.lanes.splice(first..first, lanes);
         self.groups.push((first, Links::new(members.len())));
-        self.labels.push(members.label.clone());
+        self.labels.push(members.label);
         self.has_raft |= members.has_raft;
         let others = self.others();
         let of_events =
@@ -147,8 +147,9 @@ impl Trace {
         // The runtime reports its own findings when the run is over and the clock is gone.
         let earliest = self.events.last().map_or(0, |event| event.at);
         let at = micros(now()).max(earliest);
-        let event = Event { at, lane, kind, ..Event::default() };
         let description = what.into();
+        let is_refusal = matches!(description.what, Happening::Refuses(_));
+        let event = Event { at, lane, kind, is_refusal, ..Event::default() };
         self.meanings.push(Meaning { description, repeats: Repeats::Once, is_request: false });
         self.events.push(Event { now: self.lanes[lane].take_change(), ..event });
         self.touch(lane, self.events.len() - 1);

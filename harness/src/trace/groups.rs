@@ -6,8 +6,7 @@ use labrpc_host::Message;
 use super::events::{Call, Trace};
 use super::words::Happening;
 use crate::messages::in_one_line;
-use crate::party::CONTROLLER;
-use crate::party::GroupIndex;
+use crate::party::{GroupIndex, Label};
 use crate::role::Role;
 
 /// A longer reply is given by its size, because it probably has a shard in it.
@@ -20,18 +19,18 @@ impl Trace {
             return Vec::new();
         }
         let group = |id| Group {
-            name: self.label(id),
+            name: self.label(id).to_string(),
             servers: self.lanes.iter().filter(|lane| lane.group == Some(id)).count(),
         };
         (0..self.groups.len()).map(GroupIndex).map(group).collect()
     }
 
-    fn label(&self, group: GroupIndex) -> String {
-        self.labels[group.0].clone().unwrap_or_else(|| format!("group {}", group.0))
+    fn label(&self, group: GroupIndex) -> Label {
+        self.labels[group.0].unwrap_or(Label::Place(group))
     }
 
     /// The name of the called group, if a server of another group has made this call.
-    fn called_group(&self, call: &Call) -> Option<String> {
+    fn called_group(&self, call: &Call) -> Option<Label> {
         let (caller, called) = (self.lanes[call.from].group?, self.lanes[call.to].group?);
         (caller != called).then(|| self.label(called))
     }
@@ -51,7 +50,7 @@ impl Trace {
     /// to the controller do not count.
     pub(super) fn is_first_call(&mut self, call: &Call, message: &Message<'_>) -> bool {
         let groups = [call.from, call.to].map(|lane| self.lanes[lane].group);
-        self.called_group(call).is_some_and(|group| group != CONTROLLER)
+        self.called_group(call).is_some_and(|group| group != Label::Controller)
             && self.sent_between_groups.insert((groups, message.bytes().to_vec()))
     }
 
@@ -71,8 +70,8 @@ impl Trace {
         let (group, bytes) = (self.called_group(call)?, message.bytes().len());
         let is_long = REPLY_BYTES_MAX < bytes;
         let reply = if is_long { format!("{bytes} bytes") } else { in_one_line(message.value()) };
-        let matters =
-            group != CONTROLLER && (is_long || self.lanes[call.to].shown.role == Role::Leader);
+        let matters = group != Label::Controller
+            && (is_long || self.lanes[call.to].shown.role == Role::Leader);
         let words = format!("answers {}: {reply}", message.method().method);
         Some((Happening::Said(words), if matters { Kind::Step } else { Kind::Quiet }))
     }

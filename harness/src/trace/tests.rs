@@ -51,6 +51,7 @@ fn the_same_refusal_again_is_one_event() {
     let other = refuses(&mut trace, asked[1]);
     assert_ne!(other, first, "this answer is for another leader");
     assert_eq!(trace.words(other), "refuses: older log");
+    assert_eq!([asked[1], other].map(|place| trace.events[place].is_refusal), [false, true]);
 }
 
 #[test]

@@ -59,6 +59,6 @@ use lab_harness::cluster::*;
 use lab_harness::messages::{EntryId, Field, Kind, request_term};
 use lab_harness::rules::k_service::marker;
 use lab_harness::rules::{
-    Act, Breach, b_backing_up, check_at_most, counted, k_service, r_replies, s_structure, seconds,
-    shown,
+    Act, Breach, Violation, b_backing_up, check_at_most, counted, k_service, r_replies,
+    s_structure, seconds, shown,
 };

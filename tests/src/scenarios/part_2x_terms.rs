@@ -90,8 +90,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
         }
     });
     if !cluster.wait_until(PATIENCE, 20, || asks.is_set()) {
-        cluster.fail_after(
-            PATIENCE,
+        let late = Violation::new(
             Breach::NEVER_STANDS_AGAIN,
             format!(
                 "server {old}, which hears from no leader, to stand for election within {}",
@@ -99,6 +98,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
             ),
             "it led before, stepped down, and has sent no request in that time",
         );
+        cluster.fail_with(late.within(PATIENCE).by(Act::Nothing(old)));
     }
     discard(deaf);
     let last = cluster.one_with_retry(&command(101), 3);

@@ -121,12 +121,13 @@ fn check_not_acknowledged(cluster: &KvCluster, append: &Background, server: usiz
     let value = cluster.client(&cluster.everyone()).get("k");
     let appended = marker(number, 0);
     if !value.contains(&appended) {
-        cluster.fail_by(
-            Act::Answer { client: append.client, until: now() },
+        let lost = Violation::new(
             Breach::ANSWERED_FOR_ANOTHER,
             format!("`{appended}` acknowledged by server {server} only if it was applied"),
             format!("it was acknowledged, and a later read returned `{value}`"),
         );
+        let answer = Act::Answer { client: append.client, until: now() };
+        cluster.fail_with(lost.about_write(&appended).by(answer));
     }
 }
 

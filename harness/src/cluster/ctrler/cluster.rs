@@ -7,6 +7,7 @@ use crate::cluster::group::{Group, GroupKind};
 use crate::cluster::lab::{Lab, Net};
 use crate::cluster::sharded::latency;
 use crate::cluster::submission::CtrlerSubmission;
+use crate::party::Label;
 use crate::rules::SnapshotSource;
 use crate::rules::g_history::ConfigHistory;
 
@@ -55,7 +56,7 @@ impl Lab {
 
     pub(in crate::cluster) fn add_ctrler(
         &self,
-        label: Option<String>,
+        label: Option<Label>,
         servers: usize,
         net: Net,
     ) -> CtrlerCluster {

@@ -16,7 +16,7 @@ use crate::cluster::group::{Group, GroupKind};
 use crate::cluster::lab::{Lab, Net};
 use crate::cluster::submission::ShardKvSubmission;
 use crate::cluster::world::World;
-use crate::party::CONTROLLER;
+use crate::party::Label;
 use crate::rules::SnapshotSource;
 
 /// The delay of a message under the virtual clock.
@@ -141,7 +141,7 @@ impl Lab {
     /// Like [`Lab::sharded_cluster`], with three servers of the submission's own controller. Change
     /// the configuration through its [`admin`](CtrlerCluster::admin).
     pub fn whole_system(&self, setup: ShardedSetup) -> (CtrlerCluster, ShardedCluster) {
-        let ctrler = self.add_ctrler(Some(CONTROLLER.to_owned()), 3, setup.net);
+        let ctrler = self.add_ctrler(Some(Label::Controller), 3, setup.net);
         let cluster = self.add_sharded(setup, &vec![setup.servers; setup.groups], Some(&ctrler));
         (ctrler, cluster)
     }
@@ -163,7 +163,7 @@ impl Lab {
         let wiring = Arc::new(Wiring::new(ctrler, self.referee().recorder()));
         let add_group = |(id, &servers): (GroupId, &usize)| {
             let kind = ShardKv { id, submission, snapshot_above, wiring: wiring.clone() };
-            self.add_group(kind, Some(format!("group {id}")), servers, SnapshotSource::Submission)
+            self.add_group(kind, Some(Label::Shards(id)), servers, SnapshotSource::Submission)
         };
         let groups: Vec<ShardGroup> = (A..).zip(sizes).map(add_group).collect();
         groups.iter().for_each(|group| wiring.add_servers(&group.shared.members.names));

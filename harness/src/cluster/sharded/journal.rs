@@ -117,7 +117,7 @@ impl Journal {
         let entries = self.0.lock();
         let path = entries
             .failed_operation(notes)
-            .map(|failed| entries.path(failed, notes.wrong_text.as_deref()));
+            .map(|failed| entries.path(failed, notes.violation.as_ref().and_then(|it| it.write())));
         Shards { configs: entries.configs.clone(), arrivals: entries.arrivals(), path }
     }
 }
