@@ -1,10 +1,13 @@
 //! The parties of a run: servers in groups, clients, and the test itself.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fmt;
+use std::sync::Arc;
 
 use labapi::GroupId;
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
+
+use crate::messages::PreVotes;
 
 /// The name of a group in a run that has several.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,6 +64,14 @@ impl Party {
         }
     }
 
+    /// Its group, if it is a server.
+    pub fn group(self) -> Option<GroupIndex> {
+        match self {
+            Self::Server(server) => Some(server.group),
+            _ => None,
+        }
+    }
+
     /// Its number, if it is a client.
     pub fn client(self) -> Option<usize> {
         match self {
@@ -72,16 +83,24 @@ impl Party {
 
 /// The party behind each name in the network. A machine has the name of its party.
 #[derive(Default)]
-pub(crate) struct Parties(RwLock<HashMap<String, Party>>);
+pub(crate) struct Parties {
+    names: RwLock<HashMap<String, Party>>,
+    pre_votes: Mutex<BTreeMap<GroupIndex, Arc<PreVotes>>>,
+}
 
 impl Parties {
     pub(crate) fn add(&self, name: String, party: Party) {
-        self.0.write().insert(name, party);
+        self.names.write().insert(name, party);
     }
 
     /// Every name that is not a server or a client belongs to the test.
     pub(crate) fn party(&self, name: &str) -> Party {
-        self.0.read().get(name).copied().unwrap_or(Party::Test)
+        self.names.read().get(name).copied().unwrap_or(Party::Test)
+    }
+
+    /// The marks of the pre-votes of this group, as far as they are known.
+    pub(crate) fn pre_votes(&self, group: GroupIndex) -> Arc<PreVotes> {
+        self.pre_votes.lock().entry(group).or_default().clone()
     }
 }
 

@@ -4,6 +4,7 @@ use labapi::{Started, State};
 use rand::RngExt;
 use rand::distr::Alphanumeric;
 
+use super::events::ServerEvent;
 use super::rafts::Cluster;
 use crate::messages::{EntryId, INDEX_LIMIT};
 use crate::rules::applied::Command;
@@ -30,7 +31,7 @@ impl Cluster {
             );
         }
         self.check_term_possible(server, term);
-        self.referee().tell(|trace| trace.started(self.lane(server), started));
+        self.emit(server, || ServerEvent::Accepts(started));
         self.state_returned(asked, State { term, is_leader: true });
         let place = EntryId { index, term };
         self.checkers().judge(server, |known| known.check_place(server, place, command));
@@ -80,7 +81,7 @@ impl Cluster {
     pub fn snapshot(&self, server: usize, index: u64) {
         let data = self.applied().snapshot(index);
         if let Some(incarnation) = self.incarnation(server) {
-            self.referee().tell(|trace| trace.snapshot_called(self.lane(server), index));
+            self.emit(server, || ServerEvent::SnapshotsAgain(index));
             self.checkers().snapshot_made(server, index, &data);
             incarnation.ask("snapshot", move |raft| raft.snapshot(index, data));
         }

@@ -12,6 +12,7 @@ use labrt_host::watch::ThreadReport;
 use labrt_host::{Machine, Stalls, now};
 use parking_lot::Mutex;
 
+use super::events::ServerEvent;
 use super::referee::ServerStatus;
 use super::server::{Incarnation, ServerParts, is_of_harness, keep};
 use super::world::World;
@@ -94,8 +95,8 @@ impl<K: GroupKind> Group<K> {
         let members = Arc::new(members);
         let (referee, group) = (world.referee.clone(), members.clone());
         let report = move |violation: Violation| referee.report(violation.in_group(&group));
-        let checkers =
-            Checkers::attach(world.network(), &world.directory, &members, snapshots, report);
+        let checkers = Checkers::new(&members, snapshots, report);
+        world.checkers.write().push(checkers.clone());
         world.referee.add_group(&members, &checkers);
         let slot = |_| Slot { incarnation: None, incarnations: 0, saved: Persister::default() };
         let slots = Mutex::new((0..members.len()).map(slot).collect());
@@ -135,7 +136,7 @@ impl<K: GroupKind> Group<K> {
 
     /// Whether a server has sent a pre-vote.
     pub fn uses_pre_votes(&self) -> bool {
-        self.checkers().pre_votes().are_used()
+        self.directory.pre_votes(self.id()).are_used()
     }
 
     /// The name of `server` in the network. Its machines have the same name.
@@ -307,10 +308,9 @@ impl<K: GroupKind> Group<K> {
             network.make_end_on(&machine, &self.end_name(server, to, incarnation), self.name(to))
         };
         let peers = self.all().map(end).collect();
-        let on_change = self.referee().watcher_of_saves(self.lane(server));
+        let on_change = self.observe_incarnation(server, &machine);
         let persister =
             Arc::new(self.checkers().begin_incarnation(server, &machine, saved, on_change));
-        self.referee().record(|recorder| recorder.begins_incarnation(self.lane(server), &machine));
         let given = persister.clone();
         let made = machine.call("make", move || keep(make(peers, given)));
         let (made, services) = made.expect("a machine that was just made has not crashed");
@@ -328,7 +328,7 @@ impl<K: GroupKind> Group<K> {
 
     /// An incarnation of a server has told its state; `term_min` is the lowest term that it could tell.
     pub(super) fn state_returned(&self, (who, term_min): (ServerIncarnation, u64), state: State) {
-        self.referee().tell(|trace| trace.state_returned(self.lane(who.server), state));
+        self.emit(who.server, || ServerEvent::Tells(state));
         self.checkers().judge(who.server, |known| known.state_returned(who, state, term_min));
     }
 
@@ -424,7 +424,7 @@ impl<K: GroupKind> Group<K> {
     /// again. Does nothing under the real clock.
     pub fn stall(&self, server: usize, stalls: Option<Stalls>) {
         if let Some(incarnation) = self.incarnation(server) {
-            self.referee().tell(|trace| trace.stalls(self.lane(server), stalls));
+            self.emit(server, || ServerEvent::Stalls(stalls.is_some()));
             incarnation.machine.stall(stalls);
         }
     }

@@ -53,9 +53,8 @@ impl<K: GroupKind> Group<K> {
     /// A server of `among` whose AppendEntries of its current term the test holds. It has won, but it may
     /// claim to lead only after a majority has answered.
     fn held_winner(&self, among: &[usize]) -> Option<usize> {
-        let (group, pre_votes) = (self.id(), self.checkers().pre_votes());
         self.network().held().iter().find_map(|message| {
-            let held = Envelope { message, group, directory: &self.directory, pre_votes };
+            let held = Envelope { message, group: self.id(), directory: &self.directory };
             let sender = held.caller().filter(|sender| among.contains(sender))?;
             let is_current = held.kind() == Some(Kind::AppendEntries)
                 && held.request_term() == Some(self.state(sender)?.term);

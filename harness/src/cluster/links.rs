@@ -3,6 +3,7 @@
 use lab_picture::Standing;
 use labrpc_host::{Event, Hold, Stage};
 
+use super::events::ServerEvent;
 use super::group::{Group, GroupKind};
 use crate::messages::Envelope;
 
@@ -23,7 +24,7 @@ impl<K: GroupKind> Group<K> {
             slot.incarnation.is_some().then_some(slot.incarnations)
         };
         if let Some(incarnation) = incarnation {
-            self.referee().record(|recorder| recorder.links(self.id(), from, to, enabled));
+            self.emit(from, || ServerEvent::Link(to, enabled));
             self.network().enable(&self.end_name(from, to, incarnation), enabled);
         }
     }
@@ -66,10 +67,8 @@ impl<K: GroupKind> Group<K> {
     #[must_use = "dropping the hold ends it"]
     pub fn hold(&self, is_held: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static) -> Hold {
         let (group, directory) = (self.id(), self.directory.clone());
-        let pre_votes = self.checkers().pre_votes().clone();
         self.network().hold(move |message| {
-            let envelope =
-                Envelope { message, group, directory: &directory, pre_votes: &pre_votes };
+            let envelope = Envelope { message, group, directory: &directory };
             envelope.concerns_group() && is_held(&envelope)
         })
     }
@@ -77,14 +76,8 @@ impl<K: GroupKind> Group<K> {
     /// Calls `see` at each stage of each message from or to this group, from now on.
     pub fn tap(&self, see: impl Fn(Stage, &Envelope<'_>) + Send + Sync + 'static) {
         let (group, directory) = (self.id(), self.directory.clone());
-        let pre_votes = self.checkers().pre_votes().clone();
         self.network().tap(move |event: &Event<'_>| {
-            let envelope = Envelope {
-                message: &event.message,
-                group,
-                directory: &directory,
-                pre_votes: &pre_votes,
-            };
+            let envelope = Envelope { message: &event.message, group, directory: &directory };
             if envelope.concerns_group() {
                 see(event.stage, &envelope);
             }

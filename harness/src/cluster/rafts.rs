@@ -12,12 +12,13 @@ use labrt::time::Duration;
 use labrt_host::now;
 use parking_lot::Mutex;
 
+use super::events::ServerEvent;
 use super::group::{Group, GroupKind};
 use super::lab::{Lab, Net};
 use super::submission::Submission;
 use crate::messages::INDEX_LIMIT;
 use crate::rules::applied::AppliedLog;
-use crate::rules::{Act, Breach, Check, ServerIncarnation, SnapshotSource, Violation};
+use crate::rules::{Act, Breach, Check, ServerIncarnation, SnapshotSource, Violation, shown};
 
 /// The delay of a message under the virtual clock. Without it, a command would be committed at the
 /// moment when a client gives it, and time would stand still while a client never waits.
@@ -243,7 +244,7 @@ impl Applier {
         {
             due_snapshots.pop_front();
             let snapshot = cluster.applied().snapshot(index);
-            cluster.referee().tell(|trace| trace.snapshot_made(cluster.lane(who.server), index));
+            cluster.emit(who.server, || ServerEvent::Snapshots(index));
             cluster.checkers().snapshot_made(who.server, index, &snapshot);
             raft.snapshot(index, snapshot);
         }
@@ -256,9 +257,7 @@ impl Applier {
             ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
             ApplyMsg::Command { index: index @ (0 | INDEX_LIMIT..), .. }
             | ApplyMsg::Snapshot { index: index @ INDEX_LIMIT.., .. } => {
-                cluster
-                    .referee()
-                    .tell(|trace| trace.delivered_no_entry(cluster.lane(server), index));
+                cluster.emit(server, || ServerEvent::DeliversNoEntry(index));
                 return Err(Violation::new(
                     Breach::NO_SUCH_INDEX,
                     format!("server {server} to deliver entries of its log; the first index is 1"),
@@ -268,15 +267,13 @@ impl Applier {
             }
             ApplyMsg::Snapshot { index, data, .. } => {
                 cluster.update(server, |status| status.applied = Some(index));
-                cluster.referee().tell(|trace| trace.applied_snapshot(cluster.lane(server), index));
+                cluster.emit(server, || ServerEvent::DeliversSnapshot(index));
                 cluster.applied().install(*who, index, &data)?;
                 cluster.checkers().judge(server, |known| known.applied_snapshot(*who, index));
             }
             ApplyMsg::Command { index, command } => {
                 cluster.update(server, |status| status.applied = Some(index));
-                cluster
-                    .referee()
-                    .tell(|trace| trace.applied(cluster.lane(server), index, &command));
+                cluster.emit(server, || ServerEvent::Delivers(index, shown(&command)));
                 cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
                 let recorded = cluster.applied().record(*who, index, command);
                 recorded.map_err(|violation| {

@@ -6,17 +6,16 @@ use std::sync::Arc;
 
 use lab_picture::Standing;
 use lab_record::{Figures, Note};
-use labapi::SaveChange;
 use labrt_host::now;
 use parking_lot::Mutex;
 
 use super::attempts::Attempts;
+use super::events::{Event, Observer};
 use super::overload::OverloadMeter;
 use super::steps::Steps;
 use crate::linearizability::Evidence;
 use crate::party::Members;
 use crate::rules::{Breach, Checkers, ShownState, Situation, Violation};
-use crate::trace::{Recorder, Trace};
 
 /// Collects the data for the verdict. The run and its caller share it.
 pub(crate) struct Referee {
@@ -24,7 +23,7 @@ pub(crate) struct Referee {
     checkers: Mutex<Vec<(Arc<Members>, Checkers)>>,
     pub(crate) overload: Arc<Mutex<OverloadMeter>>,
     pub(super) attempts: Arc<Mutex<Attempts>>,
-    recorder: Option<Recorder>,
+    pub(super) observer: Option<Arc<dyn Observer>>,
     /// Whether the test fails if a checker finds this breach.
     fails_for: Box<dyn Fn(Breach) -> bool + Send + Sync>,
 }
@@ -72,34 +71,17 @@ pub(crate) struct ServerStatus {
 impl Referee {
     pub(crate) fn new(
         fails_for: impl Fn(Breach) -> bool + Send + Sync + 'static,
-        recorder: Option<Recorder>,
+        observer: Option<Arc<dyn Observer>>,
     ) -> Self {
         let (notes, checkers, overload, attempts) = Default::default();
-        Self { notes, checkers, overload, attempts, recorder, fails_for: Box::new(fails_for) }
+        Self { notes, checkers, overload, attempts, observer, fails_for: Box::new(fails_for) }
     }
 
-    pub(crate) fn record(&self, tell: impl FnOnce(&Recorder)) {
-        if let Some(recorder) = &self.recorder {
-            tell(recorder);
+    /// Makes the event only if the run has an observer. Most runs have none.
+    pub(crate) fn emit(&self, event: impl FnOnce() -> Event) {
+        if let Some(observer) = &self.observer {
+            observer.see(event());
         }
-    }
-
-    /// Adds an event to the trace, if there is a recorder.
-    pub(crate) fn tell(&self, event: impl FnOnce(&mut Trace)) {
-        self.record(|recorder| recorder.tell(event));
-    }
-
-    pub(super) fn recorder(&self) -> Option<Recorder> {
-        self.recorder.clone()
-    }
-
-    /// Adds the saves of the server in this `lane` to the trace, if there is a recorder.
-    pub(super) fn watcher_of_saves(
-        &self,
-        lane: usize,
-    ) -> impl Fn(SaveChange) + Send + Sync + use<> {
-        let recorder = self.recorder();
-        move |change| recorder.iter().for_each(|it| it.tell(|trace| trace.saved(lane, change)))
     }
 
     /// Ends the run, because a rule is broken. The first violation counts.
@@ -121,7 +103,7 @@ impl Referee {
         if !self.note(is_known) {
             // Only the end of the run shows whether a missing save is worth a warning.
             if !violation.breach.is_missing_save {
-                self.tell(|trace| trace.warns(&violation));
+                self.emit(|| Event::Warning(violation.clone()));
             }
             self.note(|notes| notes.warnings.push(violation.at(now())));
         }
@@ -151,7 +133,7 @@ impl Referee {
         let text = violation.to_string();
         self.overload.lock().breach(violation.limit);
         self.look_at_servers();
-        self.tell(|trace| trace.broken(&violation));
+        self.emit(|| Event::Failure(violation.clone()));
         self.note(|notes| {
             notes.violation.get_or_insert(violation);
         });
@@ -204,13 +186,13 @@ impl Referee {
         self.checkers.lock().iter().any(|(_, it)| it.look_up(|known| known.was_committed(bytes)))
     }
 
-    /// Adds the servers of a new group to the notes and to the trace.
+    /// Adds the servers of a new group to the notes.
     pub(crate) fn add_group(&self, members: &Arc<Members>, checkers: &Checkers) {
         self.note(|notes| {
             notes.servers.resize(members.offset + members.len(), ServerStatus::default());
             notes.groups.push(members.clone());
         });
-        self.record(|recorder| recorder.add_group(members));
+        self.emit(|| Event::Group(members.clone()));
         self.checkers.lock().push((members.clone(), checkers.clone()));
     }
 

@@ -34,7 +34,7 @@ impl Samples {
         let mut zeros = Zeros::default();
         all.iter().for_each(|request| zeros.learn(&request.bytes));
         // Only the first leader shows which of the requests before it were pre-votes.
-        let pre_votes = cluster.checkers().pre_votes();
+        let pre_votes = cluster.directory.pre_votes(cluster.id());
         let kind = |it: &RecordedMessage| Kind::of(&pre_votes.read(it.method.method, &it.bytes));
         let best = |wanted: Kind| {
             let fits = |it: &&RecordedMessage| {

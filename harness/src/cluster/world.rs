@@ -8,22 +8,25 @@ use labrpc_host::{Delay, Network};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::{now, random};
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 use rand::RngExt;
 use rand::distr::uniform::{SampleRange, SampleUniform};
 use rand::rngs::ChaCha8Rng;
 
+use super::events::Event;
 use super::referee::Referee;
 use super::steps::{Omission, Steps, TakenStep};
 use crate::linearizability::History;
+use crate::messages::Transit;
 use crate::party::Parties;
-use crate::rules::{Act, Breach, Check, Violation};
+use crate::rules::{Act, Breach, Check, Checkers, Violation};
 
 /// The shared part of a run. A [`Lab`](super::Lab) and each [`Group`](super::Group) have its
 /// methods.
 pub struct World {
     pub(crate) referee: Arc<Referee>,
     pub(crate) directory: Arc<Parties>,
+    pub(super) checkers: Arc<RwLock<Vec<Checkers>>>,
     pub(super) history: Mutex<History>,
     pub(super) client_count: AtomicUsize,
     network: Network,
@@ -33,11 +36,30 @@ pub struct World {
 impl World {
     pub(super) fn new(referee: Arc<Referee>) -> Self {
         let (network, directory) = (Network::new(), Arc::new(Parties::default()));
-        // The recorder comes before all checkers, so that the message that breaks a rule is in the
-        // trace.
-        referee.record(|recorder| recorder.attach(&network, &directory));
+        let checkers: Arc<RwLock<Vec<Checkers>>> = Arc::default();
+        if let Some(observer) = referee.observer.clone() {
+            observer.begin(&directory);
+            network.watch_cuts(move |cut| {
+                observer.see(
+                    cut.map_or(Event::CutsEnd, |(from, to)| Event::Cut(from.into(), to.into())),
+                );
+            });
+        }
+        let (parties, groups, observer) =
+            (directory.clone(), checkers.clone(), referee.observer.clone());
+        network.tap(move |event| {
+            let transit = Transit::new(event, &parties);
+            // The observer comes first, so that it has the message that breaks a rule.
+            if let Some(observer) = &observer {
+                observer.see_message(&transit);
+            }
+            for checkers in &*groups.read() {
+                checkers.see(&transit);
+            }
+        });
         Self {
             referee,
+            checkers,
             directory,
             history: Mutex::default(),
             client_count: AtomicUsize::new(0),
@@ -115,7 +137,7 @@ impl World {
 
     /// Says what the current step does, before it does it. Further words are added to the first.
     pub fn describe_step(&self, words: &str) {
-        self.referee.tell(|trace| trace.step(words));
+        self.referee.emit(|| Event::Step(words.to_owned()));
         self.referee.note(|notes| {
             let Steps { begun_count: number, taken, .. } = &mut notes.steps;
             match taken.last_mut() {
@@ -127,7 +149,7 @@ impl World {
 
     /// Says what the current step does next. A failure shows these words with their own time.
     pub fn describe_phase(&self, words: &str) {
-        self.referee.tell(|trace| trace.step(words));
+        self.referee.emit(|| Event::Step(words.to_owned()));
         self.referee.note(|notes| {
             let Steps { begun_count: number, taken, .. } = &mut notes.steps;
             taken.push(TakenStep { number: *number, at: now(), words: words.to_owned() });

@@ -9,9 +9,10 @@ use labapi::{SaveChange, State};
 
 use super::scene::{Scene, Strength};
 use super::words::span;
+use crate::messages::Rpc;
 use crate::party::{GroupIndex, Party};
-use crate::recording::record::{Action, Call, Deed, Rpc};
-use crate::recording::threads::Stimulus;
+use crate::recording::Stimulus;
+use crate::recording::{Action, Call, Deed};
 use crate::rules::{Act, Breach, Violation, seconds};
 
 /// Two critical sections matter for a breach if they are at most this much older. Stalls last long.
@@ -131,15 +132,17 @@ impl<'a> Scene<'a> {
                 lines.entry(line).or_default().push(call);
             }
         }
-        let bytes = |calls: &Vec<&Call>| calls.iter().map(|it| it.request_bytes).sum::<usize>();
+        let bytes =
+            |calls: &Vec<&Call>| calls.iter().map(|it| it.request.byte_count).sum::<usize>();
         let Some(calls) = lines.into_values().max_by_key(bytes) else { return };
-        let Some(largest) = calls.iter().rev().max_by_key(|call| call.request_bytes) else {
+        let Some(largest) = calls.iter().rev().max_by_key(|call| call.request.byte_count) else {
             return;
         };
         if let Some(sender) = largest.sender {
             self.tell_stimulus(largest.from, sender.stimulus);
             let is_retry = |call: &&&Call| matches!(call.sender, Some(it) if matches!(it.stimulus, Stimulus::Reply(_)));
-            if calls.len() < 2 * calls.iter().filter(is_retry).count() && largest.rpc != Rpc::Other
+            if calls.len() < 2 * calls.iter().filter(is_retry).count()
+                && largest.rpc.term().is_some()
             {
                 let reason = "most of these requests leave as soon as an earlier call has ended";
                 self.clue(&["R3"], Strength::Sign, reason);

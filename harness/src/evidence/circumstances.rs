@@ -7,7 +7,7 @@ use labrt_host::FindingKind;
 
 use super::scene::{Scene, Strength};
 use crate::party::Party;
-use crate::recording::record::{Action, Call};
+use crate::recording::{Action, Call};
 use crate::rules::seconds;
 
 impl Scene<'_> {
@@ -21,7 +21,7 @@ impl Scene<'_> {
             self.note_past_of(server);
         }
         let is_lost = |call: &&Call| {
-            call.from.client().is_some() && !call.is_copy && call.delivered.is_none()
+            call.from.client().is_some() && !call.is_copy() && call.delivered.is_none()
         };
         let matters = |call: &&Call| self.involved.is_empty() || self.involved.contains(&call.from);
         if let Some(call) = self.calls().filter(is_lost).rfind(matters) {

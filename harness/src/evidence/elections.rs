@@ -8,8 +8,8 @@ use labrt_host::Operation;
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, span};
 use crate::party::{GroupIndex, Party};
-use crate::recording::record::{Action, Call, Deed};
-use crate::recording::threads::Stimulus;
+use crate::recording::Stimulus;
+use crate::recording::{Action, Call, Deed};
 use crate::rules::{counted, seconds};
 
 /// Every sensible election timeout is between these two.
@@ -49,7 +49,7 @@ impl<'a> Scene<'a> {
         let last = self.candidacies(group).rfind(is_answered).unwrap_or(last);
         let (name, term) = (self.name(last.from), last.rpc.term().unwrap_or_default());
         let is_of_it =
-            |call: &&Call| call.from == last.from && call.rpc == last.rpc && !call.is_copy;
+            |call: &&Call| call.from == last.from && call.rpc == last.rpc && !call.is_copy();
         let requests: Vec<&Call> = self.candidacies(group).filter(is_of_it).collect();
         let is_granted = |call: &&&Call| call.is_accepted() && call.delivered.is_some();
         let mut voters: Vec<Party> = requests.iter().filter(is_granted).map(|it| it.to).collect();

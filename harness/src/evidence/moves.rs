@@ -9,8 +9,8 @@ use labapi::{Config, GroupId, NO_GROUP, shard_of};
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, LATE};
 use crate::party::{GroupIndex, Label, Party};
-use crate::recording::record::{Action, Call, Deed, Operation, Query};
-use crate::recording::threads::Stimulus;
+use crate::recording::Stimulus;
+use crate::recording::{Action, Call, Deed, Operation, Query};
 use crate::rules::{counted, seconds};
 
 /// Calls between two groups still go on if the last one is at most this old.
@@ -33,7 +33,7 @@ impl<'a> Scene<'a> {
     /// The group that owns the key of `operation` in the latest configuration.
     pub(super) fn owner_of(&self, operation: &Operation) -> Option<GroupIndex> {
         let (_, config) = self.record.configs.last()?;
-        self.group_with(config.shards[shard_of(&operation.input.as_ref()?.key)])
+        self.group_with(config.shards[shard_of(&operation.input()?.key)])
     }
 
     /// All moves between two groups, in order.
@@ -90,7 +90,7 @@ impl<'a> Scene<'a> {
     /// Explains why the owner does not serve the key of `operation`. Returns `false` if the service
     /// has no shards.
     pub(super) fn follow_move(&mut self, operation: &Operation) -> bool {
-        let (Some(owner), Some(input)) = (self.owner_of(operation), &operation.input) else {
+        let (Some(owner), Some(input)) = (self.owner_of(operation), operation.input()) else {
             return false;
         };
         let moves = self.moves();

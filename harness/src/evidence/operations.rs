@@ -8,9 +8,11 @@ use labrt_host::Operation as Wait;
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, span};
 use super::writes::contains;
+use crate::cluster::ClientRequest;
 use crate::linearizability::Action;
+use crate::linearizability::versions::Request;
 use crate::party::{GroupIndex, Party};
-use crate::recording::record::{self, Call, Deed, Operation, SentEntry};
+use crate::recording::{self, Call, Deed, Operation, SentEntry};
 use crate::rules::{Act, Breach, Violation, counted, seconds};
 
 /// A handler or a clerk that has done nothing for this long is stuck.
@@ -47,7 +49,8 @@ impl<'a> Scene<'a> {
         let is_it = |it: &&Operation| {
             it.client == client
                 && it.returned.is_some_and(|at| at <= until)
-                && (!is_about_put || it.words.starts_with("put"))
+                && (!is_about_put
+                    || matches!(it.request, ClientRequest::Versioned(_, Request::Put { .. })))
         };
         self.record.operations.iter().filter(is_it).max_by_key(|it| it.returned)
     }
@@ -74,15 +77,15 @@ impl<'a> Scene<'a> {
         self.at = operation.returned.unwrap_or(self.at);
         let calls = self.calls_of(operation);
         let last = calls.iter().rfind(|call| call.delivered.is_some());
-        let is_read = match &operation.input {
+        let is_read = match operation.input() {
             Some(input) => input.action == Action::Get,
-            None => operation.words.starts_with("query"),
+            None => matches!(operation.request, ClientRequest::Query(_)),
         };
         let is_without_log = last.is_some_and(|call| {
             call.to.group().is_some_and(|it| self.shows_log(it))
                 && self.entry_during(call).is_none()
         });
-        let has_given_up = operation.input.is_some() && self.has_given_up(&calls);
+        let has_given_up = operation.input().is_some() && self.has_given_up(&calls);
         let is_without_log = is_without_log && !has_given_up;
         if is_read
             && !is_without_log
@@ -98,9 +101,9 @@ impl<'a> Scene<'a> {
             self.explain_late_copy(operation);
         }
         let Some(call) = last else { return };
-        let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy).count();
-        let (client, words) = (operation.client, operation.words.replace('`', ""));
-        let opening = match calls.iter().filter(|call| !call.is_copy).count() {
+        let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();
+        let (client, words) = (operation.client, operation.request.to_string().replace('`', ""));
+        let opening = match calls.iter().filter(|call| !call.is_copy()).count() {
             1 => format!("the request of client {client} for `{words}` is"),
             count => format!(
                 "client {client} sent {count} requests for `{words}`, {lost} without a reply; the last answered one is"
@@ -111,11 +114,11 @@ impl<'a> Scene<'a> {
             let words = format!("{} answered before it had sent any new entry", self.name(call.to));
             self.tell_timeless(call.to, words.clone(), None);
             let is_its_save = |deed: &Deed| {
-                matches!(deed.action, record::Action::Saves(_))
+                matches!(deed.action, recording::Action::Saves(_))
                     && deed.context.map(|it| it.thread) == call.handler
             };
             let has_started = self.deeds(call.to).any(is_its_save);
-            let rules: &[_] = match (is_read && !has_started, operation.input.is_some()) {
+            let rules: &[_] = match (is_read && !has_started, operation.input().is_some()) {
                 (true, true) => &["K1"],
                 (true, false) => &["G3"],
                 (false, _) => &["K9"],
@@ -126,7 +129,7 @@ impl<'a> Scene<'a> {
                 if is_read || is_prompt { Strength::Strong } else { Strength::Circumstance },
                 &words,
             );
-        } else if operation.words == "query the latest"
+        } else if matches!(operation.request, ClientRequest::Query(None))
             && violation.breach == Breach::CHANGE_MISSING
         {
             let reason = format!(
@@ -173,7 +176,7 @@ impl<'a> Scene<'a> {
     /// Follows an operation to the first step that did not happen.
     pub(super) fn follow_operation(&mut self, operation: &'a Operation) {
         let (client, calls) = (Party::Client(operation.client), self.calls_of(operation));
-        let Some(last) = calls.iter().rfind(|call| !call.is_copy) else {
+        let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else {
             if !self.record.configs.is_empty() {
                 self.note_stale_clerk(operation);
             }
@@ -256,7 +259,7 @@ impl<'a> Scene<'a> {
                     && self.entry_during(call).is_some()
             };
             let has_lost_try = self.calls_of(operation).iter().any(is_lost_try);
-            if 2 < copy_count && has_lost_try && operation.input.is_some() {
+            if 2 < copy_count && has_lost_try && operation.input().is_some() {
                 let reason = format!(
                     "the log has this request {copy_count} times, and the clerk got no result for a repetition"
                 );
@@ -269,7 +272,7 @@ impl<'a> Scene<'a> {
             let at = seconds(first.arrived.unwrap_or_default());
             words += &format!("; it did when it got this operation at {at}");
             let reason = format!("{name} turns a repeated request away before it reaches the log");
-            let rule = if operation.input.is_some() { "K3" } else { "G1" };
+            let rule = if operation.input().is_some() { "K3" } else { "G1" };
             self.clue(&[rule], Strength::Strong, &reason);
         }
         self.tell_timeless(last.to, words, self.last_line_of_handler(last));

@@ -12,7 +12,7 @@ use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, span};
 use super::writes::{Logged, contains, written};
 use crate::party::{GroupIndex, Party};
-use crate::recording::record::{Action, Call, Deed, Operation, Query};
+use crate::recording::{Action, Call, Deed, Operation, Query};
 use crate::rules::{Breach, seconds};
 
 impl Scene<'_> {
@@ -63,7 +63,7 @@ impl Scene<'_> {
     fn config_without(&self, read: &Operation, call: &Call) -> Option<u64> {
         let (group, at) = (call.to.group()?, call.answered()?);
         let (_, config) = self.record.configs.iter().rfind(|(made, _)| *made < at)?;
-        let owner = self.group_with(config.shards[shard_of(&read.input.as_ref()?.key)]);
+        let owner = self.group_with(config.shards[shard_of(&read.input()?.key)]);
         let has_got =
             |it: &Query| it.by.group() == Some(group) && it.got == config.number && it.at < at;
         (owner != Some(group) && self.record.queries.iter().any(has_got)).then_some(config.number)
@@ -76,7 +76,7 @@ impl Scene<'_> {
         call: &Call,
         breach: Breach,
     ) -> bool {
-        let (Some(input), Some((_, reply))) = (&read.input, &call.reply) else { return false };
+        let (Some(input), Some((_, reply))) = (read.input(), &call.reply) else { return false };
         let writes = || self.record.operations.iter().filter_map(written);
         let is_foreign = |(key, text): &(&str, &str)| {
             // A shorter text may be a part of any reply.

@@ -9,9 +9,10 @@ use labrt_host::watch::ThreadReport;
 
 use super::scene::{Scene, Strength};
 use super::words::{LATE, span};
+use crate::messages::Rpc;
 use crate::party::{GroupIndex, Party};
-use crate::recording::record::{Action, Call, Deed, Rpc};
-use crate::recording::threads::{Gap, Stimulus};
+use crate::recording::{Action, Call, Deed};
+use crate::recording::{Gap, Stimulus};
 use crate::rules::{counted, seconds};
 
 /// A server that has known of a commit for this long should have delivered it.

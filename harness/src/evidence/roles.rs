@@ -7,9 +7,10 @@ use labapi::SaveChange;
 
 use super::scene::{Scene, Strength};
 use super::words::AT_ONCE;
+use crate::messages::Rpc;
 use crate::party::Party;
-use crate::recording::record::{Action, Call, Deed, Rpc};
-use crate::recording::threads::Stimulus;
+use crate::recording::Stimulus;
+use crate::recording::{Action, Call, Deed};
 use crate::rules::seconds;
 
 impl Scene<'_> {
@@ -18,7 +19,7 @@ impl Scene<'_> {
             Action::Sends(call) => match self.record.calls[call].rpc {
                 Rpc::Vote { term } => self.note_late_candidate(deed, term),
                 Rpc::Append { term, .. } => self.note_restarted_leader(deed, term),
-                Rpc::Snapshot { .. } | Rpc::Other => {}
+                Rpc::Snapshot { .. } | Rpc::PreVote | Rpc::Other => {}
             },
             Action::Delivers(index) => self.note_half(deed, index),
             Action::Answers(call) if self.record.calls[call].rpc.is_vote() => {

@@ -11,7 +11,7 @@ use labrt_host::{Failure, FailureKind, Finding};
 use crate::cluster::Notes;
 use crate::party::{GroupIndex, Party, ServerId};
 use crate::quorum::Quorum;
-use crate::recording::record::{Action, Call, Deed, Record};
+use crate::recording::{Action, Call, Deed, Record};
 use crate::rules::{Act, Severity, Trail, Violation};
 
 /// The result of the search.

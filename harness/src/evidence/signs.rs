@@ -10,9 +10,10 @@ use super::acts::RECENTLY;
 use super::scene::{Scene, Strength};
 use super::words::{LATE, span};
 use crate::messages::Reply;
+use crate::messages::Rpc;
 use crate::party::Party;
-use crate::recording::record::{Action, Call, Deed, Rpc};
-use crate::recording::threads::Stimulus;
+use crate::recording::Stimulus;
+use crate::recording::{Action, Call, Deed};
 use crate::rules::{Breach, Violation, seconds};
 
 impl Scene<'_> {
@@ -135,7 +136,7 @@ impl Scene<'_> {
                     format!("got an entry for index {index}, and then delivered that index"),
                 )
             }
-            _ if call.is_copy || LATE < at - call.sent => (
+            _ if call.is_copy() || LATE < at - call.sent => (
                 &["A2", "S4"],
                 Sign,
                 format!("got a request that was {} old", span(at - call.sent)),
@@ -269,7 +270,7 @@ impl Scene<'_> {
         let is_open = |call: &&Call| {
             let handler = call.handler.and_then(|it| self.record.threads.all.get(&it));
             call.to == server
-                && call.rpc != Rpc::Other
+                && call.rpc.term().is_some()
                 && call.handler != actor
                 && call.answered().is_none_or(|at| until < at)
                 && handler.and_then(|it| it.first_lock).is_some_and(|at| since < at && at < until)

@@ -3,8 +3,9 @@
 use std::cmp::Reverse;
 
 use super::scene::{Scene, Strength};
+use crate::messages::Rpc;
 use crate::party::Party;
-use crate::recording::record::{Action, Call, Deed, Rpc};
+use crate::recording::{Action, Call, Deed};
 use crate::rules::counted;
 
 impl<'a> Scene<'a> {

@@ -3,13 +3,11 @@
 use std::time::Duration;
 
 use lab_record::places::line_of;
-use labgob::Value;
 
 use super::scene::Scene;
-use crate::messages::{in_brief, sender};
 use crate::party::{GroupIndex, Party};
-use crate::recording::record::Call;
-use crate::recording::threads::Stimulus;
+use crate::recording::Call;
+use crate::recording::Stimulus;
 use crate::rules::seconds;
 
 /// No entry is committed in less time.
@@ -28,17 +26,6 @@ pub(super) fn span(time: Duration) -> String {
     }
 }
 
-impl Call {
-    pub(super) fn request_in_words(&self) -> String {
-        let fields = self.summary.clone().unwrap_or_else(|| in_brief(Value::new(&self.request)));
-        format!("{} {fields}", self.method)
-    }
-
-    pub(super) fn reply_in_words(&self) -> String {
-        self.reply.as_ref().map_or("nothing".to_owned(), |(_, it)| in_brief(Value::new(it)))
-    }
-}
-
 impl Scene<'_> {
     pub(super) fn name(&self, party: Party) -> String {
         match party {
@@ -53,10 +40,7 @@ impl Scene<'_> {
     }
 
     pub(super) fn caller(&self, call: &Call) -> String {
-        match (call.from, sender(&call.request)) {
-            (Party::Test, Some(played)) => format!("the test as server {played}"),
-            (party, _) => self.name(party),
-        }
+        call.player.map_or_else(|| self.name(call.from), |it| format!("the test as server {it}"))
     }
 
     /// The line at which the request was sent.
@@ -96,7 +80,7 @@ impl Scene<'_> {
                 let at = call.arrived.unwrap_or(call.sent);
                 let mut words =
                     format!("{name} got {} from {}", call.request_in_words(), self.caller(call));
-                if call.is_copy {
+                if call.is_copy() {
                     words += " again";
                 }
                 if LATE < at - call.sent {

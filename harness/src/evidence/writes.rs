@@ -7,7 +7,7 @@ use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, span};
 use crate::linearizability::Action as Request;
 use crate::party::{GroupIndex, Party};
-use crate::recording::record::{Call, Operation, SentEntry};
+use crate::recording::{Call, Operation, SentEntry};
 use crate::rules::{Breach, Violation, counted, seconds};
 
 /// A command is at most this much longer than the request that it was made of.
@@ -27,7 +27,7 @@ pub(super) struct Logged<'a> {
 impl<'a> Scene<'a> {
     /// Returns whether it has found the write that `read` is wrong about.
     pub(super) fn follow_writes(&mut self, read: &Operation, violation: &Violation) -> bool {
-        let Some(key) = read.input.as_ref().map(|input| &input.key) else { return false };
+        let Some(key) = read.input().map(|input| &input.key) else { return false };
         let is_earlier = |it: &&Operation| {
             Some(it.called) < read.returned && written(it).is_some_and(|(of, _)| of == key)
         };
@@ -65,13 +65,13 @@ impl<'a> Scene<'a> {
     /// If no write can be named: tells of a repeated write that reached the log since the key was last
     /// read.
     pub(super) fn explain_late_copy(&mut self, read: &Operation) {
-        let Some(key) = read.input.as_ref().map(|input| &input.key) else { return };
-        let is_of_key = |it: &&Operation| it.input.as_ref().is_some_and(|input| input.key == *key);
+        let Some(key) = read.input().map(|input| &input.key) else { return };
+        let is_of_key = |it: &&Operation| it.input().is_some_and(|input| input.key == *key);
         let (writes, reads): (Vec<&Operation>, Vec<&Operation>) =
             self.record.operations.iter().filter(is_of_key).partition(|it| written(it).is_some());
         let earlier = reads.iter().filter(|it| it.returned.is_some_and(|at| at < read.called));
         let since = earlier.map(|it| it.called).max().unwrap_or_default();
-        for call in self.calls().rev().filter(|call| call.is_copy && Some(since) < call.arrived) {
+        for call in self.calls().rev().filter(|call| call.is_copy() && Some(since) < call.arrived) {
             if let Some(write) = writes.iter().find(|write| write.has(call))
                 && let Some(index) = self.entry_during(call)
             {
@@ -80,7 +80,7 @@ impl<'a> Scene<'a> {
                     "at {}, {} got `{}` of client {} again, and sent index {index} meanwhile",
                     seconds(arrived),
                     self.name(call.to),
-                    write.words.replace('`', ""),
+                    write.request.to_string().replace('`', ""),
                     write.client
                 );
                 let is_later = |it: &Operation| {
@@ -123,14 +123,14 @@ impl<'a> Scene<'a> {
     }
 
     fn tell_write(&mut self, write: &Operation) {
-        let count = self.calls_of(write).iter().filter(|call| !call.is_copy).count();
+        let count = self.calls_of(write).iter().filter(|call| !call.is_copy()).count();
         let end = write
             .returned
             .map_or("it has not ended".to_owned(), |at| format!("it ended at {}", seconds(at)));
         let words = format!(
             "client {} began `{}` at {}, and sent {}; {end}",
             write.client,
-            write.words.replace('`', ""),
+            write.request.to_string().replace('`', ""),
             seconds(write.called),
             counted(count, "request", "requests")
         );
@@ -158,7 +158,7 @@ impl<'a> Scene<'a> {
             ),
         }
         let calls = self.calls_of(write);
-        let Some(last) = calls.iter().rfind(|call| !call.is_copy) else { return };
+        let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else { return };
         self.tell_exchange("the clerk returned after", last);
         let name = self.name(last.to);
         let Some(took) = last
@@ -252,7 +252,7 @@ impl<'a> Scene<'a> {
         };
         let own = self.copies(write);
         for old in writes.iter().rev().filter(is_earlier).take(WRITES_MAX) {
-            let is_put = old.input.as_ref().is_some_and(|it| matches!(it.action, Request::Put(_)));
+            let is_put = old.input().is_some_and(|it| matches!(it.action, Request::Put(_)));
             let mut copies = self.copies(old);
             copies.retain(|it| {
                 it.is_committed && own.iter().all(|own| !std::ptr::eq(own.entry, it.entry))
@@ -301,7 +301,7 @@ impl<'a> Scene<'a> {
 
 /// The key and the value of a write.
 pub(super) fn written(operation: &Operation) -> Option<(&str, &str)> {
-    let input = operation.input.as_ref()?;
+    let input = operation.input()?;
     match &input.action {
         Request::Get => None,
         Request::Put(value) | Request::Append(value) => Some((&input.key, value)),

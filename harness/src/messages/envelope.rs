@@ -4,7 +4,6 @@ use labrpc_host::{Direction, Message};
 
 use super::fields::{Field, Fields};
 use super::figure2::Request;
-use super::pre_votes::PreVotes;
 use crate::party::{GroupIndex, Parties, Party};
 
 /// The RPCs of the paper.
@@ -41,7 +40,6 @@ pub struct Envelope<'a> {
     pub message: &'a Message<'a>,
     pub(crate) group: GroupIndex,
     pub(crate) directory: &'a Parties,
-    pub(crate) pre_votes: &'a PreVotes,
 }
 
 impl Envelope<'_> {
@@ -82,7 +80,7 @@ impl Envelope<'_> {
     /// The RPC; `None` if it is not one of the paper's.
     pub fn kind(&self) -> Option<Kind> {
         let (method, bytes) = (self.message.method().method, self.message.request_value().bytes());
-        Kind::of(&self.pre_votes.read(method, bytes))
+        Kind::of(&self.directory.pre_votes(self.group).read(method, bytes))
     }
 
     /// The value of this field of the message, if it is a boolean.

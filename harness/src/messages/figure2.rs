@@ -44,9 +44,9 @@ pub(crate) enum Request<'a> {
     },
     Append(AppendArgs<'a>),
     Snapshot(SnapshotArgs<'a>),
-    /// A pre-vote. With `may_be_vote`, it may also be a real vote request of this term.
+    /// A pre-vote. With `may_be_vote`, it may also be a real vote request with this term and log.
     PreVote {
-        may_be_vote: Option<u64>,
+        may_be_vote: Option<(u64, EntryId)>,
     },
     /// A request that the paper does not have.
     Other(OtherArgs<'a>),

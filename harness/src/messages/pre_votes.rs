@@ -46,7 +46,7 @@ impl PreVotes {
         let request = self.refine(Request::of(method, &fields), &fields);
         let mut known = self.0.lock();
         match request {
-            Request::PreVote { may_be_vote: Some(term) } => {
+            Request::PreVote { may_be_vote: Some((term, _)) } => {
                 known.early.push(EarlyRequest { link: (from, to), term, extras: extras(&fields) });
             }
             Request::PreVote { may_be_vote: None } => known.is_used = true,
@@ -72,12 +72,12 @@ impl PreVotes {
     }
 
     fn refine<'a>(&self, request: Request<'a>, fields: &Fields<'_>) -> Request<'a> {
-        let Request::Vote { term, .. } = request else { return request };
+        let Request::Vote { term, last } = request else { return request };
         if !fields.has_extras() || fields.extras.iter().any(|(name, _)| is_pre_vote_name(name)) {
             return request;
         }
         match &self.0.lock().marks {
-            None => Request::PreVote { may_be_vote: Some(term) },
+            None => Request::PreVote { may_be_vote: Some((term, last)) },
             Some(marks) if extras(fields).iter().any(|extra| marks.contains(extra)) => {
                 Request::PreVote { may_be_vote: None }
             }

@@ -3,6 +3,7 @@
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::figure2::OtherArgs;
 use super::*;
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]

@@ -1,8 +1,14 @@
-//! Records a repeated run for `evidence`: all calls, the actions of the servers, and the reason why each
-//! thread ran.
+//! The one record of a run: all calls, the actions of the servers, and the reason why each thread ran.
 
-pub(crate) mod record;
-pub(crate) mod threads;
+mod call;
+mod prints;
+mod record;
+mod recorder;
+mod threads;
 mod witness;
 
-pub(crate) use record::{Action, Record};
+pub(crate) use call::{Body, Call};
+pub(crate) use prints::Prints;
+pub(crate) use record::{Action, Deed, Entry, Operation, Query, Record, SentEntry};
+pub(crate) use recorder::{Purpose, Recorder};
+pub(crate) use threads::{Gap, Stimulus};

@@ -2,19 +2,30 @@
 //! clients.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use labapi::{Config, SaveChange, State};
+use labrpc_host::Stage;
 use labrt_host::Place;
+use labrt_host::watch::JournalEntry;
 use smallvec::SmallVec;
 
+use super::call::Call;
 use super::threads::{Context, Threads};
+use crate::cluster::{ClientRequest, Event};
 use crate::linearizability::KvInput;
-use crate::messages::Reply;
-use crate::party::{GroupIndex, Party};
+use crate::party::{GroupIndex, Members, Parties, Party};
 
+/// Everything that is known of one run.
 #[derive(Default)]
 pub(crate) struct Record {
+    /// All events in their order. `None` if nobody will draw them.
+    pub(crate) timeline: Option<Vec<(Duration, Entry)>>,
+    pub(crate) groups: Vec<Arc<Members>>,
+    pub(crate) directory: Arc<Parties>,
+    /// Whether a rule is broken, which ends the record.
+    pub(crate) is_over: bool,
     /// In the order in which they were sent. A request that arrives twice is two calls.
     pub(crate) calls: Vec<Call>,
     /// The places in `calls`, by the network's number of the call.
@@ -31,47 +42,15 @@ pub(crate) struct Record {
     pub(crate) byte_count: usize,
 }
 
-pub(crate) struct Call {
-    pub(crate) from: Party,
-    pub(crate) to: Party,
-    pub(crate) method: &'static str,
-    pub(crate) rpc: Rpc,
-    /// Empty if there is a `summary`.
-    pub(crate) request: Vec<u8>,
-    /// The words for a long request of a leader. It may repeat its whole log in each one.
-    pub(crate) summary: Option<String>,
-    pub(crate) request_bytes: usize,
-    pub(crate) sent: Duration,
-    pub(crate) sender: Option<Context>,
-    pub(crate) arrived: Option<Duration>,
-    /// Whether the network has delivered this request before.
-    pub(crate) is_copy: bool,
-    /// The thread that handles it.
-    pub(crate) handler: Option<u64>,
-    pub(crate) reply: Option<(Duration, Vec<u8>)>,
-    pub(crate) delivered: Option<Duration>,
-    /// The first line that the caller reached after the call had ended.
-    pub(crate) resumed_at: Option<Place>,
-}
-
-/// The meaning of a request for Raft.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Rpc {
-    Vote {
-        term: u64,
-    },
-    /// It has the entries after `prev`, up to `last`.
-    Append {
-        term: u64,
-        prev: u64,
-        last: u64,
-        commit: u64,
-    },
-    Snapshot {
-        term: u64,
-        last: u64,
-    },
-    Other,
+/// One event of the timeline.
+pub(crate) enum Entry {
+    /// An event of the cluster, and the line at which it happened.
+    Cluster(Box<Event>, Option<Place>),
+    /// A stage of the call at this place in [`Record::calls`].
+    Message(usize, Stage),
+    /// A thread has logged a line, or has shown a variable.
+    Journal(Box<JournalEntry>),
+    Print(Party, String),
 }
 
 /// An action of a server.
@@ -107,9 +86,7 @@ pub(crate) struct SentEntry {
 
 pub(crate) struct Operation {
     pub(crate) client: usize,
-    pub(crate) words: String,
-    /// `None` unless it is for a key/value service with a log.
-    pub(crate) input: Option<KvInput>,
+    pub(crate) request: ClientRequest,
     pub(crate) called: Duration,
     pub(crate) returned: Option<Duration>,
 }
@@ -123,80 +100,19 @@ pub(crate) struct Query {
     pub(crate) got: u64,
 }
 
-impl Rpc {
-    pub(crate) fn term(self) -> Option<u64> {
-        match self {
-            Self::Vote { term } | Self::Append { term, .. } | Self::Snapshot { term, .. } => {
-                Some(term)
-            }
-            Self::Other => None,
-        }
-    }
-
-    /// The last index that a follower has if it accepts this request of a leader.
-    pub(crate) fn last(self) -> Option<u64> {
-        match self {
-            Self::Append { last, .. } | Self::Snapshot { last, .. } => Some(last),
-            Self::Vote { .. } | Self::Other => None,
-        }
-    }
-
-    /// The index up to which a follower may commit if it accepts this request.
-    pub(crate) fn confirmed(self) -> u64 {
-        match self {
-            Self::Append { last, commit, .. } => last.min(commit),
-            Self::Snapshot { last, .. } => last,
-            Self::Vote { .. } | Self::Other => 0,
-        }
-    }
-
-    pub(crate) fn is_heartbeat(self) -> bool {
-        matches!(self, Self::Append { prev, last, .. } if prev == last)
-    }
-
-    pub(crate) fn is_vote(self) -> bool {
-        matches!(self, Self::Vote { .. })
-    }
-
-    pub(crate) fn is_snapshot(self) -> bool {
-        matches!(self, Self::Snapshot { .. })
-    }
-}
-
-impl Call {
-    pub(crate) fn answered(&self) -> Option<Duration> {
-        self.reply.as_ref().map(|(at, _)| *at)
-    }
-
-    /// The fields of the reply to a request of Raft.
-    pub(crate) fn raft_reply(&self) -> Option<Reply> {
-        self.rpc.term()?;
-        Some(Reply::read(&self.reply.as_ref()?.1))
-    }
-
-    /// Whether a follower has accepted it, or a voter has granted it.
-    pub(crate) fn is_accepted(&self) -> bool {
-        self.raft_reply().is_some_and(|reply| {
-            let has_no_later_term = reply.term <= self.rpc.term();
-            reply.success.or(reply.vote_granted).unwrap_or(has_no_later_term)
-        })
-    }
-}
-
 impl Operation {
+    /// `None` unless it is for a key/value service with a log.
+    pub(crate) fn input(&self) -> Option<&KvInput> {
+        match &self.request {
+            ClientRequest::Kv(input) => Some(input),
+            _ => None,
+        }
+    }
+
     /// Whether the clerk made this call during the operation.
     pub(crate) fn has(&self, call: &Call) -> bool {
         call.from == Party::Client(self.client)
             && self.called <= call.sent
             && self.returned.is_none_or(|returned| call.sent <= returned)
-    }
-}
-
-impl Party {
-    pub(crate) fn group(self) -> Option<GroupIndex> {
-        match self {
-            Self::Server(server) => Some(server.group),
-            Self::Client(_) | Self::Test => None,
-        }
     }
 }

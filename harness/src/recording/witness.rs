@@ -1,40 +1,46 @@
 //! Fills the record while the run goes on.
 
+use std::time::Duration;
+
 use lab_record::places::line_of;
-use labapi::Config;
-use labgob::Value;
-use labrpc_host::{Event, Stage};
-use labrt_host::now;
-use labrt_host::watch::{JournalEntry, position};
+use labrpc_host::Stage;
+use labrt_host::watch::{self, JournalEntry, position};
+use labrt_host::{Place, now};
+use smallvec::SmallVec;
 
-use super::record::{Action, Call, Deed, Operation, Query, Record, Rpc, SentEntry};
+use super::call::{Body, Call};
+use super::record::{Action, Deed, Entry, Operation, Query, Record, SentEntry};
 use super::threads::{Context, News};
-use crate::linearizability::KvInput;
-use crate::messages::{AppendArgs, Request, in_brief};
-use crate::party::{Parties, Party};
+use crate::cluster::{Event, ServerEvent};
+use crate::messages::{AppendArgs, EntryId, Request, Rpc, Transit, sender};
+use crate::party::Party;
 
-/// A record with more bytes of messages ends early, and gives no evidence.
-const BYTES_MAX: usize = 48 << 20;
-const KEPT_BYTES_MAX: usize = 2000;
+/// A record with more bytes of messages keeps only what a picture needs, and gives no trail.
+const BYTES_MAX: usize = 64 << 20;
 
 impl Record {
     pub(crate) fn is_whole(&self) -> bool {
         self.byte_count <= BYTES_MAX
     }
 
-    pub(crate) fn read(&mut self, entry: &JournalEntry) {
+    pub(super) fn push(&mut self, entry: Entry) {
+        if let Some(timeline) = &mut self.timeline {
+            timeline.push((now(), entry));
+        }
+    }
+
+    pub(super) fn read(&mut self, entry: JournalEntry) {
+        if let watch::Action::Logs { .. } | watch::Action::Watches(..) = entry.action {
+            return self.push(Entry::Journal(Box::new(entry)));
+        }
         if !self.is_whole() {
             return;
         }
-        match self.threads.read(entry) {
+        match self.threads.read(&entry) {
             Some(News::Handler(call, thread)) => self.calls[call].handler = Some(thread),
             Some(News::Resumed(call, place)) => self.calls[call].resumed_at = Some(place),
             None => {}
         }
-    }
-
-    pub(crate) fn add_machine(&mut self, machine: u32, party: Party) {
-        self.machines.insert(machine, party);
     }
 
     /// The party on this machine, if it is known yet.
@@ -42,32 +48,57 @@ impl Record {
         self.machines.get(&machine).copied()
     }
 
-    /// The first line of the submission that the calling thread has passed.
-    pub(crate) fn first_line(&self) -> Option<String> {
-        self.line_of_thread(position()?.thread)
-    }
-
     pub(crate) fn line_of_thread(&self, thread: u64) -> Option<String> {
         self.threads.all.get(&thread)?.places.iter().find_map(|place| line_of(place))
     }
 
-    /// The line at which a Raft has sent the message that the calling thread has just received.
-    pub(crate) fn line_of_delivery(&self) -> Option<String> {
-        line_of(self.delivering()?.place)
+    pub(crate) fn see(&mut self, event: Event) {
+        let mut place = None;
+        match &event {
+            Event::Group(members) => self.groups.push(members.clone()),
+            Event::Server(server, event) => place = self.see_server(Party::Server(*server), event),
+            Event::Calls(client, request) => {
+                let (client, request) = (*client, request.clone());
+                self.operations.push(Operation { client, request, called: now(), returned: None });
+            }
+            Event::Returns(client, _) => self.ends_operation(*client),
+            Event::Configuration(config) => self.configs.push((now(), config.clone())),
+            &Event::Query { ref by, asked, got } => {
+                self.queries.push(Query { at: now(), by: self.directory.party(by), asked, got });
+            }
+            Event::Failure(_) => self.is_over = true,
+            Event::Cut(..) | Event::CutsEnd | Event::Step(_) | Event::Warning(_) => {}
+        }
+        self.push(Entry::Cluster(Box::new(event), place));
     }
 
-    fn delivering(&self) -> Option<Context> {
-        self.threads.all.get(&position()?.thread)?.sender
-    }
-
-    /// The server `by` acts now.
-    pub(crate) fn add(&mut self, by: Party, action: Action) {
-        let context = match action {
-            Action::Delivers(_) | Action::DeliversSnapshot(_) => self.delivering(),
-            Action::Sends(call) => self.calls[call].sender,
-            Action::Answers(_) | Action::Saves(_) => self.context(),
-            Action::Accepts(_) | Action::Tells(_) | Action::Restarts => None,
+    /// Returns the line of the event, if that is known.
+    fn see_server(&mut self, server: Party, event: &ServerEvent) -> Option<Place> {
+        // The thread of a service has just received the delivery.
+        let delivering = || self.threads.all.get(&position()?.thread)?.sender;
+        let (action, context) = match *event {
+            ServerEvent::Starts(machine) => {
+                let is_first = !self.machines.values().any(|known| *known == server);
+                self.machines.insert(machine, server);
+                if is_first {
+                    return None;
+                }
+                (Action::Restarts, None)
+            }
+            ServerEvent::Tells(state) => (Action::Tells(state), None),
+            ServerEvent::Accepts(started) => (Action::Accepts(started.index), None),
+            ServerEvent::Saves(change) => (Action::Saves(change), self.context()),
+            ServerEvent::Delivers(index, _) | ServerEvent::DeliversNoEntry(index) => {
+                (Action::Delivers(index), delivering())
+            }
+            ServerEvent::DeliversSnapshot(index) => (Action::DeliversSnapshot(index), delivering()),
+            _ => return None,
         };
+        self.add(server, action, context);
+        Some(context?.place)
+    }
+
+    fn add(&mut self, by: Party, action: Action, context: Option<Context>) {
         if self.is_whole() {
             self.deeds.push(Deed { at: now(), by, action, context });
         }
@@ -77,69 +108,82 @@ impl Record {
         self.threads.context(position()?)
     }
 
-    pub(crate) fn see(&mut self, event: &Event<'_>, parties: &Parties) {
-        if !self.is_whole() {
-            return;
+    pub(super) fn see_message(&mut self, transit: &Transit<'_>) {
+        let labrpc_host::Event { stage, ref message, at } = *transit.event;
+        if stage == Stage::RequestSent {
+            self.sends(transit);
         }
-        if event.stage == Stage::RequestSent {
-            return self.sends(event, parties);
-        }
-        let Some(places) = self.numbers.get_mut(&event.message.call().0) else { return };
-        let first = places[0];
-        match event.stage {
-            Stage::RequestDispatched => self.arrives(first, event),
+        let Some(places) = self.numbers.get_mut(&message.call().0) else { return };
+        let mut place = places[0];
+        match stage {
+            Stage::RequestDispatched => self.arrives(place, at),
             Stage::DuplicateDispatched => {
-                places.push(self.calls.len());
-                let original = &self.calls[first];
-                self.byte_count += original.request.len();
-                self.calls.push(Call {
-                    request: original.request.clone(),
-                    summary: original.summary.clone(),
-                    is_copy: true,
+                let copy = Call {
+                    original: Some(place),
                     handler: None,
                     reply: None,
+                    answer: None,
                     delivered: None,
                     resumed_at: None,
-                    ..*original
-                });
-                self.arrives(self.calls.len() - 1, event);
+                    ..self.calls[place].clone()
+                };
+                place = self.calls.len();
+                places.push(place);
+                self.byte_count += copy.request.len();
+                self.calls.push(copy);
+                self.arrives(place, at);
             }
             Stage::ReplySent => {
                 let thread = position().map(|it| it.thread);
-                let mut places = places.iter().copied();
-                let place = places.find(|it| self.calls[*it].handler == thread).unwrap_or(first);
-                self.byte_count += event.message.bytes().len();
-                self.calls[place].reply = Some((event.at, event.message.bytes().to_vec()));
-                self.add(self.calls[place].to, Action::Answers(place));
+                place =
+                    *places.iter().find(|it| self.calls[**it].handler == thread).unwrap_or(&place);
+                self.answers(place, transit);
             }
             Stage::ReplyDelivered => {
-                self.calls[first].delivered = Some(event.at);
-                if let Some(sender) = self.calls[first].sender {
+                self.calls[place].delivered = Some(at);
+                if let Some(sender) = self.calls[place].sender {
                     self.threads.ends_call(sender.thread);
                 }
             }
             Stage::RequestSent | Stage::RequestDropped(_) | Stage::ReplyDropped(_) => {}
         }
+        self.push(Entry::Message(place, stage));
     }
 
-    fn arrives(&mut self, place: usize, event: &Event<'_>) {
-        self.calls[place].arrived = Some(event.at);
-        self.threads.arriving = Some((place, event.message.method().method));
+    fn arrives(&mut self, place: usize, at: Duration) {
+        self.calls[place].arrived = Some(at);
+        self.threads.arriving = Some((place, self.calls[place].method));
     }
 
-    fn sends(&mut self, event: &Event<'_>, parties: &Parties) {
-        let (message, place) = (&event.message, self.calls.len());
-        let (from, to) = (parties.party(message.caller()), parties.party(message.called()));
-        let method = message.method().method;
-        let is_of_raft = from == Party::Test || from.group() == to.group();
-        let rpc = match is_of_raft.then(|| Request::read(method, message.bytes())) {
-            Some(Request::Vote { term, .. }) => Rpc::Vote { term },
-            Some(Request::Append(args)) => self.appends(from, &args),
-            Some(Request::Snapshot(args)) => {
-                Rpc::Snapshot { term: args.term, last: args.last.index }
+    fn answers(&mut self, place: usize, transit: &Transit<'_>) {
+        let body = Body::whole(transit.event.message.bytes());
+        let body = if self.is_whole() { body } else { body.shortened() };
+        self.byte_count += body.len();
+        self.calls[place].reply = Some((transit.event.at, body));
+        self.calls[place].answer = Some(transit.reply());
+        self.add(self.calls[place].to, Action::Answers(place), self.context());
+    }
+
+    fn sends(&mut self, transit: &Transit<'_>) {
+        let (message, place) = (&transit.event.message, self.calls.len());
+        let (from, to) = transit.parties();
+        let (mut rpc, mut terms) = (transit.request().map_or(Rpc::Other, Rpc::of), SmallVec::new());
+        let entry = match transit.request() {
+            Some(
+                &(Request::Vote { term, last }
+                | Request::PreVote { may_be_vote: Some((term, last)) }),
+            ) => {
+                rpc = Rpc::Vote { term };
+                last
             }
-            Some(Request::PreVote { .. } | Request::Other(_)) | None => Rpc::Other,
+            Some(Request::Append(args)) => {
+                terms = self.appends(from, args);
+                args.prev
+            }
+            Some(Request::Snapshot(args)) => args.last,
+            _ => EntryId::default(),
         };
+        let player = if from == Party::Test { sender(message.bytes()) } else { None };
         let sender = self.context().map(|it| Context { place: message.place(), ..it });
         if let Some(sender) = sender {
             self.threads.begins_call(sender.thread, place);
@@ -147,69 +191,56 @@ impl Record {
         if let Some(machine) = message.caller_machine() {
             self.machines.insert(machine, from);
         }
-        let is_long =
-            from != Party::Test && rpc.last().is_some() && KEPT_BYTES_MAX < message.bytes().len();
-        let request = if is_long { Vec::new() } else { message.bytes().to_vec() };
+        let mut request = Body::whole(message.bytes());
+        if rpc.last().is_some() || !self.is_whole() {
+            request = request.shortened();
+        }
         self.byte_count += size_of::<Call>() + request.len();
         self.numbers.insert(message.call().0, [place].into());
         self.calls.push(Call {
             from,
             to,
-            method,
+            player,
+            method: message.method().method,
             rpc,
+            entry,
+            terms,
             request,
-            summary: is_long.then(|| in_brief(Value::new(message.bytes()))),
-            request_bytes: message.bytes().len(),
-            sent: event.at,
+            sent: transit.event.at,
+            place: message.place(),
             sender,
             arrived: None,
-            is_copy: false,
+            original: None,
             handler: None,
             reply: None,
+            answer: None,
             delivered: None,
             resumed_at: None,
         });
-        self.add(from, Action::Sends(place));
+        self.add(from, Action::Sends(place), sender);
     }
 
-    fn appends(&mut self, by: Party, args: &AppendArgs<'_>) -> Rpc {
-        let (term, prev) = (args.term, args.prev.index);
-        for (index, entry) in (prev + 1..).zip(&args.entries) {
+    /// Keeps the entries of a request, and returns their terms as a [`Call`] has them.
+    fn appends(&mut self, by: Party, args: &AppendArgs<'_>) -> SmallVec<[(u64, usize); 1]> {
+        for (index, entry) in (args.prev.index + 1..).zip(&args.entries) {
             let (Some(group), Some(entry)) = (by.group(), entry) else { continue };
-            let new = || SentEntry {
-                at: now(),
-                by,
-                command: entry.command.bytes().to_vec(),
-                latest_term: 0,
-            };
-            if !self.entries.contains_key(&(group, index, entry.term)) {
-                self.byte_count += entry.command.bytes().len();
-            }
-            let known = self.entries.entry((group, index, entry.term)).or_insert_with(new);
-            known.latest_term = known.latest_term.max(term);
+            let known = self.entries.entry((group, index, entry.term)).or_insert_with(|| {
+                let command = entry.command.bytes().to_vec();
+                self.byte_count += command.len();
+                SentEntry { at: now(), by, command, latest_term: 0 }
+            });
+            known.latest_term = known.latest_term.max(args.term);
         }
-        let last = prev + args.entries.len() as u64;
-        Rpc::Append { term, prev, last, commit: args.leader_commit }
-    }
-
-    pub(crate) fn begins_operation(&mut self, client: usize, words: &str, input: Option<&KvInput>) {
-        let (words, input) = (words.to_owned(), input.cloned());
-        self.operations.push(Operation { client, words, input, called: now(), returned: None });
+        let runs =
+            args.entries.chunk_by(|one, next| one.map(|it| it.term) == next.map(|it| it.term));
+        runs.map(|run| (run[0].map_or(0, |entry| entry.term), run.len())).collect()
     }
 
     /// The operations of a lock consist of those of its clerk, so the innermost one ends.
-    pub(crate) fn ends_operation(&mut self, client: usize) {
+    fn ends_operation(&mut self, client: usize) {
         let is_open = |it: &&mut Operation| it.client == client && it.returned.is_none();
         if let Some(operation) = self.operations.iter_mut().rfind(is_open) {
             operation.returned = Some(now());
         }
-    }
-
-    pub(crate) fn configured(&mut self, config: &Config) {
-        self.configs.push((now(), config.clone()));
-    }
-
-    pub(crate) fn queried(&mut self, by: Party, asked: Option<u64>, got: u64) {
-        self.queries.push(Query { at: now(), by, asked, got });
     }
 }

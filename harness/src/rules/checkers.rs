@@ -6,15 +6,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labapi::{Persister, SaveChange, SaveObserver};
-use labrpc_host::{Cause, Event, Network, Stage};
+use labrpc_host::{Cause, Stage};
 use labrt_host::oneshot::oneshot;
 use labrt_host::{Machine, Operation, now};
 use parking_lot::Mutex;
 
 use super::observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
 use super::{Act, Check, Severity, Violation};
-use crate::messages::{PreVotes, sender};
-use crate::party::{GroupIndex, Members, Parties, Party};
+use crate::messages::{Transit, sender};
+use crate::party::{GroupIndex, Members, Party};
 
 /// All checks of one cluster. Clones share them.
 #[derive(Clone)]
@@ -23,15 +23,12 @@ pub(crate) struct Checkers {
 }
 
 struct Shared {
-    pre_votes: Arc<PreVotes>,
     cluster: Mutex<WatchedCluster>,
     report: Box<dyn Fn(Violation) + Send + Sync>,
 }
 
 struct WatchedCluster {
     group: GroupIndex,
-    pre_votes: Arc<PreVotes>,
-    directory: Arc<Parties>,
     observations: Observations,
     /// The server that runs on each machine, by the number of the machine.
     machines: Vec<Option<ServerIncarnation>>,
@@ -55,21 +52,17 @@ enum Trust {
 }
 
 impl Checkers {
-    /// Attaches all checks to a new group on `network`. They see only the messages between its
+    /// All checks of a new group. They see only the messages between its
     /// servers, and those that the scenario sends to them. Violations
     /// go to `report`. Each server must be announced with [`Checkers::begin_incarnation`].
-    pub(crate) fn attach(
-        network: &Network,
-        directory: &Arc<Parties>,
+    pub(crate) fn new(
         members: &Members,
         snapshots: SnapshotSource,
         report: impl Fn(Violation) + Send + Sync + 'static,
     ) -> Self {
-        let (servers, pre_votes) = (members.len(), Arc::new(PreVotes::default()));
+        let servers = members.len();
         let cluster = Mutex::new(WatchedCluster {
             group: members.group,
-            pre_votes: pre_votes.clone(),
-            directory: directory.clone(),
             observations: Observations::new(servers, snapshots),
             machines: Vec::new(),
             crash_at_snapshot: BTreeMap::new(),
@@ -77,11 +70,12 @@ impl Checkers {
             is_closed: false,
             trust: Trust::Full,
         });
-        let checkers =
-            Self { shared: Arc::new(Shared { pre_votes, cluster, report: Box::new(report) }) };
-        let watching = checkers.clone();
-        network.tap(move |event| watching.watch(|cluster| cluster.see(event)));
-        checkers
+        Self { shared: Arc::new(Shared { cluster, report: Box::new(report) }) }
+    }
+
+    /// A message of any group has reached a stage.
+    pub(crate) fn see(&self, transit: &Transit<'_>) {
+        self.watch(|cluster| cluster.see(transit));
     }
 
     /// `server` starts on `machine`, with the saved state in `persister`. Its earlier incarnation is over.
@@ -145,10 +139,6 @@ impl Checkers {
     /// The scenario is about to call `kill` of `server`.
     pub(crate) fn kills(&self, server: usize) {
         self.shared.cluster.lock().observations.servers[server].is_killed = true;
-    }
-
-    pub(crate) fn pre_votes(&self) -> &Arc<PreVotes> {
-        &self.shared.pre_votes
     }
 
     pub(crate) fn look_up<T>(&self, question: impl FnOnce(&Observations) -> T) -> T {
@@ -225,34 +215,35 @@ impl WatchedCluster {
         self.observations.saved(server, snapshot)
     }
 
-    fn see(&mut self, event: &Event<'_>) -> Check {
+    fn see(&mut self, transit: &Transit<'_>) -> Check {
+        let event = transit.event;
         let (message, number) = (&event.message, event.message.call().0);
-        let method = message.method().method;
-        let request = || self.pre_votes.read(method, message.bytes());
         let runs_on = |machine: Option<u32>| *self.machines.get(machine? as usize)?;
         let (from, to) = (runs_on(message.caller_machine()), runs_on(message.called_machine()));
         let known = &mut self.observations;
         known.at = event.at;
         match (event.stage, from, to) {
             (Stage::RequestSent, Some(from), _) => {
-                if let Some(to) = self.directory.party(message.called()).number_in(self.group) {
-                    let request =
-                        self.pre_votes.read_sent(from.server, to, method, message.bytes());
-                    return known.sent(from, number, &request);
+                if transit.parties().1.group() == Some(self.group)
+                    && let Some(request) = transit.request()
+                {
+                    return known.sent(from, number, request);
                 }
             }
             (Stage::RequestDispatched, Some(_), Some(to)) => known.dispatched(to.server, number),
-            (Stage::RequestDispatched, None, Some(to))
-                if self.directory.party(message.caller()) == Party::Test =>
-            {
+            (Stage::RequestDispatched, None, Some(to)) if transit.parties().0 == Party::Test => {
                 // A scenario may send a request in the name of a server, or repeat one.
                 let from = sender(message.bytes());
-                if let Some(from) = from.filter(|from| *from < known.servers.len()) {
-                    known.duplicate(to.server, from, number, &request());
+                if let Some(from) = from.filter(|from| *from < known.servers.len())
+                    && let Some(request) = transit.request()
+                {
+                    known.duplicate(to.server, from, number, request);
                 }
             }
             (Stage::DuplicateDispatched, Some(from), Some(to)) => {
-                known.duplicate(to.server, from.server, number, &request());
+                if let Some(request) = transit.request() {
+                    known.duplicate(to.server, from.server, number, request);
+                }
             }
             (Stage::RequestDispatched | Stage::DuplicateDispatched, None, Some(to)) => {
                 known.client_called(to.server, number, event.stage == Stage::DuplicateDispatched);
@@ -261,7 +252,7 @@ impl WatchedCluster {
                 if from.is_none() {
                     known.client_answered(to.server, number);
                 }
-                return known.replied(to, number, message.bytes());
+                return known.replied(to, number, || transit.reply());
             }
             (Stage::ReplyDelivered, ..) => known.delivered(number),
             // This does not mean that the caller has its answer: the first reply may still arrive.

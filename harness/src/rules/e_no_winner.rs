@@ -60,7 +60,11 @@ impl Observations {
 
     /// The breach if all servers let at least half of the time from `begin` to `end` pass before one
     /// of them stood for election. `None` if nobody stood for election at all.
-    pub(super) fn late_candidacy(&self, begin: Duration, end: Duration) -> Option<(Breach, String)> {
+    pub(super) fn late_candidacy(
+        &self,
+        begin: Duration,
+        end: Duration,
+    ) -> Option<(Breach, String)> {
         let first = self.elections.first_candidacy_after(begin)?;
         let is_late = begin + (end - begin) / 2 < first;
         let fact =

@@ -53,7 +53,7 @@ pub use guide::{RULES, rule};
 pub(crate) use k_wrong_read::{ONE_ORDER, wrong_read};
 pub use lab_record::seconds;
 pub(crate) use observations::{
-    KnownState, LateReply, Observations, Question, ServerIncarnation, ShownState, SnapshotSource,
+    KnownState, LateReply, Observations, ServerIncarnation, ShownState, SnapshotSource,
 };
 pub use observations::{Occasion, Situation};
 pub(crate) use standstill::Standstill;

@@ -92,7 +92,7 @@ pub enum Act {
 
 impl Act {
     /// The same act, with this `offset` added to the number of its server.
-    pub(crate) fn shifted(mut self, offset: usize) -> Self {
+    fn shifted(mut self, offset: usize) -> Self {
         match &mut self {
             Self::Now(server)
             | Self::Request(server)
@@ -209,6 +209,11 @@ impl Violation {
         self.limit.and_then(|_| self.report.moments.iter().find_map(client))
     }
 
+    /// Its act, with the place of the server among all servers of the run.
+    pub(crate) fn act_in_run(&self) -> Option<Act> {
+        Some(self.act.as_ref()?.shifted(self.group.as_ref().map_or(0, |members| members.offset)))
+    }
+
     /// Its facts, one for each line. Servers have their places among all servers of the run.
     pub(crate) fn facts(&self) -> Vec<Fact> {
         let offset = self.group.as_ref().map_or(0, |members| members.offset);
@@ -217,7 +222,7 @@ impl Violation {
         let mut facts: Vec<Fact> = expected.collect();
         let first_seen = facts.len();
         facts.extend(self.seen.lines().map(|line| Fact::new(FactKind::Seen, line)));
-        let actor = self.act.as_deref().and_then(|act| act.shifted(offset).server());
+        let actor = self.act_in_run().and_then(Act::server);
         facts.iter_mut().take(first_seen + 1).for_each(|fact| fact.server = actor);
         if let Some(fact) = facts.get_mut(first_seen) {
             fact.at_us = self.report.found_at.map(micros);

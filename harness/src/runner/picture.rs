@@ -10,9 +10,9 @@ use super::folders::Folders;
 use super::repetition;
 use super::trial::{Runner, TestRun, Trial};
 use crate::cluster::{Submission, cpu_time};
+use crate::recording::{Purpose, Recorder};
 use crate::rules::Breach;
 use crate::test::{Battery, Test};
-use crate::trace::{Purpose, Recorder};
 
 /// If a trace has more events, the battery looks for a shorter one with the same failure.
 const READABLE: usize = 400;
@@ -76,9 +76,8 @@ pub fn run_with_picture(
 }
 
 fn record_trial(runner: &Runner<'_>, trial: Trial) -> (TestRun, Picture) {
-    let recorder = Recorder::new(Purpose::Picture);
-    let run = runner.run_trial(trial, Some(recorder.clone()));
-    let picture = of_recorded(&recorder, &run);
+    let (run, drawn) = runner.record_trial(trial, &Recorder::new(Purpose::Picture));
+    let picture = of_recorded(drawn, &run);
     (run, picture)
 }
 
@@ -117,8 +116,8 @@ fn record(runner: &Runner<'_>, failed: &TestRun) -> Option<Picture> {
 const OPERATIONS_MAX: usize = 60;
 
 /// The picture of a recorded run that has failed.
-fn of_recorded(recorder: &Recorder, run: &TestRun) -> Picture {
-    let mut picture = Picture { shards: run.shards.clone(), ..recorder.end() };
+fn of_recorded(drawn: Picture, run: &TestRun) -> Picture {
+    let mut picture = Picture { shards: run.shards.clone(), ..drawn };
     if let Some(evidence) = &run.evidence {
         let earlier = evidence.operations.len().saturating_sub(OPERATIONS_MAX);
         let operations = evidence.operations[earlier..].to_vec();

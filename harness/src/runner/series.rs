@@ -54,7 +54,7 @@ impl Runner<'_> {
         let tries = if self.config.clock == Clock::Virtual { 20 } else { 2 };
         let mut missed: Option<TestRun> = None;
         for seed in seeds.take(tries) {
-            let mut run = self.run_trial(Trial::of(seed), None);
+            let mut run = self.run_trial(Trial::of(seed));
             if run.breach() != Some(Breach::NOT_REACHED) {
                 if missed.is_some() {
                     run.add_note(Note::OtherSeed);

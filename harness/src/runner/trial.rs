@@ -3,20 +3,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use lab_picture::Picture;
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
 use labrt_host::{Failure, FailureKind, Outcome, RunConfig, run};
 
 use super::failure::{Replay, Report};
 use super::notes;
 use super::own_panics::is_own_panic;
-use crate::cluster::{Choices, Lab, Notes, Omissions, Referee, Submission, cpu_time};
+use crate::cluster::{Choices, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time};
 use crate::diagnosis::Diagnosis;
 use crate::linearizability::Evidence;
 use crate::logging;
-use crate::recording::Record;
+use crate::recording::{Prints, Purpose, Record, Recorder};
 use crate::rules::{Breach, Situation, Violation};
 use crate::test::{Battery, Test};
-use crate::trace::{Prints, Purpose, Recorder};
+use crate::trace::draw;
 
 /// The result of a test.
 #[derive(Clone, Debug, Default)]
@@ -125,7 +126,7 @@ impl Runner<'_> {
     /// Runs a trial for the search for a better failure. Its prints would only hide the real one.
     pub(super) fn run_extra_trial(&self, trial: Trial) -> TestRun {
         let _caught = Prints::catch();
-        self.run_trial(trial, None)
+        self.run_trial(trial)
     }
 
     /// Repeats a failed trial with a recorder, which gives its failure a trail and better guesses.
@@ -137,8 +138,8 @@ impl Runner<'_> {
         if !failed.verdict.is_failure() || !is_repeatable || self.test.is_control {
             return failed;
         }
-        let recorder = Recorder::new(Purpose::Evidence);
-        let repeat = || self.run_trial(failed.trial.clone(), Some(recorder.clone()));
+        let recorder = Recorder::new(Purpose::Trail);
+        let repeat = || self.record_trial(failed.trial.clone(), &recorder).0;
         // The search reads whatever a submission has sent. A mistake in it must not cost the verdict.
         let again = std::panic::catch_unwind(std::panic::AssertUnwindSafe(repeat));
         recorder.end();
@@ -153,12 +154,27 @@ impl Runner<'_> {
         TestRun { failure: again.failure, text: again.text, guesses: again.guesses, ..failed }
     }
 
-    /// Runs one trial. `recorder` records it if there is one.
-    pub(super) fn run_trial(&self, trial: Trial, recorder: Option<Recorder>) -> TestRun {
+    pub(super) fn run_trial(&self, trial: Trial) -> TestRun {
+        let (outcome, notes, overload) = self.play(&trial, None);
+        TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
+    }
+
+    /// Runs one trial with a recorder. Its trail and its picture come from the same record.
+    pub(super) fn record_trial(&self, trial: Trial, recorder: &Recorder) -> (TestRun, Picture) {
+        let (outcome, notes, overload) = self.play(&trial, Some(Arc::new(recorder.clone())));
+        let record = recorder.end();
+        let run = TestRun { trial, ..self.judge(&outcome, notes, overload, Some(&record)) };
+        (run, draw(&record, outcome.result.as_ref().err()))
+    }
+
+    fn play(
+        &self,
+        trial: &Trial,
+        observer: Option<Arc<dyn Observer>>,
+    ) -> (Outcome<()>, Notes, Option<Overload>) {
         logging::install();
         let (test, submission) = (*self.test, self.submission.limited_to(self.test.crates));
-        let referee =
-            Arc::new(Referee::new(move |breach| test.fails_for(breach), recorder.clone()));
+        let referee = Arc::new(Referee::new(move |breach| test.fails_for(breach), observer));
         referee.note(|notes| {
             notes.steps.omissions = trial.omissions.clone();
             notes.dimensions.choices = trial.choices.clone();
@@ -168,7 +184,6 @@ impl Runner<'_> {
 
         let (cpu_before, of_the_run) = (cpu_time(), referee.clone());
         let mut outcome = run(&config, move || {
-            of_the_run.record(Recorder::begin);
             let lab = Lab::begin(submission, of_the_run);
             (test.scenario)(&lab);
             if test.needs_figure2
@@ -184,27 +199,22 @@ impl Runner<'_> {
         outcome.findings.retain(|finding| !finding.is_harmless);
         let own_cpu = cpu_time().saturating_sub(cpu_before);
         let overload = referee.overload.lock().overload(&outcome.report, own_cpu);
-        if let Err(failure) = &mut outcome.result {
-            if test.needs_figure2
-                && let Some(violation) = referee.unreadable()
-            {
-                // The scenario may have failed only because it could not read some messages.
-                *failure = Failure {
-                    kind: FailureKind::Host,
-                    thread: None,
-                    machine: None,
-                    message: violation.to_string(),
-                    backtrace: None,
-                    ..failure.clone()
-                };
-                referee.note(|notes| notes.violation = Some(violation));
-            }
-            if let Some(recorder) = &recorder {
-                recorder.fails(failure);
-            }
+        if let Err(failure) = &mut outcome.result
+            && test.needs_figure2
+            && let Some(violation) = referee.unreadable()
+        {
+            // The scenario may have failed only because it could not read some messages.
+            *failure = Failure {
+                kind: FailureKind::Host,
+                thread: None,
+                machine: None,
+                message: violation.to_string(),
+                backtrace: None,
+                ..failure.clone()
+            };
+            referee.note(|notes| notes.violation = Some(violation));
         }
-        let record = recorder.map(|recorder| recorder.take_record());
-        TestRun { trial, ..self.judge(&outcome, referee.notes(), overload, record.as_ref()) }
+        (outcome, referee.notes(), overload)
     }
 
     fn judge(

@@ -1,120 +1,88 @@
 //! The effect of each message on a server.
 
 use lab_picture::Kind;
-use labrpc_host::Message;
 
-use super::events::{Call, Trace};
+use super::events::Trace;
+use super::groups::number;
 use super::words::{Happening, Refusal, Span};
-use crate::messages::{AppendArgs, Entry, OtherArgs, Reach, Reply, Request, sender};
-use crate::rules::Question;
+use crate::messages::Rpc;
+use crate::recording::Call;
 
 /// An event, and the entries that it is about.
 type Effect = (Happening, Option<Span>);
 
-impl Trace {
-    /// The request of this call. Only a request within a group, or one of the scenario, is Raft's.
-    fn read<'a>(&self, call: &Call, message: &'a Message<'_>) -> Request<'a> {
-        let method = message.method().method;
-        let is_played = call.from == self.others() && call.client.is_none();
-        if is_played || self.lanes[call.from].group == self.lanes[call.to].group {
-            Request::read(method, message.request_value().bytes())
-        } else {
-            Request::Other(OtherArgs { method, term: None, index_max: 0, reach: Reach::Numbers })
-        }
-    }
-
+impl Trace<'_> {
     /// The effect of a request on its sender. Its type shows the sender's role: only candidates ask
     /// for votes.
-    pub(super) fn request(&mut self, call: &Call, message: &Message<'_>) -> Effect {
-        let (request, from) = (self.read(call, message), call.from);
-        let is_played = from == self.others() && call.client.is_none();
-        if let (true, Some(player)) = (is_played, sender(message.bytes())) {
-            return played(player, &request);
+    pub(super) fn request(&mut self, call: &Call) -> Effect {
+        let (mut what, span) = asked(call);
+        if let Some(player) = call.player {
+            let term = if let Rpc::Append { term, .. } = call.rpc { Some(term) } else { None };
+            return (Happening::Played { player, request: Box::new(what), term }, span);
         }
-        let called = (call.to != self.others()).then(|| self.lanes[call.to].number);
-        let group = self.lanes[from].group;
-        let servers = self.lanes.iter().filter(|lane| lane.group == group).count();
+        let (from, own) = (self.lane_of(call.from), number(call.from));
         let lane = &mut self.lanes[from];
-        lane.shown.ask(&request);
-        match request {
-            Request::Vote { term, last } => {
-                lane.vote = Some((term, lane.number));
+        lane.shown.ask(call.rpc);
+        match call.rpc {
+            Rpc::Vote { term } => {
+                lane.vote = Some((term, own));
                 if lane.votes.0 != term {
-                    lane.votes = (term, vec![lane.number]);
+                    lane.votes = (term, vec![own]);
                 }
-                if lane.last_entry() != last {
-                    lane.set_last_index(last.index);
+                if lane.last_entry() != call.entry {
+                    lane.set_last_index(call.entry.index);
                 }
-                (Happening::Stands { term }, None)
             }
-            Request::PreVote { .. } => (Happening::AsksForPreVotes, None),
-            Request::Append(args) => {
-                let (terms, sends) = entries(&args);
-                let term = args.term;
-                let what = if std::mem::replace(&mut lane.led, term) == term {
-                    sends.map_or(Happening::Heartbeat, Happening::Sends)
-                } else {
+            Rpc::Append { term, prev, .. } => {
+                if std::mem::replace(&mut lane.led, term) != term {
+                    let servers = call.from.group().map_or(1, |it| self.record.groups[it.0].len());
                     let votes = (lane.votes.0 == term).then_some((lane.votes.1.len(), servers));
-                    Happening::Leads { term, votes, sends }
-                };
-                self.add_leader_entries(from, args.prev.index, &terms);
-                (what, sends)
+                    what = Happening::Leads { term, votes, sends: span };
+                }
+                self.add_leader_entries(from, prev, &call.terms());
             }
-            Request::Snapshot(args) => {
-                let last = args.last.index;
-                (Happening::SendsSnapshot { last }, Some((last, last)))
-            }
-            Request::Other(OtherArgs { method, .. }) => (
-                Happening::Calls { client: call.client, method: method.to_owned(), server: called },
-                None,
-            ),
+            Rpc::PreVote | Rpc::Snapshot { .. } | Rpc::Other => {}
         }
+        (what, span)
     }
 
     /// The effect of a request on the server that has handled it; its reply shows that. `None` if it
     /// shows nothing.
-    pub(super) fn answer(&mut self, call: &Call, message: &Message<'_>) -> Option<Effect> {
-        let (request, reply) = (self.read(call, message), Reply::read(message.bytes()));
+    pub(super) fn answer(&mut self, call: &Call) -> Option<Effect> {
+        let (request, reply) = (call.rpc, call.answer?);
         let accepts = reply.vote_granted.or(reply.success) == Some(true);
-        let mut from = self.lanes[call.from].number;
-        if call.from == self.others() {
-            // A scenario may ask in the name of a server.
-            from = sender(message.request_value().bytes()).unwrap_or(from);
-        }
-        let lane = &mut self.lanes[call.to];
-        if let Some(question) = Question::of(&request) {
-            lane.shown.answer(question, &reply);
-        }
+        let (from, server) = (call.player.unwrap_or(number(call.from)), self.lane_of(call.to));
+        let lane = &mut self.lanes[server];
+        lane.shown.answer(request, &reply);
         let refuses = |refusal| Happening::Refuses(refusal);
         let refused_in = if accepts { None } else { reply.term };
         let by_term =
             |term: u64| Some(refuses(Refusal::LaterTerm(refused_in.filter(|own| term < *own)?)));
         Some(match request {
-            Request::Vote { term, last } => {
+            Rpc::Vote { term } => {
                 let what = match lane.vote.filter(|(voted, _)| *voted == term) {
                     _ if accepts => {
                         lane.vote = Some((term, from));
                         Happening::Votes { candidate: from }
                     }
-                    Some((_, other)) if other == lane.number => refuses(Refusal::OwnVote),
+                    Some((_, other)) if other == number(call.to) => refuses(Refusal::OwnVote),
                     Some((_, other)) if other != from => refuses(Refusal::VotedFor(other)),
-                    _ if last.is_behind(lane.last_entry()) => refuses(Refusal::OlderLog),
+                    _ if call.entry.is_behind(lane.last_entry()) => refuses(Refusal::OlderLog),
                     _ => Happening::GivesNoVote { candidate: from },
                 };
                 (by_term(term).unwrap_or(what), None)
             }
-            Request::PreVote { .. } => {
+            Rpc::PreVote => {
                 (Happening::AnswersPreVote { candidate: from, is_granted: accepts }, None)
             }
-            Request::Append(args) => {
-                let (terms, span) = entries(&args);
-                let (prev, last) = (args.prev.index, args.prev.index + terms.len() as u64);
-                if let Some(refusal) = by_term(args.term) {
+            Rpc::Append { term, prev, last, .. } => {
+                let (terms, (_, span)) = (call.terms(), asked(call));
+                if let Some(refusal) = by_term(term) {
                     return Some((refusal, span));
-                } else if let Some(own) = refused_in.filter(|own| *own < args.term) {
+                } else if let Some(own) = refused_in.filter(|own| *own < term) {
                     return Some((refuses(Refusal::StaysInTerm(own)), span));
                 } else if !accepts {
-                    let why = if lane.lacks(args.prev) {
+                    let why = if lane.lacks(call.entry) {
                         Refusal::LogDiffers
                     } else {
                         Refusal::Unexplained
@@ -128,40 +96,35 @@ impl Trace {
                 }
                 (Happening::Accepts { takes, dropped, commit }, span)
             }
-            Request::Snapshot(args) => {
-                if let Some(refusal) = by_term(args.term) {
+            Rpc::Snapshot { term, last } => {
+                if let Some(refusal) = by_term(term) {
                     return Some((refusal, None));
                 }
-                let last = args.last.index;
-                lane.snapshot(last, Some(args.last.term));
+                lane.snapshot(last, Some(call.entry.term));
                 let is_new = lane.new_commit().is_some();
                 let what =
                     if is_new { Happening::TakesSnapshot { last } } else { Happening::Agrees };
                 (what, Some((last, last)))
             }
-            Request::Other(_) => (Happening::AnswersClient(call.client?), None),
+            Rpc::Other => (Happening::AnswersClient(call.from.client()?), None),
         })
     }
 
     /// The effect of a reply on the server that has called, if it matters: a term that is new to the
     /// server, or a vote.
-    pub(super) fn hears(
-        &mut self,
-        call: &Call,
-        message: &Message<'_>,
-    ) -> Option<(Happening, Kind)> {
-        let (request, reply) = (self.read(call, message), Reply::read(message.bytes()));
-        if self.lanes[call.from].group != self.lanes[call.to].group {
+    pub(super) fn hears(&mut self, call: &Call) -> Option<(Happening, Kind)> {
+        let (request, reply) = (call.rpc, call.answer?);
+        if call.from.group() != call.to.group() {
             return None;
         }
-        let voter = self.lanes[call.to].number;
-        let lane = &mut self.lanes[call.from];
+        let (voter, caller) = (number(call.to), self.lane_of(call.from));
+        let lane = &mut self.lanes[caller];
         let told = reply.term.filter(|term| lane.shown.term.max(lane.heard) < *term);
         if let Some(term) = told {
             lane.heard = term;
             return Some((Happening::HearsOfTerm(term), Kind::Step));
         }
-        let Request::Vote { term, .. } = request else { return None };
+        let Rpc::Vote { term } = request else { return None };
         if reply.vote_granted != Some(true) || lane.votes.1.contains(&voter) {
             return None;
         } else if lane.votes.0 != term {
@@ -172,33 +135,20 @@ impl Trace {
     }
 }
 
-/// A request that the scenario sends in the name of server `player`.
-fn played(player: usize, request: &Request<'_>) -> Effect {
-    let (what, span, term) = match request {
-        Request::Vote { term, .. } => (Happening::Stands { term: *term }, None, None),
-        Request::Append(args) => {
-            let (_, span) = entries(args);
-            (span.map_or(Happening::Heartbeat, Happening::Sends), span, Some(args.term))
+/// The request by itself.
+fn asked(call: &Call) -> Effect {
+    match call.rpc {
+        Rpc::PreVote => (Happening::AsksForPreVotes, None),
+        Rpc::Vote { term } => (Happening::Stands { term }, None),
+        Rpc::Append { prev, last, .. } => {
+            let span = (prev < last).then_some((prev + 1, last));
+            (span.map_or(Happening::Heartbeat, Happening::Sends), span)
         }
-        Request::Snapshot(args) => {
-            let last = args.last.index;
-            (Happening::SendsSnapshot { last }, Some((last, last)), None)
+        Rpc::Snapshot { last, .. } => (Happening::SendsSnapshot { last }, Some((last, last))),
+        Rpc::Other => {
+            let (client, method) = (call.from.client(), call.method.to_owned());
+            let server = call.to.group().is_some().then(|| number(call.to));
+            (Happening::Calls { client, method, server }, None)
         }
-        Request::PreVote { .. } => (Happening::AsksForPreVotes, None, None),
-        Request::Other(OtherArgs { method, .. }) => (
-            Happening::Calls { client: None, method: (*method).to_owned(), server: None },
-            None,
-            None,
-        ),
-    };
-    (Happening::Played { player, request: Box::new(what), term }, span)
-}
-
-/// The terms of the entries in a request, and their indexes.
-fn entries(args: &AppendArgs<'_>) -> (Vec<u64>, Option<Span>) {
-    let term = |entry: &Option<Entry<'_>>| entry.map_or(0, |entry| entry.term);
-    let terms: Vec<u64> = args.entries.iter().map(term).collect();
-    let prev = args.prev.index;
-    let span = (!terms.is_empty()).then_some((prev + 1, prev + terms.len() as u64));
-    (terms, span)
+    }
 }

@@ -1,39 +1,27 @@
-//! The events that the submission adds itself: the lines of its log, its variables, and its saves.
+//! The events that the submission adds itself: the lines of its log, and its variables.
 
 use lab_picture::Kind;
 use lab_record::places::line_of;
-use labapi::SaveChange;
-use labrt_host::watch::{Action, JournalEntry, position};
+use labrt_host::watch::{Action, JournalEntry};
 
 use super::events::Trace;
 use super::words::Happening;
-use crate::recording;
 
 const TEXT_CHARS_MAX: usize = 400;
 
-impl Trace {
-    /// Reads what the threads have done since the last event.
-    pub(super) fn read_journal(&mut self) {
-        for entry in self.journal.take() {
-            self.record.read(&entry);
-            if self.is_drawn {
-                self.draw_entry(entry);
-            }
-        }
-    }
-
-    fn draw_entry(&mut self, JournalEntry { by, action, .. }: JournalEntry) {
+impl Trace<'_> {
+    pub(super) fn on_journal(&mut self, JournalEntry { by, action, .. }: &JournalEntry) {
         let party = by.and_then(|by| self.record.party_on(by.machine?));
-        let lane = party.map_or(self.others(), |party| self.lane_of_party(party));
+        let lane = party.map_or(self.others(), |party| self.lane_of(party));
         let client = party.and_then(|party| party.client());
         let subject = client.map_or(String::new(), |client| format!("client {client}: "));
         let shortened = |text: &str| text.chars().take(TEXT_CHARS_MAX).collect::<String>();
         let (place, source) = match action {
             Action::Logs { words, source } => {
-                (self.say_aside(lane, subject + &shortened(&words), Kind::Print), source)
+                (self.say_aside(lane, subject + &shortened(words), Kind::Print), source.clone())
             }
             Action::Watches(name, value) => {
-                let (name, value) = (subject + name_of_row(name), shortened(&value));
+                let (name, value) = (subject + name_of_row(name), shortened(value));
                 if self.lanes[lane].watched.insert(name.clone(), value.clone()).as_ref()
                     == Some(&value)
                 {
@@ -47,20 +35,6 @@ impl Trace {
         };
         self.events[place].source = source.unwrap_or_default();
         self.events[place].client = client;
-    }
-
-    /// `server` has saved something new.
-    pub(crate) fn saved(&mut self, server: usize, change: SaveChange) {
-        self.note(server, recording::Action::Saves(change));
-        if self.is_drawn {
-            let words = match change {
-                SaveChange::RaftState => "saves",
-                SaveChange::Snapshot => "saves a snapshot",
-            };
-            let place = self.say_aside(server, words, Kind::Quiet);
-            self.events[place].source =
-                position().and_then(|it| line_of(it.place)).unwrap_or_default();
-        }
     }
 
     /// Adds an event that is never the one that broke a rule, and does not divide a series of others.

@@ -2,11 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use lab_picture::{Change, Standing, micros};
-use labrt_host::now;
+use lab_picture::{Change, Standing};
 
 use crate::messages::EntryId;
-use crate::party::{GroupIndex, Party, ServerId};
 use crate::rules::ShownState;
 
 /// The same request to several servers, perhaps several times.
@@ -23,10 +21,6 @@ pub(super) struct Round {
 /// The state of a server, and its last events.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lane {
-    /// `None` for the lane of the clients and the test.
-    pub(super) group: Option<GroupIndex>,
-    /// The number of the server in its group.
-    pub(super) number: usize,
     pub(super) shown: ShownState,
     pub(super) standing: Standing,
     pub(super) applied: u64,
@@ -55,15 +49,6 @@ pub(super) struct Lane {
 }
 
 impl Lane {
-    pub(super) fn of_server(group: GroupIndex, number: usize) -> Self {
-        Self { group: Some(group), number, ..Self::default() }
-    }
-
-    pub(super) fn party(&self) -> Party {
-        self.group
-            .map_or(Party::Test, |group| Party::Server(ServerId { group, number: self.number }))
-    }
-
     /// The server starts again, with its saved state.
     pub(super) fn restart(&mut self, standing: Standing) {
         self.shown.restart(self.base.0);
@@ -150,7 +135,7 @@ impl Lane {
     }
 
     /// The changes since the last call. If an event sums up several, their last time counts.
-    pub(super) fn take_change(&mut self) -> Change {
+    pub(super) fn take_change(&mut self, now: u64) -> Change {
         fn update<T: Copy + Default + PartialEq>(reported: &mut Option<T>, new: T) -> Option<T> {
             let before = reported.replace(new).unwrap_or_default();
             (before != new).then_some(new)
@@ -170,7 +155,7 @@ impl Lane {
             snapshot: update(&mut reported.snapshot, base),
             log,
             watched: BTreeMap::new(),
-            until: Some(micros(now())),
+            until: Some(now),
         }
     }
 }

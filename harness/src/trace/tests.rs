@@ -8,9 +8,11 @@ use super::events::Trace;
 use super::lane::Lane;
 use super::links::Links;
 use super::words::{Happening, Refusal};
+use crate::cluster::{ClientRequest, Event, ServerEvent};
 use crate::linearizability::KvInput;
 use crate::messages::EntryId;
-use crate::party::{GroupIndex, Members};
+use crate::party::{GroupIndex, Members, ServerId};
+use crate::recording::Record;
 use crate::rules::{Act, Breach, Violation};
 
 fn members(group: usize, offset: usize) -> Members {
@@ -23,26 +25,34 @@ fn members(group: usize, offset: usize) -> Members {
     }
 }
 
-fn of_three() -> Trace {
-    let mut trace = Trace::with_prints(None);
-    trace.add_group(&members(0, 0));
-    trace
+fn of_three() -> Trace<'static> {
+    let record = Record { groups: vec![members(0, 0).into()], ..Record::default() };
+    Trace::new(Box::leak(Box::new(record)))
+}
+
+fn delivers(number: usize, index: u64) -> Event {
+    let server = ServerId { group: GroupIndex(0), number };
+    Event::Server(server, ServerEvent::Delivers(index, String::new()))
+}
+
+fn gets(client: usize) -> Event {
+    Event::Calls(client, ClientRequest::Kv(KvInput::get("k")))
 }
 
 #[test]
 fn the_clients_keep_the_last_lane_when_a_group_is_added() {
-    let mut trace = of_three();
-    trace.operation_called(0, &KvInput::get("k"));
-    trace.applied(2, 1, b"a");
-    trace.add_group(&members(1, 3));
-    assert_eq!([trace.events[0].lane, trace.events[1].lane], [6, 2]);
+    let mut record = Record { timeline: Some(Vec::new()), ..Record::default() };
+    let [first, second] = [members(0, 0), members(1, 3)].map(|it| Event::Group(it.into()));
+    [first, gets(0), delivers(2, 1), second].into_iter().for_each(|event| record.see(event));
+    let events = super::draw(&record, None).events;
+    assert_eq!([events[0].lane, events[1].lane], [6, 2]);
 }
 
 #[test]
 fn the_same_refusal_again_is_one_event() {
     let mut trace = of_three();
     let asked = [0, 2].map(|leader| trace.say(leader, "sends 7", Kind::Quiet));
-    let refuses = |trace: &mut Trace, cause| {
+    let refuses = |trace: &mut Trace<'_>, cause| {
         trace.push_answer(1, Happening::Refuses(Refusal::OlderLog).into(), Kind::Step, cause)
     };
     let first = refuses(&mut trace, asked[0]);
@@ -98,13 +108,13 @@ fn a_log_that_conflicts_ends_where_the_new_entries_end() {
 }
 
 /// A trace in which server 1 applies 4 and 5, sends a heartbeat, and client 2 gets an answer.
-fn told() -> Trace {
+fn told() -> Trace<'static> {
     let mut trace = of_three();
-    trace.applied(1, 4, b"a");
-    trace.applied(1, 5, b"b");
+    trace.on_event(&delivers(1, 4), None);
+    trace.on_event(&delivers(1, 5), None);
     trace.say(1, "heartbeat", Kind::Quiet);
-    trace.operation_called(2, &KvInput::get("k"));
-    trace.operation_returned(2, Some("v"));
+    trace.on_event(&gets(2), None);
+    trace.on_event(&Event::Returns(2, "got `v`".to_owned()), None);
     trace
 }
 

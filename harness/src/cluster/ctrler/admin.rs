@@ -9,6 +9,7 @@ use labrt_host::{Machine, now};
 use rand::seq::SliceRandom;
 
 use super::cluster::CtrlerCluster;
+use crate::cluster::events::{ClientRequest, Event};
 use crate::rules::g_controller::Change;
 use crate::rules::{Act, Breach, Moment, Violation, seconds};
 
@@ -73,8 +74,7 @@ impl Admin {
     /// Reads the configuration with this number, or the latest one.
     pub fn query(&mut self, number: Option<u64>) -> Config {
         let called = self.cluster.shared.kind.history.lock().next_moment();
-        let words = number.map_or("query the latest".to_owned(), |it| format!("query {it}"));
-        let config = self.request(&words, move |clerk| clerk.query(number));
+        let config = self.request(ClientRequest::Query(number), move |clerk| clerk.query(number));
         self.tell_answer(&format!("got configuration {}", config.number));
         let history = &self.cluster.shared.kind.history;
         let check = history.lock().end_query(called, number, &config, now());
@@ -108,7 +108,7 @@ impl Admin {
 
     fn change(&mut self, change: Change) {
         let place = self.cluster.shared.kind.history.lock().begin_change(change.clone());
-        self.request(&change.to_string(), move |clerk| match change {
+        self.request(ClientRequest::Other(change.to_string()), move |clerk| match change {
             Change::Join(groups) => clerk.join(groups),
             Change::Leave(groups) => clerk.leave(&groups),
             Change::Move { shard, group } => clerk.move_shard(shard, group),
@@ -119,11 +119,11 @@ impl Admin {
 
     fn request<T: Send + 'static>(
         &mut self,
-        words: &str,
+        request: ClientRequest,
         call: impl FnOnce(&mut dyn CtrlerClerk) -> T + Send + 'static,
     ) -> T {
         let mut clerk = self.clerk.take().expect("a client makes one request at a time");
-        self.cluster.referee().tell(|trace| trace.client_asks(self.number, words));
+        self.cluster.referee().emit(|| Event::Calls(self.number, request.clone()));
         // One sender stays here. So if the clerk panics, this thread waits until the run ends.
         let (sender, done) = bounded(1);
         let (of_clerk, called) = (sender.clone(), now());
@@ -137,7 +137,7 @@ impl Admin {
                 Breach::CONTROLLER_HANGS,
                 format!("every request to end in under {}", seconds(self.limit)),
                 format!(
-                    "client {} has waited since {} for `{words}`",
+                    "client {} has waited since {} for `{request}`",
                     self.number,
                     seconds(called)
                 ),
@@ -150,6 +150,6 @@ impl Admin {
     }
 
     fn tell_answer(&self, words: &str) {
-        self.cluster.referee().tell(|trace| trace.client_hears(self.number, words));
+        self.cluster.referee().emit(|| Event::Returns(self.number, words.to_owned()));
     }
 }

@@ -10,6 +10,7 @@ use labrt_host::{Machine, now};
 use rand::seq::SliceRandom;
 
 use super::cluster::KvCluster;
+use crate::cluster::events::{ClientRequest, Event, end_of};
 use crate::cluster::sharded::Journal;
 use crate::cluster::world::World;
 use crate::linearizability::{Action, KvInput};
@@ -140,7 +141,7 @@ impl Client {
 
     fn operate(&mut self, asked: KvInput) -> Option<String> {
         let mut clerk = self.clerk.take().expect("a client does one operation at a time");
-        self.world.referee().tell(|trace| trace.operation_called(self.number, &asked));
+        self.world.referee().emit(|| Event::Calls(self.number, ClientRequest::Kv(asked.clone())));
         let number = self.world.history.lock().call(self.number, asked.clone(), now());
         let client = self.number;
         self.world.referee.attempts.lock().begin(client, self.machine.id(), now());
@@ -149,7 +150,12 @@ impl Client {
             (clerk, read)
         });
         let (clerk, read) = answer.expect("nobody crashes a client");
-        self.world.referee().tell(|trace| trace.operation_returned(self.number, read.as_deref()));
+        self.world.referee().emit(|| {
+            Event::Returns(
+                client,
+                read.as_ref().map_or("done".to_owned(), |value| format!("got {}", end_of(value))),
+            )
+        });
         self.world.history.lock().end(number, read.clone(), now());
         self.clerk = Some(clerk);
         read

@@ -12,6 +12,7 @@ use super::caller::{Caller, Pending};
 use super::cluster::SingleServer;
 use super::faults::HeldMessage;
 use super::own::{OwnClerk, OwnServer, PUT};
+use crate::cluster::events::{ClientRequest, Event};
 use crate::cluster::lab::{Lab, Net};
 use crate::cluster::submission::KvSrvSubmission;
 use crate::rules::Breach;
@@ -105,8 +106,10 @@ impl LockClient {
     fn call(&mut self, method: &str, breach: Breach, done: &str, call: fn(&mut dyn NamedLock)) {
         let (client, name) = (self.number(), &self.name);
         let server = self.caller.server.clone();
-        server.referee().tell(|trace| trace.client_asks(client, &format!("{method} {name:?}")));
+        server
+            .referee()
+            .emit(|| Event::Calls(client, ClientRequest::Other(format!("{method} {name:?}"))));
         self.caller.call(format!("`{method}` of {name:?}"), breach, move |lock| call(&mut **lock));
-        server.referee().tell(|trace| trace.client_hears(client, &format!("{done} {name:?}")));
+        server.referee().emit(|| Event::Returns(client, format!("{done} {name:?}")));
     }
 }

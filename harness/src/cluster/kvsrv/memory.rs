@@ -11,6 +11,7 @@ use labrt::time::Duration;
 use labrt_host::{Clock, clock};
 
 use super::cluster::SingleServer;
+use crate::cluster::events::{ClientRequest, Event};
 use crate::linearizability::versions::{Request, found_in_words};
 use crate::rules::{Breach, v_versions};
 
@@ -35,7 +36,7 @@ impl SingleServer {
         network.enable("clerks", true);
 
         let words = format!("twice {count} clerks use {KEY:?}; their messages are not shown");
-        self.referee().tell(|trace| trace.client_asks(client, &words));
+        self.referee().emit(|| Event::Calls(client, ClientRequest::Other(words)));
         let server = self.clone();
         let growth = machine.call("clerks", move || {
             let round = |numbers: Range<usize>| {

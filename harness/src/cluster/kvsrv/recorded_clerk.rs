@@ -5,6 +5,7 @@ use std::sync::Arc;
 use labapi::{PutOutcome, Versioned, VersionedStore};
 
 use super::cluster::SingleServer;
+use crate::cluster::events::{ClientRequest, Event};
 use crate::linearizability::versions::{Answer, Request};
 use crate::rules::v_versions::check_maybe;
 
@@ -36,11 +37,13 @@ impl RecordedClerk {
         as_answer: fn(T) -> Answer,
     ) -> T {
         let Self { clerk, client, server } = self;
-        server.referee().tell(|trace| trace.client_asks(*client, &request.in_words(key)));
+        server.referee().emit(|| {
+            Event::Calls(*client, ClientRequest::Versioned(key.to_owned(), request.clone()))
+        });
         let (number, known) = server.shared.kind.record.lock().begin(*client, key, request);
         let result = operate(&mut **clerk);
         let answer = as_answer(result.clone());
-        server.referee().tell(|trace| trace.client_hears(*client, &answer.to_string()));
+        server.referee().emit(|| Event::Returns(*client, answer.to_string()));
         let (operation, delivery) = server.shared.kind.record.lock().end(number, known, answer);
         server.check(check_maybe(&operation, delivery));
         result

@@ -12,6 +12,7 @@ use super::handles::Wiring;
 use super::journal::Journal;
 use super::roster::{A, Roster};
 use crate::cluster::ctrler::CtrlerCluster;
+use crate::cluster::events::Event;
 use crate::cluster::group::{Group, GroupKind};
 use crate::cluster::lab::{Lab, Net};
 use crate::cluster::submission::ShardKvSubmission;
@@ -160,7 +161,7 @@ impl Lab {
         };
         let ShardedSetup { net, snapshot_above, .. } = setup;
         self.set_network(net, latency());
-        let wiring = Arc::new(Wiring::new(ctrler, self.referee().recorder()));
+        let wiring = Arc::new(Wiring::new(ctrler, self.referee().observer.clone()));
         let add_group = |(id, &servers): (GroupId, &usize)| {
             let kind = ShardKv { id, submission, snapshot_above, wiring: wiring.clone() };
             self.add_group(kind, Some(Label::Shards(id)), servers, SnapshotSource::Submission)
@@ -188,7 +189,7 @@ impl ShardedCluster {
     /// Says what the scenario does now. A failure shows these words in the path of its shard.
     pub fn tell(&self, words: impl Into<String>) {
         let words = words.into();
-        self.referee().tell(|trace| trace.step(&words));
+        self.referee().emit(|| Event::Step(words.clone()));
         self.journal.add_remark(words);
     }
 

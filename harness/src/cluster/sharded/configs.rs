@@ -6,6 +6,7 @@ use labapi::{Config, GroupId, Groups, SHARD_COUNT};
 
 use super::cluster::ShardedCluster;
 use super::roster::{A, B, C};
+use crate::cluster::events::Event;
 
 /// The owners for each set of groups. The shares are even, and one join or leave moves the fewest
 /// shards.
@@ -69,7 +70,7 @@ impl ShardedCluster {
 
     /// Adds a new configuration to the reports. Call it for those of the submission's controller.
     pub fn note_config(&self, config: &Config) {
-        self.referee().tell(|trace| trace.configured(config));
+        self.referee().emit(|| Event::Configuration(config.clone()));
         self.journal.add_config(config);
     }
 

@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 use super::script::{Script, ScriptedController};
 use crate::cluster::ctrler::CtrlerCluster;
 use crate::cluster::submission::{Handles, MakeCtrlerClerk};
-use crate::trace::Recorder;
+use crate::cluster::{Event, Observer};
 
 /// Everything that the handles lead to. It has no [`Network`], because the network owns the servers.
 pub(super) struct Wiring {
@@ -20,7 +20,7 @@ pub(super) struct Wiring {
     pub(super) script: Arc<Mutex<Script>>,
     /// The submission's own controller, if it replaces the script.
     pub(super) ctrler: Option<OwnCtrler>,
-    recorder: Option<Recorder>,
+    observer: Option<Arc<dyn Observer>>,
 }
 
 pub(super) struct OwnCtrler {
@@ -29,12 +29,12 @@ pub(super) struct OwnCtrler {
 }
 
 impl Wiring {
-    pub(super) fn new(ctrler: Option<&CtrlerCluster>, recorder: Option<Recorder>) -> Self {
+    pub(super) fn new(ctrler: Option<&CtrlerCluster>, observer: Option<Arc<dyn Observer>>) -> Self {
         let ctrler = ctrler.map(|ctrler| OwnCtrler {
             server_names: ctrler.shared.members.names.clone(),
             make_clerk: ctrler.shared.kind.submission.make_clerk,
         });
-        Self { server_names: Mutex::default(), script: Arc::default(), ctrler, recorder }
+        Self { server_names: Mutex::default(), script: Arc::default(), ctrler, observer }
     }
 
     pub(super) fn add_servers(&self, names: &[String]) {
@@ -67,24 +67,28 @@ impl Wiring {
         controller: impl Controller + 'static,
         machine: &Machine,
     ) -> Arc<dyn Controller> {
-        match self.recorder.clone() {
-            Some(recorder) => Arc::new(Recorded { controller, recorder, party: machine.name() }),
+        match self.observer.clone() {
+            Some(observer) => Arc::new(Recorded { controller, observer, party: machine.name() }),
             None => Arc::new(controller),
         }
     }
 }
 
-/// Tells the recorder which configurations a party gets.
+/// Tells the observer which configurations a party gets.
 struct Recorded<C> {
     controller: C,
-    recorder: Recorder,
+    observer: Arc<dyn Observer>,
     party: String,
 }
 
 impl<C: Controller> Controller for Recorded<C> {
     fn query(&self, number: Option<u64>) -> Config {
         let config = self.controller.query(number);
-        self.recorder.tell(|trace| trace.queried(&self.party, number, config.number));
+        self.observer.see(Event::Query {
+            by: self.party.clone(),
+            asked: number,
+            got: config.number,
+        });
         config
     }
 }

@@ -4,7 +4,7 @@ use smallvec::SmallVec;
 
 use super::log_end::LogEnd;
 use super::saves::SavedState;
-use crate::messages::{EntryId, Request};
+use crate::messages::{EntryId, Request, Rpc};
 
 /// A call from one server to another: its request, and the state of the receiver when it arrived.
 #[derive(Clone, Debug, Default)]
@@ -13,6 +13,7 @@ pub(crate) struct Call {
     /// The receiver. It is known when the request is dispatched.
     pub(super) to: usize,
     pub(crate) term: u64,
+    pub(super) rpc: Rpc,
     pub(super) content: Content,
     /// The number of handlers that have not returned.
     pub(super) running: u32,
@@ -94,7 +95,7 @@ impl Call {
                 (args.term.unwrap_or_default(), Content::Other { index_max: args.index_max })
             }
         };
-        Self { from, to: from, term, content, ..Self::default() }
+        Self { from, to: from, term, rpc: Rpc::of(request), content, ..Self::default() }
     }
 
     /// Any call of this leader.

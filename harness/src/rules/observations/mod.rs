@@ -30,7 +30,7 @@ pub(super) use elections::{Leader, Vote};
 pub use occasions::Occasion;
 pub(super) use saves::SavedState;
 pub(crate) use server::{KnownState, LateReply, Refusals, ServerIncarnation};
-pub(crate) use shown_state::{Question, ShownState};
+pub(crate) use shown_state::ShownState;
 pub use situations::Situation;
 pub(crate) use snapshots::SnapshotSource;
 pub(super) use terms::Binding;

@@ -12,12 +12,15 @@ use crate::role::Role;
 use crate::rules::{Act, Breach, Check, Violation};
 
 impl Observations {
-    pub(crate) fn replied(&mut self, who: ServerIncarnation, number: u64, bytes: &[u8]) -> Check {
+    pub(crate) fn replied(
+        &mut self,
+        who: ServerIncarnation,
+        number: u64,
+        read: impl FnOnce() -> Reply,
+    ) -> Check {
         let Some(mut call) = self.calls.remove(&number) else { return Ok(()) };
-        let reply = Reply::read(bytes);
-        if let Some(question) = call.question() {
-            self.servers[who.server].shown.answer(question, &reply);
-        }
+        let reply = read();
+        self.servers[who.server].shown.answer(call.rpc, &reply);
         call.running = call.running.saturating_sub(1);
         call.granted |= reply.vote_granted == Some(true);
         call.succeeded |= reply.success == Some(true);

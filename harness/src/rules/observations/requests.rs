@@ -6,7 +6,7 @@ use super::commit_index::Heartbeat;
 use super::log_end::Reason;
 use super::occasions::Occasion;
 use super::server::ServerIncarnation;
-use crate::messages::{AppendArgs, EntryId, Reach, Request, SnapshotArgs};
+use crate::messages::{AppendArgs, EntryId, Reach, Request, Rpc, SnapshotArgs};
 use crate::role::Role;
 use crate::rules::{Act, Breach, Check};
 
@@ -19,14 +19,14 @@ impl Observations {
         request: &Request<'_>,
     ) -> Check {
         self.coverage.request(request);
-        self.servers[who.server].shown.ask(request);
+        self.servers[who.server].shown.ask(Rpc::of(request));
         let check = match request {
             Request::Vote { term, last } => self.sent_vote(who, *term, *last),
             Request::Append(args) => self.sent_append(who, args),
             Request::Snapshot(args) => self.sent_snapshot(who, args),
             Request::PreVote { may_be_vote } => {
                 let unsure = &mut self.elections.unsure_up_to;
-                *unsure = may_be_vote.unwrap_or_default().max(*unsure);
+                *unsure = may_be_vote.map_or(0, |(term, _)| term).max(*unsure);
                 Ok(())
             }
             Request::Other(args) => {

@@ -1,8 +1,7 @@
 //! The state of a server, as its own messages and answers show it. The text of a failure and its
 //! picture both use this, so they say the same.
 
-use super::calls::{Call, Content};
-use crate::messages::{Reply, Request};
+use crate::messages::{Reply, Rpc};
 use crate::role::Role;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -10,14 +9,6 @@ pub(crate) struct ShownState {
     pub(crate) role: Role,
     pub(crate) term: u64,
     pub(crate) commit: u64,
-}
-
-/// The part of a request that shows something of the server that answers it.
-#[derive(Clone, Copy)]
-pub(crate) struct Question {
-    pub(super) term: u64,
-    /// The commit index that the request confirms. `None` if it asks for a vote.
-    pub(super) commit: Option<u64>,
 }
 
 impl ShownState {
@@ -50,56 +41,33 @@ impl ShownState {
     }
 
     /// The server sends this request.
-    pub(crate) fn ask(&mut self, request: &Request<'_>) {
+    pub(crate) fn ask(&mut self, request: Rpc) {
         match request {
-            Request::Vote { term, .. } => self.act(Role::Candidate, *term),
-            Request::Append(args) => {
-                self.act(Role::Leader, args.term);
-                self.commit = self.commit.max(args.leader_commit);
+            Rpc::Vote { term } => self.act(Role::Candidate, term),
+            Rpc::Append { term, commit, .. } => {
+                self.act(Role::Leader, term);
+                self.commit = self.commit.max(commit);
             }
-            Request::Snapshot(args) => self.act(Role::Leader, args.term),
-            Request::PreVote { .. } | Request::Other(_) => {}
+            Rpc::Snapshot { term, .. } => self.act(Role::Leader, term),
+            Rpc::PreVote | Rpc::Other => {}
         }
     }
 
     /// The server sends this reply.
-    pub(crate) fn answer(&mut self, question: Question, reply: &Reply) {
-        let term = reply.term.unwrap_or(question.term);
+    pub(crate) fn answer(&mut self, request: Rpc, reply: &Reply) {
+        let Some(asked) = request.term() else { return };
+        let term = reply.term.unwrap_or(asked);
         self.show_term(term);
         let is_refusal = reply.success == Some(false);
         // A server that refuses a leader of a later term, and stays in its own, does not follow it.
-        let follows = if is_refusal { term == question.term } else { term <= question.term };
-        if !follows {
+        let follows = if is_refusal { term == asked } else { term <= asked };
+        if !follows || request.is_vote() {
             return;
         }
-        let Some(commit) = question.commit else { return };
         self.act(Role::Follower, term);
         if !is_refusal {
-            self.commit = self.commit.max(commit);
+            self.commit = self.commit.max(request.confirmed());
         }
-    }
-}
-
-impl Call {
-    /// The part of the request that shows something of the server that answers it.
-    pub(super) fn question(&self) -> Option<Question> {
-        let confirmed = self.confirmed_entry().map(|last| last.index);
-        let commit = match &self.content {
-            Content::PreVote | Content::Other { .. } => return None,
-            Content::Vote { .. } => None,
-            Content::Append { prev, leader_commit, .. } => {
-                Some(confirmed.unwrap_or(prev.index).min(*leader_commit))
-            }
-            Content::Snapshot { last, .. } => Some(last.index),
-        };
-        Some(Question { term: self.term, commit })
-    }
-}
-
-impl Question {
-    /// `None` if the paper has no such request.
-    pub(crate) fn of(request: &Request<'_>) -> Option<Self> {
-        Call::new(0, request).question()
     }
 }
 
@@ -117,7 +85,7 @@ mod tests {
         shown.act(Role::Leader, 3);
         shown.act(Role::Candidate, 2);
         assert_eq!((shown.role, shown.term), (Role::Leader, 3), "an old request left late");
-        shown.answer(Question { term: 2, commit: Some(9) }, &reply(4, false));
+        shown.answer(Rpc::Append { term: 2, prev: 9, last: 9, commit: 9 }, &reply(4, false));
         assert_eq!((shown.role, shown.term), (Role::Follower, 4), "its reply has a higher term");
         assert_eq!(shown.commit, 0, "it refused the request");
     }
@@ -126,7 +94,7 @@ mod tests {
     fn a_leader_that_ignores_a_later_leader_still_leads() {
         let mut shown = ShownState::default();
         shown.act(Role::Leader, 2);
-        shown.answer(Question { term: 3, commit: Some(9) }, &reply(2, false));
+        shown.answer(Rpc::Append { term: 3, prev: 9, last: 9, commit: 9 }, &reply(2, false));
         assert_eq!((shown.role, shown.term), (Role::Leader, 2));
     }
 
@@ -134,9 +102,9 @@ mod tests {
     fn a_server_that_accepts_entries_follows_their_leader() {
         let mut shown = ShownState::default();
         shown.act(Role::Candidate, 3);
-        shown.answer(Question { term: 3, commit: None }, &reply(3, false));
+        shown.answer(Rpc::Vote { term: 3 }, &reply(3, false));
         assert_eq!(shown.role, Role::Candidate, "it only refused its vote");
-        shown.answer(Question { term: 3, commit: Some(5) }, &reply(3, true));
+        shown.answer(Rpc::Append { term: 3, prev: 9, last: 9, commit: 5 }, &reply(3, true));
         assert_eq!((shown.role, shown.commit), (Role::Follower, 5));
         shown.restart(2);
         assert_eq!((shown.term, shown.commit), (3, 2), "the commit index is not saved");

@@ -20,7 +20,7 @@ use serde::Serialize;
 
 use super::observations::{Observations, ServerIncarnation};
 use super::{Breach, Check, SnapshotSource, Violation};
-use crate::messages::{EntryId, Request};
+use crate::messages::{EntryId, Reply, Request};
 
 #[derive(Serialize)]
 struct VoteArgs {
@@ -152,7 +152,7 @@ impl History {
     fn reply(&mut self, sent: Sent, from: usize, reply: &impl Serialize) {
         let who = self.who(from);
         let bytes = labgob::to_bytes(reply).expect("a reply can be encoded");
-        self.step(|known| known.replied(who, sent.call, &bytes));
+        self.step(|known| known.replied(who, sent.call, || Reply::read(&bytes)));
     }
 
     fn deliver(&mut self, sent: Sent) {
