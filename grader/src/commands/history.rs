@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::commands::cli::HistoryArgs;
 use crate::error::GradeError;
 use crate::exit_code;
-use crate::results::ledger::history::{self, Record};
+use crate::results::ledger::history::{self, Revision};
 use crate::results::ledger::{COLUMN, Lock, ROSTER, SETTINGS, Settings};
 use crate::students::intake::shown;
 use crate::students::roster::Roster;
@@ -39,7 +39,7 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<u8, GradeError> {
 }
 
 /// Refuses a folder that has never had results.
-pub(super) fn records_in(folder: &Path) -> Result<Vec<Record>, GradeError> {
+pub(super) fn records_in(folder: &Path) -> Result<Vec<Revision>, GradeError> {
     Lock::settle(folder)?;
     let records = history::records(folder)?;
     if records.is_empty() && !folder.join("scores.csv").exists() {

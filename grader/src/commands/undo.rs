@@ -12,7 +12,7 @@ use crate::error::GradeError;
 use crate::exit_code;
 use crate::reports::changes::Reasons;
 use crate::reports::class;
-use crate::results::ledger::history::{self, Record};
+use crate::results::ledger::history::{self, Revision};
 use crate::results::ledger::{OFFERS, Transaction};
 use crate::support::print::{self, remark};
 
@@ -52,7 +52,7 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
 /// For each entry that these commands have changed, its content before the first of them.
 fn earlier_entries<'a>(
     folder: &Path,
-    records: &'a [Record],
+    records: &'a [Revision],
 ) -> Result<BTreeMap<&'a String, Option<PathBuf>>, GradeError> {
     let mut entries = BTreeMap::new();
     for record in records.iter().rev() {

@@ -65,7 +65,7 @@ pub use scripted_peers::{Answer, Overtaken, PlayResult, ScriptedPeers};
 pub use sharded::{
     A, B, C, Crossing, KEYS, Recording, ShardGroup, ShardedCluster, ShardedSetup, Writers,
 };
-pub(crate) use sharded::{Journal, ShardKv};
+pub(crate) use sharded::{ShardKv, ShardNotes};
 pub use steps::Omission;
 pub(crate) use steps::Omissions;
 pub use submission::{StudentCrate, Submission};

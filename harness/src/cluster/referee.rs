@@ -58,7 +58,7 @@ pub(crate) struct Notes {
     /// The reason why no order explains the answers of the clients.
     pub(crate) evidence: Option<Evidence>,
     /// The owners of the shards and their answers, if the service is sharded.
-    pub(crate) journal: Option<super::Journal>,
+    pub(crate) shard_notes: Option<super::ShardNotes>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

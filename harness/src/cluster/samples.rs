@@ -16,7 +16,7 @@ use crate::rules::applied::Command;
 pub type PlayedEntry = (u64, Command);
 
 /// A method, and the bytes of its argument.
-type Call = (MethodName, Vec<u8>);
+type PlayedRequest = (MethodName, Vec<u8>);
 
 /// One request of each kind.
 pub(super) struct Samples {
@@ -59,7 +59,7 @@ impl Samples {
         self.append.has_extras() || !self.entry_extras().is_empty()
     }
 
-    pub(super) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> Call {
+    pub(super) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> PlayedRequest {
         let numbers = [
             (Field::Term, term),
             (Field::CandidateId, candidate as u64),
@@ -77,7 +77,7 @@ impl Samples {
         prev: EntryId,
         entries: &[PlayedEntry],
         commit: u64,
-    ) -> Option<Call> {
+    ) -> Option<PlayedRequest> {
         let sample = sample_entry(&self.append.bytes)?;
         let entries = (prev.index + 1..).zip(entries);
         let entries: Vec<_> = entries
@@ -102,7 +102,7 @@ impl Samples {
         leader: usize,
         last: EntryId,
         data: &[u8],
-    ) -> Option<Call> {
+    ) -> Option<PlayedRequest> {
         let sample = self.snapshot.as_ref()?;
         let numbers = [
             (Field::Term, term),

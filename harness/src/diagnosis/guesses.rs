@@ -6,8 +6,8 @@ use labrt_host::{Failure, FailureKind, Finding};
 use super::locks::{rules_of_deadlock, waits_under_lock};
 use super::reasons::{Guess, Reasons};
 use crate::cluster::Notes;
-use crate::evidence::Evidence;
-use crate::recording::Record;
+use crate::evidence::Explanation;
+use crate::recording::RunRecord;
 use crate::rules::{Breach, Severity, Violation, rule};
 use crate::test::Test;
 
@@ -37,7 +37,7 @@ impl Diagnosis {
         findings: &[Finding],
         notes: &Notes,
         test: &Test,
-        record: Option<&Record>,
+        record: Option<&RunRecord>,
     ) -> Self {
         let violation = notes.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
         let mut reasons = Reasons::default();
@@ -53,7 +53,7 @@ impl Diagnosis {
         }
         if let Some(violation) = violation {
             reasons.add_violation(violation, "the facts above", notes.suspect);
-            if notes.journal.is_some() && violation.breach.move_rules == Some(&["M9"]) {
+            if notes.shard_notes.is_some() && violation.breach.move_rules == Some(&["M9"]) {
                 reasons.add_fact("M9", "the facts above are about the snapshots of a group");
             }
             if hazard.is_some() {
@@ -62,8 +62,8 @@ impl Diagnosis {
         }
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
-        let evidence = record.and_then(|it| Evidence::of(it, shown, (failure, findings), notes));
-        let Evidence { trail, clues, kept } = evidence.unwrap_or_default();
+        let evidence = record.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
+        let Explanation { trail, clues, kept } = evidence.unwrap_or_default();
         reasons.add_clues(clues, &mut diagnosis.suspects);
         if violation.is_some() {
             reasons.add_test(test, notes.suspect);
@@ -81,7 +81,7 @@ impl Diagnosis {
 
     fn of_violation(violation: &Violation, failure: &Failure, notes: &Notes, test: &Test) -> Self {
         let mut suspects = violation.rules();
-        if notes.journal.is_some() {
+        if notes.shard_notes.is_some() {
             // In a sharded service, a move is a likelier cause than the rules of a single group.
             suspects.splice(..0, move_rules(violation.breach, test.rules));
         }

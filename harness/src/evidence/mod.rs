@@ -26,4 +26,4 @@ mod votes;
 mod words;
 mod writes;
 
-pub(crate) use scene::{Clue, Evidence, Strength};
+pub(crate) use scene::{Clue, Explanation, Strength};

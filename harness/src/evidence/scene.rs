@@ -11,12 +11,12 @@ use labrt_host::{Failure, FailureKind, Finding};
 use crate::cluster::Notes;
 use crate::party::{GroupIndex, Party, ServerId};
 use crate::quorum::Quorum;
-use crate::recording::{Action, Call, Deed, Record};
+use crate::recording::{Action, Call, Deed, RunRecord};
 use crate::rules::{Act, Severity, Trail, Violation};
 
 /// The result of the search.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Evidence {
+pub(crate) struct Explanation {
     /// The events that led to the failure. The last ones are closest to the mistake.
     pub(crate) trail: Vec<Fact>,
     pub(crate) clues: Vec<Clue>,
@@ -45,7 +45,7 @@ pub(crate) enum Strength {
 }
 
 pub(super) struct Scene<'a> {
-    pub(super) record: &'a Record,
+    pub(super) record: &'a RunRecord,
     pub(super) notes: &'a Notes,
     pub(super) failure: &'a Failure,
     pub(super) findings: &'a [Finding],
@@ -53,14 +53,14 @@ pub(super) struct Scene<'a> {
     pub(super) at: Duration,
     /// The servers that the trail names.
     pub(super) involved: Vec<Party>,
-    evidence: Evidence,
+    evidence: Explanation,
 }
 
-impl Evidence {
+impl Explanation {
     /// Explains `violation`, or else a failure that the runtime has found. `None` if the run was too
     /// long for its record.
     pub(crate) fn of(
-        record: &Record,
+        record: &RunRecord,
         violation: Option<&Violation>,
         (failure, findings): (&Failure, &[Finding]),
         notes: &Notes,

@@ -9,6 +9,6 @@ mod witness;
 
 pub(crate) use call::{Body, Call};
 pub(crate) use prints::Prints;
-pub(crate) use record::{Action, Deed, Entry, Operation, Query, Record, SentEntry};
+pub(crate) use record::{Action, Deed, Entry, Operation, Query, RunRecord, SentEntry};
 pub(crate) use recorder::{Purpose, Recorder};
 pub(crate) use threads::{Gap, Stimulus};

@@ -19,7 +19,7 @@ use crate::party::{GroupIndex, Members, Parties, Party};
 
 /// Everything that is known of one run.
 #[derive(Default)]
-pub(crate) struct Record {
+pub(crate) struct RunRecord {
     /// All events in their order. `None` if nobody will draw them.
     pub(crate) timeline: Option<Vec<(Duration, Entry)>>,
     pub(crate) groups: Vec<Arc<Members>>,
@@ -46,7 +46,7 @@ pub(crate) struct Record {
 pub(crate) enum Entry {
     /// An event of the cluster, and the line at which it happened.
     Cluster(Box<Event>, Option<Place>),
-    /// A stage of the call at this place in [`Record::calls`].
+    /// A stage of the call at this place in [`RunRecord::calls`].
     Message(usize, Stage),
     /// A thread has logged a line, or has shown a variable.
     Journal(Box<JournalEntry>),
@@ -64,7 +64,7 @@ pub(crate) struct Deed {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Action {
-    /// The number is a place in [`Record::calls`].
+    /// The number is a place in [`RunRecord::calls`].
     Sends(usize),
     Answers(usize),
     Delivers(u64),

@@ -7,17 +7,17 @@ use labrt_host::watch::{Journal, after_turns, keep_journal};
 use parking_lot::Mutex;
 
 use super::prints::Prints;
-use super::record::{Entry, Record};
+use super::record::{Entry, RunRecord};
 use crate::cluster::{Event, Observer};
 use crate::messages::Transit;
 use crate::party::{Parties, Party};
 
-/// Writes a [`Record`]. Clones write the same one.
+/// Writes a [`RunRecord`]. Clones write the same one.
 #[derive(Clone)]
 pub(crate) struct Recorder(Arc<Mutex<Sources>>);
 
 struct Sources {
-    record: Record,
+    record: RunRecord,
     journal: Journal,
     /// The output of the submission, if it can be caught.
     prints: Option<Prints>,
@@ -35,14 +35,16 @@ pub(crate) enum Purpose {
 impl Recorder {
     /// Catches the output of this process, until [`Recorder::end`].
     pub(crate) fn new(purpose: Purpose) -> Self {
-        let record =
-            Record { timeline: (purpose == Purpose::Picture).then(Vec::new), ..Record::default() };
+        let record = RunRecord {
+            timeline: (purpose == Purpose::Picture).then(Vec::new),
+            ..RunRecord::default()
+        };
         let prints = Prints::catch().ok();
         Self(Arc::new(Mutex::new(Sources { record, journal: Journal::default(), prints })))
     }
 
     /// Takes the record out, when the run is over.
-    pub(crate) fn end(&self) -> Record {
+    pub(crate) fn end(&self) -> RunRecord {
         self.add(|| None, |_| {});
         let mut sources = self.0.lock();
         sources.prints = None;
@@ -50,7 +52,7 @@ impl Recorder {
     }
 
     /// Records an event after the earlier steps of threads, and after the output of `machine`.
-    fn add(&self, machine: impl Fn() -> Option<String>, event: impl FnOnce(&mut Record)) {
+    fn add(&self, machine: impl Fn() -> Option<String>, event: impl FnOnce(&mut RunRecord)) {
         let Sources { record, journal, prints } = &mut *self.0.lock();
         let (entries, is_drawn) = (journal.take(), record.timeline.is_some());
         if record.is_over || !(is_drawn || record.is_whole()) {

@@ -9,7 +9,7 @@ use labrt_host::{Place, now};
 use smallvec::SmallVec;
 
 use super::call::{Body, Call};
-use super::record::{Action, Deed, Entry, Operation, Query, Record, SentEntry};
+use super::record::{Action, Deed, Entry, Operation, Query, RunRecord, SentEntry};
 use super::threads::{Context, News};
 use crate::cluster::{Event, ServerEvent};
 use crate::messages::{AppendArgs, EntryId, Request, Rpc, Transit, sender};
@@ -18,7 +18,7 @@ use crate::party::Party;
 /// A record with more bytes of messages keeps only what a picture needs, and gives no trail.
 const BYTES_MAX: usize = 64 << 20;
 
-impl Record {
+impl RunRecord {
     pub(crate) fn is_whole(&self) -> bool {
         self.byte_count <= BYTES_MAX
     }

@@ -2,7 +2,7 @@
 //! `c_commit` checks A5, and `e_elections` checks A6.
 
 use super::breach::{Rule, breaches, r};
-use super::observations::{Call, Observations};
+use super::observations::{Observations, OpenCall};
 use super::{Breach, Check, Moment, Violation, before_crash, seconds, shown};
 use crate::messages::{Entry, EntryId};
 
@@ -125,12 +125,12 @@ impl Observations {
     }
 
     /// Whether `call` is a heartbeat after an entry that nobody has sent.
-    pub(super) fn is_after_unsent(&self, call: &Call) -> bool {
+    pub(super) fn is_after_unsent(&self, call: &OpenCall) -> bool {
         call.is_heartbeat() && call.confirmed_entry().is_some_and(|it| self.entries.is_unsent(it))
     }
 
     /// Checks A1, A3 and A4 when `server` accepts entries after `prev`, or a heartbeat.
-    pub(super) fn check_success(&self, server: usize, call: &Call, prev: EntryId) -> Check {
+    pub(super) fn check_success(&self, server: usize, call: &OpenCall, prev: EntryId) -> Check {
         let has_prev = prev.index <= self.servers[server].snapshot_sent_max()
             || self.entries.has_reached(prev, server);
         // Its committed entries match every leader's, so it need not look at a stand-in for their term.
@@ -145,7 +145,7 @@ impl Observations {
         let has_other = self.entries.has_reached_index(prev.index, server);
         let other = self.entries.other_than(prev, server);
         let other = other.map_or(String::new(), |other| format!("; it received {other} before"));
-        let Call { from, term, .. } = call;
+        let OpenCall { from, term, .. } = call;
         let is_heartbeat = call.is_heartbeat();
         let what = if is_heartbeat { "a heartbeat" } else { "entries" };
         let (breach, why) = if is_heartbeat && self.refuses_entries[usize::from(has_other)] {
@@ -186,7 +186,7 @@ impl Observations {
     /// Checks A2, N5 and P1 when `server` refuses entries after `prev` from the leader of its own
     /// term: it must not have acknowledged `prev` before. The server may have forgotten entries
     /// that a snapshot covers.
-    pub(super) fn check_refusal(&self, server: usize, call: &Call, prev: EntryId) -> Check {
+    pub(super) fn check_refusal(&self, server: usize, call: &OpenCall, prev: EntryId) -> Check {
         let held = call.arrival.log_end.acknowledged_in(call.term);
         // Some servers refuse messages that begin before their commit index, and reply where to
         // continue.
@@ -200,7 +200,8 @@ impl Observations {
             return Ok(());
         };
         let known = &self.servers[server];
-        let (has_crashed, Call { from, term, .. }) = (held.incarnation != known.incarnation, call);
+        let (has_crashed, OpenCall { from, term, .. }) =
+            (held.incarnation != known.incarnation, call);
         let follows_snapshot = known.own_snapshots.contains(&prev.index.saturating_sub(1));
         let breach = if has_crashed {
             Breach::ENTRIES_FORGOTTEN

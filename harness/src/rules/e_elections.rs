@@ -1,7 +1,7 @@
 //! Rules E1 to E12: terms, votes and leaders.
 
 use super::breach::{Rule, breaches, r};
-use super::observations::{Binding, Call, LateReply, Leader, Observations, ServerIncarnation};
+use super::observations::{Binding, LateReply, Leader, Observations, OpenCall, ServerIncarnation};
 use super::{Breach, Check, Moment, Violation, before_crash, seconds, servers};
 use crate::messages::EntryId;
 
@@ -148,11 +148,11 @@ impl Observations {
     pub(super) fn check_term_not_over(
         &self,
         server: usize,
-        call: &Call,
+        call: &OpenCall,
         breach: Breach,
         what: &str,
     ) -> Check {
-        let (Call { from, term, .. }, known) = (call, call.arrival.shown_term);
+        let (OpenCall { from, term, .. }, known) = (call, call.arrival.shown_term);
         if known <= *term {
             return Ok(());
         }
@@ -164,8 +164,8 @@ impl Observations {
     }
 
     /// Checks E6 when `voter` has voted for a candidate whose log ends with `last`.
-    pub(super) fn check_vote_for_log(&self, voter: usize, call: &Call, last: EntryId) -> Check {
-        let (known, Call { from, term, .. }) = (&self.servers[voter], call);
+    pub(super) fn check_vote_for_log(&self, voter: usize, call: &OpenCall, last: EntryId) -> Check {
+        let (known, OpenCall { from, term, .. }) = (&self.servers[voter], call);
         // The log may have become shorter during the vote, because of a later leader.
         let held =
             call.arrival.log_end.last().filter(|it| known.log_end.last_leader <= it.leader_term);

@@ -4,7 +4,7 @@
 //! server has forgotten.
 
 use super::breach::{Rule, breaches, r};
-use super::observations::{Binding, Call, Observations, ServerIncarnation, SnapshotSource};
+use super::observations::{Binding, Observations, OpenCall, ServerIncarnation, SnapshotSource};
 use super::{Breach, Check, Violation};
 
 #[rustfmt::skip]
@@ -82,7 +82,7 @@ impl Observations {
 
     /// Checks P1 when `voter` grants its vote: it must have saved since it could first know of the
     /// candidate.
-    pub(super) fn check_vote_saved(&mut self, voter: usize, call: &Call) -> Check {
+    pub(super) fn check_vote_saved(&mut self, voter: usize, call: &OpenCall) -> Check {
         let (term, candidate) = (call.term, call.from);
         let saves = self.servers[voter].saved.count;
         let before = self.elections.saves_before(term, voter, candidate);
@@ -106,7 +106,7 @@ impl Observations {
 
     /// Checks P1 when `server` acknowledges entries: if they were new, the server must have saved
     /// since they arrived.
-    pub(super) fn check_entries_saved(&self, server: usize, call: &Call) -> Check {
+    pub(super) fn check_entries_saved(&self, server: usize, call: &OpenCall) -> Check {
         let saves = self.servers[server].saved.count;
         // A message that cannot be read may have brought the same entries earlier.
         if !self.coverage.is_whole() || call.arrival.saves.is_none_or(|before| before.count < saves)
@@ -132,7 +132,7 @@ impl Observations {
 
     /// Checks P1 when `server` acknowledges a snapshot: if it covers entries that the server never had,
     /// the server must have saved a new snapshot since it arrived.
-    pub(super) fn check_snapshot_saved(&self, server: usize, call: &Call) -> Check {
+    pub(super) fn check_snapshot_saved(&self, server: usize, call: &OpenCall) -> Check {
         let saved = self.servers[server].saved;
         let is_saved = call.arrival.saves.is_none_or(|before| match self.snapshots.source {
             SnapshotSource::Battery => before.snapshot_count < saved.snapshot_count,

@@ -14,7 +14,7 @@ use crate::cluster::{Choices, Lab, Notes, Observer, Omissions, Referee, Submissi
 use crate::diagnosis::Diagnosis;
 use crate::linearizability::Evidence;
 use crate::logging;
-use crate::recording::{Prints, Purpose, Record, Recorder};
+use crate::recording::{Prints, Purpose, Recorder, RunRecord};
 use crate::rules::{Breach, Situation, Violation};
 use crate::test::{Battery, Test};
 use crate::trace::draw;
@@ -222,7 +222,7 @@ impl Runner<'_> {
         outcome: &Outcome<()>,
         seen: Notes,
         overload: Option<Overload>,
-        record: Option<&Record>,
+        record: Option<&RunRecord>,
     ) -> TestRun {
         let warned = seen.warnings.iter().map(|warning| notes::of_warning(warning, self.battery));
         let findings = outcome.findings.iter().map(notes::of_finding);
@@ -269,7 +269,7 @@ impl Runner<'_> {
             guesses: report.diagnosis.guesses.iter().map(|guess| guess.rule).collect(),
             fault_count: seen.steps.taken_numbers().len(),
             taken: seen.steps.taken_numbers(),
-            shards: seen.journal.as_ref().map(|journal| journal.shards(&seen)),
+            shards: seen.shard_notes.as_ref().map(|shard_notes| shard_notes.shards(&seen)),
             violation: seen.violation,
             evidence: seen.evidence,
             ..run

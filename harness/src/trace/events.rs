@@ -10,7 +10,7 @@ use super::lane::Lane;
 use super::links::Links;
 use super::words::{Description, Happening, Repeats};
 use crate::party::{GroupIndex, Party, ServerId};
-use crate::recording::{Body, Record};
+use crate::recording::{Body, RunRecord};
 use crate::role::Role;
 use crate::rules::{Act, Violation};
 
@@ -23,7 +23,7 @@ const JUST_NOW: u64 = 2_000;
 
 /// A picture while it is drawn.
 pub(super) struct Trace<'a> {
-    pub(super) record: &'a Record,
+    pub(super) record: &'a RunRecord,
     /// The time of the current entry, in microseconds.
     pub(super) now: u64,
     /// The events, without their words.
@@ -69,7 +69,7 @@ pub(super) struct Cuts {
 }
 
 impl<'a> Trace<'a> {
-    pub(super) fn new(record: &'a Record) -> Self {
+    pub(super) fn new(record: &'a RunRecord) -> Self {
         let servers = record.groups.iter().map(|members| members.len()).sum::<usize>();
         Self {
             record,

@@ -12,7 +12,7 @@ use crate::cluster::{ClientRequest, Event, ServerEvent};
 use crate::linearizability::KvInput;
 use crate::messages::EntryId;
 use crate::party::{GroupIndex, Members, ServerId};
-use crate::recording::Record;
+use crate::recording::RunRecord;
 use crate::rules::{Act, Breach, Violation};
 
 fn members(group: usize, offset: usize) -> Members {
@@ -26,7 +26,7 @@ fn members(group: usize, offset: usize) -> Members {
 }
 
 fn of_three() -> Trace<'static> {
-    let record = Record { groups: vec![members(0, 0).into()], ..Record::default() };
+    let record = RunRecord { groups: vec![members(0, 0).into()], ..RunRecord::default() };
     Trace::new(Box::leak(Box::new(record)))
 }
 
@@ -41,7 +41,7 @@ fn gets(client: usize) -> Event {
 
 #[test]
 fn the_clients_keep_the_last_lane_when_a_group_is_added() {
-    let mut record = Record { timeline: Some(Vec::new()), ..Record::default() };
+    let mut record = RunRecord { timeline: Some(Vec::new()), ..RunRecord::default() };
     let [first, second] = [members(0, 0), members(1, 3)].map(|it| Event::Group(it.into()));
     [first, gets(0), delivers(2, 1), second].into_iter().for_each(|event| record.see(event));
     let events = super::draw(&record, None).events;

@@ -10,11 +10,11 @@ use super::threads::threads;
 use super::words::Happening;
 use crate::cluster::{Event, ServerEvent};
 use crate::party::{Party, ServerId};
-use crate::recording::{Entry, Record};
+use crate::recording::{Entry, RunRecord};
 use crate::role::Role;
 
 /// The picture of a run that was recorded for one, and that has ended with `failure`.
-pub(crate) fn draw(record: &Record, failure: Option<&Failure>) -> Picture {
+pub(crate) fn draw(record: &RunRecord, failure: Option<&Failure>) -> Picture {
     let mut trace = Trace::new(record);
     for (at, entry) in record.timeline.iter().flatten() {
         trace.now = micros(*at).max(trace.now);

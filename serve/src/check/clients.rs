@@ -20,13 +20,13 @@ const PATIENCE: Duration = Duration::from_secs(3);
 
 /// The history of all clients.
 #[derive(Debug)]
-pub(super) struct Record {
+pub(super) struct ClientHistory {
     began: Instant,
     pub(super) history: Mutex<History>,
     answer_count: AtomicUsize,
 }
 
-impl Record {
+impl ClientHistory {
     pub(super) fn new() -> Self {
         Self { began: Instant::now(), history: Mutex::default(), answer_count: 0.into() }
     }
@@ -48,13 +48,13 @@ impl Record {
 #[derive(Debug)]
 pub(super) struct CheckClient {
     number: usize,
-    record: Arc<Record>,
+    record: Arc<ClientHistory>,
     ports: Vec<u16>,
     connections: BTreeMap<u16, Client>,
 }
 
 impl CheckClient {
-    pub(super) fn new(number: usize, record: &Arc<Record>, ports: &[u16]) -> Self {
+    pub(super) fn new(number: usize, record: &Arc<ClientHistory>, ports: &[u16]) -> Self {
         let (record, ports) = (Arc::clone(record), ports.to_vec());
         Self { number, record, ports, connections: BTreeMap::new() }
     }

@@ -7,7 +7,7 @@ use lab_harness::linearizability::KvInput;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
-use super::clients::{CheckClient, Record};
+use super::clients::{CheckClient, ClientHistory};
 use super::faults::{Faults, PROGRESS_TIMEOUT, no_progress};
 use super::verdict;
 use crate::args::ClusterArgs;
@@ -22,7 +22,7 @@ const ADVICE: &str =
 pub(crate) async fn run(cluster: Arc<Cluster>, args: &ClusterArgs) -> Result<(), Error> {
     let seed = args.seed.unwrap_or_else(|| rand::random::<u32>().into());
     say(format_args!("check   {CLIENT_COUNT} clients, until {} kills; seed {seed}", args.kills));
-    let record = Arc::new(Record::new());
+    let record = Arc::new(ClientHistory::new());
     let mut clients = JoinSet::new();
     for number in 0..CLIENT_COUNT {
         clients.spawn(CheckClient::new(number, &record, &cluster.ports).work());
@@ -46,7 +46,7 @@ pub(crate) async fn run(cluster: Arc<Cluster>, args: &ClusterArgs) -> Result<(),
 }
 
 /// These reads come after all acknowledged writes, so the history shows each write that is lost.
-async fn read_all_keys(cluster: &Cluster, record: &Arc<Record>) -> Result<(), Error> {
+async fn read_all_keys(cluster: &Cluster, record: &Arc<ClientHistory>) -> Result<(), Error> {
     let mut client = CheckClient::new(CLIENT_COUNT, record, &cluster.ports);
     for key in record.keys() {
         let deadline = Instant::now() + PROGRESS_TIMEOUT;

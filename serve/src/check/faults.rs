@@ -7,7 +7,7 @@ use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 use tokio::time::{Instant, sleep};
 
-use super::clients::Record;
+use super::clients::ClientHistory;
 use crate::cluster::Cluster;
 use crate::error::Error;
 use crate::output::say;
@@ -44,14 +44,14 @@ const ROUND: [Fault; 7] = [
 #[derive(Debug)]
 pub(super) struct Faults<'a> {
     cluster: &'a Cluster,
-    record: &'a Record,
+    record: &'a ClientHistory,
     rng: ChaCha8Rng,
     pub(super) kill_count: u32,
     pub(super) cut_count: u32,
 }
 
 impl<'a> Faults<'a> {
-    pub(super) fn new(cluster: &'a Cluster, record: &'a Record, seed: u64) -> Self {
+    pub(super) fn new(cluster: &'a Cluster, record: &'a ClientHistory, seed: u64) -> Self {
         Self { cluster, record, rng: ChaCha8Rng::seed_from_u64(seed), kill_count: 0, cut_count: 0 }
     }
 

@@ -16,7 +16,7 @@ use crate::support::text::is_invisible;
 const FOLDER: &str = ".history";
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Record {
+pub(crate) struct Revision {
     pub(crate) number: u32,
     pub(crate) time: String,
     pub(crate) command: String,
@@ -28,16 +28,16 @@ pub(crate) struct Record {
     pub(crate) added: Vec<String>,
 }
 
-impl Record {
+impl Revision {
     /// The record of the command that this process runs.
     pub(super) fn of_this_command(number: u32, changes: Vec<String>) -> Self {
         let words = std::env::args_os().skip(1).map(|word| quoted(&word.to_string_lossy()));
-        Record {
+        Revision {
             number,
             time: DateTime::<Utc>::from(SystemTime::now()).format("%F %R UTC").to_string(),
             command: format!("{} {}", installed::command(), words.collect::<Vec<_>>().join(" ")),
             changes,
-            ..Record::default()
+            ..Revision::default()
         }
     }
 
@@ -74,16 +74,16 @@ pub(super) fn numbers(folder: &Path) -> BTreeSet<u32> {
 }
 
 /// Releases before 0.4.0 wrote no record, and kept only the results that new runs replaced.
-pub(super) fn record(folder: &Path, number: u32) -> Result<Record, GradeError> {
+pub(super) fn record(folder: &Path, number: u32) -> Result<Revision, GradeError> {
     Ok(stored::read(&folder.join(file(number)))?.unwrap_or_else(|| {
         let replaced = names_in(&previous(folder, number));
         let command =
             format!("a grading by an earlier release, which replaced {}", replaced.join(", "));
-        Record { number, command, replaced, ..Record::default() }
+        Revision { number, command, replaced, ..Revision::default() }
     }))
 }
 
 /// All records, the oldest first.
-pub(crate) fn records(folder: &Path) -> Result<Vec<Record>, GradeError> {
+pub(crate) fn records(folder: &Path) -> Result<Vec<Revision>, GradeError> {
     numbers(folder).into_iter().map(|number| record(folder, number)).collect()
 }

@@ -8,7 +8,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::history::{self, Record};
+use super::history::{self, Revision};
 use super::journal::{self, Journal};
 use super::{Lock, NEW, PREVIOUS, stored};
 use crate::error::GradeError;
@@ -134,7 +134,7 @@ impl Transaction {
             return Ok(None);
         }
         let number = history::numbers(&self.folder).last().map_or(1, |last| last + 1);
-        let mut record = Record::of_this_command(number, changes);
+        let mut record = Revision::of_this_command(number, changes);
         let (mut leaving, mut arriving) = (Vec::new(), Vec::new());
         // The tables leave first and arrive last, so none is ever next to results that it contradicts.
         let mut names = Vec::from_iter(&self.touched);

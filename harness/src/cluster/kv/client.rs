@@ -11,7 +11,7 @@ use rand::seq::SliceRandom;
 
 use super::cluster::KvCluster;
 use crate::cluster::events::{ClientRequest, Event, end_of};
-use crate::cluster::sharded::Journal;
+use crate::cluster::sharded::ShardNotes;
 use crate::cluster::world::World;
 use crate::linearizability::{Action, KvInput};
 use crate::party::Party;
@@ -29,7 +29,7 @@ pub struct Client {
 /// The clerk of a service.
 pub(in crate::cluster) enum Clerk {
     Kv(Box<dyn KvClerk>),
-    Sharded(Box<dyn ShardKvClerk>, Journal),
+    Sharded(Box<dyn ShardKvClerk>, ShardNotes),
 }
 
 impl Clerk {
@@ -42,14 +42,14 @@ impl Clerk {
                 Action::Put(value) => clerk.put(key, value),
                 Action::Append(value) => clerk.append(key, value),
             },
-            Self::Sharded(clerk, journal) => {
-                journal.begin_operation(client, asked);
+            Self::Sharded(clerk, shard_notes) => {
+                shard_notes.begin_operation(client, asked);
                 match action {
                     Action::Get => read = Some(clerk.get(key)),
                     Action::Put(value) => clerk.put(key, value),
                     Action::Append(value) => clerk.append(key, value),
                 }
-                journal.end_operation(client);
+                shard_notes.end_operation(client);
             }
         }
         read

@@ -105,7 +105,7 @@ impl VersionedClient {
 
     /// How the network treated the client's last operation.
     fn delivery(&self) -> Delivery {
-        let record = self.0.server.shared.kind.record.lock();
+        let record = self.0.server.shared.kind.log.lock();
         record.deliveries.get(&self.number()).copied().unwrap_or_default()
     }
 

@@ -8,7 +8,7 @@ use labrt::thread;
 use labrt::time::Duration;
 use parking_lot::Mutex;
 
-use super::record::Record;
+use super::client_log::ClientLog;
 use crate::cluster::group::{Group, GroupKind};
 use crate::cluster::lab::{Lab, Net};
 use crate::cluster::submission::KvSrvSubmission;
@@ -27,7 +27,7 @@ pub type SingleServer = Group<KvSrv>;
 /// The kind of a [`SingleServer`].
 pub struct KvSrv {
     pub(super) code: KvSrvSubmission,
-    pub(super) record: Mutex<Record>,
+    pub(super) log: Mutex<ClientLog>,
     /// The current call of each client.
     pub(super) waits: Mutex<BTreeMap<usize, Wait>>,
 }
@@ -58,11 +58,11 @@ impl GroupKind for KvSrv {
     }
 
     fn applied_count(&self) -> u64 {
-        self.record.lock().answered_count
+        self.log.lock().answered_count
     }
 
     fn check_at_end(group: &SingleServer) {
-        let operations = group.shared.kind.record.lock().history.operations.clone();
+        let operations = group.shared.kind.log.lock().history.operations.clone();
         if let Err(failure) = v_versions::check_linearizable(&operations) {
             let (violation, evidence) = *failure;
             group.referee().note(|notes| notes.evidence = Some(evidence));
@@ -95,7 +95,7 @@ impl Lab {
 
     pub(super) fn single_server(&self, code: KvSrvSubmission, net: Net) -> SingleServer {
         self.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
-        let kind = KvSrv { code, record: Mutex::default(), waits: Mutex::default() };
+        let kind = KvSrv { code, log: Mutex::default(), waits: Mutex::default() };
         let server = self.add_group(kind, None, 1, SnapshotSource::Submission);
         server.start_server(0);
         server.connect_all();

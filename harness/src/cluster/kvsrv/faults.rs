@@ -87,7 +87,7 @@ impl SingleServer {
     /// clerk could report the put correctly.
     pub fn repeat_old_requests(&self, count: usize) {
         let requests = {
-            let old = &self.shared.kind.record.lock().old_requests;
+            let old = &self.shared.kind.log.lock().old_requests;
             old[old.len().saturating_sub(count)..].to_vec()
         };
         for (method, bytes) in requests {

@@ -5,12 +5,12 @@
 
 mod caller;
 mod client;
+mod client_log;
 mod cluster;
 mod faults;
 mod locks;
 mod memory;
 mod own;
-mod record;
 mod recorded_clerk;
 
 pub use caller::Pending;

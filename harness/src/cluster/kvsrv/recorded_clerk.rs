@@ -15,7 +15,7 @@ impl SingleServer {
         let shared = Arc::downgrade(&self.shared);
         self.tap(move |stage, envelope| {
             if let (Some(shared), Some(client)) = (shared.upgrade(), envelope.client()) {
-                shared.kind.record.lock().see(client, stage, envelope.message);
+                shared.kind.log.lock().see(client, stage, envelope.message);
             }
         });
     }
@@ -40,11 +40,11 @@ impl RecordedClerk {
         server.referee().emit(|| {
             Event::Calls(*client, ClientRequest::Versioned(key.to_owned(), request.clone()))
         });
-        let (number, known) = server.shared.kind.record.lock().begin(*client, key, request);
+        let (number, known) = server.shared.kind.log.lock().begin(*client, key, request);
         let result = operate(&mut **clerk);
         let answer = as_answer(result.clone());
         server.referee().emit(|| Event::Returns(*client, answer.to_string()));
-        let (operation, delivery) = server.shared.kind.record.lock().end(number, known, answer);
+        let (operation, delivery) = server.shared.kind.log.lock().end(number, known, answer);
         server.check(check_maybe(&operation, delivery));
         result
     }

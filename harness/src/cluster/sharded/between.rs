@@ -117,14 +117,14 @@ impl ShardedCluster {
     /// Waits until a request from one group reaches another, at most for `limit`.
     pub fn wait_for_transfer(&self, limit: Duration) {
         let begin = now();
-        self.wait_until(limit, 1, || begin < self.journal.last_crossing());
+        self.wait_until(limit, 1, || begin < self.shard_notes.last_crossing());
     }
 
     /// Waits until no group has called another for half a second, at most for three seconds.
     pub fn wait_for_silence(&self) {
         const SILENCE: Duration = Duration::from_millis(500);
         let begin = now();
-        let is_silent = || begin.max(self.journal.last_crossing()) + SILENCE <= now();
+        let is_silent = || begin.max(self.shard_notes.last_crossing()) + SILENCE <= now();
         self.wait_until(Duration::from_secs(3), 50, is_silent);
     }
 

@@ -9,8 +9,8 @@ use labapi::{GroupId, ShardKvServer, State};
 use labrpc_host::Delay;
 
 use super::handles::Wiring;
-use super::journal::Journal;
 use super::roster::{A, Roster};
+use super::shard_notes::ShardNotes;
 use crate::cluster::ctrler::CtrlerCluster;
 use crate::cluster::events::Event;
 use crate::cluster::group::{Group, GroupKind};
@@ -112,7 +112,7 @@ pub struct ShardedCluster {
     pub(super) world: Arc<World>,
     pub(super) submission: ShardKvSubmission,
     pub(super) wiring: Arc<Wiring>,
-    pub(super) journal: Journal,
+    pub(super) shard_notes: ShardNotes,
     /// The number of values that clients have written. It makes each value unique.
     pub(super) write_count: Arc<AtomicU32>,
     groups: Vec<ShardGroup>,
@@ -168,10 +168,18 @@ impl Lab {
         };
         let groups: Vec<ShardGroup> = (A..).zip(sizes).map(add_group).collect();
         groups.iter().for_each(|group| wiring.add_servers(&group.shared.members.names));
-        let journal = Journal::attach(&self.world, roster_of(&groups));
+        let shard_notes = ShardNotes::attach(&self.world, roster_of(&groups));
         groups.iter().for_each(|group| group.restart_servers(&group.everyone()));
         let (world, write_count) = (self.world.clone(), Arc::default());
-        ShardedCluster { world, submission, wiring, journal, write_count, groups, snapshot_above }
+        ShardedCluster {
+            world,
+            submission,
+            wiring,
+            shard_notes,
+            write_count,
+            groups,
+            snapshot_above,
+        }
     }
 }
 
@@ -190,7 +198,7 @@ impl ShardedCluster {
     pub fn tell(&self, words: impl Into<String>) {
         let words = words.into();
         self.referee().emit(|| Event::Step(words.clone()));
-        self.journal.add_remark(words);
+        self.shard_notes.add_remark(words);
     }
 
     /// Crashes all servers of a group.

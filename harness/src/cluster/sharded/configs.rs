@@ -71,7 +71,7 @@ impl ShardedCluster {
     /// Adds a new configuration to the reports. Call it for those of the submission's controller.
     pub fn note_config(&self, config: &Config) {
         self.referee().emit(|| Event::Configuration(config.clone()));
-        self.journal.add_config(config);
+        self.shard_notes.add_config(config);
     }
 
     /// The queries of these servers wait, until [`mend`](Self::mend).

@@ -7,15 +7,15 @@ mod between;
 mod cluster;
 mod configs;
 mod handles;
-mod journal;
 mod roster;
 mod script;
+mod shard_notes;
 mod workload;
 
 pub use between::Recording;
 pub(crate) use cluster::ShardKv;
 pub(super) use cluster::latency;
 pub use cluster::{ShardGroup, ShardedCluster, ShardedSetup};
-pub(crate) use journal::Journal;
 pub use roster::{A, B, C, Crossing};
+pub(crate) use shard_notes::ShardNotes;
 pub use workload::{KEYS, Writers};

@@ -8,7 +8,7 @@ use crate::messages::{EntryId, Request, Rpc};
 
 /// A call from one server to another: its request, and the state of the receiver when it arrived.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Call {
+pub(crate) struct OpenCall {
     pub(crate) from: usize,
     /// The receiver. It is known when the request is dispatched.
     pub(super) to: usize,
@@ -68,7 +68,7 @@ pub(crate) struct Arrival {
     pub(crate) is_repeated: bool,
 }
 
-impl Call {
+impl OpenCall {
     /// A call of server `from`.
     pub(super) fn new(from: usize, request: &Request<'_>) -> Self {
         let (term, content) = match request {

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use labapi::State;
 
-use super::calls::Call;
+use super::calls::OpenCall;
 use super::committed::CommittedLog;
 use super::coverage::Coverage;
 use super::elections::Elections;
@@ -40,7 +40,7 @@ pub(crate) struct Observations {
     side_finding: Option<Violation>,
     /// The calls between servers that are not over yet, by their numbers. Boxed, because a map moves
     /// its values often.
-    pub(super) calls: BTreeMap<u64, Box<Call>>,
+    pub(super) calls: BTreeMap<u64, Box<OpenCall>>,
 }
 
 impl Observations {
@@ -136,7 +136,7 @@ impl Observations {
     /// `server` starts. Its earlier incarnation is over.
     pub(crate) fn begin_incarnation(&mut self, server: usize) -> ServerIncarnation {
         // All its handlers have ended. A vote that it has already sent may still arrive.
-        let is_handled = |call: &Call| call.to == server && 0 < call.running;
+        let is_handled = |call: &OpenCall| call.to == server && 0 < call.running;
         self.calls.retain(|_, call| !is_handled(call) || (call.granted && !call.is_over));
         for (_, call) in self.calls.iter_mut().filter(|(_, call)| is_handled(call)) {
             call.running = 0;

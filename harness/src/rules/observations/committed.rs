@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use smallvec::SmallVec;
 
-use super::calls::Call;
+use super::calls::OpenCall;
 use super::entries::Entries;
 use crate::messages::EntryId;
 use crate::quorum::Quorum;
@@ -72,13 +72,13 @@ impl CommittedLog {
     /// the entries that the leader can commit now must not replace committed ones.
     pub(super) fn acknowledge(
         &mut self,
-        call: &Call,
+        call: &OpenCall,
         server: usize,
         index: u64,
         entries: &Entries,
         at: Duration,
     ) -> Check {
-        let Call { term, from: leader, .. } = *call;
+        let OpenCall { term, from: leader, .. } = *call;
         let log = self.leaders.entry(term).or_default();
         if server == leader || index <= log.acknowledged.get(&server).copied().unwrap_or_default() {
             return Ok(());

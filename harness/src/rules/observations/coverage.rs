@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use lab_record::Note;
 
-use super::calls::{Call, Content};
+use super::calls::{Content, OpenCall};
 use crate::messages::{Reach, Reply, Request};
 
 /// The rules whose checks need all votes.
@@ -48,7 +48,7 @@ impl Coverage {
     }
 
     /// Notes a reply. Returns whether it has the fields of Figure 2.
-    pub(super) fn reply(&mut self, call: &Call, reply: &Reply) -> bool {
+    pub(super) fn reply(&mut self, call: &OpenCall, reply: &Reply) -> bool {
         let (is_whole, kind) = match call.content {
             Content::PreVote | Content::Other { .. } => return false,
             Content::Vote { .. } => (reply.vote_granted.is_some(), "RequestVote"),

@@ -24,7 +24,7 @@ mod situations;
 mod snapshots;
 mod terms;
 
-pub(super) use calls::Call;
+pub(super) use calls::OpenCall;
 pub(crate) use cluster::Observations;
 pub(super) use elections::{Leader, Vote};
 pub use occasions::Occasion;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::calls::{Call, Content};
+use super::calls::{Content, OpenCall};
 use super::cluster::Observations;
 use super::occasions::Occasion;
 use super::situations::Situation;
@@ -36,7 +36,7 @@ impl Observations {
     /// A request of another server is about to reach `server`.
     pub(super) fn note_arrival(&mut self, server: usize, number: u64) {
         let Some(call) = self.calls.get(&number) else { return };
-        let (known, Call { term, content, .. }) = (&self.servers[server], &**call);
+        let (known, OpenCall { term, content, .. }) = (&self.servers[server], &**call);
         let is_former = *term < known.terms.shown;
         let replaces = |id: EntryId| {
             !is_former

@@ -1,6 +1,6 @@
 //! Replies: what each shows of its sender, and what its receiver learns from it.
 
-use super::calls::{Call, Content};
+use super::calls::{Content, OpenCall};
 use super::cluster::Observations;
 use super::log_end::Reason;
 use super::occasions::Occasion;
@@ -37,7 +37,7 @@ impl Observations {
         &mut self,
         who: ServerIncarnation,
         number: u64,
-        call: &Call,
+        call: &OpenCall,
         reply: &Reply,
     ) -> Check {
         let server = who.server;
@@ -106,7 +106,7 @@ impl Observations {
 
     /// Checks the letter of E10. Returns whether the reply has term 0, or is a refusal that only
     /// repeats the term of its request.
-    fn hides_term(&mut self, server: usize, call: &Call, term: u64, is_yes: bool) -> bool {
+    fn hides_term(&mut self, server: usize, call: &OpenCall, term: u64, is_yes: bool) -> bool {
         let known = call.arrival.shown_term;
         let is_echo = !is_yes && term == call.term;
         if known <= term || (term != 0 && !is_echo) {
@@ -122,7 +122,7 @@ impl Observations {
         true
     }
 
-    fn granted(&mut self, who: ServerIncarnation, call: &Call, last: EntryId) -> Check {
+    fn granted(&mut self, who: ServerIncarnation, call: &OpenCall, last: EntryId) -> Check {
         self.servers[who.server].known_state.act(Role::Follower, call.term);
         self.occasions.notice(Occasion::Vote, who.server);
         let is_first = !self.elections.has_voted(call.term, who.server);
@@ -138,7 +138,7 @@ impl Observations {
         if is_settled { Ok(()) } else { self.check_vote_for_log(who.server, call, last) }
     }
 
-    fn accepted(&mut self, server: usize, call: &Call, prev: EntryId) -> Check {
+    fn accepted(&mut self, server: usize, call: &OpenCall, prev: EntryId) -> Check {
         let known = &mut self.servers[server];
         known.known_state.act(Role::Follower, call.term);
         known.known_state.refusals = Refusals::default();
@@ -170,7 +170,7 @@ impl Observations {
     }
 
     /// `server` has told the leader that it holds the entries of the message.
-    fn acknowledged(&mut self, server: usize, call: &Call) -> Check {
+    fn acknowledged(&mut self, server: usize, call: &OpenCall) -> Check {
         let Some(last) = call.confirmed_entry() else { return Ok(()) };
         if call.arrival.saves.is_some() {
             self.occasions.notice(Occasion::Acknowledgement, server);
@@ -186,7 +186,7 @@ impl Observations {
 
     /// `server` has sent a reply that lets the leader count it as a holder of its log up to
     /// `index`.
-    fn counted(&mut self, server: usize, call: &Call, index: u64) -> Check {
+    fn counted(&mut self, server: usize, call: &OpenCall, index: u64) -> Check {
         let before = self.committed.max;
         self.committed.acknowledge(call, server, index, &self.entries, self.at)?;
         if before < self.committed.max {
@@ -210,11 +210,11 @@ impl Observations {
             && let Some(leader) = self.elections.leader(leader_term)
         {
             // A contradiction only shows that the message was no acknowledgement.
-            let _ = self.counted(server, &Call::of_leader(leader, leader_term), index);
+            let _ = self.counted(server, &OpenCall::of_leader(leader, leader_term), index);
         }
     }
 
-    fn refused(&mut self, server: usize, call: &Call, prev: EntryId, term: u64) -> Check {
+    fn refused(&mut self, server: usize, call: &OpenCall, prev: EntryId, term: u64) -> Check {
         if term != call.term {
             return Ok(());
         }

@@ -1,6 +1,6 @@
 //! Requests: what each shows of its sender, and what its receiver learns from it.
 
-use super::calls::{Arrival, Call, Content};
+use super::calls::{Arrival, Content, OpenCall};
 use super::cluster::Observations;
 use super::commit_index::Heartbeat;
 use super::log_end::Reason;
@@ -35,7 +35,7 @@ impl Observations {
                 Ok(())
             }
         };
-        let mut call = Call::new(who.server, request);
+        let mut call = OpenCall::new(who.server, request);
         if let (Content::Snapshot { is_whole, .. }, Request::Snapshot(args)) =
             (&mut call.content, request)
         {
@@ -227,7 +227,7 @@ impl Observations {
         if self.calls.contains_key(&number) {
             return self.dispatched(to, number);
         }
-        self.calls.insert(number, Call::new(from, request).into());
+        self.calls.insert(number, OpenCall::new(from, request).into());
         self.dispatched(to, number);
         if let Some(call) = self.calls.get_mut(&number) {
             call.arrival.is_repeated = true;

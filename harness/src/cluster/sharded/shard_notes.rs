@@ -21,7 +21,7 @@ const STEPS_MAX: usize = 16;
 
 /// The notes of one run. Clones share them.
 #[derive(Clone, Default)]
-pub(crate) struct Journal(Arc<Mutex<Entries>>);
+pub(crate) struct ShardNotes(Arc<Mutex<Entries>>);
 
 #[derive(Default)]
 struct Entries {
@@ -44,14 +44,14 @@ struct Operation {
     answered_by: Option<GroupId>,
 }
 
-impl Journal {
+impl ShardNotes {
     /// Begins the notes of a run with these groups.
     pub(super) fn attach(world: &World, roster: Roster) -> Self {
-        let journal = Self::default();
-        world.referee.note(|notes| notes.journal = Some(journal.clone()));
-        let tapped = journal.clone();
+        let shard_notes = Self::default();
+        world.referee.note(|notes| notes.shard_notes = Some(shard_notes.clone()));
+        let tapped = shard_notes.clone();
         world.network().tap(move |event| tapped.see(event, &roster));
-        journal
+        shard_notes
     }
 
     fn see(&self, event: &Event<'_>, roster: &Roster) {

@@ -15,7 +15,7 @@ pub(super) type SentRequest = (MethodName, Vec<u8>);
 
 /// All that the clients of a server have done.
 #[derive(Default)]
-pub(super) struct Record {
+pub(super) struct ClientLog {
     pub(super) history: History,
     pub(super) answered_count: u64,
     /// The requests of finished puts that a correct server refuses from now on.
@@ -70,7 +70,7 @@ impl Calls {
     }
 }
 
-impl Record {
+impl ClientLog {
     /// A client calls an operation. Returns its number, and a version that its key has reached.
     pub(super) fn begin(&mut self, client: usize, key: &str, request: Request) -> (usize, u64) {
         self.calls.insert(client, Calls::default());
