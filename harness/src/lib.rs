@@ -23,7 +23,6 @@ pub mod linearizability;
 mod logging;
 pub mod messages;
 mod party;
-mod plural;
 mod price;
 mod quorum;
 pub mod random;

@@ -5,6 +5,7 @@ use std::num::NonZeroU32;
 use labrt_host::RunConfig;
 
 use crate::cluster::{Lab, StudentCrate, Submission};
+use crate::diagnosis::Aim;
 use crate::rules::Breach;
 
 /// One test of a battery.
@@ -172,6 +173,11 @@ impl Test {
     pub(crate) fn is_ignored_for(&self, submission: Submission) -> bool {
         (self.needs_sharding && !submission.has_sharding())
             || (self.needs_kvsrv && !submission.has_kvsrv())
+    }
+
+    pub(crate) fn aim(&self) -> Aim {
+        let is_aimed = self.approach == Approach::Aimed;
+        Aim { title: self.title, rules: self.rules, is_aimed, is_random: self.is_random() }
     }
 
     pub(crate) fn is_random(&self) -> bool {

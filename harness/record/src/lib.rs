@@ -38,7 +38,7 @@ pub mod system;
 
 pub use failure::{
     Cause, Consequence, EarlierBreach, Excerpt, Fact, FactKind, Failure, Hint, Note, RuleInWords,
-    Step, causes, seconds,
+    Step, causes, counted, seconds,
 };
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};

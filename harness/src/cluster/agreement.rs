@@ -95,10 +95,11 @@ impl Cluster {
         }
         let Some(server) = behind() else { return true };
         // A new leader may announce less than it has applied, until it commits an entry of its own.
-        let (term, announced) = self.checkers().look_up(|known| known.servers[leader].announced);
-        let is_new = !self.checkers().look_up(|known| known.entries.has_entry_of(term));
-        let has_announced = |server| announced <= self.applied().last_applied(server);
-        if is_new && state.is_some_and(|it| it.term == term) && self.all().all(has_announced) {
+        if let Some((term, announced)) =
+            self.checkers().look_up(|known| known.announced_by_new_leader(leader))
+            && state.is_some_and(|it| it.term == term)
+            && self.all().all(|server| announced <= self.applied().last_applied(server))
+        {
             return true;
         }
         let reached = self.applied().last_applied(server);

@@ -244,7 +244,7 @@ impl<K: GroupKind> Group<K> {
 
     /// Whether `server` runs, and `kill` was not called.
     pub fn is_serving(&self, server: usize) -> bool {
-        self.is_running(server) && !self.checkers().look_up(|known| known.servers[server].is_killed)
+        self.is_running(server) && !self.checkers().look_up(|known| known.is_killed(server))
     }
 
     /// Waits for the next such occasion of `server` or of any, at most for `limit`. Returns its server.

@@ -69,11 +69,7 @@ impl<K: GroupKind> Group<K> {
 
     /// The server that led before the current leader, as far as the messages show it.
     pub fn former_leader(&self) -> Option<usize> {
-        self.checkers().look_up(|known| {
-            let mut leaders = known.elections.leaders().map(|(_, server)| server);
-            let current = leaders.next()?;
-            leaders.find(|server| *server != current)
-        })
+        self.checkers().look_up(|known| known.former_leader())
     }
 
     /// Asks all servers for their state. So a report can show it, and two leaders of one term are

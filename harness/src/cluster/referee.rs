@@ -3,10 +3,11 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use lab_picture::Standing;
-use lab_record::{Figures, Note};
-use labrt_host::now;
+use lab_record::{Figures, Note, Overload};
+use labrt_host::{RunReport, now};
 use parking_lot::Mutex;
 
 use super::attempts::Attempts;
@@ -153,6 +154,11 @@ impl Referee {
         ))
     }
 
+    /// How late the machine was in the run with this report; `None` under the virtual clock.
+    pub(crate) fn overload(&self, report: &RunReport, own_cpu: Duration) -> Option<Overload> {
+        self.overload.lock().overload(report, own_cpu)
+    }
+
     /// Adds a note that is part of every report.
     pub(crate) fn remark(&self, remark: String) {
         self.note(|notes| notes.remarks.push(Note::remark(remark)));
@@ -203,12 +209,9 @@ impl Referee {
         for (_, checkers) in std::mem::take(&mut *self.checkers.lock()) {
             checkers.look_up(|known| {
                 notes.remarks.extend(known.coverage.gaps());
-                notes.situations.extend(&known.situations);
-                notes.has_snapshots |= known
-                    .servers
-                    .iter()
-                    .any(|it| 0 < it.saved.snapshot_bytes || !it.own_snapshots.is_empty());
-                notes.has_restarts |= known.servers.iter().any(|it| 1 < it.incarnation);
+                notes.situations.extend(known.situations());
+                notes.has_snapshots |= known.has_snapshots();
+                notes.has_restarts |= known.has_restarts();
             });
         }
         // Saving matters only where servers restart. The tests before part 2C say nothing about it.

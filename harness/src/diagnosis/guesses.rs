@@ -4,12 +4,11 @@ use lab_record::Fact;
 use labrt_host::{Failure, FailureKind, Finding};
 
 use super::locks::{rules_of_deadlock, waits_under_lock};
-use super::reasons::{Guess, Reasons};
+use super::reasons::{Aim, Guess, Reasons};
 use crate::cluster::Notes;
 use crate::evidence::Explanation;
 use crate::recording::RunRecord;
 use crate::rules::{Breach, Severity, Violation, rule};
-use crate::test::Test;
 
 /// A longer list is no advice.
 const GUESSES_MAX: usize = 3;
@@ -36,7 +35,7 @@ impl Diagnosis {
         failure: &Failure,
         findings: &[Finding],
         notes: &Notes,
-        test: &Test,
+        test: &Aim,
         record: Option<&RunRecord>,
     ) -> Self {
         let violation = notes.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
@@ -79,7 +78,7 @@ impl Diagnosis {
         Self { guesses, trail, ..diagnosis }
     }
 
-    fn of_violation(violation: &Violation, failure: &Failure, notes: &Notes, test: &Test) -> Self {
+    fn of_violation(violation: &Violation, failure: &Failure, notes: &Notes, test: &Aim) -> Self {
         let mut suspects = violation.rules();
         if notes.shard_notes.is_some() {
             // In a sharded service, a move is a likelier cause than the rules of a single group.

@@ -10,3 +10,4 @@ mod locks;
 mod reasons;
 
 pub(crate) use guesses::Diagnosis;
+pub(crate) use reasons::Aim;

@@ -2,7 +2,18 @@
 
 use crate::evidence::{Clue, Strength};
 use crate::rules::Violation;
-use crate::test::{Approach, Test};
+
+/// The things that a test says about the rules which it may find broken.
+pub(crate) struct Aim {
+    /// The title of the test.
+    pub(crate) title: &'static str,
+    /// Its rules, the main one first.
+    pub(crate) rules: &'static [&'static str],
+    /// Whether it provokes a breach of the first.
+    pub(crate) is_aimed: bool,
+    /// Whether the seed draws its situation.
+    pub(crate) is_random: bool,
+}
 
 // The weights of a rule's reasons add up, but only one of each kind counts.
 const DECISIVE_CLUE: u32 = 170;
@@ -110,15 +121,17 @@ impl Reasons {
     }
 
     /// `provoked` is the rule that the scenario has named.
-    pub(super) fn add_test(&mut self, test: &Test, provoked: Option<&'static str>) {
+    pub(super) fn add_test(&mut self, test: &Aim, provoked: Option<&'static str>) {
         let reason = || format!("this test provokes it: {}", test.title);
         if let Some(rule) = provoked {
             self.add(Kind::Test, rule, SCENARIO, reason());
         }
-        if let (Approach::Aimed, Some(rule)) = (test.approach, test.rules.first()) {
+        if test.is_aimed
+            && let Some(rule) = test.rules.first()
+        {
             self.add(Kind::Test, rule, AIM, reason());
         }
-        if !test.is_random() {
+        if !test.is_random {
             self.topics = test.rules;
         }
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use lab_picture::{Fit, micros};
 
 use super::history::{Action, Operation};
-use crate::plural::counted;
+use lab_record::counted;
 
 /// Why no order explains the operations of one key.
 ///

@@ -43,7 +43,7 @@ pub(crate) fn in_brief(value: Value<'_>) -> String {
         let fields = fields.map(|(name, it)| format!("{}: {}", name.escape_ascii(), in_brief(it)));
         cut(format!("{{{}}}", fields.collect::<Vec<_>>().join(", ")), CHARS_MAX)
     } else if let Some(elements) = value.elements() {
-        format!("<{}>", crate::plural::counted(elements.count(), "item", "items"))
+        format!("<{}>", lab_record::counted(elements.count(), "item", "items"))
     } else {
         cut(whole, FIELD_CHARS_MAX)
     }

@@ -61,7 +61,7 @@ use violation::before_crash;
 pub use violation::{Act, Moment, Violation};
 pub use violation::{check_at_most, servers, shown};
 
-pub use crate::plural::counted;
+pub use lab_record::counted;
 
 /// The result of a check.
 pub type Check = Result<(), Violation>;

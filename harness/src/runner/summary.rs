@@ -4,8 +4,8 @@ use colored::Colorize;
 use lab_record::{Cause, Consequence, Failure, causes};
 
 use super::process::TestResult;
-use crate::plural::counted;
 use crate::test::{Battery, Test};
+use lab_record::counted;
 
 /// For each cause: the tests and points that it costs, and the output of its example.
 pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) -> String {

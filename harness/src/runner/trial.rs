@@ -198,7 +198,7 @@ impl Runner<'_> {
         });
         outcome.findings.retain(|finding| !finding.is_harmless);
         let own_cpu = cpu_time().saturating_sub(cpu_before);
-        let overload = referee.overload.lock().overload(&outcome.report, own_cpu);
+        let overload = referee.overload(&outcome.report, own_cpu);
         if let Err(failure) = &mut outcome.result
             && test.needs_figure2
             && let Some(violation) = referee.unreadable()
@@ -250,7 +250,7 @@ impl Runner<'_> {
             test: self.test,
             verdict: verdict(failure, &seen, overload, outcome.report.live_max as u64),
             replay: Replay { clock, seed: outcome.report.seed },
-            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen, self.test, record),
+            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen, &self.test.aim(), record),
             failure,
             findings: &outcome.findings,
             notes: &seen,

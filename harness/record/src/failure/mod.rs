@@ -12,4 +12,4 @@ pub use cause::{Cause, Consequence, causes};
 pub use data::{EarlierBreach, Fact, FactKind, Failure, Hint, RuleInWords, Step};
 pub use excerpt::Excerpt;
 pub use note::Note;
-pub use words::seconds;
+pub use words::{counted, seconds};

@@ -12,6 +12,13 @@ pub fn seconds(duration: Duration) -> String {
     format!("{:.3} s", duration.as_secs_f64())
 }
 
+/// A count with its noun, such as "1 entry" or "2 entries".
+pub fn counted(count: impl fmt::Display, one: &str, several: &str) -> String {
+    let count = count.to_string();
+    let noun = if count == "1" { one } else { several };
+    format!("{count} {noun}")
+}
+
 /// A symptom, with the rule that it proves to be broken.
 pub(super) fn with_rule(symptom: &str, rule: Option<&str>) -> String {
     rule.map_or_else(|| symptom.to_owned(), |rule| format!("{symptom} (rule {rule})"))

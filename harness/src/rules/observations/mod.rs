@@ -15,6 +15,7 @@ mod entries;
 mod log_end;
 mod noticing;
 mod occasions;
+mod questions;
 mod replies;
 mod requests;
 mod saves;
