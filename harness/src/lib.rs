@@ -17,29 +17,42 @@
 #![forbid(unsafe_code)]
 
 pub mod cluster;
-mod diagnosis;
-mod evidence;
-pub mod linearizability;
 mod logging;
-pub mod messages;
-mod party;
 mod price;
-mod quorum;
-pub mod random;
-mod recording;
-mod role;
-pub mod rules;
 mod runner;
 mod test;
-mod trace;
 
 pub use cluster::{StudentCrate, Submission};
+/// The former name of [`GroupIndex`].
+pub use lab_messages::GroupIndex as GroupId;
+pub use lab_messages::{GroupIndex, Party, ServerId};
+#[doc(inline)]
+pub use lab_random as random;
 /// The result of a run.
 pub use lab_record::Outcome as Verdict;
 pub use lab_record::heap::CountingAllocator;
-/// The former name of [`GroupIndex`].
-pub use party::GroupIndex as GroupId;
-pub use party::{GroupIndex, Party, ServerId};
-pub use quorum::Quorum;
+pub use lab_rules::Quorum;
 pub use runner::{TestRun, main, run_test, run_with_picture};
 pub use test::{Approach, Battery, Test};
+
+/// Checks whether a single copy of the service could have given the answers that the clients got. A
+/// [`History`](linearizability::History) records them, and [`check`](linearizability::check) judges them.
+pub mod linearizability {
+    pub use lab_history::{
+        Action, Budget, Conclusion, Evidence, History, KvInput, Operation, check,
+    };
+}
+
+/// Messages between servers, read by the field names of Figure 2 and Figure 13.
+pub mod messages {
+    pub use lab_messages::{EntryId, Envelope, Field, Kind, Zeros, request_term};
+}
+
+/// The rules, the ways to break them, and the checks that a scenario can call.
+pub mod rules {
+    pub use lab_rules::{
+        Act, Breach, Check, Description, Moment, Occasion, RULES, Rule, Severity, Situation,
+        Violation, b_backing_up, check_at_most, counted, k_service, r_replies, rule, s_structure,
+        seconds, servers, shown,
+    };
+}

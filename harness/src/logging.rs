@@ -9,10 +9,9 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use env_filter::{Builder, Filter};
+use lab_rules::seconds;
 use labrt_host::{Machine, now, watch};
 use log::{LevelFilter, Log, Metadata, Record};
-
-use crate::rules::seconds;
 
 struct Logger {
     /// `None` without `RUST_LOG`. Then a picture has all lines, and the terminal has none.

@@ -1,6 +1,7 @@
 //! Decides whether a breach fails a test, from the severity of the breach and the line of the test.
 
-use crate::rules::{Breach, Severity};
+use lab_rules::{Breach, Severity};
+
 use crate::test::{Approach, Battery, Test};
 
 impl Test {

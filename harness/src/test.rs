@@ -2,11 +2,10 @@
 
 use std::num::NonZeroU32;
 
+use lab_cluster::{Lab, StudentCrate, Submission};
+use lab_diagnosis::Aim;
+use lab_rules::Breach;
 use labrt_host::RunConfig;
-
-use crate::cluster::{Lab, StudentCrate, Submission};
-use crate::diagnosis::Aim;
-use crate::rules::Breach;
 
 /// One test of a battery.
 ///

@@ -101,17 +101,29 @@ fn no_module_of_the_grader_uses_itself_through_others() {
 
 #[test]
 fn no_module_of_the_battery_uses_itself_through_others() {
-    assert_no_circle("../harness/src", ["test", "cluster"]);
+    // The compiler keeps the crates of the harness apart.
+    assert_no_circle("../harness/src", ["price", "test"]);
+    assert_no_circle("../harness/trace/src", ["drawing::calls", "recording"]);
+    assert_no_circle("../harness/diagnosis/src", ["guesses", "evidence"]);
+    assert_no_circle("../harness/random/src", ["nemesis", "plan"]);
+    assert_no_circle_of_files("../harness/cluster/src", ["lab", "group"]);
+    assert_no_circle_of_files("../harness/rules/src", ["checkers", "observations"]);
+    assert_no_circle("../harness/messages/src", ["transit", "figure2"]);
+    assert_no_circle("../harness/history/src", ["rounds", "search"]);
 }
 
 /// The search must find that `one` uses `other`. Otherwise it would pass without having read anything.
-fn assert_no_circle(folder: &str, [one, other]: [&str; 2]) {
+fn assert_no_circle_of_files(folder: &str, [one, other]: [&str; 2]) -> Uses {
     let mut found = BTreeMap::new();
     modules(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), "", &mut found);
     let uses = uses(&found);
     assert!(uses[one].contains(other), "the test finds `use` declarations: {:?}", uses[one]);
     assert_eq!(circles(&uses), [""; 0], "these files use each other: {uses:#?}");
-    let topmost = topmost(&uses);
+    uses
+}
+
+fn assert_no_circle(folder: &str, known_use: [&str; 2]) {
+    let topmost = topmost(&assert_no_circle_of_files(folder, known_use));
     assert_eq!(circles(&topmost), [""; 0], "these folders use each other: {topmost:#?}");
 }
 

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
+use lab_cluster::Submission;
 use lab_record::{Clock, Outcome};
 
 use super::args::{Args, NotRun};
@@ -12,7 +13,6 @@ use super::process::{NOT_PASSED, PASSED};
 use super::series::SEED_LIMIT;
 use super::trial::{Runner, config};
 use super::{folders, picture, process, suite};
-use crate::cluster::Submission;
 use crate::logging;
 use crate::test::{Battery, Test};
 

@@ -1,18 +1,18 @@
 //! Collects what a failed trial has left behind, as a [`lab_record::Failure`].
 
+use lab_cluster::{Notes, ServerStatus};
+use lab_diagnosis::Diagnosis;
 use lab_picture::{Standing, micros};
 use lab_record::places::is_of_submission;
 use lab_record::{
     Clock, EarlierBreach, Fact, FactKind, Hint, MissedLimit, Outcome as Verdict, Overload,
     RuleInWords, Step,
 };
+use lab_rules::{Breach, ShownState, Violation, rule, seconds};
 use labrt_host::{Failure, FailureKind, Finding};
 
 use super::notes;
 use super::own_panics::place_of_panic;
-use crate::cluster::{Notes, ServerStatus};
-use crate::diagnosis::Diagnosis;
-use crate::rules::{Breach, ShownState, Violation, rule, seconds};
 use crate::test::Test;
 
 const OWN_PANIC: &str =

@@ -1,9 +1,9 @@
 //! The notes of a trial: breaches that did not fail its test, and what the runtime has noticed.
 
 use lab_record::Note;
+use lab_rules::{Severity, Violation};
 use labrt_host::{Finding, FindingKind};
 
-use crate::rules::{Severity, Violation};
 use crate::test::Battery;
 
 /// The note about a warning. It is the same in every run, so that a report can show it once.

@@ -2,12 +2,12 @@
 
 use std::process::ExitCode;
 
+use lab_cluster::Submission;
 use lab_record::{Failure, Finding, Order, Ordered, Outcome};
 
 use super::picture::run_with_picture;
 use super::series::run_test;
 use super::trial::config;
-use crate::cluster::Submission;
 use crate::test::{Approach, Battery, Test};
 
 /// If there is an order for this process, runs its test, and returns the record.

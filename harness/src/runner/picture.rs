@@ -3,15 +3,15 @@
 use std::fs;
 use std::time::Duration;
 
+use lab_cluster::{Submission, cpu_time};
 use lab_picture::{Event, Fit, History, Kind, Picture};
+use lab_rules::Breach;
+use lab_trace::{Purpose, Recorder};
 use labrt_host::{Clock, RunConfig};
 
 use super::folders::Folders;
 use super::repetition;
 use super::trial::{Runner, TestRun, Trial};
-use crate::cluster::{Submission, cpu_time};
-use crate::recording::{Purpose, Recorder};
-use crate::rules::Breach;
 use crate::test::{Battery, Test};
 
 /// If a trace has more events, the battery looks for a shorter one with the same failure.

@@ -4,15 +4,15 @@
 //! and a run of a random test is many short trials. The first trial has the seed of the run, so the
 //! seed of a failed trial repeats it at once.
 
+use lab_cluster::Submission;
 use lab_record::Note;
+use lab_rules::Breach;
 use labrt_host::{Clock, RunConfig};
 use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
 
 use super::trial::{Runner, TestRun, Trial};
 use crate::Verdict;
-use crate::cluster::Submission;
-use crate::rules::Breach;
 use crate::test::{Battery, Test};
 
 /// Drawn seeds are small, because people copy them.

@@ -2,11 +2,11 @@
 //! This is delta debugging (Zeller and Hildebrandt, 2002), without its step to subsets.
 //! The dimensions of the world move back towards their ordinary values too.
 
+use lab_cluster::{Choice, Omission};
 use labrt_host::Clock;
 
 use super::trial::{Runner, TestRun, Trial};
 use crate::Verdict;
-use crate::cluster::{Choice, Omission};
 
 /// The limits of the search. They count trials and steps of threads, not seconds, so that a seed
 /// always leads to the same result. The reference takes several million steps in a second.

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use lab_cluster::Submission;
 use lab_record::Note;
 use libtest_mimic::{Arguments, ColorSetting, Failed, Trial};
 use parking_lot::Mutex;
@@ -12,7 +13,6 @@ use super::args::Args;
 use super::failure::Replay;
 use super::process::{TestResult, run_in_child};
 use super::summary::summary;
-use crate::cluster::Submission;
 use crate::test::{Battery, Test};
 
 /// Runs each selected test in a process of its own, and returns whether all passed.

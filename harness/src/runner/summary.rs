@@ -1,11 +1,10 @@
 //! The end of the output of `cargo test`: the causes of the failures, and what each costs.
 
 use colored::Colorize;
-use lab_record::{Cause, Consequence, Failure, causes};
+use lab_record::{Cause, Consequence, Failure, causes, counted};
 
 use super::process::TestResult;
 use crate::test::{Battery, Test};
-use lab_record::counted;
 
 /// For each cause: the tests and points that it costs, and the output of its example.
 pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) -> String {

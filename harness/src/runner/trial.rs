@@ -3,21 +3,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use lab_cluster::{Choices, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time};
+use lab_diagnosis::Diagnosis;
+use lab_history::Evidence;
 use lab_picture::Picture;
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
+use lab_rules::{Breach, Situation, Violation};
+use lab_trace::{Prints, Purpose, Recorder, RunRecord, draw};
 use labrt_host::{Failure, FailureKind, Outcome, RunConfig, run};
 
 use super::failure::{Replay, Report};
 use super::notes;
 use super::own_panics::is_own_panic;
-use crate::cluster::{Choices, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time};
-use crate::diagnosis::Diagnosis;
-use crate::linearizability::Evidence;
 use crate::logging;
-use crate::recording::{Prints, Purpose, Recorder, RunRecord};
-use crate::rules::{Breach, Situation, Violation};
 use crate::test::{Battery, Test};
-use crate::trace::draw;
 
 /// The result of a test.
 #[derive(Clone, Debug, Default)]

@@ -1,0 +1,99 @@
+//! Puts the cluster into a wanted state: who leads, and who is connected.
+
+use lab_messages::Kind;
+use lab_rules::{Act, Breach, Violation, seconds};
+use labrpc_host::Hold;
+use labrt::time::Duration;
+
+use crate::group::{Group, GroupKind};
+use crate::rafts::Cluster;
+
+/// The time for an election with only one candidate.
+const ELECTION_LIMIT: Duration = Duration::from_secs(15);
+
+/// Ends a hold, and drops the messages in it.
+pub fn discard(hold: Hold) {
+    drop_all(&hold);
+}
+
+/// Drops all messages that are in the hold so far.
+pub fn drop_all(hold: &Hold) {
+    for held in hold.list() {
+        hold.drop_message(held.call());
+    }
+}
+
+impl<K: GroupKind> Group<K> {
+    /// Holds the vote requests of all servers except `candidate`, so no other server can win.
+    pub fn only_candidate(&self, candidate: usize) -> Hold {
+        self.hold(move |message| {
+            message.is_request()
+                && matches!(message.kind(), Some(Kind::RequestVote | Kind::PreVote))
+                && message.caller().is_some_and(|other| other != candidate)
+        })
+    }
+}
+
+impl Cluster {
+    /// Connects these servers with each other, and disconnects all others.
+    pub fn connect_only(&self, servers: &[usize]) {
+        let others = self.all().filter(|server| !servers.contains(server));
+        others.for_each(|server| self.disconnect(server));
+        servers.iter().for_each(|server| self.connect(*server));
+    }
+
+    /// Makes `server` the leader, and returns its term. The server must be connected, and its log
+    /// must be able to win. The other servers crash and restart.
+    pub fn make_leader(&self, server: usize) -> u64 {
+        let others = self.only_candidate(server);
+        let leads = || self.state(server).filter(|state| state.is_leader);
+        if leads().is_none() {
+            self.get_ahead(server);
+        }
+        let state = self.wait_for(ELECTION_LIMIT, 10, leads).unwrap_or_else(|| {
+            let late = Violation::new(
+                Breach::NO_LEADER,
+                format!(
+                    "server {server} to be elected: the test holds the vote requests of all others"
+                ),
+                format!("it does not claim to lead after a wait of {}", seconds(ELECTION_LIMIT)),
+            );
+            self.fail_with(late.within(ELECTION_LIMIT).by(Act::Nothing(server)))
+        });
+        discard(others);
+        state.term
+    }
+
+    /// Lets the term of `server` rise while the others are down. If they were up, their terms could
+    /// rise as fast. Afterwards all connected servers are connected again.
+    pub fn get_ahead(&self, server: usize) {
+        const TERMS: u64 = 3;
+        let others: Vec<(usize, bool)> = self
+            .all()
+            .filter(|other| *other != server && self.is_up(*other))
+            .map(|other| (other, self.is_connected(other)))
+            .collect();
+        others.iter().for_each(|(other, _)| self.crash(*other));
+        if self.state(server).is_some_and(|state| state.is_leader) {
+            self.restart(server); // The term of a leader would not rise.
+            if self.state(server).is_some_and(|state| state.is_leader) {
+                self.not_reached(format!("server {server} to be a follower after its restart"));
+            }
+        }
+        let term = || self.state(server).map_or(0, |state| state.term);
+        let before = term();
+        // With pre-votes, the term does not rise, and does not need to.
+        self.wait_until(ELECTION_LIMIT / 2, 10, || before + TERMS <= term());
+        for (other, connected) in others {
+            self.start_server(other);
+            if connected {
+                self.connect(other);
+            }
+        }
+    }
+
+    /// Waits until `server` has applied `index`, at most for `limit`. Returns whether it has.
+    pub fn applies_within(&self, server: usize, index: u64, limit: Duration) -> bool {
+        self.wait_until(limit, 1, || index <= self.applied().last_applied(server))
+    }
+}

@@ -1,0 +1,85 @@
+//! The requests of clients whose operation takes long, and their answers. If one hangs, they show
+//! where it is stuck.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use lab_messages::in_one_line;
+use lab_rules::{counted, seconds};
+use labgob::Value;
+use labrpc_host::{Event, Stage};
+
+/// Most operations end sooner, so they cost no copies.
+const LONG: Duration = Duration::from_millis(500);
+const SERVERS_MAX: usize = 7;
+const REPLY_CHARS_MAX: usize = 80;
+
+/// The current operation of each client, by the number of its machine.
+#[derive(Default)]
+pub(crate) struct Attempts(BTreeMap<u32, Operation>);
+
+struct Operation {
+    client: usize,
+    called: Duration,
+    /// By the name of the server.
+    asked: BTreeMap<String, Exchange>,
+}
+
+#[derive(Default)]
+struct Exchange {
+    request_count: u64,
+    reply_count: u64,
+    last_reply: Vec<u8>,
+    replies_differ: bool,
+}
+
+impl Attempts {
+    pub(crate) fn begin(&mut self, client: usize, machine: u32, called: Duration) {
+        self.0.insert(machine, Operation { client, called, asked: BTreeMap::new() });
+    }
+
+    pub(crate) fn see(&mut self, event: &Event<'_>) {
+        let message = &event.message;
+        let operation = message.caller_machine().and_then(|machine| self.0.get_mut(&machine));
+        let Some(operation) = operation.filter(|it| it.called + LONG <= event.at) else { return };
+        if event.stage == Stage::RequestSent {
+            operation.asked.entry(message.called().to_owned()).or_default().request_count += 1;
+        } else if let Some(exchange) = operation.asked.get_mut(message.called()) {
+            exchange.replies_differ |=
+                0 < exchange.reply_count && exchange.last_reply != message.bytes();
+            exchange.reply_count += 1;
+            message.bytes().clone_into(&mut exchange.last_reply);
+        }
+    }
+
+    /// One line for each server that `client` has asked in its last operation.
+    pub(crate) fn in_words(&self, client: usize) -> Vec<String> {
+        let Some(operation) = self.0.values().find(|it| it.client == client) else {
+            return Vec::new();
+        };
+        let since = seconds(operation.called + LONG);
+        let title = match operation.asked.len() {
+            0 => return vec![format!("from {since} on, client {client} has sent no request")],
+            1 => format!("from {since} on, client {client} has asked only one server:"),
+            count => format!("from {since} on, client {client} has asked {count} servers:"),
+        };
+        let lines = operation.asked.iter().take(SERVERS_MAX).map(|(server, exchange)| {
+            let times = counted(exchange.request_count, "time", "times");
+            format!("  {server}: {times}, {}", exchange.replies_in_words())
+        });
+        [title].into_iter().chain(lines).collect()
+    }
+}
+
+impl Exchange {
+    fn replies_in_words(&self) -> String {
+        let reply = in_one_line(Value::new(&self.last_reply));
+        let reply: String = reply.chars().take(REPLY_CHARS_MAX).collect();
+        match self.reply_count {
+            0 => "with no reply".to_owned(),
+            1 => format!("with the one reply {reply}"),
+            count if self.replies_differ => format!("with {count} replies, the last one {reply}"),
+            count => format!("with {count} replies, each {reply}"),
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! A shard controller under test, and its clients.
+
+mod admin;
+mod cluster;
+
+pub use admin::Admin;
+pub use cluster::{Ctrler, CtrlerCluster};

@@ -1,0 +1,97 @@
+//! A dimension of the world: a size, a rate or a duration that the seed draws once in a trial.
+//!
+//! The runner can move a dimension back towards its ordinary value, to shrink a failure.
+
+use std::collections::BTreeMap;
+
+use labrt_host::{Clock, clock, random};
+use rand::seq::IndexedRandom;
+
+use crate::world::World;
+
+/// A number that the seed draws.
+#[derive(Debug)]
+pub struct Dimension {
+    /// Its name in the table on the page of its lab.
+    pub name: &'static str,
+    /// Its values, each with its weight in the draw. The ordinary one is first. A value's place in
+    /// this list is its *level*.
+    pub values: &'static [(u64, u32)],
+    /// A value in words that follow "with".
+    pub words: fn(u64) -> String,
+}
+
+impl Dimension {
+    fn words_at(&self, level: usize) -> String {
+        (self.words)(self.values[level].0)
+    }
+}
+
+/// The level that a trial gives a dimension, instead of the drawn one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Choice {
+    /// A place in [`Dimension::values`].
+    pub level: usize,
+    /// Whether the same trial is known to pass with the ordinary value.
+    pub is_needed: bool,
+}
+
+/// The choices of a trial, by the names of their dimensions.
+pub type Choices = BTreeMap<&'static str, Choice>;
+
+/// The dimensions of one trial.
+#[derive(Clone, Default)]
+pub struct Drawn {
+    pub choices: Choices,
+    /// The dimensions that the trial has used so far, each with its level.
+    pub used: Vec<(&'static Dimension, usize)>,
+}
+
+impl Drawn {
+    /// One line for each dimension that is not ordinary.
+    pub fn in_words(&self) -> Vec<String> {
+        let line = |(dimension, level): &(&Dimension, usize)| {
+            let (drawn, ordinary) = (dimension.words_at(*level), dimension.words_at(0));
+            if self.choices.get(dimension.name).is_some_and(|choice| choice.is_needed) {
+                format!("only with {drawn}: the same run passes with {ordinary}")
+            } else {
+                format!("the seed drew a run with {drawn}")
+            }
+        };
+        self.used.iter().filter(|(_, level)| 0 < *level).map(line).collect()
+    }
+}
+
+impl World {
+    /// The value of `dimension` in this trial. Each dimension has its own random numbers, so a
+    /// change of one leaves the others as they are.
+    ///
+    /// Under the real clock every dimension is ordinary, because time is not free there.
+    pub fn draw(&self, dimension: &'static Dimension) -> u64 {
+        if let Some(value) = self.drawn(dimension) {
+            return value;
+        }
+        let chosen =
+            self.referee.note(|notes| notes.dimensions.choices.get(dimension.name).copied());
+        let level = chosen.map_or_else(|| draw_level(dimension), |choice| choice.level);
+        self.referee.note(|notes| notes.dimensions.used.push((dimension, level)));
+        dimension.values[level].0
+    }
+
+    /// The value of `dimension`, if this trial has used it.
+    pub fn drawn(&self, dimension: &Dimension) -> Option<u64> {
+        self.referee.note(|notes| {
+            let (_, level) = notes.dimensions.used.iter().find(|it| it.0.name == dimension.name)?;
+            Some(dimension.values[*level].0)
+        })
+    }
+}
+
+fn draw_level(dimension: &Dimension) -> usize {
+    if clock() != Some(Clock::Virtual) {
+        return 0;
+    }
+    let levels: Vec<usize> = (0..dimension.values.len()).collect();
+    let weight = |level: &usize| dimension.values[*level].1;
+    levels.choose_weighted(&mut random::stream(dimension.name), weight).map_or(0, |level| *level)
+}

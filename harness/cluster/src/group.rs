@@ -1,0 +1,436 @@
+//! A group of servers that run one Raft together: starts, crashes and calls them.
+
+use std::ops::{Deref, Range};
+use std::sync::Arc;
+
+use lab_messages::{GroupIndex, Members, TERM_LIMIT};
+use lab_picture::Standing;
+use lab_rules::{
+    Act, Breach, Check, Checkers, Occasion, Quorum, ServerIncarnation, SnapshotSource, Violation,
+    seconds,
+};
+use labapi::{Persister, State};
+use labrpc::ClientEnd;
+use labrpc_host::Server;
+use labrt::time::Duration;
+use labrt_host::watch::ThreadReport;
+use labrt_host::{Machine, Stalls, now};
+use parking_lot::Mutex;
+
+use crate::events::ServerEvent;
+use crate::referee::ServerStatus;
+use crate::server::{Incarnation, ServerParts, is_of_harness, keep};
+use crate::world::World;
+
+/// The kind of servers in a group, with the data that only this kind needs.
+pub trait GroupKind: Sized + Send + Sync + 'static {
+    /// The servers, as `labapi` describes them.
+    type Server: ?Sized + Send + Sync + 'static;
+
+    /// Whether the servers run a Raft. If not, reports show no role, term or log for them.
+    const HAS_RAFT: bool = true;
+
+    /// Starts `server` with the state that it last saved.
+    fn start(group: &Group<Self>, server: usize);
+
+    /// Calls `state` of a server.
+    fn state(server: &Self::Server) -> State;
+
+    /// Calls `kill` of a server.
+    fn kill(server: &Self::Server);
+
+    /// The number of commands that the harness has seen applied. It sees none inside a service.
+    fn applied_count(&self) -> u64 {
+        0
+    }
+
+    /// The checks of this kind after the scenario has ended.
+    fn check_at_end(_group: &Group<Self>) {}
+}
+
+/// Servers that run one Raft together. Their numbers begin with 0. Clones are the same group.
+pub struct Group<K: GroupKind> {
+    pub(crate) shared: Arc<Shared<K>>,
+}
+
+impl<K: GroupKind> Clone for Group<K> {
+    fn clone(&self) -> Self {
+        Self { shared: self.shared.clone() }
+    }
+}
+
+impl<K: GroupKind> Deref for Group<K> {
+    type Target = World;
+
+    fn deref(&self) -> &World {
+        &self.shared.world
+    }
+}
+
+pub(crate) struct Shared<K: GroupKind> {
+    pub(crate) kind: K,
+    pub(crate) world: Arc<World>,
+    pub(crate) members: Arc<Members>,
+    checkers: Checkers,
+    pub(crate) slots: Mutex<Vec<Slot<K::Server>>>,
+}
+
+pub(crate) struct Slot<S: ?Sized> {
+    pub(crate) incarnation: Option<Arc<Incarnation<S>>>,
+    /// The number of the current or last incarnation, from 1.
+    pub(crate) incarnations: u32,
+    /// The saved state of the last incarnation, while the server is down.
+    saved: Persister,
+}
+
+impl<K: GroupKind> Group<K> {
+    /// A group whose servers have not started yet.
+    pub(crate) fn of(
+        kind: K,
+        world: Arc<World>,
+        members: Members,
+        snapshots: SnapshotSource,
+    ) -> Self {
+        let members = Arc::new(members);
+        let (referee, group) = (world.referee.clone(), members.clone());
+        let report = move |violation: Violation| referee.report(violation.in_group(&group));
+        let checkers = Checkers::new(&members, snapshots, report);
+        world.checkers.write().push(checkers.clone());
+        world.referee.add_group(&members, &checkers);
+        let slot = |_| Slot { incarnation: None, incarnations: 0, saved: Persister::default() };
+        let slots = Mutex::new((0..members.len()).map(slot).collect());
+        Self { shared: Arc::new(Shared { kind, world, members, checkers, slots }) }
+    }
+
+    /// The identity of the group in its run.
+    pub fn id(&self) -> GroupIndex {
+        self.shared.members.group
+    }
+
+    /// The number of its servers.
+    #[expect(clippy::len_without_is_empty, reason = "a group is never empty")]
+    pub fn len(&self) -> usize {
+        self.shared.members.len()
+    }
+
+    /// Its majority.
+    pub fn quorum(&self) -> Quorum {
+        Quorum::of(self.len())
+    }
+
+    /// The numbers of its servers.
+    pub fn all(&self) -> Range<usize> {
+        0..self.len()
+    }
+
+    /// The numbers of its servers, as a list.
+    pub fn everyone(&self) -> Vec<usize> {
+        self.all().collect()
+    }
+
+    /// The numbers of all servers but this one.
+    pub fn all_but(&self, server: usize) -> Vec<usize> {
+        self.all().filter(|other| *other != server).collect()
+    }
+
+    /// Whether a server has sent a pre-vote.
+    pub fn uses_pre_votes(&self) -> bool {
+        self.directory.pre_votes(self.id()).are_used()
+    }
+
+    /// The name of `server` in the network. Its machines have the same name.
+    pub fn name(&self, server: usize) -> &str {
+        &self.shared.members.names[server]
+    }
+
+    /// These words, and the name of the group if the run has several.
+    #[doc(hidden)]
+    pub fn with_label(&self, words: &str) -> String {
+        let label = self.shared.members.label.as_ref();
+        label.map_or_else(|| words.to_owned(), |label| format!("{label}: {words}"))
+    }
+
+    /// The place of `server` among all servers of the run.
+    pub(crate) fn lane(&self, server: usize) -> usize {
+        self.shared.members.offset + server
+    }
+
+    pub(crate) fn update(&self, server: usize, change: impl FnOnce(&mut ServerStatus)) {
+        self.referee.update(self.lane(server), change);
+    }
+
+    pub(crate) fn status(&self, server: usize) -> ServerStatus {
+        self.referee.note(|notes| notes.servers[self.lane(server)])
+    }
+
+    /// The name of the end through which server `from` sends to server `to` in this `incarnation`.
+    ///
+    /// Each incarnation has new ends, so a message of an earlier one cannot be sent again.
+    pub(crate) fn end_name(&self, from: usize, to: usize, incarnation: u32) -> String {
+        format!("{} -> {}, incarnation {incarnation}", self.name(from), self.name(to))
+    }
+
+    /// Ends the test if the check has found a violation in this group.
+    pub fn check(&self, check: Check) {
+        check.unwrap_or_else(|it| self.referee.charge(it.in_group(&self.shared.members)));
+    }
+
+    /// Ends the test with this violation. Its numbers of servers are those of this group.
+    pub fn fail_with(&self, violation: Violation) -> ! {
+        self.referee.fail(violation.in_group(&self.shared.members))
+    }
+
+    /// Ends the test, because the servers broke a rule.
+    pub fn fail(&self, breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> ! {
+        self.fail_with(Violation::new(breach, expected, seen))
+    }
+
+    /// Like [`fail`](Self::fail), if it is known which act broke the rule.
+    pub fn fail_by(
+        &self,
+        act: Act,
+        breach: Breach,
+        expected: impl Into<String>,
+        seen: impl Into<String>,
+    ) -> ! {
+        self.fail_with(Violation::new(breach, expected, seen).by(act))
+    }
+
+    /// Like [`fail`](Self::fail), if something did not happen within `limit`.
+    pub fn fail_after(
+        &self,
+        limit: Duration,
+        breach: Breach,
+        expected: impl Into<String>,
+        seen: impl Into<String>,
+    ) -> ! {
+        self.fail_with(Violation::new(breach, expected, seen).within(limit))
+    }
+
+    /// Starts `server` with the state that it last saved, without connecting it to its peers. If it
+    /// still runs, it crashes first.
+    pub fn start_server(&self, server: usize) {
+        K::start(self, server);
+    }
+
+    /// Calls `state` of `server`; `None` if the server is down.
+    pub fn state(&self, server: usize) -> Option<State> {
+        let incarnation = self.incarnation(server)?;
+        let asked = self.checkers().ask(server);
+        let state = incarnation.ask("state", K::state)?;
+        self.check_term_possible(server, state.term);
+        if self.is_serving(server) {
+            self.state_returned(asked, state);
+        }
+        Some(state)
+    }
+
+    /// Scenarios calculate with the terms that a server returns.
+    pub(crate) fn check_term_possible(&self, server: usize, term: u64) {
+        if TERM_LIMIT <= term {
+            let expected = format!("a term of server {server} that its elections can have reached");
+            let seen = format!("it told the test term {term}");
+            self.fail_by(Act::Now(server), Breach::IMPOSSIBLE_TERM, expected, seen);
+        }
+    }
+
+    /// Calls `kill` of `server`. Its peers and clients can still call it.
+    pub fn kill(&self, server: usize) {
+        if let Some(incarnation) = self.incarnation(server) {
+            self.checkers().kills(server);
+            incarnation.ask("kill", K::kill);
+        }
+    }
+
+    /// Whether `server` runs, and `kill` was not called.
+    pub fn is_serving(&self, server: usize) -> bool {
+        self.is_running(server) && !self.checkers().look_up(|known| known.is_killed(server))
+    }
+
+    /// Waits for the next such occasion of `server` or of any, at most for `limit`. Returns its server.
+    #[track_caller]
+    pub fn wait_for_occasion(
+        &self,
+        occasion: Occasion,
+        server: Option<usize>,
+        limit: Duration,
+    ) -> Option<usize> {
+        self.checkers().wait_for(occasion, server, limit)
+    }
+
+    /// Stops the checkers. Then calls `kill` on every server, one after the other.
+    pub fn kill_all(&self) {
+        self.checkers().close();
+        for incarnation in self.all().filter_map(|server| self.incarnation(server)) {
+            incarnation.ask("kill", K::kill);
+        }
+    }
+
+    pub(crate) fn checkers(&self) -> &Checkers {
+        &self.shared.checkers
+    }
+
+    /// Crashes `server`: disconnects it and ends its threads at once, but keeps its saved state.
+    /// Does nothing if the server is down.
+    pub fn crash(&self, server: usize) {
+        self.link(&[server], &self.everyone(), false);
+        let incarnation = self.shared.slots.lock()[server].incarnation.take();
+        let Some(incarnation) = incarnation else { return };
+        incarnation.machine.crash();
+        // Threads of this incarnation may still run, but they can no longer change the saved state.
+        self.shared.slots.lock()[server].saved = incarnation.persister.hand_over();
+        self.update(server, |status| status.standing = Standing::Crashed);
+    }
+
+    /// Starts `server` with the state that it last saved, without connecting it. If it still runs,
+    /// it crashes first. `prepare` gets the new incarnation and the saved state. It returns the function
+    /// that makes the server on its machine.
+    pub(crate) fn begin_incarnation<M>(
+        &self,
+        server: usize,
+        prepare: impl FnOnce(ServerIncarnation, &Persister) -> M,
+    ) where
+        M: FnOnce(Vec<ClientEnd>, Arc<Persister>) -> ServerParts<K::Server> + Send + 'static,
+    {
+        self.crash(server);
+        let (saved, incarnation) = {
+            let slot = &mut self.shared.slots.lock()[server];
+            slot.incarnations += 1;
+            (slot.saved.hand_over(), slot.incarnations)
+        };
+        self.update(server, |status| {
+            *status = ServerStatus { standing: Standing::CutOff, ..ServerStatus::default() };
+        });
+        let make = prepare(ServerIncarnation { server, incarnation }, &saved);
+
+        let (network, machine) = (self.network(), Machine::new(self.name(server)));
+        let end = |to| {
+            network.make_end_on(&machine, &self.end_name(server, to, incarnation), self.name(to))
+        };
+        let peers = self.all().map(end).collect();
+        let on_change = self.observe_incarnation(server, &machine);
+        let persister =
+            Arc::new(self.checkers().begin_incarnation(server, &machine, saved, on_change));
+        let given = persister.clone();
+        let made = machine.call("make", move || keep(make(peers, given)));
+        let (made, services) = made.expect("a machine that was just made has not crashed");
+        // From now on, others can reach the server.
+        network.add_server(self.name(server), Server::new(&machine, services));
+        let referee = self.referee.clone();
+        let incarnation =
+            Incarnation { machine, server: made, persister, referee, unanswered: Mutex::default() };
+        self.shared.slots.lock()[server].incarnation = Some(Arc::new(incarnation));
+    }
+
+    pub(crate) fn incarnation(&self, server: usize) -> Option<Arc<Incarnation<K::Server>>> {
+        self.shared.slots.lock()[server].incarnation.clone()
+    }
+
+    /// An incarnation of a server has told its state; `term_min` is the lowest term that it could tell.
+    pub(crate) fn state_returned(&self, (who, term_min): (ServerIncarnation, u64), state: State) {
+        self.emit(who.server, || ServerEvent::Tells(state));
+        self.checkers().judge(who.server, |known| known.state_returned(who, state, term_min));
+    }
+
+    /// Whether `server` has started, and the scenario has not crashed it since.
+    pub fn is_up(&self, server: usize) -> bool {
+        self.incarnation(server).is_some()
+    }
+
+    /// No call may wait for its server forever.
+    pub fn check_all_answer(&self) {
+        const HANGS: Duration = Duration::from_secs(20);
+        for server in self.all() {
+            let Some(incarnation) = self.incarnation(server) else { continue };
+            let longest =
+                incarnation.unanswered.lock().iter().min_by_key(|(_, asked)| *asked).copied();
+            if let Some((call, asked)) = longest.filter(|(_, asked)| *asked + HANGS < now()) {
+                self.fail_after(
+                    now() - asked,
+                    Breach::CALL_HANGS,
+                    format!("`{call}` of server {server} to return at once"),
+                    format!("it was called at {}, and has not returned", seconds(asked)),
+                );
+            }
+        }
+    }
+
+    /// The largest size of the saved data, in bytes, and its server. Includes servers that are
+    /// down.
+    pub fn saved_bytes_max(&self, of: impl Fn(&Persister) -> usize) -> (usize, usize) {
+        let slots = self.shared.slots.lock();
+        let sizes = slots.iter().map(|slot| match &slot.incarnation {
+            Some(incarnation) => of(&incarnation.persister),
+            None => of(&slot.saved),
+        });
+        sizes.enumerate().map(|(server, bytes)| (bytes, server)).max().unwrap_or_default()
+    }
+
+    /// The size of the saved Raft state of `server`, in bytes; 0 if it is down.
+    pub fn raft_state_bytes(&self, server: usize) -> usize {
+        self.incarnation(server).map_or(0, |it| it.persister.raft_state_bytes())
+    }
+
+    /// No server may have saved more than `most` bytes of Raft state. The servers get some time,
+    /// because they can only remove entries that they have applied.
+    pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
+        const SETTLED_AFTER: Duration = Duration::from_secs(3);
+        let largest = || self.saved_bytes_max(Persister::raft_state_bytes);
+        if !self.wait_until(SETTLED_AFTER, 20, || largest().0 <= most) {
+            let (bytes, server) = largest();
+            let seen = format!("server {server} has saved {bytes} bytes");
+            self.fail_after(SETTLED_AFTER, breach, expected, seen);
+        }
+    }
+
+    /// Whether `server` has started more than once.
+    pub fn has_restarted(&self, server: usize) -> bool {
+        1 < self.shared.slots.lock()[server].incarnations
+    }
+
+    /// Whether the machine of `server` is up.
+    pub fn is_running(&self, server: usize) -> bool {
+        self.incarnation(server).is_some_and(|incarnation| !incarnation.machine.is_crashed())
+    }
+
+    /// Crashes `server` after this many steps. Does nothing under the real clock.
+    pub fn crash_in_steps(&self, server: usize, steps: u64) {
+        if let Some(incarnation) = self.incarnation(server) {
+            incarnation.machine.crash_at_step(incarnation.machine.steps() + steps);
+        }
+    }
+
+    /// Crashes `server` when it next saves a new snapshot.
+    pub fn crash_at_new_snapshot(&self, server: usize) {
+        if let Some(incarnation) = self.incarnation(server) {
+            self.checkers().crash_at_new_snapshot(server, &incarnation.machine);
+        }
+    }
+
+    /// The threads that the submission runs on `server`.
+    pub fn threads_of(&self, server: usize) -> Vec<ThreadReport> {
+        let mut threads =
+            self.machine(server).map_or(Vec::new(), |machine| machine.thread_reports());
+        threads.retain(|thread| !is_of_harness(thread));
+        threads
+    }
+
+    /// The machine of `server`; `None` if the server is down.
+    pub fn machine(&self, server: usize) -> Option<Machine> {
+        self.incarnation(server).map(|incarnation| incarnation.machine.clone())
+    }
+
+    /// Stalls the threads of `server` from now on, until its incarnation ends; `None` lets them run freely
+    /// again. Does nothing under the real clock.
+    pub fn stall(&self, server: usize, stalls: Option<Stalls>) {
+        if let Some(incarnation) = self.incarnation(server) {
+            self.emit(server, || ServerEvent::Stalls(stalls.is_some()));
+            incarnation.machine.stall(stalls);
+        }
+    }
+
+    /// Calls [`stall`](Self::stall) for every server.
+    pub fn stall_all(&self, stalls: Option<Stalls>) {
+        self.all().for_each(|server| self.stall(server, stalls));
+    }
+}

@@ -1,0 +1,125 @@
+//! Makes a cluster of key/value servers, and controls it.
+
+use lab_rules::SnapshotSource;
+use labapi::{KvServer, State};
+use labrpc_host::Delay;
+use labrt::time::Duration;
+use labrt_host::{Clock, clock};
+
+use crate::group::{Group, GroupKind};
+use crate::lab::{Lab, Net};
+use crate::submission::KvSubmission;
+
+/// The delay of a message between servers under the virtual clock.
+const LATENCY_MIN: Duration = Duration::from_micros(500);
+const LATENCY_MAX: Duration = Duration::from_millis(2);
+
+/// In a reliable network, messages of clients take longer the more clients there are. If the servers
+/// make no snapshots, they take this many times as long. So the number of operations is similar to
+/// that of the classic battery, where clients share one machine, and where such a server saves a
+/// growing log.
+const SLOWER_WITHOUT_SNAPSHOTS: u32 = 4;
+
+/// The key that a client of [`KvSetup::run`] works on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Keys {
+    /// Its own key, so the client knows the expected value.
+    Own,
+    /// A random key. There are as many keys as clients.
+    Random,
+}
+
+/// The options of a cluster, and the faults in [`KvSetup::run`].
+#[derive(Clone, Copy, Debug)]
+pub struct KvSetup {
+    /// The number of servers.
+    pub servers: usize,
+    /// The network.
+    pub net: Net,
+    /// A service makes a snapshot if its saved Raft state is larger than this, in bytes.
+    pub snapshot_above: Option<usize>,
+    /// The number of clients that work at the same time.
+    pub clients: u32,
+    /// Their keys.
+    pub keys: Keys,
+    /// Whether all servers crash after each iteration.
+    pub crashes: bool,
+    /// Whether the servers are divided into two random sides every second.
+    pub partitions: bool,
+}
+
+impl KvSetup {
+    /// Five servers without snapshots in a reliable network, one client with its own key, and no
+    /// faults.
+    pub const BASIC: Self = Self {
+        servers: 5,
+        net: Net::Reliable,
+        snapshot_above: None,
+        clients: 1,
+        keys: Keys::Own,
+        crashes: false,
+        partitions: false,
+    };
+
+    /// Like [`KvSetup::BASIC`], with three servers.
+    pub const THREE: Self = Self { servers: 3, ..Self::BASIC };
+}
+
+/// A group of key/value servers.
+pub type KvCluster = Group<Kv>;
+
+/// The kind of a [`KvCluster`].
+pub struct Kv {
+    pub(super) submission: KvSubmission,
+    pub(super) client_latency: Option<Delay>,
+    snapshot_above: Option<usize>,
+}
+
+impl GroupKind for Kv {
+    type Server = dyn KvServer;
+
+    fn start(group: &KvCluster, server: usize) {
+        let Kv { submission, snapshot_above, .. } = &group.shared.kind;
+        let (make_server, snapshot_above) = (submission.make_server, *snapshot_above);
+        group.begin_incarnation(server, |_, _| {
+            move |peers, persister| {
+                let made = make_server(peers, server, persister, snapshot_above);
+                let services = made.services();
+                (made, services, Box::new(|| {}))
+            }
+        });
+    }
+
+    fn state(server: &dyn KvServer) -> State {
+        server.state()
+    }
+
+    fn kill(server: &dyn KvServer) {
+        server.kill();
+    }
+}
+
+impl Lab {
+    /// Makes a group of key/value servers, starts them, and connects them.
+    pub fn kv_cluster(&self, setup: KvSetup) -> KvCluster {
+        let Some(submission) = self.submission.kv else {
+            labrt_host::fail(
+                "this battery was built without a key/value service\n\
+                 `Submission::with_kv` in tests/tests/battery.rs binds one",
+            )
+        };
+        let is_modelled = clock() == Some(Clock::Virtual) && setup.net == Net::Reliable;
+        let client_latency = is_modelled.then(|| {
+            let times =
+                setup.clients * setup.snapshot_above.map_or(SLOWER_WITHOUT_SNAPSHOTS, |_| 1);
+            Delay::uniform(LATENCY_MIN * times, LATENCY_MAX * times)
+        });
+        let kv = Kv { submission, client_latency, snapshot_above: setup.snapshot_above };
+        self.set_network(setup.net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
+        // The harness cannot see when the service makes a snapshot.
+        let cluster = self.add_group(kv, None, setup.servers, SnapshotSource::Submission);
+        cluster.all().for_each(|server| cluster.start_server(server));
+        cluster.connect_all();
+        cluster
+    }
+}

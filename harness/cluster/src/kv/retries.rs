@@ -1,0 +1,59 @@
+//! Checks that clients leave a server that cannot help them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use lab_rules::{Breach, seconds};
+use labrpc_host::Stage;
+use labrt::time::Duration;
+use labrt_host::now;
+use parking_lot::Mutex;
+
+use super::cluster::KvCluster;
+
+/// How long the clients are watched at most.
+const WATCHED: Duration = Duration::from_secs(12);
+/// A clerk may ask one server again, but not this often in a row and for this long.
+const REPLIES_MAX: u32 = 3;
+const STAY_MAX: Duration = Duration::from_secs(5);
+
+/// The replies that one client has got from the server that is cut off, since it last asked another.
+#[derive(Clone, Copy)]
+struct Stay {
+    since: Duration,
+    until: Duration,
+    reply_count: u32,
+}
+
+impl KvCluster {
+    /// Checks K7 until `is_over`: `cut_off` reaches no majority, and all clients reach all servers.
+    /// A client that it answers must try another server. A handler may wait without end instead.
+    pub fn check_clients_move_on(&self, cut_off: usize, is_over: impl Fn() -> bool) {
+        let stays: Arc<Mutex<BTreeMap<usize, Stay>>> = Arc::default();
+        let seen = stays.clone();
+        self.tap(move |stage, message| {
+            let Some(client) = message.client() else { return };
+            let mut stays = seen.lock();
+            if message.called() != Some(cut_off) {
+                stays.remove(&client);
+            } else if stage == Stage::ReplyDelivered {
+                let first = Stay { since: now(), until: now(), reply_count: 0 };
+                let stay = stays.entry(client).or_insert(first);
+                *stay = Stay { until: now(), reply_count: stay.reply_count + 1, ..*stay };
+            }
+        });
+        if self.wait_until(WATCHED, 50, is_over) {
+            return;
+        }
+        let stays = stays.lock().clone();
+        for (client, Stay { since, until, reply_count }) in stays {
+            if REPLIES_MAX <= reply_count && STAY_MAX <= until - since {
+                self.fail(
+                    Breach::STAYS_WITH_SERVER,
+                    format!("client {client} to try another server than server {cut_off}, which is cut off"),
+                    format!("it has got {reply_count} replies from there since {}, and has asked no other", seconds(since)),
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! A client with the submission's clerk, and the checks of its answers.
+
+use lab_history::versions::{Request, found_in_words};
+use lab_rules::v_versions::Delivery;
+use lab_rules::{Act, Breach, Violation};
+use labapi::{PutOutcome, Versioned, VersionedStore};
+use labrt_host::now;
+
+use super::caller::{Caller, Pending};
+use super::cluster::SingleServer;
+use super::recorded_clerk::RecordedClerk;
+
+/// A client of a [`SingleServer`]. It records each operation, and waits until it has finished.
+pub struct VersionedClient(Caller<RecordedClerk>);
+
+impl SingleServer {
+    /// Makes a client.
+    pub fn client(&self) -> VersionedClient {
+        VersionedClient(self.add_caller(Breach::CLERK_HANGS, |clerk| clerk))
+    }
+}
+
+fn put_in_words(key: &str, value: &str, version: u64) -> String {
+    Request::Put { value: value.to_owned(), version }.in_words(key)
+}
+
+impl VersionedClient {
+    /// Messages and the history name the client by this number.
+    pub fn number(&self) -> usize {
+        self.0.number
+    }
+
+    /// Reads `key`.
+    pub fn get(&mut self, key: &str) -> Option<Versioned> {
+        let (what, key) = (Request::Get.in_words(key), key.to_owned());
+        self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.get(&key))
+    }
+
+    /// Reads the version of `key`. It is 0 if there is no such key.
+    pub fn version(&mut self, key: &str) -> u64 {
+        self.get(key).map_or(0, |found| found.version)
+    }
+
+    /// Writes `key` if it has this version.
+    pub fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
+        let what = put_in_words(key, value, version);
+        let (key, value) = (key.to_owned(), value.to_owned());
+        self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.put(&key, &value, version))
+    }
+
+    /// Runs `work` while the scenario goes on. Messages call it `what`.
+    pub fn begin(
+        mut self,
+        what: &str,
+        work: impl FnOnce(&mut Self) + Send + 'static,
+    ) -> Pending<Self> {
+        let what = format!("{what} of client {}", self.number());
+        Pending::start(self.0.server.clone(), what, Breach::CLERK_HANGS, move || {
+            work(&mut self);
+            self
+        })
+    }
+
+    /// Reads `key`, and must find this value and version. `None` means no such key.
+    pub fn check_get(&mut self, key: &str, expected: Option<(&str, u64)>) {
+        let found = self.get(key);
+        self.check_found(key, found, expected);
+    }
+
+    /// Makes a put that must have one of the `expected` outcomes; `why` gives the reason.
+    pub fn check_put(
+        &mut self,
+        (key, value, version): (&str, &str, u64),
+        expected: &[PutOutcome],
+        why: &str,
+    ) {
+        let outcome = self.put(key, value, version);
+        if !expected.contains(&outcome) {
+            self.fail_for_outcome(&put_in_words(key, value, version), outcome, expected, why);
+        }
+    }
+
+    /// Makes a put with the right version while no other client writes, and reads the key. The put
+    /// must have taken effect once, whichever messages were lost.
+    pub fn check_write(&mut self, key: &str, value: &str, version: u64) {
+        let (put, outcome) = (put_in_words(key, value, version), self.put(key, value, version));
+        let has_missed_reply = self.delivery().has_missed_reply;
+        let written = Versioned { value: value.to_owned(), version: version + 1 };
+        if outcome == PutOutcome::WrongVersion
+            && has_missed_reply
+            && self.get(key).as_ref() == Some(&written)
+        {
+            let (client, written) = (self.number(), found_in_words(Some(&written)));
+            self.fail(Violation::new(
+                Breach::REFUSED_BUT_APPLIED,
+                format!("{put} of client {client} to return `Maybe`: a reply to it was lost"),
+                format!("it returned `WrongVersion`, but the next get returned {written}"),
+            ));
+        }
+        if !matches!(outcome, PutOutcome::Done | PutOutcome::Maybe) {
+            self.fail_for_outcome(&put, outcome, &[PutOutcome::Done], "it names the right version");
+        }
+        self.check_get(key, Some((value, version + 1)));
+    }
+
+    /// How the network treated the client's last operation.
+    fn delivery(&self) -> Delivery {
+        let record = self.0.server.shared.kind.log.lock();
+        record.deliveries.get(&self.number()).copied().unwrap_or_default()
+    }
+
+    fn check_found(&self, key: &str, found: Option<Versioned>, expected: Option<(&str, u64)>) {
+        let expected =
+            expected.map(|(value, version)| Versioned { value: value.to_owned(), version });
+        if found != expected {
+            let (get, client) = (Request::Get.in_words(key), self.number());
+            let Delivery { is_repeated, is_repeat_answered, .. } = self.delivery();
+            let has_given_up = is_repeated && !is_repeat_answered;
+            let violation = Violation::new(
+                Breach::WRONG_READ,
+                format!("{get} of client {client} to return {}", found_in_words(expected.as_ref())),
+                format!("it returned {}", found_in_words(found.as_ref())),
+            );
+            self.fail(violation.likely_caused_by(has_given_up.then_some("V4")));
+        }
+    }
+
+    fn fail_for_outcome(
+        &self,
+        put: &str,
+        outcome: PutOutcome,
+        expected: &[PutOutcome],
+        why: &str,
+    ) -> ! {
+        let may_be_maybe = expected.contains(&PutOutcome::Maybe);
+        let expected: Vec<_> = expected.iter().map(|outcome| format!("`{outcome:?}`")).collect();
+        let violation = Violation::new(
+            Breach::WRONG_OUTCOME,
+            format!("{put} of client {} to return {}: {why}", self.number(), expected.join(" or ")),
+            format!("it returned `{outcome:?}`"),
+        );
+        let cause = match outcome {
+            PutOutcome::Maybe => Some("V6"),
+            _ if may_be_maybe && self.delivery().is_repeated => Some("V5"),
+            _ => None,
+        };
+        self.fail(violation.likely_caused_by(cause))
+    }
+
+    fn fail(&self, violation: Violation) -> ! {
+        self.0.server.fail_with(violation.by(Act::Answer { client: self.number(), until: now() }))
+    }
+}

@@ -1,0 +1,108 @@
+//! Makes the server, and checks its history at the end.
+
+use std::collections::BTreeMap;
+
+use lab_rules::{Breach, SnapshotSource, v_versions};
+use labapi::{State, VersionedServer};
+use labrpc_host::Delay;
+use labrt::thread;
+use labrt::time::Duration;
+use parking_lot::Mutex;
+
+use super::client_log::ClientLog;
+use crate::group::{Group, GroupKind};
+use crate::lab::{Lab, Net};
+use crate::submission::KvSrvSubmission;
+
+/// The delay of a message under the virtual clock.
+const LATENCY_MIN: Duration = Duration::from_micros(500);
+const LATENCY_MAX: Duration = Duration::from_millis(2);
+
+/// The end through which the test repeats requests.
+pub(super) const REPEATING_END: &str = "the network";
+
+/// A key/value server with versions. It is a group of one, and its number is 0.
+pub type SingleServer = Group<KvSrv>;
+
+/// The kind of a [`SingleServer`].
+pub struct KvSrv {
+    pub(super) code: KvSrvSubmission,
+    pub(super) log: Mutex<ClientLog>,
+    /// The current call of each client.
+    pub(super) waits: Mutex<BTreeMap<usize, Wait>>,
+}
+
+/// A call that has not returned.
+#[derive(Clone)]
+pub(super) struct Wait {
+    pub(super) since: Duration,
+    pub(super) what: String,
+    /// The breach if it never returns.
+    pub(super) breach: Breach,
+}
+
+impl GroupKind for KvSrv {
+    type Server = dyn VersionedServer;
+
+    const HAS_RAFT: bool = false;
+
+    fn start(group: &SingleServer, server: usize) {
+        let make_server = group.shared.kind.code.make_server;
+        group.begin_incarnation(server, |_, _| {
+            move |_, _| {
+                let made = make_server();
+                let services = made.services();
+                (made, services, Box::new(|| {}))
+            }
+        });
+    }
+
+    fn applied_count(&self) -> u64 {
+        self.log.lock().answered_count
+    }
+
+    fn check_at_end(group: &SingleServer) {
+        let operations = group.shared.kind.log.lock().history.operations.clone();
+        if let Err(failure) = v_versions::check_linearizable(&operations) {
+            let (violation, evidence) = *failure;
+            group.referee().note(|notes| notes.evidence = Some(evidence));
+            group.fail_with(violation);
+        }
+        group.check(v_versions::check_successes_reported(&operations));
+    }
+
+    fn state(_: &dyn VersionedServer) -> State {
+        State { term: 0, is_leader: false }
+    }
+
+    fn kill(_: &dyn VersionedServer) {}
+}
+
+impl Lab {
+    /// Starts the submission's server of lab 1. Its clients have the submission's clerk.
+    pub fn kvsrv(&self, net: Net) -> SingleServer {
+        self.single_server(self.submitted_kvsrv(), net)
+    }
+
+    pub(super) fn submitted_kvsrv(&self) -> KvSrvSubmission {
+        self.submission.kvsrv.unwrap_or_else(|| {
+            labrt_host::fail(
+                "this battery was built without the crate of lab 1\n\
+                 `Submission::with_kvsrv` in tests/tests/battery.rs binds it",
+            )
+        })
+    }
+
+    pub(super) fn single_server(&self, code: KvSrvSubmission, net: Net) -> SingleServer {
+        self.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
+        let kind = KvSrv { code, log: Mutex::default(), waits: Mutex::default() };
+        let server = self.add_group(kind, None, 1, SnapshotSource::Submission);
+        server.start_server(0);
+        server.connect_all();
+        server.make_extra_end(REPEATING_END, 0);
+        server.record_messages();
+        let watched = server.clone();
+        thread::spawn(move || watched.watch_waits());
+        server
+    }
+}

@@ -1,0 +1,115 @@
+//! Clients with the submission's lock, on the battery's own server and clerk.
+
+use std::ops::Deref;
+use std::sync::Arc;
+
+use lab_rules::Breach;
+use lab_rules::d_distributed_lock::Holders;
+use labapi::NamedLock;
+use labrpc_host::Direction;
+use labrt_host::now;
+use parking_lot::Mutex;
+
+use super::caller::{Caller, Pending};
+use super::cluster::SingleServer;
+use super::faults::HeldMessage;
+use super::own::{OwnClerk, OwnServer, PUT};
+use crate::events::{ClientRequest, Event};
+use crate::lab::{Lab, Net};
+use crate::submission::KvSrvSubmission;
+
+/// A server for locks. It checks that no lock ever has two holders. Clones are the same server.
+#[derive(Clone)]
+pub struct Locks {
+    server: SingleServer,
+    holders: Arc<Mutex<Holders>>,
+}
+
+impl Deref for Locks {
+    type Target = SingleServer;
+
+    fn deref(&self) -> &SingleServer {
+        &self.server
+    }
+}
+
+impl Lab {
+    /// Starts the battery's own server of lab 1, for the submission's locks.
+    pub fn locks(&self, net: Net) -> Locks {
+        let code = KvSrvSubmission::of::<OwnServer, OwnClerk>(self.submitted_kvsrv().make_lock);
+        self.referee.note(|notes| {
+            notes.stage = Some("the server and the clerks are the battery's own".to_owned());
+        });
+        Locks { server: self.single_server(code, net), holders: Arc::default() }
+    }
+}
+
+impl Locks {
+    /// Makes a client with a handle to the lock `name`.
+    pub fn lock(&self, name: &str) -> LockClient {
+        let (make_lock, given) = (self.shared.kind.code.make_lock, name.to_owned());
+        let make = move |clerk| make_lock(Box::new(clerk), &given);
+        let caller = self.add_caller(Breach::MAKE_HANGS, make);
+        LockClient { caller, name: name.to_owned(), holders: self.holders.clone() }
+    }
+
+    /// Holds back the request or the reply of the next put of `client`.
+    pub fn hold_next_put(&self, client: &LockClient, direction: Direction) -> HeldMessage {
+        self.hold_next(client.number(), direction, |message| message.method().method == PUT)
+    }
+}
+
+/// A client with a handle to one lock.
+pub struct LockClient {
+    caller: Caller<Box<dyn NamedLock>>,
+    name: String,
+    holders: Arc<Mutex<Holders>>,
+}
+
+impl LockClient {
+    /// Messages and the history name the client by this number.
+    pub fn number(&self) -> usize {
+        self.caller.number
+    }
+
+    /// Waits for the lock. No other client may hold it then.
+    pub fn acquire(&mut self) {
+        self.call("acquire", Breach::ACQUIRE_HANGS, "holds", |lock| lock.acquire());
+        let check = self.holders.lock().acquired(&self.name, self.number(), now());
+        self.caller.server.check(check);
+    }
+
+    /// Gives up the lock, which this client holds.
+    pub fn release(&mut self) {
+        self.holders.lock().releases(&self.name);
+        self.call("release", Breach::RELEASE_HANGS, "has released", |lock| lock.release());
+    }
+
+    /// Calls [`acquire`](Self::acquire) while the scenario goes on.
+    pub fn begin_acquire(self) -> Pending<Self> {
+        self.begin("acquire", Breach::ACQUIRE_HANGS, Self::acquire)
+    }
+
+    /// Calls [`release`](Self::release) while the scenario goes on.
+    pub fn begin_release(self) -> Pending<Self> {
+        self.begin("release", Breach::RELEASE_HANGS, Self::release)
+    }
+
+    fn begin(mut self, method: &str, breach: Breach, call: fn(&mut Self)) -> Pending<Self> {
+        let what = format!("`{method}` of client {}", self.number());
+        Pending::start(self.caller.server.clone(), what, breach, move || {
+            call(&mut self);
+            self
+        })
+    }
+
+    fn call(&mut self, method: &str, breach: Breach, done: &str, call: fn(&mut dyn NamedLock)) {
+        let (client, name) = (self.number(), &self.name);
+        let server = self.caller.server.clone();
+        server
+            .referee()
+            .emit(|| Event::Calls(client, ClientRequest::Other(format!("{method} {name:?}"))));
+        self.caller.call(format!("`{method}` of {name:?}"), breach, move |lock| call(&mut **lock));
+        server.referee().emit(|| Event::Returns(client, format!("{done} {name:?}")));
+    }
+}

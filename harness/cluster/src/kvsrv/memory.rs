@@ -1,0 +1,88 @@
+//! Measures the memory that clerks leave behind (rule V7).
+
+use std::ops::Range;
+
+use lab_history::versions::{Request, found_in_words};
+use lab_record::heap::{HeapMeter, Threads};
+use lab_rules::{Breach, v_versions};
+use labapi::{PutOutcome, Versioned};
+use labrpc::ClientEnd;
+use labrpc_host::{Network, Server};
+use labrt::thread;
+use labrt::time::Duration;
+use labrt_host::{Clock, clock};
+
+use super::cluster::SingleServer;
+use crate::events::{ClientRequest, Event};
+
+const KEY: &str = "many";
+/// The pause after a round of clerks. Their threads end, and the runtime drops their timers.
+const PAUSE: Duration = Duration::from_secs(10);
+
+impl SingleServer {
+    /// Lets `count` clerks read and write one key, one after another. Afterwards the heap must be
+    /// about as large as before. As many clerks come before the measurement, so that the queues and
+    /// pools of the runtime have their sizes.
+    ///
+    /// These clerks have a network of their own. No history, checker or picture records it, so the
+    /// harness itself keeps nothing for them.
+    pub fn check_memory_after(&self, count: usize) {
+        let incarnation = self.incarnation(0).expect("the server runs");
+        let services = incarnation.ask("services", |server| server.services());
+        let (network, (client, machine)) = (Network::new(), self.add_client());
+        network
+            .add_server("server", Server::new(&incarnation.machine, services.unwrap_or_default()));
+        let end = network.make_end_on(&machine, "clerks", "server");
+        network.enable("clerks", true);
+
+        let words = format!("twice {count} clerks use {KEY:?}; their messages are not shown");
+        self.referee().emit(|| Event::Calls(client, ClientRequest::Other(words)));
+        let server = self.clone();
+        let growth = machine.call("clerks", move || {
+            let round = |numbers: Range<usize>| {
+                numbers.for_each(|number| server.visit(&end, number));
+                thread::sleep(PAUSE);
+            };
+            round(0..count);
+            let meter = start_meter();
+            round(count..2 * count);
+            meter.growth_bytes()
+        });
+        self.shared.kind.log.lock().answered_count += 4 * count as u64;
+        self.check(v_versions::check_memory(count, growth.expect("nobody crashes a client")));
+    }
+
+    /// A new clerk reads the key, and writes it. `number` clerks came before it.
+    fn visit(&self, end: &ClientEnd, number: usize) {
+        let mut clerk = (self.shared.kind.code.make_clerk)(end.clone());
+        let (value_of, version) = (|version| format!("{version:06}"), number as u64);
+        let expected = (0 < version).then(|| Versioned { value: value_of(version), version });
+        let found = clerk.get(KEY);
+        if found != expected {
+            let (get, expected) = (Request::Get.in_words(KEY), found_in_words(expected.as_ref()));
+            let seen = format!("it returned {}", found_in_words(found.as_ref()));
+            self.fail(
+                Breach::WRONG_READ,
+                format!("{get} of a new clerk to return {expected}"),
+                seen,
+            );
+        }
+        let value = value_of(version + 1);
+        let outcome = clerk.put(KEY, &value, version);
+        if outcome != PutOutcome::Done {
+            let put = Request::Put { value, version }.in_words(KEY);
+            let expected = format!("{put} to return `Done`: it names the right version");
+            self.fail(Breach::WRONG_OUTCOME, expected, format!("it returned `{outcome:?}`"));
+        }
+    }
+}
+
+fn start_meter() -> HeapMeter {
+    let threads = if clock() == Some(Clock::Virtual) { Threads::Own } else { Threads::All };
+    HeapMeter::start(threads).unwrap_or_else(|| {
+        labrt_host::fail(
+            "this battery cannot measure memory\n\
+             make `lab_tests::CountingAllocator` its global allocator, as tests/tests/battery.rs does",
+        )
+    })
+}

@@ -1,0 +1,184 @@
+//! One run of a scenario: its groups, its time limit, and the checks at its end.
+
+use std::ops::Deref;
+use std::sync::Arc;
+
+use lab_messages::{GroupIndex, Label, Members, Party, ServerId};
+use lab_record::Figures;
+use lab_rules::{Breach, SnapshotSource, Violation, seconds};
+use labrpc_host::Delay;
+use labrt::thread;
+use labrt::time::Duration;
+use labrt_host::{Clock, clock, now};
+use parking_lot::Mutex;
+
+use crate::group::{Group, GroupKind};
+use crate::overload;
+use crate::referee::Referee;
+use crate::submission::Submission;
+use crate::world::World;
+
+/// The time limit of a test.
+///
+/// The classic battery compares the time only at the end of a test. This one ends the test at the
+/// limit, so a server that never answers is a failure and not a hang.
+const TEST_LIMIT: Duration = Duration::from_secs(120);
+/// How often the harness looks for calls and operations that hang, so that such a test ends early.
+const LOOKS: u32 = 6;
+
+/// The two classic settings of the network.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Net {
+    /// No message is lost, and all are fast.
+    Reliable,
+    /// Requests take up to 26 ms. A tenth of the requests and a tenth of the replies are lost.
+    Unreliable,
+}
+
+/// The argument of a scenario. It makes groups of servers, which share one [`World`].
+#[derive(Clone)]
+pub struct Lab {
+    pub(crate) submission: Submission,
+    pub(crate) world: Arc<World>,
+    groups: Arc<Mutex<Vec<Arc<dyn AnyGroup>>>>,
+}
+
+impl Deref for Lab {
+    type Target = World;
+
+    fn deref(&self) -> &World {
+        &self.world
+    }
+}
+
+/// A group of any kind.
+trait AnyGroup: Send + Sync {
+    fn server_count(&self) -> usize;
+    fn applied_count(&self) -> u64;
+    fn check_all_answer(&self);
+    fn check_at_end(&self);
+    fn kill_all(&self);
+}
+
+impl<K: GroupKind> AnyGroup for Group<K> {
+    fn server_count(&self) -> usize {
+        self.len()
+    }
+
+    fn applied_count(&self) -> u64 {
+        self.shared.kind.applied_count()
+    }
+
+    fn check_all_answer(&self) {
+        Group::check_all_answer(self);
+    }
+
+    fn check_at_end(&self) {
+        K::check_at_end(self);
+    }
+
+    fn kill_all(&self) {
+        Group::kill_all(self);
+    }
+}
+
+impl Lab {
+    /// Starts the time limit, and measures from now on how much time other processes take.
+    #[doc(hidden)]
+    pub fn begin(submission: Submission, referee: Arc<Referee>) -> Self {
+        overload::watch(referee.overload.clone());
+        let lab = Self { submission, world: Arc::new(World::new(referee)), groups: Arc::default() };
+        let watched = lab.clone();
+        thread::spawn(move || watched.watch_time());
+        lab
+    }
+
+    /// Under the virtual clock, lifts the limits of 120 s for the test and of 20 s for an operation.
+    /// The scenario must then give each of its waits a limit.
+    pub fn lift_time_limits(&self) {
+        let is_virtual = clock() == Some(Clock::Virtual);
+        self.referee.note(|notes| notes.has_own_limits = is_virtual);
+    }
+
+    fn watch_time(&self) {
+        let mut look_count = 0;
+        while look_count < LOOKS {
+            thread::sleep(TEST_LIMIT / LOOKS);
+            self.groups().iter().for_each(|group| group.check_all_answer());
+            if !self.referee.note(|notes| notes.has_own_limits) {
+                self.check_none_hangs();
+                look_count += 1;
+            }
+        }
+        let too_long = Violation::new(
+            Breach::TEST_TOO_LONG,
+            format!("the test to be over in under {}", seconds(TEST_LIMIT)),
+            "it is still going on",
+        );
+        self.referee.fail(too_long.within(TEST_LIMIT));
+    }
+
+    fn groups(&self) -> Vec<Arc<dyn AnyGroup>> {
+        self.groups.lock().clone()
+    }
+
+    /// Messages take `latency` under the virtual clock. Under the real clock, the threads themselves
+    /// take time.
+    pub(crate) fn set_network(&self, net: Net, latency: Delay) {
+        self.network().set_reliable(net == Net::Reliable);
+        if clock() == Some(Clock::Virtual) {
+            self.network().set_latency(latency);
+        }
+    }
+
+    /// Adds a group whose servers have not started yet. A later group without a `label` gets its
+    /// number as one.
+    pub(crate) fn add_group<K: GroupKind>(
+        &self,
+        kind: K,
+        label: Option<Label>,
+        servers: usize,
+        snapshots: SnapshotSource,
+    ) -> Group<K> {
+        let earlier = self.groups();
+        let group = GroupIndex(earlier.len());
+        let mut label = label;
+        if label.is_none() && !earlier.is_empty() {
+            label = Some(Label::Place(group));
+        }
+        let name = |number| match &label {
+            Some(label) => format!("server {number} of {label}"),
+            None => format!("server {number}"),
+        };
+        let names: Vec<String> = (0..servers).map(name).collect();
+        for (number, name) in names.iter().enumerate() {
+            self.directory.add(name.clone(), Party::Server(ServerId { group, number }));
+        }
+        let offset = earlier.iter().map(|group| group.server_count()).sum();
+        let members = Members { group, label, names, offset, has_raft: K::HAS_RAFT };
+        let made = Group::of(kind, self.world.clone(), members, snapshots);
+        self.groups.lock().push(Arc::new(made.clone()));
+        made
+    }
+
+    /// Ends the scenario: takes the figures, checks the history, and stops all groups.
+    #[doc(hidden)]
+    pub fn end(&self) {
+        let groups = self.groups();
+        let applied: u64 = groups.iter().map(|group| group.applied_count()).sum();
+        let answered =
+            self.history.lock().operations().iter().filter(|it| it.returned.is_some()).count();
+        let figures = Figures {
+            time: now(),
+            peer_count: groups.iter().map(|group| group.server_count() as u32).sum(),
+            rpc_count: self.network().total_count(),
+            byte_count: self.network().total_bytes(),
+            command_count: applied + answered as u64,
+        };
+        self.check_linearizable();
+        groups.iter().for_each(|group| group.check_at_end());
+        groups.iter().for_each(|group| group.kill_all());
+        // The test can still fail up to here.
+        self.referee.note(|notes| notes.figures = figures);
+    }
+}

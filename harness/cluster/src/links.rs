@@ -1,0 +1,95 @@
+//! The links of a group, and the messages on them.
+
+use lab_messages::Envelope;
+use lab_picture::Standing;
+use labrpc_host::{Event, Hold, Stage};
+
+use crate::events::ServerEvent;
+use crate::group::{Group, GroupKind};
+
+impl<K: GroupKind> Group<K> {
+    /// Enables or disables all ends between two groups, in both directions.
+    pub(crate) fn link(&self, group: &[usize], others: &[usize], enabled: bool) {
+        for &one in group {
+            for &other in others {
+                self.enable(one, other, enabled);
+                self.enable(other, one, enabled);
+            }
+        }
+    }
+
+    fn enable(&self, from: usize, to: usize, enabled: bool) {
+        let incarnation = {
+            let slot = &self.shared.slots.lock()[from];
+            slot.incarnation.is_some().then_some(slot.incarnations)
+        };
+        if let Some(incarnation) = incarnation {
+            self.emit(from, || ServerEvent::Link(to, enabled));
+            self.network().enable(&self.end_name(from, to, incarnation), enabled);
+        }
+    }
+
+    /// Makes an end to `server` for the test itself.
+    pub fn make_extra_end(&self, name: &str, server: usize) {
+        self.network().make_end(name, self.name(server));
+        self.network().enable(name, true);
+    }
+
+    /// Stops messages from one server to another.
+    pub fn cut(&self, from: usize, to: usize) {
+        self.network().cut(self.name(from), self.name(to));
+    }
+
+    /// Connects all servers with each other.
+    pub fn connect_all(&self) {
+        self.divide(&[&self.everyone()]);
+    }
+
+    /// Connects the servers of each side only with each other. The connections of clients do not
+    /// change.
+    pub fn divide(&self, sides: &[&[usize]]) {
+        for (number, side) in sides.iter().enumerate() {
+            sides[..number].iter().for_each(|other| self.link(side, other, false));
+            self.link(side, side, true);
+            let majority = self.quorum().is_reached_by(side.len());
+            let standing = if majority { Standing::Connected } else { Standing::CutOff };
+            for server in *side {
+                self.update(*server, |status| {
+                    if status.standing != Standing::Crashed {
+                        status.standing = standing;
+                    }
+                });
+            }
+        }
+    }
+
+    /// Holds back the messages from or to this group for which `is_held` is true.
+    #[must_use = "dropping the hold ends it"]
+    pub fn hold(&self, is_held: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static) -> Hold {
+        let (group, directory) = (self.id(), self.directory.clone());
+        self.network().hold(move |message| {
+            let envelope = Envelope { message, group, directory: &directory };
+            envelope.concerns_group() && is_held(&envelope)
+        })
+    }
+
+    /// Calls `see` at each stage of each message from or to this group, from now on.
+    pub fn tap(&self, see: impl Fn(Stage, &Envelope<'_>) + Send + Sync + 'static) {
+        let (group, directory) = (self.id(), self.directory.clone());
+        self.network().tap(move |event: &Event<'_>| {
+            let envelope = Envelope { message: &event.message, group, directory: &directory };
+            if envelope.concerns_group() {
+                see(event.stage, &envelope);
+            }
+        });
+    }
+
+    /// Calls `see` with every request from or to this group that is sent from now on.
+    pub fn watch(&self, see: impl Fn(&Envelope<'_>) + Send + Sync + 'static) {
+        self.tap(move |stage, envelope| {
+            if stage == Stage::RequestSent {
+                see(envelope);
+            }
+        });
+    }
+}

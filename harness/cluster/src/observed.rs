@@ -1,0 +1,33 @@
+//! Tells the observer of a run about the servers of a group.
+
+use lab_messages::ServerId;
+use labapi::SaveChange;
+use labrt_host::Machine;
+
+use crate::events::{Event, ServerEvent};
+use crate::group::{Group, GroupKind};
+
+impl<K: GroupKind> Group<K> {
+    pub(crate) fn emit(&self, number: usize, event: impl FnOnce() -> ServerEvent) {
+        self.referee.emit(|| Event::Server(ServerId { group: self.id(), number }, event()));
+    }
+
+    /// A server starts on `machine`. Returns the function that tells of its saves.
+    pub(crate) fn observe_incarnation(
+        &self,
+        number: usize,
+        machine: &Machine,
+    ) -> impl Fn(SaveChange) + Send + Sync + use<K> {
+        let (server, observer) =
+            (ServerId { group: self.id(), number }, self.referee.observer.clone());
+        if let Some(observer) = observer.clone() {
+            observer.see(Event::Server(server, ServerEvent::Starts(machine.id())));
+            machine.on_crash(move || observer.see(Event::Server(server, ServerEvent::Crashes)));
+        }
+        move |change| {
+            if let Some(observer) = &observer {
+                observer.see(Event::Server(server, ServerEvent::Saves(change)));
+            }
+        }
+    }
+}

@@ -1,0 +1,298 @@
+//! Makes a cluster of Rafts, each with a service of the harness, and controls it.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use lab_messages::INDEX_LIMIT;
+use lab_picture::Standing;
+use lab_rules::applied::AppliedLog;
+use lab_rules::{Act, Breach, Check, ServerIncarnation, SnapshotSource, Violation, shown};
+use labapi::{ApplyMsg, Raft, State};
+use labrpc_host::Delay;
+use labrt::channel::{Receiver, bounded};
+use labrt::thread;
+use labrt::time::Duration;
+use labrt_host::now;
+use parking_lot::Mutex;
+
+use crate::events::ServerEvent;
+use crate::group::{Group, GroupKind};
+use crate::lab::{Lab, Net};
+use crate::submission::Submission;
+
+/// The delay of a message under the virtual clock. Without it, a command would be committed at the
+/// moment when a client gives it, and time would stand still while a client never waits.
+const LATENCY_MIN: Duration = Duration::from_micros(100);
+const LATENCY_MAX: Duration = Duration::from_millis(2);
+
+/// A group of Rafts. The harness is the service on top of each.
+pub type Cluster = Group<Rafts>;
+
+/// The kind of a [`Cluster`].
+pub struct Rafts {
+    submission: Submission,
+    /// The interval of the service's snapshots. `None`: it makes none, and ignores those that are
+    /// delivered.
+    snapshots: Option<Interval>,
+    applied: AppliedLog,
+    /// Until when the service of each server takes no delivery after the next one.
+    busy_until: Mutex<Vec<Duration>>,
+    lag: Mutex<ServiceLag>,
+}
+
+/// How far the services of the harness are behind their Rafts.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ServiceLag {
+    /// The time that a service needs for each delivery.
+    pub delivery_time: Duration,
+    /// A service takes this many more entries before it hands a snapshot to its Raft (rule N9).
+    pub snapshot_entries: u64,
+}
+
+impl GroupKind for Rafts {
+    type Server = dyn Raft;
+
+    fn start(group: &Cluster, server: usize) {
+        group.begin_incarnation(server, |who, saved| {
+            group.check(group.applied().begin_incarnation(who, &saved.snapshot()));
+            let cluster = group.clone();
+            move |peers, persister| {
+                let (apply, deliveries) = bounded(0);
+                let make_raft = cluster.shared.kind.submission.make_raft();
+                let raft = make_raft(peers, server, persister, apply);
+                let services = raft.services();
+                let applier = Applier {
+                    cluster,
+                    who,
+                    raft: raft.clone(),
+                    has_delivered: false,
+                    due_snapshots: VecDeque::new(),
+                };
+                (raft, services, Box::new(move || applier.run(&deliveries)))
+            }
+        });
+    }
+
+    fn state(raft: &dyn Raft) -> State {
+        raft.state()
+    }
+
+    fn kill(raft: &dyn Raft) {
+        raft.kill();
+    }
+
+    fn applied_count(&self) -> u64 {
+        self.applied.max_index()
+    }
+}
+
+impl Lab {
+    /// A cluster without snapshots. All servers are connected.
+    pub fn cluster(&self, servers: usize, net: Net) -> Cluster {
+        self.cluster_with(servers, net, None)
+    }
+
+    /// A cluster with a snapshot every ten entries. All servers are connected.
+    pub fn snapshotting_cluster(&self, servers: usize, net: Net) -> Cluster {
+        self.cluster_with(servers, net, Some(Interval { entries: 10, only: None }))
+    }
+
+    /// A cluster whose services make these snapshots. All servers are connected.
+    pub fn cluster_with(&self, servers: usize, net: Net, snapshots: Option<Interval>) -> Cluster {
+        Cluster::new(self, servers, net, snapshots)
+    }
+}
+
+impl Cluster {
+    /// Makes a cluster, starts all servers and connects them. Long delays are on: a call to a
+    /// server that cannot be reached fails after up to 7 s.
+    pub(crate) fn new(lab: &Lab, servers: usize, net: Net, snapshots: Option<Interval>) -> Self {
+        let rafts = Rafts {
+            submission: lab.submission,
+            snapshots,
+            applied: AppliedLog::new(servers),
+            busy_until: Mutex::new(vec![Duration::ZERO; servers]),
+            lag: Mutex::default(),
+        };
+        lab.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
+        lab.network().set_long_delays(true);
+        let cluster = lab.add_group(rafts, None, servers, SnapshotSource::Battery);
+        cluster.all().for_each(|server| cluster.start_server(server));
+        cluster.all().for_each(|server| cluster.connect(server));
+        cluster
+    }
+
+    /// The server that is `steps` after `server`, in a circle.
+    pub fn after(&self, server: usize, steps: usize) -> usize {
+        (server + steps) % self.len()
+    }
+
+    /// The servers that follow `server`, in a circle.
+    pub fn next_servers<const COUNT: usize>(&self, server: usize) -> [usize; COUNT] {
+        std::array::from_fn(|place| self.after(server, place + 1))
+    }
+
+    /// The deliveries of all servers.
+    pub fn applied(&self) -> &AppliedLog {
+        &self.shared.kind.applied
+    }
+
+    /// Crashes `server` if it runs, starts it again, and connects it.
+    pub fn restart(&self, server: usize) {
+        self.start_server(server);
+        self.connect(server);
+    }
+
+    /// Connects `server` with all connected servers, in both directions.
+    pub fn connect(&self, server: usize) {
+        self.update(server, |status| status.standing = Standing::Connected);
+        self.link(&[server], &self.connected(), true);
+    }
+
+    /// Disconnects `server` from all servers, in both directions.
+    pub fn disconnect(&self, server: usize) {
+        self.link(&[server], &self.everyone(), false);
+        self.update(server, |status| {
+            if status.standing == Standing::Connected {
+                status.standing = Standing::CutOff;
+            }
+        });
+    }
+
+    /// The servers that are connected.
+    pub fn connected(&self) -> Vec<usize> {
+        self.all().filter(|server| self.is_connected(*server)).collect()
+    }
+
+    /// Whether `server` is up and connected.
+    pub fn is_connected(&self, server: usize) -> bool {
+        self.status(server).standing == Standing::Connected
+    }
+
+    /// The service of `server` takes one more delivery, and then none for the rest of this `time`.
+    pub fn keep_service_busy(&self, server: usize, time: Duration) {
+        self.shared.kind.busy_until.lock()[server] = now() + time;
+    }
+
+    /// Lets all services lag from now on.
+    pub fn set_service_lag(&self, lag: ServiceLag) {
+        *self.shared.kind.lag.lock() = lag;
+    }
+
+    /// The leader may use `most` bytes to repair the log of `follower`, and has used `bytes`. `what`
+    /// names them.
+    pub fn check_repair(&self, follower: usize, most: u64, bytes: u64, what: &str) {
+        self.check(self.checkers().look_up(|it| it.check_repair(follower, most, bytes, what)));
+    }
+
+    /// With snapshots, the saved Raft state must stay small.
+    pub fn check_saved_state_bytes(&self) {
+        const BYTES_MAX: usize = 2000;
+        let expected = format!("a saved log of less than {BYTES_MAX} bytes, with snapshots");
+        self.check_raft_state_bytes(BYTES_MAX - 1, Breach::LOG_TOO_LARGE, &expected);
+    }
+
+    /// Crashes all servers, and then restarts them.
+    pub fn crash_and_restart_all(&self) {
+        self.all().for_each(|server| self.crash(server));
+        self.all().for_each(|server| self.restart(server));
+    }
+}
+
+/// The snapshots of a service. It makes them in its loop, and does not receive from the apply
+/// channel meanwhile (rule N9).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Interval {
+    /// The number of entries between two snapshots. 10 means at the indexes 9, 19, 29 and so on.
+    pub entries: u64,
+    /// The only server whose service makes snapshots; `None`: all do.
+    pub only: Option<usize>,
+}
+
+struct Applier {
+    cluster: Cluster,
+    who: ServerIncarnation,
+    raft: Arc<dyn Raft>,
+    /// Whether the Raft has delivered anything in this incarnation.
+    has_delivered: bool,
+    /// The indexes of the snapshots that the service has not handed over yet.
+    due_snapshots: VecDeque<u64>,
+}
+
+impl Applier {
+    /// Receives until the Raft closes the channel.
+    fn run(mut self, deliveries: &Receiver<ApplyMsg>) {
+        while let Ok(message) = deliveries.recv() {
+            let applied = self.apply(message);
+            self.cluster.check(applied);
+            self.has_delivered = true;
+            let busy_until = self.cluster.shared.kind.busy_until.lock()[self.who.server];
+            let delivery_time = self.cluster.shared.kind.lag.lock().delivery_time;
+            let rest = busy_until.saturating_sub(now()).max(delivery_time);
+            if !rest.is_zero() {
+                thread::sleep(rest);
+            }
+        }
+    }
+
+    /// Hands over each due snapshot that is far enough behind the index `applied`.
+    fn hand_over_snapshots(&mut self, applied: u64) {
+        let Self { cluster, who, raft, due_snapshots, .. } = self;
+        let lag = cluster.shared.kind.lag.lock().snapshot_entries;
+        while let Some(&index) = due_snapshots.front()
+            && index + lag <= applied
+        {
+            due_snapshots.pop_front();
+            let snapshot = cluster.applied().snapshot(index);
+            cluster.emit(who.server, || ServerEvent::Snapshots(index));
+            cluster.checkers().snapshot_made(who.server, index, &snapshot);
+            raft.snapshot(index, snapshot);
+        }
+    }
+
+    fn apply(&mut self, message: ApplyMsg) -> Check {
+        let Self { cluster, who, .. } = &*self;
+        let (server, snapshots) = (who.server, cluster.shared.kind.snapshots);
+        match message {
+            ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
+            ApplyMsg::Command { index: index @ (0 | INDEX_LIMIT..), .. }
+            | ApplyMsg::Snapshot { index: index @ INDEX_LIMIT.., .. } => {
+                cluster.emit(server, || ServerEvent::DeliversNoEntry(index));
+                return Err(Violation::new(
+                    Breach::NO_SUCH_INDEX,
+                    format!("server {server} to deliver entries of its log; the first index is 1"),
+                    format!("it delivered index {index}"),
+                )
+                .by(Act::Now(server)));
+            }
+            ApplyMsg::Snapshot { index, data, .. } => {
+                cluster.update(server, |status| status.applied = Some(index));
+                cluster.emit(server, || ServerEvent::DeliversSnapshot(index));
+                cluster.applied().install(*who, index, &data)?;
+                cluster.checkers().judge(server, |known| known.applied_snapshot(*who, index));
+            }
+            ApplyMsg::Command { index, command } => {
+                cluster.update(server, |status| status.applied = Some(index));
+                cluster.emit(server, || ServerEvent::Delivers(index, shown(&command)));
+                cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
+                let recorded = cluster.applied().record(*who, index, command);
+                recorded.map_err(|violation| {
+                    let last = cluster.applied().last_applied_in(*who).unwrap_or_default();
+                    let is_first = !self.has_delivered;
+                    cluster
+                        .checkers()
+                        .look_up(|it| it.why_out_of_order(violation, *who, last, index, is_first))
+                })?;
+                let is_due = |snapshots: &Interval| {
+                    (index + 1).is_multiple_of(snapshots.entries)
+                        && snapshots.only.is_none_or(|only| only == server)
+                };
+                if snapshots.as_ref().is_some_and(is_due) {
+                    self.due_snapshots.push_back(index);
+                }
+                self.hand_over_snapshots(index);
+            }
+        }
+        Ok(())
+    }
+}

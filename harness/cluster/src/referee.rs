@@ -1,0 +1,239 @@
+//! Collects the results of a run: the first violation, the figures, and the last known state of
+//! each server. `runner/trial.rs` decides the verdict.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use lab_history::Evidence;
+use lab_messages::Members;
+use lab_picture::Standing;
+use lab_record::{Figures, Note, Overload};
+use lab_rules::{Breach, Checkers, ShownState, Situation, Violation};
+use labrt_host::{RunReport, now};
+use parking_lot::Mutex;
+
+use crate::attempts::Attempts;
+use crate::events::{Event, Observer};
+use crate::overload::OverloadMeter;
+use crate::steps::Steps;
+
+/// Collects the data for the verdict. The run and its caller share it.
+pub struct Referee {
+    notes: Mutex<Notes>,
+    checkers: Mutex<Vec<(Arc<Members>, Checkers)>>,
+    pub(crate) overload: Arc<Mutex<OverloadMeter>>,
+    pub(crate) attempts: Arc<Mutex<Attempts>>,
+    pub(crate) observer: Option<Arc<dyn Observer>>,
+    /// Whether the test fails if a checker finds this breach.
+    fails_for: Box<dyn Fn(Breach) -> bool + Send + Sync>,
+}
+
+/// The facts that every run keeps for its verdict, also without an observer.
+#[derive(Clone, Default)]
+pub struct Notes {
+    /// The violation that has ended the run.
+    pub violation: Option<Violation>,
+    /// The rule that this scenario tests by stalling threads. Messages cannot show a breach of it.
+    /// So the report names it as the first alternative to the rule that the messages show.
+    pub suspect: Option<&'static str>,
+    /// The cost of a run that has passed.
+    pub figures: Figures,
+    /// A remark for the reader of a failure, for example that the test plays some of the servers.
+    pub stage: Option<String>,
+    /// All groups, by their places.
+    pub groups: Vec<Arc<Members>>,
+    /// The servers of all groups, one group after the other.
+    pub servers: Vec<ServerStatus>,
+    /// The breaches that did not fail this test, each kind once.
+    pub warnings: Vec<Violation>,
+    /// Other facts that belong to every verdict.
+    pub remarks: Vec<Note>,
+    /// The drawn steps of a random run.
+    pub steps: Steps,
+    /// Its drawn sizes, rates and durations.
+    pub dimensions: crate::dimension::Drawn,
+    /// Whether the scenario gives each wait a limit of its own, instead of the limits of a test.
+    pub(crate) has_own_limits: bool,
+    /// The rare situations that the run has reached.
+    pub situations: BTreeSet<Situation>,
+    /// Whether the scenario has made a client.
+    pub has_clients: bool,
+    /// Whether the test plays the peers of the only real server, which therefore never leads.
+    pub is_scripted: bool,
+    /// Whether any server has saved a snapshot.
+    pub has_snapshots: bool,
+    /// Whether any server has restarted.
+    pub has_restarts: bool,
+    /// The reason why no order explains the answers of the clients.
+    pub evidence: Option<Evidence>,
+    /// The owners of the shards and their answers, if the service is sharded.
+    pub shard_notes: Option<crate::ShardNotes>,
+}
+
+/// A server at the end of a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ServerStatus {
+    /// Its role, term and commit index.
+    pub shown: ShownState,
+    /// Its last delivery in this incarnation.
+    pub applied: Option<u64>,
+    /// Whether it is up and connected.
+    pub standing: Standing,
+}
+
+impl Referee {
+    /// `fails_for` says whether a breach fails this test.
+    pub fn new(
+        fails_for: impl Fn(Breach) -> bool + Send + Sync + 'static,
+        observer: Option<Arc<dyn Observer>>,
+    ) -> Self {
+        let (notes, checkers, overload, attempts) = Default::default();
+        Self { notes, checkers, overload, attempts, observer, fails_for: Box::new(fails_for) }
+    }
+
+    /// Makes the event only if the run has an observer. Most runs have none.
+    pub(crate) fn emit(&self, event: impl FnOnce() -> Event) {
+        if let Some(observer) = &self.observer {
+            observer.see(event());
+        }
+    }
+
+    /// Ends the run, because a rule is broken. The first violation counts.
+    pub fn fail(&self, violation: Violation) -> ! {
+        labrt_host::fail(self.found(violation))
+    }
+
+    /// A checker has found a breach. It ends the run if the test fails for it, and is a warning
+    /// otherwise. Unlike [`Referee::fail`], this returns: observers must not unwind.
+    pub(crate) fn report(&self, violation: Violation) {
+        if self.note(|notes| notes.violation.is_some()) {
+            return;
+        }
+        if (self.fails_for)(violation.breach) {
+            return labrt_host::stop(self.found(violation));
+        }
+        let is_known =
+            |notes: &mut Notes| notes.warnings.iter().any(|known| known.breach == violation.breach);
+        if !self.note(is_known) {
+            // Only the end of the run shows whether a missing save is worth a warning.
+            if !violation.breach.is_missing_save {
+                self.emit(|| Event::Warning(violation.clone()));
+            }
+            self.note(|notes| notes.warnings.push(violation.at(now())));
+        }
+    }
+
+    /// The scenario has found a breach. Ends the run, unless that is a cost at which this test does not
+    /// aim.
+    pub(crate) fn charge(&self, violation: Violation) {
+        if !self.tolerates(violation.breach) {
+            self.fail(violation);
+        }
+        self.report(violation);
+    }
+
+    pub(crate) fn tolerates(&self, breach: Breach) -> bool {
+        breach.is_cost && !(self.fails_for)(breach)
+    }
+
+    fn found(&self, violation: Violation) -> String {
+        let suspect =
+            if violation.breach.is_safety() { self.note(|notes| notes.suspect) } else { None };
+        let mut violation = violation.at(now()).suspecting(suspect);
+        if let Some(client) = violation.waiting_client() {
+            let attempts = self.attempts.lock().in_words(client);
+            violation.seen.extend(attempts.iter().map(|line| format!("\n{line}")));
+        }
+        let text = violation.to_string();
+        self.overload.lock().breach(violation.limit);
+        self.look_at_servers();
+        self.emit(|| Event::Failure(violation.clone()));
+        self.note(|notes| {
+            notes.violation.get_or_insert(violation);
+        });
+        text
+    }
+
+    /// The violation if messages do not have the field names of Figure 2. Then a test that uses
+    /// these fields cannot judge, even if it passed.
+    pub fn unreadable(&self) -> Option<Violation> {
+        let groups = self.checkers.lock();
+        let renamed =
+            groups.iter().find_map(|(_, it)| it.look_up(|known| known.coverage.renamed()))?;
+        Some(Violation::new(
+            Breach::UNREADABLE_MESSAGE,
+            "messages with the field names of Figure 2, in snake case, as this test needs",
+            format!("no message has those of {renamed}"),
+        ))
+    }
+
+    /// How late the machine was in the run with this report; `None` under the virtual clock.
+    pub fn overload(&self, report: &RunReport, own_cpu: Duration) -> Option<Overload> {
+        self.overload.lock().overload(report, own_cpu)
+    }
+
+    /// Adds a note that is part of every report.
+    pub(crate) fn remark(&self, remark: String) {
+        self.note(|notes| notes.remarks.push(Note::remark(remark)));
+    }
+
+    /// Reads or changes the notes.
+    pub fn note<T>(&self, change: impl FnOnce(&mut Notes) -> T) -> T {
+        change(&mut self.notes.lock())
+    }
+
+    /// Changes the status of the server in this `lane`. It stays as it was when a rule was broken.
+    pub(crate) fn update(&self, lane: usize, change: impl FnOnce(&mut ServerStatus)) {
+        self.note(|notes| {
+            if notes.violation.is_none() {
+                change(&mut notes.servers[lane]);
+            }
+        });
+    }
+
+    /// Notes the state that each server shows now.
+    fn look_at_servers(&self) {
+        for (members, checkers) in &*self.checkers.lock() {
+            for server in 0..members.len() {
+                let shown = checkers.shown(server);
+                self.update(members.offset + server, |status| status.shown = shown);
+            }
+        }
+    }
+
+    /// Whether a committed entry of any group contains these bytes.
+    pub(crate) fn was_committed(&self, bytes: &[u8]) -> bool {
+        self.checkers.lock().iter().any(|(_, it)| it.look_up(|known| known.was_committed(bytes)))
+    }
+
+    /// Adds the servers of a new group to the notes.
+    pub(crate) fn add_group(&self, members: &Arc<Members>, checkers: &Checkers) {
+        self.note(|notes| {
+            notes.servers.resize(members.offset + members.len(), ServerStatus::default());
+            notes.groups.push(members.clone());
+        });
+        self.emit(|| Event::Group(members.clone()));
+        self.checkers.lock().push((members.clone(), checkers.clone()));
+    }
+
+    /// The notes of a run that is over. Call it only once.
+    pub fn notes(&self) -> Notes {
+        self.look_at_servers();
+        let mut notes = self.notes.lock().clone();
+        // The referee lets go of the checkers, because they refer to it.
+        for (_, checkers) in std::mem::take(&mut *self.checkers.lock()) {
+            checkers.look_up(|known| {
+                notes.remarks.extend(known.coverage.gaps());
+                notes.situations.extend(known.situations());
+                notes.has_snapshots |= known.has_snapshots();
+                notes.has_restarts |= known.has_restarts();
+            });
+        }
+        // Saving matters only where servers restart. The tests before part 2C say nothing about it.
+        if !notes.has_restarts {
+            notes.warnings.retain(|warning| !warning.breach.is_missing_save);
+        }
+        notes
+    }
+}

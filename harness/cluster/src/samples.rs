@@ -1,0 +1,126 @@
+//! Requests of the submission, from which scripted peers make their own.
+
+use std::collections::BTreeMap;
+
+use lab_messages::{
+    Counter, EntryId, Field, Kind, Zeros, encoded, entries_of, extras_of, is_complete,
+    rewrite_entry, sample_entry, sequence,
+};
+use lab_rules::applied::Command;
+use labrpc::MethodName;
+
+use crate::rafts::Cluster;
+use crate::wiretap::{RecordedMessage, Wiretap};
+
+/// The term and the command of an entry from a scripted peer.
+pub type PlayedEntry = (u64, Command);
+
+/// A method, and the bytes of its argument.
+type PlayedRequest = (MethodName, Vec<u8>);
+
+/// One request of each kind.
+pub(crate) struct Samples {
+    vote: RecordedMessage,
+    append: RecordedMessage,
+    snapshot: Option<RecordedMessage>,
+    zeros: Zeros,
+    counters: Vec<Counter>,
+}
+
+impl Samples {
+    /// `None` if the submission has sent no vote request or no entry that can be copied.
+    pub(crate) fn of(cluster: &Cluster, wiretap: &Wiretap, subject: usize) -> Option<Self> {
+        let all = wiretap.requests(|request| request.from.is_some());
+        let mut zeros = Zeros::default();
+        all.iter().for_each(|request| zeros.learn(&request.bytes));
+        // Only the first leader shows which of the requests before it were pre-votes.
+        let pre_votes = cluster.directory.pre_votes(cluster.id());
+        let kind = |it: &RecordedMessage| Kind::of(&pre_votes.read(it.method.method, &it.bytes));
+        let best = |wanted: Kind| {
+            let fits = |it: &&RecordedMessage| {
+                let has_entry = wanted != Kind::AppendEntries || sample_entry(&it.bytes).is_some();
+                it.kind == wanted && kind(it) == Some(wanted) && is_complete(&it.bytes) && has_entry
+            };
+            // An additional field may name the receiver, so a request to the subject is best.
+            all.iter().filter(fits).max_by_key(|it| it.to == subject).cloned()
+        };
+        let (vote, append) = (best(Kind::RequestVote)?, best(Kind::AppendEntries)?);
+        let counters = counters_of(&all).unwrap_or_default();
+        Some(Self { vote, append, snapshot: best(Kind::InstallSnapshot), zeros, counters })
+    }
+
+    /// The names of the additional fields of an entry.
+    pub(crate) fn entry_extras(&self) -> Vec<&str> {
+        sample_entry(&self.append.bytes).into_iter().flat_map(extras_of).map(|it| it.0).collect()
+    }
+
+    /// Whether an AppendEntries or its entries have additional fields.
+    pub(crate) fn has_extras(&self) -> bool {
+        self.append.has_extras() || !self.entry_extras().is_empty()
+    }
+
+    pub(crate) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> PlayedRequest {
+        let numbers = [
+            (Field::Term, term),
+            (Field::CandidateId, candidate as u64),
+            (Field::LastLogIndex, last.index),
+            // Each entry of a candidate is older than its candidacy.
+            (Field::LastLogTerm, last.term.min(term.saturating_sub(1))),
+        ];
+        (self.vote.method, self.zeros.rewrite(&self.vote.bytes, &numbers, None))
+    }
+
+    pub(crate) fn append(
+        &self,
+        term: u64,
+        leader: usize,
+        prev: EntryId,
+        entries: &[PlayedEntry],
+        commit: u64,
+    ) -> Option<PlayedRequest> {
+        let sample = sample_entry(&self.append.bytes)?;
+        let entries = (prev.index + 1..).zip(entries);
+        let entries: Vec<_> = entries
+            .map(|(index, (term, command))| {
+                rewrite_entry(sample, EntryId { index, term: *term }, command, &self.counters)
+            })
+            .collect();
+        let numbers = [
+            (Field::Term, term),
+            (Field::LeaderId, leader as u64),
+            (Field::PrevLogIndex, prev.index),
+            (Field::PrevLogTerm, prev.term),
+            (Field::LeaderCommit, commit),
+        ];
+        let entries = Some((Field::Entries, sequence(&entries)));
+        Some((self.append.method, self.zeros.rewrite(&self.append.bytes, &numbers, entries)))
+    }
+
+    pub(crate) fn snapshot(
+        &self,
+        term: u64,
+        leader: usize,
+        last: EntryId,
+        data: &[u8],
+    ) -> Option<PlayedRequest> {
+        let sample = self.snapshot.as_ref()?;
+        let numbers = [
+            (Field::Term, term),
+            (Field::LeaderId, leader as u64),
+            (Field::LastIncludedIndex, last.index),
+            (Field::LastIncludedTerm, last.term),
+        ];
+        Some((
+            sample.method,
+            self.zeros.rewrite(&sample.bytes, &numbers, Some((Field::Data, encoded(data)))),
+        ))
+    }
+}
+
+/// The counters that the last two entries in these requests show.
+fn counters_of(requests: &[RecordedMessage]) -> Option<Vec<Counter>> {
+    let mut log = BTreeMap::new();
+    log.extend(requests.iter().filter_map(|request| entries_of(&request.bytes)).flatten());
+    let (index, last) = log.pop_last()?;
+    Some(Counter::all_of(*log.get(&(index - 1))?, last, index))
+}

@@ -1,0 +1,20 @@
+//! A sharded key/value service under test: its groups, their configurations, and its clients.
+//!
+//! The harness tells messages apart only by their senders and receivers. So the groups may move
+//! shards with any messages.
+
+mod between;
+mod cluster;
+mod configs;
+mod handles;
+mod roster;
+mod script;
+mod shard_notes;
+mod workload;
+
+pub use between::Recording;
+pub(super) use cluster::latency;
+pub use cluster::{ShardGroup, ShardKv, ShardedCluster, ShardedSetup};
+pub use roster::{A, B, C, Crossing};
+pub(crate) use shard_notes::ShardNotes;
+pub use workload::{KEYS, Writers};

@@ -1,0 +1,262 @@
+//! Notes the owners of the shards, and the groups that answered each operation. A failure tells the
+//! path of its shard from these notes. They decide no verdict.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use lab_history::{Action, KvInput};
+use lab_picture::{Arrival, Owners, PathStep, ShardPath, Shards, micros};
+use lab_rules::shown;
+use labapi::{Config, GroupId, NO_GROUP, shard_of};
+use labrpc_host::{Event, Stage};
+use labrt_host::now;
+use parking_lot::Mutex;
+
+use super::roster::Roster;
+use crate::{Notes, World};
+
+/// A longer path leaves out steps in its middle.
+const STEPS_MAX: usize = 16;
+
+/// The notes of one run. Clones share them.
+#[derive(Clone, Default)]
+pub struct ShardNotes(Arc<Mutex<Entries>>);
+
+#[derive(Default)]
+struct Entries {
+    configs: Vec<Owners>,
+    remarks: Vec<PathStep>,
+    operations: Vec<Operation>,
+    /// The place of each client's operation, while it has not returned.
+    open: BTreeMap<usize, usize>,
+    last_crossing: Duration,
+}
+
+struct Operation {
+    client: usize,
+    input: KvInput,
+    called: u64,
+    returned: Option<u64>,
+    /// The groups that its requests reached, in their order.
+    asked: Vec<GroupId>,
+    /// The group of the last reply.
+    answered_by: Option<GroupId>,
+}
+
+impl ShardNotes {
+    /// Begins the notes of a run with these groups.
+    pub(super) fn attach(world: &World, roster: Roster) -> Self {
+        let shard_notes = Self::default();
+        world.referee.note(|notes| notes.shard_notes = Some(shard_notes.clone()));
+        let tapped = shard_notes.clone();
+        world.network().tap(move |event| tapped.see(event, &roster));
+        shard_notes
+    }
+
+    fn see(&self, event: &Event<'_>, roster: &Roster) {
+        let Event { stage, message, at } = event;
+        if !matches!(stage, Stage::RequestDispatched | Stage::ReplyDelivered) {
+            return;
+        }
+        let Some(client) = roster.directory.party(message.caller()).client() else {
+            if *stage == Stage::RequestDispatched && roster.crossing(message).is_some() {
+                self.0.lock().last_crossing = *at;
+            }
+            return;
+        };
+        let Entries { operations, open, .. } = &mut *self.0.lock();
+        let (Some(place), Some((group, _))) = (open.get(&client), roster.server(message.called()))
+        else {
+            return;
+        };
+        let operation = &mut operations[*place];
+        if *stage == Stage::ReplyDelivered {
+            operation.answered_by = Some(group);
+        } else if !operation.asked.contains(&group) {
+            operation.asked.push(group);
+        }
+    }
+
+    /// When a request from one group last reached another.
+    pub(super) fn last_crossing(&self) -> Duration {
+        self.0.lock().last_crossing
+    }
+
+    pub(super) fn add_config(&self, config: &Config) {
+        let (at, number, owners) = (micros(now()), config.number, config.shards.to_vec());
+        self.0.lock().configs.push(Owners { at, number, owners });
+    }
+
+    pub(super) fn add_remark(&self, words: String) {
+        self.0.lock().remarks.push(PathStep { at: micros(now()), words });
+    }
+
+    pub(crate) fn begin_operation(&self, client: usize, input: &KvInput) {
+        let Entries { operations, open, .. } = &mut *self.0.lock();
+        open.insert(client, operations.len());
+        operations.push(Operation {
+            client,
+            input: input.clone(),
+            called: micros(now()),
+            returned: None,
+            asked: Vec::new(),
+            answered_by: None,
+        });
+    }
+
+    pub(crate) fn end_operation(&self, client: usize) {
+        let Entries { operations, open, .. } = &mut *self.0.lock();
+        if let Some(place) = open.remove(&client) {
+            operations[place].returned = Some(micros(now()));
+        }
+    }
+
+    /// The owners over time, and the path of the shard that the failure in `notes` is about.
+    pub fn shards(&self, notes: &Notes) -> Shards {
+        let entries = self.0.lock();
+        let path = entries
+            .failed_operation(notes)
+            .map(|failed| entries.path(failed, notes.violation.as_ref().and_then(|it| it.write())));
+        Shards { configs: entries.configs.clone(), arrivals: entries.arrivals(), path }
+    }
+}
+
+impl Entries {
+    /// The read that no order explains, or else the operation that has waited longest.
+    fn failed_operation(&self, notes: &Notes) -> Option<&Operation> {
+        let Some(evidence) = &notes.evidence else {
+            notes.violation.as_ref()?.limit?;
+            return self.operations.iter().find(|it| it.returned.is_none());
+        };
+        let blocked = evidence.operations.get(evidence.blocked)?;
+        let of_client = self.operations.iter().filter(|it| it.client == blocked.client);
+        let of_key = of_client.filter(|it| it.input.key == evidence.key);
+        of_key.min_by_key(|it| it.called.abs_diff(blocked.from))
+    }
+
+    /// The moments at which another group than before answered for a shard.
+    fn arrivals(&self) -> Vec<Arrival> {
+        let answer = |it: &Operation| {
+            Some(Arrival {
+                at: it.returned?,
+                shard: shard_of(&it.input.key),
+                group: it.answered_by?,
+            })
+        };
+        let mut answers: Vec<Arrival> = self.operations.iter().filter_map(answer).collect();
+        answers.sort_by_key(|answer| answer.at);
+        let mut servers = BTreeMap::new();
+        answers.retain(|answer| servers.insert(answer.shard, answer.group) != Some(answer.group));
+        answers
+    }
+
+    /// Everything that happened to the key of `failed` until it returned. The write of `value` has a
+    /// step of its own.
+    fn path(&self, failed: &Operation, value: Option<&str>) -> ShardPath {
+        let (key, until) = (failed.input.key.clone(), failed.returned.unwrap_or(u64::MAX));
+        let mut steps = self.moves(shard_of(&key));
+        steps.extend(self.remarks.iter().cloned());
+
+        let is_earlier =
+            |it: &&Operation| it.input.key == key && it.returned.is_some_and(|at| at < until);
+        let mut earlier: Vec<&Operation> = self.operations.iter().filter(is_earlier).collect();
+        earlier.sort_by_key(|it| it.returned);
+        // If clients write equal values, the value names no write.
+        let is_named = |it: &&Operation| value.is_some() && it.written() == value;
+        let is_unique = earlier.iter().filter(|it| is_named(it)).count() == 1;
+        let named = earlier.iter().position(|it| is_unique && is_named(it));
+        let named = named.map(|place| earlier.remove(place).step());
+        steps.extend(named.clone());
+
+        // Other operations in a row are one step, unless a write has reached several groups.
+        let steps_before =
+            |it: &Operation| steps.iter().filter(|step| Some(step.at) < it.returned).count();
+        let is_same_run = |one: &&Operation, other: &&Operation| {
+            let is_plain = |it: &Operation| it.asked.len() < 2 || it.written().is_none();
+            is_plain(one)
+                && is_plain(other)
+                && one.answered_by == other.answered_by
+                && steps_before(one) == steps_before(other)
+        };
+        let runs: Vec<PathStep> = earlier.chunk_by(is_same_run).map(step_of_run).collect();
+        steps.extend(runs);
+        steps.retain(|step| step.at <= until);
+        steps.push(failed.step());
+        steps.sort_by_key(|step| step.at);
+
+        let first = steps.iter().position(|step| Some(step) == named.as_ref());
+        ShardPath { shard: shard_of(&key), key, steps: shortened(steps, first) }
+    }
+
+    /// A step for each new owner of `shard`.
+    fn moves(&self, shard: usize) -> Vec<PathStep> {
+        let (mut steps, mut from) = (Vec::new(), NO_GROUP);
+        for Owners { at, number, owners } in &self.configs {
+            let to = owners[shard];
+            let words = match from {
+                _ if from == to => continue,
+                NO_GROUP => format!("configuration {number} gives it to group {to}"),
+                _ => format!("configuration {number} moves it from group {from} to group {to}"),
+            };
+            steps.push(PathStep { at: *at, words });
+            from = to;
+        }
+        steps
+    }
+}
+
+impl Operation {
+    fn written(&self) -> Option<&str> {
+        match &self.input.action {
+            Action::Get => None,
+            Action::Put(value) | Action::Append(value) => Some(value),
+        }
+    }
+
+    fn step(&self) -> PathStep {
+        let action = match &self.input.action {
+            Action::Get => "get".to_owned(),
+            Action::Put(value) => format!("put {}", shown(value.as_bytes())),
+            Action::Append(value) => format!("append {}", shown(value.as_bytes())),
+        };
+        let what = format!("{action} of client {}", self.client);
+        let others = self.asked.iter().filter(|group| Some(**group) != self.answered_by);
+        let words = match (self.returned, self.answered_by) {
+            (Some(_), Some(group)) => {
+                let also = others.map(|other| format!(", which also reached group {other}"));
+                format!("group {group} answers {what}{}", also.collect::<String>())
+            }
+            (Some(_), None) => format!("{what} ends without a reply of any group"),
+            (None, _) if self.asked.is_empty() => format!("{what} begins, and reaches no group"),
+            (None, _) => {
+                let groups: Vec<_> = self.asked.iter().map(|it| format!("group {it}")).collect();
+                format!("{what} begins, reaches {}, and does not end", groups.join(" and "))
+            }
+        };
+        PathStep { at: self.returned.unwrap_or(self.called), words }
+    }
+}
+
+fn step_of_run(run: &[&Operation]) -> PathStep {
+    let first = run[0].step();
+    match run[0].answered_by {
+        Some(group) if 1 < run.len() => {
+            PathStep { words: format!("group {group} answers {} operations", run.len()), ..first }
+        }
+        _ => first,
+    }
+}
+
+/// The steps from just before `first` on. Without it, or if they are few, the last steps.
+fn shortened(mut steps: Vec<PathStep>, first: Option<usize>) -> Vec<PathStep> {
+    let last_ones = steps.len().saturating_sub(STEPS_MAX);
+    steps.drain(..first.map_or(last_ones, |first| first.saturating_sub(2).min(last_ones)));
+    if STEPS_MAX < steps.len() {
+        let middle = STEPS_MAX * 2 / 3..steps.len() - STEPS_MAX / 3;
+        let gap =
+            PathStep { at: steps[middle.start].at, words: format!("({} more)", middle.len()) };
+        steps.splice(middle, [gap]);
+    }
+    steps
+}

@@ -1,0 +1,39 @@
+//! The drawn steps of a random run. The runner can leave some out, to shrink a failure.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// How much of a step is left out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Omission {
+    /// The whole step.
+    Whole,
+    /// Its fault. The scenario still waits for its moment.
+    Fault,
+}
+
+/// The steps that a trial leaves out, by their numbers.
+pub type Omissions = BTreeMap<usize, Omission>;
+
+#[derive(Clone, Default)]
+pub struct Steps {
+    pub omissions: Omissions,
+    pub(crate) begun_count: usize,
+    pub taken: Vec<TakenStep>,
+}
+
+impl Steps {
+    /// The numbers of the steps that were taken. A step may have several phases.
+    pub fn taken_numbers(&self) -> Vec<usize> {
+        let mut numbers: Vec<usize> = self.taken.iter().map(|step| step.number).collect();
+        numbers.dedup();
+        numbers
+    }
+}
+
+#[derive(Clone)]
+pub struct TakenStep {
+    pub(crate) number: usize,
+    pub at: Duration,
+    pub words: String,
+}

@@ -1,0 +1,196 @@
+//! The submission under test, without its types. Its functions run student code, so the harness
+//! only calls them on threads of a server or client.
+
+use std::sync::Arc;
+
+use labapi::{
+    ApplyMsg, Controller, CtrlerClerk, CtrlerServer, Directory, GroupId, KvClerk, KvServer,
+    NamedLock, Persister, Raft, ShardKvClerk, ShardKvServer, VersionedClerk, VersionedServer,
+    VersionedStore,
+};
+use labrpc::ClientEnd;
+use labrt::channel::Sender;
+
+/// A crate that students write. Its name is that of the variant, in lower case.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum StudentCrate {
+    /// The single server and the lock of lab 1.
+    KvSrv,
+    /// Raft, without a service.
+    Raft,
+    /// The key/value service of lab 3.
+    KvRaft,
+    /// The controller of lab 4.
+    ShardCtrler,
+    /// The sharded service of lab 4.
+    ShardKv,
+}
+
+/// The submission that the battery tests. It has functions instead of types, so the harness and the
+/// scenarios are compiled only once for all submissions. `tests/tests/battery.rs` makes one.
+#[derive(Clone, Copy)]
+pub struct Submission {
+    make_raft: Option<MakeRaft>,
+    pub(crate) kvsrv: Option<KvSrvSubmission>,
+    pub(crate) kv: Option<KvSubmission>,
+    pub(crate) ctrler: Option<CtrlerSubmission>,
+    pub(crate) shardkv: Option<ShardKvSubmission>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct KvSrvSubmission {
+    pub(crate) make_server: fn() -> Arc<dyn VersionedServer>,
+    pub(crate) make_clerk: fn(ClientEnd) -> Box<dyn VersionedStore>,
+    pub(crate) make_lock: MakeLock,
+}
+
+impl KvSrvSubmission {
+    pub(crate) fn of<S: VersionedServer, C: VersionedClerk>(make_lock: MakeLock) -> Self {
+        Self {
+            make_server: || Arc::new(S::make()),
+            make_clerk: |server| Box::new(C::make(server)),
+            make_lock,
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct KvSubmission {
+    pub(crate) make_server: MakeServer,
+    pub(crate) make_clerk: fn(Vec<ClientEnd>) -> Box<dyn KvClerk>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct CtrlerSubmission {
+    pub(crate) make_server: fn(Vec<ClientEnd>, usize, Arc<Persister>) -> Arc<dyn CtrlerServer>,
+    pub(crate) make_clerk: MakeCtrlerClerk,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct ShardKvSubmission {
+    pub(crate) make_server: MakeShardKvServer,
+    pub(crate) make_clerk: fn(Handles) -> Box<dyn ShardKvClerk>,
+}
+
+/// The ways from a server or a clerk of a sharded service to the controller and to the groups.
+pub(crate) type Handles = (Arc<dyn Controller>, Arc<dyn Directory>);
+
+pub(crate) type MakeCtrlerClerk = fn(Vec<ClientEnd>) -> Box<dyn CtrlerClerk>;
+type MakeShardKvServer = fn(
+    Vec<ClientEnd>,
+    usize,
+    Arc<Persister>,
+    Option<usize>,
+    GroupId,
+    Handles,
+) -> Arc<dyn ShardKvServer>;
+type MakeLock = fn(Box<dyn VersionedStore>, &str) -> Box<dyn NamedLock>;
+pub(crate) type MakeRaft =
+    fn(Vec<ClientEnd>, usize, Arc<Persister>, Sender<ApplyMsg>) -> Arc<dyn Raft>;
+type MakeServer = fn(Vec<ClientEnd>, usize, Arc<Persister>, Option<usize>) -> Arc<dyn KvServer>;
+
+impl Submission {
+    /// A submission with the Raft `R` and without a key/value service. It fails all tests of part
+    /// 3.
+    pub fn of<R: Raft>() -> Self {
+        let make_raft: MakeRaft =
+            |peers, me, persister, apply| Arc::new(R::make(peers, me, persister, apply));
+        Self { make_raft: Some(make_raft), ..Self::without_raft() }
+    }
+
+    /// A submission that has no Raft yet. It fails every test that needs one.
+    pub fn without_raft() -> Self {
+        Self { make_raft: None, kvsrv: None, kv: None, ctrler: None, shardkv: None }
+    }
+
+    /// Adds lab 1, with the server `S`, the clerk `C` and the lock `L`. One of its tests needs
+    /// [`CountingAllocator`](lab_record::heap::CountingAllocator) as the global allocator.
+    pub fn with_kvsrv<S: VersionedServer, C: VersionedClerk, L: NamedLock>(self) -> Self {
+        let kvsrv = KvSrvSubmission::of::<S, C>(|clerk, name| Box::new(L::make(clerk, name)));
+        Self { kvsrv: Some(kvsrv), ..self }
+    }
+
+    /// Adds a key/value service with the servers `S` and the clerks `C`.
+    pub fn with_kv<S: KvServer, C: KvClerk>(self) -> Self {
+        let kv = KvSubmission {
+            make_server: |peers, me, persister, snapshot_above| {
+                Arc::new(S::make(peers, me, persister, snapshot_above))
+            },
+            make_clerk: |servers| Box::new(C::make(servers)),
+        };
+        Self { kv: Some(kv), ..self }
+    }
+
+    /// Adds a shard controller with the servers `S` and the clerks `C`.
+    pub fn with_ctrler<S: CtrlerServer, C: CtrlerClerk>(self) -> Self {
+        let ctrler = CtrlerSubmission {
+            make_server: |peers, me, persister| Arc::new(S::make(peers, me, persister)),
+            make_clerk: |servers| Box::new(C::make(servers)),
+        };
+        Self { ctrler: Some(ctrler), ..self }
+    }
+
+    /// Adds a sharded key/value service with the servers `S` and the clerks `C`.
+    pub fn with_shardkv<S: ShardKvServer, C: ShardKvClerk>(self) -> Self {
+        let shardkv = ShardKvSubmission {
+            make_server: |peers, me, persister, snapshot_above, group, (controller, directory)| {
+                Arc::new(S::make(
+                    peers,
+                    me,
+                    persister,
+                    snapshot_above,
+                    group,
+                    controller,
+                    directory,
+                ))
+            },
+            make_clerk: |(controller, directory)| Box::new(C::make(controller, directory)),
+        };
+        Self { shardkv: Some(shardkv), ..self }
+    }
+
+    /// Whether it has this crate.
+    pub fn has(&self, krate: StudentCrate) -> bool {
+        match krate {
+            StudentCrate::KvSrv => self.kvsrv.is_some(),
+            StudentCrate::Raft => self.make_raft.is_some(),
+            StudentCrate::KvRaft => self.kv.is_some(),
+            StudentCrate::ShardCtrler => self.ctrler.is_some(),
+            StudentCrate::ShardKv => self.shardkv.is_some(),
+        }
+    }
+
+    /// Leaves only the `crates` that a test declares, if it declares any. So a test with a wrong
+    /// declaration fails for the reference, and not only for a student who lacks the other crate.
+    #[doc(hidden)]
+    pub fn limited_to(self, crates: &[StudentCrate]) -> Self {
+        let is_kept = |krate| crates.is_empty() || crates.contains(&krate);
+        Self {
+            make_raft: self.make_raft.filter(|_| is_kept(StudentCrate::Raft)),
+            kvsrv: self.kvsrv.filter(|_| is_kept(StudentCrate::KvSrv)),
+            kv: self.kv.filter(|_| is_kept(StudentCrate::KvRaft)),
+            ctrler: self.ctrler.filter(|_| is_kept(StudentCrate::ShardCtrler)),
+            shardkv: self.shardkv.filter(|_| is_kept(StudentCrate::ShardKv)),
+        }
+    }
+
+    pub(crate) fn make_raft(&self) -> MakeRaft {
+        self.make_raft.unwrap_or(|_, _, _, _| {
+            labrt_host::fail(
+                "this battery was built without a Raft\n\
+                 `Submission::of` in tests/tests/battery.rs binds one",
+            )
+        })
+    }
+
+    /// Whether it has the crate of lab 1.
+    pub fn has_kvsrv(&self) -> bool {
+        self.kvsrv.is_some()
+    }
+
+    /// Whether it has a shard controller or a sharded service.
+    pub fn has_sharding(&self) -> bool {
+        self.ctrler.is_some() || self.shardkv.is_some()
+    }
+}

@@ -1,0 +1,151 @@
+//! Records the messages of a cluster, to check them or to send them again.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use lab_messages::{EntryId, Field, Fields, Kind, Request};
+use labgob::Value;
+use labrpc::MethodName;
+use labrpc_host::{CallId, Stage};
+use parking_lot::Mutex;
+
+use crate::rafts::Cluster;
+
+/// A request between two servers, or the reply to one.
+#[derive(Clone, Debug)]
+pub struct RecordedMessage {
+    /// The RPC.
+    pub kind: Kind,
+    /// The term in the request.
+    pub term: Option<u64>,
+    /// The called method.
+    pub method: MethodName,
+    /// The number of the call. A request and its reply have the same one.
+    pub call: CallId,
+    /// The calling server, unless a client called, and the called one.
+    pub from: Option<usize>,
+    /// The called server.
+    pub to: usize,
+    /// The content.
+    pub bytes: Vec<u8>,
+    /// When it reached its stage.
+    pub at: Duration,
+    stage: Stage,
+}
+
+impl RecordedMessage {
+    /// The value of this field.
+    pub fn value(&self, field: Field) -> Option<Value<'_>> {
+        Fields::of(&self.bytes).value(field)
+    }
+
+    /// Whether it has fields that the paper does not have.
+    pub fn has_extras(&self) -> bool {
+        Fields::of(&self.bytes).has_extras()
+    }
+
+    /// The value of this field, if it is a number.
+    pub fn number(&self, field: Field) -> Option<u64> {
+        Fields::of(&self.bytes).number(field)
+    }
+
+    /// The value of this field, if it is a boolean.
+    pub fn says(&self, field: Field) -> Option<bool> {
+        Fields::of(&self.bytes).says(field)
+    }
+
+    /// The entries of an AppendEntries, each with the bytes of its command.
+    pub fn entries(&self) -> Vec<(EntryId, &[u8])> {
+        let Request::Append(args) = Request::read(self.method.method, &self.bytes) else {
+            return Vec::new();
+        };
+        let entries = (args.prev.index + 1..).zip(args.entries);
+        entries
+            .filter_map(|(index, entry)| {
+                Some((EntryId { index, term: entry?.term }, entry?.command.bytes()))
+            })
+            .collect()
+    }
+}
+
+/// All messages of the paper's RPCs since it was made, in order.
+#[derive(Clone, Default)]
+pub struct Wiretap {
+    messages: Arc<Mutex<Vec<RecordedMessage>>>,
+    /// Sender, receiver and time of every request, also of RPCs that the paper does not have.
+    sent: Arc<Mutex<Vec<(usize, usize, Duration)>>>,
+}
+
+impl Wiretap {
+    /// Begins to record the messages of `cluster`.
+    pub fn on(cluster: &Cluster) -> Self {
+        let tap = Self::default();
+        let Self { messages, sent } = tap.clone();
+        cluster.tap(move |stage, envelope| {
+            if !matches!(stage, Stage::RequestSent | Stage::ReplySent | Stage::ReplyDelivered) {
+                return;
+            }
+            let (from, at) = (envelope.caller(), labrt_host::now());
+            let Some(to) = envelope.called() else { return };
+            if let (Stage::RequestSent, Some(from)) = (stage, from) {
+                sent.lock().push((from, to, at));
+            }
+            let Some(kind) = envelope.kind() else { return };
+            let message = envelope.message;
+            messages.lock().push(RecordedMessage {
+                kind,
+                term: envelope.request_term(),
+                method: message.method(),
+                call: message.call(),
+                from,
+                to,
+                bytes: message.bytes().to_vec(),
+                at,
+                stage,
+            });
+        });
+        tap
+    }
+
+    /// The wanted messages that have reached this stage, in order.
+    pub fn all(
+        &self,
+        stage: Stage,
+        wanted: impl Fn(&RecordedMessage) -> bool,
+    ) -> Vec<RecordedMessage> {
+        let messages = self.messages.lock();
+        messages.iter().filter(|it| it.stage == stage && wanted(it)).cloned().collect()
+    }
+
+    /// The wanted requests, in the order in which they were sent.
+    pub fn requests(&self, wanted: impl Fn(&RecordedMessage) -> bool) -> Vec<RecordedMessage> {
+        self.all(Stage::RequestSent, wanted)
+    }
+
+    /// The requests that were sent after `begin`, in order.
+    pub fn requests_after(&self, begin: Duration) -> Vec<RecordedMessage> {
+        let messages = self.messages.lock();
+        let later = &messages[messages.partition_point(|message| message.at <= begin)..];
+        later.iter().filter(|it| it.stage == Stage::RequestSent).cloned().collect()
+    }
+
+    /// When `from` has sent requests after `begin`: to `to`, or to anybody. A follower sends some only
+    /// when it asks for votes.
+    pub fn sent_since(&self, begin: Duration, from: usize, to: Option<usize>) -> Vec<Duration> {
+        let is_to = |sent: usize| to.is_none_or(|to| to == sent);
+        let sent = self.sent.lock();
+        let sent = sent.iter().filter(|(by, to, at)| *by == from && is_to(*to) && begin < *at);
+        sent.map(|(.., at)| *at).collect()
+    }
+
+    /// The highest term in which `server` stood for election.
+    pub fn last_candidacy(&self, server: usize) -> Option<u64> {
+        let messages = self.messages.lock();
+        let is_own = |it: &&RecordedMessage| {
+            it.stage == Stage::RequestSent
+                && (it.kind, it.from) == (Kind::RequestVote, Some(server))
+        };
+        // The requests of a term leave together, so the last few have the highest one.
+        messages.iter().rev().filter(is_own).take(16).filter_map(|request| request.term).max()
+    }
+}

@@ -1,0 +1,236 @@
+//! The things that all groups of a run share: the network, the clients with their history, the
+//! clock and the random numbers.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+
+use lab_history::History;
+use lab_messages::{Parties, Transit};
+use lab_rules::{Act, Breach, Check, Checkers, Violation};
+use labrpc_host::{Delay, Network};
+use labrt::thread;
+use labrt::time::Duration;
+use labrt_host::{now, random};
+use parking_lot::{Mutex, RwLock};
+use rand::RngExt;
+use rand::distr::uniform::{SampleRange, SampleUniform};
+use rand::rngs::ChaCha8Rng;
+
+use crate::events::Event;
+use crate::referee::Referee;
+use crate::steps::{Omission, Steps, TakenStep};
+
+/// The shared part of a run. A [`Lab`](crate::Lab) and each [`Group`](crate::Group) have its
+/// methods.
+pub struct World {
+    pub(crate) referee: Arc<Referee>,
+    pub(crate) directory: Arc<Parties>,
+    pub(crate) checkers: Arc<RwLock<Vec<Checkers>>>,
+    pub(crate) history: Mutex<History>,
+    pub(crate) client_count: AtomicUsize,
+    network: Network,
+    random: Mutex<ChaCha8Rng>,
+}
+
+impl World {
+    pub(crate) fn new(referee: Arc<Referee>) -> Self {
+        let (network, directory) = (Network::new(), Arc::new(Parties::default()));
+        let checkers: Arc<RwLock<Vec<Checkers>>> = Arc::default();
+        if let Some(observer) = referee.observer.clone() {
+            observer.begin(&directory);
+            network.watch_cuts(move |cut| {
+                observer.see(
+                    cut.map_or(Event::CutsEnd, |(from, to)| Event::Cut(from.into(), to.into())),
+                );
+            });
+        }
+        let (parties, groups, observer) =
+            (directory.clone(), checkers.clone(), referee.observer.clone());
+        network.tap(move |event| {
+            let transit = Transit::new(event, &parties);
+            // The observer comes first, so that it has the message that breaks a rule.
+            if let Some(observer) = &observer {
+                observer.see_message(&transit);
+            }
+            for checkers in &*groups.read() {
+                checkers.see(&transit);
+            }
+        });
+        Self {
+            referee,
+            checkers,
+            directory,
+            history: Mutex::default(),
+            client_count: AtomicUsize::new(0),
+            network,
+            random: Mutex::new(random::stream("scenario")),
+        }
+    }
+
+    /// The network of all groups and clients.
+    pub fn network(&self) -> &Network {
+        &self.network
+    }
+
+    /// The referee of this run.
+    #[doc(hidden)]
+    pub fn referee(&self) -> &Referee {
+        &self.referee
+    }
+
+    /// The operations of all clients so far.
+    pub fn history(&self) -> History {
+        self.history.lock().clone()
+    }
+
+    /// Sets the time that messages between the parties with these two names take.
+    pub fn set_latency(&self, one: &str, other: &str, latency: Delay) {
+        self.network.set_link_latency(one, other, latency);
+        self.network.set_link_latency(other, one, latency);
+    }
+
+    /// Adds a note to the result of the run. It does not change the verdict.
+    pub fn remark(&self, note: String) {
+        self.referee.remark(note);
+    }
+
+    /// The former name of [`remark`](Self::remark).
+    pub fn warn(&self, note: String) {
+        self.remark(note);
+    }
+
+    /// Notes that this scenario now provokes a breach of `rule`, for example by stalling threads.
+    pub fn suspect(&self, rule: &'static str) {
+        self.referee.note(|notes| notes.suspect = Some(rule));
+    }
+
+    /// Ends a run that did not get into the situation that its test is about. `awaited` continues
+    /// the words "it waited for". The runner tries other seeds, and the test fails if none gets
+    /// there.
+    pub fn not_reached(&self, awaited: impl Into<String>) -> ! {
+        self.referee.fail(Violation::new(
+            Breach::NOT_REACHED,
+            "a run that gets into the situation of this test",
+            format!("it waited in vain for {}", awaited.into()),
+        ))
+    }
+
+    /// The value, or [`not_reached`](Self::not_reached) if there is none.
+    pub fn reached<T>(&self, value: Option<T>, awaited: &str) -> T {
+        value.unwrap_or_else(|| self.not_reached(awaited))
+    }
+
+    /// Says what the seed has drawn for the whole run. A failure shows these words.
+    pub fn describe_setup(&self, words: String) {
+        self.referee.note(|notes| notes.stage = Some(words));
+    }
+
+    /// Begins the next drawn step, and returns how much of it the scenario must leave out.
+    ///
+    /// Draw all steps before the first one, so that each is the same without the others.
+    pub fn begin_step(&self) -> Option<Omission> {
+        self.referee.note(|notes| {
+            let steps = &mut notes.steps;
+            steps.begun_count += 1;
+            steps.omissions.get(&steps.begun_count).copied()
+        })
+    }
+
+    /// Says what the current step does, before it does it. Further words are added to the first.
+    pub fn describe_step(&self, words: &str) {
+        self.referee.emit(|| Event::Step(words.to_owned()));
+        self.referee.note(|notes| {
+            let Steps { begun_count: number, taken, .. } = &mut notes.steps;
+            match taken.last_mut() {
+                Some(step) if step.number == *number => step.words += &format!("; {words}"),
+                _ => taken.push(TakenStep { number: *number, at: now(), words: words.to_owned() }),
+            }
+        });
+    }
+
+    /// Says what the current step does next. A failure shows these words with their own time.
+    pub fn describe_phase(&self, words: &str) {
+        self.referee.emit(|| Event::Step(words.to_owned()));
+        self.referee.note(|notes| {
+            let Steps { begun_count: number, taken, .. } = &mut notes.steps;
+            taken.push(TakenStep { number: *number, at: now(), words: words.to_owned() });
+        });
+    }
+
+    /// Ends the test if the check has found a violation. A cost at which the test does not aim is only
+    /// a warning.
+    pub fn check(&self, check: Check) {
+        check.unwrap_or_else(|violation| self.referee.charge(violation));
+    }
+
+    /// Ends the test, because the submission broke a rule.
+    pub fn fail(&self, breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> ! {
+        self.referee.fail(Violation::new(breach, expected, seen))
+    }
+
+    /// Like [`fail`](Self::fail), if it is known which act broke the rule.
+    pub fn fail_by(
+        &self,
+        act: Act,
+        breach: Breach,
+        expected: impl Into<String>,
+        seen: impl Into<String>,
+    ) -> ! {
+        self.referee.fail(Violation::new(breach, expected, seen).by(act))
+    }
+
+    /// Like [`fail`](Self::fail), if something did not happen within `limit`.
+    pub fn fail_after(
+        &self,
+        limit: Duration,
+        breach: Breach,
+        expected: impl Into<String>,
+        seen: impl Into<String>,
+    ) -> ! {
+        self.referee.fail(Violation::new(breach, expected, seen).within(limit))
+    }
+
+    /// Calls the function again and again until it returns a value, or until `limit` is over.
+    pub fn wait_for<T>(
+        &self,
+        limit: Duration,
+        pause_ms: u64,
+        look: impl Fn() -> Option<T>,
+    ) -> Option<T> {
+        let begin = now();
+        loop {
+            let found = look();
+            if found.is_some() || limit <= now() - begin {
+                return found;
+            }
+            self.sleep_ms(pause_ms);
+        }
+    }
+
+    /// Like [`wait_for`](Self::wait_for), with a condition. Returns whether it became true.
+    pub fn wait_until(&self, limit: Duration, pause_ms: u64, is_so: impl Fn() -> bool) -> bool {
+        self.wait_for(limit, pause_ms, || is_so().then_some(())).is_some()
+    }
+
+    /// Lets this many milliseconds pass.
+    pub fn sleep_ms(&self, millis: u64) {
+        let due = now() + Duration::from_millis(millis);
+        thread::sleep(Duration::from_millis(millis));
+        self.referee.overload.lock().waited(due, now());
+    }
+
+    /// A random value of this range. The seed of the run decides it.
+    pub fn random<T: SampleUniform>(&self, range: impl SampleRange<T>) -> T {
+        self.with_random(|random| random.random_range(range))
+    }
+
+    /// Draws from the random numbers of the run's seed.
+    pub fn with_random<T>(&self, draw: impl FnOnce(&mut ChaCha8Rng) -> T) -> T {
+        draw(&mut self.random.lock())
+    }
+
+    /// True with a probability of `of_1000` in a thousand.
+    pub fn chance(&self, of_1000: u32) -> bool {
+        self.random(0..1000) < of_1000
+    }
+}

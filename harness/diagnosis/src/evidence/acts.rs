@@ -1,0 +1,287 @@
+//! The trail of a wrong step or a panic: the event that made its thread run, and the last event that
+//! changed the saved state.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use lab_messages::{GroupIndex, Party, Rpc};
+use lab_record::places::line_of;
+use lab_rules::{Act, Breach, Violation, seconds};
+use lab_trace::{Action, Call, Deed, Stimulus};
+use labapi::{SaveChange, State};
+
+use super::scene::{Scene, Strength};
+use super::words::span;
+
+/// Two critical sections matter for a breach if they are at most this much older. Stalls last long.
+pub(super) const RECENTLY: Duration = Duration::from_secs(1);
+
+impl<'a> Scene<'a> {
+    pub(super) fn explain_act(&mut self, server: Party, act: Act, violation: &Violation) {
+        let deed = self.deed_of(server, act).copied();
+        let context = deed.and_then(|deed| deed.context);
+        let until = deed.map_or(self.at, |deed| deed.at);
+        let stimulus = match context.map(|context| context.stimulus) {
+            // A thread that polls acts on the messages that came while it slept.
+            None | Some(Stimulus::Timer(..)) => self.last_message(server, until),
+            known => known,
+        };
+        let term = deed.and_then(|deed| self.term_of(&deed));
+        let is_about_term =
+            [Breach::LEADS_OTHER_TERM, Breach::TWO_LEADERS].contains(&violation.breach);
+        let earlier = match term.filter(|_| is_about_term) {
+            Some(term) => self.first_message_of_term(server, term),
+            None => None,
+        };
+        if let Some(earlier) = earlier.filter(|earlier| Some(*earlier) != stimulus) {
+            self.tell_stimulus(server, earlier);
+        }
+        let saved =
+            if earlier.is_none() { self.tell_last_save(server, until, stimulus) } else { None };
+        if let Some(stimulus) = stimulus {
+            self.tell_stimulus(server, stimulus);
+            if let Some(deed) = &deed {
+                self.note_signs(stimulus, deed);
+            }
+        }
+        if let Some(deed) = deed {
+            self.tell_deed(&deed);
+            self.note_role(&deed);
+        }
+        match (violation.breach, term, act) {
+            (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
+            (Breach::COMMITTED_MISSING, Some(term), Act::Sent { index, .. }) => {
+                self.explain_missing_entry(server, term, index)
+            }
+            (Breach::VOTE_AFTER_CRASH, ..) => self.explain_vote_after_restart(server),
+            _ => self.note_deliveries(server, violation),
+        }
+        let handler = |stimulus: Stimulus| match stimulus {
+            Stimulus::Request(call) => self.record.calls[call].handler,
+            Stimulus::Reply(call) => Some(self.record.calls[call].sender?.thread),
+            Stimulus::Test(thread) => Some(thread),
+            Stimulus::Timer(..) => None,
+        };
+        let handlers = earlier.into_iter().chain(saved).chain(stimulus).filter_map(handler);
+        let threads: Vec<u64> = handlers.chain(context.map(|context| context.thread)).collect();
+        self.note_gaps(server, self.at, &threads);
+        self.note_open_handler(server, until, context.map(|context| context.thread));
+    }
+
+    /// For a violation that names no server: the last server that acted has shown it.
+    pub(super) fn explain_last_act(&mut self, group: GroupIndex, violation: &Violation) {
+        let is_it = |deed: &&Deed| deed.at <= self.at && deed.by.group() == Some(group);
+        let Some(last) = self.record.deeds.iter().rfind(is_it) else { return };
+        if let Party::Server(id) = last.by
+            && (self.notes.is_scripted || last.at == self.at)
+        {
+            self.explain_act(last.by, Act::Now(id.number), violation);
+        }
+    }
+
+    /// A server has got a reply of a later term, and has stayed in its own.
+    pub(super) fn explain_ignored_reply(&mut self) {
+        let tells_later_term = |(_, call): &(usize, &Call)| {
+            call.from.group().is_some()
+                && call.delivered.is_some()
+                && call.raft_reply().is_some_and(|reply| call.rpc.term() < reply.term)
+        };
+        let Some((place, call)) = self.record.calls.iter().enumerate().rfind(tells_later_term)
+        else {
+            return;
+        };
+        self.tell_stimulus(call.from, Stimulus::Reply(place));
+        if call.rpc.last().is_some() {
+            self.clue(
+                &["R2"],
+                Strength::Sign,
+                "a follower has refused the leader's request with a later term",
+            );
+        }
+    }
+
+    pub(super) fn explain_panic(&mut self) {
+        let failure = self.failure;
+        let is_running = |it: &&labrt_host::watch::ThreadReport| {
+            Some(&it.name) == failure.thread.as_ref()
+                && it.machine == failure.machine
+                && it.waits.is_none()
+        };
+        // Several runnable threads may have this name. Then it is not known which one panicked.
+        let running: Vec<_> = failure.threads.iter().filter(is_running).collect();
+        let [report] = running[..] else { return };
+        let Some(thread) = self.record.threads.all.get(&report.number) else { return };
+        let Some(party) = thread.machine.and_then(|it| self.record.party_on(it)) else { return };
+        if let Stimulus::Timer(..) = thread.stimulus
+            && let Some(message) = self.last_message(party, self.at)
+        {
+            self.tell_stimulus(party, message);
+        }
+        self.tell_stimulus(party, thread.stimulus);
+    }
+
+    /// Tells which line has sent most of the recent requests, and why it ran last.
+    pub(super) fn explain_traffic(&mut self) {
+        const RECENT_COUNT: usize = 200;
+        let mut lines: BTreeMap<String, Vec<&Call>> = BTreeMap::new();
+        let recent: Vec<&Call> = self.calls().rev().take(RECENT_COUNT).collect();
+        for call in &recent {
+            if let Some(line) = self.sending_line(call) {
+                lines.entry(line).or_default().push(call);
+            }
+        }
+        let bytes =
+            |calls: &Vec<&Call>| calls.iter().map(|it| it.request.byte_count).sum::<usize>();
+        let Some(calls) = lines.into_values().max_by_key(bytes) else { return };
+        let Some(largest) = calls.iter().rev().max_by_key(|call| call.request.byte_count) else {
+            return;
+        };
+        if let Some(sender) = largest.sender {
+            self.tell_stimulus(largest.from, sender.stimulus);
+            let is_retry = |call: &&&Call| matches!(call.sender, Some(it) if matches!(it.stimulus, Stimulus::Reply(_)));
+            if calls.len() < 2 * calls.iter().filter(is_retry).count()
+                && largest.rpc.term().is_some()
+            {
+                let reason = "most of these requests leave as soon as an earlier call has ended";
+                self.clue(&["R3"], Strength::Sign, reason);
+            }
+        }
+        let time = span(calls[0].sent.saturating_sub(calls[calls.len() - 1].sent));
+        let opening = format!(
+            "one line sent {} of the last {} requests within {time}; the largest is",
+            calls.len(),
+            recent.len()
+        );
+        self.tell_exchange(&opening, largest);
+    }
+
+    fn deed_of(&self, server: Party, act: Act) -> Option<&'a Deed> {
+        let rpc = |deed: &Deed| match deed.action {
+            Action::Sends(call) => Some(self.record.calls[call].rpc),
+            _ => None,
+        };
+        let mut deeds = self.deeds(server);
+        match act {
+            // A scenario judges a scripted server some time after its last answer.
+            Act::Now(_) => deeds
+                .rfind(|deed| deed.action != Action::Restarts)
+                .filter(|deed| self.notes.is_scripted || self.at < deed.at + RECENTLY),
+            Act::Request(_) => deeds.rfind(|deed| rpc(deed).is_some()),
+            Act::Sent { index, .. } => deeds.rfind(|deed| match rpc(deed) {
+                Some(Rpc::Append { prev, last, .. }) => prev < index && index <= last,
+                Some(Rpc::Snapshot { last, .. }) => index == last,
+                _ => false,
+            }),
+            Act::Election(_) => {
+                let leading = deeds.filter(|deed| rpc(deed).is_some_and(|it| it.last().is_some()));
+                leading.rev().max_by_key(|deed| rpc(deed).and_then(Rpc::term))
+            }
+            Act::Applied { index, .. } => {
+                deeds.rfind(|deed| deed.action == Action::Delivers(index))
+            }
+            Act::Snapshot(_) => {
+                deeds.rfind(|deed| deed.action == Action::Saves(SaveChange::Snapshot))
+            }
+            Act::Answer { .. } | Act::Nothing(_) => None,
+        }
+    }
+
+    fn term_of(&self, deed: &Deed) -> Option<u64> {
+        match deed.action {
+            Action::Sends(call) => self.record.calls[call].rpc.term(),
+            Action::Tells(state) => Some(state.term),
+            _ => None,
+        }
+    }
+
+    /// The requests and replies that `server` has got, each with its time.
+    fn messages_to(
+        &self,
+        server: Party,
+    ) -> impl Iterator<Item = (Duration, Stimulus, &'a Call)> + use<'a> {
+        self.record.calls.iter().enumerate().filter_map(move |(place, call)| match server {
+            _ if call.to == server => Some((call.arrived?, Stimulus::Request(place), call)),
+            _ if call.from == server => Some((call.delivered?, Stimulus::Reply(place), call)),
+            _ => None,
+        })
+    }
+
+    fn last_message(&self, server: Party, until: Duration) -> Option<Stimulus> {
+        let since = self.last_restart(server).unwrap_or_default();
+        let messages = self.messages_to(server).filter(|(at, ..)| (since..=until).contains(at));
+        Some(messages.max_by_key(|(at, ..)| *at)?.1)
+    }
+
+    /// The message that told `server` of this term, unless it began that term itself.
+    fn first_message_of_term(&self, server: Party, term: u64) -> Option<Stimulus> {
+        let has_term = |(at, stimulus, call): &(Duration, Stimulus, &Call)| {
+            let told = match stimulus {
+                Stimulus::Reply(_) => call.raft_reply().and_then(|reply| reply.term),
+                _ => call.rpc.term(),
+            };
+            *at <= self.at && told == Some(term)
+        };
+        let (at, first, _) =
+            self.messages_to(server).filter(has_term).min_by_key(|(at, ..)| *at)?;
+        (self.term_before(server, at) < term).then_some(first)
+    }
+
+    /// A wrong state often shows only later. The last save tells which event has made it.
+    fn tell_last_save(
+        &mut self,
+        server: Party,
+        until: Duration,
+        shown: Option<Stimulus>,
+    ) -> Option<Stimulus> {
+        let is_earlier_save = |deed: &&Deed| {
+            matches!(deed.action, Action::Saves(_))
+                && deed.at < until
+                && deed.context.is_some_and(|context| Some(context.stimulus) != shown)
+        };
+        let save = self.deeds(server).rfind(is_earlier_save);
+        if let Some(save) = save
+            && let Some(context) = save.context
+        {
+            self.tell_stimulus(server, context.stimulus);
+            self.note_signs(context.stimulus, save);
+            self.tell_deed(save);
+        }
+        // A scenario can restart a server at the very moment of a save, so only the order tells.
+        let is_shown = |deed: &&Deed| save.is_some_and(|save| std::ptr::eq(*deed, save));
+        let mut since_save = self.deeds(server).rev().take_while(|deed| !is_shown(deed));
+        if let Some(&Deed { at, .. }) = since_save.find(|deed| deed.action == Action::Restarts) {
+            self.tell_deed(&Deed { at, by: server, action: Action::Restarts, context: None });
+            let reason =
+                format!("{} restarted at {}, before this step", self.name(server), seconds(at));
+            self.clue(&["P1", "P2", "P3", "N2", "N3"], Strength::Sign, &reason);
+        }
+        Some(save?.context?.stimulus)
+    }
+
+    pub(super) fn tell_deed(&mut self, deed: &Deed) {
+        let mut line = deed.context.and_then(|context| line_of(context.place));
+        let words = match deed.action {
+            Action::Sends(call) => {
+                let call = &self.record.calls[call];
+                format!("sent {} to {}", call.request_in_words(), self.name(call.to))
+            }
+            Action::Answers(call) => {
+                let call = &self.record.calls[call];
+                line = self.handling_line(call);
+                format!("answered {}", call.reply_in_words())
+            }
+            Action::Delivers(index) => format!("delivered index {index}"),
+            Action::DeliversSnapshot(index) => format!("delivered a snapshot up to index {index}"),
+            Action::Saves(SaveChange::RaftState) => "saved a new state".to_owned(),
+            Action::Saves(SaveChange::Snapshot) => "saved a new snapshot".to_owned(),
+            Action::Accepts(index) => format!("accepted a command for index {index}"),
+            Action::Tells(State { term, is_leader }) => {
+                let leads = if is_leader { "leads" } else { "is in" };
+                format!("told the test that it {leads} term {term}")
+            }
+            Action::Restarts => "restarted".to_owned(),
+        };
+        let words = format!("at {}, {} {words}", seconds(deed.at), self.name(deed.by));
+        self.tell(deed.by, deed.at, words, line);
+    }
+}

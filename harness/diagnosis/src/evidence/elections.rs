@@ -1,0 +1,304 @@
+//! The trail of an election that does not end, or that nobody needed.
+
+use std::time::Duration;
+
+use lab_messages::{GroupIndex, Party};
+use lab_record::places::line_of;
+use lab_rules::{counted, seconds};
+use lab_trace::{Action, Call, Deed, Stimulus};
+use labrt_host::Operation;
+
+use super::scene::{Scene, Strength};
+use super::words::{AT_ONCE, span};
+
+/// Every sensible election timeout is between these two.
+const TIMEOUT_MIN: Duration = Duration::from_millis(150);
+const TIMEOUT_MAX: Duration = Duration::from_secs(2);
+
+impl<'a> Scene<'a> {
+    fn candidacies(
+        &self,
+        group: GroupIndex,
+    ) -> impl DoubleEndedIterator<Item = &'a Call> + use<'a> {
+        self.calls().filter(move |call| call.rpc.is_vote() && call.from.group() == Some(group))
+    }
+
+    /// Follows the last election to the step that did not happen. `silent` is a server that should
+    /// have stood for election.
+    pub(super) fn follow_election(&mut self, group: GroupIndex, silent: Option<Party>) {
+        let matters = |server: Party| silent.map_or(self.is_connected(server), |it| it == server);
+        let last = self.candidacies(group).rfind(|call| matters(call.from));
+        if let Some(last) =
+            last.filter(|last| silent.is_none() && self.at < last.sent + TIMEOUT_MAX)
+        {
+            return self.follow_votes(group, last);
+        }
+        let servers = self.servers(group).into_iter().filter(|server| matters(*server));
+        let last_request =
+            |server: &Party| self.calls().rfind(|it| it.from == *server).map(|it| it.sent);
+        if let Some(server) = servers.max_by_key(last_request) {
+            self.explain_silence(server);
+        }
+    }
+
+    /// Elections go on, and nobody wins.
+    fn follow_votes(&mut self, group: GroupIndex, last: &Call) {
+        // The very last requests may still be on their way.
+        let is_answered = |call: &&Call| call.reply.is_some() && self.is_connected(call.from);
+        let last = self.candidacies(group).rfind(is_answered).unwrap_or(last);
+        let (name, term) = (self.name(last.from), last.rpc.term().unwrap_or_default());
+        let is_of_it =
+            |call: &&Call| call.from == last.from && call.rpc == last.rpc && !call.is_copy();
+        let requests: Vec<&Call> = self.candidacies(group).filter(is_of_it).collect();
+        let is_granted = |call: &&&Call| call.is_accepted() && call.delivered.is_some();
+        let mut voters: Vec<Party> = requests.iter().filter(is_granted).map(|it| it.to).collect();
+        voters.sort();
+        voters.dedup();
+        let words = format!(
+            "{name} sent {} for term {term}, and got {}",
+            counted(requests.len(), "request", "requests"),
+            counted(voters.len(), "vote", "votes")
+        );
+        self.tell_timeless(last.from, words.clone(), None);
+        self.note_common_pause(group);
+        if self.term_before(last.from, self.at) == term
+            && requests.first().is_some_and(|first| first.sent + TIMEOUT_MAX < last.sent)
+        {
+            self.clue(
+                &["E2"],
+                Strength::Strong,
+                &format!("{name} keeps asking for votes in term {term}"),
+            );
+        }
+        if self.quorum(group).is_reached_by(voters.len() + 1) {
+            let Some(vote) = requests.iter().filter(is_granted).max_by_key(|it| it.delivered)
+            else {
+                return;
+            };
+            let words = format!("{words}: with its own, these are a majority");
+            self.clue(&["E7", "L5"], Strength::Sign, &words);
+            let words =
+                format!("{name} got the last of them, and has sent no AppendEntries in that term");
+            let has_led = |it: &Call| {
+                it.from == last.from && it.rpc.last().is_some() && it.rpc.term() == Some(term)
+            };
+            if !self.calls().any(has_led) {
+                self.tell_timeless(last.from, words, self.resuming_line(vote));
+            }
+        } else if let Some(refusal) =
+            requests.iter().rfind(|it| it.reply.is_some() && !it.is_accepted())
+        {
+            self.tell_exchange("the last refused one is", refusal);
+            let asked = refusal.arrived.unwrap_or_default();
+            if self.term_before(refusal.to, asked) < term {
+                let reason =
+                    format!("{} refused the first candidate of term {term}", self.name(refusal.to));
+                self.clue(&["E3", "E6"], Strength::Sign, &reason);
+            }
+        } else {
+            self.tell_exchange("the last one is", last);
+        }
+    }
+
+    /// Notes servers whose first elections began late, and at the very same moment.
+    fn note_common_pause(&mut self, group: GroupIndex) {
+        let Some(first) = self.candidacies(group).next() else { return };
+        let is_twin = |call: &Call| call.from != first.from && call.sent < first.sent + AT_ONCE;
+        if TIMEOUT_MAX < first.sent && self.candidacies(group).any(is_twin) {
+            let reason = format!(
+                "several servers first stood at {}, so a fixed pause has decided that, and no random timeout",
+                seconds(first.sent)
+            );
+            self.clue(&["S1"], Strength::Strong, &reason);
+        }
+    }
+
+    /// `server` has no leader, and does not stand for election.
+    fn explain_silence(&mut self, server: Party) {
+        let name = self.name(server);
+        let last = self.calls().rfind(|call| call.from == server);
+        let since = last.map(|call| call.sent).max(self.last_restart(server)).unwrap_or_default();
+        match last {
+            Some(last) => self.tell_exchange(&format!("the last request of {name} is"), last),
+            None => self.tell_timeless(server, format!("{name} has never sent a request"), None),
+        }
+        let is_futile = |call: &&Call| {
+            call.to == server
+                && call.rpc.term().is_some()
+                && call.reply.is_some()
+                && !call.is_accepted()
+                && self.at < call.sent + 2 * TIMEOUT_MAX
+                && since < call.sent
+        };
+        let refused: Vec<&Call> = self.calls().filter(is_futile).collect();
+        if let [_, _, .., last] = refused[..] {
+            let words = format!("{name} has refused {} requests since then", refused.len());
+            self.clue(
+                &["E1"],
+                Strength::Strong,
+                &format!("{words}, and its election timer has not run out"),
+            );
+            return self.tell_exchange(&format!("{words}; the last one is"), last);
+        }
+        match last.filter(|last| last.sent == since) {
+            Some(last) if last.rpc.is_vote() => {
+                let reason =
+                    format!("{name} stood for election at {}, and never again", seconds(since));
+                self.clue(&["E2"], Strength::Sign, &reason);
+            }
+            Some(_) => {
+                let reason =
+                    format!("{name} led until {}, and has not stood since", seconds(since));
+                let waits =
+                    self.waiting_threads(server).into_iter().filter_map(|it| it.waits.as_ref());
+                match waits
+                    .map(|wait| wait.since)
+                    .max()
+                    .filter(|last| *last + TIMEOUT_MAX < self.at)
+                {
+                    Some(last) => {
+                        let reason = format!(
+                            "{reason}; no timer has woken a thread of it after {}",
+                            seconds(last)
+                        );
+                        self.clue(&["E2"], Strength::Strong, &reason);
+                    }
+                    None => self.clue(&["E1", "E2"], Strength::Sign, &reason),
+                }
+            }
+            None => {
+                let reason =
+                    format!("{name} has not stood for election for {}", span(self.at - since));
+                self.clue(&["E9", "S1"], Strength::Sign, &reason);
+            }
+        }
+        self.tell_waits(server);
+    }
+
+    /// Tells where the threads of `party` wait. They are few if it does nothing.
+    pub(super) fn tell_waits(&mut self, party: Party) {
+        const THREADS_MAX: usize = 3;
+        let mut places = Vec::new();
+        for thread in self.waiting_threads(party) {
+            let Some(wait) = thread.waits.as_ref().filter(|it| !places.contains(&it.place)) else {
+                continue;
+            };
+            places.push(wait.place);
+            if places.len() <= THREADS_MAX {
+                let (verb, since) = (wait.operation.verb(), seconds(wait.since));
+                let words = format!(
+                    "thread '{}' of {} {verb} since {since}",
+                    thread.name,
+                    self.name(party)
+                );
+                self.tell_timeless(party, words, line_of(wait.place));
+            }
+        }
+    }
+
+    /// A server has stood for election although it had a leader.
+    pub(super) fn explain_candidacy(&mut self, group: GroupIndex) {
+        let is_heard = |call: &&Call| self.is_connected(call.from) || self.notes.is_scripted;
+        let Some(last) = self.candidacies(group).rfind(is_heard) else { return };
+        let is_same = |call: &&Call| call.from == last.from && call.rpc == last.rpc;
+        let stood = self.candidacies(group).find(is_same).unwrap_or(last);
+        let (server, name) = (stood.from, self.name(stood.from));
+        let is_reason_to_wait = |(_, call): &(usize, &Call)| {
+            call.to == server
+                && call.arrived.is_some_and(|at| at < stood.sent)
+                && call.raft_reply().is_some_and(|reply| reply.term <= call.rpc.term())
+                && (call.rpc.last().is_some() || call.is_accepted())
+        };
+        let heard = self.record.calls.iter().enumerate().filter(is_reason_to_wait);
+        let Some((place, heard)) = heard.max_by_key(|(_, call)| call.arrived) else { return };
+        let silence = stood.sent - heard.arrived.unwrap_or_default();
+        self.tell_stimulus(server, Stimulus::Request(place));
+        let words = format!(
+            "{} later, at {}, {name} stood for election",
+            span(silence),
+            seconds(stood.sent)
+        );
+        self.tell(server, stood.sent, words, self.sending_line(stood));
+        let reason = format!(
+            "{name} stood for election {} after a request that must restart its timer",
+            span(silence)
+        );
+        if silence < TIMEOUT_MIN {
+            let was_candidate = self
+                .candidacies(group)
+                .any(|it| it.from == server && it.rpc.term() == heard.rpc.term());
+            self.clue(
+                if was_candidate && heard.is_accepted() && heard.rpc.last().is_some() {
+                    &["E11"]
+                } else {
+                    &["E1"]
+                },
+                Strength::Strong,
+                &reason,
+            );
+        } else if heard.from.group().is_some() && !heard.rpc.is_vote() {
+            self.explain_pause(heard, stood.sent);
+        }
+    }
+
+    /// The leader that sent `heard` has not reached that follower again until `until`.
+    fn explain_pause(&mut self, heard: &Call, until: Duration) {
+        let (leader, follower) = (self.name(heard.from), self.name(heard.to));
+        let is_later =
+            |call: &&Call| call.from == heard.from && heard.sent < call.sent && call.sent < until;
+        if self.calls().filter(is_later).any(|call| call.to == heard.to)
+            || !self.is_connected(heard.from)
+        {
+            return;
+        }
+        let reason =
+            format!("{leader} sent nothing to {follower} for {}", span(until - heard.sent));
+        self.clue(&["E9", "S1"], Strength::Sign, &reason);
+        let thread = |call: &Call| call.sender.map(|it| it.thread);
+        let is_stuck = |call: &&Call| {
+            call.to != heard.to
+                && call.sent < until
+                && thread(call) == thread(heard)
+                && call.delivered.is_none()
+        };
+        match self.calls().rfind(is_stuck) {
+            Some(stuck) => {
+                let words = format!(
+                    "the thread of {leader} that sends to {follower} also called {} at {}, and got no reply",
+                    self.name(stuck.to),
+                    seconds(stuck.sent)
+                );
+                let asks_for_votes =
+                    |call: &Call| call.rpc.is_vote() && thread(call) == thread(heard);
+                let rules: &[_] = if self.calls().any(asks_for_votes) { &["S1"] } else { &["S3"] };
+                self.clue(rules, Strength::Strong, &words);
+                self.tell(heard.from, stuck.sent, words, self.sending_line(stuck));
+            }
+            None => {
+                let accepts = |deed: &&Deed| {
+                    matches!(deed.action, Action::Accepts(_))
+                        && (heard.sent..until).contains(&deed.at)
+                };
+                let accepted_count = self.deeds(heard.from).filter(accepts).count();
+                if 1 < accepted_count && heard.delivered.is_some() {
+                    let reason =
+                        format!("{reason}, although `start` took {accepted_count} commands");
+                    self.clue(&["K10"], Strength::Decisive, &reason);
+                }
+                if heard.delivered.is_some() {
+                    self.clue(
+                        &["E9"],
+                        Strength::Strong,
+                        &format!("{reason}, although it had got the reply"),
+                    );
+                }
+                self.tell_timeless(heard.from, reason, self.sending_line(heard));
+            }
+        }
+    }
+
+    /// Whether this wait ends only if another thread of the same server acts.
+    pub(super) fn waits_for_news(operation: Operation) -> bool {
+        matches!(operation, Operation::ConditionWait | Operation::Receive)
+    }
+}

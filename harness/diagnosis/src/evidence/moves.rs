@@ -1,0 +1,359 @@
+//! Follows the move of a shard to the first step that did not happen. Both groups must get its
+//! configuration, and then one must call the other.
+
+use std::time::Duration;
+
+use lab_messages::{GroupIndex, Label, Party};
+use lab_record::places::line_of;
+use lab_rules::{counted, seconds};
+use lab_trace::{Action, Call, Deed, Operation, Query, Stimulus};
+use labapi::{Config, GroupId, NO_GROUP, shard_of};
+
+use super::scene::{Scene, Strength};
+use super::words::{AT_ONCE, LATE};
+
+/// Calls between two groups still go on if the last one is at most this old.
+const RECENTLY: Duration = Duration::from_secs(2);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Move {
+    pub(super) at: Duration,
+    pub(super) number: u64,
+    pub(super) shard: usize,
+    pub(super) from: GroupIndex,
+    pub(super) to: GroupIndex,
+}
+
+impl<'a> Scene<'a> {
+    pub(super) fn group_with(&self, id: GroupId) -> Option<GroupIndex> {
+        Some(self.notes.groups.iter().find(|it| it.label == Some(Label::Shards(id)))?.group)
+    }
+
+    /// The group that owns the key of `operation` in the latest configuration.
+    pub(super) fn owner_of(&self, operation: &Operation) -> Option<GroupIndex> {
+        let (_, config) = self.record.configs.last()?;
+        self.group_with(config.shards[shard_of(&operation.input()?.key)])
+    }
+
+    /// All moves between two groups, in order.
+    pub(super) fn moves(&self) -> Vec<Move> {
+        let mut moves = Vec::new();
+        let mut before = &Config::default();
+        for (at, config) in &self.record.configs {
+            for (shard, (from, to)) in before.shards.iter().zip(&config.shards).enumerate() {
+                if from != to
+                    && *from != NO_GROUP
+                    && let (Some(from), Some(to)) = (self.group_with(*from), self.group_with(*to))
+                {
+                    moves.push(Move { at: *at, number: config.number, shard, from, to });
+                }
+            }
+            before = config;
+        }
+        moves
+    }
+
+    /// The first query with which a server of `group` got the highest configuration that any has got. If
+    /// the group asks by number, its queries for the latest one do not show how far it is.
+    fn newest_config(&self, group: GroupIndex) -> Option<&'a Query> {
+        let queries = self.record.queries.iter().filter(|query| query.by.group() == Some(group));
+        queries.rev().max_by_key(|query| (query.asked.is_some(), query.got))
+    }
+
+    fn config_number(&self, group: GroupIndex) -> u64 {
+        self.newest_config(group).map_or(0, |query| query.got)
+    }
+
+    /// Whether the clerk has not asked the controller since the latest configuration was made.
+    pub(super) fn note_stale_clerk(&mut self, operation: &Operation) -> bool {
+        let client = Party::Client(operation.client);
+        let last = self.record.queries.iter().rfind(|query| query.by == client);
+        let Some((last, (made, latest))) = last.zip(self.record.configs.last()) else {
+            return false;
+        };
+        let is_stale = last.at < *made;
+        if is_stale {
+            let words = format!(
+                "client {} last asked the controller at {}, and got configuration {}; the latest is {}",
+                operation.client,
+                seconds(last.at),
+                last.got,
+                latest.number
+            );
+            self.clue(&["M11"], Strength::Strong, &words);
+            self.tell_timeless(client, words, None);
+        }
+        is_stale
+    }
+
+    /// Explains why the owner does not serve the key of `operation`. Returns `false` if the service
+    /// has no shards.
+    pub(super) fn follow_move(&mut self, operation: &Operation) -> bool {
+        let (Some(owner), Some(input)) = (self.owner_of(operation), operation.input()) else {
+            return false;
+        };
+        let moves = self.moves();
+        let own = moves.iter().rfind(|it| it.shard == shard_of(&input.key) && it.to == owner);
+        // A group that is behind waits for a move of its present configuration, and its partner in
+        // that move may be behind, too.
+        let (mut group, mut number) = (owner, own.map_or(u64::MAX, |it| it.number));
+        for _ in 0..self.notes.groups.len() {
+            number = number.min(self.config_number(group));
+            let partners =
+                moves.iter().filter(|it| it.number == number).filter_map(|it| it.partner_of(group));
+            match partners.min_by_key(|partner| self.config_number(*partner)) {
+                Some(partner) if self.config_number(partner) < number => group = partner,
+                _ => break,
+            }
+        }
+        let open = moves.iter().filter(|it| it.number == number && it.partner_of(group).is_some());
+        // The calls of a finished move have ended some time ago.
+        let rank = |it: &&Move| {
+            let last = self.calls_between(it).last().map(|call| call.sent);
+            (last.is_none_or(|at| self.at < at + RECENTLY), own == Some(*it))
+        };
+        match open.max_by_key(rank) {
+            Some(stuck) => self.explain_move(stuck),
+            None => self.explain_idle_group(group),
+        }
+        true
+    }
+
+    fn tell_config(&mut self, group: GroupIndex) {
+        let (name, latest) = (self.group_name(group), self.record.configs.last());
+        let latest = latest.map_or(0, |(_, config)| config.number);
+        let Some(query) = self.newest_config(group) else {
+            return self.tell_timeless(
+                Party::Test,
+                format!("{name} has got no configuration"),
+                None,
+            );
+        };
+        let later = if query.got < latest {
+            format!(", and none of those up to {latest}")
+        } else {
+            String::new()
+        };
+        let words =
+            format!("{name} got configuration {} at {}{later}", query.got, seconds(query.at));
+        self.tell_timeless(query.by, words, None);
+    }
+
+    /// No move explains why the group is stuck.
+    fn explain_idle_group(&mut self, group: GroupIndex) {
+        self.tell_config(group);
+        let (name, number) = (self.group_name(group), self.config_number(group));
+        let reason = format!(
+            "{name} is stuck, although configuration {number} moves no shard between it and another group"
+        );
+        self.clue(&["M10", "M2"], Strength::Sign, &reason);
+        self.note_new_leader(group, Duration::ZERO);
+    }
+
+    fn calls_between(&self, step: &Move) -> Vec<&'a Call> {
+        let is_it = |call: &&Call| {
+            let partner = call.from.group().and_then(|group| step.partner_of(group));
+            step.at <= call.sent && partner.is_some() && partner == call.to.group()
+        };
+        self.calls().filter(is_it).collect()
+    }
+
+    fn explain_move(&mut self, step: &Move) {
+        let (from, to) = (self.group_name(step.from), self.group_name(step.to));
+        let Move { number, shard, at, .. } = *step;
+        let words = format!(
+            "configuration {number} moves shard {shard} from {from} to {to}, at {}",
+            seconds(at)
+        );
+        self.tell(Party::Test, at, words, None);
+        for group in [step.from, step.to] {
+            self.tell_config(group);
+            self.note_new_leader(group, at);
+        }
+        self.note_skipped_arrival(step);
+        let calls = self.calls_between(step);
+        let Some(last) = calls.last() else { return self.explain_missing_calls(step) };
+        let is_of_leader = |call: &&&Call| {
+            call.reply.is_some()
+                && call
+                    .to
+                    .group()
+                    .and_then(|it| self.leader(it))
+                    .is_some_and(|(it, _)| it == call.to)
+        };
+        let shown = calls.iter().rfind(is_of_leader).unwrap_or(last);
+        let words = format!(
+            "since then, these groups have made {} to each other, the last one at {}",
+            counted(calls.len(), "call", "calls"),
+            seconds(last.sent)
+        );
+        self.tell_exchange(&format!("{words}; one of the last is"), shown);
+        if self.at <= last.sent + RECENTLY {
+            let reason = format!("{from} and {to} repeat their calls, and the move does not end");
+            return self.clue(&["M8", "M5", "M2"], Strength::Sign, &reason);
+        }
+        let reason = format!("the calls between {from} and {to} ended at {}", seconds(last.sent));
+        let mut servers = [step.from, step.to].into_iter().flat_map(|group| self.servers(group));
+        if servers.any(|server| Some(last.sent) < self.last_restart(server)) {
+            self.clue(&["M9"], Strength::Sign, &format!("{reason}, before a restart"));
+        }
+        if self.config_number(step.to) < self.config_number(step.from) {
+            let ahead = format!("{reason}, and {from} has gone on to a later configuration");
+            self.clue(&["M2", "M12"], Strength::Sign, &ahead);
+            self.clue(&["M2", "M12"], Strength::Circumstance, &ahead);
+        }
+        self.clue(&["M8", "M12", "M5"], Strength::Sign, &reason);
+        self.note_late_reply(step, last.sent);
+        self.note_early_confirmation(step, &calls);
+        let has_left = |(_, config): &(Duration, Config)| {
+            let is_partner = |id: &GroupId| self.group_with(*id) == last.to.group();
+            number < config.number && !config.groups.keys().any(is_partner)
+        };
+        if let Some((_, config)) = self.record.configs.iter().find(|it| has_left(it)) {
+            let reason =
+                format!("{reason}, and configuration {} lacks the called group", config.number);
+            self.clue(&["M2"], Strength::Sign, &reason);
+            self.clue(&["M2"], Strength::Circumstance, &reason);
+        }
+        let thread = last.sender.and_then(|it| self.record.threads.all.get(&it.thread));
+        if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
+            let words = "the thread that made the last call was started here".to_owned();
+            self.tell_timeless(last.from, words, Some(line));
+        }
+    }
+
+    /// Tells of a call that the receiver has put into its log, and answered without a wait.
+    fn note_early_confirmation(&mut self, step: &Move, calls: &[&Call]) {
+        let is_early = |call: &&&Call| {
+            let is_its_save = |deed: &Deed| {
+                matches!(deed.action, Action::Saves(_))
+                    && deed.context.map(|it| it.thread) == call.handler
+            };
+            call.to.group() == Some(step.to)
+                && call.delivered.is_some()
+                && call.answered() < call.arrived.map(|at| at + AT_ONCE)
+                && self.deeds(call.to).any(is_its_save)
+        };
+        if let Some(call) = calls.iter().rfind(is_early) {
+            let words =
+                format!("{} saved its log for this call, and answered at once", self.name(call.to));
+            self.clue(&["M12"], Strength::Strong, &words);
+            self.tell_exchange(&format!("{words}:"), call);
+        }
+    }
+
+    /// Tells of a reply from before this move, after which the calls for it have ended.
+    fn note_late_reply(&mut self, step: &Move, last_call: Duration) {
+        let is_late = |(_, call): &(usize, &Call)| {
+            let partner = call.from.group().and_then(|group| step.partner_of(group));
+            partner.is_some()
+                && partner == call.to.group()
+                && call.sent < step.at
+                && call.delivered.is_some_and(|at| step.at < at && last_call < at + LATE)
+        };
+        let Some((place, call)) = self.record.calls.iter().enumerate().rfind(is_late) else {
+            return;
+        };
+        self.tell_stimulus(call.from, Stimulus::Reply(place));
+        let reason = format!(
+            "the calls ended when {} got a reply from before this move",
+            self.name(call.from)
+        );
+        self.clue(&["M5"], Strength::Strong, &reason);
+    }
+
+    /// Notes a giver that went on to the configuration of `step` before it can have got the shard.
+    fn note_skipped_arrival(&mut self, step: &Move) {
+        let brings_it =
+            |it: &Move| it.shard == step.shard && it.to == step.from && it.number < step.number;
+        let Some(arrival) = self.moves().into_iter().rfind(brings_it) else { return };
+        let got = |number: u64| {
+            let mut queries = self.record.queries.iter();
+            queries
+                .find(|it| {
+                    it.by.group() == Some(step.from) && it.got == number && it.asked == Some(number)
+                })
+                .map(|it| it.at)
+        };
+        // A group that asks for one configuration after the other has then adopted the one before.
+        let (Some(before), Some(after)) = (got(step.number), got(step.number + 1)) else { return };
+        let calls = self.calls_between(&arrival);
+        if before < after && calls.iter().all(|call| call.answered().is_none_or(|at| after < at)) {
+            let words = format!(
+                "{} asked beyond configuration {} before any answered call with {}, which had the shard",
+                self.group_name(step.from),
+                step.number,
+                self.group_name(arrival.from)
+            );
+            self.clue(&["M2"], Strength::Strong, &words);
+            self.tell(Party::Test, after, words, None);
+        }
+    }
+
+    fn explain_missing_calls(&mut self, step: &Move) {
+        let (from, to) = (self.group_name(step.from), self.group_name(step.to));
+        let words = format!("{from} and {to} have not called each other since then");
+        self.clue(&["M8", "M2"], Strength::Sign, &words);
+        let config = self.record.configs.iter().find(|(_, config)| config.number == step.number);
+        if config.is_some_and(|(_, it)| {
+            it.groups.keys().all(|id| self.group_with(*id) != Some(step.from))
+        }) {
+            self.clue(
+                &["M2"],
+                Strength::Circumstance,
+                &format!("{from} leaves in that configuration"),
+            );
+        }
+        self.tell_timeless(Party::Test, words, None);
+        let is_transfer = |call: &&Call| {
+            let is_of_shards = |party: Party| {
+                let label = party.group().and_then(|it| self.notes.groups[it.0].label);
+                matches!(label, Some(Label::Shards(_)))
+            };
+            is_of_shards(call.from) && is_of_shards(call.to) && call.from.group() != call.to.group()
+        };
+        let Some(other) = self.calls().rfind(is_transfer) else { return };
+        let thread = other.sender.and_then(|it| self.record.threads.all.get(&it.thread));
+        let words = format!(
+            "for another move, {} called {} at {}, in a thread that was started here",
+            self.name(other.from),
+            other.method,
+            seconds(other.sent)
+        );
+        if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
+            self.tell_timeless(other.from, words, Some(line));
+        }
+    }
+
+    /// Notes a leader that came after `since`, and has no entry of its own term.
+    fn note_new_leader(&mut self, group: GroupIndex, since: Duration) {
+        let Some((leader, term)) = self.leader(group) else { return };
+        let leads = |call: &&Call| call.from == leader && call.rpc.term() == Some(term);
+        let Some(elected) = self.calls().find(leads).filter(|first| since < first.sent && 1 < term)
+        else {
+            return;
+        };
+        let (name, at) = (self.name(leader), seconds(elected.sent));
+        if self.record.entries.keys().any(|(of, _, own)| (*of, *own) == (group, term)) {
+            self.clue(
+                &["M8"],
+                Strength::Sign,
+                &format!("{name} became leader at {at}, during the move"),
+            );
+        } else {
+            let words = format!("{name} has led since {at}, and has sent no entry of its own term");
+            self.clue(&["M8"], Strength::Strong, &words);
+            self.tell_timeless(leader, words, None);
+        }
+    }
+}
+
+impl Move {
+    fn partner_of(&self, group: GroupIndex) -> Option<GroupIndex> {
+        match group {
+            _ if group == self.from => Some(self.to),
+            _ if group == self.to => Some(self.from),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,337 @@
+//! The trail of a client's operation that hangs, or that got a wrong answer.
+
+use std::time::Duration;
+
+use lab_cluster::ClientRequest;
+use lab_history::Action;
+use lab_history::versions::Request;
+use lab_messages::{GroupIndex, Party};
+use lab_record::places::line_of;
+use lab_rules::{Act, Breach, Violation, counted, seconds};
+use lab_trace::{Call, Deed, Operation, SentEntry};
+use labrt_host::Operation as Wait;
+
+use super::scene::{Scene, Strength};
+use super::words::{AT_ONCE, span};
+use super::writes::contains;
+
+/// A handler or a clerk that has done nothing for this long is stuck.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+impl<'a> Scene<'a> {
+    /// The operation that has missed the limit.
+    pub(super) fn waiting_operation(&self, violation: &Violation) -> Option<&'a Operation> {
+        violation.limit?;
+        let client = violation.waiting_client();
+        let mut open = self.record.operations.iter().filter(|it| it.returned.is_none());
+        let oldest = open.find(|it| client.is_none_or(|client| client == it.client))?;
+        (oldest.called + PATIENCE / 2 < self.at).then_some(oldest)
+    }
+
+    /// The operation whose answer shows the violation.
+    pub(super) fn wrong_answer(&self, violation: &Violation) -> Option<&'a Operation> {
+        let (client, until) = match (violation.act.as_deref(), &self.notes.evidence) {
+            (Some(Act::Answer { client, until }), _) => (*client, *until),
+            (None, Some(evidence)) => {
+                let blocked = evidence.operations.get(evidence.blocked)?;
+                (blocked.client, Duration::from_micros(blocked.to? + 1))
+            }
+            (None, None) if violation.breach.is_safety() => {
+                // A scenario checks an answer as soon as it has it.
+                let last = self.record.operations.iter().max_by_key(|it| it.returned)?;
+                let is_just_now = self.at < last.returned? + Duration::from_millis(1);
+                (is_just_now.then_some(last.client)?, self.at)
+            }
+            _ => return None,
+        };
+        // In lab 1, a later get shows that the outcome of a put was wrong.
+        let is_about_put = violation.breach == Breach::REFUSED_BUT_APPLIED;
+        let is_it = |it: &&Operation| {
+            it.client == client
+                && it.returned.is_some_and(|at| at <= until)
+                && (!is_about_put
+                    || matches!(it.request, ClientRequest::Versioned(_, Request::Put { .. })))
+        };
+        self.record.operations.iter().filter(is_it).max_by_key(|it| it.returned)
+    }
+
+    pub(super) fn calls_of(&self, operation: &Operation) -> Vec<&'a Call> {
+        self.calls().filter(|call| operation.has(call)).collect()
+    }
+
+    /// The index of the first entry that the called server sent while it handled `call`.
+    pub(super) fn entry_during(&self, call: &Call) -> Option<u64> {
+        let time = call.arrived?..call.answered().unwrap_or(self.at);
+        let entries = self.record.entries.iter();
+        let mut during = entries.filter(|(_, it)| it.by == call.to && time.contains(&it.at));
+        during.next().map(|((_, index, _), _)| *index)
+    }
+
+    /// Whether the messages of this group show its log.
+    pub(super) fn shows_log(&self, group: GroupIndex) -> bool {
+        self.record.entries.keys().any(|(of, ..)| *of == group)
+    }
+
+    pub(super) fn explain_answer(&mut self, operation: &'a Operation, violation: &Violation) {
+        // A history is judged when the test is over, and later events explain nothing.
+        self.at = operation.returned.unwrap_or(self.at);
+        let calls = self.calls_of(operation);
+        let last = calls.iter().rfind(|call| call.delivered.is_some());
+        let is_read = match operation.input() {
+            Some(input) => input.action == Action::Get,
+            None => matches!(operation.request, ClientRequest::Query(_)),
+        };
+        let is_without_log = last.is_some_and(|call| {
+            call.to.group().is_some_and(|it| self.shows_log(it))
+                && self.entry_during(call).is_none()
+        });
+        let has_given_up = operation.input().is_some() && self.has_given_up(&calls);
+        let is_without_log = is_without_log && !has_given_up;
+        if is_read
+            && !is_without_log
+            && !has_given_up
+            && !last.is_some_and(|call| {
+                self.note_reply_to_read(operation, call, violation.breach)
+                    || self.note_early_answer(operation, call)
+            })
+        {
+            if self.follow_writes(operation, violation) {
+                return;
+            }
+            self.explain_late_copy(operation);
+        }
+        let Some(call) = last else { return };
+        let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();
+        let (client, words) = (operation.client, operation.request.to_string().replace('`', ""));
+        let opening = match calls.iter().filter(|call| !call.is_copy()).count() {
+            1 => format!("the request of client {client} for `{words}` is"),
+            count => format!(
+                "client {client} sent {count} requests for `{words}`, {lost} without a reply; the last answered one is"
+            ),
+        };
+        self.tell_exchange(&opening, call);
+        if is_without_log {
+            let words = format!("{} answered before it had sent any new entry", self.name(call.to));
+            self.tell_timeless(call.to, words.clone(), None);
+            let is_its_save = |deed: &Deed| {
+                matches!(deed.action, lab_trace::Action::Saves(_))
+                    && deed.context.map(|it| it.thread) == call.handler
+            };
+            let has_started = self.deeds(call.to).any(is_its_save);
+            let rules: &[_] = match (is_read && !has_started, operation.input().is_some()) {
+                (true, true) => &["K1"],
+                (true, false) => &["G3"],
+                (false, _) => &["K9"],
+            };
+            let is_prompt = call.answered() < call.arrived.map(|at| at + AT_ONCE);
+            self.clue(
+                rules,
+                if is_read || is_prompt { Strength::Strong } else { Strength::Circumstance },
+                &words,
+            );
+        } else if matches!(operation.request, ClientRequest::Query(None))
+            && violation.breach == Breach::CHANGE_MISSING
+        {
+            let reason = format!(
+                "{} sent a new entry for this query, so it has not skipped the log",
+                self.name(call.to)
+            );
+            if self.entry_during(call).is_some() {
+                self.clue(&["G1"], Strength::Strong, &reason);
+            }
+        } else if violation.breach == Breach::CONFIG_DIFFERS {
+            let leads =
+                |other: &&Call| other.rpc.last().is_some() && other.from.group() == call.to.group();
+            let name = self.name(call.to);
+            if self.calls().filter(leads).all(|other| other.from == call.to) {
+                self.clue(
+                    &["G3"],
+                    Strength::Strong,
+                    &format!("only {name} has led, so it has changed its own answer"),
+                );
+            }
+        }
+        if !self.notes.groups.iter().any(|group| group.has_raft) {
+            self.note_gaps(call.to, call.answered().unwrap_or(self.at), call.handler.as_slice());
+        }
+    }
+
+    /// Whether the clerk has returned after a reply that it had taken for a refusal before. `calls` are
+    /// those of one operation.
+    pub(super) fn has_given_up(&mut self, calls: &[&Call]) -> bool {
+        let Some(last) = calls.iter().rfind(|call| call.delivered.is_some()) else { return false };
+        let has_same_reply = |call: &&Call| {
+            call.delivered.is_some_and(|at| at < last.sent)
+                && call.method == last.method
+                && call.reply_in_words() == last.reply_in_words()
+        };
+        let has_given_up = calls.iter().any(has_same_reply);
+        if has_given_up {
+            let reason = "the clerk returned after a reply that it had taken for a refusal before";
+            self.clue(&["K7"], Strength::Strong, reason);
+        }
+        has_given_up
+    }
+
+    /// Follows an operation to the first step that did not happen.
+    pub(super) fn follow_operation(&mut self, operation: &'a Operation) {
+        let (client, calls) = (Party::Client(operation.client), self.calls_of(operation));
+        let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else {
+            if !self.record.configs.is_empty() {
+                self.note_stale_clerk(operation);
+            }
+            return self.tell_waits(client);
+        };
+        if last.sent + PATIENCE < self.at {
+            return self.explain_last_call(operation, last);
+        }
+        let Some(group) = self.owner_of(operation).or(last.to.group()) else { return };
+        if !self.notes.groups[group.0].has_raft {
+            let answered = calls.iter().rfind(|call| call.reply.is_some()).unwrap_or(last);
+            return self.tell_exchange(
+                "the client goes on asking; its last answered request is",
+                answered,
+            );
+        }
+        let recent = calls.iter().filter(|call| self.at < call.sent + 2 * PATIENCE);
+        let recent: Vec<&Call> =
+            recent.copied().filter(|it| it.to.group() == Some(group)).collect();
+        if recent.is_empty() {
+            // A test may keep a clerk from the latest configuration until a move is over.
+            if !self.note_stale_clerk(operation) && self.follow_move(operation) {
+                return;
+            }
+            let opening = format!(
+                "the client does not ask {}, which owns the shard; it sends",
+                self.group_name(group)
+            );
+            return self.tell_exchange(&opening, last);
+        }
+        let Some((leader, _)) = self.leader(group) else {
+            return self.follow_election(group, None);
+        };
+        let name = self.name(leader);
+        if recent.iter().all(|call| call.to != leader) {
+            let words = format!("{name} leads, and client {} does not ask it", operation.client);
+            let is_sharded = !self.record.configs.is_empty();
+            self.clue(if is_sharded { &["M11"] } else { &["K7"] }, Strength::Strong, &words);
+            return self.tell_exchange(&format!("{words}; it sends"), recent[recent.len() - 1]);
+        }
+        let answered =
+            calls.iter().copied().filter(|call| call.to == leader && call.reply.is_some());
+        self.explain_refusals_of_leader(operation, group, &answered.collect::<Vec<_>>());
+    }
+
+    /// The leader gets the request again and again, and the clerk is not content with its replies.
+    fn explain_refusals_of_leader(
+        &mut self,
+        operation: &Operation,
+        group: GroupIndex,
+        answered: &[&Call],
+    ) {
+        let Some(last) = answered.last() else { return };
+        let name = self.name(last.to);
+        let has_same_reply = |call: &&&Call| call.reply_in_words() == last.reply_in_words();
+        let count = answered.iter().rev().take_while(has_same_reply).count();
+        let opening = format!(
+            "leader {name} gave the same answer {}, last to",
+            counted(count, "time", "times")
+        );
+        self.tell_exchange(&opening, last);
+        let entry = self.entry_during(last);
+        if entry.is_some_and(|index| self.commit_of(group) + 1 < index) {
+            return self.follow_entry(group);
+        }
+        if self.follow_move(operation) {
+            return;
+        }
+        let took = span(last.answered().unwrap_or_default() - last.arrived.unwrap_or_default());
+        if let Some(index) = entry {
+            let words = format!(
+                "{name} sent index {index} while it handled this request, which took {took}"
+            );
+            self.clue(&["K2", "K4"], Strength::Sign, &words);
+            let is_copy = |entry: &&SentEntry| contains(&entry.command, &last.request);
+            let copy_count = self.record.entries.values().filter(is_copy).count();
+            let is_lost_try = |call: &&Call| {
+                (call.delivered.is_none() || call.to != last.to)
+                    && call.reply.is_some()
+                    && self.entry_during(call).is_some()
+            };
+            let has_lost_try = self.calls_of(operation).iter().any(is_lost_try);
+            if 2 < copy_count && has_lost_try && operation.input().is_some() {
+                let reason = format!(
+                    "the log has this request {copy_count} times, and the clerk got no result for a repetition"
+                );
+                self.clue(&["K3"], Strength::Strong, &reason);
+            }
+            return self.tell_timeless(last.to, words, None);
+        }
+        let mut words = format!("that took {took}, and {name} sent no new entry meanwhile");
+        if let Some(first) = answered.iter().find(|call| self.entry_during(call).is_some()) {
+            let at = seconds(first.arrived.unwrap_or_default());
+            words += &format!("; it did when it got this operation at {at}");
+            let reason = format!("{name} turns a repeated request away before it reaches the log");
+            let rule = if operation.input().is_some() { "K3" } else { "G1" };
+            self.clue(&[rule], Strength::Strong, &reason);
+        }
+        self.tell_timeless(last.to, words, self.last_line_of_handler(last));
+    }
+
+    /// The handler's deepest known line in the crate in which it began.
+    fn last_line_of_handler(&self, call: &Call) -> Option<String> {
+        let first = self.handling_line(call)?;
+        let places = &self.record.threads.all.get(&call.handler?)?.places;
+        let mut lines = places.iter().filter_map(|place| line_of(place));
+        lines.rfind(|line| line.split('/').next() == first.split('/').next())
+    }
+
+    /// The clerk has sent nothing since `last`.
+    fn explain_last_call(&mut self, operation: &Operation, last: &Call) {
+        self.tell_exchange(&format!("the last request of client {} is", operation.client), last);
+        let is_handler = |it: &&&labrt_host::watch::ThreadReport| Some(it.number) == last.handler;
+        let threads = self.waiting_threads(last.to);
+        let Some(wait) = threads.iter().find(is_handler).and_then(|it| it.waits.as_ref()) else {
+            if last.delivered.is_some() {
+                self.clue(
+                    &["K7", "V4"],
+                    Strength::Sign,
+                    "the clerk has got a reply, and neither returns nor asks again",
+                );
+            }
+            return self.tell_waits(Party::Client(operation.client));
+        };
+        let (name, verb) = (self.name(last.to), wait.operation.verb());
+        let waits = format!(
+            "its handler on {name} has not returned: it {verb} since {}",
+            seconds(wait.since)
+        );
+        let group = last.to.group().filter(|group| self.shows_log(*group));
+        if let Some(group) = group.filter(|_| wait.operation != Wait::Lock) {
+            let term = self.term_before(last.to, last.arrived.unwrap_or_default());
+            let later = self.term_before(last.to, self.at);
+            let (rules, strength, words): (&[_], _, _) = match self.entry_during(last) {
+                _ if term < later => {
+                    let words = format!(
+                        "{name} got the request in term {term}, and is now in term {later}"
+                    );
+                    (&["K2"], Strength::Sign, words)
+                }
+                Some(index) if self.commit_of(group) < index => return self.follow_entry(group),
+                Some(index) => {
+                    let words = format!(
+                        "{name} has sent and committed index {index} since the request came"
+                    );
+                    (&["K2", "K4"], Strength::Sign, words)
+                }
+                None => {
+                    let words = format!("{name} has sent no new entry since the request came");
+                    (&["G1", "K2"], Strength::Sign, words)
+                }
+            };
+            self.clue(rules, strength, &format!("{words}, but the handler still waits"));
+            self.tell_timeless(last.to, words, None);
+        }
+        self.tell_timeless(last.to, waits, line_of(wait.place));
+    }
+}

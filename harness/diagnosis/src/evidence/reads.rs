@@ -1,0 +1,279 @@
+//! Explains a wrong read if the log has each write once: the answer belongs to another request, or the
+//! state of the service has skipped or lost the write.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use lab_messages::{GroupIndex, Party};
+use lab_rules::{Breach, seconds};
+use lab_trace::{Action, Call, Deed, Operation, Query};
+use labapi::shard_of;
+use labgob::Value;
+
+use super::moves::Move;
+use super::scene::{Scene, Strength};
+use super::words::{AT_ONCE, span};
+use super::writes::{Logged, contains, written};
+
+impl Scene<'_> {
+    /// Notes an answer to a read that its server could not give yet, or no longer. Returns whether it is
+    /// one.
+    pub(super) fn note_early_answer(&mut self, read: &Operation, call: &Call) -> bool {
+        let (Some(group), Some(at)) = (call.to.group(), call.answered()) else { return false };
+        let name = self.name(call.to);
+        let is_minority =
+            |index: &u64| !self.quorum(group).is_reached_by(self.holder_count(call.to, *index, at));
+        let (rules, words): (&[_], _) = if let Some(index) =
+            self.entry_during(call).filter(is_minority)
+        {
+            (
+                &["K9", "K2"],
+                format!(
+                    "{name} answered before a majority had acknowledged index {index}, and the clerk took that answer"
+                ),
+            )
+        } else if let Some(waited) = wait_for_bare_reply(call) {
+            (
+                &["K9"],
+                format!(
+                    "{name} answered with a single word after {}, and the clerk took that for the value",
+                    span(waited)
+                ),
+            )
+        } else if let Some(number) = self.config_without(read, call) {
+            let is_snapshot =
+                |it: &Call| it.to == call.to && it.rpc.is_snapshot() && it.reply.is_some();
+            (
+                // A snapshot that is merged into the old state leaves the old shards there.
+                if self.calls().any(is_snapshot) { &["M3", "M9"] } else { &["M3"] },
+                format!(
+                    "{name} answered after its group had got configuration {number}, which gives the shard to another"
+                ),
+            )
+        } else {
+            return false;
+        };
+        self.clue(rules, Strength::Strong, &words);
+        self.tell_timeless(call.to, words, None);
+        true
+    }
+
+    /// The number of the latest configuration at the time of the answer, if the group that answered had
+    /// got it, and does not own the key in it.
+    fn config_without(&self, read: &Operation, call: &Call) -> Option<u64> {
+        let (group, at) = (call.to.group()?, call.answered()?);
+        let (_, config) = self.record.configs.iter().rfind(|(made, _)| *made < at)?;
+        let owner = self.group_with(config.shards[shard_of(&read.input()?.key)]);
+        let has_got =
+            |it: &Query| it.by.group() == Some(group) && it.got == config.number && it.at < at;
+        (owner != Some(group) && self.record.queries.iter().any(has_got)).then_some(config.number)
+    }
+
+    /// Notes the clues in the reply to a read. Returns whether it is the answer to another request.
+    pub(super) fn note_reply_to_read(
+        &mut self,
+        read: &Operation,
+        call: &Call,
+        breach: Breach,
+    ) -> bool {
+        let (Some(input), Some((_, reply))) = (read.input(), &call.reply) else { return false };
+        let writes = || self.record.operations.iter().filter_map(written);
+        let is_foreign = |(key, text): &(&str, &str)| {
+            // A shorter text may be a part of any reply.
+            *key != input.key
+                && 6 < text.len()
+                && contains(reply, text.as_bytes())
+                && !writes().any(|(key, own)| key == input.key && own.contains(text))
+        };
+        if let Some((key, text)) = writes().find(is_foreign) {
+            let words = format!("the reply has `{text}`, which was written to key `{key}`");
+            self.clue(&["K2"], Strength::Strong, &words);
+            self.tell_timeless(call.to, words, None);
+            return true;
+        }
+        let count =
+            self.record.entries.values().filter(|it| contains(&it.command, &call.request)).count();
+        if breach == Breach::STALE_READ && 1 < count {
+            let words =
+                format!("the log has this read {count} times, and a later read returns the write");
+            self.clue(&["K3"], Strength::Strong, &words);
+            self.tell_timeless(call.to, words, None);
+        }
+        false
+    }
+
+    /// `copy` is the only committed entry with `write`.
+    pub(super) fn explain_later_events(
+        &mut self,
+        write: &Operation,
+        copy: Logged<'_>,
+        read: &Operation,
+        breach: Breach,
+    ) {
+        let time = copy.entry.at..read.returned.unwrap_or(self.at);
+        // If no read has ever returned the write, it may never have been in the state.
+        let was_never_read = [Breach::APPEND_LOST, Breach::APPEND_SKIPPED].contains(&breach);
+        let is_restored = !was_never_read && self.tell_restore(copy.group, time.clone());
+        let is_moved = self.explain_moves(write, copy, time.end, was_never_read);
+        if write.returned.is_some_and(|at| at < copy.entry.at + AT_ONCE / 2) {
+            self.clue(
+                &["K9"],
+                Strength::Sign,
+                "the write ended before its entry can have been committed",
+            );
+        } else if breach == Breach::APPLIED_TWICE {
+            let strength = if is_restored { Strength::Circumstance } else { Strength::Sign };
+            self.clue(&["K5"], strength, "the log has the write only once");
+        } else if was_never_read && !is_moved {
+            let reason =
+                "the write is committed once and has had no effect, as if it were a repetition";
+            self.clue(&["K3", "M6", "M7"], Strength::Sign, reason);
+        } else if !is_restored && !self.notes.has_snapshots && self.record.configs.is_empty() {
+            let reason =
+                "the log has the write, so the state that answered does not follow the log";
+            self.clue(&["K5"], Strength::Sign, reason);
+        }
+        self.note_late_transfer(write, copy.group, time);
+        self.note_early_write(write, copy);
+        if let Some(call) = self.calls_of(read).iter().rfind(|call| call.delivered.is_some()) {
+            self.tell_exchange("the read is", call);
+        }
+    }
+
+    /// Tells of a call of another group that brings the key to `group` again, although no move does.
+    fn note_late_transfer(&mut self, write: &Operation, group: GroupIndex, time: Range<Duration>) {
+        let Some((key, _)) = written(write) else { return };
+        let is_moved = |it: &Move| it.shard == shard_of(key) && time.contains(&it.at);
+        let text = labgob::to_bytes(&key).unwrap_or_default();
+        let is_other = |party: Party| party.group().is_some_and(|it| it != group);
+        let is_in_time = |at: Option<Duration>| at.is_some_and(|at| time.contains(&at));
+        // A shard travels in a request of its giver, or in the reply to its receiver.
+        let brings_key = |call: &&Call| match (is_other(call.from), is_other(call.to)) {
+            (true, false) => {
+                is_in_time(call.arrived)
+                    && contains(&call.request, &text)
+                    && self.entry_during(call).is_some()
+            }
+            (false, true) => {
+                call.from.group().is_some()
+                    && is_in_time(call.delivered)
+                    && call.reply.as_ref().is_some_and(|(_, reply)| contains(reply, &text))
+            }
+            _ => false,
+        };
+        if let Some(call) =
+            self.calls().find(brings_key).filter(|_| !self.moves().iter().any(is_moved))
+        {
+            let words = format!(
+                "after that write, another group sent {} the key again",
+                self.group_name(group)
+            );
+            self.clue(&["M5"], Strength::Strong, &words);
+            self.tell_exchange(&format!("{words}, in"), call);
+        }
+    }
+
+    /// Notes a write that a group has logged before it knew that it owns the key.
+    fn note_early_write(&mut self, write: &Operation, copy: Logged<'_>) {
+        let Some((key, _)) = written(write).filter(|_| !self.record.configs.is_empty()) else {
+            return;
+        };
+        let gives_key = |query: &Query| {
+            let mut configs = self.record.configs.iter().map(|(_, config)| config);
+            let config = configs.find(|config| config.number == query.got);
+            query.by.group() == Some(copy.group)
+                && query.at <= copy.entry.at
+                && config
+                    .is_some_and(|it| self.group_with(it.shards[shard_of(key)]) == Some(copy.group))
+        };
+        let is_seen = |query: &Query| query.by.group() == Some(copy.group);
+        if self.record.queries.iter().any(is_seen) && !self.record.queries.iter().any(gives_key) {
+            let words = format!(
+                "{} logged the write before it had got a configuration that gives it the shard",
+                self.group_name(copy.group)
+            );
+            self.clue(&["M3"], Strength::Strong, &words);
+            self.tell_timeless(copy.entry.by, words, None);
+        }
+    }
+
+    /// Tells it if the shard has left the group of the write. Returns whether it has.
+    fn explain_moves(
+        &mut self,
+        write: &Operation,
+        copy: Logged<'_>,
+        until: Duration,
+        was_never_read: bool,
+    ) -> bool {
+        let Some((key, _)) = written(write) else { return false };
+        let got =
+            self.record.queries.iter().filter(|it| it.by == copy.entry.by && it.at < copy.entry.at);
+        let known = got.map(|query| query.got).max().unwrap_or(0);
+        let mut moves = self.moves();
+        moves.retain(|it| it.shard == shard_of(key) && it.at < until);
+        let arrival = moves.iter().rfind(|it| it.to == copy.group && it.number <= known);
+        let leaves = moves
+            .iter()
+            .find(|it| it.from == copy.group && arrival.map(|it| it.number) < Some(it.number));
+        let Some(step) = leaves.or(arrival) else { return false };
+        let (name, number) = (self.name(copy.entry.by), step.number);
+        let (from, to) = (self.group_name(step.from), self.group_name(step.to));
+        let moved = format!(
+            "configuration {number} moved the shard from {from} to {to}, at {}",
+            seconds(step.at)
+        );
+        if leaves.is_none() {
+            if !was_never_read {
+                self.clue(&["M5", "M3"], Strength::Sign, &moved);
+            }
+        } else if number <= known {
+            let reason = format!(
+                "{name} logged the write after it had got configuration {number}, which takes the shard away"
+            );
+            self.clue(&["M3", "M4"], Strength::Sign, &reason);
+            self.clue(&["M3"], Strength::Circumstance, &reason);
+            self.tell_timeless(copy.entry.by, reason, None);
+        } else {
+            self.clue(&["M4", "M2", "M1", "M5"], Strength::Sign, &moved);
+        }
+        self.tell(Party::Test, step.at, moved, None);
+        leaves.is_some()
+    }
+
+    /// Tells it if a server of `group` has got its state from a snapshot in this time, and has then
+    /// led.
+    pub(super) fn tell_restore(&mut self, group: GroupIndex, time: Range<Duration>) -> bool {
+        let has_led = |deed: &Deed| {
+            self.calls().any(|call| {
+                call.from == deed.by && deed.at < call.sent && call.rpc.last().is_some()
+            })
+        };
+        let restores = |deed: &&Deed| {
+            let is_restore = match deed.action {
+                Action::Restarts => self.notes.has_snapshots,
+                Action::Answers(call) => self.record.calls[call].rpc.is_snapshot(),
+                _ => false,
+            };
+            is_restore && deed.by.group() == Some(group) && time.contains(&deed.at) && has_led(deed)
+        };
+        let Some(deed) = self.record.deeds.iter().find(restores) else { return false };
+        let how = if deed.action == Action::Restarts { "restarted" } else { "got a snapshot" };
+        let words = format!(
+            "{} {how} after that write, at {}, and led later",
+            self.name(deed.by),
+            seconds(deed.at)
+        );
+        self.clue(&["K8", "M9"], Strength::Sign, &words);
+        self.tell(deed.by, deed.at, words, None);
+        true
+    }
+}
+
+/// The time that a handler has taken, if it was as long as a timeout and the reply has no value.
+fn wait_for_bare_reply(call: &Call) -> Option<Duration> {
+    const TIMEOUT_MIN: Duration = Duration::from_millis(200);
+    let (at, reply) = call.reply.as_ref()?;
+    let word = Value::new(reply).as_str()?;
+    let waited = *at - call.arrived?;
+    (TIMEOUT_MIN <= waited && word.chars().all(char::is_alphabetic)).then_some(waited)
+}

@@ -1,0 +1,371 @@
+//! Follows a command to the first step that did not happen. A command is accepted, sent to a follower,
+//! acknowledged, committed, announced, and delivered.
+
+use std::time::Duration;
+
+use lab_messages::{GroupIndex, Party, Rpc};
+use lab_record::places::line_of;
+use lab_rules::{counted, seconds};
+use lab_trace::{Action, Call, Deed, Gap, Stimulus};
+use labapi::SaveChange;
+use labrt_host::watch::ThreadReport;
+
+use super::scene::{Scene, Strength};
+use super::words::{LATE, span};
+
+/// A server that has known of a commit for this long should have delivered it.
+const PATIENCE: Duration = Duration::from_millis(400);
+
+/// An entry on its way through a cluster.
+#[derive(Clone, Copy)]
+struct Journey {
+    leader: Party,
+    term: u64,
+    index: u64,
+    /// The leader has had the entry since then.
+    since: Duration,
+}
+
+impl<'a> Scene<'a> {
+    pub(super) fn follow_entry(&mut self, group: GroupIndex) {
+        let mut servers = self.servers(group);
+        servers.retain(|server| self.notes.is_scripted || self.is_connected(*server));
+        // Inside a service, the harness sees no deliveries.
+        if !self.notes.has_clients && servers.iter().any(|server| self.explain_undelivered(*server))
+        {
+            return;
+        }
+        let Some((leader, term)) = self.leader(group) else {
+            return self.follow_election(group, None);
+        };
+        servers.retain(|server| *server != leader);
+        // This leader has had no time yet, so the question is why it was needed.
+        let Some(journey) = self.journey(leader, term) else {
+            return self.explain_candidacy(group);
+        };
+        let (index, name) = (journey.index, self.name(leader));
+        let (holders, lacking): (Vec<Party>, Vec<Party>) =
+            servers.iter().partition(|it| self.acknowledgement(journey, **it).is_some());
+        let words = format!(
+            "{name} leads term {term}; {} of its {} acknowledged index {index}",
+            holders.len(),
+            counted(servers.len(), "connected follower", "connected followers")
+        );
+        self.tell_timeless(leader, words, None);
+        let announced = self.commit_of(group);
+        let has_majority = self.quorum(group).is_reached_by(holders.len() + 1);
+        if has_majority && announced < index {
+            self.explain_uncommitted(journey, &holders, announced);
+        } else if let Some(follower) = lacking.first() {
+            self.explain_unacknowledged(journey, *follower);
+        } else if let Some(follower) = servers.iter().find(|it| self.delivered(**it) < index) {
+            self.explain_unannounced(journey, *follower);
+        } else if !self.notes.has_clients && self.delivered(leader) < index {
+            let words = format!(
+                "{name} has announced commit index {announced}, and has not delivered index {index}"
+            );
+            self.clue(&["C4", "S2"], Strength::Sign, &words);
+            self.tell_timeless(leader, words, None);
+            self.tell_applier(leader, journey.since);
+        }
+    }
+
+    /// The newest entry of the leader.
+    fn journey(&self, leader: Party, term: u64) -> Option<Journey> {
+        let requests =
+            self.calls().filter(|call| call.from == leader && call.rpc.term() == Some(term));
+        let elected = requests.clone().find(|call| call.rpc.last().is_some())?.sent;
+        let accepted = self.deeds(leader).filter_map(|deed| match deed.action {
+            Action::Accepts(index) if elected < deed.at => Some((index, deed.at)),
+            _ => None,
+        });
+        let sent = requests.filter_map(|call| Some((call.rpc.last()?, call.sent)));
+        // The very last command may just not have had enough time.
+        let settled = accepted.chain(sent).filter(|(_, at)| *at + PATIENCE < self.at);
+        let (index, since) = settled.min_by_key(|(index, at)| (std::cmp::Reverse(*index), *at))?;
+        Some(Journey { leader, term, index, since })
+    }
+
+    /// The highest commit index that a leader of the group has sent.
+    pub(super) fn commit_of(&self, group: GroupIndex) -> u64 {
+        let commit = |call: &Call| match call.rpc {
+            Rpc::Append { commit, .. } if call.from.group() == Some(group) => Some(commit),
+            _ => None,
+        };
+        self.calls().filter_map(commit).max().unwrap_or(0)
+    }
+
+    fn requests(&self, journey: Journey, follower: Party) -> Vec<&'a Call> {
+        let is_it = |call: &&Call| {
+            (call.from, call.to, call.rpc.term()) == (journey.leader, follower, Some(journey.term))
+                && call.rpc.last().is_some()
+        };
+        self.calls().filter(is_it).collect()
+    }
+
+    fn acknowledgement(&self, journey: Journey, follower: Party) -> Option<&'a Call> {
+        let has_it = |call: &&Call| {
+            Some(journey.index) <= call.rpc.last() && call.is_accepted() && call.delivered.is_some()
+        };
+        self.requests(journey, follower).into_iter().find(has_it)
+    }
+
+    /// The last delivery of `server` since its restart.
+    fn last_delivery(&self, server: Party) -> Option<&'a Deed> {
+        let deeds = self.deeds(server).rev().take_while(|deed| deed.action != Action::Restarts);
+        deeds.into_iter().find(|deed| index_of(deed).is_some())
+    }
+
+    fn delivered(&self, server: Party) -> u64 {
+        if self.notes.has_clients {
+            return u64::MAX;
+        }
+        self.last_delivery(server).and_then(index_of).unwrap_or(0)
+    }
+
+    /// Explains it if `server` has long known of a commit that it has not delivered.
+    fn explain_undelivered(&mut self, server: Party) -> bool {
+        let restart = self.last_restart(server);
+        // A service may have read its snapshot itself, so the first index after a restart is not known.
+        let before_restart = |deed: &&Deed| Some(deed.at) < restart && self.notes.has_snapshots;
+        let known = self.deeds(server).filter(before_restart).filter_map(index_of).max();
+        let delivered = self.last_delivery(server).and_then(index_of).or(known).unwrap_or(0);
+        let announces = |(_, call): &(usize, &Call)| {
+            call.to == server
+                && restart < call.arrived
+                && delivered < call.rpc.confirmed()
+                && call.is_accepted()
+        };
+        let news: Vec<(usize, &Call)> =
+            self.record.calls.iter().enumerate().filter(announces).collect();
+        let Some(&(place, first)) = news.first().filter(|(_, it)| it.sent + PATIENCE < self.at)
+        else {
+            return false;
+        };
+        let name = self.name(server);
+        match (self.last_delivery(server), restart) {
+            (Some(last), _) => self.tell_deed(&Deed { context: None, ..*last }),
+            (None, Some(at)) => {
+                self.tell(server, at, format!("{name} restarted at {}", seconds(at)), None)
+            }
+            (None, None) => {}
+        }
+        let woke = self.tell_applier(server, first.arrived.unwrap_or_default());
+        self.tell_stimulus(server, Stimulus::Request(place));
+        let words = format!(
+            "it has accepted {} with a commit beyond index {delivered}, and has delivered nothing",
+            counted(news.len(), "request", "requests"),
+        );
+        self.tell_timeless(server, words, None);
+        let index = first.rpc.confirmed();
+        let saves_it = |deed: &Deed| {
+            deed.action == Action::Saves(SaveChange::Snapshot) && first.arrived <= Some(deed.at)
+        };
+        if first.rpc.is_snapshot() && !self.deeds(server).any(saves_it) {
+            let reason =
+                format!("{name} has answered a snapshot up to index {index}, and saved none");
+            self.clue(&["N4"], Strength::Decisive, &reason);
+        } else if first.rpc.is_snapshot() {
+            self.clue(
+                &["N8", "N4"],
+                Strength::Sign,
+                &format!("a snapshot told {name} of index {index}"),
+            );
+        } else if news.iter().all(|(_, call)| call.rpc.is_heartbeat()) {
+            let reason = format!("only heartbeats told {name} that index {index} is committed");
+            self.clue(&["A1", "A5", "C4"], Strength::Sign, &reason);
+        }
+        if !woke {
+            let reason = format!("nothing has woken the thread of {name} that delivers");
+            self.clue(&["C4", "S2"], Strength::Sign, &reason);
+        }
+        true
+    }
+
+    /// Tells where the thread that delivers waits. Returns whether it may have run after `since`.
+    fn tell_applier(&mut self, server: Party, since: Duration) -> bool {
+        // All servers run the same code, so a delivery of any of them shows which thread that is.
+        let delivery = self.record.deeds.iter().rfind(|deed| index_of(deed).is_some());
+        let thread = delivery.and_then(|it| self.record.threads.all.get(&it.context?.thread));
+        let delivers = |report: &&ThreadReport| match thread {
+            Some(thread) => thread.spawned_at == report.spawned_at,
+            None => report.waits.as_ref().is_some_and(|wait| {
+                Self::waits_for_news(wait.operation) && wait.since + PATIENCE < self.at
+            }),
+        };
+        let Some(report) = self.waiting_threads(server).into_iter().find(delivers) else {
+            return true;
+        };
+        let Some(wait) = &report.waits else { return true };
+        let (name, verb) = (self.name(server), wait.operation.verb());
+        let words =
+            format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
+        self.tell_timeless(server, words, line_of(wait.place));
+        let before_wait = |gap: &&Gap| gap.thread == report.number && since <= gap.at;
+        if let Some(gap) = self.record.threads.gaps.iter().rfind(before_wait)
+            && Self::waits_for_news(wait.operation)
+        {
+            let words = format!(
+                "that thread of {name} released the lock before it waited, and another one took it meanwhile"
+            );
+            self.clue(&["S2"], Strength::Decisive, &words);
+            self.tell(server, gap.at, words, line_of(gap.second));
+        }
+        since < wait.since || !Self::waits_for_news(wait.operation) || thread.is_none()
+    }
+
+    /// A majority holds the entry, and the leader does not announce it.
+    fn explain_uncommitted(&mut self, journey: Journey, holders: &[Party], announced: u64) {
+        let acknowledgements = holders.iter().filter_map(|it| self.acknowledgement(journey, *it));
+        let Some(last) = acknowledgements.max_by_key(|call| call.delivered) else { return };
+        self.tell_exchange("the last of them came for", last);
+        let name = self.name(journey.leader);
+        let words =
+            format!("{name} got that reply, and has sent no commit index above {announced}");
+        let reason = format!(
+            "a majority has acknowledged index {}, and {name} does not commit it",
+            journey.index
+        );
+        self.clue(&["C2", "C6", "C5"], Strength::Sign, &reason);
+        let is_next = |(group, index, _): &&(GroupIndex, u64, u64)| {
+            Some(*group) == journey.leader.group() && *index == announced + 1
+        };
+        let next = self.record.entries.keys().filter(is_next).map(|(.., term)| *term).max();
+        if let Some(older) = next.filter(|term| 0 < announced && *term < journey.term) {
+            let reason = format!(
+                "{reason}; the first uncommitted entry comes from the earlier term {older}"
+            );
+            self.clue(&["C1"], Strength::Strong, &reason);
+        }
+        self.tell_timeless(journey.leader, words, self.resuming_line(last));
+        self.note_dropped_reply(last);
+    }
+
+    /// Notes a slow reply after which its thread has done nothing.
+    fn note_dropped_reply(&mut self, call: &Call) {
+        let took = call.delivered.unwrap_or(call.sent) - call.sent;
+        if LATE < took && call.resumed_at.is_none() {
+            let words = format!(
+                "that reply took {}, and the thread that got it has taken no lock and woken nobody since",
+                span(took)
+            );
+            self.clue(&["S3"], Strength::Decisive, &words);
+            self.tell_timeless(call.from, words, self.sending_line(call));
+        }
+    }
+
+    fn explain_unacknowledged(&mut self, journey: Journey, follower: Party) {
+        let (leader, name) = (self.name(journey.leader), self.name(follower));
+        let all = self.requests(journey, follower);
+        let recent: Vec<&Call> =
+            all.iter().copied().filter(|it| journey.since <= it.sent).collect();
+        let answered: Vec<&Call> =
+            all.iter().copied().filter(|it| it.delivered.is_some()).collect();
+        let refusals: Vec<&Call> =
+            answered.iter().rev().copied().take_while(|it| !it.is_accepted()).collect();
+        let Some(last) = recent.last().filter(|last| self.at < last.sent + 2 * PATIENCE) else {
+            let words = format!("{leader} has stopped sending to {name}");
+            self.clue(&["R3", "S3", "N6"], Strength::Sign, &words);
+            return match all.last() {
+                Some(last) => self.tell_exchange(&format!("{words}; its last request is"), last),
+                None => self.tell_timeless(
+                    journey.leader,
+                    format!("{leader} has sent nothing to {name}"),
+                    None,
+                ),
+            };
+        };
+        if !refusals.is_empty() {
+            return self.explain_refusals(journey, &refusals);
+        }
+        let count = recent.iter().filter(|call| Some(journey.index) <= call.rpc.last()).count();
+        let words = format!(
+            "since {}, {leader} has sent {} to {name}, {count} of them with index {}",
+            seconds(journey.since),
+            counted(recent.len(), "request", "requests"),
+            journey.index
+        );
+        if last.rpc.last() < Some(journey.index) {
+            self.clue(&["R3", "N6"], Strength::Sign, &words);
+        }
+        self.tell_exchange(
+            &format!("{words}; the last answered one is"),
+            answered.last().unwrap_or(last),
+        );
+    }
+
+    /// `refusals` are the last replies of one follower, the newest first.
+    fn explain_refusals(&mut self, journey: Journey, refusals: &[&Call]) {
+        let (last, leader) = (refusals[0], self.name(journey.leader));
+        let name = self.name(last.to);
+        let count = counted(refusals.len(), "request", "requests");
+        self.tell_exchange(&format!("{name} has refused {count} in a row; the last one is"), last);
+        let prev = |call: &&Call| match call.rpc {
+            Rpc::Append { prev, .. } => Some(prev),
+            _ => None,
+        };
+        let mut tried: Vec<u64> = refusals.iter().filter_map(prev).collect();
+        tried.dedup();
+        let later_term =
+            last.raft_reply().and_then(|it| it.term).filter(|term| journey.term < *term);
+        let (rules, strength, words): (&[_], _, _) = match (later_term, &tried[..]) {
+            (Some(term), _) => (
+                &["R2", "E3"],
+                Strength::Strong,
+                format!("{leader} got a reply of term {term}, and still leads"),
+            ),
+            (_, [third, second, first, ..]) if *first == second + 1 && *second == third + 1 => (
+                &["B3"],
+                Strength::Strong,
+                format!("{leader} goes back one index for each refusal"),
+            ),
+            (_, [newest, ..]) if refusals.get(3).and_then(prev) == Some(*newest) => {
+                let words =
+                    format!("{leader} tries previous index {newest} again after each refusal");
+                match self.highest_offer(journey, last.to).filter(|offer| offer < newest) {
+                    Some(offer) => {
+                        let words = format!(
+                            "{words}, although it has sent {name} only up to index {offer}"
+                        );
+                        (&["C6"], Strength::Decisive, words)
+                    }
+                    None => (&["B3", "C5", "N6", "N7"], Strength::Sign, words),
+                }
+            }
+            _ => return,
+        };
+        self.clue(rules, strength, &words);
+        self.tell_timeless(journey.leader, words, self.resuming_line(last));
+        self.note_dropped_reply(last);
+    }
+
+    /// The highest index that the leader has sent in a request that `follower` has not refused. `None`
+    /// if it has accepted none.
+    fn highest_offer(&self, journey: Journey, follower: Party) -> Option<u64> {
+        let mut offers = self.requests(journey, follower);
+        offers.retain(|it| it.is_accepted() || it.reply.is_none() && !it.rpc.is_heartbeat());
+        offers.iter().find(|call| call.is_accepted())?;
+        offers.iter().filter_map(|call| call.rpc.last()).max()
+    }
+
+    /// The entry is committed, and `follower` has it. No request has told it so.
+    fn explain_unannounced(&mut self, journey: Journey, follower: Party) {
+        let requests = self.requests(journey, follower);
+        let tells = |call: &&Call| journey.index <= call.rpc.confirmed() && call.is_accepted();
+        let Some(last) = requests.last().filter(|_| !requests.iter().any(tells)) else { return };
+        let words = format!(
+            "{} has accepted no request that commits index {}",
+            self.name(follower),
+            journey.index
+        );
+        self.clue(&["A1", "R3"], Strength::Sign, &words);
+        self.tell_exchange(&format!("{words}; the last one is"), last);
+    }
+}
+
+fn index_of(deed: &Deed) -> Option<u64> {
+    match deed.action {
+        Action::Delivers(index) | Action::DeliversSnapshot(index) => Some(index),
+        _ => None,
+    }
+}

@@ -1,0 +1,226 @@
+//! A failed run as the other files see it, and the choice among them.
+
+use std::time::Duration;
+
+use lab_cluster::Notes;
+use lab_messages::{GroupIndex, Party, ServerId};
+use lab_picture::{Standing, micros};
+use lab_record::places::is_of_submission;
+use lab_record::{Fact, FactKind};
+use lab_rules::{Act, Quorum, Severity, Trail, Violation};
+use lab_trace::{Action, Call, Deed, RunRecord};
+use labrt_host::watch::ThreadReport;
+use labrt_host::{Failure, FailureKind, Finding};
+
+/// The result of the search.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Explanation {
+    /// The events that led to the failure. The last ones are closest to the mistake.
+    pub(crate) trail: Vec<Fact>,
+    pub(crate) clues: Vec<Clue>,
+    /// The rules that the trail shows as kept. They are no guesses.
+    pub(crate) kept: Vec<&'static str>,
+}
+
+/// A fact of this run that points to a rule.
+#[derive(Clone, Debug)]
+pub(crate) struct Clue {
+    pub(crate) rule: &'static str,
+    pub(crate) strength: Strength,
+    pub(crate) reason: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Strength {
+    /// The situation that the rule is about has come up.
+    Circumstance,
+    /// It has come up on the trail.
+    Sign,
+    /// The trail looks like a breach of this rule. The symptom need not suggest the rule.
+    Strong,
+    /// The trail tells this rule from the one that the symptom usually has.
+    Decisive,
+}
+
+pub(super) struct Scene<'a> {
+    pub(super) record: &'a RunRecord,
+    pub(super) notes: &'a Notes,
+    pub(super) failure: &'a Failure,
+    pub(super) findings: &'a [Finding],
+    /// The time of the breach.
+    pub(super) at: Duration,
+    /// The servers that the trail names.
+    pub(super) involved: Vec<Party>,
+    evidence: Explanation,
+}
+
+impl Explanation {
+    /// Explains `violation`, or else a failure that the runtime has found. `None` if the run was too
+    /// long for its record.
+    pub(crate) fn of(
+        record: &RunRecord,
+        violation: Option<&Violation>,
+        (failure, findings): (&Failure, &[Finding]),
+        notes: &Notes,
+    ) -> Option<Self> {
+        if !record.is_whole() {
+            return None;
+        }
+        let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
+        let (involved, evidence) = Default::default();
+        let mut scene = Scene { record, notes, failure, findings, at, involved, evidence };
+        match violation {
+            Some(violation) => scene.explain(violation),
+            None if failure.kind == FailureKind::Panic => scene.explain_panic(),
+            None if failure.kind == FailureKind::StepLimit => scene.explain_traffic(),
+            None => {}
+        }
+        scene.note_circumstances();
+        Some(scene.evidence)
+    }
+}
+
+impl<'a> Scene<'a> {
+    fn explain(&mut self, violation: &Violation) {
+        let breach = violation.breach;
+        let group = violation.group.as_ref().map_or(GroupIndex(0), |members| members.group);
+        let act = violation.act.as_deref().copied();
+        let actor = act
+            .and_then(Act::server)
+            .filter(|number| self.notes.groups.get(group.0).is_some_and(|it| *number < it.len()))
+            .map(|number| Party::Server(ServerId { group, number }));
+        if self.notes.groups.len() <= group.0 {
+            return;
+        }
+        match breach.trail {
+            Trail::Actor => self.follow_actor(group, actor, violation),
+            Trail::Election => self.follow_election(group, actor),
+            Trail::Candidacy => self.explain_candidacy(group),
+            Trail::Reply => self.explain_ignored_reply(),
+            Trail::Entry => self.follow_entry(group),
+            Trail::Traffic => self.explain_traffic(),
+            Trail::Nothing => return,
+        }
+        if breach.severity == Severity::Limit {
+            self.note_findings();
+        }
+    }
+
+    fn follow_actor(&mut self, group: GroupIndex, actor: Option<Party>, violation: &Violation) {
+        if let Some(answer) = self.wrong_answer(violation) {
+            self.explain_answer(answer, violation);
+        } else if let (Some(actor), Some(act)) = (actor, violation.act.as_deref()) {
+            self.explain_act(actor, *act, violation);
+        } else if let Some(waiting) = self.waiting_operation(violation) {
+            self.follow_operation(waiting);
+        } else if violation.breach.is_safety() && !self.notes.has_clients {
+            self.explain_last_act(group, violation);
+        }
+    }
+
+    /// Adds a line about an event of `party` to the trail.
+    pub(super) fn tell(&mut self, party: Party, at: Duration, words: String, line: Option<String>) {
+        self.tell_timeless(party, words, line);
+        if let Some(fact) = self.evidence.trail.last_mut() {
+            fact.at_us = Some(micros(at));
+        }
+    }
+
+    /// Adds a line that names no single event.
+    pub(super) fn tell_timeless(&mut self, party: Party, words: String, source: Option<String>) {
+        let (server, client) = (self.lane(party), party.client());
+        if !self.involved.contains(&party) {
+            self.involved.push(party);
+        }
+        self.evidence.trail.retain(|known| known.words != words);
+        self.evidence.trail.push(Fact {
+            server,
+            client,
+            source,
+            ..Fact::new(FactKind::Seen, words)
+        });
+    }
+
+    pub(super) fn clue(&mut self, rules: &[&'static str], strength: Strength, reason: &str) {
+        let clue = |rule: &&'static str| Clue { rule, strength, reason: reason.to_owned() };
+        self.evidence.clues.extend(rules.iter().map(clue));
+    }
+
+    pub(super) fn note_kept(&mut self, rule: &'static str) {
+        self.evidence.kept.push(rule);
+    }
+
+    fn lane(&self, party: Party) -> Option<usize> {
+        let Party::Server(id) = party else { return None };
+        Some(self.notes.groups.get(id.group.0)?.offset + id.number)
+    }
+
+    pub(super) fn servers(&self, group: GroupIndex) -> Vec<Party> {
+        let numbers = 0..self.notes.groups[group.0].len();
+        numbers.map(|number| Party::Server(ServerId { group, number })).collect()
+    }
+
+    pub(super) fn quorum(&self, group: GroupIndex) -> Quorum {
+        Quorum::of(self.notes.groups[group.0].len())
+    }
+
+    /// Whether it was up and connected when the run failed.
+    pub(super) fn is_connected(&self, server: Party) -> bool {
+        let status = self.lane(server).and_then(|lane| self.notes.servers.get(lane));
+        status.is_some_and(|status| status.standing == Standing::Connected)
+    }
+
+    /// The calls up to the breach.
+    pub(super) fn calls(&self) -> impl DoubleEndedIterator<Item = &'a Call> + Clone + use<'a> {
+        let at = self.at;
+        self.record.calls.iter().filter(move |call| call.sent <= at)
+    }
+
+    /// The actions of `server` up to the breach.
+    pub(super) fn deeds(
+        &self,
+        server: Party,
+    ) -> impl DoubleEndedIterator<Item = &'a Deed> + use<'a> {
+        let at = self.at;
+        self.record.deeds.iter().filter(move |deed| deed.by == server && deed.at <= at)
+    }
+
+    pub(super) fn last_restart(&self, server: Party) -> Option<Duration> {
+        Some(self.deeds(server).rfind(|deed| deed.action == Action::Restarts)?.at)
+    }
+
+    /// The highest term in the messages that `server` had sent before this time.
+    pub(super) fn term_before(&self, server: Party, at: Duration) -> u64 {
+        let term = |deed: &Deed| match deed.action {
+            Action::Sends(call) => self.record.calls[call].rpc.term(),
+            Action::Answers(call) => self.record.calls[call].raft_reply()?.term,
+            _ => None,
+        };
+        self.deeds(server).take_while(|deed| deed.at < at).filter_map(term).max().unwrap_or(0)
+    }
+
+    /// The connected server that has led the latest term, and that term. `None` if it has been in a
+    /// later one since, or has restarted.
+    pub(super) fn leader(&self, group: GroupIndex) -> Option<(Party, u64)> {
+        let is_of_leader = |call: &&Call| {
+            call.from.group() == Some(group)
+                && call.rpc.last().is_some()
+                && self.is_connected(call.from)
+        };
+        let last = self.calls().filter(is_of_leader).max_by_key(|call| call.rpc.term())?;
+        let term = last.rpc.term()?;
+        let is_over = term < self.term_before(last.from, self.at)
+            || Some(last.sent) < self.last_restart(last.from);
+        (!is_over).then_some((last.from, term))
+    }
+
+    /// The threads of `party` that waited in the submission's code when the run failed.
+    pub(super) fn waiting_threads(&self, party: Party) -> Vec<&'a ThreadReport> {
+        let name = self.name(party);
+        let waits = |thread: &&ThreadReport| {
+            thread.machine.as_ref() == Some(&name)
+                && thread.waits.as_ref().is_some_and(|wait| is_of_submission(wait.place.file()))
+        };
+        self.failure.threads.iter().filter(waits).collect()
+    }
+}

@@ -1,0 +1,288 @@
+//! The clues on the trail of a wrong step: the kind of message that led to it, and threads that
+//! overtook each other.
+
+use std::time::Duration;
+
+use lab_messages::{Party, Reply, Rpc};
+use lab_record::places::line_of;
+use lab_rules::{Breach, Violation, seconds};
+use lab_trace::{Action, Call, Deed, Stimulus};
+use labapi::SaveChange;
+
+use super::acts::RECENTLY;
+use super::scene::{Scene, Strength};
+use super::words::{LATE, span};
+
+impl Scene<'_> {
+    /// Notes the rules that are about the message after which `deed` happened.
+    pub(super) fn note_signs(&mut self, stimulus: Stimulus, deed: &Deed) {
+        match stimulus {
+            Stimulus::Request(call) => self.note_request(&self.record.calls[call], deed),
+            Stimulus::Reply(call) => self.note_reply(&self.record.calls[call], deed),
+            Stimulus::Timer(..) | Stimulus::Test(_) => {}
+        }
+    }
+
+    fn note_reply(&mut self, call: &Call, deed: &Deed) {
+        let (Some(term), Some(at)) = (call.rpc.term(), call.delivered) else { return };
+        let own = self.term_before(deed.by, at);
+        let committed = match deed.action {
+            Action::Delivers(index) => index,
+            Action::Sends(sent) => self.record.calls[sent].rpc.confirmed(),
+            _ => 0,
+        };
+        let (rules, strength, what): (&[_], _, _) = match call.rpc.last() {
+            _ if term < own => {
+                let rules: &[_] =
+                    if call.rpc.is_vote() { &["L5", "R1"] } else { &["R1", "L5", "S4"] };
+                (
+                    rules,
+                    Strength::Sign,
+                    format!("was in term {own}, and got a reply to a request of term {term}"),
+                )
+            }
+            Some(last) if last < committed && self.had_not_committed(deed.by, committed, at) => {
+                let what = format!(
+                    "got a reply about the entries up to {last}, and then committed index {committed}"
+                );
+                (&["C6"], Strength::Strong, what)
+            }
+            Some(_) if 0 < committed => {
+                (&["C5"], Strength::Circumstance, "got a reply, and then committed".to_owned())
+            }
+            _ => return,
+        };
+        self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(deed.by)));
+    }
+
+    /// Whether no action of `server` before this time shows a commit of `index`.
+    fn had_not_committed(&self, server: Party, index: u64, at: Duration) -> bool {
+        self.deeds(server).take_while(|deed| deed.at < at).all(|deed| match deed.action {
+            Action::Delivers(delivered) => delivered < index,
+            Action::Sends(call) | Action::Answers(call) => {
+                self.record.calls[call].rpc.confirmed() < index
+            }
+            _ => true,
+        })
+    }
+
+    fn note_request(&mut self, call: &Call, deed: &Deed) {
+        use Strength::{Sign, Strong};
+        let (Some(term), Some(at)) = (call.rpc.term(), call.arrived) else { return };
+        let own = self.term_before(deed.by, at);
+        let answered_in = call.raft_reply().and_then(|reply| reply.term);
+        let is_refused = call.reply.is_some() && !call.is_accepted();
+        let delivers = matches!(deed.action, Action::Delivers(_));
+        let changes = delivers || matches!(deed.action, Action::Saves(_));
+        let (rules, strength, what): (&[_], _, _) = match (call.rpc, deed.action) {
+            _ if term < own && is_refused && changes => (
+                &["A6"],
+                Strong,
+                format!("refused a request of the earlier term {term}, but acted on it"),
+            ),
+            _ if Some(term) < answered_in && call.raft_reply().is_some_and(says_yes) => (
+                &["E10"],
+                Strength::Decisive,
+                format!("accepted a request of term {term}, and answered with a later term"),
+            ),
+            // A test asks in an earlier term to learn the present one.
+            _ if term < own && is_refused => return,
+            _ if term < own => (
+                &["E10", "A6"],
+                Sign,
+                format!("was in term {own}, and got a request of term {term}"),
+            ),
+            (Rpc::Vote { .. }, Action::Answers(_))
+                if call.is_accepted() && self.has_stood(deed.by, term) =>
+            {
+                (
+                    &["E8"],
+                    Sign,
+                    format!("gave its vote in term {term}, in which it had stood itself"),
+                )
+            }
+            (Rpc::Vote { .. }, _) => return,
+            _ if answered_in.is_some_and(|answered| 0 < answered && answered < term) => {
+                (&["E3"], Strong, format!("answered a leader of term {term} with an earlier term"))
+            }
+            (Rpc::Snapshot { .. }, _) => {
+                (&["N4", "N5", "N8"], Sign, "got a snapshot from its leader".to_owned())
+            }
+            (rpc, _) if is_refused && delivers => {
+                let rules: &[_] = if rpc.is_heartbeat() { &["A1", "A6"] } else { &["A6"] };
+                (
+                    rules,
+                    Strong,
+                    "refused a request, and delivered an entry because of it".to_owned(),
+                )
+            }
+            (Rpc::Append { prev, .. }, Action::Answers(_)) if self.has_older_entry(call, prev) => (
+                &["A4"],
+                Sign,
+                format!(
+                    "got a request after index {prev}, where it had an entry of an earlier term"
+                ),
+            ),
+            (rpc, _) if rpc.is_heartbeat() => (&["A1", "A5"], Sign, "got a heartbeat".to_owned()),
+            (Rpc::Append { prev, last, .. }, Action::Delivers(index))
+                if prev < index && index <= last =>
+            {
+                (
+                    &["A2"],
+                    Sign,
+                    format!("got an entry for index {index}, and then delivered that index"),
+                )
+            }
+            _ if call.is_copy() || LATE < at - call.sent => (
+                &["A2", "S4"],
+                Sign,
+                format!("got a request that was {} old", span(at - call.sent)),
+            ),
+            _ => return,
+        };
+        self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(deed.by)));
+    }
+
+    /// Whether the receiver of `call` has last accepted or sent `index` in an earlier term.
+    fn has_older_entry(&self, call: &Call, index: u64) -> bool {
+        let brings_it = |other: &&Call| {
+            (other.from == call.to || other.to == call.to && other.is_accepted())
+                && matches!(other.rpc, Rpc::Append { prev, last, .. } if prev < index && index <= last)
+        };
+        self.calls().rfind(brings_it).is_some_and(|other| other.rpc.term() < call.rpc.term())
+    }
+
+    /// Notes the clues in the deliveries of `server` since its restart.
+    pub(super) fn note_deliveries(&mut self, server: Party, violation: &Violation) {
+        let (name, restart) = (self.name(server), self.last_restart(server));
+        let is_delivery = |deed: &&Deed| {
+            restart < Some(deed.at)
+                && matches!(deed.action, Action::Delivers(_) | Action::DeliversSnapshot(_))
+        };
+        let deliveries: Vec<&Deed> = self.deeds(server).filter(is_delivery).collect();
+        let threads = deliveries.iter().filter_map(|deed| Some(deed.context?.thread));
+        if violation.breach.rules.contains(&"S2") && threads.clone().min() != threads.max() {
+            self.clue(
+                &["S2"],
+                Strength::Strong,
+                &format!("more than one thread of {name} delivers"),
+            );
+        }
+        self.note_snapshot_before_repetition(server, &deliveries);
+        let has_got_one =
+            |call: &Call| call.to == server && call.rpc.is_snapshot() && restart < call.arrived;
+        if violation.breach == Breach::WRONG_SNAPSHOT
+            && restart.is_some()
+            && deliveries.len() <= 1
+            && !self.calls().any(has_got_one)
+        {
+            // The harness has checked the saved snapshot before the restart.
+            let has_saved =
+                self.deeds(server).any(|deed| deed.action == Action::Saves(SaveChange::Snapshot));
+            if has_saved && deliveries.last().is_some_and(|it| self.at < it.at + LATE) {
+                self.clue(
+                    &["P2"],
+                    Strength::Strong,
+                    &format!(
+                        "{name} had saved a snapshot, and delivers another one after its restart"
+                    ),
+                );
+            } else {
+                self.clue(
+                    &["N2"],
+                    Strength::Strong,
+                    &format!("{name} has this snapshot from its persister"),
+                );
+            }
+        }
+    }
+
+    /// Notes a snapshot of the service after which the `deliveries` have gone back.
+    fn note_snapshot_before_repetition(&mut self, server: Party, deliveries: &[&Deed]) {
+        let [.., earlier, before, last] = deliveries else { return };
+        let (Action::Delivers(expected), Action::Delivers(index)) = (before.action, last.action)
+        else {
+            return;
+        };
+        let is_of_leader = |stimulus| matches!(stimulus, Stimulus::Request(call) if self.record.calls[call].rpc.is_snapshot());
+        let is_of_service = |deed: &&Deed| {
+            deed.action == Action::Saves(SaveChange::Snapshot)
+                && earlier.at <= deed.at
+                && !deed.context.is_some_and(|it| is_of_leader(it.stimulus))
+        };
+        if index <= expected
+            && let Some(save) = self.deeds(server).rfind(is_of_service)
+        {
+            self.tell_deed(save);
+            let reason =
+                format!("the service of {} had just handed over a snapshot", self.name(server));
+            self.clue(&["N9"], Strength::Strong, &reason);
+        }
+    }
+
+    pub(super) fn has_stood(&self, server: Party, term: u64) -> bool {
+        self.calls().any(|call| call.from == server && call.rpc == Rpc::Vote { term })
+    }
+
+    /// Notes a thread of `server` that another one has overtaken between two critical sections.
+    /// It is a strong clue for one of the `threads` of the trail.
+    pub(super) fn note_gaps(&mut self, server: Party, until: Duration, threads: &[u64]) {
+        let (record, name) = (self.record, self.name(server));
+        let is_recent = |at: Duration| at <= until && until <= at + RECENTLY;
+        let of_one_crate =
+            |one: &str, other: &str| one.split('/').next() == other.split('/').next();
+        for gap in record.threads.gaps.iter().rev() {
+            if is_recent(gap.at)
+                && record.party_on(gap.machine) == Some(server)
+                && let [Some(first), Some(second), Some(other)] =
+                    [gap.first, gap.second, gap.other].map(line_of)
+                && of_one_crate(&first, &second)
+            {
+                let words = format!(
+                    "a thread of {name} took a lock at {first}, and at {} again at {second}; another \
+                     thread took one at {other} in between",
+                    seconds(gap.at)
+                );
+                let is_of_actor = threads.contains(&gap.thread);
+                self.clue(&["L3", "L2", "L5"], Strength::Sign, &words);
+                if is_of_actor {
+                    let rule =
+                        match record.threads.all.get(&gap.thread).map(|thread| thread.stimulus) {
+                            _ if self.notes.groups.iter().all(|group| !group.has_raft) => "V3",
+                            Some(Stimulus::Reply(_)) => "L5",
+                            Some(Stimulus::Timer(..)) => "L2",
+                            _ => "L3",
+                        };
+                    self.clue(&[rule], Strength::Strong, &words);
+                    self.tell(server, gap.at, words, Some(first));
+                    return;
+                }
+            }
+        }
+    }
+
+    /// Notes a handler that had left its critical section without a reply, when another thread acted.
+    pub(super) fn note_open_handler(&mut self, server: Party, until: Duration, actor: Option<u64>) {
+        let since = self.last_restart(server).unwrap_or_default();
+        let is_open = |call: &&Call| {
+            let handler = call.handler.and_then(|it| self.record.threads.all.get(&it));
+            call.to == server
+                && call.rpc.term().is_some()
+                && call.handler != actor
+                && call.answered().is_none_or(|at| until < at)
+                && handler.and_then(|it| it.first_lock).is_some_and(|at| since < at && at < until)
+        };
+        let Some(call) = self.calls().rfind(is_open) else { return };
+        let words = format!(
+            "at that moment, the handler of {} on {} had taken the lock, and had not returned",
+            call.method,
+            self.name(server)
+        );
+        self.clue(&["L2", "L3"], Strength::Sign, &words);
+        self.tell_timeless(server, words, self.handling_line(call));
+    }
+}
+
+fn says_yes(reply: Reply) -> bool {
+    reply.success.or(reply.vote_granted) == Some(true)
+}

@@ -1,0 +1,114 @@
+//! The trail of a leader that should not have been elected, or that lacks an entry, and of a wrong vote.
+
+use std::cmp::Reverse;
+
+use lab_messages::{Party, Rpc};
+use lab_rules::counted;
+use lab_trace::{Action, Call, Deed};
+
+use super::scene::{Scene, Strength};
+
+impl<'a> Scene<'a> {
+    /// The granted votes of this term that have reached `candidate`, one for each voter.
+    fn votes_for(&self, candidate: Party, term: u64) -> Vec<&'a Call> {
+        let is_vote = |call: &&Call| {
+            (call.from, call.rpc) == (candidate, Rpc::Vote { term })
+                && call.is_accepted()
+                && call.delivered.is_some_and(|at| at <= self.at)
+        };
+        let mut votes: Vec<&Call> = self.calls().filter(is_vote).collect();
+        votes.sort_by_key(|vote| vote.to);
+        votes.dedup_by_key(|vote| vote.to);
+        votes
+    }
+
+    /// `server` is the second leader of `term`.
+    pub(super) fn explain_second_leader(&mut self, server: Party, term: u64) {
+        let Some(group) = server.group().filter(|_| self.has_stood(server, term)) else { return };
+        let (votes, all) = (self.votes_for(server, term), self.servers(group));
+        if !self.quorum(group).is_reached_by(votes.len() + 1) {
+            let count = counted(votes.len(), "vote", "votes");
+            let words = format!(
+                "{} leads term {term} with {count} besides its own, of {} servers",
+                self.name(server),
+                all.len()
+            );
+            self.clue(&["E7"], Strength::Strong, &words);
+            let line =
+                votes.iter().max_by_key(|it| it.delivered).and_then(|it| self.resuming_line(it));
+            return self.tell_timeless(server, words, line);
+        }
+        let has_another = |vote: &&&Call| {
+            let others = all.iter().filter(|other| **other != server);
+            others.flat_map(|other| self.votes_for(*other, term)).any(|other| other.to == vote.to)
+        };
+        if let Some(vote) = votes.iter().find(has_another) {
+            self.tell_exchange(
+                &format!("{} has voted for both; one request is", self.name(vote.to)),
+                vote,
+            );
+        }
+    }
+
+    /// After a restart, `server` has voted for a log that lacks entries which it had acknowledged.
+    pub(super) fn explain_vote_after_restart(&mut self, server: Party) {
+        let restart = self.last_restart(server);
+        let brought_entries = |call: &&Call| {
+            call.to == server
+                && matches!(call.rpc, Rpc::Append { prev, last, .. } if prev < last)
+                && call.is_accepted()
+                && call.answered() <= restart
+        };
+        let entries = self.calls().filter(brought_entries);
+        let Some(first) =
+            entries.min_by_key(|it| (Reverse((it.rpc.term(), it.rpc.last())), it.arrived))
+        else {
+            return;
+        };
+        let is_its_save = |deed: &Deed| {
+            matches!(deed.action, Action::Saves(_))
+                && deed.context.map(|it| it.thread) == first.handler
+        };
+        // With a new term, the save may have been only for that.
+        let is_same_term =
+            Some(self.term_before(server, first.arrived.unwrap_or_default())) == first.rpc.term();
+        if is_same_term && self.deeds(server).any(is_its_save) {
+            self.note_kept("P1");
+            let reason = format!("{} saved when it got its last entries", self.name(server));
+            self.clue(&["E6", "P2"], Strength::Strong, &reason);
+        }
+    }
+
+    /// `server` leads `term`, and lacks the committed entry at `index`.
+    pub(super) fn explain_missing_entry(&mut self, server: Party, term: u64, index: u64) {
+        let name = self.name(server);
+        let Some(vote) = self.votes_for(server, term).pop() else { return };
+        let has_acknowledged = |call: &&Call| {
+            call.to == server
+                && call.sent < vote.sent
+                && call.is_accepted()
+                && Some(index) <= call.rpc.last()
+        };
+        let has_restarted = |call: &&Call| call.answered() < self.last_restart(server);
+        let latest_term = self
+            .calls()
+            .filter(|it| it.sent < vote.sent && it.rpc.last().is_some())
+            .map(|it| it.rpc.term())
+            .max();
+        match self
+            .calls()
+            .rfind(has_acknowledged)
+            .filter(|it| !has_restarted(it) && Some(it.rpc.term()) == latest_term)
+        {
+            Some(call) => {
+                let words = format!(
+                    "{name} had acknowledged index {index} to the leader before it, so it has removed that entry itself"
+                );
+                self.clue(&["A2"], Strength::Strong, &words);
+                self.tell_exchange("before its election, it had got", call);
+                self.tell_timeless(server, words, self.resuming_line(vote));
+            }
+            None => self.tell_exchange(&format!("{name} was elected with"), vote),
+        }
+    }
+}

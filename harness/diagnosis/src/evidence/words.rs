@@ -1,0 +1,118 @@
+//! The words of a trail: parties, messages, and the events that made a thread run.
+
+use std::time::Duration;
+
+use lab_messages::{GroupIndex, Party};
+use lab_record::places::line_of;
+use lab_rules::seconds;
+use lab_trace::{Call, Stimulus};
+
+use super::scene::Scene;
+
+/// No entry is committed in less time.
+pub(super) const AT_ONCE: Duration = Duration::from_millis(1);
+
+/// A message is late after this time. An unreliable network takes up to 27 ms.
+pub(super) const LATE: Duration = Duration::from_millis(40);
+
+/// "0.3 ms", "120 ms" or "2.500 s".
+pub(super) fn span(time: Duration) -> String {
+    match time.as_micros() {
+        0..50 => "under 0.1 ms".to_owned(),
+        micros @ 50..10_000 => format!("{:.1} ms", micros as f64 / 1e3),
+        10_000..1_000_000 => format!("{} ms", time.as_millis()),
+        _ => seconds(time),
+    }
+}
+
+impl Scene<'_> {
+    pub(super) fn name(&self, party: Party) -> String {
+        match party {
+            Party::Server(id) => self.notes.groups[id.group.0].names[id.number].clone(),
+            Party::Client(number) => format!("client {number}"),
+            Party::Test => "the test".to_owned(),
+        }
+    }
+
+    pub(super) fn group_name(&self, group: GroupIndex) -> String {
+        self.notes.groups[group.0].label.map_or("the cluster".to_owned(), |it| it.to_string())
+    }
+
+    pub(super) fn caller(&self, call: &Call) -> String {
+        call.player.map_or_else(|| self.name(call.from), |it| format!("the test as server {it}"))
+    }
+
+    /// The line at which the request was sent.
+    pub(super) fn sending_line(&self, call: &Call) -> Option<String> {
+        line_of(call.sender?.place)
+    }
+
+    /// The first line of its handler that called labrt. Mostly it takes the lock.
+    pub(super) fn handling_line(&self, call: &Call) -> Option<String> {
+        self.record.line_of_thread(call.handler?)
+    }
+
+    /// The first such line after the call had returned.
+    pub(super) fn resuming_line(&self, call: &Call) -> Option<String> {
+        line_of(call.resumed_at?)
+    }
+
+    /// Tells a request and its reply. `opening` is the beginning of the sentence.
+    pub(super) fn tell_exchange(&mut self, opening: &str, call: &Call) {
+        let request = call.request_in_words();
+        let words = format!("{opening} {request}, sent at {}", seconds(call.sent));
+        self.tell(call.from, call.sent, words, self.sending_line(call));
+        if let Some(at) = call.answered() {
+            let (server, reply) = (self.name(call.to), call.reply_in_words());
+            let lost = if call.delivered.is_none() { "; this reply has not arrived" } else { "" };
+            let words = format!("{server} answered {reply} at {}{lost}", seconds(at));
+            self.tell(call.to, at, words, self.handling_line(call));
+        }
+    }
+
+    /// Tells the event that made a thread of `server` run.
+    pub(super) fn tell_stimulus(&mut self, server: Party, stimulus: Stimulus) {
+        let name = self.name(server);
+        let (at, words, line) = match stimulus {
+            Stimulus::Request(call) => {
+                let call = &self.record.calls[call];
+                let at = call.arrived.unwrap_or(call.sent);
+                let mut words =
+                    format!("{name} got {} from {}", call.request_in_words(), self.caller(call));
+                if call.is_copy() {
+                    words += " again";
+                }
+                if LATE < at - call.sent {
+                    words += &format!(", {} after it was sent", span(at - call.sent));
+                }
+                (at, words, self.handling_line(call))
+            }
+            Stimulus::Reply(call) => {
+                let call = &self.record.calls[call];
+                let (peer, request) = (self.name(call.to), call.request_in_words());
+                let Some(at) = call.delivered else {
+                    let words = format!(
+                        "{name} got no reply from {peer} to {request}, sent at {}",
+                        seconds(call.sent)
+                    );
+                    return self.tell(server, call.sent, words, self.resuming_line(call));
+                };
+                let (reply, age) = (call.reply_in_words(), span(at - call.sent));
+                let words = format!(
+                    "{name} got the reply {reply} from {peer}, {age} after it sent {request}"
+                );
+                (at, words, self.resuming_line(call))
+            }
+            Stimulus::Timer(place, at) => {
+                (at, format!("a timer of {name} ran out"), line_of(place))
+            }
+            Stimulus::Test(thread) => {
+                let called = self.record.threads.all.get(&thread);
+                let Some(called) = called.filter(|it| it.name != "make") else { return };
+                let words = format!("the test called `{}` of {name}", called.name);
+                return self.tell_timeless(server, words, self.record.line_of_thread(thread));
+            }
+        };
+        self.tell(server, at, format!("at {}, {words}", seconds(at)), line);
+    }
+}

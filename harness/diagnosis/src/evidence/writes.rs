@@ -1,0 +1,314 @@
+//! Follows a write that a read has lost or doubled: through its requests, the log, and the moves of its
+//! shard. An entry counts as the write's if its command has the key and the value.
+
+use std::time::Duration;
+
+use lab_history::Action as Request;
+use lab_messages::{GroupIndex, Party};
+use lab_rules::{Breach, Violation, counted, seconds};
+use lab_trace::{Call, Operation, SentEntry};
+
+use super::scene::{Scene, Strength};
+use super::words::{AT_ONCE, span};
+
+/// A command is at most this much longer than the request that it was made of.
+const WRAPPING_BYTES_MAX: usize = 24;
+
+/// A copy of a write in a log.
+#[derive(Clone, Copy)]
+pub(super) struct Logged<'a> {
+    pub(super) group: GroupIndex,
+    index: u64,
+    pub(super) entry: &'a SentEntry,
+    is_committed: bool,
+    /// Whether it is part of a shard that has arrived, and no request of a client.
+    is_transfer: bool,
+}
+
+impl<'a> Scene<'a> {
+    /// Returns whether it has found the write that `read` is wrong about.
+    pub(super) fn follow_writes(&mut self, read: &Operation, violation: &Violation) -> bool {
+        let Some(key) = read.input().map(|input| &input.key) else { return false };
+        let is_earlier = |it: &&Operation| {
+            Some(it.called) < read.returned && written(it).is_some_and(|(of, _)| of == key)
+        };
+        let writes: Vec<&Operation> = self.record.operations.iter().filter(is_earlier).collect();
+        let is_wrong = |it: &&Operation| written(it).map(|(_, text)| text) == violation.write();
+        let Some(write) = writes.iter().copied().rfind(is_wrong) else { return false };
+        let is_unique = writes.iter().filter(|it| written(it) == written(write)).count() == 1;
+        // A service may encode its commands in a way that hides the value.
+        let is_readable = writes.iter().rev().take(20).any(|it| !self.copies(it).is_empty());
+        let mut copies = self.copies(write);
+        // If all look like transfers, the service only wraps its requests in more bytes.
+        if copies.iter().any(|it| !it.is_transfer) {
+            copies.retain(|it| !it.is_transfer);
+        }
+        if !is_unique || (copies.is_empty() && !is_readable && 1 < writes.len()) {
+            return false;
+        }
+        let committed: Vec<Logged<'_>> =
+            copies.iter().copied().filter(|it| it.is_committed).collect();
+        let is_doubled = violation.breach == Breach::APPLIED_TWICE;
+        self.tell_write(write);
+        match committed[..] {
+            [] => self.explain_uncommitted_write(write, &copies),
+            [first, .., last] if is_doubled => self.explain_repetition(write, first, last),
+            [.., last] => {
+                self.tell_copy("it is committed", last);
+                if is_doubled || !self.explain_overwriting(&writes, write, last) {
+                    self.explain_later_events(write, last, read, violation.breach);
+                }
+            }
+        }
+        true
+    }
+
+    /// If no write can be named: tells of a repeated write that reached the log since the key was last
+    /// read.
+    pub(super) fn explain_late_copy(&mut self, read: &Operation) {
+        let Some(key) = read.input().map(|input| &input.key) else { return };
+        let is_of_key = |it: &&Operation| it.input().is_some_and(|input| input.key == *key);
+        let (writes, reads): (Vec<&Operation>, Vec<&Operation>) =
+            self.record.operations.iter().filter(is_of_key).partition(|it| written(it).is_some());
+        let earlier = reads.iter().filter(|it| it.returned.is_some_and(|at| at < read.called));
+        let since = earlier.map(|it| it.called).max().unwrap_or_default();
+        for call in self.calls().rev().filter(|call| call.is_copy() && Some(since) < call.arrived) {
+            if let Some(write) = writes.iter().find(|write| write.has(call))
+                && let Some(index) = self.entry_during(call)
+            {
+                let arrived = call.arrived.unwrap_or_default();
+                let mut words = format!(
+                    "at {}, {} got `{}` of client {} again, and sent index {index} meanwhile",
+                    seconds(arrived),
+                    self.name(call.to),
+                    write.request.to_string().replace('`', ""),
+                    write.client
+                );
+                let is_later = |it: &Operation| {
+                    it.client == write.client && write.called < it.called && it.called < arrived
+                };
+                if self.record.operations.iter().any(is_later) {
+                    words += "; that client had begun a later operation";
+                }
+                self.clue(&["K3"], Strength::Sign, &words);
+                return self.tell(call.to, arrived, words, None);
+            }
+        }
+    }
+
+    /// The entries with this write, in the order in which they were first sent.
+    fn copies(&self, write: &Operation) -> Vec<Logged<'a>> {
+        let Some((key, value)) = written(write) else { return Vec::new() };
+        let texts = [key, value].map(|text| labgob::to_bytes(&text).unwrap_or_default());
+
+        let mut copies = Vec::new();
+        for (&(group, index, _), entry) in &self.record.entries {
+            if write.called <= entry.at && texts.iter().all(|text| contains(&entry.command, text)) {
+                let rivals = self.record.entries.range((group, index, 0)..(group, index + 1, 0));
+                let has_won = rivals.into_iter().all(|(_, it)| it.latest_term <= entry.latest_term);
+                let is_committed = has_won && index <= self.commit_of(group);
+                let carries = |call: &Call| {
+                    call.to == entry.by
+                        && call.from.group().is_none()
+                        && call.arrived.is_some_and(|at| at <= entry.at)
+                        && entry.command.len() <= call.request.len() + WRAPPING_BYTES_MAX
+                        && contains(&call.request, &texts[1])
+                };
+                let is_transfer =
+                    !self.record.configs.is_empty() && !self.calls().rev().any(carries);
+                copies.push(Logged { group, index, entry, is_committed, is_transfer });
+            }
+        }
+        copies.sort_by_key(|copy| copy.entry.at);
+        copies
+    }
+
+    fn tell_write(&mut self, write: &Operation) {
+        let count = self.calls_of(write).iter().filter(|call| !call.is_copy()).count();
+        let end = write
+            .returned
+            .map_or("it has not ended".to_owned(), |at| format!("it ended at {}", seconds(at)));
+        let words = format!(
+            "client {} began `{}` at {}, and sent {}; {end}",
+            write.client,
+            write.request.to_string().replace('`', ""),
+            seconds(write.called),
+            counted(count, "request", "requests")
+        );
+        self.tell(Party::Client(write.client), write.called, words, None);
+    }
+
+    fn tell_copy(&mut self, opening: &str, copy: Logged<'_>) {
+        let (SentEntry { at, by, .. }, index) = (copy.entry, copy.index);
+        let words = format!(
+            "{opening} at index {index}, which {} first sent at {}",
+            self.name(*by),
+            seconds(*at)
+        );
+        self.tell(*by, *at, words, None);
+    }
+
+    /// The clerk has returned, and no committed entry has the write.
+    fn explain_uncommitted_write(&mut self, write: &Operation, copies: &[Logged<'_>]) {
+        match copies.last() {
+            Some(copy) => self.tell_copy("no committed entry has it; it was", *copy),
+            None => self.tell_timeless(
+                Party::Test,
+                "no leader has sent an entry with it".to_owned(),
+                None,
+            ),
+        }
+        let calls = self.calls_of(write);
+        let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else { return };
+        self.tell_exchange("the clerk returned after", last);
+        let name = self.name(last.to);
+        let Some(took) = last
+            .answered()
+            .zip(last.arrived)
+            .map(|(end, begin)| end - begin)
+            .filter(|_| last.delivered.is_some())
+        else {
+            let reason = "the clerk returned although its last request had no reply";
+            return self.clue(&["K7"], Strength::Strong, reason);
+        };
+
+        let term = self.term_before(last.to, last.arrived.unwrap_or_default());
+        if self.has_given_up(&calls) {
+            return;
+        }
+        if took < AT_ONCE
+            || self.entry_during(last).is_none()
+                && term == self.term_before(last.to, last.answered().unwrap_or_default())
+        {
+            let reason = format!(
+                "{name} answered after {}, and the write is in no committed entry",
+                span(took)
+            );
+            self.clue(&["K9"], Strength::Strong, &reason);
+        } else {
+            let reason = format!(
+                "the handler on {name} waited for {}, and answered although the write was not committed",
+                span(took)
+            );
+            self.clue(&["K2", "K4", "K9"], Strength::Sign, &reason);
+        }
+    }
+
+    /// The write is committed twice, and has taken effect twice.
+    fn explain_repetition(&mut self, write: &Operation, first: Logged<'_>, last: Logged<'_>) {
+        self.tell_copy("it is committed", first);
+        self.tell_copy("it is committed again", last);
+        let calls = self.calls_of(write);
+        let is_sharded = !self.record.configs.is_empty();
+        let to_groups: Vec<&&Call> =
+            calls.iter().filter(|it| it.method == calls[calls.len() - 1].method).collect();
+        if let Some(other) = to_groups.iter().find(|call| call.request != to_groups[0].request) {
+            let words = "the clerk changed its request between two tries";
+            self.clue(if is_sharded { &["M7", "K7"] } else { &["K7"] }, Strength::Strong, words);
+            self.tell_exchange("the clerk first sent", to_groups[0]);
+            return self.tell_exchange("later it sent", other);
+        }
+        let between = |at: Duration| first.entry.at < at && at < last.entry.at;
+        let is_later = |it: &&Operation| it.client == write.client && between(it.called);
+        let mut words = "the same request is in the log twice".to_owned();
+        if let Some(later) = self.record.operations.iter().find(is_later) {
+            words += &format!(
+                ", and its client began a later one in between, at {}",
+                seconds(later.called)
+            );
+        }
+        self.tell_timeless(Party::Client(write.client), words.clone(), None);
+        // A snapshot or a move can lose a request table that would have recognised it.
+        let is_restored = self.tell_restore(last.group, first.entry.at..last.entry.at);
+        let moves = self.moves();
+        let arrival = moves.iter().rfind(|it| it.to == last.group && it.at < last.entry.at);
+        let sure = |is_sure| if is_sure { Strength::Strong } else { Strength::Sign };
+        if first.group != last.group {
+            self.clue(&["M6"], sure(!is_restored), "two groups have committed the same request");
+        } else if let Some(step) = arrival.filter(|step| between(step.at)) {
+            let moved = format!(
+                "configuration {} moved a shard to that group between these two entries",
+                step.number
+            );
+            self.clue(&["M6"], Strength::Sign, &moved);
+            self.clue(&["K3"], Strength::Sign, &words);
+            self.tell(Party::Test, step.at, moved, None);
+        } else {
+            self.clue(&["K3"], sure(!is_sharded || !is_restored), &words);
+        }
+    }
+
+    /// Explains it if an earlier write has come again after `write`: as a repeated put, or in a shard
+    /// that lacks `write`.
+    fn explain_overwriting(
+        &mut self,
+        writes: &[&Operation],
+        write: &Operation,
+        copy: Logged<'_>,
+    ) -> bool {
+        const WRITES_MAX: usize = 30;
+        let is_earlier = |it: &&&Operation| {
+            it.returned.is_some_and(|at| at < write.called)
+                && writes.iter().filter(|other| written(other) == written(it)).count() == 1
+        };
+        let own = self.copies(write);
+        for old in writes.iter().rev().filter(is_earlier).take(WRITES_MAX) {
+            let is_put = old.input().is_some_and(|it| matches!(it.action, Request::Put(_)));
+            let mut copies = self.copies(old);
+            copies.retain(|it| {
+                it.is_committed && own.iter().all(|own| !std::ptr::eq(own.entry, it.entry))
+            });
+            let [first, .., last] = copies[..] else { continue };
+            if last.entry.at < copy.entry.at {
+                continue;
+            } else if last.is_transfer && !first.is_transfer {
+                self.explain_old_shard(copy, last);
+                return true;
+            } else if is_put {
+                self.tell_write(old);
+                self.explain_repetition(old, first, last);
+                return true;
+            }
+        }
+        false
+    }
+
+    /// After the write, a log has taken the key with an earlier value.
+    fn explain_old_shard(&mut self, write: Logged<'_>, shard: Logged<'_>) {
+        self.tell_copy("an earlier value of the key, without that write, is committed", shard);
+        let name = self.group_name(shard.group);
+        if write.group == shard.group {
+            self.clue(
+                &["M5"],
+                Strength::Strong,
+                &format!("{name} has taken an old copy of a shard that it had"),
+            );
+        } else {
+            let reason =
+                format!("the shard has reached {name} without a write of its former owner");
+            self.clue(&["M4", "M3", "M5"], Strength::Sign, &reason);
+            self.clue(&["M4"], Strength::Circumstance, &reason);
+        }
+        let is_transfer = |call: &&Call| {
+            call.to == shard.entry.by
+                && call.from.group().is_some_and(|it| it != shard.group)
+                && call.arrived.is_some_and(|at| at <= shard.entry.at)
+        };
+        if let Some(call) = self.calls().filter(is_transfer).max_by_key(|call| call.arrived) {
+            self.tell_exchange("the last call of another group before that is", call);
+        }
+    }
+}
+
+/// The key and the value of a write.
+pub(super) fn written(operation: &Operation) -> Option<(&str, &str)> {
+    let input = operation.input()?;
+    match &input.action {
+        Request::Get => None,
+        Request::Put(value) | Request::Append(value) => Some((&input.key, value)),
+    }
+}
+
+pub(super) fn contains(bytes: &[u8], part: &[u8]) -> bool {
+    bytes.windows(part.len().max(1)).any(|it| it == part)
+}

@@ -1,0 +1,184 @@
+//! Tells the rules that a failed run proves to be broken from those that it only suggests.
+
+use lab_cluster::Notes;
+use lab_record::Fact;
+use lab_rules::{Breach, Severity, Violation, rule};
+use lab_trace::RunRecord;
+use labrt_host::{Failure, FailureKind, Finding};
+
+use crate::evidence::Explanation;
+use crate::locks::{rules_of_deadlock, waits_under_lock};
+use crate::reasons::{Aim, Guess, Reasons};
+
+/// A longer list is no advice.
+const GUESSES_MAX: usize = 3;
+/// Only a leader can break these rules.
+const OF_LEADERS: [&str; 12] =
+    ["E7", "E12", "C1", "C2", "C5", "C6", "R1", "R2", "R3", "B3", "B4", "N6"];
+
+/// The symptom of a failure, and its rules.
+#[derive(Default)]
+pub struct Diagnosis {
+    /// The visible effect.
+    pub symptom: &'static str,
+    /// The first rule that the run proves to be broken.
+    pub proven: Option<&'static str>,
+    /// Other rules that may be broken, the likeliest first.
+    pub guesses: Vec<Guess>,
+    /// All rules whose breach can have this symptom in this run, with or without a reason.
+    pub suspects: Vec<&'static str>,
+    /// The events that led to it.
+    pub trail: Vec<Fact>,
+}
+
+impl Diagnosis {
+    /// Without a `record`, there is no trail, and there are fewer reasons for guesses.
+    pub fn of(
+        failure: &Failure,
+        findings: &[Finding],
+        notes: &Notes,
+        test: &Aim,
+        record: Option<&RunRecord>,
+    ) -> Self {
+        let violation = notes.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
+        let mut reasons = Reasons::default();
+        let mut diagnosis = match violation {
+            Some(violation) => Self::of_violation(violation, failure, notes, test),
+            None => Self::of_runtime(failure, &mut reasons),
+        };
+        let hazard = first_hazard(notes);
+        if let Some(hazard) = hazard {
+            diagnosis.suspects.splice(..0, hazard.rules());
+            diagnosis.proven = hazard.proven_rule().or(diagnosis.proven);
+            reasons.add_violation(hazard, "the earlier facts", notes.suspect);
+        }
+        if let Some(violation) = violation {
+            reasons.add_violation(violation, "the facts above", notes.suspect);
+            if notes.shard_notes.is_some() && violation.breach.move_rules == Some(&["M9"]) {
+                reasons.add_fact("M9", "the facts above are about the snapshots of a group");
+            }
+            if hazard.is_some() {
+                reasons.add_proof(violation);
+            }
+        }
+        // The trail of a panic or a deadlock belongs to its own thread.
+        let shown = violation.and(hazard).or(violation);
+        let evidence = record.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
+        let Explanation { trail, clues, kept } = evidence.unwrap_or_default();
+        reasons.add_clues(clues, &mut diagnosis.suspects);
+        if violation.is_some() {
+            reasons.add_test(test, notes.suspect);
+        }
+        let proven = diagnosis.proven;
+        diagnosis
+            .suspects
+            .retain(|it| violation.is_none() || proven == Some(it) || is_possible(it, notes));
+        let mut candidates = diagnosis.suspects.clone();
+        candidates.retain(|it| Some(*it) != proven && !kept.contains(it));
+        let mut guesses = reasons.guesses(&candidates);
+        guesses.truncate(GUESSES_MAX);
+        Self { guesses, trail, ..diagnosis }
+    }
+
+    fn of_violation(violation: &Violation, failure: &Failure, notes: &Notes, test: &Aim) -> Self {
+        let mut suspects = violation.rules();
+        if notes.shard_notes.is_some() {
+            // In a sharded service, a move is a likelier cause than the rules of a single group.
+            suspects.splice(..0, move_rules(violation.breach, test.rules));
+        }
+        let mut proven = violation.proven_rule();
+        if !violation.breach.is_safety() && waits_under_lock(failure) {
+            proven = Some("L4");
+        }
+        suspects.extend(proven);
+        Self { symptom: violation.breach.symptom, proven, suspects, ..Self::default() }
+    }
+
+    /// A failure that the runtime has found.
+    fn of_runtime(failure: &Failure, reasons: &mut Reasons) -> Self {
+        let (proven, guess) = match failure.kind {
+            FailureKind::Panic => (rule_of_assertion(&failure.message), None),
+            FailureKind::WaitUnderLock => {
+                // A thread that handles a request has the name of its method.
+                let method = failure.thread.as_deref().unwrap_or_default().to_lowercase();
+                let guess = ("N8", "the waiting thread handles a snapshot");
+                (Some("L4"), method.contains("snapshot").then_some(guess))
+            }
+            FailureKind::DeadlockCycle => {
+                let rules = rules_of_deadlock(failure);
+                let reason = "a channel without room is in the cycle, and acts like a second lock";
+                (rules.first().copied(), rules.get(1).map(|rule| (*rule, reason)))
+            }
+            FailureKind::StepLimit => (None, Some(("R3", "a thread takes steps without a pause"))),
+            _ => (None, None),
+        };
+        let symptom = match failure.kind {
+            FailureKind::WaitUnderLock => "a thread waits while it holds a lock",
+            kind => kind.title(),
+        };
+        if let Some((rule, reason)) = guess {
+            reasons.add_fact(rule, reason);
+        }
+        let suspects = proven.into_iter().chain(guess.map(|(rule, _)| rule)).collect();
+        Self { symptom, proven, suspects, ..Self::default() }
+    }
+}
+
+/// A hazard that came first is the likeliest cause of whatever followed.
+fn first_hazard(notes: &Notes) -> Option<&Violation> {
+    if notes.violation.as_ref().is_some_and(|it| it.breach.rules.is_empty()) {
+        return None;
+    }
+    let mut hazards = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
+    hazards.find(|it| notes.has_restarts || !it.breach.keeps_facts())
+}
+
+/// An assertion of a submission may begin with the ID of the rule that it checks.
+fn rule_of_assertion(message: &str) -> Option<&'static str> {
+    // `assert_eq` puts its own words before those of the assertion.
+    let own = message.strip_prefix("assertion `").and_then(|it| it.split_once("` failed: "));
+    let (id, _) = own.map_or(message, |(_, own)| own).split_once(": ")?;
+    Some(rule(id)?.id)
+}
+
+/// Whether a breach of this rule can be a cause in this run.
+fn is_possible(rule: &str, notes: &Notes) -> bool {
+    match rule {
+        _ if notes.is_scripted && OF_LEADERS.contains(&rule) => false,
+        "P1" => {
+            let is_unsaved = notes.violation.as_ref().is_some_and(|it| it.breach.is_missing_save);
+            notes.has_restarts || is_unsaved
+        }
+        "P2" | "P3" => notes.has_restarts,
+        "N3" => {
+            let mut all = notes.warnings.iter().chain(&notes.violation);
+            notes.has_restarts
+                && (notes.has_snapshots || all.any(|it| it.breach == Breach::APPLIED_AFTER_RESTART))
+        }
+        _ if rule == "K8" || rule == "M9" || rule.starts_with('N') => notes.has_snapshots,
+        _ if rule.starts_with('K') => notes.has_clients || rule == "K10",
+        _ => true,
+    }
+}
+
+/// The rules about moves that may cause `breach`. Those of the test come first, in its order.
+fn move_rules(breach: Breach, of_test: &[&str]) -> Vec<&'static str> {
+    let mut rules = breach.move_rules.unwrap_or_default().to_vec();
+    rules.sort_by_key(|rule| of_test.iter().position(|it| it == rule).unwrap_or(usize::MAX));
+    rules
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rule_of_the_test_comes_first_only_if_it_can_cause_the_symptom() {
+        assert_eq!(
+            move_rules(Breach::APPEND_LOST, &["M9", "M4"])[..5],
+            ["M9", "M4", "M3", "M5", "M2"]
+        );
+        assert_eq!(move_rules(Breach::APPLIED_TWICE, &["M11"]), ["M6", "M7", "M9", "M1"]);
+        assert_eq!(move_rules(Breach::TWO_VOTES, &["M9"]), [""; 0], "it is a mistake of Raft");
+    }
+}

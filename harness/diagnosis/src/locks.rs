@@ -1,0 +1,53 @@
+//! The rule that a deadlock, or a wait under a lock, breaks.
+
+use labrt_host::watch::{ThreadReport, WaitReport};
+use labrt_host::{Failure, Operation};
+
+/// Checks L4: whether a thread of a server holds a lock that another thread needs, and waits for
+/// something other than a lock. Then the other thread is late, whatever else is wrong.
+pub(crate) fn waits_under_lock(failure: &Failure) -> bool {
+    use Operation::{Join, Receive, Rpc, Send, Sleep};
+    let waits = failure.threads.iter().filter_map(|thread| thread.waits.as_ref());
+    let for_locks = waits.filter(|wait| is_for_lock(wait));
+    let holders: Vec<u64> = for_locks.flat_map(|wait| wait.needs_threads.clone()).collect();
+    failure.threads.iter().filter(|it| it.machine.is_some()).any(|thread| {
+        let operation = thread.waits.as_ref().map(|wait| wait.operation);
+        holders.contains(&thread.number)
+            && matches!(operation, Some(Join | Receive | Rpc | Send | Sleep))
+    })
+}
+
+fn is_for_lock(wait: &WaitReport) -> bool {
+    matches!(wait.operation, Operation::Lock | Operation::Read | Operation::Write)
+}
+
+/// Checks L4, L6 and L7: the rules that a deadlock may break, the most likely one first.
+pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [&'static str] {
+    let mut waits = cycle(failure);
+    waits.retain(|(thread, _)| !thread.holds.is_empty());
+    match (waits.iter().all(|(_, wait)| is_for_lock(wait)), waits.len()) {
+        // The threads wait for each other without any lock.
+        (_, 0) => &[],
+        (true, 1) => &["L6"],
+        (true, _) => &["L7"],
+        // A channel without room is like a second lock: its receiver must not need the first one.
+        (false, _) => &["L4", "L7"],
+    }
+}
+
+/// The threads that wait for each other in a cycle, and their waits. Other threads may hold locks,
+/// too.
+fn cycle(failure: &Failure) -> Vec<(&ThreadReport, &WaitReport)> {
+    let waiting = failure.threads.iter().filter_map(|it| Some((it, it.waits.as_ref()?)));
+    let mut cycle: Vec<_> = waiting.collect();
+    loop {
+        let all = cycle.clone();
+        cycle.retain(|(thread, wait)| {
+            all.iter().any(|(other, _)| wait.needs_threads.contains(&other.number))
+                && all.iter().any(|(_, other)| other.needs_threads.contains(&thread.number))
+        });
+        if cycle.len() == all.len() {
+            return cycle;
+        }
+    }
+}

@@ -1,0 +1,275 @@
+//! Finds the fields of the paper in a message, whatever form the message has.
+//!
+//! A field may be inside nested structs or a variant of an enum. A number may have any integer
+//! type, and may be an `Option` or a newtype.
+
+use labgob::{Value, from_bytes};
+use smallvec::SmallVec;
+
+/// Structs are searched to this depth.
+const DEPTH_MAX: u8 = 4;
+/// No log of a test gets this long, and no term this high. So the harness can calculate with the numbers
+/// below these without an overflow.
+pub const INDEX_LIMIT: u64 = 1 << 20;
+/// Like [`INDEX_LIMIT`], for terms.
+pub const TERM_LIMIT: u64 = 1 << 48;
+
+/// A field of Figure 2 or Figure 13.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs)]
+pub enum Field {
+    Term,
+    CandidateId,
+    LeaderId,
+    PrevLogIndex,
+    PrevLogTerm,
+    Entries,
+    LeaderCommit,
+    LastLogIndex,
+    LastLogTerm,
+    LastIncludedIndex,
+    LastIncludedTerm,
+    Data,
+    VoteGranted,
+    Success,
+}
+
+impl Field {
+    pub(crate) const COUNT: usize = Self::Success as usize + 1;
+
+    /// Whether a run can reach this number. The harness only compares the other fields.
+    fn can_be(self, number: u64) -> bool {
+        match self {
+            Self::Term => number < TERM_LIMIT,
+            Self::PrevLogIndex | Self::LastLogIndex | Self::LastIncludedIndex => {
+                number < INDEX_LIMIT
+            }
+            _ => true,
+        }
+    }
+
+    fn named(name: &[u8]) -> Option<Self> {
+        Some(match name {
+            b"term" => Self::Term,
+            b"candidate_id" => Self::CandidateId,
+            b"leader_id" => Self::LeaderId,
+            b"prev_log_index" => Self::PrevLogIndex,
+            b"prev_log_term" => Self::PrevLogTerm,
+            b"entries" => Self::Entries,
+            b"leader_commit" => Self::LeaderCommit,
+            b"last_log_index" => Self::LastLogIndex,
+            b"last_log_term" => Self::LastLogTerm,
+            b"last_included_index" => Self::LastIncludedIndex,
+            b"last_included_term" => Self::LastIncludedTerm,
+            b"data" => Self::Data,
+            b"vote_granted" => Self::VoteGranted,
+            b"success" => Self::Success,
+            _ => return None,
+        })
+    }
+
+    /// The two fields that a struct `{ index, term }` with this name stands for.
+    fn pair_named(name: &[u8]) -> Option<[Self; 2]> {
+        match name {
+            b"prev" | b"prev_log" | b"prev_entry" | b"prev_log_id" | b"previous" => {
+                Some([Self::PrevLogIndex, Self::PrevLogTerm])
+            }
+            b"last" | b"last_log" | b"last_entry" | b"last_log_id" => {
+                Some([Self::LastLogIndex, Self::LastLogTerm])
+            }
+            b"last_included" | b"last_included_entry" => {
+                Some([Self::LastIncludedIndex, Self::LastIncludedTerm])
+            }
+            _ => None,
+        }
+    }
+}
+
+/// A field that was found.
+#[derive(Clone, Copy)]
+pub(crate) struct Found<'a> {
+    pub(crate) value: Value<'a>,
+    depth: u8,
+    /// The struct `{ index, term }` that it is in. If that is `None`, `value` is this `None` too.
+    pub(crate) pair: Option<Value<'a>>,
+}
+
+/// The fields of one message.
+#[derive(Default)]
+pub struct Fields<'a> {
+    found: [Option<Found<'a>>; Field::COUNT],
+    /// All fields that the paper does not have, without those that are structs.
+    pub(crate) extras: SmallVec<[(&'a [u8], Value<'a>); 2]>,
+    /// The names of the structs and variants in it.
+    pub(crate) wrappers: SmallVec<[&'a [u8]; 2]>,
+}
+
+impl<'a> Fields<'a> {
+    /// Searches an encoded message.
+    pub fn of(bytes: &'a [u8]) -> Self {
+        let (mut fields, message) = (Self::default(), Value::new(bytes));
+        if !fields.search(message, 0) {
+            fields.extras.push((b"", message));
+        }
+        // A snapshot may call its last entry `last`.
+        if fields.has(Field::Data) && !fields.has(Field::LastIncludedIndex) {
+            fields.found.swap(Field::LastLogIndex as usize, Field::LastIncludedIndex as usize);
+            fields.found.swap(Field::LastLogTerm as usize, Field::LastIncludedTerm as usize);
+        }
+        fields
+    }
+
+    /// Returns whether `parent` is a struct.
+    fn search(&mut self, parent: Value<'a>, depth: u8) -> bool {
+        if DEPTH_MAX <= depth {
+            return false;
+        }
+        let Some(children) = parent.fields() else { return false };
+        for (name, value) in children {
+            if let Some(field) = Field::named(name) {
+                self.add(field, name, Found { value, depth, pair: None });
+            } else if !self.add_pair(name, value, depth) {
+                self.add_unknown(name, value, depth);
+            }
+        }
+        true
+    }
+
+    fn add_unknown(&mut self, name: &'a [u8], value: Value<'a>, depth: u8) {
+        // The term of some entry, for example in a hint about a conflict, is not the message's term.
+        let is_entry_id = value.field("index").is_some() || name.starts_with(b"conflict");
+        if !is_entry_id && self.search(value, depth + 1) {
+            self.wrappers.push(name);
+        } else {
+            self.extras.push((name, value));
+        }
+    }
+
+    /// If two fields have the same name, the outer one is the paper's.
+    fn add(&mut self, field: Field, name: &'a [u8], new: Found<'a>) {
+        let slot = &mut self.found[field as usize];
+        let inner = match *slot {
+            Some(known) if known.depth <= new.depth => Some(new),
+            _ => slot.replace(new),
+        };
+        self.extras.extend(inner.map(|inner| (name, inner.value)));
+    }
+
+    /// Returns whether this field is a struct `{ index, term }` that stands for two of the paper's.
+    fn add_pair(&mut self, name: &'a [u8], pair: Value<'a>, depth: u8) -> bool {
+        let Some([of_index, of_term]) = Field::pair_named(name) else { return false };
+        let parts = if pair.is_none() {
+            Some((pair, pair))
+        } else {
+            pair.field("index").zip(pair.field("term"))
+        };
+        let Some((index, term)) = parts else { return false };
+        self.add(of_index, name, Found { value: index, depth, pair: Some(pair) });
+        self.add(of_term, name, Found { value: term, depth, pair: Some(pair) });
+        true
+    }
+
+    pub(crate) fn found(&self, field: Field) -> Option<Found<'a>> {
+        self.found[field as usize]
+    }
+
+    /// The value of this field, in any form.
+    pub fn value(&self, field: Field) -> Option<Value<'a>> {
+        Some(self.found(field)?.value)
+    }
+
+    pub(crate) fn has(&self, field: Field) -> bool {
+        self.found(field).is_some()
+    }
+
+    /// The number in this field. A negative term is the term of no entry, so it reads as 0. A
+    /// negative index cannot be read: the indexes of that log do not begin with 1. The same holds for a
+    /// number that no run can reach.
+    pub fn number(&self, field: Field) -> Option<u64> {
+        let value = self.value(field)?;
+        let is_term =
+            matches!(field, Field::PrevLogTerm | Field::LastLogTerm | Field::LastIncludedTerm);
+        match number(value) {
+            None if is_term && is_negative(value) => Some(0),
+            other => other.filter(|number| field.can_be(*number)),
+        }
+    }
+
+    /// The value of this field, if it is a boolean.
+    pub fn says(&self, field: Field) -> Option<bool> {
+        unwrapped(self.value(field)?).as_bool()
+    }
+
+    /// Whether the message has fields that the paper does not have.
+    pub fn has_extras(&self) -> bool {
+        !self.extras.is_empty()
+    }
+
+    /// Whether the additional fields of two messages have the same values.
+    pub fn has_extras_of(&self, other: &Self) -> bool {
+        let contents = |(name, value): &(&'a [u8], Value<'a>)| (*name, value.bytes());
+        self.extras.iter().map(contents).eq(other.extras.iter().map(contents))
+    }
+
+    /// The highest number that the additional fields can contain. A list or a struct can contain any.
+    pub(crate) fn extra_number_max(&self) -> u64 {
+        let highest = |value: Value<'_>| match number(value) {
+            Some(number) => number,
+            None if value.as_bool().is_some() || is_negative(value) => 0,
+            None => u64::MAX,
+        };
+        self.extras.iter().map(|(_, value)| highest(*value)).max().unwrap_or_default()
+    }
+}
+
+/// The value inside structs that have only one field.
+pub(crate) fn unwrapped(mut value: Value<'_>) -> Value<'_> {
+    for _ in 0..DEPTH_MAX {
+        let Some(mut fields) = value.fields() else { break };
+        match (fields.next(), fields.next()) {
+            (Some((_, only)), None) => value = only,
+            _ => break,
+        }
+    }
+    value
+}
+
+/// A number that is not negative. `None` in the message reads as 0: no entry, or no term.
+#[inline]
+pub(crate) fn number(value: Value<'_>) -> Option<u64> {
+    value.as_u64().or_else(|| {
+        let inner = unwrapped(value);
+        if inner.is_none() { Some(0) } else { inner.as_u64() }
+    })
+}
+
+fn is_negative(value: Value<'_>) -> bool {
+    from_bytes::<i64>(unwrapped(value).bytes()).is_ok_and(i64::is_negative)
+}
+
+/// The first field with this name, in `parent` or in a struct inside it.
+pub(crate) fn find<'a>(parent: Value<'a>, name: &str) -> Option<Value<'a>> {
+    fn below<'a>(parent: Value<'a>, name: &str, depth: u8) -> Option<Value<'a>> {
+        if DEPTH_MAX <= depth {
+            return None;
+        }
+        parent
+            .field(name)
+            .or_else(|| parent.fields()?.find_map(|(_, it)| below(it, name, depth + 1)))
+    }
+    below(parent, name, 0)
+}
+
+/// The first bytes in `value`. They may be inside an enum or a struct.
+pub(crate) fn first_bytes(value: Value<'_>) -> Option<Value<'_>> {
+    fn below(value: Value<'_>, depth: u8) -> Option<Value<'_>> {
+        if value.as_bytes().is_some() {
+            return Some(value);
+        }
+        if DEPTH_MAX <= depth {
+            return None;
+        }
+        value.fields()?.find_map(|(_, it)| below(it, depth + 1))
+    }
+    below(value, 0)
+}

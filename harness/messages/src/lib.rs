@@ -1,0 +1,32 @@
+//! Messages between servers, read by the field names of Figure 2 and Figure 13. The types of a
+//! submission's messages do not matter, and neither do additional fields and methods.
+
+#![forbid(unsafe_code)]
+
+mod contents;
+mod envelope;
+mod fields;
+mod figure2;
+mod names;
+mod party;
+mod pre_votes;
+mod rpc;
+mod template;
+#[cfg(test)]
+mod tests;
+mod transit;
+
+pub use contents::{in_brief, in_one_line};
+pub use envelope::{Envelope, Kind, request_term};
+pub use fields::{Field, Fields, INDEX_LIMIT, TERM_LIMIT};
+pub use figure2::{
+    AppendArgs, Command, Entry, EntryId, Reach, Reply, Request, SnapshotArgs, sender,
+};
+pub use party::{GroupIndex, Label, Members, Parties, Party, ServerId};
+pub(crate) use pre_votes::PreVotes;
+pub use rpc::Rpc;
+pub use template::{
+    Counter, Zeros, encoded, entries_of, extras_of, is_complete, rewrite_entry, sample_entry,
+    sequence,
+};
+pub use transit::Transit;

@@ -1,0 +1,129 @@
+//! The parties of a run: servers in groups, clients, and the test itself.
+
+use std::collections::{BTreeMap, HashMap};
+use std::fmt;
+use std::sync::Arc;
+
+use labapi::GroupId;
+use parking_lot::{Mutex, RwLock};
+
+use crate::PreVotes;
+
+/// The name of a group in a run that has several.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Label {
+    /// The submission's controller.
+    Controller,
+    /// The group of a sharded service with this ID.
+    Shards(GroupId),
+    /// Any other group.
+    Place(GroupIndex),
+}
+
+impl fmt::Display for Label {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Controller => write!(f, "the controller"),
+            Self::Shards(id) => write!(f, "group {id}"),
+            Self::Place(place) => write!(f, "group {}", place.0),
+        }
+    }
+}
+
+/// A group of servers that run one Raft together, by its place in the run. The first group has 0.
+/// A configuration of part 4 names a group by a [`labapi::GroupId`] instead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct GroupIndex(pub usize);
+
+/// A server, in all its incarnations.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ServerId {
+    /// Its group.
+    pub group: GroupIndex,
+    /// Its number in the group, from 0.
+    pub number: usize,
+}
+
+/// The sender or receiver of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Party {
+    /// A server of the submission.
+    Server(ServerId),
+    /// The client with this number.
+    Client(usize),
+    /// The scenario, for example when it repeats a request.
+    Test,
+}
+
+impl Party {
+    /// Its number, if it is a server of `group`.
+    pub fn number_in(self, group: GroupIndex) -> Option<usize> {
+        match self {
+            Self::Server(server) if server.group == group => Some(server.number),
+            _ => None,
+        }
+    }
+
+    /// Its group, if it is a server.
+    pub fn group(self) -> Option<GroupIndex> {
+        match self {
+            Self::Server(server) => Some(server.group),
+            _ => None,
+        }
+    }
+
+    /// Its number, if it is a client.
+    pub fn client(self) -> Option<usize> {
+        match self {
+            Self::Client(number) => Some(number),
+            _ => None,
+        }
+    }
+}
+
+/// The party behind each name in the network. A machine has the name of its party.
+#[derive(Default)]
+pub struct Parties {
+    names: RwLock<HashMap<String, Party>>,
+    pre_votes: Mutex<BTreeMap<GroupIndex, Arc<PreVotes>>>,
+}
+
+impl Parties {
+    /// Gives this name to `party`. A party can have several.
+    pub fn add(&self, name: String, party: Party) {
+        self.names.write().insert(name, party);
+    }
+
+    /// Every name that is not a server or a client belongs to the test.
+    pub fn party(&self, name: &str) -> Party {
+        self.names.read().get(name).copied().unwrap_or(Party::Test)
+    }
+
+    /// The marks of the pre-votes of this group, as far as they are known.
+    pub fn pre_votes(&self, group: GroupIndex) -> Arc<PreVotes> {
+        self.pre_votes.lock().entry(group).or_default().clone()
+    }
+}
+
+/// The members of a group.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Members {
+    /// The place of the group in its run.
+    pub group: GroupIndex,
+    /// The name of the group in reports. `None` if it is the only group of its run.
+    pub label: Option<Label>,
+    /// The names of its servers in the network.
+    pub names: Vec<String>,
+    /// The number of servers in all earlier groups. Reports list all servers of a run in one row.
+    pub offset: usize,
+    /// Whether its servers have a role, a term and a log.
+    pub has_raft: bool,
+}
+
+impl Members {
+    /// The number of its servers.
+    #[expect(clippy::len_without_is_empty, reason = "a group is never empty")]
+    pub fn len(&self) -> usize {
+        self.names.len()
+    }
+}

@@ -1,0 +1,57 @@
+//! Decodes a message once, for the checkers and the record together.
+
+use std::cell::OnceCell;
+
+use labrpc_host::{Event, Stage};
+
+use crate::figure2::{Reply, Request};
+use crate::party::{Parties, Party};
+
+/// One stage of one message. Its first reader decodes it, and later ones get the same result.
+pub struct Transit<'a> {
+    /// The message and its stage.
+    pub event: &'a Event<'a>,
+    directory: &'a Parties,
+    parties: OnceCell<(Party, Party)>,
+    request: OnceCell<Option<Request<'a>>>,
+    reply: OnceCell<Reply>,
+}
+
+impl<'a> Transit<'a> {
+    /// Decodes nothing yet, because most stages need no contents.
+    pub fn new(event: &'a Event<'a>, directory: &'a Parties) -> Self {
+        let (parties, request, reply) = Default::default();
+        Self { event, directory, parties, request, reply }
+    }
+
+    /// The calling and the called party.
+    pub fn parties(&self) -> (Party, Party) {
+        let (message, party) = (&self.event.message, |name| self.directory.party(name));
+        *self.parties.get_or_init(|| (party(message.caller()), party(message.called())))
+    }
+
+    /// The request, if it can be Raft's: it stays within a group, or comes from the scenario.
+    pub fn request(&self) -> Option<&Request<'a>> {
+        self.request.get_or_init(|| self.read_request()).as_ref()
+    }
+
+    fn read_request(&self) -> Option<Request<'a>> {
+        let (from, Party::Server(to)) = self.parties() else { return None };
+        let peer = from.number_in(to.group);
+        if peer.is_none() && from != Party::Test {
+            return None;
+        }
+        let Event { stage, message, .. } = self.event;
+        let (method, bytes) = (message.method().method, message.request_value().bytes());
+        let pre_votes = self.directory.pre_votes(to.group);
+        Some(match (peer, stage) {
+            (Some(peer), Stage::RequestSent) => pre_votes.read_sent(peer, to.number, method, bytes),
+            _ => pre_votes.read(method, bytes),
+        })
+    }
+
+    /// The message as a reply of Raft.
+    pub fn reply(&self) -> Reply {
+        *self.reply.get_or_init(|| Reply::read(self.event.message.bytes()))
+    }
+}

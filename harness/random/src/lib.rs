@@ -1,0 +1,38 @@
+//! Random runs: the seed draws the faults, their targets and their moments.
+//!
+//! Each run uses only a few kinds of faults, targets and triggers, so that one kind does not hide
+//! another (swarm testing; Groce and others, 2012). No generator knows a particular mistake.
+//!
+//! * A [`Plan`] has drawn steps and [`Conditions`], and a [`Nemesis`] applies them to a group.
+//! * A [`ShardNemesis`] does the same with [`MoveStep`]s, for several groups and their shards.
+//! * A [`Workload`] is the drawn work of the clients of a service.
+//! * [`wide`] also draws sizes, rates and durations, and checks progress during lasting faults.
+//! * [`disturb_single_server`] draws and applies the faults of lab 1.
+//! * [`play_history`] tests one server against scripted peers.
+//!
+//! `docs/design/random-runs.md` explains the design.
+
+#![forbid(unsafe_code)]
+
+mod conditions;
+mod delays;
+mod draw;
+mod history;
+mod model;
+mod moves;
+mod nemesis;
+mod network;
+mod plan;
+mod play;
+mod single_server;
+pub mod wide;
+mod workload;
+
+pub use conditions::Conditions;
+pub use draw::{Random, millis_up_to, pick};
+pub use moves::{MoveStep, ShardNemesis};
+pub use nemesis::Nemesis;
+pub use plan::{Features, Plan, Step};
+pub use play::play_history;
+pub use single_server::disturb_single_server;
+pub use workload::Workload;

@@ -1,0 +1,287 @@
+//! Draws and applies the steps of a random run of a sharded service: new configurations, faults
+//! within groups, and faults between them.
+
+use std::time::Duration;
+
+use lab_cluster::{Recording, ShardKv, ShardedCluster};
+use lab_rules::{seconds, servers};
+use labapi::{GroupId, SHARD_COUNT};
+use labrpc_host::Direction;
+use rand::RngExt;
+
+use crate::conditions::Conditions;
+use crate::delays::{Delays, hold_time};
+use crate::draw::{Random, millis_up_to, pick, some};
+use crate::nemesis::Nemesis;
+use crate::plan::{Features, Plan, Step};
+
+/// A step waits at most this long for a message between groups.
+const TRANSFER_LIMIT: Duration = Duration::from_millis(300);
+
+/// One step of a run of a sharded service.
+#[derive(Clone, Copy, Debug)]
+pub struct MoveStep {
+    kind: Kind,
+    /// Its moment and its target. If `kind` is [`Kind::Within`], also its fault.
+    step: Step,
+    /// Whether it first waits for a message between groups.
+    awaits_transfer: bool,
+    /// Chooses its group, mostly among those of the last move.
+    group_choice: usize,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Within,
+    Heal,
+    /// The shard of one of the clients' keys gets a new owner.
+    MoveOne,
+    /// Two groups exchange all their shards.
+    Exchange,
+    /// A group leaves, and the others get its shards.
+    Leave,
+    Shuffle,
+    /// A configuration that moves nothing.
+    Keep,
+    Cut,
+    Hold,
+    Repeat,
+    CutFromController,
+    DelayController,
+    PinClient,
+    LoseReplies,
+}
+
+const CHANGES: &[Kind] = &[
+    Kind::MoveOne,
+    Kind::MoveOne,
+    Kind::MoveOne,
+    Kind::Exchange,
+    Kind::Leave,
+    Kind::Shuffle,
+    Kind::Keep,
+];
+
+const FAULTS_BETWEEN: &[Kind] = &[
+    Kind::Cut,
+    Kind::Hold,
+    Kind::Repeat,
+    Kind::CutFromController,
+    Kind::DelayController,
+    Kind::PinClient,
+    Kind::LoseReplies,
+];
+
+impl MoveStep {
+    /// Draws a few kinds of steps, and then `count` steps of these kinds.
+    pub fn draw(random: &mut Random, features: Features, count: usize) -> Vec<Self> {
+        let mut changes = some(random, CHANGES, 2);
+        changes.push(Kind::MoveOne);
+        let fault_count = random.random_range(1..=3);
+        let faults = some(random, FAULTS_BETWEEN, fault_count);
+        let within = pick(random, &[0.2, 0.6, 0.9]);
+        let mut follows_change = false;
+        let mut steps: Vec<Self> = Vec::new();
+        for mut step in Plan::draw(random, features, count).steps {
+            let is_healed = steps.last().is_none_or(|last| last.kind == Kind::Heal);
+            let kind = if step.heals && !is_healed {
+                Kind::Heal
+            } else if random.random_bool(0.35) {
+                pick(random, &changes)
+            } else if random.random_bool(within) {
+                Kind::Within
+            } else {
+                pick(random, &faults)
+            };
+            let awaits_transfer = follows_change && random.random_bool(0.5);
+            if awaits_transfer {
+                (step.occasion, step.delay) = (None, millis_up_to(random, 16));
+            }
+            follows_change = CHANGES.contains(&kind);
+            steps.push(Self {
+                kind,
+                step,
+                awaits_transfer,
+                group_choice: random.random_range(0..60),
+            });
+        }
+        steps
+    }
+
+    /// Whether the step does nothing if the submission's own controller makes the configurations.
+    pub fn needs_played_controller(&self) -> bool {
+        CHANGES.contains(&self.kind) || matches!(self.kind, Kind::DelayController | Kind::PinClient)
+    }
+}
+
+/// Causes the faults and the moves of a sharded service.
+pub struct ShardNemesis {
+    groups: Vec<Nemesis<ShardKv>>,
+    between: Between,
+}
+
+/// The part of a [`ShardNemesis`] that is outside the groups.
+struct Between {
+    cluster: ShardedCluster,
+    /// The numbers of the clients, and the shards of their keys.
+    clients: Vec<usize>,
+    shards: Vec<usize>,
+    /// The giver and the receiver of the last move of such a shard.
+    last_move: Vec<GroupId>,
+    recording: Recording,
+    delays: Delays,
+}
+
+impl ShardNemesis {
+    /// All groups must be up and connected. The `clients` work on these `keys`.
+    pub fn new(cluster: &ShardedCluster, clients: Vec<usize>, keys: &[&str]) -> Self {
+        let between = Between {
+            cluster: cluster.clone(),
+            clients,
+            shards: keys.iter().map(|key| labapi::shard_of(key)).collect(),
+            last_move: Vec::new(),
+            recording: cluster.record(),
+            delays: Delays::default(),
+        };
+        Self { groups: cluster.groups().iter().map(Nemesis::new).collect(), between }
+    }
+
+    /// Waits for the moment of a step, and takes it.
+    pub fn take(&mut self, step: &MoveStep) {
+        let Self { groups, between } = self;
+        if step.awaits_transfer {
+            between.cluster.wait_for_transfer(TRANSFER_LIMIT);
+        }
+        let ids = between.ids();
+        let likely = [&ids[..], &between.last_move, &between.last_move].concat();
+        let id = likely[step.group_choice % likely.len()];
+        let group = &mut groups[(id - ids[0]) as usize];
+        if step.kind == Kind::Within {
+            group.take(&step.step, |target, random| between.cut_client(id, target, random));
+            return;
+        }
+        let Some((target, mut random)) = group.begin(&step.step) else { return };
+        match step.kind {
+            Kind::Heal => {
+                between.say("all faults end");
+                self.heal();
+            }
+            kind if CHANGES.contains(&kind) => between.reconfigure(kind, id, &mut random),
+            kind => between.disturb(kind, id, target, &mut random),
+        }
+    }
+
+    /// The clients that the next steps may disturb.
+    pub(crate) fn set_clients(&mut self, clients: Vec<usize>) {
+        self.between.clients = clients;
+    }
+
+    /// Begins the lasting faults, in all groups.
+    pub(crate) fn impose(&mut self, conditions: &Conditions) {
+        self.groups.iter_mut().for_each(|group| group.impose(conditions));
+    }
+
+    /// Makes a configuration of a drawn kind, mostly with a move to or from group `id`.
+    pub(crate) fn reconfigure(&mut self, id: GroupId, random: &mut Random) {
+        self.between.reconfigure(pick(random, CHANGES), id, random);
+    }
+
+    /// Ends all faults. Held messages arrive.
+    pub fn heal(&mut self) {
+        self.groups.iter_mut().for_each(Nemesis::heal);
+        self.between.cluster.mend();
+        self.between.delays.release_all();
+    }
+}
+
+impl Between {
+    fn ids(&self) -> Vec<GroupId> {
+        self.cluster.groups().iter().map(|group| group.gid()).collect()
+    }
+
+    fn other_than(&self, id: GroupId, random: &mut Random) -> GroupId {
+        pick(random, &Vec::from_iter(self.ids().into_iter().filter(|other| *other != id)))
+    }
+
+    fn say(&self, words: impl AsRef<str>) {
+        self.cluster.describe_step(words.as_ref());
+    }
+
+    fn reconfigure(&mut self, kind: Kind, id: GroupId, random: &mut Random) {
+        let (before, ids) = (self.cluster.config(), self.ids());
+        let (chosen, other) = (pick(random, &self.shards), self.other_than(id, random));
+        let mut after = before.shards;
+        for (shard, owner) in after.iter_mut().enumerate() {
+            *owner = match kind {
+                Kind::MoveOne if shard == chosen => self.other_than(*owner, random),
+                Kind::Exchange if *owner == id => other,
+                Kind::Exchange if *owner == other => id,
+                Kind::Leave if *owner == id => self.other_than(id, random),
+                Kind::Shuffle => pick(random, &ids),
+                _ => *owner,
+            };
+        }
+        let has_moved = |shard: &usize| before.shards[*shard] != after[*shard];
+        if let Some(shard) = self.shards.iter().copied().chain(0..SHARD_COUNT).find(has_moved) {
+            self.last_move = vec![before.shards[shard], after[shard]];
+        }
+        self.say(format!("configuration {} has the owners {after:?}", before.number + 1));
+        let idle = if random.random_bool(0.3) { &ids[..] } else { &[] };
+        self.cluster.configure_with(after, idle);
+    }
+
+    fn cut_client(&self, id: GroupId, server: usize, random: &mut Random) {
+        let client = pick(random, &self.clients);
+        self.say(format!("client {client} reaches only server {server} of group {id}"));
+        self.cluster.cut_client(client, id, &self.cluster.group(id).all_but(server));
+    }
+
+    fn disturb(&mut self, kind: Kind, id: GroupId, server: usize, random: &mut Random) {
+        let (cluster, client) = (&self.cluster, pick(random, &self.clients));
+        match kind {
+            Kind::Cut => {
+                let other = self.other_than(id, random);
+                self.say(format!("group {id} does not reach group {other}"));
+                cluster.cut(id, other);
+            }
+            Kind::Hold => self.hold(id, random),
+            Kind::Repeat => {
+                self.say("all earlier requests between groups arrive again");
+                cluster.repeat(&self.recording);
+            }
+            Kind::CutFromController => {
+                let is_alone = random.random_bool(0.5);
+                let cut = if is_alone { vec![server] } else { cluster.group(id).everyone() };
+                self.say(format!("group {id}: the controller does not answer {}", servers(&cut)));
+                cluster.cut_from_controller(id, &cut);
+            }
+            Kind::DelayController => {
+                let delay = millis_up_to(random, 1500);
+                self.say(format!("the answers of the controller take {}", seconds(delay)));
+                cluster.delay_controller(delay);
+            }
+            Kind::PinClient => {
+                self.say(format!("client {client} learns of no later configuration"));
+                cluster.pin_config(client);
+            }
+            _ => {
+                self.say(format!("the replies of group {id} to client {client} are lost"));
+                cluster.lose_replies(id, client);
+            }
+        }
+    }
+
+    fn hold(&mut self, id: GroupId, random: &mut Random) {
+        let (direction, messages) =
+            pick(random, &[(Direction::Request, "requests"), (Direction::Reply, "replies")]);
+        let time = hold_time(random);
+        self.say(format!(
+            "{messages} between group {id} and others are held for {}",
+            seconds(time)
+        ));
+        let hold = self.cluster.hold_between(move |message| {
+            message.direction == direction && [message.caller, message.called].contains(&id)
+        });
+        self.delays.add_timed(hold, time);
+    }
+}

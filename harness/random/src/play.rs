@@ -1,0 +1,239 @@
+//! Plays a drawn history to one server, and lets the model judge each answer.
+
+use std::time::Duration;
+
+use lab_cluster::{Answer, Command, PlayedEntry, ScriptedPeers, command};
+use lab_messages::{EntryId, Field, Kind};
+use lab_rules::{Act, Breach, Check, counted};
+use labrt_host::now;
+
+use crate::history::{Event, History, Leader, Log, PEERS, Request, entry_at};
+use crate::model::Model;
+
+const EVENTS: usize = 80;
+
+struct Play<'a> {
+    script: &'a ScriptedPeers,
+    leaders: &'a [Leader],
+    /// The entries that the real cluster has committed before the history.
+    base: Vec<PlayedEntry>,
+    model: Model,
+    /// The model has seen the server's requests up to this time.
+    seen_until: Duration,
+}
+
+/// Sends the requests of a random legal history to the subject of `script`, with crashes in between.
+/// Its cluster must have five servers. The history has snapshots if `has_snapshots`.
+pub fn play_history(script: &ScriptedPeers, has_snapshots: bool) {
+    assert_eq!(script.len(), PEERS + 1, "a history needs four scripted peers");
+    let base = script.base_entries();
+    let log: Log = base.iter().map(|(term, _)| *term).collect();
+    let term = script.state(script.subject).map_or(0, |state| state.term);
+    let History { leaders, events } =
+        script.with_random(|random| History::draw(random, &log, term, EVENTS, has_snapshots));
+    let model = Model::new(script.subject, script.base().term, &log);
+    let mut play = Play { script, leaders: &leaders, base, model, seen_until: now() };
+
+    let last = leaders.len() - 1;
+    for (_, command) in play.entries(last, log.len(), leaders[last].log.len()) {
+        script.applied().commit_scripted(script.peer(1), command);
+    }
+    for event in events {
+        if script.begin_step().is_none() {
+            play.take(event);
+        }
+    }
+    play.catch_up(last);
+}
+
+impl Play<'_> {
+    fn check(&self, check: Check) {
+        self.script.check(check.map_err(|violation| violation.by(Act::Now(self.script.subject))));
+    }
+
+    fn take(&mut self, event: Event) {
+        let (script, server) = (self.script, self.script.subject);
+        match event {
+            Event::Arrives(request) => {
+                script.describe_step(&self.words(request));
+                self.send(request);
+            }
+            Event::ArrivesAtCrash(request, steps) => {
+                let (words, after) = (self.words(request), counted(steps, "step", "steps"));
+                script.describe_step(&format!(
+                    "{words}; server {server} crashes after {after}, restarts, and gets it again"
+                ));
+                script.crash_in_steps(server, steps);
+                self.send(request);
+                self.restart();
+                self.send(request);
+            }
+            Event::Restart => {
+                script.describe_step(&format!("restart of server {server}"));
+                self.restart();
+            }
+            Event::Silence => {
+                script.describe_step("a second of silence");
+                script.sleep_ms(1000);
+            }
+            Event::Pause if script.last_applied() < self.model.commit_min as u64 => {
+                script.describe_step(&format!("server {server} has time to apply"));
+                // If its leader's term is over, the end of the history checks the delivery.
+                let _ = script.must_apply_with_heartbeats(self.model.commit_min as u64);
+            }
+            Event::Pause => {}
+        }
+        self.check_own_acts();
+    }
+
+    fn restart(&mut self) {
+        self.check_own_acts();
+        self.script.restart_subject();
+        self.model.restart();
+    }
+
+    /// Checks what the server has done by itself: its deliveries, and its vote requests.
+    fn check_own_acts(&mut self) {
+        let (script, server) = (self.script, self.script.subject);
+        let (applied, most) = (script.last_applied(), self.model.commit_max as u64);
+        if most < applied {
+            script.fail_by(
+                Act::Applied { server, index: most + 1 },
+                Breach::APPLIED_UNVERIFIED,
+                format!(
+                    "nothing applied beyond index {most}: no request has confirmed a later commit"
+                ),
+                format!("server {server} applied up to index {applied}"),
+            );
+        }
+        let since = std::mem::replace(&mut self.seen_until, now());
+        for request in script.wiretap.requests_after(since) {
+            let numbers =
+                [Field::LastLogIndex, Field::LastLogTerm].map(|field| request.number(field));
+            if (request.kind, request.from) == (Kind::RequestVote, Some(server))
+                && let (Some(own), [Some(index), Some(term)]) = (request.term, numbers)
+            {
+                let check = self.model.stands(own, EntryId { index, term });
+                self.check(check);
+            }
+        }
+    }
+
+    fn words(&self, request: Request) -> String {
+        let from = |peer: usize, term: u64| {
+            format!("server {} of term {term}", self.script.peer(peer + 1))
+        };
+        match request {
+            Request::Vote { term, peer, last } => {
+                format!("{} asks for a vote; its log ends at {last}", from(peer, term))
+            }
+            Request::Append { leader, prev, last, commit } => {
+                let Leader { term, peer, log, .. } = &self.leaders[leader];
+                format!(
+                    "{} sends entries of terms {:?} after {}, and commit index {commit}",
+                    from(*peer, *term),
+                    &log[prev..last],
+                    entry_at(log, prev)
+                )
+            }
+            Request::Snapshot { leader, last } => {
+                let Leader { term, peer, log, .. } = &self.leaders[leader];
+                format!("{} sends a snapshot up to {}", from(*peer, *term), entry_at(log, last))
+            }
+        }
+    }
+
+    /// The entries of a leader after `prev` up to `last`. Index and term decide the command.
+    fn entries(&self, leader: usize, prev: usize, last: usize) -> Vec<PlayedEntry> {
+        let entry = |(place, term): (usize, &u64)| {
+            let played = || -> Command { command(format!("{term}-{}", place + 1)) };
+            (*term, self.base.get(place).map_or_else(played, |(_, real)| real.clone()))
+        };
+        self.leaders[leader].log.iter().enumerate().take(last).skip(prev).map(entry).collect()
+    }
+
+    /// Sends a request, and judges the answer. Returns whether the server has accepted it.
+    fn send(&mut self, request: Request) -> bool {
+        let script = self.script;
+        let (answer, check) = match request {
+            Request::Vote { term, peer, last } => {
+                let candidate = script.peer(peer + 1);
+                let Some(answer) = script.ask_vote(term, candidate, last) else {
+                    self.model.may_vote(term);
+                    return false;
+                };
+                (answer, self.model.answers_candidate(term, candidate, last, answer))
+            }
+            Request::Append { leader: number, prev, last, commit } => {
+                let leader = &self.leaders[number];
+                self.model.hears_from(leader);
+                let Some(answer) = self.ask_append(number, prev, last, commit) else {
+                    self.model.may_take(leader, prev, last, commit);
+                    return false;
+                };
+                (answer, self.model.answers_entries(leader, prev, last, commit, answer))
+            }
+            Request::Snapshot { leader, last } => {
+                let leader = &self.leaders[leader];
+                self.model.hears_from(leader);
+                let (from, data) =
+                    (script.peer(leader.peer + 1), script.applied().snapshot(last as u64));
+                let Some(answer) =
+                    script.ask_install(leader.term, from, entry_at(&leader.log, last), &data)
+                else {
+                    self.model.may_take(leader, 0, last, last);
+                    return false;
+                };
+                (answer, self.model.answers_snapshot(leader, last, answer))
+            }
+        };
+        self.check(check);
+        answer.yes
+    }
+
+    /// A server may refuse for a moment, for example while it installs a snapshot. So a request that
+    /// it must accept is sent a few times.
+    fn ask_append(&self, number: usize, prev: usize, last: usize, commit: usize) -> Option<Answer> {
+        const TRIES: usize = 5;
+        let (script, leader) = (self.script, &self.leaders[number]);
+        let (from, entries) = (script.peer(leader.peer + 1), self.entries(number, prev, last));
+        let ask = || {
+            script.ask_append(
+                leader.term,
+                from,
+                entry_at(&leader.log, prev),
+                &entries,
+                commit as u64,
+            )
+        };
+        let mut answer = ask()?;
+        for _ in 1..TRIES {
+            if answer.yes || leader.term < answer.term || !self.model.must_accept(leader, prev) {
+                break;
+            }
+            script.sleep_ms(20);
+            answer = ask()?;
+        }
+        Some(answer)
+    }
+
+    /// The last leader goes back to where the logs match, and sends the rest. The server must apply
+    /// all of it.
+    fn catch_up(&mut self, leader: usize) {
+        let Leader { term, log, .. } = &self.leaders[leader];
+        let last = log.len();
+        self.script.begin_step();
+        self.script.describe_step(&format!(
+            "the leader of term {term} repairs the log, and commits {last} entries"
+        ));
+        self.script.sleep_ms(20);
+        for prev in (0..=last).rev() {
+            if self.send(Request::Append { leader, prev, last, commit: last }) {
+                break;
+            }
+        }
+        if self.script.must_apply_with_heartbeats(last as u64).is_err() {
+            self.script.must_apply(last as u64);
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! The wide world of the shard controller.
+
+use std::time::Duration;
+
+use lab_cluster::{Admin, Ctrler, CtrlerCluster, Flag, Lab, Net};
+use labapi::{GroupId, SHARD_COUNT};
+use labrt::thread::{self, JoinHandle};
+use rand::{RngExt, SeedableRng};
+
+use super::dimensions::{CONFIGURATIONS, FIRST_ID, MEMBERS, SERVERS};
+use super::episodes::play;
+use super::lasting::OUTAGE_MAX;
+use super::limits::{has_budget, patience, set_latency};
+use super::steps::say;
+use super::subject::Subject;
+use crate::Features;
+use crate::draw::{Random, millis_up_to, pick};
+
+const WORK_REQUESTS_MAX: u32 = 6;
+/// Each configuration has a copy of all groups. So the requests times the groups stay below this.
+const REQUESTS_MAX: u64 = 1200;
+
+/// One trial of a controller.
+pub fn run_controller(lab: &Lab) {
+    let cluster = lab.ctrler_cluster(lab.draw(&SERVERS) as usize, Net::Reliable);
+    set_latency(lab);
+    let owner = |number: u64| {
+        // The IDs of the two clients alternate, and are far enough apart to share their low bits.
+        let ids = (0..lab.draw(&MEMBERS)).map(|group| lab.draw(&FIRST_ID) + 128 * group + number);
+        Owner {
+            admin: cluster.admin(),
+            members: Vec::new(),
+            strangers: ids.collect(),
+            request_count: 0,
+        }
+    };
+    let (first, resting) = (owner(0), Some(owner(1)));
+    play(lab, &mut Controller { cluster, first, resting, working: None, stop: Flag::default() });
+}
+
+/// A client with its own groups, so it knows which of them are members.
+struct Owner {
+    admin: Admin,
+    members: Vec<GroupId>,
+    strangers: Vec<GroupId>,
+    request_count: u64,
+}
+
+impl Owner {
+    fn request(&mut self, random: &mut Random) {
+        let Self { admin, members, strangers, request_count } = self;
+        *request_count += 1;
+        match random.random_range(0..6) {
+            0..3 if !strangers.is_empty() => admin.join(&transfer(strangers, members, random)),
+            0..4 if !members.is_empty() => admin.leave(&transfer(members, strangers, random)),
+            4 if !members.is_empty() => {
+                admin.move_shard(random.random_range(0..SHARD_COUNT), pick(random, members));
+            }
+            _ => drop(admin.query(pick(random, &[None, Some(0), Some(3), Some(u64::MAX)]))),
+        }
+    }
+}
+
+/// Moves one group or several from one list to the other, and returns them.
+fn transfer(from: &mut Vec<GroupId>, to: &mut Vec<GroupId>, random: &mut Random) -> Vec<GroupId> {
+    let count = if random.random_bool(0.5) { 1 } else { random.random_range(1..=from.len()) };
+    let take = |_| from.swap_remove(random.random_range(0..from.len()));
+    let groups: Vec<GroupId> = (0..count).map(take).collect();
+    to.extend(&groups);
+    groups
+}
+
+struct Controller {
+    cluster: CtrlerCluster,
+    /// This client makes the requests that must succeed. The other one works in the background.
+    first: Owner,
+    resting: Option<Owner>,
+    working: Option<JoinHandle<Owner>>,
+    stop: Flag,
+}
+
+impl Subject for Controller {
+    type Kind = Ctrler;
+
+    fn choose_group(&self, _: &mut Random) -> CtrlerCluster {
+        self.cluster.clone()
+    }
+
+    fn features(&self) -> Features {
+        Features { snapshots: false, clients: true }
+    }
+
+    fn begin_work(&mut self, random: &mut Random) {
+        let Some(mut owner) = self.resting.take() else { return };
+        // A request may wait through a whole outage, or through a fault that repeats.
+        owner.admin.limit = patience(&self.cluster) + 5 * OUTAGE_MAX;
+        self.stop = Flag::default();
+        let (stop, mut random) = (self.stop.clone(), Random::seed_from_u64(random.random()));
+        self.working = Some(thread::spawn(move || {
+            for _ in (0..WORK_REQUESTS_MAX).take_while(|_| !stop.is_set()) {
+                owner.request(&mut random);
+                thread::sleep(millis_up_to(&mut random, 1000));
+            }
+            owner
+        }));
+    }
+
+    fn end_work(&mut self) {
+        self.stop.set();
+        if let Some(working) = self.working.take() {
+            self.resting = Some(working.join().expect("a client ends"));
+        }
+    }
+
+    fn check_progress(&mut self, cluster: &CtrlerCluster, _: &[usize], random: &mut Random) {
+        let mut visitor = cluster.admin();
+        (self.first.admin.limit, visitor.limit) = (patience(cluster), patience(cluster));
+        if self.first.request_count < REQUESTS_MAX / cluster.draw(&MEMBERS) {
+            self.first.request(random);
+        }
+        visitor.query(None);
+    }
+
+    fn check_batch(&mut self, cluster: &CtrlerCluster, _: &[usize], random: &mut Random) {
+        let left = (REQUESTS_MAX / cluster.draw(&MEMBERS)).saturating_sub(self.first.request_count);
+        let count = cluster.draw(&CONFIGURATIONS).min(left.max(2));
+        say(cluster, format!("a batch of {count} requests begins"));
+        for _ in (0..count).take_while(|_| has_budget(cluster)) {
+            self.first.request(random);
+        }
+    }
+
+    /// A change takes effect, but its clerk hears nothing while the other client goes on.
+    fn own_episode(&mut self, cluster: &CtrlerCluster, random: &mut Random) {
+        let Some(number) = self.resting.as_ref().map(|owner| owner.admin.number) else { return };
+        let name = format!("client {number}");
+        say(cluster, format!("all replies to {name} are lost"));
+        cluster.all().for_each(|server| cluster.network().cut(cluster.name(server), &name));
+        self.begin_work(random);
+        thread::sleep(Duration::from_secs(1));
+        self.check_batch(cluster, &cluster.everyone(), random);
+        say(cluster, format!("the replies to {name} arrive again"));
+        cluster.network().mend_all();
+    }
+
+    fn check_all(&mut self, _: &mut Random) {
+        self.cluster.check_configs();
+    }
+}

@@ -1,0 +1,222 @@
+//! The dimensions of the wide world. The page of each lab has them in a table.
+//!
+//! A large value is rarer than a small one, because it costs more CPU time.
+
+use std::time::Duration;
+
+use lab_cluster::Dimension;
+use lab_rules::counted;
+
+/// All dimensions.
+pub static ALL: &[&Dimension] = &[
+    &SERVERS,
+    &ROUND_TRIP,
+    &JITTER,
+    &SLOW_REPLY,
+    &FAULT_TIME,
+    &IDLE_TIME,
+    &REPEATS,
+    &BATCH,
+    &SIZE,
+    &TEXT,
+    &COMMAND_GAP,
+    &SNAPSHOT_INTERVAL,
+    &SNAPSHOT_LAG,
+    &DELIVERY_TIME,
+    &BUSY_TIME,
+    &SNAPSHOT_LIMIT,
+    &CLERKS,
+    &KEYS,
+    &GROUPS,
+    &GROUP_SIZE,
+    &UNEVEN_GROUPS,
+    &CONFIGURATIONS,
+    &MEMBERS,
+    &FIRST_ID,
+];
+
+/// A single server has no fault that leaves a majority, so it stays in the other random runs.
+pub static SERVERS: Dimension = Dimension {
+    name: "servers",
+    values: &[(3, 48), (5, 32), (4, 8), (2, 4), (6, 2), (7, 6)],
+    words: |count| format!("{count} servers"),
+};
+
+/// In microseconds. The paper assumes round trips well below the election timeout (§5.6).
+pub static ROUND_TRIP: Dimension = Dimension {
+    name: "round trip",
+    values: &[(4_000, 60), (200, 8), (40_000, 12), (220_000, 20)],
+    words: |micros| format!("round trips of up to {:?}", Duration::from_micros(micros)),
+};
+
+/// In percent: how much faster than the slowest message another one can be.
+pub static JITTER: Dimension = Dimension {
+    name: "jitter",
+    values: &[(20, 75), (95, 25)],
+    words: |percent| format!("message times that vary by {percent} %"),
+};
+
+/// In milliseconds. Only the replies of a minority are that slow.
+pub static SLOW_REPLY: Dimension = Dimension {
+    name: "slow reply",
+    values: &[(50, 10), (300, 30), (1500, 60)],
+    words: |millis| format!("slow replies that take {:?}", Duration::from_millis(millis)),
+};
+
+/// In milliseconds.
+pub static FAULT_TIME: Dimension = Dimension {
+    name: "lasting fault",
+    values: &[(1000, 53), (12_000, 28), (130_000, 16), (900_000, 3)],
+    words: |millis| format!("a fault that lasts for up to {} s", millis / 1000),
+};
+
+/// In milliseconds.
+pub static IDLE_TIME: Dimension = Dimension {
+    name: "idle time",
+    values: &[(1000, 25), (12_000, 25), (130_000, 36), (900_000, 12)],
+    words: |millis| format!("an idle time of up to {} s", millis / 1000),
+};
+
+/// How often one fault repeats.
+pub static REPEATS: Dimension = Dimension {
+    name: "repeats",
+    values: &[(3, 42), (12, 30), (70, 22), (270, 6)],
+    words: |count| format!("a fault that comes up to {count} times"),
+};
+
+/// The commands or operations of one batch. A server that is down misses all of them.
+pub static BATCH: Dimension = Dimension {
+    name: "batch",
+    values: &[(5, 50), (40, 25), (300, 20), (1200, 5)],
+    words: |count| format!("batches of up to {count} requests"),
+};
+
+/// In bytes: the commands, or the values of a batch.
+pub static SIZE: Dimension = Dimension {
+    name: "size",
+    values: &[(12, 72), (500, 18), (70_000, 6), (1_100_000, 4)],
+    words: |bytes| format!("requests of {bytes} bytes"),
+};
+
+/// 0 is plain text. 1 has empty strings, separators and other alphabets, or any bytes for Raft.
+pub static TEXT: Dimension = Dimension {
+    name: "text",
+    values: &[(0, 70), (1, 30)],
+    words: |kind| if kind == 0 { "plain text" } else { "unusual text" }.to_owned(),
+};
+
+/// In microseconds: the time between two commands of a batch.
+pub static COMMAND_GAP: Dimension = Dimension {
+    name: "command gap",
+    values: &[(50_000, 30), (8_000, 30), (1_000, 20), (0, 20)],
+    words: |micros| match micros {
+        0 => "all commands of a batch at once".to_owned(),
+        _ => format!("a command every {:?}", Duration::from_micros(micros)),
+    },
+};
+
+/// In entries; 0 means no snapshots.
+pub static SNAPSHOT_INTERVAL: Dimension = Dimension {
+    name: "snapshot interval",
+    values: &[(0, 35), (10, 30), (3, 15), (1, 8), (100, 12)],
+    words: |entries| match entries {
+        0 => "no snapshots".to_owned(),
+        _ => format!("a snapshot after every {}", counted(entries, "entry", "entries")),
+    },
+};
+
+/// In entries.
+pub static SNAPSHOT_LAG: Dimension = Dimension {
+    name: "snapshot lag",
+    values: &[(0, 50), (1, 20), (5, 20), (40, 10)],
+    words: |entries| match entries {
+        0 => "snapshots of the newest entry".to_owned(),
+        _ => format!("snapshots that are {} old", counted(entries, "entry", "entries")),
+    },
+};
+
+/// In milliseconds.
+pub static DELIVERY_TIME: Dimension = Dimension {
+    name: "delivery time",
+    values: &[(0, 70), (2, 15), (30, 15)],
+    words: |millis| match millis {
+        0 => "a service that takes each entry at once".to_owned(),
+        _ => format!("a service that needs {millis} ms for each entry"),
+    },
+};
+
+/// In milliseconds: the service takes no entry for this time.
+pub static BUSY_TIME: Dimension = Dimension {
+    name: "busy service",
+    values: &[(300, 20), (8_000, 45), (70_000, 35)],
+    words: |millis| format!("a service that is busy for {:?}", Duration::from_millis(millis)),
+};
+
+/// In bytes; 0 means no snapshots.
+pub static SNAPSHOT_LIMIT: Dimension = Dimension {
+    name: "snapshot limit",
+    values: &[(0, 25), (1000, 50), (1, 15), (10_000, 10)],
+    words: |bytes| match bytes {
+        0 => "no snapshots".to_owned(),
+        _ => format!("snapshots above {}", counted(bytes, "byte", "bytes")),
+    },
+};
+
+/// The clerks that share a batch.
+pub static CLERKS: Dimension = Dimension {
+    name: "clerks",
+    values: &[(1, 52), (4, 25), (40, 17), (300, 6)],
+    words: |count| format!("{} at once", counted(count, "clerk", "clerks")),
+};
+
+/// The keys that a batch writes.
+pub static KEYS: Dimension = Dimension {
+    name: "keys",
+    values: &[(3, 55), (30, 25), (300, 20)],
+    words: |count| format!("up to {count} keys in a batch"),
+};
+
+/// The groups of a sharded service. Eleven are more than there are shards.
+pub static GROUPS: Dimension = Dimension {
+    name: "groups",
+    values: &[(2, 55), (3, 35), (4, 7), (11, 3)],
+    words: |count| format!("{count} groups"),
+};
+
+/// The servers of each group of a sharded service.
+pub static GROUP_SIZE: Dimension = Dimension {
+    name: "group size",
+    values: &[(3, 82), (5, 10), (4, 4), (2, 4)],
+    words: |count| format!("{count} servers in each group"),
+};
+
+/// The servers that every second group has in addition.
+pub static UNEVEN_GROUPS: Dimension = Dimension {
+    name: "uneven groups",
+    values: &[(0, 75), (2, 25)],
+    words: |count| match count {
+        0 => "groups of one size".to_owned(),
+        _ => format!("{count} more servers in every second group"),
+    },
+};
+
+/// The configurations that a group misses.
+pub static CONFIGURATIONS: Dimension = Dimension {
+    name: "configurations",
+    values: &[(3, 45), (14, 35), (70, 15), (270, 5)],
+    words: |count| format!("up to {count} configurations at once"),
+};
+
+/// The groups that each client of the controller lets join and leave.
+pub static MEMBERS: Dimension = Dimension {
+    name: "members",
+    values: &[(3, 50), (12, 30), (70, 20)],
+    words: |count| format!("up to {count} groups for each client"),
+};
+
+/// The lowest ID of a group at the controller.
+pub static FIRST_ID: Dimension = Dimension {
+    name: "group IDs",
+    values: &[(1, 55), (1 << 32, 20), (u64::MAX - 9_999, 25)],
+    words: |first| format!("group IDs from {first} on"),
+};

@@ -1,0 +1,207 @@
+//! Draws the episodes of a trial, and plays them. Each begins and ends with all servers connected.
+
+use std::time::Duration;
+
+use lab_cluster::{Group, Lab, discard};
+use lab_rules::{counted, servers};
+use labrpc_host::Delay;
+use labrt::thread;
+use rand::{RngExt, SeedableRng};
+
+use super::dimensions::{IDLE_TIME, REPEATS};
+use super::lasting::{lose_majority, lose_minority};
+use super::limits::{draw_count, dwell, has_budget, has_large_requests, round_trip};
+use super::steps::{hold_some_replies, leader_of, say};
+use super::subject::Subject;
+use crate::draw::{Random, millis_up_to, other_than, pick, some};
+
+const EPISODES: usize = 4;
+const STORM_STEPS: usize = 5;
+/// The network keeps this many requests of each method in each episode, and repeats them later.
+const COPIES: usize = 14;
+/// A server reads and applies its whole log at each restart, so restarts end after this many bytes.
+const READ_BYTES_MAX: usize = 2_000_000;
+/// Only this many of the last repeats of a fault have requests in between.
+const REPEATS_WITH_REQUESTS: u64 = 70;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Episode {
+    /// A few steps of the other random runs.
+    Storm,
+    Minority,
+    Outage,
+    Flapping,
+    Comeback,
+    Idle,
+    Batch,
+    Own,
+}
+
+const KINDS: &[Episode] = &[
+    Episode::Storm,
+    Episode::Storm,
+    Episode::Minority,
+    Episode::Minority,
+    Episode::Minority,
+    Episode::Minority,
+    Episode::Outage,
+    Episode::Flapping,
+    Episode::Comeback,
+    Episode::Idle,
+    Episode::Batch,
+    Episode::Own,
+    Episode::Own,
+    Episode::Own,
+];
+
+/// Plays the episodes of one trial.
+pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S) {
+    let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
+    lab.lift_time_limits();
+    lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
+    lab.network().keep_copies(COPIES);
+    let first = subject.choose_group(random);
+    // In the other trials, the first fault hits servers that have no entry yet.
+    if random.random_bool(0.75) {
+        subject.check_progress(&first, &first.everyone(), random);
+    }
+
+    let episodes = if has_large_requests(lab) {
+        // Each save and each snapshot copies these requests, so such a trial is short.
+        vec![pick(random, &[Episode::Minority, Episode::Minority, Episode::Batch])]
+    } else {
+        some(random, KINDS, EPISODES)
+    };
+    for episode in episodes {
+        // Each episode has its own seed, so it keeps its choices when others are left out.
+        let random = &mut Random::seed_from_u64(random.random());
+        if episode != Episode::Storm && lab.begin_step().is_some() {
+            continue;
+        }
+        let group = subject.choose_group(random);
+        lab.network().keep_copies(COPIES);
+        play_one(episode, subject, &group, random);
+        subject.end_work();
+        if episode == Episode::Idle || random.random_bool(0.3) {
+            repeat_old_requests(lab, random);
+        }
+        subject.check_progress(&group, &group.everyone(), random);
+        subject.check_logs(&group, &group.everyone());
+    }
+
+    if random.random_bool(0.5) && lab.begin_step().is_none() {
+        let group = subject.choose_group(random);
+        say(&group, "all servers restart");
+        group.restart_servers(&group.everyone());
+    }
+    subject.check_all(random);
+}
+
+fn play_one<S: Subject>(
+    episode: Episode,
+    subject: &mut S,
+    group: &Group<S::Kind>,
+    random: &mut Random,
+) {
+    match episode {
+        Episode::Storm => {
+            subject.begin_work(random);
+            subject.storm(group, STORM_STEPS, random);
+            // They would go on for the rest of the trial, and double its cost.
+            group.network().set_duplicates(None);
+        }
+        Episode::Minority if 3 <= group.len() => lose_minority(subject, group, random),
+        Episode::Minority | Episode::Outage => lose_majority(subject, group, random),
+        Episode::Flapping => flap(subject, group, random),
+        Episode::Comeback => come_back(subject, group, random),
+        Episode::Idle => {
+            say(group, "no client does anything");
+            dwell(group, Duration::from_millis(group.draw(&IDLE_TIME)));
+        }
+        Episode::Batch => {
+            subject.stir(group, random);
+            subject.check_batch(group, &group.everyone(), random);
+        }
+        Episode::Own => subject.own_episode(group, random),
+    }
+}
+
+fn repeat_old_requests(lab: &Lab, random: &mut Random) {
+    let spread = millis_up_to(random, 200);
+    let count = lab.network().repeat_copies(Delay::uniform(Duration::ZERO, spread));
+    let requests = counted(count, "old request arrives", "old requests arrive");
+    lab.describe_phase(&format!("{requests} again"));
+    thread::sleep(spread + 4 * round_trip(lab));
+}
+
+/// One fault comes again and again. In between, the servers get either a few requests or hardly
+/// any time.
+fn flap<S: Subject>(subject: &mut S, group: &Group<S::Kind>, random: &mut Random) {
+    let repeats = draw_count(group, &REPEATS);
+    let (hits_leader, is_restart) = (random.random_bool(0.6), random.random_bool(0.6));
+    let hits_all = is_restart && random.random_bool(0.3);
+    let has_requests = random.random_bool(0.7);
+    let follower = other_than(random, leader_of(group, &group.everyone()), group.len());
+    let who = match (hits_all, hits_leader) {
+        (true, _) => "every server".to_owned(),
+        (false, true) => "the leader".to_owned(),
+        (false, false) => servers(&[follower]),
+    };
+    let what = if is_restart { "restarts" } else { "is cut off and comes back" };
+    say(group, format!("{who} {what}, again and again"));
+    subject.begin_work(random);
+    let mut read_bytes = 0;
+    for number in 0..repeats {
+        if !has_budget(group) || READ_BYTES_MAX < read_bytes {
+            break;
+        }
+        let server = if hits_leader { leader_of(group, &group.everyone()) } else { follower };
+        if is_restart {
+            let hit = if hits_all { group.everyone() } else { vec![server] };
+            read_bytes += hit.iter().map(|server| group.raft_state_bytes(*server)).sum::<usize>();
+            group.restart_servers(&hit);
+        } else {
+            group.divide(&[&[server], &group.all_but(server)]);
+            thread::sleep(Duration::from_millis(random.random_range(0..1500)));
+            group.connect_all();
+        }
+        if has_requests && repeats <= number + REPEATS_WITH_REQUESTS {
+            subject.check_progress(group, &group.everyone(), random);
+        } else {
+            thread::sleep(millis_up_to(random, 400));
+        }
+    }
+    say(group, "that fault ends");
+}
+
+/// The leader is replaced in the middle of its work, and then leads again with its old memory.
+fn come_back<S: Subject>(subject: &mut S, group: &Group<S::Kind>, random: &mut Random) {
+    let election_time = Duration::from_secs(3) + 10 * round_trip(group);
+    let leader = leader_of(group, &group.everyone());
+    let others = group.all_but(leader);
+    subject.begin_work(random);
+    subject.before_comeback(group, leader, random);
+    let late_replies = random.random_bool(0.4).then(|| hold_some_replies(group, leader));
+    thread::sleep(millis_up_to(random, 4) * pick(random, &[0, 1, 50]));
+    say(group, format!("leader {leader} is cut off"));
+    group.divide(&[&[leader], &others]);
+    let successor = group.wait_for(election_time, 20, || group.leader_now(&others));
+    thread::sleep(millis_up_to(random, 1000));
+    say(group, format!("server {leader} is connected again"));
+    group.connect_all();
+    thread::sleep(Duration::from_millis(300) + 6 * round_trip(group));
+
+    if let Some(successor) = successor {
+        say(group, format!("server {successor} restarts; only server {leader} can be elected"));
+        let rivals = group.only_candidate(leader);
+        group.restart_servers(&[successor]);
+        group.wait_until(election_time, 5, || group.leader_now(&[leader]).is_some());
+        discard(rivals);
+    }
+    thread::sleep(millis_up_to(random, 200));
+    if let Some(replies) = late_replies {
+        say(group, format!("old replies to server {leader} arrive"));
+        drop(replies);
+    }
+    group.network().mend_all();
+}

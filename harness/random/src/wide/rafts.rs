@@ -1,0 +1,292 @@
+//! The wide world of Raft alone: its commands, and the service on top of it.
+
+use std::time::Duration;
+
+use lab_cluster::{Cluster, Command, Flag, Interval, Lab, Net, Rafts, ServiceLag, discard};
+use lab_rules::{Breach, counted, seconds};
+use labapi::{Started, State};
+use labrt::thread;
+use rand::{RngExt, SeedableRng};
+
+use super::dimensions::{
+    BATCH, BUSY_TIME, COMMAND_GAP, DELIVERY_TIME, SERVERS, SIZE, SLOW_REPLY, SNAPSHOT_INTERVAL,
+    SNAPSHOT_LAG, TEXT,
+};
+use super::episodes::play;
+use super::limits::{self, draw_count, dwell, has_budget, has_large_requests, set_latency};
+use super::steps::{leader_of, say};
+use super::subject::Subject;
+use crate::Features;
+use crate::draw::{Random, millis_up_to, pick};
+
+/// A stream of commands ends after this many, even if the first one is not applied yet.
+const STREAM_MAX: u64 = 3000;
+/// Each snapshot has all commands, so a batch may cause only this many.
+const SNAPSHOTS_MAX: u64 = 60;
+const LARGE_COMMANDS_MAX: u32 = 1;
+
+/// One trial of a cluster of Rafts.
+pub fn run_rafts(lab: &Lab) {
+    let entries = lab.draw(&SNAPSHOT_INTERVAL);
+    let snapshots = (0 < entries).then_some(Interval { entries, only: None });
+    let cluster = lab.cluster_with(lab.draw(&SERVERS) as usize, Net::Reliable, snapshots);
+    let lag = ServiceLag {
+        delivery_time: Duration::from_millis(lab.draw(&DELIVERY_TIME)),
+        snapshot_entries: snapshots.map_or(0, |_| lab.draw(&SNAPSHOT_LAG)),
+    };
+    cluster.set_service_lag(lag);
+    cluster.network().set_long_delays(lab.chance(300));
+    set_latency(lab);
+    lab.draw(&SIZE);
+    let (stop, large_count, given_count) = (Flag::default(), 0, 0);
+    play(lab, &mut RaftSubject { cluster, snapshots, lag, stop, large_count, given_count });
+}
+
+struct RaftSubject {
+    cluster: Cluster,
+    snapshots: Option<Interval>,
+    lag: ServiceLag,
+    /// Ends the work in the background.
+    stop: Flag,
+    large_count: u32,
+    /// The commands of all batches so far.
+    given_count: u32,
+}
+
+impl RaftSubject {
+    /// A slow service may have to take the whole log first.
+    fn patience(&self) -> Duration {
+        let entries = self.given_count + self.cluster.applied().max_index() as u32;
+        limits::patience(&self.cluster) + self.lag.delivery_time * entries
+    }
+
+    fn draw_command(&mut self, random: &mut Random) -> Command {
+        let cluster = &self.cluster;
+        let mut bytes = cluster.draw(&SIZE) as usize;
+        if has_large_requests(cluster) {
+            self.large_count += 1;
+            if LARGE_COMMANDS_MAX < self.large_count {
+                bytes = SIZE.values[0].0 as usize;
+            }
+        }
+        let mut command = cluster.random_command().to_vec();
+        let is_text = cluster.draw(&TEXT) == 0;
+        if !is_text {
+            command.insert(0, pick(random, &[0, b'\n', b'"', 0xc1, 0xff]));
+            command.extend([0xff, b',', b'\n', 0]);
+        }
+        command.resize(bytes.max(command.len()), if is_text { b'.' } else { 0 });
+        command.into()
+    }
+
+    /// Gives a command to every server that may lead, also to those that are cut off.
+    fn give(cluster: &Cluster, command: &Command) {
+        for server in cluster.all().filter(|server| cluster.is_serving(*server)) {
+            cluster.start(server, command);
+        }
+    }
+
+    fn batch_count(&self) -> u64 {
+        let most = self.snapshots.map_or(u64::MAX, |it| it.entries * SNAPSHOTS_MAX);
+        draw_count(&self.cluster, &BATCH).min(most)
+    }
+
+    /// Gives the commands of a batch to these `leaders`, and waits for none.
+    fn give_batch(&mut self, leaders: &[usize], random: &mut Random) {
+        let (cluster, count) = (self.cluster.clone(), self.batch_count());
+        let gap = Duration::from_micros(cluster.draw(&COMMAND_GAP));
+        say(&cluster, format!("a batch of {} begins", counted(count, "command", "commands")));
+        for _ in (0..count).take_while(|number| *number < 5 || has_budget(&cluster)) {
+            self.given_count += 1;
+            for leader in leaders {
+                cluster.start(*leader, &self.draw_command(random));
+            }
+            if !gap.is_zero() {
+                thread::sleep(gap);
+            }
+        }
+    }
+
+    /// Commands keep coming until the servers have agreed on one. They must not wait for a pause.
+    fn stream(&mut self) {
+        let gap = Duration::from_micros(self.cluster.draw(&COMMAND_GAP).max(1000));
+        say(&self.cluster, format!("commands come every {gap:?}, until the servers agree on one"));
+        let (cluster, stop) = (self.cluster.clone(), Flag::default());
+        let leader = leader_of(&cluster, &cluster.everyone());
+        let (streaming, stopped) = (cluster.clone(), stop.clone());
+        let stream = thread::spawn(move || {
+            let (mut count, mut leader) = (0, leader);
+            while count < STREAM_MAX && !stopped.is_set() {
+                if streaming.start(leader, &streaming.random_command()).is_none() {
+                    leader = streaming.leader_now(&streaming.everyone()).unwrap_or(leader);
+                }
+                count += 1;
+                thread::sleep(gap);
+            }
+            count
+        });
+        // Any command of the stream counts: a slow service may never reach the newest one.
+        let before = cluster.applied().max_index();
+        let is_applied = || before + 3 <= cluster.applied().max_index();
+        let limit = self.patience();
+        if !cluster.wait_until(limit, 20, is_applied) {
+            let expected = format!("commands to be committed while more come every {gap:?}");
+            let seen = format!("no server has applied index {}", before + 3);
+            cluster.fail_after(limit, Breach::NEVER_COMMITTED, expected, seen);
+        }
+        stop.set();
+        self.given_count += stream.join().expect("the stream ends") as u32;
+    }
+
+    /// The messages for one command are lost for a moment, and no other command follows. A leader that
+    /// keeps its term must still commit it.
+    fn lone_command(&mut self, random: &mut Random) {
+        let cluster = self.cluster.clone();
+        let leader = leader_of(&cluster, &cluster.everyone());
+        let (are_requests, messages) =
+            pick(random, &[(true, "requests of"), (false, "replies to")]);
+        let time = millis_up_to(random, 100) + limits::round_trip(&cluster);
+        say(
+            &cluster,
+            format!("one command; the {messages} leader {leader} are lost for {}", seconds(time)),
+        );
+        let lost =
+            cluster.hold(move |it| it.is_request() == are_requests && it.caller() == Some(leader));
+        let started = cluster.start(leader, &cluster.random_command());
+        thread::sleep(time);
+        discard(lost);
+        let Some(Started { index, term }) = started else { return };
+        let is_replaced = || cluster.state(leader) != Some(State { term, is_leader: true });
+        let is_over = || index <= cluster.applied().max_index() || is_replaced();
+        if !cluster.wait_until(self.patience(), 50, is_over) {
+            let expected =
+                format!("leader {leader} to commit index {index} without another command");
+            let seen = format!("it still leads term {term}, and no server has applied that index");
+            cluster.fail_after(self.patience(), Breach::NEVER_COMMITTED, expected, seen);
+        }
+    }
+
+    /// The service of one server takes nothing for a long time, while commands come.
+    fn busy_service(&mut self, random: &mut Random) {
+        let cluster = self.cluster.clone();
+        let leader = leader_of(&cluster, &cluster.everyone());
+        let server = pick(random, &[leader, cluster.after(leader, 1)]);
+        let time = Duration::from_millis(cluster.draw(&BUSY_TIME));
+        say(&cluster, format!("the service of server {server} is busy for {}", seconds(time)));
+        cluster.keep_service_busy(server, time);
+        self.give_batch(&[leader], random);
+        thread::sleep(time);
+    }
+
+    /// A leader that is cut off collects a batch that it can never commit.
+    fn lost_batch(&mut self, random: &mut Random) {
+        let cluster = self.cluster.clone();
+        let leader = leader_of(&cluster, &cluster.everyone());
+        let others = cluster.all_but(leader);
+        say(&cluster, format!("leader {leader} is cut off"));
+        cluster.divide(&[&[leader], &others]);
+        self.give_batch(&[leader], random);
+        if cluster.quorum().is_reached_by(others.len()) {
+            self.check_batch(&cluster, &others, random);
+            if random.random_bool(0.5) {
+                // The next leader then begins far beyond the place where the logs agree.
+                let next = leader_of(&cluster, &others);
+                say(&cluster, format!("leader {next} restarts"));
+                cluster.start_server(next);
+            }
+        } else {
+            dwell(&cluster, Duration::from_secs(1));
+        }
+        say(&cluster, "all servers are connected");
+        cluster.connect_all();
+    }
+}
+
+impl Subject for RaftSubject {
+    type Kind = Rafts;
+
+    fn choose_group(&self, _: &mut Random) -> Cluster {
+        self.cluster.clone()
+    }
+
+    fn features(&self) -> Features {
+        Features { snapshots: self.snapshots.is_some(), clients: false }
+    }
+
+    fn begin_work(&mut self, random: &mut Random) {
+        const COMMANDS_MAX: usize = 20;
+        self.stop = Flag::default();
+        let (cluster, stop) = (self.cluster.clone(), self.stop.clone());
+        let mut random = Random::seed_from_u64(random.random());
+        let pause_ms = pick(&mut random, &[100, 400, 2000]);
+        thread::spawn(move || {
+            for _ in (0..COMMANDS_MAX).take_while(|_| !stop.is_set()) {
+                Self::give(&cluster, &cluster.random_command());
+                thread::sleep(millis_up_to(&mut random, pause_ms) + Duration::from_millis(20));
+            }
+        });
+    }
+
+    fn end_work(&mut self) {
+        self.stop.set();
+    }
+
+    fn check_progress(&mut self, cluster: &Cluster, connected: &[usize], _: &mut Random) {
+        if connected.len() == cluster.len() {
+            cluster.check_catches_up_in_silence(self.patience());
+        }
+        cluster.agree_within(self.patience(), connected.len());
+    }
+
+    fn check_batch(&mut self, cluster: &Cluster, connected: &[usize], random: &mut Random) {
+        // A server whose replies are slow may still lead.
+        self.give_batch(&[leader_of(cluster, &cluster.connected())], random);
+        cluster.agree_within(self.patience(), connected.len());
+    }
+
+    fn check_logs(&self, cluster: &Cluster, connected: &[usize]) {
+        let Some(Interval { entries, .. }) = self.snapshots else { return };
+        if !has_large_requests(cluster) {
+            // After a restart, the service forgets the snapshots that it has not handed over.
+            let kept_count = 2 * (entries + self.lag.snapshot_entries) as usize;
+            let most = 2000 + kept_count * (100 + 2 * cluster.draw(&SIZE) as usize);
+            let why =
+                format!("with a snapshot after every {}", counted(entries, "entry", "entries"));
+            limits::check_logs(
+                cluster,
+                connected,
+                most,
+                self.patience(),
+                Breach::LOG_TOO_LARGE,
+                &why,
+            );
+        }
+    }
+
+    fn check_slow_servers(&mut self) {
+        let reply_time = Duration::from_millis(self.cluster.draw(&SLOW_REPLY));
+        let round_trips = 20 + self.given_count;
+        self.cluster.check_catches_up_in_silence(self.patience() + reply_time * round_trips);
+    }
+
+    fn own_episode(&mut self, _: &Cluster, random: &mut Random) {
+        match random.random_range(0..4) {
+            0 if !has_large_requests(&self.cluster) => self.stream(),
+            1 => self.busy_service(random),
+            2 => self.lone_command(random),
+            _ => self.lost_batch(random),
+        }
+    }
+
+    fn check_all(&mut self, random: &mut Random) {
+        let cluster = self.cluster.clone();
+        // Equal commands are still two commands.
+        let command = self.draw_command(random);
+        self.check_progress(&cluster, &cluster.everyone(), random);
+        if !has_large_requests(&cluster) {
+            let first = cluster.one_within(self.patience(), &command, cluster.len());
+            cluster
+                .check_follows(cluster.one_within(self.patience(), &command, cluster.len()), first);
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! The wide world of the key/value service.
+
+use std::time::Duration;
+
+use lab_cluster::{Kv, KvCluster, KvSetup, Lab};
+use labrt::thread;
+use labrt_host::{Clock, clock};
+use rand::RngExt;
+
+use super::clients::Clients;
+use super::dimensions::SERVERS;
+use super::episodes::play;
+use super::lasting::{OUTAGE_MAX, fault_time};
+use super::limits::{
+    check_service_logs, dwell, latency, patience, round_trip, set_latency, snapshot_above,
+};
+use super::steps::{leader_of, say};
+use super::subject::Subject;
+use crate::Features;
+use crate::draw::{Random, pick};
+
+/// One trial of a key/value service.
+pub fn run_service(lab: &Lab) {
+    let (servers, snapshot_above) = (lab.draw(&SERVERS) as usize, snapshot_above(lab));
+    let cluster = lab.kv_cluster(KvSetup { servers, snapshot_above, ..KvSetup::BASIC });
+    set_latency(lab);
+    let served = cluster.clone();
+    let clients = Clients::new(lab, move || {
+        let client = served.client(&served.everyone());
+        if clock() == Some(Clock::Virtual) {
+            let name = format!("client {}", client.number);
+            served
+                .all()
+                .for_each(|to| served.set_latency(&name, served.name(to), latency(&served)));
+        }
+        client
+    });
+    play(lab, &mut Service { cluster, clients });
+}
+
+struct Service {
+    cluster: KvCluster,
+    clients: Clients,
+}
+
+impl Subject for Service {
+    type Kind = Kv;
+
+    fn choose_group(&self, _: &mut Random) -> KvCluster {
+        self.cluster.clone()
+    }
+
+    fn features(&self) -> Features {
+        Features { snapshots: snapshot_above(&self.cluster).is_some(), clients: true }
+    }
+
+    fn begin_work(&mut self, random: &mut Random) {
+        self.clients.begin_work(random);
+    }
+
+    fn end_work(&mut self) {
+        self.clients.end_work(patience(&self.cluster));
+    }
+
+    fn check_progress(&mut self, cluster: &KvCluster, _: &[usize], random: &mut Random) {
+        self.clients.check_progress(patience(cluster), random);
+    }
+
+    fn check_batch(&mut self, cluster: &KvCluster, _: &[usize], _: &mut Random) {
+        self.clients.check_batch(usize::MAX, patience(cluster));
+    }
+
+    fn check_logs(&self, cluster: &KvCluster, connected: &[usize]) {
+        check_service_logs(cluster, connected);
+    }
+
+    /// A write takes effect, but its clerk hears nothing for a long time. Much can happen before its
+    /// retry gets an answer.
+    fn own_episode(&mut self, cluster: &KvCluster, random: &mut Random) {
+        let client = self.clients.take();
+        let (number, name) = (client.number, format!("client {}", client.number));
+        say(cluster, format!("all replies to {name} are lost"));
+        cluster.all().for_each(|server| cluster.network().cut(cluster.name(server), &name));
+        let waiting = self.clients.start_append(client, pick(random, &self.clients.shared_keys()));
+        thread::sleep(Duration::from_millis(500) + 6 * round_trip(cluster));
+        if random.random_bool(0.7) {
+            say(cluster, format!("{name} reaches no server"));
+            cluster.connect_client(number, &[]);
+        }
+        if random.random_bool(0.6) {
+            self.check_batch(cluster, &cluster.everyone(), random);
+        }
+        dwell(cluster, fault_time(cluster).min(OUTAGE_MAX));
+        self.check_progress(cluster, &cluster.everyone(), random);
+        if random.random_bool(0.4) {
+            let leader = leader_of(cluster, &cluster.everyone());
+            say(cluster, format!("leader {leader} restarts"));
+            cluster.restart_servers(&[leader]);
+        }
+        say(cluster, format!("the links of {name} work again"));
+        cluster.network().mend_all();
+        cluster.connect_client(number, &cluster.everyone());
+        self.clients.finish(vec![waiting], patience(cluster));
+    }
+
+    fn check_all(&mut self, random: &mut Random) {
+        self.clients.check_all(patience(&self.cluster), random);
+    }
+}

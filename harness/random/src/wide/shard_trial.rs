@@ -1,0 +1,122 @@
+//! The wide world of the sharded service. Its own episodes are in `shard_episodes`.
+
+use std::time::Duration;
+
+use lab_cluster::{A, Lab, Net, ShardGroup, ShardKv, ShardedSetup};
+use labapi::GroupId;
+use rand::RngExt;
+
+use super::clients::Clients;
+use super::dimensions::{GROUP_SIZE, GROUPS, UNEVEN_GROUPS};
+use super::episodes::play;
+use super::limits::{check_service_logs, round_trip, set_latency, snapshot_above};
+use super::shard_episodes::{self, leave_and_return};
+use super::shards::Shards;
+use super::steps::say;
+use super::subject::Subject;
+use crate::draw::{Random, pick};
+use crate::{Conditions, Features, MoveStep, ShardNemesis};
+
+/// One trial of a sharded service.
+pub fn run_shards(lab: &Lab) {
+    let (groups, servers) = (lab.draw(&GROUPS) as usize, lab.draw(&GROUP_SIZE) as usize);
+    let setup =
+        ShardedSetup { groups, servers, snapshot_above: snapshot_above(lab), net: Net::Reliable };
+    let more = lab.draw(&UNEVEN_GROUPS) as usize;
+    let sizes: Vec<usize> = (0..groups).map(|place| servers + more * (place % 2)).collect();
+    let cluster = lab.sharded_cluster_of(setup, &sizes);
+    set_latency(lab);
+    let (begins_empty, ends_empty) = (lab.chance(100), lab.chance(200));
+    if begins_empty && lab.begin_step().is_none() {
+        lab.describe_phase("configuration 1 has no group");
+        cluster.configure_no_groups();
+    }
+    let owner_count = lab.random(1..=groups);
+    cluster.configure(std::array::from_fn(|shard| A + (shard % owner_count) as GroupId));
+
+    let served = cluster.clone();
+    let clients = Clients::new(lab, move || served.client());
+    let nemesis = ShardNemesis::new(&cluster, Vec::new(), &clients.shared_keys());
+    let mut shards = Shards { cluster, clients, nemesis };
+    play(lab, &mut shards);
+    if ends_empty && lab.begin_step().is_none() {
+        leave_and_return(&mut shards);
+    }
+}
+
+impl Subject for Shards {
+    type Kind = ShardKv;
+
+    /// Mostly an owner of the clients' keys.
+    fn choose_group(&self, random: &mut Random) -> ShardGroup {
+        let owner = self.owner_of(pick(random, &self.clients.shared_keys()));
+        let other = self.other_than(owner, random);
+        self.cluster.group(pick(random, &[owner, owner, other])).clone()
+    }
+
+    fn features(&self) -> Features {
+        Features { snapshots: snapshot_above(&self.cluster).is_some(), clients: true }
+    }
+
+    fn begin_work(&mut self, random: &mut Random) {
+        self.clients.begin_work(random);
+    }
+
+    fn end_work(&mut self) {
+        self.clients.end_work(self.patience());
+    }
+
+    fn check_progress(&mut self, _: &ShardGroup, _: &[usize], random: &mut Random) {
+        self.clients.check_progress(self.patience(), random);
+    }
+
+    fn check_batch(&mut self, _: &ShardGroup, _: &[usize], _: &mut Random) {
+        // With slow links, a design that sends one key at a time could not move many in time.
+        let is_slow = Duration::from_millis(10) < round_trip(&self.cluster);
+        self.clients.check_batch(if is_slow { 30 } else { usize::MAX }, self.patience());
+    }
+
+    fn check_logs(&self, group: &ShardGroup, connected: &[usize]) {
+        check_service_logs(group, connected);
+    }
+
+    fn stir(&mut self, group: &ShardGroup, random: &mut Random) {
+        match random.random_range(0..5) {
+            0 => {}
+            1 => self.nemesis.reconfigure(group.gid(), random),
+            _ => drop(self.move_at(group.gid(), random)),
+        }
+    }
+
+    /// The leader has just begun a move. Its successor often cannot finish that move.
+    fn before_comeback(&mut self, group: &ShardGroup, leader: usize, random: &mut Random) {
+        let (_, partner) = self.move_at(group.gid(), random);
+        if random.random_bool(0.7) {
+            say(group, format!("only server {leader} reaches group {partner}"));
+            self.cluster.cut_servers(group.gid(), &group.all_but(leader), partner);
+        }
+        self.cluster.wait_for_transfer(Duration::from_millis(300) + 4 * round_trip(group));
+    }
+
+    fn storm(&mut self, _: &ShardGroup, count: usize, random: &mut Random) {
+        let steps = MoveStep::draw(random, self.features(), 2 * count);
+        self.nemesis.set_clients(self.clients.working_numbers());
+        self.nemesis.impose(&Conditions::draw(random));
+        steps.iter().for_each(|step| self.nemesis.take(step));
+        self.nemesis.heal();
+    }
+
+    fn own_episode(&mut self, group: &ShardGroup, random: &mut Random) {
+        shard_episodes::play_one(self, group, random);
+    }
+
+    /// A group that is stuck in an old move cannot take part in a last move of all shards.
+    fn check_all(&mut self, random: &mut Random) {
+        let count = self.cluster.groups().len() as GroupId;
+        if self.cluster.begin_step().is_none() {
+            self.cluster.describe_phase("every shard moves to the next group");
+            self.cluster.configure(self.cluster.config().shards.map(|id| A + (id - A + 1) % count));
+        }
+        self.clients.check_all(self.patience(), random);
+    }
+}

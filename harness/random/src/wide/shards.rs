@@ -1,0 +1,56 @@
+//! A sharded service in the wide world, and the moves that its episodes make.
+
+use std::time::Duration;
+
+use lab_cluster::{ShardGroup, ShardedCluster};
+use labapi::{GroupId, SHARD_COUNT, shard_of};
+
+use super::clients::Clients;
+use super::limits::{self, round_trip};
+use crate::ShardNemesis;
+use crate::draw::{Random, pick};
+
+/// A failed trial should not go on for longer than this.
+const PATIENCE_MAX: Duration = Duration::from_secs(900);
+
+pub(super) struct Shards {
+    pub(super) cluster: ShardedCluster,
+    pub(super) clients: Clients,
+    pub(super) nemesis: ShardNemesis,
+}
+
+impl Shards {
+    /// A group may have to work through all configurations first, and may send one key at a time.
+    pub(super) fn patience(&self) -> Duration {
+        let pieces = (SHARD_COUNT + self.clients.key_count()) as u32;
+        let piece_time = Duration::from_millis(100) + 5 * round_trip(&self.cluster);
+        let moves = self.cluster.config().number as u32 * pieces * piece_time;
+        (limits::patience(&self.cluster) + moves).min(PATIENCE_MAX)
+    }
+
+    pub(super) fn other_than(&self, id: GroupId, random: &mut Random) -> GroupId {
+        let others = self.cluster.groups().iter().map(ShardGroup::gid).filter(|other| *other != id);
+        pick(random, &others.collect::<Vec<_>>())
+    }
+
+    pub(super) fn owner_of(&self, key: &str) -> GroupId {
+        self.cluster.config().shards[shard_of(key)]
+    }
+
+    /// Gives the shard of `key` to `receiver`.
+    pub(super) fn move_key(&self, key: &str, receiver: GroupId) {
+        let (number, shard) = (self.cluster.config().number + 1, shard_of(key));
+        let words = format!("configuration {number} gives shard {shard} to group {receiver}");
+        self.cluster.describe_phase(&words);
+        self.cluster.move_shard(shard, receiver);
+    }
+
+    /// Begins a move of a shared key to or from group `id`. Returns the key and the other group.
+    pub(super) fn move_at(&self, id: GroupId, random: &mut Random) -> (&'static str, GroupId) {
+        let key = pick(random, &self.clients.shared_keys());
+        let owner = self.owner_of(key);
+        let partner = if owner == id { self.other_than(id, random) } else { owner };
+        self.move_key(key, if owner == id { partner } else { id });
+        (key, partner)
+    }
+}

@@ -1,0 +1,26 @@
+//! Small steps that the episodes of all labs take.
+
+use std::sync::atomic::{AtomicU32, Ordering};
+
+use lab_cluster::{Group, GroupKind};
+use labrpc_host::Hold;
+
+use super::limits::patience;
+
+/// Describes the next phase of an episode.
+pub(super) fn say<K: GroupKind>(group: &Group<K>, words: impl AsRef<str>) {
+    group.describe_phase(&group.with_label(words.as_ref()));
+}
+
+pub(super) fn leader_of<K: GroupKind>(group: &Group<K>, among: &[usize]) -> usize {
+    group.leader_within(patience(group), among)
+}
+
+/// Holds the next few replies of its peers to `server`.
+pub(super) fn hold_some_replies<K: GroupKind>(group: &Group<K>, server: usize) -> Hold {
+    let count = AtomicU32::new(0);
+    group.hold(move |it| {
+        let is_reply = !it.is_request() && it.caller() == Some(server) && it.called().is_some();
+        is_reply && count.fetch_add(1, Ordering::Relaxed) < 4
+    })
+}

@@ -1,0 +1,276 @@
+//! Records the deliveries of each server, and checks them.
+
+use std::sync::Arc;
+
+use labgob::Value;
+use parking_lot::Mutex;
+use serde::Serialize;
+use smallvec::SmallVec;
+
+use crate::{Act, Breach, Check, ServerIncarnation, Violation, shown};
+
+/// The bytes of a command.
+pub type Command = Arc<[u8]>;
+
+/// The service of all servers. It records which server applied which command.
+///
+/// The record survives crashes, because a restarted server must apply the same commands again.
+pub struct AppliedLog(Mutex<Records>);
+
+/// All servers deliver the same commands in the same order. So there is one log, and each server
+/// has applied a first part of it.
+struct Records {
+    /// The commands from index 1, each with the server that applied it first.
+    log: Vec<(Command, usize)>,
+    servers: Vec<Progress>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Progress {
+    /// The number of the server's current or last incarnation.
+    incarnation: u32,
+    /// The last index that it delivered in that incarnation.
+    last_applied: u64,
+    /// The last index that it has applied in any incarnation. A snapshot resets it, as in MIT's tests.
+    reached: u64,
+}
+
+/// The state of one index of the log.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Committed {
+    /// The servers that have applied it.
+    pub servers: SmallVec<[usize; 8]>,
+    /// Its command; `None` if no server has applied it.
+    pub command: Option<Command>,
+}
+
+/// The content of the service's snapshots: all commands.
+#[derive(Serialize)]
+struct Content<'a> {
+    last_included_index: u64,
+    /// The commands from index 1.
+    commands: Vec<&'a [u8]>,
+}
+
+impl AppliedLog {
+    /// No server has applied anything yet.
+    #[doc(hidden)]
+    pub fn new(servers: usize) -> Self {
+        let servers = vec![Progress::default(); servers];
+        Self(Mutex::new(Records { log: Vec::new(), servers }))
+    }
+
+    /// A new incarnation begins, with its saved snapshot if it has one. Deliveries of earlier incarnations are
+    /// ignored from now on: under the real clock, the service of a crashed server may still record
+    /// one.
+    /// Fails if the service did not make this snapshot.
+    #[doc(hidden)]
+    pub fn begin_incarnation(&self, who: ServerIncarnation, snapshot: &[u8]) -> Check {
+        {
+            let progress = &mut self.0.lock().servers[who.server];
+            (progress.incarnation, progress.last_applied) = (who.incarnation, 0);
+        }
+        if snapshot.is_empty() { Ok(()) } else { self.ingest(who, None, snapshot) }
+    }
+
+    /// A server delivers a command in this incarnation.
+    /// Fails if the index is not the next one, or if a server has applied another command there.
+    #[doc(hidden)]
+    pub fn record(&self, who: ServerIncarnation, index: u64, command: Vec<u8>) -> Check {
+        let (server, mut records) = (who.server, self.0.lock());
+        let Progress { incarnation, last_applied: last, .. } = records.servers[server];
+        if incarnation != who.incarnation {
+            return Ok(());
+        }
+        if index != last + 1 {
+            return Err(Violation::new(
+                Breach::OUT_OF_ORDER,
+                format!("index {} from server {server}, after index {last}", last + 1),
+                format!("it delivered index {index}, {}", shown(&command)),
+            )
+            .by(Act::Now(server)));
+        }
+        match records.at(index) {
+            None => records.log.push((command.into(), server)),
+            Some((known, _)) if **known == *command => {}
+            Some((known, other)) => {
+                return Err(Violation::new(
+                    Breach::DIFFERENT_COMMANDS,
+                    format!("{} at index {index}, as server {other} applied it", shown(known)),
+                    format!("server {server} applied {} there", shown(&command)),
+                )
+                .by(Act::Now(server)));
+            }
+        }
+        let progress = &mut records.servers[server];
+        progress.last_applied = index;
+        progress.reached = progress.reached.max(index);
+        Ok(())
+    }
+
+    /// A scripted `leader` commits the next command. A server that applies this index must apply it.
+    #[doc(hidden)]
+    pub fn commit_scripted(&self, leader: usize, command: Command) {
+        self.0.lock().log.push((command, leader));
+    }
+
+    /// A server delivers a snapshot in this incarnation. It replaces the commands of the service.
+    /// Fails if the service did not make this snapshot for `index`, or if the index is lower than the
+    /// last one.
+    #[doc(hidden)]
+    pub fn install(&self, who: ServerIncarnation, index: u64, data: &[u8]) -> Check {
+        match self.last_applied_in(who) {
+            None => Ok(()),
+            Some(last) if index < last => Err(Violation::new(
+                Breach::STALE_SNAPSHOT,
+                format!("server {} to go on after index {last}", who.server),
+                format!("it delivered a snapshot that ends at index {index}"),
+            )
+            .by(Act::Now(who.server))),
+            Some(_) => self.ingest(who, Some(index), data),
+        }
+    }
+
+    /// Continues the service from a snapshot. The service must have made it; `index` is its last
+    /// index, if that is known.
+    fn ingest(&self, who: ServerIncarnation, index: Option<u64>, data: &[u8]) -> Check {
+        let made_for = self.index_of(data);
+        if let Some(end) = made_for.filter(|end| index.is_none_or(|index| index == *end)) {
+            let progress = &mut self.0.lock().servers[who.server];
+            if progress.incarnation == who.incarnation {
+                (progress.last_applied, progress.reached) = (end, end);
+            }
+            return Ok(());
+        }
+        let seen = match (made_for, index) {
+            (Some(end), Some(index)) => {
+                format!("it delivered the snapshot for index {end} as one for index {index}")
+            }
+            _ => format!("its {} bytes do not match any state of the service", data.len()),
+        };
+        let verb = if index.is_some() { "deliver" } else { "save" };
+        let expected =
+            format!("server {} to {verb} a snapshot exactly as the service made it", who.server);
+        Err(Violation::new(Breach::WRONG_SNAPSHOT, expected, seen).by(Act::Now(who.server)))
+    }
+
+    /// The last index of this snapshot, if the service made it from applied commands.
+    #[doc(hidden)]
+    pub fn index_of(&self, data: &[u8]) -> Option<u64> {
+        let (_, index) = Value::new(data).fields()?.next()?;
+        let index = index.as_u64().filter(|index| *index <= self.max_index())?;
+        (self.snapshot(index) == data).then_some(index)
+    }
+
+    /// The snapshot of a service that has applied everything up to `index`.
+    pub fn snapshot(&self, index: u64) -> Vec<u8> {
+        let records = self.0.lock();
+        let log = records.log.iter().take(index as usize);
+        let commands: Vec<_> = log.map(|(command, _)| &**command).collect();
+        labgob::to_bytes(&Content { last_included_index: commands.len() as u64, commands })
+            .expect("numbers and bytes can be encoded")
+    }
+
+    /// The servers that have applied `index`, even if they are down or disconnected.
+    pub fn committed(&self, index: u64) -> Committed {
+        let records = self.0.lock();
+        let has_it = |server: &usize| index <= records.servers[*server].reached;
+        let servers: SmallVec<_> = (0..records.servers.len()).filter(has_it).collect();
+        let command = if servers.is_empty() { None } else { records.at(index) };
+        Committed { command: command.map(|(command, _)| command.clone()), servers }
+    }
+
+    /// The last index that `server` delivered in its current or last incarnation.
+    pub fn last_applied(&self, server: usize) -> u64 {
+        self.0.lock().servers[server].last_applied
+    }
+
+    /// The last index that was delivered in this incarnation; `None` if a later one has begun.
+    #[doc(hidden)]
+    pub fn last_applied_in(&self, who: ServerIncarnation) -> Option<u64> {
+        let progress = &self.0.lock().servers[who.server];
+        (progress.incarnation == who.incarnation).then_some(progress.last_applied)
+    }
+
+    /// The number of blank entries that were applied before `index`.
+    pub fn blanks_before(&self, index: u64) -> u64 {
+        let records = self.0.lock();
+        let before = records.log.iter().take(index.saturating_sub(1) as usize);
+        before.filter(|(command, _)| command.is_empty()).count() as u64
+    }
+
+    /// The highest index that any server has applied.
+    pub fn max_index(&self) -> u64 {
+        self.0.lock().log.len() as u64
+    }
+}
+
+impl Records {
+    /// The command at `index`, and the server that applied it first.
+    fn at(&self, index: u64) -> Option<&(Command, usize)> {
+        self.log.get(usize::try_from(index.checked_sub(1)?).ok()?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FIRST: ServerIncarnation = ServerIncarnation { server: 0, incarnation: 1 };
+    const SECOND: ServerIncarnation = ServerIncarnation { server: 0, incarnation: 2 };
+
+    /// One server, which has applied indexes 1 and 2 in its first incarnation.
+    fn two_applied() -> AppliedLog {
+        let applied = AppliedLog::new(1);
+        applied.begin_incarnation(FIRST, &[]).expect("an empty snapshot means no snapshot");
+        for index in 1..=2 {
+            applied.record(FIRST, index, vec![7]).expect("in order");
+        }
+        applied
+    }
+
+    #[test]
+    fn a_delivery_of_an_earlier_incarnation_is_ignored() {
+        let applied = two_applied();
+        applied.begin_incarnation(SECOND, &[]).expect("an empty snapshot means no snapshot");
+        applied.record(FIRST, 3, vec![7]).expect("incarnation 1 is over");
+        applied.install(FIRST, 2, &applied.snapshot(2)).expect("incarnation 1 is over");
+        assert_eq!(
+            applied.last_applied_in(SECOND),
+            Some(0),
+            "incarnation 2 has delivered nothing yet"
+        );
+        assert_eq!(applied.max_index(), 2);
+    }
+
+    #[test]
+    fn commands_of_an_earlier_incarnation_still_count() {
+        let applied = two_applied();
+        applied.begin_incarnation(SECOND, &[]).expect("an empty snapshot means no snapshot");
+        assert_eq!(applied.committed(2).servers[..], [0]);
+    }
+
+    #[test]
+    fn only_snapshots_of_applied_commands_are_accepted() {
+        let applied = two_applied();
+        let further = two_applied();
+        further.record(FIRST, 3, vec![7]).expect("in order");
+        let (own, beyond) = (applied.snapshot(2), further.snapshot(3));
+        assert_eq!(applied.index_of(&own), Some(2));
+        assert_eq!(applied.index_of(&own[..own.len() - 1]), None, "its end is missing");
+        assert_eq!(applied.index_of(&beyond), None, "nobody has applied index 3");
+        applied.install(FIRST, 2, &own).expect("it was made for index 2");
+        for (index, data) in [(3, &own), (3, &beyond)] {
+            let wrong = applied.install(FIRST, index, data).expect_err("the snapshot is wrong");
+            assert_eq!(wrong.breach, Breach::WRONG_SNAPSHOT);
+        }
+    }
+
+    #[test]
+    fn a_gap_within_an_incarnation_is_named() {
+        let applied = two_applied();
+        applied.begin_incarnation(SECOND, &[]).expect("an empty snapshot means no snapshot");
+        let gap = applied.record(SECOND, 3, vec![7]).expect_err("incarnation 2 begins at index 1");
+        assert_eq!(gap.breach, Breach::OUT_OF_ORDER);
+    }
+}

@@ -1,0 +1,198 @@
+//! A rule, and a way to break it. Each letter's file lists its rules and breaches.
+
+/// A rule of the student guide.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Rule {
+    /// Its ID in the student guide.
+    pub id: &'static str,
+    /// The rule in words.
+    pub text: &'static str,
+    /// A hint for a student whose program breaks it.
+    pub hint: &'static str,
+}
+
+pub(crate) const fn r(id: &'static str, text: &'static str, hint: &'static str) -> Rule {
+    Rule { id, text, hint }
+}
+
+/// A way to break the rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Breach(pub(crate) &'static Description);
+
+impl std::ops::Deref for Breach {
+    type Target = Description;
+
+    fn deref(&self) -> &Description {
+        self.0
+    }
+}
+
+/// The facts of a [`Breach`] that no run changes.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Description {
+    pub(crate) name: &'static str,
+    /// The visible effect, without a guess at the cause. It is the first line of a failure.
+    pub symptom: &'static str,
+    /// How bad it is.
+    pub severity: Severity,
+    /// The rules that may be broken, the most likely one first. They are advice, and decide no verdict.
+    pub rules: &'static [&'static str],
+    /// Whether the symptom itself is a breach of the first rule. The other rules are then its
+    /// possible causes.
+    pub is_proof: bool,
+    /// Whether it only wastes work or time, and many scenarios see it. See `Test::fails_for`.
+    pub is_cost: bool,
+    /// An aimed test that names only rules fails for it if it names one of these. They decide grades, so
+    /// they do not follow `rules`.
+    #[doc(hidden)]
+    pub hazard_of: &'static [&'static str],
+    /// Whether its only evidence is that a server did not save something.
+    #[doc(hidden)]
+    pub is_missing_save: bool,
+    /// Whether so many mistakes have its symptom that the symptom is no reason for any rule.
+    #[doc(hidden)]
+    pub is_vague: bool,
+    /// The way back to the lines of the submission.
+    #[doc(hidden)]
+    pub trail: Trail,
+    /// A report shows the failures of one family as one cause.
+    #[doc(hidden)]
+    pub family: Option<Family>,
+    /// The rules about moves that may cause it in a sharded service.
+    #[doc(hidden)]
+    pub move_rules: Option<&'static [&'static str]>,
+    /// Advice that replaces the hint of a rule.
+    #[doc(hidden)]
+    pub hint: Option<&'static str>,
+}
+
+/// The thing that the trail of a breach follows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trail {
+    /// The server or the client that shows the breach.
+    Actor,
+    /// An election without a winner.
+    Election,
+    /// A server that stands for election although it has a leader.
+    Candidacy,
+    /// A reply of a later term.
+    Reply,
+    /// An entry on its way to all servers.
+    Entry,
+    /// The line that sends most.
+    Traffic,
+    /// No line of the submission has led to it.
+    Nothing,
+}
+
+/// The symptoms that one mistake shows in turn, depending on the test and on the seed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Family(pub &'static str);
+
+impl Family {
+    pub(crate) const WRITE_MISSING: Self = Self("a write is missing");
+    pub(crate) const NO_LEADER: Self = Self("no leader");
+    pub(crate) const NOT_APPLIED: Self = Self("a committed entry is not applied");
+    pub(crate) const HANG: Self = Self("an operation hangs");
+}
+
+/// How bad a breach is. That decides which tests it fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Severity {
+    /// The service or a client could see it. It fails every test.
+    Harm,
+    /// The run missed a time or cost limit that its test states. This is harm too, but an
+    /// overloaded machine can excuse it.
+    Limit,
+    /// It leads to harm in some run with correct peers. It fails the aimed tests that name it, and
+    /// the random runs.
+    Hazard,
+    /// It breaks only the letter of a rule. It fails only the aimed tests that name it.
+    Letter,
+}
+
+/// Declares breaches. No other list sorts them, and only `+`, `family`, `moves` and `hint` are optional:
+///
+/// ```text
+/// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved,
+///     proves | suggests | fits [RULES], follows TRAIL,
+///     "symptom", family FAMILY, moves LIST, hint "advice";
+/// ```
+///
+/// [`Description`] explains each part. A vague symptom only `fits` its rules.
+macro_rules! breaches {
+    (@proof_and_vague proves) => { (true, false) };
+    (@proof_and_vague suggests) => { (false, false) };
+    (@proof_and_vague fits) => { (false, true) };
+    (@cost_and_unsaved) => { (false, false) };
+    (@cost_and_unsaved cost) => { (true, false) };
+    (@cost_and_unsaved unsaved) => { (false, true) };
+    (@hazard_of Hazard) => { compile_error!("write `Hazard of [RULES]`: whose tests does it fail?") };
+    (@hazard_of $severity:ident) => { [] };
+    (@hazard_of $severity:ident $rules:tt) => { $rules };
+    (@option) => { None };
+    (@option $value:expr) => { Some($value) };
+    ($(
+        $name:ident: $severity:ident $(of $priced:tt)? $(+ $mark:ident)?,
+        $verb:ident $rules:tt, follows $trail:ident, $symptom:literal
+        $(, family $family:ident)? $(, moves $moves:ident)? $(, hint $hint:literal)?;
+    )+) => {
+        impl crate::Breach {
+            $(#[doc = $symptom]
+            pub const $name: Self = Self(&crate::breach::Description {
+                name: stringify!($name),
+                symptom: $symptom,
+                severity: crate::Severity::$severity,
+                rules: &$rules,
+                is_proof: breaches!(@proof_and_vague $verb).0,
+                is_vague: breaches!(@proof_and_vague $verb).1,
+                is_cost: breaches!(@cost_and_unsaved $($mark)?).0,
+                is_missing_save: breaches!(@cost_and_unsaved $($mark)?).1,
+                hazard_of: &breaches!(@hazard_of $severity $($priced)?),
+                trail: crate::Trail::$trail,
+                family: breaches!(@option $(crate::breach::Family::$family)?),
+                move_rules: breaches!(@option $(crate::m_moves::$moves)?),
+                hint: breaches!(@option $($hint)?),
+            });)+
+        }
+        pub(crate) const BREACHES: &[crate::Breach] = &[$(crate::Breach::$name),+];
+    };
+}
+pub(crate) use breaches;
+
+breaches! {
+    NOT_REACHED: Limit, suggests [], follows Nothing,
+        "the test did not reach its situation",
+        hint "a test earns its points only if it gets to its check; look at other failures first";
+    SCRIPT_MISFIT: Limit + cost, suggests [], follows Nothing,
+        "a server with additional fields in its messages does not take the entries of a scripted leader",
+        hint "a script cannot compute a field such as a checksum; let the follower do without it";
+}
+
+impl Breach {
+    /// The name of its constant.
+    pub fn name(self) -> &'static str {
+        self.0.name
+    }
+
+    /// Whether nothing can excuse the breach: it depends on the submission's actions, not on their
+    /// time.
+    pub fn is_safety(self) -> bool {
+        self.severity != Severity::Limit
+    }
+
+    /// Whether a client could suffer from it: by a wrong answer, or by one that does not come in time.
+    #[doc(hidden)]
+    pub fn is_harm(self) -> bool {
+        matches!(self.severity, Severity::Harm | Severity::Limit)
+            && !self.is_cost
+            && self != Self::NOT_REACHED
+    }
+
+    /// Whether the checkers still know the state of the servers after this breach. A missing save
+    /// changes nothing until a server restarts.
+    #[doc(hidden)]
+    pub fn keeps_facts(self) -> bool {
+        self.severity == Severity::Letter || self.is_missing_save
+    }
+}

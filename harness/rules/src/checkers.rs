@@ -1,0 +1,282 @@
+//! Attaches the checks to a cluster. All events of the cluster come in here.
+
+use std::collections::BTreeMap;
+use std::panic::Location;
+use std::sync::Arc;
+use std::time::Duration;
+
+use lab_messages::{GroupIndex, Members, Party, Transit, sender};
+use labapi::{Persister, SaveChange, SaveObserver};
+use labrpc_host::{Cause, Stage};
+use labrt_host::oneshot::oneshot;
+use labrt_host::{Machine, Operation, now};
+use parking_lot::Mutex;
+
+use crate::observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
+use crate::{Act, Check, Severity, Violation};
+
+/// All checks of one cluster. Clones share them.
+#[derive(Clone)]
+pub struct Checkers {
+    shared: Arc<Shared>,
+}
+
+struct Shared {
+    cluster: Mutex<WatchedCluster>,
+    report: Box<dyn Fn(Violation) + Send + Sync>,
+}
+
+struct WatchedCluster {
+    group: GroupIndex,
+    observations: Observations,
+    /// The server that runs on each machine, by the number of the machine.
+    machines: Vec<Option<ServerIncarnation>>,
+    /// The servers that [`Checkers::crash_at_new_snapshot`] will crash, with their machines.
+    crash_at_snapshot: BTreeMap<usize, Machine>,
+    /// For each server: whether its service has made a snapshot since its last save.
+    handed_in: Vec<bool>,
+    /// Whether checking has ended. The text of a later failure still needs the observations.
+    is_closed: bool,
+    trust: Trust,
+}
+
+/// How far the observations hold after the breaches so far.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Trust {
+    Full,
+    /// A server has not saved what it has sent.
+    UntilRestart,
+    /// Further hazards may be mere consequences, so only harm is reported.
+    Spoilt,
+}
+
+impl Checkers {
+    /// All checks of a new group. They see only the messages between its
+    /// servers, and those that the scenario sends to them. Violations
+    /// go to `report`. Each server must be announced with [`Checkers::begin_incarnation`].
+    pub fn new(
+        members: &Members,
+        snapshots: SnapshotSource,
+        report: impl Fn(Violation) + Send + Sync + 'static,
+    ) -> Self {
+        let servers = members.len();
+        let cluster = Mutex::new(WatchedCluster {
+            group: members.group,
+            observations: Observations::new(servers, snapshots),
+            machines: Vec::new(),
+            crash_at_snapshot: BTreeMap::new(),
+            handed_in: vec![false; servers],
+            is_closed: false,
+            trust: Trust::Full,
+        });
+        Self { shared: Arc::new(Shared { cluster, report: Box::new(report) }) }
+    }
+
+    /// A message of any group has reached a stage.
+    pub fn see(&self, transit: &Transit<'_>) {
+        self.watch(|cluster| cluster.see(transit));
+    }
+
+    /// `server` starts on `machine`, with the saved state in `persister`. Its earlier incarnation is over.
+    /// The server must use the returned persister. `on_change` sees each save that changes something.
+    pub fn begin_incarnation(
+        &self,
+        server: usize,
+        machine: &Machine,
+        persister: Persister,
+        on_change: impl Fn(SaveChange) + Send + Sync + 'static,
+    ) -> Persister {
+        {
+            let mut cluster = self.shared.cluster.lock();
+            let who = cluster.observations.begin_incarnation(server);
+            cluster.crash_at_snapshot.remove(&server);
+            if cluster.trust == Trust::UntilRestart {
+                cluster.trust = Trust::Spoilt;
+            }
+            let (machines, number) = (&mut cluster.machines, machine.id() as usize);
+            machines.resize(machines.len().max(number + 1), None);
+            machines[number] = Some(who);
+        }
+        let on_change = Box::new(on_change);
+        persister.observed_by(Arc::new(Saves { checkers: self.clone(), server, on_change }))
+    }
+
+    /// Ends the checks when the test is over.
+    pub fn close(&self) {
+        self.shared.cluster.lock().is_closed = true;
+    }
+
+    /// Crashes `machine` after `server` has saved a new snapshot, or has saved for the first time
+    /// since its service made one. The crash comes at the next step of the server.
+    pub fn crash_at_new_snapshot(&self, server: usize, machine: &Machine) {
+        self.shared.cluster.lock().crash_at_snapshot.insert(server, machine.clone());
+    }
+
+    /// Waits for the next such occasion, at most for `limit`. Returns its server.
+    #[track_caller]
+    pub fn wait_for(
+        &self,
+        occasion: Occasion,
+        server: Option<usize>,
+        limit: Duration,
+    ) -> Option<usize> {
+        let (completer, completion) = oneshot();
+        let number = self
+            .shared
+            .cluster
+            .lock()
+            .observations
+            .occasions
+            .begin_wait(occasion, server, completer);
+        let checkers = self.clone();
+        labrt_host::event::after(limit, move || {
+            checkers.shared.cluster.lock().observations.occasions.end_wait(number)
+        });
+        completion.wait(Operation::Host, Location::caller())
+    }
+
+    /// The scenario is about to call `kill` of `server`.
+    pub fn kills(&self, server: usize) {
+        self.shared.cluster.lock().observations.servers[server].is_killed = true;
+    }
+
+    /// Reads the observations under their lock.
+    pub fn look_up<T>(&self, question: impl FnOnce(&Observations) -> T) -> T {
+        question(&self.shared.cluster.lock().observations)
+    }
+
+    /// The current incarnation of `server`, and the lowest term that it may return now.
+    pub fn ask(&self, server: usize) -> (ServerIncarnation, u64) {
+        self.look_up(|it| (it.present(server), it.servers[server].terms.returned_min(now())))
+    }
+
+    /// The service of `server` is about to give a snapshot to its Raft.
+    pub fn snapshot_made(&self, server: usize, index: u64, data: &[u8]) {
+        self.watch(|cluster| {
+            cluster.handed_in[server] = true;
+            cluster.observations.snapshot_made(server, index, data);
+            Ok(())
+        });
+    }
+
+    /// Passes an event of `server` to the observations, and reports the violation if there is one.
+    pub fn judge(&self, server: usize, event: impl FnOnce(&mut Observations) -> Check) {
+        self.watch(|cluster| {
+            cluster.observations.at = now();
+            event(&mut cluster.observations).map_err(|violation| violation.by(Act::Now(server)))
+        });
+    }
+
+    /// The state of `server`, as its messages show it.
+    pub fn shown(&self, server: usize) -> ShownState {
+        self.look_up(|known| known.servers[server].shown)
+    }
+
+    fn watch(&self, event: impl FnOnce(&mut WatchedCluster) -> Check) {
+        let mut cluster = self.shared.cluster.lock();
+        if let Err(violation) = event(&mut cluster)
+            && cluster.admit(&violation)
+        {
+            drop(cluster);
+            (self.shared.report)(violation);
+        }
+    }
+}
+
+impl WatchedCluster {
+    /// Whether the observations can be trusted enough to report this violation.
+    fn admit(&mut self, violation: &Violation) -> bool {
+        let breach = violation.breach;
+        if self.is_closed || self.observations.coverage.is_misleading() {
+            return false;
+        }
+        if breach.severity == Severity::Harm {
+            return true;
+        }
+        if self.trust == Trust::Spoilt {
+            return false;
+        }
+        if !breach.keeps_facts() {
+            self.trust = Trust::Spoilt;
+        } else if breach.severity == Severity::Hazard {
+            self.trust = Trust::UntilRestart;
+        }
+        true
+    }
+
+    fn saved(&mut self, server: usize, snapshot: &[u8]) -> Check {
+        let is_handed_in = std::mem::take(&mut self.handed_in[server]);
+        if (is_handed_in || !self.observations.has_saved(server, snapshot))
+            && let Some(machine) = self.crash_at_snapshot.remove(&server)
+        {
+            labrt_host::event::after(Duration::ZERO, move || machine.crash());
+        }
+        self.observations.at = now();
+        self.observations.saved(server, snapshot)
+    }
+
+    fn see(&mut self, transit: &Transit<'_>) -> Check {
+        let event = transit.event;
+        let (message, number) = (&event.message, event.message.call().0);
+        let runs_on = |machine: Option<u32>| *self.machines.get(machine? as usize)?;
+        let (from, to) = (runs_on(message.caller_machine()), runs_on(message.called_machine()));
+        let known = &mut self.observations;
+        known.at = event.at;
+        match (event.stage, from, to) {
+            (Stage::RequestSent, Some(from), _) => {
+                if transit.parties().1.group() == Some(self.group)
+                    && let Some(request) = transit.request()
+                {
+                    return known.sent(from, number, request);
+                }
+            }
+            (Stage::RequestDispatched, Some(_), Some(to)) => known.dispatched(to.server, number),
+            (Stage::RequestDispatched, None, Some(to)) if transit.parties().0 == Party::Test => {
+                // A scenario may send a request in the name of a server, or repeat one.
+                let from = sender(message.bytes());
+                if let Some(from) = from.filter(|from| *from < known.servers.len())
+                    && let Some(request) = transit.request()
+                {
+                    known.duplicate(to.server, from, number, request);
+                }
+            }
+            (Stage::DuplicateDispatched, Some(from), Some(to)) => {
+                if let Some(request) = transit.request() {
+                    known.duplicate(to.server, from.server, number, request);
+                }
+            }
+            (Stage::RequestDispatched | Stage::DuplicateDispatched, None, Some(to)) => {
+                known.client_called(to.server, number, event.stage == Stage::DuplicateDispatched);
+            }
+            (Stage::ReplySent, from, Some(to)) => {
+                if from.is_none() {
+                    known.client_answered(to.server, number);
+                }
+                return known.replied(to, number, || transit.reply());
+            }
+            (Stage::ReplyDelivered, ..) => known.delivered(number),
+            // This does not mean that the caller has its answer: the first reply may still arrive.
+            (Stage::ReplyDropped(Cause::Duplicate), ..) => known.settle(number),
+            (Stage::RequestDropped(_) | Stage::ReplyDropped(_), ..) => known.over(number),
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+struct Saves {
+    checkers: Checkers,
+    server: usize,
+    on_change: Box<dyn Fn(SaveChange) + Send + Sync>,
+}
+
+impl SaveObserver for Saves {
+    fn saved(&self, _raft_state: &[u8], snapshot: &[u8]) {
+        self.checkers.watch(|cluster| cluster.saved(self.server, snapshot));
+    }
+
+    fn changed(&self, change: SaveChange) {
+        (self.on_change)(change);
+        self.checkers.shared.cluster.lock().observations.servers[self.server].saved.note(change);
+    }
+}

@@ -1,0 +1,98 @@
+//! Checks that a server has one vote in each term.
+
+use crate::observations::{Observations, SavedState, ServerIncarnation, SnapshotSource, Vote};
+use crate::{Breach, Check, Moment, Severity, Violation, before_crash, seconds};
+
+impl Observations {
+    /// Checks E5 and E8 when `who` votes for `candidate` in `term`. A candidate votes for itself.
+    pub(crate) fn check_one_vote(
+        &mut self,
+        term: u64,
+        who: ServerIncarnation,
+        candidate: usize,
+    ) -> Check {
+        let ServerIncarnation { server, incarnation } = who;
+        let known = &self.servers[server];
+        let (saves, has_heard_leader) = (known.saved.count, term <= known.log_end.last_leader);
+        let is_term_of_others = term <= known.terms.met;
+        let vote =
+            Vote { candidate, incarnation, at: self.at, saved: known.saved, is_term_of_others };
+        let first = *self.elections.of(term).votes.entry(server).or_insert(vote);
+        if first.candidate == candidate {
+            return Ok(());
+        }
+        let has_crashed = first.incarnation != incarnation;
+        let receiver = |candidate: usize| {
+            if candidate == server {
+                "itself, as a candidate".to_owned()
+            } else {
+                format!("server {candidate}")
+            }
+        };
+        // A server that remembers a term stands for election in a later one.
+        let has_forgotten_term = has_crashed && candidate == server;
+        // A thread that reads the term late asks in the name of a follower, which counts no votes. A real
+        // candidate saves its own vote first, and begins a term that it has not met yet.
+        let has_other_saves = has_heard_leader
+            || term < known.terms.met
+            || self.may_have_made_snapshot(server, first.saved);
+        let may_be_stray = if candidate == server {
+            !has_crashed && (first.saved.count == saves || has_other_saves)
+        } else {
+            first.candidate == server && first.is_term_of_others
+        };
+        // A second leader needs a vote from the winner's majority, and this server is not in it.
+        let knows_of_defeat =
+            has_heard_leader && self.elections.has_won_without(term, server, first.candidate);
+        let (breach, why) = if knows_of_defeat && !has_forgotten_term {
+            (Breach::SPARE_VOTE, "")
+        } else if may_be_stray && self.elections.leader(term) != Some(server) {
+            // If it does count its own vote, the check of E7 finds that.
+            self.elections.withdraw_own_vote(
+                term,
+                server,
+                if candidate == server { first } else { vote },
+            );
+            (Breach::STRAY_VOTE_REQUEST, "")
+        } else if has_forgotten_term && 0 < saves {
+            let why = "; so it has also forgotten the term, although it does save";
+            (Breach::STATE_FORGOTTEN, why)
+        } else if has_crashed {
+            (Breach::VOTE_FORGOTTEN, "")
+        } else {
+            (Breach::TWO_VOTES, "")
+        };
+        // A stray request shows no vote of its sender, so the words claim none.
+        if breach.severity == Severity::Letter && may_be_stray {
+            let other = if candidate == server { first.candidate } else { candidate };
+            let expected = format!(
+                "server {server} either to ask for votes in term {term}, or to vote for server {other}"
+            );
+            let seen = format!("it did one at {}, and then the other", seconds(first.at));
+            let violation = Violation::new(breach, expected, seen);
+            return self.unless_letter(violation.recalling([Moment::Server(server, first.at)]));
+        }
+        let violation = Violation::new(
+            breach,
+            format!(
+                "one vote of server {server} in term {term}: it gave it to {} at {}{}",
+                receiver(first.candidate),
+                seconds(first.at),
+                before_crash(has_crashed)
+            ),
+            format!("it gave it to {} too{why}", receiver(candidate)),
+        )
+        .recalling([Moment::Server(server, first.at)]);
+        self.unless_letter(violation)
+    }
+
+    /// Whether a snapshot may explain the saves of `server` since it had saved `before`.
+    fn may_have_made_snapshot(&self, server: usize, before: SavedState) -> bool {
+        let saved = self.servers[server].saved;
+        match self.snapshots.source {
+            SnapshotSource::Battery => before.snapshot_count < saved.snapshot_count,
+            // After mere reads, the snapshot of a service may have the same bytes as its last one.
+            SnapshotSource::Submission => 0 < saved.snapshot_bytes,
+        }
+    }
+}

@@ -1,0 +1,184 @@
+//! Rules G1, G2, G3, G4 and G5: the shard controller. The checks here judge one configuration, and
+//! `g_history` finds the change that made it.
+
+use std::fmt;
+
+use labapi::{Config, GroupId, Groups, NO_GROUP, SHARD_COUNT};
+
+use crate::breach::{Rule, breaches, r};
+use crate::{Breach, Check, Violation};
+
+#[rustfmt::skip]
+pub(crate) const RULES: &[Rule] = &[
+    r("G1", "each join, leave and move makes exactly one configuration",
+        "filter repeated requests when you apply them, start every retry again, and answer only \
+         for your own request"),
+    r("G2", "all servers compute the same configuration",
+        "the order of a `HashMap` differs between servers: sort the groups, and break ties by \
+         their IDs"),
+    r("G3", "a query returns the latest or the named configuration, which never changes",
+        "put queries into the log too, and copy a configuration before you change it"),
+    r("G4", "join and leave spread the shards evenly over all groups",
+        "count groups without shards too, and expect no groups, or more groups than shards"),
+    r("G5", "join and leave move as few shards as possible, and a move moves one",
+        "let each group keep its shards up to its quota, and give the larger quotas to the groups \
+         that own most"),
+];
+
+breaches! {
+    EXTRA_CONFIG: Harm, proves ["G1", "K3", "K7"], follows Actor,
+        "the number of a configuration is higher than the number of changes";
+    CHANGE_MISSING: Harm, suggests ["G3", "G1", "K1", "K2", "K9"], follows Actor,
+        "a query misses a change that had finished before it";
+    OTHER_CONFIG: Harm, proves ["G3"], follows Actor,
+        "a query returns a later configuration than the named one";
+    CONFIG_DIFFERS: Harm, suggests ["G2", "G3", "G1"], follows Actor,
+        "two queries return different configurations with the same number";
+    CONFIG_UNEXPLAINED: Harm, suggests ["G1", "G3", "G5", "G2"], follows Actor,
+        "no change explains a configuration";
+    WRONG_OWNER: Harm, proves ["G4"], follows Actor,
+        "a shard has an owner that is no group of its configuration";
+    UNBALANCED: Letter + cost, proves ["G4"], follows Actor,
+        "the shards are not spread evenly";
+    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Actor,
+        "a change moves more shards than necessary";
+    CONTROLLER_HANGS: Limit, fits ["G1", "K2", "K7", "C4"], follows Actor,
+        "a request to the controller does not end";
+}
+
+/// A request that makes a configuration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Change {
+    /// Adds these groups.
+    Join(Groups),
+    /// Removes these groups.
+    Leave(Vec<GroupId>),
+    /// Gives a shard to a group.
+    Move {
+        /// The shard.
+        shard: usize,
+        /// Its new owner.
+        group: GroupId,
+    },
+}
+
+impl Change {
+    /// Whether this change can turn `before` into `after`. The balance is judged afterwards.
+    pub(crate) fn explains(&self, before: &Config, after: &Config) -> bool {
+        let mut groups = before.groups.clone();
+        match self {
+            Self::Join(new) => groups.extend(new.clone()),
+            Self::Leave(gone) => groups.retain(|group, _| !gone.contains(group)),
+            Self::Move { shard, group } => {
+                let mut shards = before.shards;
+                shards[*shard] = *group;
+                if shards != after.shards {
+                    return false;
+                }
+            }
+        }
+        groups == after.groups
+    }
+
+    /// Checks G4 and G5: this change has turned `before` into `after`.
+    pub(crate) fn check_balance(&self, before: &Config, after: &Config) -> Check {
+        if matches!(self, Self::Move { .. }) {
+            return Ok(());
+        }
+        let Some((breach, expected, seen)) = flaw(before, after) else { return Ok(()) };
+        let seen = format!("{seen}\n{}\n{}", in_words(before), in_words(after));
+        Err(Violation::new(breach, format!("{expected} after {self}"), seen))
+    }
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Join(groups) => write!(f, "join {:?}", Vec::from_iter(groups.keys())),
+            Self::Leave(groups) => write!(f, "leave {groups:?}"),
+            Self::Move { shard, group } => write!(f, "move shard {shard} to {group}"),
+        }
+    }
+}
+
+/// The breach in the result of a join or a leave, with the expected and the seen fact.
+fn flaw(before: &Config, after: &Config) -> Option<(Breach, String, String)> {
+    let is_owner = |owner: &GroupId| {
+        after.groups.contains_key(owner) || after.groups.is_empty() && *owner == NO_GROUP
+    };
+    if let Some(shard) = after.shards.iter().position(|owner| !is_owner(owner)) {
+        let owner = if after.groups.is_empty() { "the owner 0" } else { "one of the groups" };
+        let seen = format!("shard {shard} has the owner {}", after.shards[shard]);
+        return Some((Breach::WRONG_OWNER, format!("{owner} for each shard"), seen));
+    }
+    let counts = || after.groups.keys().map(|group| (owned_count(after, *group), *group));
+    let ((least, poorest), (most, richest)) = (counts().min()?, counts().max()?);
+    if least + 1 < most {
+        let seen = format!("group {richest} has {most}, and group {poorest} has {least}");
+        let expected = "numbers of shards that differ by at most one".to_owned();
+        return Some((Breach::UNBALANCED, expected, seen));
+    }
+    let moved = before.shards.iter().zip(after.shards).filter(|(old, new)| *old != new).count();
+    let fewest = fewest_moves(before, &after.groups);
+    (fewest < moved).then(|| {
+        let expected = format!("new owners for only {fewest} of the shards");
+        (Breach::TOO_MANY_MOVES, expected, format!("{moved} have one"))
+    })
+}
+
+fn owned_count(config: &Config, group: GroupId) -> usize {
+    config.shards.iter().filter(|owner| **owner == group).count()
+}
+
+/// The smallest number of shards that must move for an even spread over `groups`.
+fn fewest_moves(before: &Config, groups: &Groups) -> usize {
+    let (share, rest) = (SHARD_COUNT / groups.len(), SHARD_COUNT % groups.len());
+    let owned = || groups.keys().map(|group| owned_count(before, *group));
+    let within_share: usize = owned().map(|count| count.min(share)).sum();
+    let beyond_share = owned().filter(|count| share < *count).count().min(rest);
+    SHARD_COUNT - within_share - beyond_share
+}
+
+/// A configuration for a message, without the names of its servers.
+pub(crate) fn in_words(config: &Config) -> String {
+    let (Config { number, shards, .. }, groups) = (config, Vec::from_iter(config.groups.keys()));
+    format!("configuration {number}: owners {shards:?}, groups {groups:?}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn config(shards: [GroupId; SHARD_COUNT], groups: &[GroupId]) -> Config {
+        Config { number: 1, shards, groups: groups.iter().map(|it| (*it, Vec::new())).collect() }
+    }
+
+    #[test]
+    fn each_flaw_of_a_balance_has_its_own_breach() {
+        let before = config([1, 1, 1, 1, 1, 1, 1, 2, 2, 2], &[1, 2]);
+        let breach = |shards, groups| flaw(&before, &config(shards, groups)).map(|it| it.0);
+        assert_eq!(breach([1, 1, 1, 1, 3, 3, 3, 2, 2, 2], &[1, 2, 3]), None);
+        assert_eq!(breach([3, 3, 3, 1, 1, 1, 1, 2, 2, 2], &[1, 2, 3]), None, "just as good");
+        assert_eq!(breach([NO_GROUP; SHARD_COUNT], &[]), None);
+        assert_eq!(breach(before.shards, &[]), Some(Breach::WRONG_OWNER));
+        assert_eq!(breach([NO_GROUP; SHARD_COUNT], &[1]), Some(Breach::WRONG_OWNER));
+        assert_eq!(breach([1, 1, 1, 1, 3, 3, 2, 2, 2, 2], &[1, 2, 3]), Some(Breach::UNBALANCED));
+        let one_more = [1, 1, 1, 3, 3, 3, 3, 2, 2, 2];
+        assert_eq!(breach(one_more, &[1, 2, 3]), Some(Breach::TOO_MANY_MOVES));
+    }
+
+    #[test]
+    fn the_fewest_moves_are_those_of_a_search_through_all_even_spreads() {
+        let spread = |code: u64| std::array::from_fn(|at| code / 3_u64.pow(at as u32) % 3 + 1);
+        let all = (0..3_u64.pow(SHARD_COUNT as u32)).map(|code| config(spread(code), &[1, 2, 3]));
+        let is_even = |it: &Config| (1..=3).all(|group| (3..=4).contains(&owned_count(it, group)));
+        let even: Vec<Config> = all.filter(is_even).collect();
+        for shards in
+            [[0; 10], [2; 10], [4, 4, 1, 1, 1, 1, 2, 2, 2, 2], [1, 2, 2, 3, 3, 3, 3, 3, 3, 3]]
+        {
+            let moved = |it: &Config| shards.iter().zip(it.shards).filter(|(a, b)| *a != b).count();
+            let fewest = fewest_moves(&config(shards, &[]), &even[0].groups);
+            assert_eq!(even.iter().map(moved).min(), Some(fewest), "from {shards:?}");
+        }
+    }
+}

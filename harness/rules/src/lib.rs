@@ -1,0 +1,69 @@
+//! The rules, and the checkers that compare each step of a cluster with them: each message, save,
+//! answer and delivery.
+//!
+//! Each letter has a file, such as `a_append_entries`: the texts and hints of its rules, the ways to
+//! break them, and its checks. The comment of each check names all its rules. Most checks use
+//! `observations`, which has everything that the harness can see, and also checks C1 when it counts
+//! acknowledgements. Others judge what a scenario has measured. If a scenario waits in vain, or gets
+//! a wrong answer to a request of its own, it names the breach itself. The table in `battery.rs`
+//! names the rules that each test is about.
+//!
+//! A check may only fail a submission for something that no correct Raft does. A correct Raft may
+//! send messages in any order and number, may save later or earlier, may use pre-votes, may refuse
+//! all votes while it hears from a leader, and may send snapshots in pieces. The checkers read
+//! messages by the field names of Figure 2 and Figure 13. A vote is a reply that grants it, in the
+//! term of the request.
+//!
+//! A check detects a symptom. The module `diagnosis` looks for the cause only after that. The
+//! module `price` decides whether a breach fails the test or is a warning.
+
+#![forbid(unsafe_code)]
+
+mod a_append_entries;
+pub mod applied;
+pub mod b_backing_up;
+mod breach;
+mod c_commit;
+mod c_wrong_commit;
+mod checkers;
+pub mod d_distributed_lock;
+mod e_elections;
+mod e_no_winner;
+mod e_one_vote;
+pub mod g_controller;
+pub mod g_history;
+mod guide;
+pub mod k_service;
+mod k_wrong_read;
+mod l_locks;
+mod m_moves;
+mod n_snapshots;
+mod observations;
+mod p_persistence;
+mod quorum;
+pub mod r_replies;
+mod role;
+pub mod s_structure;
+mod standstill;
+#[cfg(test)]
+mod tests;
+pub mod v_versions;
+mod violation;
+
+pub use breach::{Breach, Description, Rule, Severity, Trail};
+pub use checkers::Checkers;
+pub use guide::{RULES, rule};
+pub use k_wrong_read::{ONE_ORDER, wrong_read};
+pub use lab_record::{counted, seconds};
+pub(crate) use observations::{KnownState, LateReply};
+pub use observations::{
+    Observations, Occasion, ServerIncarnation, ShownState, Situation, SnapshotSource,
+};
+pub use quorum::Quorum;
+pub use role::Role;
+pub use standstill::Standstill;
+use violation::before_crash;
+pub use violation::{Act, Moment, Violation, check_at_most, servers, shown};
+
+/// The result of a check.
+pub type Check = Result<(), Violation>;

@@ -1,0 +1,68 @@
+//! Rules M1 to M13: shards that move between groups.
+//!
+//! The messages between groups have no fixed format, so the harness sees only the answers to clients,
+//! and how much servers save. A lost value fits several rules, and the test's own rules come first.
+
+use crate::breach::{Rule, breaches, r};
+
+#[rustfmt::skip]
+pub(crate) const RULES: &[Rule] = &[
+    r("M1", "a group changes its configuration and its shards only through its log",
+        "put each configuration and each arriving shard into the log, and let only the apply loop \
+         act on them"),
+    r("M2", "a group skips no move that concerns it",
+        "ask for the next configuration, not the latest, and adopt it when the moves of the \
+         present one are finished, also after the group has left"),
+    r("M3", "a group serves only shards that it owns and has, and the apply loop decides",
+        "a configuration may be in the log before a request, so check the shard again when you \
+         apply the request"),
+    r("M4", "a group hands a shard over only complete, and after its last write",
+        "copy a shard only after you have applied the configuration that takes it away, and never \
+         while you still wait for it"),
+    r("M5", "a repeated or late transfer changes nothing",
+        "name a move by configuration and shard, and store or delete a shard only while exactly \
+         this move is open"),
+    r("M6", "the request table travels with the shard, and the higher number wins",
+        "send the table with the keys, and keep the higher number for each client"),
+    r("M7", "a refusal uses up no request number",
+        "the clerk keeps its number after a refusal, and the server records only what it has done"),
+    r("M8", "every new leader finishes the open moves, without help from clerks",
+        "look for open moves in the replicated state in every round, commit an entry in each \
+         term, and confirm old moves again"),
+    r("M9", "a snapshot holds configuration, request table and open moves, and replaces all state",
+        "keep all replicated state in one struct, and check the size of the log after every \
+         entry, even a refused one"),
+    r("M10", "groups never wait for each other in a circle, or for nobody",
+        "release the lock before you call another group, and serve a shard at once if it has \
+         never had an owner"),
+    r("M11", "a clerk asks the controller again when a group refuses or stays silent",
+        "try each server of the group once, even after a refusal, then ask for the latest \
+         configuration"),
+    r("M12", "the giver deletes a shard, but only after the receiver has committed it",
+        "confirm a shard after it was applied, and let the giver delete it through its log"),
+    r("M13", "a move delays only its own shards",
+        "give each shard a state of its own, and each transfer a thread of its own"),
+];
+
+// The rules about moves that may cause each kind of symptom of a key/value service.
+pub(crate) const DOUBLES: &[&str] = &["M6", "M7", "M9", "M1"];
+pub(crate) const LOSES: &[&str] = &["M3", "M4", "M5", "M2", "M1", "M7", "M9", "M12"];
+pub(crate) const HANGS: &[&str] = &["M8", "M2", "M10", "M11", "M5", "M9", "M1", "M12"];
+pub(crate) const SNAPSHOTS: &[&str] = &["M9"];
+
+breaches! {
+    SERVED_WITHOUT_OWNER: Harm, suggests ["M3", "M2", "K1"], follows Actor,
+        "a client gets an answer while the owner of its shard is down";
+    MOVE_UNFINISHED: Limit, fits ["M8", "M12", "M9", "M5", "M2"], follows Actor,
+        "the new owner does not serve a shard, although its move had time to finish", family HANG;
+    STAYS_WITH_GROUP: Limit, proves ["M11"], follows Actor,
+        "a clerk stays with a group that is gone, and never asks the controller";
+    SHARD_CLERK_FLOODS: Limit, proves ["M11"], follows Actor,
+        "a clerk of the groups tries again without a pause";
+    GROUP_FLOODS: Limit, proves ["M8"], follows Actor,
+        "a group calls another group or the controller again without a pause";
+    SHARD_KEPT: Limit, suggests ["M12", "M9", "K8"], follows Actor,
+        "a group keeps more bytes than its shards need";
+    OTHER_SHARD_WAITS: Limit, suggests ["M13", "M8", "M10"], follows Actor,
+        "a shard gets no answer while the move of another one cannot finish";
+}

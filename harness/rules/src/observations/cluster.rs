@@ -1,0 +1,203 @@
+//! Everything that the harness can see of a cluster. This file handles the events that are no
+//! messages: a server starts, returns its state, gets a command, or saves, or its service makes a
+//! snapshot. `c_commit` handles the delivery of entries.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use labapi::State;
+
+use super::calls::OpenCall;
+use super::committed::CommittedLog;
+use super::coverage::Coverage;
+use super::elections::Elections;
+use super::entries::Entries;
+use super::occasions::{Occasion, Occasions};
+use super::server::{KnownState, Server, ServerIncarnation};
+use super::situations::Situation;
+use super::snapshots::{SnapshotSource, Snapshots};
+use crate::quorum::Quorum;
+use crate::{Check, Severity, Violation};
+
+/// Everything that the harness can see of a cluster. Each event comes in here, and is compared with
+/// its rules.
+pub struct Observations {
+    /// The time of the current event.
+    pub(crate) at: Duration,
+    pub(crate) servers: Vec<Server>,
+    pub(crate) elections: Elections,
+    pub(crate) entries: Entries,
+    pub(crate) committed: CommittedLog,
+    pub(crate) snapshots: Snapshots,
+    /// The messages that could be read.
+    pub coverage: Coverage,
+    pub(crate) occasions: Occasions,
+    pub(crate) situations: BTreeSet<Situation>,
+    /// Whether a server has refused entries because its log was too short, and because of another
+    /// term at the previous index. Then it checks requests with entries.
+    pub(crate) refuses_entries: [bool; 2],
+    /// A breach in the current message that keeps all facts, so the other checks go on.
+    side_finding: Option<Violation>,
+    /// The calls between servers that are not over yet, by their numbers. Boxed, because a map moves
+    /// its values often.
+    pub(super) calls: BTreeMap<u64, Box<OpenCall>>,
+}
+
+impl Observations {
+    pub(crate) fn new(servers: usize, snapshots: SnapshotSource) -> Self {
+        Self {
+            at: Duration::ZERO,
+            servers: vec![Server::default(); servers],
+            elections: Elections::default(),
+            entries: Entries::default(),
+            committed: CommittedLog::new(servers),
+            snapshots: Snapshots::new(snapshots),
+            coverage: Coverage::default(),
+            refuses_entries: [false; 2],
+            side_finding: None,
+            occasions: Occasions::default(),
+            situations: BTreeSet::new(),
+            calls: BTreeMap::new(),
+        }
+    }
+
+    /// Keeps the result of a check until the whole message is handled.
+    pub(crate) fn check_aside(&mut self, check: Check) {
+        let findings = [self.side_finding.take(), check.err()].into_iter().flatten();
+        // A breach of the letter must not hide a hazard in the same message.
+        self.side_finding = findings.min_by_key(|it| it.breach.severity == Severity::Letter);
+    }
+
+    /// Ends the checks of a message with `violation`, unless that breaks only the letter of a rule.
+    pub(crate) fn unless_letter(&mut self, violation: Violation) -> Check {
+        if violation.breach.severity != Severity::Letter {
+            return Err(violation);
+        }
+        self.check_aside(Err(violation));
+        Ok(())
+    }
+
+    /// The result for a whole message.
+    pub(super) fn with_side_finding(&mut self, check: Check) -> Check {
+        check.and(self.side_finding.take().map_or(Ok(()), Err))
+    }
+
+    /// Whether the log of `server` has been through a snapshot or a restart. Then a wrong answer may
+    /// come from a damaged log, and not from the handler.
+    pub(crate) fn may_be_damaged(&self, server: usize) -> bool {
+        let known = &self.servers[server];
+        1 < known.incarnation
+            || 0 < known.saved.snapshot_bytes
+            || !known.own_snapshots.is_empty()
+            || 0 < known.snapshot_sent_max()
+    }
+
+    pub(crate) fn quorum(&self) -> Quorum {
+        Quorum::of(self.servers.len())
+    }
+
+    pub(crate) fn known_state(&self, server: usize) -> KnownState {
+        self.servers[server].known_state()
+    }
+
+    /// The last leader and the last index of its snapshot, if it has one.
+    pub(crate) fn snapshot_of_leader(&self) -> Option<(usize, u64)> {
+        let (_, leader) = self.elections.leaders().next()?;
+        let covered = self.servers[leader].saved.snapshot_index;
+        (0 < covered).then_some((leader, covered))
+    }
+
+    /// Whether the messages prove that `server` never got the committed entry at `index`, neither
+    /// as an entry nor in a snapshot.
+    pub(crate) fn never_got(&self, server: usize, index: u64) -> bool {
+        let has_entry = match self.committed.entry_at(index) {
+            Some(entry) => self.entries.has_reached(entry, server),
+            None => self.entries.has_reached_index(index, server),
+        };
+        self.coverage.is_whole() && !has_entry && self.servers[server].snapshot_sent_max() < index
+    }
+
+    /// Whether a leader has begun its term with a blank entry. Paper §8.
+    pub fn has_blank_entries(&self) -> bool {
+        self.coverage.has_blank_entries || self.coverage.delivers_blank_entries
+    }
+
+    /// Whether a committed entry contains these bytes.
+    pub fn was_committed(&self, bytes: &[u8]) -> bool {
+        (1..=self.committed.max).any(|index| {
+            let entry = self.committed.entry_at(index).and_then(|id| self.entries.get(id));
+            entry.is_some_and(|entry| entry.contains(bytes))
+        })
+    }
+
+    pub(crate) fn present(&self, server: usize) -> ServerIncarnation {
+        ServerIncarnation { server, incarnation: self.servers[server].incarnation }
+    }
+
+    /// `server` starts. Its earlier incarnation is over.
+    pub(crate) fn begin_incarnation(&mut self, server: usize) -> ServerIncarnation {
+        // All its handlers have ended. A vote that it has already sent may still arrive.
+        let is_handled = |call: &OpenCall| call.to == server && 0 < call.running;
+        self.calls.retain(|_, call| !is_handled(call) || (call.granted && !call.is_over));
+        for (_, call) in self.calls.iter_mut().filter(|(_, call)| is_handled(call)) {
+            call.running = 0;
+        }
+        self.reach_if(
+            0 < self.servers[server].saved.snapshot_bytes,
+            Situation::RestartWithSnapshot,
+        );
+        self.servers[server].begin_incarnation();
+        self.present(server)
+    }
+
+    /// `who` has returned its state. `known` is the lowest term that this state may have, because
+    /// the server had shown that one before.
+    pub fn state_returned(&mut self, who: ServerIncarnation, state: State, known: u64) -> Check {
+        self.servers[who.server].shown.tell(state);
+        self.check_term(who.server, state.term, known, "what it told the test")?;
+        self.servers[who.server].terms.tell(state.term, self.at);
+        if state.is_leader {
+            let check = self.check_leader(state.term, who, "it told the test");
+            self.with_side_finding(check)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// The scenario is about to give `command` to `start` of `server`.
+    pub fn starting(&mut self, server: usize, command: &Arc<[u8]>) -> Check {
+        let known = &mut self.servers[server];
+        known.started.push((command.clone(), known.successes));
+        Ok(())
+    }
+
+    /// `start` of `server` has refused the command.
+    pub fn start_refused(&mut self, server: usize, command: &Arc<[u8]>) -> Check {
+        let known = &mut self.servers[server];
+        if let Some(place) = known.started.iter().rposition(|(given, _)| given == command) {
+            let (refused, _) = known.started.swap_remove(place);
+            known.refused.push(refused);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn saved(&mut self, server: usize, snapshot: &[u8]) -> Check {
+        if self.has_saved(server, snapshot) {
+            return Ok(());
+        }
+        self.occasions.notice(Occasion::Snapshot, server);
+        self.check_saved_snapshot(server, snapshot)
+    }
+
+    /// Whether `server` has saved this snapshot before. A snapshot of the same length counts as the
+    /// same.
+    pub(crate) fn has_saved(&self, server: usize, snapshot: &[u8]) -> bool {
+        self.servers[server].saved.snapshot_bytes == snapshot.len()
+    }
+
+    pub(crate) fn snapshot_made(&mut self, server: usize, index: u64, data: &[u8]) {
+        self.servers[server].own_snapshots.insert(index);
+        self.snapshots.add(index, data);
+    }
+}

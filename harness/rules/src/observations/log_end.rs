@@ -1,0 +1,160 @@
+//! The last entry that a server is known to hold.
+//!
+//! A server holds the entries that it has acknowledged, until it hears from the leader of a later
+//! term. It also holds the entries that it has sent as a leader. But a leader may send an
+//! entry before it has saved it, and then lose it in a crash. The entry must be saved when the leader
+//! counts its own copy.
+
+use std::fmt;
+use std::time::Duration;
+
+use lab_messages::EntryId;
+
+use crate::{Moment, seconds};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct HeldEntry {
+    pub(crate) entry: EntryId,
+    /// The term of the leader that got the acknowledgement. A server can also be this leader
+    /// itself.
+    pub(crate) leader_term: u64,
+    pub(crate) incarnation: u32,
+    reason: Reason,
+    at: Duration,
+    /// The last message since then that may have made the server cut its log. It ends at an earlier
+    /// index, or its entries come from an old leader.
+    pub(crate) older: Option<OlderMessage>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct OlderMessage {
+    index: u64,
+    at: Duration,
+    /// Its term, if that was already over. Then the message had entries, and the server must refuse
+    /// them.
+    old_term: Option<u64>,
+}
+
+impl HeldEntry {
+    /// The moments of `server` that the words about this entry name.
+    pub(crate) fn moments(&self, server: usize) -> impl Iterator<Item = Moment> {
+        let times = [self.at].into_iter().chain(self.older.map(|older| older.at));
+        times.map(move |at| Moment::Server(server, at))
+    }
+
+    /// A line about the message after which `server` may have cut its log. Empty if there is none.
+    pub(crate) fn older_message(&self, server: usize) -> String {
+        self.older.map_or(String::new(), |OlderMessage { index, at, old_term }| {
+            let at = seconds(at);
+            let came = match old_term {
+                None => format!("a message came that ends at index {index}"),
+                Some(term) => {
+                    format!("entries up to index {index} came from the old leader of term {term}")
+                }
+            };
+            format!("\nserver {server} may have cut its log at {at}: {came}")
+        })
+    }
+
+    /// If only entries of an old leader explain that the server has lost this entry, returns the
+    /// last index of those.
+    pub(crate) fn replaced_by_old_up_to(&self) -> Option<u64> {
+        self.older.filter(|older| older.old_term.is_some()).map(|older| older.index)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Reason {
+    Acknowledged,
+    Sent,
+    Counted,
+}
+
+impl fmt::Display for HeldEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let reason = match self.reason {
+            Reason::Acknowledged => "acknowledged",
+            Reason::Sent => "sent as a leader",
+            Reason::Counted => "for which it counted itself when it committed it as a leader",
+        };
+        write!(f, "{}, {reason} at {}", self.entry, seconds(self.at))
+    }
+}
+
+/// The known end of one server's log.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct LogEnd {
+    acknowledged: Option<HeldEntry>,
+    sent: Option<HeldEntry>,
+    /// The highest term of a leader that has sent it a message.
+    pub(crate) last_leader: u64,
+}
+
+impl LogEnd {
+    pub(super) fn begin_incarnation(&mut self) {
+        self.sent = None;
+    }
+
+    /// Drops an acknowledgement of old entries to a leader after `term`, which could not count it.
+    pub(super) fn release_after(&mut self, term: u64) {
+        self.acknowledged.take_if(|held| term.max(held.entry.term) < held.leader_term);
+    }
+
+    pub(crate) fn last(&self) -> Option<HeldEntry> {
+        let known = [self.acknowledged, self.sent].into_iter().flatten();
+        known.max_by_key(|held| (held.entry.term, held.entry.index))
+    }
+
+    /// The last entry that it has acknowledged to the leader of `term`.
+    pub(crate) fn acknowledged_in(&self, term: u64) -> Option<HeldEntry> {
+        self.acknowledged.filter(|held| held.leader_term == term)
+    }
+
+    /// A leader sends a message that confirms the log up to `verified`. From now on, the server may
+    /// cut entries of other leaders. `first_entry` is the first index for which the message has an
+    /// entry.
+    pub(super) fn hear(
+        &mut self,
+        leader_term: u64,
+        verified: u64,
+        first_entry: Option<u64>,
+        at: Duration,
+    ) {
+        self.last_leader = self.last_leader.max(leader_term);
+        for held in [&mut self.acknowledged, &mut self.sent] {
+            if held.is_some_and(|held| held.leader_term < leader_term) {
+                *held = None;
+            }
+            let Some(held) = held else { continue };
+            let is_cut = held.older.is_some_and(|older| older.old_term.is_none());
+            let old_term = (leader_term < held.leader_term).then_some(leader_term);
+            let may_cut = match old_term {
+                None => verified < held.entry.index,
+                Some(_) => !is_cut && first_entry.is_some_and(|first| first <= held.entry.index),
+            };
+            if may_cut {
+                held.older = Some(OlderMessage { index: verified, at, old_term });
+            }
+        }
+    }
+
+    /// The server holds the log of the leader of `leader_term` up to `entry`. It can be this leader
+    /// itself.
+    pub(super) fn hold(
+        &mut self,
+        entry: EntryId,
+        leader_term: u64,
+        reason: Reason,
+        incarnation: u32,
+        at: Duration,
+    ) {
+        let place = match reason {
+            Reason::Acknowledged | Reason::Counted => &mut self.acknowledged,
+            Reason::Sent => &mut self.sent,
+        };
+        if self.last_leader <= leader_term && place.is_none_or(|known| known.entry.is_behind(entry))
+        {
+            *place = Some(HeldEntry { entry, leader_term, incarnation, reason, at, older: None });
+        }
+    }
+}

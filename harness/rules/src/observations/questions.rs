@@ -1,0 +1,41 @@
+//! The facts that a cluster may ask its observations for.
+
+use std::collections::BTreeSet;
+
+use super::cluster::Observations;
+use super::situations::Situation;
+
+impl Observations {
+    /// Whether the scenario has called `kill` in this incarnation of `server`.
+    pub fn is_killed(&self, server: usize) -> bool {
+        self.servers[server].is_killed
+    }
+
+    /// The term and the commit index in the last AppendEntries of `leader`, if it has sent no entry of that
+    /// term.
+    pub fn announced_by_new_leader(&self, leader: usize) -> Option<(u64, u64)> {
+        Some(self.servers[leader].announced).filter(|(term, _)| !self.entries.has_entry_of(*term))
+    }
+
+    /// The server that led before the current leader.
+    pub fn former_leader(&self) -> Option<usize> {
+        let mut leaders = self.elections.leaders().map(|(_, server)| server);
+        let current = leaders.next()?;
+        leaders.find(|server| *server != current)
+    }
+
+    /// Whether any server has made or saved a snapshot.
+    pub fn has_snapshots(&self) -> bool {
+        self.servers.iter().any(|it| 0 < it.saved.snapshot_bytes || !it.own_snapshots.is_empty())
+    }
+
+    /// Whether any server has started more than once.
+    pub fn has_restarts(&self) -> bool {
+        self.servers.iter().any(|it| 1 < it.incarnation)
+    }
+
+    /// The rare situations so far.
+    pub fn situations(&self) -> &BTreeSet<Situation> {
+        &self.situations
+    }
+}

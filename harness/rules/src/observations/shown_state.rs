@@ -1,0 +1,117 @@
+//! The state of a server, as its own messages and answers show it. The text of a failure and its
+//! picture both use this, so they say the same.
+
+use lab_messages::{Reply, Rpc};
+
+use crate::role::Role;
+
+/// A server's state, as far as it has shown it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ShownState {
+    /// The role in which it last acted.
+    pub role: Role,
+    /// The highest term that it has shown.
+    pub term: u64,
+    /// The highest commit index that it has sent or accepted.
+    pub commit: u64,
+}
+
+impl ShownState {
+    /// The server acts as `role` in `term`. A message of an earlier term may come later.
+    pub fn act(&mut self, role: Role, term: u64) {
+        if self.term <= term {
+            (self.role, self.term) = (role, term);
+        }
+    }
+
+    /// The server shows `term`. It follows in each new term, until it does something else.
+    pub(crate) fn show_term(&mut self, term: u64) {
+        if self.term < term {
+            self.act(Role::Follower, term);
+        }
+    }
+
+    /// The server has returned this state to the harness.
+    pub fn tell(&mut self, state: labapi::State) {
+        if state.is_leader {
+            self.act(Role::Leader, state.term)
+        } else {
+            self.show_term(state.term)
+        }
+    }
+
+    /// The server starts again, with a snapshot up to `snapshot`.
+    pub fn restart(&mut self, snapshot: u64) {
+        (self.role, self.commit) = (Role::Follower, snapshot);
+    }
+
+    /// The server sends this request.
+    pub fn ask(&mut self, request: Rpc) {
+        match request {
+            Rpc::Vote { term } => self.act(Role::Candidate, term),
+            Rpc::Append { term, commit, .. } => {
+                self.act(Role::Leader, term);
+                self.commit = self.commit.max(commit);
+            }
+            Rpc::Snapshot { term, .. } => self.act(Role::Leader, term),
+            Rpc::PreVote | Rpc::Other => {}
+        }
+    }
+
+    /// The server sends this reply.
+    pub fn answer(&mut self, request: Rpc, reply: &Reply) {
+        let Some(asked) = request.term() else { return };
+        let term = reply.term.unwrap_or(asked);
+        self.show_term(term);
+        let is_refusal = reply.success == Some(false);
+        // A server that refuses a leader of a later term, and stays in its own, does not follow it.
+        let follows = if is_refusal { term == asked } else { term <= asked };
+        if !follows || request.is_vote() {
+            return;
+        }
+        self.act(Role::Follower, term);
+        if !is_refusal {
+            self.commit = self.commit.max(request.confirmed());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn reply(term: u64, success: bool) -> Reply {
+        Reply { term: Some(term), success: Some(success), ..Reply::default() }
+    }
+
+    #[test]
+    fn a_server_follows_in_a_new_term_until_it_acts() {
+        let mut shown = ShownState::default();
+        shown.act(Role::Leader, 3);
+        shown.act(Role::Candidate, 2);
+        assert_eq!((shown.role, shown.term), (Role::Leader, 3), "an old request left late");
+        shown.answer(Rpc::Append { term: 2, prev: 9, last: 9, commit: 9 }, &reply(4, false));
+        assert_eq!((shown.role, shown.term), (Role::Follower, 4), "its reply has a higher term");
+        assert_eq!(shown.commit, 0, "it refused the request");
+    }
+
+    #[test]
+    fn a_leader_that_ignores_a_later_leader_still_leads() {
+        let mut shown = ShownState::default();
+        shown.act(Role::Leader, 2);
+        shown.answer(Rpc::Append { term: 3, prev: 9, last: 9, commit: 9 }, &reply(2, false));
+        assert_eq!((shown.role, shown.term), (Role::Leader, 2));
+    }
+
+    #[test]
+    fn a_server_that_accepts_entries_follows_their_leader() {
+        let mut shown = ShownState::default();
+        shown.act(Role::Candidate, 3);
+        shown.answer(Rpc::Vote { term: 3 }, &reply(3, false));
+        assert_eq!(shown.role, Role::Candidate, "it only refused its vote");
+        shown.answer(Rpc::Append { term: 3, prev: 9, last: 9, commit: 5 }, &reply(3, true));
+        assert_eq!((shown.role, shown.commit), (Role::Follower, 5));
+        shown.restart(2);
+        assert_eq!((shown.term, shown.commit), (3, 2), "the commit index is not saved");
+    }
+}

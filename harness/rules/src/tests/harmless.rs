@@ -1,0 +1,149 @@
+//! Acts that look like a hazard and cannot lead to harm, each next to the one that can.
+
+use super::History;
+use crate::Breach;
+
+#[test]
+fn a_second_vote_is_a_hazard_unless_the_voter_knows_that_its_first_is_lost() {
+    for (voter, hears_winner, breach) in
+        [(3, true, Breach::SPARE_VOTE), (3, false, Breach::TWO_VOTES), (1, true, Breach::TWO_VOTES)]
+    {
+        let mut h = History::of(5);
+        h.save(3);
+        h.ask(3, 1, (0, 0));
+        h.elect(0, 1, (0, 0), &[1, 2]);
+        h.replicate(0, 1, (0, 0), &[], 0, &[if hears_winner { voter } else { 2 }]);
+        h.save(4);
+        h.ask_and_vote(4, 1, (0, 0), voter);
+        h.breaks(breach);
+    }
+}
+
+#[test]
+fn only_the_winner_may_get_a_late_vote_for_a_shorter_log() {
+    let late_vote_for = |candidate| {
+        let mut h = History::of(5);
+        h.save(candidate);
+        let late = h.ask(candidate, 1, (0, 0));
+        h.elect(0, 1, (0, 0), &[1, 2]);
+        h.replicate(0, 1, (0, 0), &[1], 0, &[3]);
+        h.arrive(late, 3);
+        h.save(3);
+        h.vote(late, 3, true);
+        h
+    };
+    late_vote_for(0).is_accepted();
+    late_vote_for(4).breaks(Breach::VOTE_FOR_STALE_LOG);
+}
+
+/// Index 1 of term 1 is committed on servers 0 and 1. Then `leader` wins term 2.
+fn after_commit(leader: usize) -> History {
+    let mut h = History::of(3);
+    h.elect(0, 1, (0, 0), &[1]);
+    h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
+    h.replicate(0, 1, (1, 1), &[], 1, &[1]);
+    h.elect(leader, 2, (1, 1), &[0]);
+    h
+}
+
+#[test]
+fn a_wrong_term_is_a_stand_in_only_in_a_heartbeat_of_a_leader_that_has_the_entry() {
+    for (leader, prev_term, entries, breach) in [
+        (1, 2, &[][..], Breach::STAND_IN_TERM),
+        (1, 0, &[], Breach::STAND_IN_TERM),
+        (1, 2, &[2], Breach::COMMITTED_MISSING),
+        (2, 2, &[], Breach::COMMITTED_MISSING),
+    ] {
+        let mut h = after_commit(leader);
+        h.append(leader, 2, (1, prev_term), entries, 0);
+        h.breaks(breach);
+    }
+}
+
+#[test]
+fn only_a_follower_with_the_committed_entry_may_accept_a_stand_in() {
+    let accepted_by = |follower| {
+        let mut h = after_commit(1);
+        let heartbeat = h.append(1, 2, (1, 2), &[], 1);
+        h.found = None;
+        h.arrive(heartbeat, follower);
+        h.save(follower);
+        h.accept(heartbeat, follower);
+        h.save(follower);
+        h.ask(follower, 3, (1, 1));
+        h
+    };
+    accepted_by(0).is_accepted();
+    accepted_by(2).breaks(Breach::SUCCESS_BEYOND_END);
+}
+
+#[test]
+fn an_unsaved_term_is_a_hazard_only_in_a_promise() {
+    for (entries, breach) in [(&[][..], Breach::TERM_SAVED_LATE), (&[1], Breach::UNSAVED_TERM)] {
+        let mut h = History::of(3);
+        h.elect(0, 1, (0, 0), &[1]);
+        let sent = h.append(0, 1, (0, 0), entries, 0);
+        h.arrive(sent, 2);
+        h.accept(sent, 2);
+        h.breaks(breach);
+    }
+}
+
+#[test]
+fn a_crash_may_lose_a_term_without_a_promise() {
+    let forgets_after = |entries| {
+        let mut h = History::of(3);
+        h.elect(0, 5, (0, 0), &[1]);
+        h.replicate(0, 5, (0, 0), entries, 0, &[2]);
+        h.restart(2);
+        h.save(2);
+        h.ask(2, 1, (0, 0));
+        h
+    };
+    forgets_after(&[]).is_accepted();
+    forgets_after(&[5]).breaks(Breach::TERM_FORGOTTEN);
+}
+
+#[test]
+fn a_request_after_a_vote_for_another_is_a_hazard_if_its_sender_saves_or_counts_its_own_vote() {
+    let asks_too = |saves_own_vote| {
+        let mut h = History::of(3);
+        h.save(0);
+        h.ask_and_vote(0, 1, (0, 0), 1);
+        if saves_own_vote {
+            h.save(1);
+        }
+        (h.ask(1, 1, (0, 0)), h)
+    };
+    asks_too(true).1.breaks(Breach::TWO_VOTES);
+    let (asked, mut h) = asks_too(false);
+    let stray = h.found.take().expect("a breach of the letter");
+    assert_eq!(stray.breach, Breach::STRAY_VOTE_REQUEST);
+    assert!(!stray.to_string().contains("itself"), "no message shows its own vote: {stray}");
+    h.arrive(asked, 2);
+    h.save(2);
+    h.vote(asked, 2, true);
+    h.deliver(asked);
+    h.tell(1, 1, true);
+    h.breaks(Breach::LEADER_WITHOUT_VOTES);
+}
+
+#[test]
+fn a_vote_in_a_known_term_needs_a_save_unless_it_repeats_the_last_one() {
+    let votes_for = |candidate| {
+        let mut h = History::of(5);
+        h.elect(0, 1, (0, 0), &[1]);
+        h.save(4);
+        let refused = h.ask(4, 2, (0, 0));
+        h.arrive(refused, 1);
+        h.save(1);
+        h.vote(refused, 1, false);
+        h.save(candidate);
+        let asked = h.ask(candidate, 2, (0, 0));
+        h.arrive(asked, 1);
+        h.vote(asked, 1, true);
+        h
+    };
+    votes_for(0).is_accepted();
+    votes_for(2).breaks(Breach::UNSAVED_VOTE);
+}

@@ -1,0 +1,336 @@
+//! A broken rule, and the facts that show it.
+
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use lab_messages::Members;
+use lab_picture::micros;
+use lab_record::{Fact, FactKind, seconds};
+
+use crate::{Breach, Check};
+
+/// A broken rule, and two facts that contradict each other.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Violation {
+    /// The kind of breach.
+    pub breach: Breach,
+    /// The expected fact.
+    pub expected: Box<str>,
+    /// The observed facts, which contradict it.
+    pub seen: String,
+    /// The time limit that the submission missed. `None` if the breach does not depend on one.
+    pub limit: Option<Duration>,
+    /// This run points to this rule. The report names it second, after the main rule of the breach.
+    pub suspect: Option<&'static str>,
+    /// The act that broke the rule. `None` if nobody is known to have done it.
+    pub act: Option<Box<Act>>,
+    report: Box<ForReport>,
+    /// The group whose servers it names by their numbers.
+    #[doc(hidden)]
+    pub group: Option<Arc<Members>>,
+}
+
+/// The parts of a violation that only its report uses.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct ForReport {
+    is_proof: bool,
+    /// The rule that explains this run better than those of the breach.
+    cause: Option<&'static str>,
+    /// The time at which the breach was found.
+    found_at: Option<Duration>,
+    moments: Vec<Moment>,
+    /// The text of the write that a read has lost or doubled.
+    write: Option<String>,
+}
+
+/// A time that the facts of a violation name, and whose event it was.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Moment {
+    /// This server did something at this time.
+    Server(usize, Duration),
+    /// This client called an operation, or got its answer.
+    Client(usize, Duration),
+    /// Something happened in the cluster.
+    At(Duration),
+}
+
+/// An act that broke a rule. The picture of a failure marks its event, if the record has one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Act {
+    /// The act of this server at the moment when the breach is found.
+    Now(usize),
+    /// The last request that this server sent to others.
+    Request(usize),
+    /// This server last sent this entry, or the snapshot that ends with it.
+    Sent {
+        /// The server.
+        server: usize,
+        /// The index of the entry.
+        index: u64,
+    },
+    /// This server became leader.
+    Election(usize),
+    /// This server applied the entry at this index.
+    Applied {
+        /// The server.
+        server: usize,
+        /// The index of the entry.
+        index: u64,
+    },
+    /// This server got or made its last snapshot.
+    Snapshot(usize),
+    /// The last answer that this client had got by this time.
+    Answer {
+        /// The number of the client.
+        client: usize,
+        /// The time.
+        until: Duration,
+    },
+    /// This server did not do what it should.
+    Nothing(usize),
+}
+
+impl Act {
+    /// The same act, with this `offset` added to the number of its server.
+    fn shifted(mut self, offset: usize) -> Self {
+        match &mut self {
+            Self::Now(server)
+            | Self::Request(server)
+            | Self::Election(server)
+            | Self::Sent { server, .. }
+            | Self::Applied { server, .. }
+            | Self::Snapshot(server)
+            | Self::Nothing(server) => *server += offset,
+            Self::Answer { .. } => {}
+        }
+        self
+    }
+
+    /// The server that did it. `None` if only its effect on a client is known.
+    #[doc(hidden)]
+    pub fn server(self) -> Option<usize> {
+        match self {
+            Self::Now(server)
+            | Self::Request(server)
+            | Self::Election(server)
+            | Self::Sent { server, .. }
+            | Self::Applied { server, .. }
+            | Self::Snapshot(server)
+            | Self::Nothing(server) => Some(server),
+            Self::Answer { .. } => None,
+        }
+    }
+}
+
+impl Violation {
+    /// A violation with its two facts. `expected` continues the word "expected".
+    pub fn new(breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> Self {
+        let (expected, seen) = (expected.into().into(), seen.into());
+        Self {
+            breach,
+            expected,
+            seen,
+            limit: None,
+            suspect: None,
+            act: None,
+            report: Box::new(ForReport { is_proof: breach.is_proof, ..ForReport::default() }),
+            group: None,
+        }
+    }
+
+    /// The rules that may be broken, the most likely one first.
+    #[doc(hidden)]
+    pub fn rules(&self) -> Vec<&'static str> {
+        let mut rules = self.breach.rules.to_vec();
+        if let Some(suspect) = self.suspect.filter(|suspect| rules.first() != Some(suspect)) {
+            rules.retain(|rule| *rule != suspect);
+            rules.insert(rules.len().min(1), suspect);
+        }
+        if let Some(cause) = self.report.cause {
+            rules.retain(|rule| *rule != cause);
+            rules.insert(0, cause);
+        }
+        rules
+    }
+
+    /// The rule that this violation itself breaks, if there is one.
+    pub fn proven_rule(&self) -> Option<&'static str> {
+        if self.report.is_proof { self.breach.rules.first().copied() } else { None }
+    }
+
+    /// The same violation, in a run in which the symptom may have a cause that keeps its rule.
+    #[doc(hidden)]
+    pub fn unproven_if(mut self, is_doubtful: bool) -> Self {
+        self.report.is_proof &= !is_doubtful;
+        self
+    }
+
+    /// If there is a `cause`, the report names it first, and calls no rule proven.
+    #[doc(hidden)]
+    pub fn likely_caused_by(mut self, cause: Option<&'static str>) -> Self {
+        self.report.cause = cause.or(self.report.cause);
+        self.unproven_if(cause.is_some())
+    }
+
+    /// The same facts, as another breach.
+    pub(crate) fn seen_as(mut self, breach: Breach) -> Self {
+        self.report.is_proof = breach.is_proof;
+        Self { breach, ..self }
+    }
+
+    /// Its facts name these moments. The picture links each to its event.
+    pub fn recalling(mut self, moments: impl IntoIterator<Item = Moment>) -> Self {
+        self.report.moments.extend(moments);
+        self
+    }
+
+    /// A read has lost or doubled the write of this `text`. The trail follows that write.
+    pub fn about_write(mut self, text: &str) -> Self {
+        self.report.write = Some(text.to_owned());
+        self
+    }
+
+    /// The text that [`Violation::about_write`] has named.
+    #[doc(hidden)]
+    pub fn write(&self) -> Option<&str> {
+        self.report.write.as_deref()
+    }
+
+    /// The time at which the breach was found.
+    #[doc(hidden)]
+    pub fn found_at(&self) -> Option<Duration> {
+        self.report.found_at
+    }
+
+    /// The rule that explains this run better than those of the breach.
+    #[doc(hidden)]
+    pub fn likely_cause(&self) -> Option<&'static str> {
+        self.report.cause
+    }
+
+    /// The client whose operation has missed the limit.
+    #[doc(hidden)]
+    pub fn waiting_client(&self) -> Option<usize> {
+        let client = |moment: &Moment| match *moment {
+            Moment::Client(client, _) => Some(client),
+            Moment::Server(..) | Moment::At(_) => None,
+        };
+        self.limit.and_then(|_| self.report.moments.iter().find_map(client))
+    }
+
+    /// Its act, with the place of the server among all servers of the run.
+    #[doc(hidden)]
+    pub fn act_in_run(&self) -> Option<Act> {
+        Some(self.act.as_ref()?.shifted(self.group.as_ref().map_or(0, |members| members.offset)))
+    }
+
+    /// Its facts, one for each line. Servers have their places among all servers of the run.
+    #[doc(hidden)]
+    pub fn facts(&self) -> Vec<Fact> {
+        let offset = self.group.as_ref().map_or(0, |members| members.offset);
+        let expected = format!("expected {}", self.expected);
+        let expected = expected.lines().map(|line| Fact::new(FactKind::Expected, line));
+        let mut facts: Vec<Fact> = expected.collect();
+        let first_seen = facts.len();
+        facts.extend(self.seen.lines().map(|line| Fact::new(FactKind::Seen, line)));
+        let actor = self.act_in_run().and_then(Act::server);
+        facts.iter_mut().take(first_seen + 1).for_each(|fact| fact.server = actor);
+        if let Some(fact) = facts.get_mut(first_seen) {
+            fact.at_us = self.report.found_at.map(micros);
+        }
+        for moment in &self.report.moments {
+            let (Moment::Server(_, at) | Moment::Client(_, at) | Moment::At(at)) = *moment;
+            let words = seconds(at);
+            let Some(fact) = facts.iter_mut().find(|it| it.words.contains(&words)) else {
+                continue;
+            };
+            fact.at_us = Some(micros(at));
+            (fact.server, fact.client) = match *moment {
+                Moment::Server(server, _) => (Some(offset + server), None),
+                Moment::Client(client, _) => (None, Some(client)),
+                Moment::At(_) => (None, None),
+            };
+        }
+        let label = self.group.as_ref().and_then(|members| members.label.as_ref());
+        let label = label.map(|label| format!("these are servers of {label}"));
+        facts.extend(label.map(|words| Fact::new(FactKind::Setting, words)));
+        facts
+    }
+
+    /// This act broke the rule, unless another one is already named.
+    pub fn by(self, act: Act) -> Self {
+        Self { act: self.act.or_else(|| Some(Box::new(act))), ..self }
+    }
+
+    /// Its numbers of servers are those of this group.
+    #[doc(hidden)]
+    pub fn in_group(self, members: &Arc<Members>) -> Self {
+        Self { group: Some(members.clone()), ..self }
+    }
+
+    /// Names this rule second, after the main rule of the breach.
+    #[doc(hidden)]
+    pub fn suspecting(self, suspect: Option<&'static str>) -> Self {
+        Self { suspect: self.suspect.or(suspect), ..self }
+    }
+
+    /// Adds the time at the end of the first line of `seen`.
+    #[doc(hidden)]
+    pub fn at(mut self, time: Duration) -> Self {
+        let end = self.seen.find('\n').unwrap_or(self.seen.len());
+        self.report.found_at = Some(time);
+        self.seen.insert_str(end, &format!(", at {}", seconds(time)));
+        self
+    }
+
+    /// Adds the missed limit. A slow machine is an excuse only if it took a large part of that time.
+    pub fn within(self, limit: Duration) -> Self {
+        Self { limit: Some(limit), ..self }
+    }
+}
+
+impl fmt::Display for Violation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}\n{}", self.expected, self.seen)?;
+        match self.group.as_ref().and_then(|members| members.label.as_ref()) {
+            Some(label) => write!(f, "\nthese are servers of {label}"),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Checks a count against its limit. `what` names the things that were counted.
+pub fn check_at_most(most: u64, count: u64, breach: Breach, what: &str) -> Check {
+    if count <= most {
+        return Ok(());
+    }
+    Err(Violation::new(breach, format!("at most {most} {what}"), format!("there were {count}")))
+}
+
+/// A command for a message. Shows only the beginning of a long one.
+pub fn shown(command: &[u8]) -> String {
+    const MOST: usize = 24;
+    let text = String::from_utf8_lossy(&command[..command.len().min(MOST)]);
+    match command.len() {
+        0..=MOST => format!("`{text}`"),
+        bytes => format!("`{text}...` ({bytes} bytes)"),
+    }
+}
+
+/// "servers 0, 1 and 2"; "no server".
+pub fn servers(numbers: &[usize]) -> String {
+    match numbers {
+        [] => "no server".to_owned(),
+        [one] => format!("server {one}"),
+        [most @ .., last] => {
+            let most: Vec<_> = most.iter().map(ToString::to_string).collect();
+            format!("servers {} and {last}", most.join(", "))
+        }
+    }
+}
+
+/// Added to a fact that a server may have forgotten in a crash.
+pub(crate) fn before_crash(has_crashed: bool) -> &'static str {
+    if has_crashed { ", before it crashed" } else { "" }
+}

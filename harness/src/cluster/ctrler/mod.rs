@@ -1,8 +1,0 @@
-//! A shard controller under test, and its clients.
-
-mod admin;
-mod cluster;
-
-pub use admin::Admin;
-pub(crate) use cluster::Ctrler;
-pub use cluster::CtrlerCluster;

@@ -1,0 +1,344 @@
+//! The events of a run, and the state of each server after them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lab_messages::{GroupIndex, Party, ServerId};
+use lab_picture::{Event, FORMAT, Kind, Picture, Standing, micros};
+use lab_rules::{Act, Role, Violation};
+use labapi::State;
+use labrt_host::{Failure, FailureKind};
+
+use super::lane::Lane;
+use super::links::Links;
+use super::words::{Description, Happening, Repeats};
+use crate::recording::{Body, RunRecord};
+
+/// The same refusal is one event within this time, in microseconds.
+const REPEATS: u64 = 1_000_000;
+
+/// If a breach is found within this time after the last event of a server, the event shows it. In
+/// microseconds.
+const JUST_NOW: u64 = 2_000;
+
+/// A picture while it is drawn.
+pub(super) struct Trace<'a> {
+    pub(super) record: &'a RunRecord,
+    /// The time of the current entry, in microseconds.
+    pub(super) now: u64,
+    /// The events, without their words.
+    pub(super) events: Vec<Event>,
+    /// The meaning of each event.
+    pub(super) meanings: Vec<Meaning>,
+    /// The state of each server, and one more lane for clients and the harness.
+    pub(super) lanes: Vec<Lane>,
+    /// The links of each group.
+    pub(super) links: Vec<Links>,
+    /// The events of each call of the record.
+    pub(super) arrows: Vec<Arrows>,
+    /// The place of an event, and a lane at which one of its messages has arrived.
+    pub(super) reached: BTreeSet<(usize, usize)>,
+    /// The event with which each client began its operation.
+    pub(super) operations: BTreeMap<usize, usize>,
+    /// The event with which a server last answered each client.
+    pub(super) answers: BTreeMap<usize, usize>,
+    /// The requests between groups, each with the calling and the called group.
+    pub(super) sent_between_groups: BTreeSet<([Option<GroupIndex>; 2], &'a Body)>,
+    pub(super) cuts: Cuts,
+}
+
+pub(super) struct Meaning {
+    pub(super) description: Description,
+    pub(super) repeats: Repeats,
+    pub(super) is_request: bool,
+}
+
+/// The events of a request and of its answer.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Arrows {
+    pub(super) sent: usize,
+    pub(super) answered: Option<usize>,
+}
+
+/// The cuts of single links.
+#[derive(Default)]
+pub(super) struct Cuts {
+    /// The parties that each party cannot reach, since the last event.
+    pub(super) new: BTreeMap<String, Vec<String>>,
+    pub(super) is_any: bool,
+}
+
+impl<'a> Trace<'a> {
+    pub(super) fn new(record: &'a RunRecord) -> Self {
+        let servers = record.groups.iter().map(|members| members.len()).sum::<usize>();
+        Self {
+            record,
+            now: 0,
+            events: Vec::new(),
+            meanings: Vec::new(),
+            lanes: vec![Lane::default(); servers + 1],
+            links: record.groups.iter().map(|members| Links::new(members.len())).collect(),
+            arrows: vec![Arrows::default(); record.calls.len()],
+            reached: BTreeSet::new(),
+            operations: BTreeMap::new(),
+            answers: BTreeMap::new(),
+            sent_between_groups: BTreeSet::new(),
+            cuts: Cuts::default(),
+        }
+    }
+
+    pub(super) fn has_raft(&self) -> bool {
+        self.record.groups.iter().any(|members| members.has_raft)
+    }
+
+    pub(super) fn lane_of(&self, party: Party) -> usize {
+        match party {
+            Party::Server(server) => self.record.groups[server.group.0].offset + server.number,
+            Party::Client(_) | Party::Test => self.others(),
+        }
+    }
+
+    /// Adds an event that is only words, and returns its place.
+    pub(super) fn say(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
+        self.push(lane, Happening::Said(words.into()), kind)
+    }
+
+    /// The words of the event at `place`.
+    pub(super) fn words(&self, place: usize) -> String {
+        let Meaning { description, repeats, .. } = &self.meanings[place];
+        description.words(self.events[place].index, *repeats)
+    }
+
+    /// The lane after the servers, for clients and the harness.
+    pub(super) fn others(&self) -> usize {
+        self.lanes.len() - 1
+    }
+
+    /// Adds an event that happens now, and returns its place.
+    pub(super) fn push(&mut self, lane: usize, what: impl Into<Description>, kind: Kind) -> usize {
+        let at = self.now;
+        let description = what.into();
+        let is_refusal = matches!(description.what, Happening::Refuses(_));
+        let event = Event { at, lane, kind, is_refusal, ..Event::default() };
+        self.meanings.push(Meaning { description, repeats: Repeats::Once, is_request: false });
+        self.events.push(Event { now: self.lanes[lane].take_change(self.now), ..event });
+        self.touch(lane, self.events.len() - 1);
+        if kind != Kind::Quiet {
+            self.lanes[lane].last_event = Some(self.events.len() - 1);
+        }
+        self.events.len() - 1
+    }
+
+    /// The event at `place` goes on now, in `lane`.
+    pub(super) fn touch(&mut self, lane: usize, place: usize) {
+        self.lanes[lane].latest = Some((place, self.now));
+    }
+
+    /// Adds an event for each server whose links have changed.
+    pub(super) fn push_link_changes(&mut self) {
+        for (group, members) in self.record.groups.iter().enumerate() {
+            let (first, links, lanes) = (members.offset, &mut self.links[group], &self.lanes);
+            let changes =
+                links.changes(|server| lanes[first + server].standing != Standing::Crashed);
+            for (server, words) in changes {
+                let alone = self.links[group].is_alone(server);
+                self.lanes[first + server].standing =
+                    if alone { Standing::CutOff } else { Standing::Connected };
+                self.say(first + server, words, Kind::Fault);
+            }
+        }
+        self.push_cuts();
+    }
+
+    /// Adds one event for each party whose single links were cut.
+    pub(super) fn push_cuts(&mut self) {
+        for (from, to) in std::mem::take(&mut self.cuts.new) {
+            let (lane, to) = (self.lane_of(self.record.directory.party(&from)), to.join(", "));
+            let subject = if lane == self.others() { format!("{from} ") } else { String::new() };
+            self.say(lane, format!("{subject}does not reach {to}"), Kind::Fault);
+        }
+    }
+
+    /// Adds an event about entry `index`. Events about several entries in a row become one.
+    pub(super) fn push_entry(
+        &mut self,
+        lane: usize,
+        what: Happening,
+        index: u64,
+        detail: String,
+    ) -> usize {
+        let change = self.lanes[lane].take_change(self.now);
+        if let Some(place) = self.lanes[lane].last_event
+            && let Some((first, last)) = self.events[place].index
+            && last + 1 == index
+            && self.meanings[place].description.what == what
+        {
+            let event = &mut self.events[place];
+            event.index = Some((first, index));
+            event.now.then(change);
+            self.touch(lane, place);
+            return place;
+        }
+        let place = self.push(lane, what, Kind::Step);
+        let event = &mut self.events[place];
+        (event.index, event.detail, event.now) = (Some((index, index)), detail, change);
+        place
+    }
+
+    /// Adds the answer of `lane` to the request of event `cause`. For a while, the same refusal is
+    /// the same event.
+    pub(super) fn push_answer(
+        &mut self,
+        lane: usize,
+        answer: Description,
+        kind: Kind,
+        cause: usize,
+    ) -> usize {
+        let is_same = |place: &usize| {
+            let event = &self.events[*place];
+            let caller = |cause: usize| self.events[cause].lane;
+            self.meanings[*place].description == answer
+                && event.cause.map(caller) == Some(caller(cause))
+                && self.now < event.at + REPEATS
+        };
+        let may_repeat =
+            matches!(answer.what, Happening::Refuses(_)) && !self.lanes[lane].has_new_term();
+        if may_repeat && let Some(place) = self.lanes[lane].last_event.filter(is_same) {
+            let repeats = &mut self.meanings[place].repeats;
+            let before = if let Repeats::Answers { count } = *repeats { count } else { 1 };
+            *repeats = Repeats::Answers { count: before + 1 };
+            self.touch(lane, place);
+            return place;
+        }
+        let place = self.push(lane, answer, kind);
+        self.events[place].cause = Some(cause);
+        place
+    }
+
+    pub(super) fn begins_incarnation(&mut self, id: ServerId) {
+        let server = self.lane_of(Party::Server(id));
+        if self.lanes[server].standing == Standing::Crashed {
+            let alone = self.links[id.group.0].was_alone(id.number);
+            self.lanes[server].restart(if alone { Standing::CutOff } else { Standing::Connected });
+            let place = self.say(server, "restarts", Kind::Fault);
+            let names = std::mem::take(&mut self.lanes[server].watched).into_keys();
+            self.events[place].now.watched = names.map(|name| (name, String::new())).collect();
+        }
+    }
+
+    /// `server` has returned its state to the harness.
+    pub(super) fn state_returned(&mut self, server: usize, state: State) {
+        let shown = &mut self.lanes[server].shown;
+        let before = *shown;
+        shown.tell(state);
+        if before != *shown {
+            let leads = if state.is_leader { "leads" } else { "is in" };
+            self.say(server, format!("says: {leads} term {}", state.term), Kind::Step);
+        }
+    }
+
+    /// The log of the leader `server` has these terms after `prev`.
+    pub(super) fn add_leader_entries(&mut self, server: usize, prev: u64, terms: &[u64]) {
+        let known = self.lanes[server].last_entry().index;
+        for (index, term) in (prev + 1..).zip(terms) {
+            self.lanes[server].add_entries(index - 1, &[*term]);
+            if known < index {
+                self.push_entry(server, Happening::NewEntries, index, String::new());
+            }
+        }
+    }
+
+    /// A rule is broken. The trace ends here.
+    pub(super) fn broken(&mut self, violation: &Violation) {
+        let act = violation.act_in_run();
+        let cause = act.and_then(|act| self.event_of(act));
+        let server = act.and_then(Act::server);
+        self.fails(server, cause, violation.seen.lines().next().unwrap_or_default());
+    }
+
+    /// A rule is broken, and the run goes on.
+    pub(super) fn warns(&mut self, violation: &Violation) {
+        let server = violation.act_in_run().and_then(Act::server);
+        let words = format!("warning: {}", violation.breach.symptom);
+        self.say(server.unwrap_or(self.others()), words, Kind::Fault);
+    }
+
+    /// The event that shows this act, if there is one.
+    fn event_of(&self, act: Act) -> Option<usize> {
+        let last = |is_it: &dyn Fn(&Event) -> bool| self.events.iter().rposition(is_it);
+        let is_about = |event: &Event, wanted: u64| {
+            event.index.is_some_and(|(first, last)| first <= wanted && wanted <= last)
+        };
+        match act {
+            Act::Now(server) => {
+                let (place, at) = self.lanes.get(server)?.latest?;
+                (self.now < at + JUST_NOW).then_some(place)
+            }
+            Act::Request(server) => Some(self.lanes.get(server)?.round.as_ref()?.place),
+            Act::Election(server) => {
+                last(&|event| event.lane == server && event.now.role == Some(Role::Leader.into()))
+            }
+            Act::Sent { server, index } => (0..self.events.len()).rfind(|place| {
+                let event = &self.events[*place];
+                event.lane == server && self.meanings[*place].is_request && is_about(event, index)
+            }),
+            Act::Applied { server, index } => last(&|event| {
+                event.lane == server && event.now.applied.is_some() && is_about(event, index)
+            }),
+            Act::Snapshot(server) => {
+                last(&|event| event.lane == server && event.now.snapshot.is_some())
+            }
+            Act::Answer { client, until } => last(&|event| {
+                let is_answer = event.lane == self.others() && event.cause.is_some();
+                is_answer && event.client == Some(client) && event.at <= micros(until)
+            }),
+            Act::Nothing(_) => None,
+        }
+    }
+
+    /// Ends the trace with a failure. The first failure counts.
+    fn fails(&mut self, server: Option<usize>, cause: Option<usize>, fact: &str) {
+        let lane = server.unwrap_or(usize::MAX).min(self.others());
+        let place = self.say(lane, fact, Kind::Failure);
+        self.events[place].cause = cause;
+    }
+
+    /// The run has ended with a failure.
+    pub(super) fn ends(&mut self, failure: &Failure) {
+        let message = failure.message.lines().next().unwrap_or_default();
+        let fact = match failure.kind {
+            FailureKind::Panic => format!("panics: {message}"),
+            kind => format!("{}: {message}", kind.title()),
+        };
+        let stuck = failure.threads.iter().find(|it| !it.holds.is_empty() && it.waits.is_some());
+        let machine = failure.machine.as_ref().or(stuck.and_then(|it| it.machine.as_ref()));
+        let server = machine
+            .map(|machine| self.lane_of(self.record.directory.party(machine)))
+            .filter(|lane| *lane != self.others());
+        // The last event is innocent, unless the server repeats it without end.
+        let endless = if failure.kind == FailureKind::StepLimit { server } else { None };
+        let latest = endless.and_then(|server| self.lanes.get(server)?.latest);
+        self.fails(server, latest.map(|(place, _)| place), &fact);
+    }
+
+    /// The whole picture. A message that changed nothing stays quiet, unless a later event reacted
+    /// to it.
+    pub(super) fn picture(mut self) -> Picture {
+        for place in (0..self.events.len()).rev() {
+            self.events[place].words = self.words(place);
+            let event = &self.events[place];
+            if let (Kind::Step, Some(cause)) = (event.kind, event.cause) {
+                let cause = &mut self.events[cause];
+                cause.kind = if cause.kind == Kind::Quiet { Kind::Step } else { cause.kind };
+            }
+        }
+        Picture {
+            format: FORMAT,
+            servers: self.others(),
+            groups: self.named_groups(),
+            is_without_raft: !self.has_raft(),
+            others: if self.operations.is_empty() { "the test" } else { "clients" }.to_owned(),
+            events: self.events,
+            ..Picture::default()
+        }
+    }
+}

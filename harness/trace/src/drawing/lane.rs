@@ -1,0 +1,160 @@
+//! The state of one server, as its messages show it.
+
+use std::collections::BTreeMap;
+
+use lab_messages::EntryId;
+use lab_picture::{Change, Standing};
+use lab_rules::ShownState;
+
+/// The same request to several servers, perhaps several times.
+#[derive(Clone, Debug)]
+pub(super) struct Round {
+    pub(super) place: usize,
+    /// The first server to which it was sent, and how often.
+    pub(super) to: usize,
+    pub(super) count: u32,
+    /// When it was sent last.
+    pub(super) until: u64,
+}
+
+/// The state of a server, and its last events.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Lane {
+    pub(super) shown: ShownState,
+    pub(super) standing: Standing,
+    pub(super) applied: u64,
+    /// The last index that the snapshot covers, and the terms of the entries after it.
+    base: (u64, u64),
+    terms: Vec<u64>,
+    /// The last value of each variable that the submission watches.
+    pub(super) watched: BTreeMap<String, String>,
+    pub(super) led: u64,
+    /// The term and the candidate of its last vote.
+    pub(super) vote: Option<(u64, usize)>,
+    /// The last term in which it stood for election, and the servers whose votes it has received.
+    pub(super) votes: (u64, Vec<usize>),
+    /// The highest term in a reply that it received.
+    pub(super) heard: u64,
+    /// Its last request.
+    pub(super) round: Option<Round>,
+    /// Its last event that is not quiet.
+    pub(super) last_event: Option<usize>,
+    /// Its event that changed last, and when. New messages can change an old event.
+    pub(super) latest: Option<(usize, u64)>,
+    /// The first index at which the log differs from that of the last event.
+    changed_from: Option<u64>,
+    /// The state at the last event, apart from the log.
+    reported: Change,
+}
+
+impl Lane {
+    /// The server starts again, with its saved state.
+    pub(super) fn restart(&mut self, standing: Standing) {
+        self.shown.restart(self.base.0);
+        (self.standing, self.applied) = (standing, 0);
+    }
+
+    /// The server has applied everything up to `index`, so it believes that this is committed.
+    pub(super) fn apply(&mut self, index: u64) {
+        self.applied = index;
+        self.shown.commit = self.shown.commit.max(index);
+    }
+
+    pub(super) fn last_entry(&self) -> EntryId {
+        let term = self.terms.last().copied().unwrap_or(self.base.1);
+        EntryId { index: self.base.0 + self.terms.len() as u64, term }
+    }
+
+    /// Whether the known part of the log shows that it lacks this entry.
+    pub(super) fn lacks(&self, entry: EntryId) -> bool {
+        let has_other =
+            self.term_at(entry.index).is_some_and(|term| term != 0 && term != entry.term);
+        has_other || self.last_entry().index < entry.index
+    }
+
+    fn term_at(&self, index: u64) -> Option<u64> {
+        let place = index.checked_sub(self.base.0 + 1)?;
+        self.terms.get(usize::try_from(place).ok()?).copied()
+    }
+
+    /// The log has these terms after `prev`. An entry that conflicts is removed with all later
+    /// ones. Returns whether there are new entries, and how many old ones were removed.
+    pub(super) fn add_entries(&mut self, prev: u64, terms: &[u64]) -> (bool, u64) {
+        let before = self.last_entry().index;
+        for (index, term) in (prev + 1..).zip(terms) {
+            if index <= self.base.0 || self.term_at(index) == Some(*term) {
+                continue;
+            }
+            let dropped = (before + 1).saturating_sub(index);
+            self.set_last_index(index - 1);
+            self.mark_changed(index);
+            self.terms.extend(&terms[(index - prev - 1) as usize..]);
+            return (true, dropped);
+        }
+        (false, 0)
+    }
+
+    /// The log ends at `index`. Entries in between that are not known get term 0.
+    pub(super) fn set_last_index(&mut self, index: u64) {
+        let length = usize::try_from(index.saturating_sub(self.base.0)).unwrap_or(usize::MAX);
+        if length != self.terms.len() && length < 1 << 20 {
+            self.mark_changed(1 + index.min(self.last_entry().index));
+            self.terms.resize(length, 0);
+        }
+    }
+
+    fn mark_changed(&mut self, index: u64) {
+        self.changed_from = Some(self.changed_from.map_or(index, |known| known.min(index)));
+    }
+
+    /// A snapshot replaces the log up to `index`. The later entries stay if the log has the last
+    /// entry of the snapshot.
+    pub(super) fn snapshot(&mut self, index: u64, term: Option<u64>) {
+        if index <= self.base.0 {
+            return;
+        }
+        let known = self.term_at(index);
+        let keeps = term.is_none_or(|term| known == Some(term));
+        let covered = if keeps { (index - self.base.0) as usize } else { self.terms.len() };
+        self.terms.drain(..covered.min(self.terms.len()));
+        self.base = (index, known.or(term).unwrap_or_default());
+        self.mark_changed(index + 1);
+        self.shown.commit = self.shown.commit.max(index);
+    }
+
+    /// Whether its term has changed since the last event.
+    pub(super) fn has_new_term(&self) -> bool {
+        self.reported.term.unwrap_or_default() != self.shown.term
+    }
+
+    /// The commit index, if it has moved since the last event.
+    pub(super) fn new_commit(&self) -> Option<u64> {
+        let commit = self.shown.commit;
+        (self.reported.commit.unwrap_or_default() < commit).then_some(commit)
+    }
+
+    /// The changes since the last call. If an event sums up several, their last time counts.
+    pub(super) fn take_change(&mut self, now: u64) -> Change {
+        fn update<T: Copy + Default + PartialEq>(reported: &mut Option<T>, new: T) -> Option<T> {
+            let before = reported.replace(new).unwrap_or_default();
+            (before != new).then_some(new)
+        }
+        let base = self.base.0;
+        let log = self.changed_from.take().map(|from| {
+            let from = from.max(base + 1);
+            (from, self.terms.iter().skip((from - base - 1) as usize).copied().collect())
+        });
+        let reported = &mut self.reported;
+        Change {
+            role: update(&mut reported.role, self.shown.role.into()),
+            term: update(&mut reported.term, self.shown.term),
+            standing: update(&mut reported.standing, self.standing),
+            commit: update(&mut reported.commit, self.shown.commit),
+            applied: update(&mut reported.applied, self.applied),
+            snapshot: update(&mut reported.snapshot, base),
+            log,
+            watched: BTreeMap::new(),
+            until: Some(now),
+        }
+    }
+}

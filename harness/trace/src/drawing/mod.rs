@@ -1,0 +1,16 @@
+//! Draws the picture of a run from its record, when the run is over.
+
+mod calls;
+mod effects;
+mod events;
+mod groups;
+mod journal;
+mod lane;
+mod links;
+#[cfg(test)]
+mod tests;
+mod threads;
+mod timeline;
+mod words;
+
+pub use timeline::draw;

@@ -1,0 +1,154 @@
+//! The events of the trace, and how it sums up repeated ones.
+
+use std::time::Duration;
+
+use lab_cluster::{ClientRequest, Event, ServerEvent};
+use lab_history::KvInput;
+use lab_messages::{EntryId, GroupIndex, Members, ServerId};
+use lab_picture::Kind;
+use lab_rules::{Act, Breach, Violation};
+
+use super::events::Trace;
+use super::lane::Lane;
+use super::links::Links;
+use super::words::{Happening, Refusal};
+use crate::recording::RunRecord;
+
+fn members(group: usize, offset: usize) -> Members {
+    Members {
+        group: GroupIndex(group),
+        label: None,
+        names: vec![String::new(); 3],
+        offset,
+        has_raft: true,
+    }
+}
+
+fn of_three() -> Trace<'static> {
+    let record = RunRecord { groups: vec![members(0, 0).into()], ..RunRecord::default() };
+    Trace::new(Box::leak(Box::new(record)))
+}
+
+fn delivers(number: usize, index: u64) -> Event {
+    let server = ServerId { group: GroupIndex(0), number };
+    Event::Server(server, ServerEvent::Delivers(index, String::new()))
+}
+
+fn gets(client: usize) -> Event {
+    Event::Calls(client, ClientRequest::Kv(KvInput::get("k")))
+}
+
+#[test]
+fn the_clients_keep_the_last_lane_when_a_group_is_added() {
+    let mut record = RunRecord { timeline: Some(Vec::new()), ..RunRecord::default() };
+    let [first, second] = [members(0, 0), members(1, 3)].map(|it| Event::Group(it.into()));
+    [first, gets(0), delivers(2, 1), second].into_iter().for_each(|event| record.see(event));
+    let events = super::draw(&record, None).events;
+    assert_eq!([events[0].lane, events[1].lane], [6, 2]);
+}
+
+#[test]
+fn the_same_refusal_again_is_one_event() {
+    let mut trace = of_three();
+    let asked = [0, 2].map(|leader| trace.say(leader, "sends 7", Kind::Quiet));
+    let refuses = |trace: &mut Trace<'_>, cause| {
+        trace.push_answer(1, Happening::Refuses(Refusal::OlderLog).into(), Kind::Step, cause)
+    };
+    let first = refuses(&mut trace, asked[0]);
+    assert_eq!([refuses(&mut trace, asked[0]), refuses(&mut trace, asked[0])], [first; 2]);
+    assert_eq!(trace.words(first), "refuses: older log (3 times)");
+    let other = refuses(&mut trace, asked[1]);
+    assert_ne!(other, first, "this answer is for another leader");
+    assert_eq!(trace.words(other), "refuses: older log");
+    assert_eq!([asked[1], other].map(|place| trace.events[place].is_refusal), [false, true]);
+}
+
+#[test]
+fn a_message_is_lost_if_no_copy_arrives() {
+    let mut trace = of_three();
+    let sent = trace.say(0, "stands for term 1", Kind::Step);
+    trace.loses(sent, 1);
+    trace.loses(sent, 2);
+    assert_eq!(trace.events[sent].lost, [1, 2]);
+    trace.reaches(sent, 1);
+    assert_eq!(trace.events[sent].lost, [2], "the second copy has arrived");
+    trace.loses(sent, 1);
+    assert_eq!(trace.events[sent].lost, [2], "the third copy does not matter");
+}
+
+#[test]
+fn several_cuts_are_one_sentence() {
+    let mut links = Links::new(3);
+    for (from, to) in [(0, 1), (1, 0), (0, 2), (2, 0), (1, 2), (2, 1)] {
+        links.set(from, to, true);
+    }
+    assert!(links.changes(|_| true).is_empty(), "all servers are connected");
+    links.set(0, 1, false);
+    let one_way = [(0, "does not reach 1"), (1, "hears nothing of 0")];
+    assert_eq!(links.changes(|_| true), one_way.map(|(server, words)| (server, words.to_owned())));
+    [(1, 0), (0, 2), (2, 0)].iter().for_each(|(from, to)| links.set(*from, *to, false));
+    let changes = links.changes(|_| true);
+    assert_eq!(changes[0], (0, "cut off".to_owned()), "{changes:?}");
+}
+
+#[test]
+fn a_log_that_conflicts_ends_where_the_new_entries_end() {
+    let mut lane = Lane::default();
+    assert_eq!(lane.add_entries(0, &[1, 1, 1]), (true, 0));
+    assert_eq!(
+        lane.add_entries(0, &[1, 1]),
+        (false, 0),
+        "the log has these, and keeps the later ones"
+    );
+    assert_eq!(lane.add_entries(1, &[2]), (true, 2), "entries 2 and 3 are removed");
+    assert_eq!(lane.last_entry(), EntryId { index: 2, term: 2 });
+    lane.snapshot(2, None);
+    assert_eq!(lane.last_entry(), EntryId { index: 2, term: 2 }, "the snapshot has the last entry");
+}
+
+/// A trace in which server 1 applies 4 and 5, sends a heartbeat, and client 2 gets an answer.
+fn told() -> Trace<'static> {
+    let mut trace = of_three();
+    trace.on_event(&delivers(1, 4), None);
+    trace.on_event(&delivers(1, 5), None);
+    trace.say(1, "heartbeat", Kind::Quiet);
+    trace.on_event(&gets(2), None);
+    trace.on_event(&Event::Returns(2, "got `v`".to_owned()), None);
+    trace
+}
+
+/// The words of the event that the picture marks if this act broke a rule.
+fn marked(act: Act) -> Option<String> {
+    let mut trace = told();
+    trace.broken(&Violation::new(Breach::OUT_OF_ORDER, "one thing", "another").by(act));
+    let failure = trace.events.last().expect("the failure is an event");
+    Some(trace.words(failure.cause?))
+}
+
+#[test]
+fn the_failure_marks_the_event_that_shows_the_act() {
+    let until = Duration::MAX;
+    for (act, words) in [
+        (Act::Now(1), "heartbeat"),
+        (Act::Applied { server: 1, index: 4 }, "applies 4-5"),
+        (Act::Answer { client: 2, until }, "client 2: got `v`"),
+    ] {
+        assert_eq!(marked(act).as_deref(), Some(words), "{act:?}");
+    }
+}
+
+#[test]
+fn the_failure_marks_no_event_if_none_shows_the_act() {
+    for act in [
+        Act::Nothing(1),
+        Act::Now(0),
+        Act::Applied { server: 1, index: 6 },
+        Act::Applied { server: 0, index: 4 },
+        Act::Answer { client: 1, until: Duration::MAX },
+        Act::Snapshot(1),
+        Act::Election(1),
+        Act::Request(1),
+    ] {
+        assert_eq!(marked(act), None, "{act:?}");
+    }
+}

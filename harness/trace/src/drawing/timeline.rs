@@ -1,0 +1,139 @@
+//! Goes through the timeline of a record, and gives each entry its events in the picture.
+
+use lab_cluster::{Event, ServerEvent};
+use lab_messages::{Party, ServerId};
+use lab_picture::{Kind, Picture, Standing, micros};
+use lab_record::places::line_of;
+use lab_rules::Role;
+use labapi::{SaveChange, Started};
+use labrt_host::{Failure, Place};
+
+use super::events::Trace;
+use super::threads::threads;
+use super::words::Happening;
+use crate::recording::{Entry, RunRecord};
+
+/// The picture of a run that was recorded for one, and that has ended with `failure`.
+pub fn draw(record: &RunRecord, failure: Option<&Failure>) -> Picture {
+    let mut trace = Trace::new(record);
+    for (at, entry) in record.timeline.iter().flatten() {
+        trace.now = micros(*at).max(trace.now);
+        match entry {
+            Entry::Cluster(event, place) => trace.on_event(event, *place),
+            Entry::Message(call, stage) => trace.on_message(*call, *stage),
+            Entry::Journal(entry) => trace.on_journal(entry),
+            Entry::Print(party, line) => {
+                trace.say(trace.lane_of(*party), line, Kind::Print);
+            }
+        }
+    }
+    // An earlier breach of a rule stays the failure.
+    if !record.is_over
+        && let Some(failure) = failure
+    {
+        trace.ends(failure);
+    }
+    Picture { threads: failure.map(threads).unwrap_or_default(), ..trace.picture() }
+}
+
+impl Trace<'_> {
+    pub(super) fn on_event(&mut self, event: &Event, place: Option<Place>) {
+        use ServerEvent::{Crashes, Link, Starts};
+        // A scenario changes many links in a row. The next other event sums them up.
+        if !matches!(
+            event,
+            Event::Group(_)
+                | Event::Cut(..)
+                | Event::CutsEnd
+                | Event::Server(_, Starts(_) | Crashes | Link(..))
+        ) {
+            self.push_link_changes();
+        }
+        let others = self.others();
+        match event {
+            Event::Server(server, event) => self.on_server(*server, event, place),
+            Event::Cut(from, to) => {
+                self.cuts.new.entry(from.clone()).or_default().push(to.clone());
+                self.cuts.is_any = true;
+            }
+            Event::CutsEnd if self.cuts.is_any => {
+                self.cuts.is_any = false;
+                self.push_cuts();
+                self.say(others, "all cut links work again", Kind::Fault);
+            }
+            Event::Calls(client, request) => {
+                let place = self.say(others, format!("client {client}: {request}"), Kind::Step);
+                self.events[place].client = Some(*client);
+                self.operations.insert(*client, place);
+            }
+            Event::Returns(client, words) => {
+                let place = self.say(others, format!("client {client}: {words}"), Kind::Step);
+                let answer = self.answers.remove(client);
+                self.events[place].client = Some(*client);
+                self.events[place].cause = answer.or(self.operations.get(client).copied());
+            }
+            Event::Configuration(config) => {
+                let place =
+                    self.say(others, format!("configuration {}", config.number), Kind::Fault);
+                self.events[place].detail = format!("owners {:?}", config.shards);
+            }
+            Event::Step(words) => {
+                self.say(others, words, Kind::Fault);
+            }
+            Event::Warning(violation) => self.warns(violation),
+            Event::Failure(violation) => self.broken(violation),
+            Event::Group(_) | Event::CutsEnd | Event::Query { .. } => {}
+        }
+    }
+
+    fn on_server(&mut self, id: ServerId, event: &ServerEvent, place: Option<Place>) {
+        let server = self.lane_of(Party::Server(id));
+        let (lane, source) = (&mut self.lanes[server], place.and_then(line_of).unwrap_or_default());
+        let (words, kind) = match *event {
+            ServerEvent::Starts(_) => return self.begins_incarnation(id),
+            ServerEvent::Link(to, passes) => {
+                return self.links[id.group.0].set(id.number, to, passes);
+            }
+            ServerEvent::Tells(state) => return self.state_returned(server, state),
+            ServerEvent::Saves(change) => return self.saved(server, change, source),
+            ServerEvent::Accepts(Started { index, term }) => {
+                lane.shown.act(Role::Leader, term);
+                return self.add_leader_entries(server, index.saturating_sub(1), &[term]);
+            }
+            ServerEvent::Delivers(index, ref command) => {
+                lane.apply(index);
+                let place = self.push_entry(server, Happening::Applies, index, command.clone());
+                self.events[place].source = source;
+                return;
+            }
+            ServerEvent::Crashes => {
+                lane.standing = Standing::Crashed;
+                ("crashes".to_owned(), Kind::Fault)
+            }
+            ServerEvent::Stalls(true) => ("threads stalled".to_owned(), Kind::Fault),
+            ServerEvent::Stalls(false) => ("threads run freely".to_owned(), Kind::Fault),
+            ServerEvent::DeliversNoEntry(index) => (format!("delivers index {index}"), Kind::Step),
+            ServerEvent::DeliversSnapshot(index) => {
+                lane.apply(index);
+                (format!("applies snapshot up to {index}"), Kind::Step)
+            }
+            ServerEvent::Snapshots(index) => {
+                lane.snapshot(index, None);
+                (format!("snapshot up to {index}"), Kind::Step)
+            }
+            ServerEvent::SnapshotsAgain(index) => {
+                (format!("`snapshot` up to {index} again"), Kind::Step)
+            }
+        };
+        self.say(server, words, kind);
+    }
+
+    fn saved(&mut self, server: usize, change: SaveChange, source: String) {
+        let words = match change {
+            SaveChange::RaftState => "saves",
+            SaveChange::Snapshot => "saves a snapshot",
+        };
+        let place = self.say_aside(server, words, Kind::Quiet);
+        self.events[place].source = source;
+    }
+}

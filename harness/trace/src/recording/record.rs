@@ -1,0 +1,146 @@
+//! The data of a recorded run: its calls, the actions of its servers, and the operations of its
+//! clients.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use lab_cluster::{ClientRequest, Event};
+use lab_history::KvInput;
+use lab_messages::{GroupIndex, Members, Parties, Party};
+use labapi::{Config, SaveChange, State};
+use labrpc_host::Stage;
+use labrt_host::Place;
+use labrt_host::watch::JournalEntry;
+use smallvec::SmallVec;
+
+use super::call::Call;
+use super::threads::{Context, Threads};
+
+/// Everything that is known of one run.
+#[derive(Default)]
+pub struct RunRecord {
+    /// All events in their order. `None` if nobody will draw them.
+    pub(crate) timeline: Option<Vec<(Duration, Entry)>>,
+    pub(crate) groups: Vec<Arc<Members>>,
+    pub(crate) directory: Arc<Parties>,
+    /// Whether a rule is broken, which ends the record.
+    pub(crate) is_over: bool,
+    /// In the order in which they were sent. A request that arrives twice is two calls.
+    pub calls: Vec<Call>,
+    /// The places in `calls`, by the network's number of the call.
+    pub(crate) numbers: BTreeMap<u64, SmallVec<[usize; 1]>>,
+    /// The actions of all servers, in order.
+    pub deeds: Vec<Deed>,
+    /// Each entry that a leader has sent, by its group, index and term.
+    pub entries: BTreeMap<(GroupIndex, u64, u64), SentEntry>,
+    /// The operations of all clients, in the order of their calls.
+    pub operations: Vec<Operation>,
+    /// The answers of the controller.
+    pub queries: Vec<Query>,
+    /// Each configuration, with the time at which it was made.
+    pub configs: Vec<(Duration, Config)>,
+    /// The reason why each thread ran.
+    pub threads: Threads,
+    /// The party on each machine.
+    pub(crate) machines: BTreeMap<u32, Party>,
+    pub(crate) byte_count: usize,
+}
+
+/// One event of the timeline.
+pub(crate) enum Entry {
+    /// An event of the cluster, and the line at which it happened.
+    Cluster(Box<Event>, Option<Place>),
+    /// A stage of the call at this place in [`RunRecord::calls`].
+    Message(usize, Stage),
+    /// A thread has logged a line, or has shown a variable.
+    Journal(Box<JournalEntry>),
+    Print(Party, String),
+}
+
+/// An action of a server.
+#[derive(Clone, Copy)]
+pub struct Deed {
+    /// Its time.
+    pub at: Duration,
+    /// The server.
+    pub by: Party,
+    /// The action.
+    pub action: Action,
+    /// The thread that did it, if that is known.
+    pub context: Option<Context>,
+}
+
+/// The kind of a [`Deed`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// The number is a place in [`RunRecord::calls`].
+    Sends(usize),
+    /// It replies to the call at this place.
+    Answers(usize),
+    /// It delivers this index.
+    Delivers(u64),
+    /// It delivers a snapshot up to this index.
+    DeliversSnapshot(u64),
+    /// It saves something new.
+    Saves(SaveChange),
+    /// `start` has returned this index.
+    Accepts(u64),
+    /// It returns its state to the test.
+    Tells(State),
+    /// It starts again.
+    Restarts,
+}
+
+/// An entry that a leader has sent.
+pub struct SentEntry {
+    /// The time at which it was first sent.
+    pub at: Duration,
+    /// The leader that did that.
+    pub by: Party,
+    /// The bytes of its command.
+    pub command: Vec<u8>,
+    /// The term of the latest leader that has sent it.
+    pub latest_term: u64,
+}
+
+/// An operation of a client.
+pub struct Operation {
+    /// The number of the client.
+    pub client: usize,
+    /// The request to its clerk.
+    pub request: ClientRequest,
+    /// Its beginning.
+    pub called: Duration,
+    /// Its end.
+    pub returned: Option<Duration>,
+}
+
+/// A server or a clerk has got a configuration from the controller.
+pub struct Query {
+    /// The time of the answer.
+    pub at: Duration,
+    /// The party that has asked.
+    pub by: Party,
+    /// `None` for the latest one.
+    pub asked: Option<u64>,
+    /// The number in the answer.
+    pub got: u64,
+}
+
+impl Operation {
+    /// `None` unless it is for a key/value service with a log.
+    pub fn input(&self) -> Option<&KvInput> {
+        match &self.request {
+            ClientRequest::Kv(input) => Some(input),
+            _ => None,
+        }
+    }
+
+    /// Whether the clerk made this call during the operation.
+    pub fn has(&self, call: &Call) -> bool {
+        call.from == Party::Client(self.client)
+            && self.called <= call.sent
+            && self.returned.is_none_or(|returned| call.sent <= returned)
+    }
+}

@@ -1,0 +1,202 @@
+//! Reads the runtime's journal: the reason why each thread runs, and the lines that it has passed.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use labrt_host::watch::{Action, JournalEntry, Position};
+use labrt_host::{Operation, Place};
+use smallvec::SmallVec;
+
+/// A thread remembers only its first lines. They show which function it began in.
+const PLACES_MAX: usize = 4;
+
+/// The event from outside a server that made one of its threads run. A thread passes it on to the
+/// threads that it starts or wakes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stimulus {
+    /// The number is a place in the record's calls.
+    Request(usize),
+    /// The call has ended, with or without a reply.
+    Reply(usize),
+    /// The wait at this line has ended at this time.
+    Timer(Place, Duration),
+    /// The test has started this thread, to call a method.
+    Test(u64),
+}
+
+/// A thread at one moment.
+#[derive(Clone, Copy, Debug)]
+pub struct Context {
+    pub thread: u64,
+    pub place: Place,
+    pub stimulus: Stimulus,
+}
+
+pub struct Thread {
+    pub name: String,
+    pub machine: Option<u32>,
+    pub spawned_at: Place,
+    pub stimulus: Stimulus,
+    /// The first lines at which it took a lock, waited or woke another thread.
+    pub places: SmallVec<[Place; PLACES_MAX]>,
+    pub first_lock: Option<Duration>,
+    /// Its last lock, unless it has waited or handed something over since.
+    last_lock: Option<Place>,
+    /// Its last call, and whether it has yet to show where it goes on after that.
+    calling: Option<usize>,
+    is_resuming: bool,
+    /// The thread from which it last received a message of a channel.
+    pub(crate) sender: Option<Context>,
+}
+
+/// A thread took a lock twice without a wait, and another thread of its machine took one in between.
+pub struct Gap {
+    /// The time of the second lock.
+    pub at: Duration,
+    /// The machine of both threads.
+    pub machine: u32,
+    /// The thread that was overtaken.
+    pub thread: u64,
+    /// The line of its first lock.
+    pub first: Place,
+    /// The line of its second lock.
+    pub second: Place,
+    /// The line of the other thread.
+    pub other: Place,
+}
+
+#[derive(Default)]
+pub struct Threads {
+    pub all: BTreeMap<u64, Thread>,
+    pub gaps: Vec<Gap>,
+    /// The thread that last took a lock on each machine.
+    lockers: BTreeMap<u32, Position>,
+    /// The call whose handler is the next thread that starts, and its method.
+    pub(crate) arriving: Option<(usize, &'static str)>,
+}
+
+/// Something that an entry of the journal shows about a call.
+pub(crate) enum News {
+    Handler(usize, u64),
+    Resumed(usize, Place),
+}
+
+impl Threads {
+    pub(crate) fn context(&self, position: Position) -> Option<Context> {
+        let Position { thread, place, .. } = position;
+        Some(Context { thread, place, stimulus: self.all.get(&thread)?.stimulus })
+    }
+
+    pub(crate) fn begins_call(&mut self, thread: u64, call: usize) {
+        if let Some(thread) = self.all.get_mut(&thread) {
+            thread.calling = Some(call);
+        }
+    }
+
+    pub(crate) fn ends_call(&mut self, thread: u64) {
+        if let Some(thread) = self.all.get_mut(&thread)
+            && let Some(call) = thread.calling
+        {
+            thread.stimulus = Stimulus::Reply(call);
+            thread.is_resuming = true;
+            thread.last_lock = None;
+        }
+    }
+
+    pub(crate) fn read(&mut self, entry: &JournalEntry) -> Option<News> {
+        match &entry.action {
+            Action::Spawns(new, name) => return self.spawns(entry.by, *new, name),
+            Action::Locks => self.locks(entry.by?, entry.at),
+            Action::Waits(operation) if is_delay(*operation) => {}
+            Action::Waits(_) => self.all.get_mut(&entry.by?.thread)?.last_lock = None,
+            Action::Wakes(_, operation) | Action::TimesOut(_, operation)
+                if is_delay(*operation) =>
+            {
+                return None;
+            }
+            Action::Wakes(woken, Operation::Rpc) => {
+                self.ends_call(woken.thread);
+                return None;
+            }
+            Action::Wakes(woken, operation) => match entry.by {
+                Some(by) => self.wakes(by, *woken, *operation),
+                None => self.times_out(*woken, entry.at),
+            },
+            Action::TimesOut(woken, _) => self.times_out(*woken, entry.at),
+            Action::Watches(..) | Action::Logs { .. } => return None,
+        }
+        self.passes(entry.by?)
+    }
+
+    fn passes(&mut self, position: Position) -> Option<News> {
+        let thread = self.all.get_mut(&position.thread)?;
+        if thread.places.len() < PLACES_MAX && !thread.places.contains(&position.place) {
+            thread.places.push(position.place);
+        }
+        let is_resuming = std::mem::take(&mut thread.is_resuming);
+        is_resuming.then_some(News::Resumed(thread.calling?, position.place))
+    }
+
+    fn spawns(&mut self, by: Option<Position>, new: Position, name: &str) -> Option<News> {
+        let handles = self.arriving.take().filter(|(_, method)| *method == name);
+        let parent = by.filter(|by| by.machine == new.machine).and_then(|by| self.context(by));
+        let stimulus = match (handles, parent) {
+            (Some((call, _)), _) => Stimulus::Request(call),
+            (None, Some(parent)) => parent.stimulus,
+            (None, None) => Stimulus::Test(new.thread),
+        };
+        let thread = Thread {
+            name: name.to_owned(),
+            machine: new.machine,
+            spawned_at: new.place,
+            stimulus,
+            places: SmallVec::new(),
+            first_lock: None,
+            last_lock: None,
+            calling: None,
+            is_resuming: false,
+            sender: None,
+        };
+        self.all.insert(new.thread, thread);
+        handles.map(|(call, _)| News::Handler(call, new.thread))
+    }
+
+    fn locks(&mut self, by: Position, at: Duration) {
+        let (Some(machine), Some(thread)) = (by.machine, self.all.get_mut(&by.thread)) else {
+            return;
+        };
+        thread.first_lock.get_or_insert(at);
+        let other = self.lockers.insert(machine, by).filter(|other| other.thread != by.thread);
+        if let (Some(first), Some(other)) = (thread.last_lock.replace(by.place), other) {
+            let (second, other) = (by.place, other.place);
+            self.gaps.push(Gap { at, machine, thread: by.thread, first, second, other });
+        }
+    }
+
+    fn wakes(&mut self, by: Position, woken: Position, operation: Operation) {
+        // A receiver that makes room gets the message of the thread that it wakes.
+        let (from, to) = if operation == Operation::Send { (woken, by) } else { (by, woken) };
+        let Some(context) = self.context(from).filter(|_| from.machine == to.machine) else {
+            return;
+        };
+        let is_channel = matches!(operation, Operation::Send | Operation::Receive);
+        if let Some(receiver) = self.all.get_mut(&to.thread) {
+            receiver.stimulus = context.stimulus;
+            receiver.sender = is_channel.then_some(context);
+        }
+        if let Some(sender) = self.all.get_mut(&from.thread).filter(|_| is_channel) {
+            sender.last_lock = None;
+        }
+    }
+
+    fn times_out(&mut self, woken: Position, at: Duration) {
+        if let Some(thread) = self.all.get_mut(&woken.thread) {
+            thread.stimulus = Stimulus::Timer(woken.place, at);
+        }
+    }
+}
+
+/// Whether such a wait only delays a thread, which then goes on with the same work.
+fn is_delay(operation: Operation) -> bool {
+    matches!(operation, Operation::Lock | Operation::Read | Operation::Write | Operation::Stall)
+}

@@ -1,0 +1,247 @@
+//! Fills the record while the run goes on.
+
+use std::time::Duration;
+
+use lab_cluster::{Event, ServerEvent};
+use lab_messages::{AppendArgs, EntryId, Party, Request, Rpc, Transit, sender};
+use lab_record::places::line_of;
+use labrpc_host::Stage;
+use labrt_host::watch::{self, JournalEntry, position};
+use labrt_host::{Place, now};
+use smallvec::SmallVec;
+
+use super::call::{Body, Call};
+use super::record::{Action, Deed, Entry, Operation, Query, RunRecord, SentEntry};
+use super::threads::{Context, News};
+
+/// A record with more bytes of messages keeps only what a picture needs, and gives no trail.
+const BYTES_MAX: usize = 64 << 20;
+
+impl RunRecord {
+    /// Whether it has everything that a trail needs.
+    pub fn is_whole(&self) -> bool {
+        self.byte_count <= BYTES_MAX
+    }
+
+    pub(super) fn push(&mut self, entry: Entry) {
+        if let Some(timeline) = &mut self.timeline {
+            timeline.push((now(), entry));
+        }
+    }
+
+    pub(super) fn read(&mut self, entry: JournalEntry) {
+        if let watch::Action::Logs { .. } | watch::Action::Watches(..) = entry.action {
+            return self.push(Entry::Journal(Box::new(entry)));
+        }
+        if !self.is_whole() {
+            return;
+        }
+        match self.threads.read(&entry) {
+            Some(News::Handler(call, thread)) => self.calls[call].handler = Some(thread),
+            Some(News::Resumed(call, place)) => self.calls[call].resumed_at = Some(place),
+            None => {}
+        }
+    }
+
+    /// The party on this machine, if it is known yet.
+    pub fn party_on(&self, machine: u32) -> Option<Party> {
+        self.machines.get(&machine).copied()
+    }
+
+    /// The first line of the submission that this thread has passed.
+    pub fn line_of_thread(&self, thread: u64) -> Option<String> {
+        self.threads.all.get(&thread)?.places.iter().find_map(|place| line_of(place))
+    }
+
+    pub(crate) fn see(&mut self, event: Event) {
+        let mut place = None;
+        match &event {
+            Event::Group(members) => self.groups.push(members.clone()),
+            Event::Server(server, event) => place = self.see_server(Party::Server(*server), event),
+            Event::Calls(client, request) => {
+                let (client, request) = (*client, request.clone());
+                self.operations.push(Operation { client, request, called: now(), returned: None });
+            }
+            Event::Returns(client, _) => self.ends_operation(*client),
+            Event::Configuration(config) => self.configs.push((now(), config.clone())),
+            &Event::Query { ref by, asked, got } => {
+                self.queries.push(Query { at: now(), by: self.directory.party(by), asked, got });
+            }
+            Event::Failure(_) => self.is_over = true,
+            Event::Cut(..) | Event::CutsEnd | Event::Step(_) | Event::Warning(_) => {}
+        }
+        self.push(Entry::Cluster(Box::new(event), place));
+    }
+
+    /// Returns the line of the event, if that is known.
+    fn see_server(&mut self, server: Party, event: &ServerEvent) -> Option<Place> {
+        // The thread of a service has just received the delivery.
+        let delivering = || self.threads.all.get(&position()?.thread)?.sender;
+        let (action, context) = match *event {
+            ServerEvent::Starts(machine) => {
+                let is_first = !self.machines.values().any(|known| *known == server);
+                self.machines.insert(machine, server);
+                if is_first {
+                    return None;
+                }
+                (Action::Restarts, None)
+            }
+            ServerEvent::Tells(state) => (Action::Tells(state), None),
+            ServerEvent::Accepts(started) => (Action::Accepts(started.index), None),
+            ServerEvent::Saves(change) => (Action::Saves(change), self.context()),
+            ServerEvent::Delivers(index, _) | ServerEvent::DeliversNoEntry(index) => {
+                (Action::Delivers(index), delivering())
+            }
+            ServerEvent::DeliversSnapshot(index) => (Action::DeliversSnapshot(index), delivering()),
+            _ => return None,
+        };
+        self.add(server, action, context);
+        Some(context?.place)
+    }
+
+    fn add(&mut self, by: Party, action: Action, context: Option<Context>) {
+        if self.is_whole() {
+            self.deeds.push(Deed { at: now(), by, action, context });
+        }
+    }
+
+    fn context(&self) -> Option<Context> {
+        self.threads.context(position()?)
+    }
+
+    pub(super) fn see_message(&mut self, transit: &Transit<'_>) {
+        let labrpc_host::Event { stage, ref message, at } = *transit.event;
+        if stage == Stage::RequestSent {
+            self.sends(transit);
+        }
+        let Some(places) = self.numbers.get_mut(&message.call().0) else { return };
+        let mut place = places[0];
+        match stage {
+            Stage::RequestDispatched => self.arrives(place, at),
+            Stage::DuplicateDispatched => {
+                let copy = Call {
+                    original: Some(place),
+                    handler: None,
+                    reply: None,
+                    answer: None,
+                    delivered: None,
+                    resumed_at: None,
+                    ..self.calls[place].clone()
+                };
+                place = self.calls.len();
+                places.push(place);
+                self.byte_count += copy.request.len();
+                self.calls.push(copy);
+                self.arrives(place, at);
+            }
+            Stage::ReplySent => {
+                let thread = position().map(|it| it.thread);
+                place =
+                    *places.iter().find(|it| self.calls[**it].handler == thread).unwrap_or(&place);
+                self.answers(place, transit);
+            }
+            Stage::ReplyDelivered => {
+                self.calls[place].delivered = Some(at);
+                if let Some(sender) = self.calls[place].sender {
+                    self.threads.ends_call(sender.thread);
+                }
+            }
+            Stage::RequestSent | Stage::RequestDropped(_) | Stage::ReplyDropped(_) => {}
+        }
+        self.push(Entry::Message(place, stage));
+    }
+
+    fn arrives(&mut self, place: usize, at: Duration) {
+        self.calls[place].arrived = Some(at);
+        self.threads.arriving = Some((place, self.calls[place].method));
+    }
+
+    fn answers(&mut self, place: usize, transit: &Transit<'_>) {
+        let body = Body::whole(transit.event.message.bytes());
+        let body = if self.is_whole() { body } else { body.shortened() };
+        self.byte_count += body.len();
+        self.calls[place].reply = Some((transit.event.at, body));
+        self.calls[place].answer = Some(transit.reply());
+        self.add(self.calls[place].to, Action::Answers(place), self.context());
+    }
+
+    fn sends(&mut self, transit: &Transit<'_>) {
+        let (message, place) = (&transit.event.message, self.calls.len());
+        let (from, to) = transit.parties();
+        let (mut rpc, mut terms) = (transit.request().map_or(Rpc::Other, Rpc::of), SmallVec::new());
+        let entry = match transit.request() {
+            Some(
+                &(Request::Vote { term, last }
+                | Request::PreVote { may_be_vote: Some((term, last)) }),
+            ) => {
+                rpc = Rpc::Vote { term };
+                last
+            }
+            Some(Request::Append(args)) => {
+                terms = self.appends(from, args);
+                args.prev
+            }
+            Some(Request::Snapshot(args)) => args.last,
+            _ => EntryId::default(),
+        };
+        let player = if from == Party::Test { sender(message.bytes()) } else { None };
+        let sender = self.context().map(|it| Context { place: message.place(), ..it });
+        if let Some(sender) = sender {
+            self.threads.begins_call(sender.thread, place);
+        }
+        if let Some(machine) = message.caller_machine() {
+            self.machines.insert(machine, from);
+        }
+        let mut request = Body::whole(message.bytes());
+        if rpc.last().is_some() || !self.is_whole() {
+            request = request.shortened();
+        }
+        self.byte_count += size_of::<Call>() + request.len();
+        self.numbers.insert(message.call().0, [place].into());
+        self.calls.push(Call {
+            from,
+            to,
+            player,
+            method: message.method().method,
+            rpc,
+            entry,
+            terms,
+            request,
+            sent: transit.event.at,
+            place: message.place(),
+            sender,
+            arrived: None,
+            original: None,
+            handler: None,
+            reply: None,
+            answer: None,
+            delivered: None,
+            resumed_at: None,
+        });
+        self.add(from, Action::Sends(place), sender);
+    }
+
+    /// Keeps the entries of a request, and returns their terms as a [`Call`] has them.
+    fn appends(&mut self, by: Party, args: &AppendArgs<'_>) -> SmallVec<[(u64, usize); 1]> {
+        for (index, entry) in (args.prev.index + 1..).zip(&args.entries) {
+            let (Some(group), Some(entry)) = (by.group(), entry) else { continue };
+            let known = self.entries.entry((group, index, entry.term)).or_insert_with(|| {
+                let command = entry.command.bytes().to_vec();
+                self.byte_count += command.len();
+                SentEntry { at: now(), by, command, latest_term: 0 }
+            });
+            known.latest_term = known.latest_term.max(args.term);
+        }
+        let runs =
+            args.entries.chunk_by(|one, next| one.map(|it| it.term) == next.map(|it| it.term));
+        runs.map(|run| (run[0].map_or(0, |entry| entry.term), run.len())).collect()
+    }
+
+    /// The operations of a lock consist of those of its clerk, so the innermost one ends.
+    fn ends_operation(&mut self, client: usize) {
+        let is_open = |it: &&mut Operation| it.client == client && it.returned.is_none();
+        if let Some(operation) = self.operations.iter_mut().rfind(is_open) {
+            operation.returned = Some(now());
+        }
+    }
+}
