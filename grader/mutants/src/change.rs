@@ -26,7 +26,15 @@ pub struct Change {
 /// # Errors
 /// If a change does not match the sources.
 pub fn apply(changes: &[Change], root: &Path) -> Result<BTreeMap<String, String>, CatalogueError> {
-    let mut texts = BTreeMap::<String, String>::new();
+    apply_after(BTreeMap::new(), changes, root)
+}
+
+/// Like [`apply`], after these `texts` have replaced their files.
+pub(crate) fn apply_after(
+    mut texts: BTreeMap<String, String>,
+    changes: &[Change],
+    root: &Path,
+) -> Result<BTreeMap<String, String>, CatalogueError> {
     for Change { file, find, replace } in changes {
         let text = texts.remove(file).map_or_else(|| fs::read_to_string(root.join(file)), Ok);
         let text = text.map_err(|error| unreadable(Path::new(file), &error))?;

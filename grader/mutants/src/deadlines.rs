@@ -1,11 +1,14 @@
 //! Correct solutions that are not finished, each with the tests of its deadline.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use serde::Deserialize;
 
 use crate::Change;
-use crate::catalogue::{CatalogueError, parse};
+use crate::catalogue::{CatalogueError, parse, unreadable};
+use crate::change::apply_after;
 
 const FOLDER: &str = "selftest/deadlines";
 
@@ -33,6 +36,13 @@ struct File {
     solution: Vec<Unfinished>,
 }
 
+/// The edits of an overlay in the files of earlier ones.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Edits {
+    change: Vec<Change>,
+}
+
 impl Unfinished {
     /// Reads the solutions of the workspace at `root`. There are none if a course has removed them.
     ///
@@ -49,4 +59,38 @@ impl Unfinished {
         }
         Ok(solution)
     }
+
+    /// The text of each file that its overlays write, by its path in a hand-out.
+    ///
+    /// # Errors
+    /// If an overlay cannot be read, or if one of its changes does not fit.
+    pub fn files(&self) -> Result<BTreeMap<String, String>, CatalogueError> {
+        let mut files = BTreeMap::new();
+        for overlay in &self.overlays {
+            add_sources(overlay, "", &mut files).map_err(|error| unreadable(overlay, &error))?;
+            let edits = overlay.join("changes.toml");
+            if edits.exists() {
+                let Edits { change } = parse(&edits)?;
+                files = apply_after(files, &change, overlay)?;
+            }
+        }
+        Ok(files)
+    }
+}
+
+fn add_sources(
+    folder: &Path,
+    prefix: &str,
+    files: &mut BTreeMap<String, String>,
+) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        let (path, name) = (entry.path(), format!("{prefix}{}", entry.file_name().display()));
+        if path.is_dir() {
+            add_sources(&path, &format!("{name}/"), files)?;
+        } else if name.ends_with(".rs") && !name.contains("/.") {
+            files.insert(name, fs::read_to_string(path)?);
+        }
+    }
+    Ok(())
 }

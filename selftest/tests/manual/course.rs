@@ -1,6 +1,5 @@
 //! An instructor's checkout, the hand-outs that it writes, and the solutions that students put into them.
 
-use std::path::Path;
 use std::sync::Once;
 
 use lab_mutants::Unfinished;
@@ -81,21 +80,9 @@ pub(crate) fn points_of_tests(tests: &[&str]) -> i64 {
 pub(crate) fn solve(lab: &Shell, name: &str) {
     let all = Unfinished::read_all(project()).expect("the solutions");
     let solution = all.iter().find(|it| it.name == name).expect(name);
-    let mut files = std::collections::BTreeMap::new();
-    for overlay in solution.overlays.iter().map(Shell::at) {
-        for file in files_in(&overlay.folder) {
-            let text = overlay.read(&file);
-            files.insert(file, text);
-        }
-    }
-    for (file, text) in files {
+    for (file, text) in solution.files().expect("its steps fit") {
         if !lab.folder.join(&file).exists() || lab.read(&file) != text {
             lab.write(&file, &text);
         }
     }
-}
-
-fn files_in(folder: &Path) -> Vec<String> {
-    let found = Shell::at(folder).run("find . -name '*.rs'").succeeds();
-    found.text.lines().map(str::to_owned).collect()
 }

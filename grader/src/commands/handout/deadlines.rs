@@ -49,15 +49,13 @@ fn write_changed(sources: &Sources, folder: &Path) -> std::io::Result<()> {
 
 fn sources(project: &Path, solution: &Unfinished) -> Result<Sources, GradeError> {
     let read = |folder: &Path| sources_in(folder).map_err(GradeError::not_written(folder));
+    let does_not_fit = |source| GradeError::DoesNotFit { name: solution.name.clone(), source };
     if solution.overlays.is_empty() {
-        let does_not_fit = |source| GradeError::DoesNotFit { name: solution.name.clone(), source };
         let mut reference = read(project)?;
         reference.files.extend(apply(&solution.changes, project).map_err(does_not_fit)?);
         return Ok(reference);
     }
     let mut sources = read(&project.join(SKELETONS))?;
-    for overlay in &solution.overlays {
-        sources.files.extend(read(overlay)?.files);
-    }
+    sources.files.extend(solution.files().map_err(does_not_fit)?);
     Ok(sources)
 }
