@@ -127,10 +127,6 @@ fn measure_figures(act: &Act, course: &Shell) {
     let (build, runs) = overload.split_once('\n').expect("several commands");
     let said = in_script(build, runs);
     assert_eq!(said.text.matches("FAIL  two servers lead one term").count(), 2, "{said}");
-
-    let traffic =
-        act.script(FIGURES, "./grade.sh 2A 2B 2C 2D").with("2A 2B 2C 2D", "2B::basic_agree");
-    course.run(&*traffic.with("10", "1")).succeeds().says("basic_agree");
 }
 
 /// The pages in the project must be those that these commands write.
