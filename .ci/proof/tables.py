@@ -5,9 +5,6 @@ import zlib
 
 from verdicts import Proof, Row
 
-# The first letters of the rules of each lab.
-LABS = {"lab 1": "VD", "lab 2": "LSEACRBPN", "lab 3": "K", "lab 4": "GM"}
-
 BEGIN = "<!-- .ci/prove writes the lines from here, with the checksum {checksum} -->\n"
 END = "<!-- to here -->\n"
 SECTION = re.compile(
@@ -36,10 +33,8 @@ def of_mutants(name: str, rows: list[Row]) -> list[object]:
 
 def figures(proof: Proof, version: str) -> str:
     """The section of docs/figures.md."""
-    by_lab = [
-        of_mutants(f"{lab} ({', '.join(letters)})", [it for it in proof.mutants if it.name[0] in letters])
-        for lab, letters in LABS.items()
-    ]
+    labs = sorted({row.lab for row in proof.mutants if row.lab})
+    by_lab = [of_mutants(f"lab {lab}", [row for row in proof.mutants if row.lab == lab]) for lab in labs]
     mutants = table(
         ["rules", "mutants", "caught", "by their own panic", "own rule named", "wrong rule accused"],
         [*by_lab, of_mutants("all", proof.mutants)],

@@ -12,7 +12,7 @@ from verdicts import Proof, Row, Stress
 from write import ROOT
 
 GOOD = Proof(
-    mutants=[Row("C1a", caught=1, own=1), Row("V5a", panics=True, panicked=1)],
+    mutants=[Row("C1a", lab=2, caught=1, own=1), Row("V5a", lab=1, panics=True, panicked=1)],
     variants=[Row("pre-vote", runs=10), Row("no-deletion", runs=10, failures=2)],
     independent=[Stress("timers", 1200, 1200, 0)],
     seeds=2,
@@ -62,6 +62,7 @@ class Tables(unittest.TestCase):
         text = tables.figures(GOOD, "9.9.9 (1a2b3c4d)")
         for words in ["9.9.9 (1a2b3c4d)", "| all | 2 | 2 | 1 | 1 | 0 |", "| `timers` | 1,200 | 0 | 0 |", "failed 2 runs"]:
             self.assertIn(words, text)
+        self.assertIn("| lab 1 | 1 | 1 | 1 | 0 | 0 |\n| lab 2 | 1 | 1 | 0 | 1 | 0 |", text)
         self.assertIn("| 0 of 1 |", tables.headline(replace(GOOD, mutants=[Row("C1a")])))
 
     def test_an_edit_by_hand_is_noticed(self):

@@ -15,6 +15,7 @@ class Row:
     """A mutant or a variant. docs/mutants.md describes these fields of the matrix."""
 
     name: str
+    lab: int | None = None
     panics: bool = False
     caught: int = 0
     panicked: int = 0
@@ -104,7 +105,7 @@ def read_matrix(file: Path) -> dict[str, Any]:
 
 
 def parse_rows(matrix: dict[str, Any]) -> list[Row]:
-    copied = ["name", "panics", "caught", "panicked", "undecided", "accused", "own"]
+    copied = ["name", "lab", "panics", "caught", "panicked", "undecided", "accused", "own"]
     return [
         Row(
             **{field: row[field] for field in copied},

@@ -2,6 +2,8 @@
 
 use std::fmt::Write;
 
+use lab_record::{LETTERS, Letter};
+
 use crate::{Break, Catalogue};
 
 const HEAD: &str = "\
@@ -19,28 +21,11 @@ server ([picture.md](picture.md)).
 Do not edit this page. `cargo run -p lab-selftest --example mistakes` writes it from the list of mutants.
 ";
 
-const GROUPS: [(char, &str); 14] = [
-    ('V', "A single server and its clerk"),
-    ('D', "A lock on top of it"),
-    ('L', "Locks"),
-    ('S', "Structure"),
-    ('E', "Elections"),
-    ('A', "AppendEntries at the follower"),
-    ('C', "Commit and apply"),
-    ('R', "Replies at the leader"),
-    ('P', "Persistence"),
-    ('B', "Finding the matching entry fast"),
-    ('N', "Snapshots"),
-    ('K', "A service on top"),
-    ('G', "The shard controller"),
-    ('M', "Moving shards"),
-];
-
 /// The page: all rules in order, with the mistakes that break them. Each rule has its number, its
 /// text, and the hint of the battery's messages.
 pub fn guide(catalogue: &Catalogue, rules: &[[&str; 3]]) -> String {
     let mut page = HEAD.to_owned();
-    for (initial, title) in GROUPS {
+    for &Letter { initial, title, .. } in LETTERS {
         let of_group: Vec<_> = rules.iter().filter(|[id, ..]| id.starts_with(initial)).collect();
         if of_group.is_empty() {
             continue;

@@ -30,6 +30,7 @@
 
 mod failure;
 pub mod heap;
+mod letters;
 mod overload;
 pub mod places;
 mod protocol;
@@ -40,6 +41,7 @@ pub use failure::{
     Cause, Consequence, EarlierBreach, Excerpt, Fact, FactKind, Failure, Hint, Note, RuleInWords,
     Step, causes, counted, seconds,
 };
+pub use letters::{LETTERS, Letter};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};
 pub use protocol::order::{Clock, Order};

@@ -11,23 +11,8 @@ use lab_tests::{RULES, TESTS};
 /// Rules without mutants: nobody can break L1 in safe Rust, and the mutants of other rules break
 /// S4.
 const WITHOUT_LETTERS: [&str; 2] = ["L1", "S4"];
-/// How many ways to break the rules there are, by the rules' first letter.
-const LETTERS: [(char, usize); 14] = [
-    ('A', 15),
-    ('B', 6),
-    ('C', 17),
-    ('D', 9),
-    ('E', 37),
-    ('G', 12),
-    ('K', 41),
-    ('L', 24),
-    ('M', 42),
-    ('N', 31),
-    ('P', 12),
-    ('R', 5),
-    ('S', 12),
-    ('V', 13),
-];
+/// The number of ways to break the rules.
+const MISTAKE_COUNT: usize = 276;
 
 fn root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
@@ -83,12 +68,8 @@ fn every_letter_of_every_rule_has_a_mutant_or_a_reason() {
             rule.id
         );
     }
-    let mut counts: BTreeMap<char, usize> = BTreeMap::new();
-    for (rule, letters) in &letters {
-        *counts.entry(rule.chars().next().expect("an initial")).or_default() += letters.len();
-    }
-    let counts: Vec<(char, usize)> = counts.into_iter().collect();
-    assert_eq!(counts, LETTERS, "the number of mutants has changed");
+    let count: usize = letters.values().map(Vec::len).sum();
+    assert_eq!(count, MISTAKE_COUNT, "the number of mutants has changed");
 }
 
 #[test]

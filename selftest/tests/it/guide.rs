@@ -5,10 +5,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use lab_record::{LETTERS, Letter};
 use lab_tests::RULES;
-
-/// The first letters of the rules. A number follows each.
-const LETTERS: &str = "VDLSEACRPBNKGM";
 
 /// The text of the student guide and of every page `docs/lab*.md`.
 pub(crate) fn guide() -> String {
@@ -37,7 +35,7 @@ pub(crate) fn rules_named(text: &str) -> BTreeSet<String> {
     let is_rule = |word: &&str| {
         let (letter, number) = word.split_at(word.len().min(1));
         word.is_ascii()
-            && LETTERS.contains(letter)
+            && Letter::of(letter).is_some()
             && number.parse::<u8>().is_ok_and(|number| 0 < number)
     };
     words
@@ -64,6 +62,13 @@ fn sources(folder: &str) -> Vec<(String, String)> {
         }
     }
     found
+}
+
+#[test]
+fn the_rules_have_exactly_the_declared_letters() {
+    let mut used: Vec<_> = RULES.iter().map(|rule| Letter::of(rule.id).expect(rule.id)).collect();
+    used.dedup();
+    assert_eq!(used, LETTERS, "see harness/record/src/letters.rs and harness/rules/src/guide.rs");
 }
 
 #[test]

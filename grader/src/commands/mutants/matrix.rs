@@ -7,6 +7,7 @@ use std::time::Duration;
 use colored::Colorize;
 use lab_mutants::HARMLESS_FILE;
 use lab_record::Failure;
+use lab_record::Letter;
 use serde::{Deserialize, Serialize};
 
 use super::candidate::Candidate;
@@ -50,6 +51,8 @@ pub(crate) struct Row {
     /// The rules that a message may name.
     rules: Vec<String>,
     panics: bool,
+    /// The lab of the rule that a mutant breaks.
+    lab: Option<u32>,
     /// The reason why a generated mutant may pass.
     harmless: Option<String>,
     seeds: u32,
@@ -101,6 +104,7 @@ impl Row {
             what: candidate.what.to_owned(),
             rules: candidate.rules.iter().map(|rule| (*rule).to_owned()).collect(),
             panics: candidate.panics,
+            lab: Letter::of(candidate.name).map(|letter| letter.lab),
             harmless: candidate.harmless.map(str::to_owned),
             seeds: seeds.len() as u32,
             build_s: took.as_secs_f64(),

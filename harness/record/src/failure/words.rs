@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::data::{Fact, FactKind, Failure, Hint, RuleInWords};
 use super::excerpt::Excerpt;
+use crate::Letter;
 
 /// A time for a message, such as "1.250 s".
 pub fn seconds(duration: Duration) -> String {
@@ -52,15 +53,12 @@ impl fmt::Display for Hint {
     }
 }
 
-/// The page that explains the rule with this ID.
-fn page_of(id: &str) -> &'static str {
-    match id.chars().next() {
-        _ if ["E6", "E12", "S2", "S4"].contains(&id) => "docs/lab2.md",
-        Some('V' | 'D') => "docs/lab1.md",
-        Some('E' | 'L' | 'S') => "student guide",
-        Some('K') => "docs/lab3.md",
-        Some('G' | 'M') => "docs/lab4.md",
-        _ => "docs/lab2.md",
+/// The page that explains the rule with this ID. The student guide has those of part 2A.
+fn page_of(id: &str) -> String {
+    let is_of_2a = id.starts_with(['E', 'L', 'S']) && !["E6", "E12", "S2", "S4"].contains(&id);
+    match Letter::of(id) {
+        Some(letter) if !is_of_2a => format!("docs/lab{}.md", letter.lab),
+        _ => "student guide".to_owned(),
     }
 }
 

@@ -1,0 +1,37 @@
+//! The first letters of the rules. The battery, the grader and the pages all take them from here.
+
+/// The rules whose IDs begin with one letter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Letter {
+    /// The letter.
+    pub initial: char,
+    /// The number of the lab that introduces these rules.
+    pub lab: u32,
+    /// Their subject.
+    pub title: &'static str,
+}
+
+/// All letters, in the order of the guide.
+pub const LETTERS: &[Letter] = &[
+    Letter { initial: 'V', lab: 1, title: "A single server and its clerk" },
+    Letter { initial: 'D', lab: 1, title: "A lock on top of it" },
+    Letter { initial: 'L', lab: 2, title: "Locks" },
+    Letter { initial: 'S', lab: 2, title: "Structure" },
+    Letter { initial: 'E', lab: 2, title: "Elections" },
+    Letter { initial: 'A', lab: 2, title: "AppendEntries at the follower" },
+    Letter { initial: 'C', lab: 2, title: "Commit and apply" },
+    Letter { initial: 'R', lab: 2, title: "Replies at the leader" },
+    Letter { initial: 'P', lab: 2, title: "Persistence" },
+    Letter { initial: 'B', lab: 2, title: "Finding the matching entry fast" },
+    Letter { initial: 'N', lab: 2, title: "Snapshots" },
+    Letter { initial: 'K', lab: 3, title: "A service on top" },
+    Letter { initial: 'G', lab: 4, title: "The shard controller" },
+    Letter { initial: 'M', lab: 4, title: "Moving shards" },
+];
+
+impl Letter {
+    /// The letter of the rule or the mutant with this ID.
+    pub fn of(id: &str) -> Option<Self> {
+        LETTERS.iter().copied().find(|letter| id.starts_with(letter.initial))
+    }
+}
