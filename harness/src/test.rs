@@ -170,7 +170,9 @@ impl Test {
 
     /// Whether `submission` lacks the optional lab that this test is about.
     pub(crate) fn is_ignored_for(&self, submission: Submission) -> bool {
-        (self.needs_sharding && !submission.has_sharding())
+        // The two flags are for tests that name no crates. A further lab needs no flag.
+        self.crates.iter().any(|krate| submission.lacks_lab_of(*krate))
+            || (self.needs_sharding && !submission.has_sharding())
             || (self.needs_kvsrv && !submission.has_kvsrv())
     }
 

@@ -1,6 +1,4 @@
 //! The crates that students write. `test_crates` says which tests run each of them.
-//!
-//! To add a crate, add it to [`ALL`], and bind the crate in `tests/tests/battery.rs`.
 
 use std::path::Path;
 
@@ -9,11 +7,9 @@ pub(crate) const BASE: &str = "raft";
 /// The crate of lab 1. It needs no other crate, and no other needs it.
 pub(crate) const STANDALONE: &str = "kvsrv";
 
-const ALL: [&str; 5] = [STANDALONE, BASE, "kvraft", "shardctrler", "shardkv"];
-
 /// The names of all crates, in the order of the labs.
 pub(crate) fn names() -> impl Iterator<Item = &'static str> {
-    ALL.into_iter()
+    lab_bans::STUDENT_CRATES.into_iter()
 }
 
 /// All crates but [`BASE`]. A submission can do without any of them.

@@ -27,6 +27,10 @@ pub enum StudentCrate {
     ShardKv,
 }
 
+/// The crates of each lab that a battery may leave out.
+const OPTIONAL_LABS: &[&[StudentCrate]] =
+    &[&[StudentCrate::KvSrv], &[StudentCrate::ShardCtrler, StudentCrate::ShardKv]];
+
 /// The submission that the battery tests. It has functions instead of types, so the harness and the
 /// scenarios are compiled only once for all submissions. `tests/tests/battery.rs` makes one.
 #[derive(Clone, Copy)]
@@ -159,6 +163,11 @@ impl Submission {
             StudentCrate::ShardCtrler => self.ctrler.is_some(),
             StudentCrate::ShardKv => self.shardkv.is_some(),
         }
+    }
+
+    /// Whether `krate` belongs to an optional lab of which it has no crate.
+    pub fn lacks_lab_of(&self, krate: StudentCrate) -> bool {
+        OPTIONAL_LABS.iter().any(|lab| lab.contains(&krate) && !lab.iter().any(|it| self.has(*it)))
     }
 
     /// Leaves only the `crates` that a test declares, if it declares any. So a test with a wrong

@@ -6,13 +6,14 @@ use std::fs;
 use std::path::Path;
 
 use lab_bans::ROOT_ORIGINAL;
+use lab_record::LETTERS;
 
 use super::stage;
 use crate::build::manifests;
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
-use crate::lab::STAGE_FILE;
 use crate::lab::points::Grading;
+use crate::lab::{STAGE_FILE, student_crates};
 use crate::support::files::copy;
 
 pub(super) const SKELETONS: &str = "handout";
@@ -35,10 +36,6 @@ const FRAMEWORK: &[&str] = &[
     "docs/handing-in.md",
     "docs/from-go.md",
     "docs/your-own-raft.md",
-    "docs/lab1.md",
-    "docs/lab2.md",
-    "docs/lab3.md",
-    "docs/lab4.md",
     "docs/real-cluster.md",
     "docs/glossary.md",
     "docs/mistakes.md",
@@ -55,24 +52,14 @@ const FRAMEWORK: &[&str] = &[
     "grader/build.rs",
     "grader/help",
     "grader/src",
-    "kvraft/.cargo/config.toml",
-    "kvraft/Cargo.toml",
-    "kvsrv/.cargo/config.toml",
-    "kvsrv/Cargo.toml",
     "labapi",
     "labgob",
     "labrpc",
     "labrt",
-    "raft/.cargo/config.toml",
-    "raft/Cargo.toml",
     "serve/Cargo.toml",
     "serve/page",
     "serve/src",
     "serve/tests/fixtures",
-    "shardctrler/.cargo/config.toml",
-    "shardctrler/Cargo.toml",
-    "shardkv/.cargo/config.toml",
-    "shardkv/Cargo.toml",
     "tests/Cargo.toml",
     "tests/crates",
     "tests/grading.toml",
@@ -86,9 +73,17 @@ const FRAMEWORK: &[&str] = &[
     "handout/README.md",
 ];
 
+/// [`FRAMEWORK`], the settings of each student crate, and the page of each lab.
+fn copied() -> BTreeSet<String> {
+    let settings = student_crates::names()
+        .flat_map(|name| [format!("{name}/.cargo/config.toml"), format!("{name}/Cargo.toml")]);
+    let pages = LETTERS.iter().map(|letter| format!("docs/lab{}.md", letter.lab));
+    FRAMEWORK.iter().map(|path| (*path).to_owned()).chain(settings).chain(pages).collect()
+}
+
 /// The files and folders of a hand-out that are not made by the grader.
-pub(super) fn framework() -> impl Iterator<Item = &'static str> {
-    FRAMEWORK.iter().map(|path| path.trim_start_matches("handout/"))
+pub(super) fn framework() -> impl Iterator<Item = String> {
+    copied().into_iter().map(|path| path.trim_start_matches("handout/").to_owned())
 }
 
 /// Whether `folder` has the lab with its solution, and not a hand-out.
@@ -99,8 +94,9 @@ pub(super) fn is_project(folder: &Path) -> bool {
 /// Copies the hand-out in `from`, without the files that its user has added.
 pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError> {
     replace_sources(from, folder)?;
-    for path in framework().chain(["Cargo.toml", STAGE_FILE]).filter(|it| from.join(it).exists()) {
-        copy(&from.join(path), &folder.join(path)).map_err(GradeError::not_written(folder))?;
+    let made = ["Cargo.toml", STAGE_FILE].map(str::to_owned);
+    for path in framework().chain(made).filter(|it| from.join(it).exists()) {
+        copy(&from.join(&path), &folder.join(&path)).map_err(GradeError::not_written(folder))?;
     }
     Ok(())
 }
@@ -133,7 +129,7 @@ pub(super) fn write(
         return Err(GradeError::usage(why, instead));
     }
     let mut file_count = replace_sources(&project.join(SKELETONS), folder)?;
-    for path in FRAMEWORK {
+    for path in &copied() {
         let to = folder.join(path.trim_start_matches("handout/"));
         file_count += copy(&project.join(path), &to).map_err(GradeError::not_written(to))?;
     }
@@ -171,7 +167,7 @@ fn check_manifests(project: &Path) -> Result<(), GradeError> {
 fn check_hidden_tests(project: &Path) -> Result<(), GradeError> {
     let hidden = Grading::of_project(project)?.hidden.and_then(|it| it.canonicalize().ok());
     let Some(hidden) = hidden else { return Ok(()) };
-    let mut copied = FRAMEWORK.iter().filter_map(|path| project.join(path).canonicalize().ok());
+    let mut copied = copied().into_iter().filter_map(|path| project.join(path).canonicalize().ok());
     if copied.any(|folder| hidden.starts_with(folder)) {
         let why = format!("the hidden tests in `{}` would be in the hand-out", hidden.display());
         return Err(GradeError::usage(why, "the same command after you have moved them"));

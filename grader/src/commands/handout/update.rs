@@ -39,7 +39,7 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
 
     // A source that the lab no longer has can keep it from compiling.
     let mut paths = below(new, new);
-    for place in files::framework().chain([STAGE_FILE]) {
+    for place in files::framework().chain([STAGE_FILE.to_owned()]) {
         paths.extend(below(folder, &folder.join(place)));
     }
     let all_kept = folder.join(KEPT);
