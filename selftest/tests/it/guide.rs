@@ -116,7 +116,6 @@ fn the_pages_for_labs_1_to_3_stay_short() {
         include_str!("../../../docs/lab3.md"),
         include_str!("../../../docs/handing-in.md"),
         include_str!("../../../docs/failures.md"),
-        include_str!("../../../docs/debugging.md"),
     ];
     let words: usize = pages.iter().map(|page| page.split_whitespace().count()).sum();
     assert!(words <= WORDS_MAX, "{words} words; shorten the pages to {WORDS_MAX}");

@@ -64,12 +64,11 @@ fn the_largest_values_show_in_the_network() {
 }
 
 #[test]
-fn the_pages_of_the_battery_name_each_dimension() {
-    let pages =
-        [include_str!("../../../docs/battery.md"), include_str!("../../../docs/battery-4.md")];
+fn the_page_of_the_battery_names_each_dimension() {
+    let page = include_str!("../../../docs/battery.md");
     for Dimension { name, .. } in dimensions::ALL {
         let row = format!("\n| {name}");
-        assert!(pages.iter().any(|page| page.contains(&row)), "no table has a row for `{name}`");
+        assert!(page.contains(&row), "no table has a row for `{name}`");
     }
 }
 

@@ -7,7 +7,6 @@ use crate::shell::Shell;
 pub(super) const NAME: &str = "student";
 
 const GUIDE: &str = "docs/student-guide.md";
-const DEBUGGING: &str = "docs/debugging.md";
 const FAILURES: &str = "docs/failures.md";
 const PICTURE: &str = "docs/picture.md";
 const STRESS: &str = "docs/stress.md";
@@ -63,11 +62,11 @@ fn run_tests(act: &Act, lab: &Shell) {
 
 fn read_the_log(act: &Act, lab: &Shell) {
     let line = "has read its state";
-    let of_failure = act.quote(DEBUGGING, "RUST_LOG=debug");
+    let of_failure = act.quote(FAILURES, "RUST_LOG=debug");
     lab.run(&*of_failure).succeeds_cleanly().does_not_say(line);
     lab.run(format!("MY_BUG=1 {}", &*of_failure)).exits_with(101).says(line);
-    lab.run(&*act.quote(DEBUGGING, "RUST_LOG=raft::election")).succeeds_cleanly().says(line);
-    let trace = act.quote(DEBUGGING, "RUST_LOG=info");
+    lab.run(&*act.quote(FAILURES, "RUST_LOG=raft::election")).succeeds_cleanly().says(line);
+    let trace = act.quote(FAILURES, "RUST_LOG=info");
     lab.run(&*trace).succeeds_cleanly().says(line);
     lab.run(&*trace.with("=info", "=warn")).succeeds_cleanly().does_not_say(line);
 }
@@ -124,11 +123,11 @@ fn stress(act: &Act, lab: &Shell) {
 }
 
 fn run_own_scenarios(act: &Act, lab: &Shell) {
-    lab.run(&*act.quote(DEBUGGING, "cargo test my::"))
+    lab.run(&*act.quote(FAILURES, "cargo test my::"))
         .succeeds_cleanly()
         .has_run(["my::leader_comes_back"]);
-    let stress = act.quote(DEBUGGING, "./grade.sh stress my").with("1000", "10");
+    let stress = act.quote(FAILURES, "./grade.sh stress my").with("1000", "10");
     lab.run(&*stress).succeeds_cleanly().says("total 10 runs: 10 passed");
-    let replay = act.quote(DEBUGGING, "./grade.sh replay my::");
+    let replay = act.quote(FAILURES, "./grade.sh replay my::");
     lab.run(&*replay).succeeds_cleanly().says("my::leader_comes_back passed");
 }
