@@ -1,9 +1,7 @@
-//! The likely cause of a symptom. A check in `rules` finds the symptom, and `price` says which tests it
-//! fails.
+//! The likely cause of a failure. Nothing here decides a verdict: `lab-rules` has chosen the breach.
 //!
-//! `guesses` chooses the rules that a failure names, and `reasons` weighs them.
-//! The other files read the observations of a run
-//! for one kind of symptom each, and say what they show.
+//! `evidence` writes the trail from the record of the run, and notes clues. `guesses` chooses the rules
+//! that a failure names, and `reasons` weighs them.
 
 #![forbid(unsafe_code)]
 

@@ -14,8 +14,8 @@
 //! messages by the field names of Figure 2 and Figure 13. A vote is a reply that grants it, in the
 //! term of the request.
 //!
-//! A check detects a symptom. The module `diagnosis` looks for the cause only after that. The
-//! module `price` decides whether a breach fails the test or is a warning.
+//! A check chooses the breach. `lab-diagnosis` looks for the cause only after that, and the test
+//! decides whether the breach fails it or is a warning.
 
 #![forbid(unsafe_code)]
 

@@ -1,13 +1,13 @@
 //! Follows a failure back to the lines of the submission that led to it.
 //!
-//! The runner repeats a failed run, and `recording` keeps what happens. A `scene` then picks the file for
+//! The runner repeats a failed run, and `lab-trace` keeps what happens. A `scene` then picks the file for
 //! the symptom:
 //!
 //! * a wrong step: `acts`, `signs`, `roles` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
 //! * a wrong value: `writes` and `reads`
 //!
-//! They write the *trail*, and note *clues*: facts of this run that point to a rule. `diagnosis` turns the
+//! They write the *trail*, and note *clues*: facts of this run that point to a rule. `reasons` turns the
 //! clues into guesses.
 //!
 //! Nothing here decides a verdict or proves a rule.
