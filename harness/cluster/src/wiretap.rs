@@ -1,5 +1,6 @@
 //! Records the messages of a cluster, to check them or to send them again.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -74,13 +75,15 @@ pub struct Wiretap {
     messages: Arc<Mutex<Vec<RecordedMessage>>>,
     /// Sender, receiver and time of every request, also of RPCs that the paper does not have.
     sent: Arc<Mutex<Vec<(usize, usize, Duration)>>>,
+    /// The terms in the vote requests of each server. Scenarios ask for them every millisecond.
+    candidacies: Arc<Mutex<BTreeMap<usize, Vec<u64>>>>,
 }
 
 impl Wiretap {
     /// Begins to record the messages of `cluster`.
     pub fn on(cluster: &Cluster) -> Self {
         let tap = Self::default();
-        let Self { messages, sent } = tap.clone();
+        let Self { messages, sent, candidacies } = tap.clone();
         cluster.tap(move |stage, envelope| {
             if !matches!(stage, Stage::RequestSent | Stage::ReplySent | Stage::ReplyDelivered) {
                 return;
@@ -91,10 +94,13 @@ impl Wiretap {
                 sent.lock().push((from, to, at));
             }
             let Some(kind) = envelope.kind() else { return };
-            let message = envelope.message;
+            let (message, term) = (envelope.message, envelope.request_term());
+            if let (Stage::RequestSent, Kind::RequestVote, Some(from)) = (stage, kind, from) {
+                candidacies.lock().entry(from).or_default().extend(term);
+            }
             messages.lock().push(RecordedMessage {
                 kind,
-                term: envelope.request_term(),
+                term,
                 method: message.method(),
                 call: message.call(),
                 from,
@@ -140,12 +146,7 @@ impl Wiretap {
 
     /// The highest term in which `server` stood for election.
     pub fn last_candidacy(&self, server: usize) -> Option<u64> {
-        let messages = self.messages.lock();
-        let is_own = |it: &&RecordedMessage| {
-            it.stage == Stage::RequestSent
-                && (it.kind, it.from) == (Kind::RequestVote, Some(server))
-        };
         // The requests of a term leave together, so the last few have the highest one.
-        messages.iter().rev().filter(is_own).take(16).filter_map(|request| request.term).max()
+        self.candidacies.lock().get(&server)?.iter().rev().take(16).copied().max()
     }
 }
