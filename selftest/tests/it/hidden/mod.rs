@@ -1,5 +1,6 @@
 //! The hidden tests of earlier releases still compile, and judge as they did.
 
+mod paths;
 mod release_0_3_1;
 
 use lab_tests::{Submission, TestRun, Verdict, run_test};
