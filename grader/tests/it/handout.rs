@@ -305,6 +305,27 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
 }
 
 #[test]
+fn an_update_leaves_no_page_or_folder_that_the_lab_has_given_up() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let old = folder.path();
+    assert_eq!(handout(project(), old).code, 0);
+    fs::create_dir_all(old.join("harness/src/rules/tests")).expect("a folder");
+    for file in ["harness/src/rules/tests/mod.rs", "docs/debugging.md", "docs/my-notes.md"] {
+        fs::write(old.join(file), "text").expect("a file");
+    }
+
+    assert_eq!(handout_with(project(), old, &["--update"]).code, 0);
+
+    let paths = [
+        "harness/src/rules",
+        "docs/debugging.md",
+        "docs/my-notes.md",
+        ".before-update/1/docs/debugging.md",
+    ];
+    assert_eq!(paths.map(|path| old.join(path).exists()), [false, false, true, true]);
+}
+
+#[test]
 fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
     let folder = tempfile::tempdir().expect("a folder");
     let old = folder.path();

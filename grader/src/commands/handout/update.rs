@@ -20,6 +20,8 @@ const KEPT: &str = ".before-update";
 const SETTINGS: [&str; 3] = [".gitignore", ".vscode", own_scenarios::FILE];
 /// The file in a student's crate with which `cargo test` finds the battery from there.
 const CARGO_SETTINGS: &str = ".cargo/config.toml";
+/// Earlier releases handed these out. A student would go on reading them.
+const RETIRED: [&str; 2] = ["docs/battery-4.md", "docs/debugging.md"];
 
 /// Makes the hand-out in `folder` like the one in `new`.
 pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
@@ -39,7 +41,8 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
 
     // A source that the lab no longer has can keep it from compiling.
     let mut paths = below(new, new);
-    for place in files::framework().chain([STAGE_FILE.to_owned()]) {
+    for place in files::framework().chain([STAGE_FILE.to_owned()]).chain(RETIRED.map(str::to_owned))
+    {
         paths.extend(below(folder, &folder.join(place)));
     }
     let all_kept = folder.join(KEPT);
@@ -55,6 +58,8 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
             // The copy gets the current time. With an older one, cargo would keep its last build.
             let made = fs::create_dir_all(to.parent().unwrap_or(folder));
             made.and_then(|()| fs::copy(&from, &to)).map_err(GradeError::not_written(&to))?;
+        } else {
+            remove_empty_folders_around(&to);
         }
     }
     let count = changed.len() + update_crates(new, folder, &kept)?;
@@ -74,6 +79,14 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
         );
     }
     Ok(())
+}
+
+fn remove_empty_folders_around(file: &Path) {
+    for folder in file.ancestors().skip(1) {
+        if fs::remove_dir(folder).is_err() {
+            break;
+        }
+    }
 }
 
 /// The lines about those changes that matter to a course: its parts, its points and its crates.
