@@ -27,6 +27,11 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "FILE", conflicts_with = "variants")]
     pub(crate) generated: Option<PathBuf>,
 
+    /// Build each folder in DIR as a mutant: its crates replace those of the reference. The code
+    /// runs without a sandbox, so this is not for students' submissions
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["variants", "generated", "witnesses"])]
+    pub(crate) sources: Option<PathBuf>,
+
     /// Let runs go on after a hazard, and count only harm as a catch. A random run has one trial
     #[arg(long, conflicts_with_all = ["picture", "resume"])]
     pub(crate) only_harm: bool,
@@ -71,6 +76,10 @@ pub(crate) struct MutantsArgs {
     /// Also write the matrix to FILE, as docs/mutants.md describes
     #[arg(long, value_name = "FILE")]
     pub(crate) json: Option<PathBuf>,
+
+    /// Also write the causes and failures that a report would have, as DIR/MUTANT.json
+    #[arg(long, value_name = "DIR", conflicts_with = "witnesses")]
+    pub(crate) reports: Option<PathBuf>,
 
     /// Keep each finished row in DIR, and measure only the rows that are missing there or outdated.
     /// A mutant then begins with the test that caught it last

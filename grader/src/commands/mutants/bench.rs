@@ -8,6 +8,7 @@ use lab_mutants::{apply, without_assertions};
 use super::candidate::Candidate;
 use super::hunt::Hunt;
 use super::matrix::Row;
+use super::report;
 use crate::build::arguments::Optimisation;
 use crate::build::reused::{DetachedBattery, ReusedCopies};
 use crate::build::workspace::{Framework, NotBuilt};
@@ -43,6 +44,10 @@ impl Bench<'_> {
     pub(super) fn sources(&self, candidate: &Candidate<'_>) -> Result<Sources, GradeError> {
         let changed = apply(candidate.changes, &self.options.place.workspace);
         let mut sources = self.framework.reference()?;
+        if let Some(own) = candidate.sources {
+            sources = sources.only(|krate| !own.has_crate(krate));
+            sources.files.extend(own.files.clone());
+        }
         sources.files.extend(changed.map_err(|source| candidate.does_not_fit(source))?);
         for krate in student_crates::names() {
             if let Some(root) = sources.files.get_mut(&format!("{krate}/src/lib.rs")) {
@@ -91,6 +96,9 @@ impl Bench<'_> {
         let head = Head { clock: Some(options.clock), ..Head::new(sources.digest()) };
         let folder = results::latest(&options.place.workspace, "mutants").join(candidate.name);
         results::write(&folder, head, &hunt.results);
+        if let Some(folder) = &options.reports {
+            report::write(candidate.name, &hunt.results, grading, folder)?;
+        }
         Ok(Row::new(candidate, build_time, &hunt.results))
     }
 

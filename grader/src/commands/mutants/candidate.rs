@@ -6,6 +6,7 @@ use crate::commands::cli::MutantsArgs;
 use crate::error::GradeError;
 use crate::lab::test_crates;
 use crate::run::report::RunReport;
+use crate::students::intake::Sources;
 
 /// A mutant or a variant that the grader builds and tests.
 #[derive(Clone, Debug, Default)]
@@ -24,6 +25,8 @@ pub(crate) struct Candidate<'a> {
     /// The reason why a generated mutant may pass all tests.
     pub(crate) harmless: Option<&'a str>,
     pub(crate) changes: &'a [Change],
+    /// The crates that replace those of the reference, with `--sources`.
+    pub(crate) sources: Option<&'a Sources>,
     /// The runs that show its hazards and its harm, with `--witnesses`.
     pub(crate) witness: Option<&'a Witness>,
 }
@@ -36,7 +39,9 @@ impl Candidate<'_> {
 
     /// Whether `test` runs any of the changed code.
     pub(crate) fn concerns(&self, test: &str) -> bool {
-        let mut crates = self.changes.iter().filter_map(|change| change.file.split('/').next());
+        let replaced = self.sources.iter().flat_map(|sources| sources.files.keys());
+        let files = self.changes.iter().map(|change| &change.file).chain(replaced);
+        let mut crates = files.filter_map(|file| file.split('/').next());
         crates.any(|krate| test_crates::can_run(test, krate))
     }
 
@@ -55,12 +60,14 @@ impl MutantsArgs {
         catalogue: &'a Catalogue,
         generated: Option<&'a [Generated]>,
         witnesses: &'a [Witness],
+        folders: &'a [(String, Sources)],
     ) -> Result<Vec<Candidate<'a>>, GradeError> {
         let all = match generated {
             Some(generated) => generated.iter().map(of_generated).collect(),
             None if self.witnesses => {
                 witnesses.iter().map(|it| of_witness(it, catalogue)).collect::<Result<_, _>>()?
             }
+            None if self.sources.is_some() => folders.iter().map(of_folder).collect(),
             None if self.variants => variants(catalogue),
             None => mutants(catalogue),
         };
@@ -106,6 +113,7 @@ fn mutants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         panics: mutant.panics,
         harmless: None,
         changes: &mutant.changes,
+        sources: None,
         witness: None,
     });
     candidates.collect()
@@ -132,6 +140,10 @@ fn of_generated(mutant: &Generated) -> Candidate<'_> {
         changes: &mutant.changes,
         ..Candidate::default()
     }
+}
+
+fn of_folder((name, sources): &(String, Sources)) -> Candidate<'_> {
+    Candidate { name, panics: true, sources: Some(sources), ..Candidate::default() }
 }
 
 fn of_witness<'a>(

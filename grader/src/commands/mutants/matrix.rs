@@ -300,6 +300,9 @@ impl Matrix {
     fn print_bar(&self, what: &str, reaches: &dyn Fn(&Row) -> bool) {
         // No check is needed for a mistake that is a panic.
         let rows: Vec<&Row> = self.rows.iter().filter(|row| !row.panics).collect();
+        if rows.is_empty() {
+            return;
+        }
         let not = rows.iter().filter(|row| !reaches(row));
         let not: Vec<&str> = not.map(|row| row.name.as_str()).collect();
         say!("{what}: {} of {}", rows.len() - not.len(), rows.len());

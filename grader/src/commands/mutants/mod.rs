@@ -8,8 +8,10 @@
 
 mod bench;
 mod candidate;
+mod folders;
 mod hunt;
 mod matrix;
+mod report;
 mod resume;
 mod witnesses;
 
@@ -42,7 +44,8 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let generated = options.generated.as_ref().map(|list| Generated::read_all(list, workspace));
     let generated = generated.transpose()?;
     let witnesses = if options.witnesses { Witness::read_all(workspace)? } else { Vec::new() };
-    let candidates = options.select(&catalogue, generated.as_deref(), &witnesses)?;
+    let folders = options.sources.as_deref().map_or(Ok(Vec::new()), folders::read_all)?;
+    let candidates = options.select(&catalogue, generated.as_deref(), &witnesses, &folders)?;
     for candidate in &candidates {
         apply(candidate.changes, workspace).map_err(|source| candidate.does_not_fit(source))?;
     }

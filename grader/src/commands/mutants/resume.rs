@@ -32,11 +32,14 @@ pub(super) fn kept_or_measured(
     sources: &Sources,
     folder: &Path,
 ) -> Result<Row, GradeError> {
-    let file = folder.join(format!("{}.json", candidate.name));
+    let name = format!("{}.json", candidate.name);
+    let file = folder.join(&name);
     let inputs = inputs(bench, candidate, sources);
     let mut likely = Vec::new();
     if let Some(kept) = read(&file) {
-        if kept.inputs == inputs && kept.row.is_decided() {
+        let reports = bench.options.reports.as_ref();
+        let has_report = reports.is_none_or(|it| it.join(&name).exists());
+        if kept.inputs == inputs && kept.row.is_decided() && has_report {
             return Ok(kept.row);
         }
         likely.extend(kept.row.catching_tests());
@@ -63,6 +66,7 @@ fn inputs(bench: &Bench<'_>, candidate: &Candidate<'_>, sources: &Sources) -> St
         ("dependencies", text("Cargo.lock")),
         ("points", bench.grading.text.clone()),
         ("flags", format!("{seeds} {gradings:?} {first_seed} {until:?} {tests:?} {clock}")),
+        ("reports", format!("{:?}", bench.options.reports)),
         ("entry", format!("{candidate:?}")),
         ("sources", sources.digest()),
     ];

@@ -1,0 +1,51 @@
+//! The report that a student would get for a mutant, as data. `.ci/proof` checks what it says.
+
+use std::fs;
+use std::path::Path;
+
+use serde_json::{Value, json};
+
+use crate::error::GradeError;
+use crate::lab::points::Grading;
+use crate::reports::files;
+use crate::results::{Cause, Cost, Report};
+use crate::run::report::RunReport;
+use crate::run::seeds::Seeds;
+use crate::sandbox::Sandbox;
+
+/// Writes the report about these `runs` of the mutant `name` into `folder`.
+pub(super) fn write(
+    name: &str,
+    runs: &[RunReport],
+    grading: &Grading,
+    folder: &Path,
+) -> Result<(), GradeError> {
+    let planned: Vec<_> = runs.iter().map(RunReport::run).collect();
+    let mut report = Report::new(grading, &planned, name, Sandbox::PLAIN, &Seeds::Counted(0));
+    runs.iter().for_each(|run| report.add(run.clone()));
+    report.finish(false);
+
+    let failed = runs.iter().filter(|run| run.verdict.is_failure());
+    let data = json!({
+        "points": report.score.points,
+        "points_max": report.score.points_max,
+        "causes": Vec::from_iter(report.causes().iter().map(of_cause)),
+        "failures": Vec::from_iter(failed.map(of_run)),
+    });
+    fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
+    files::write_json(&data, &folder.join(format!("{name}.json")))
+}
+
+fn of_cause(cause: &Cause<'_>) -> Value {
+    let tests = |costs: &[Cost<'_>]| Vec::from_iter(costs.iter().map(|it| it.first.test.clone()));
+    json!({
+        "title": cause.title(),
+        "points": cause.points(),
+        "tests": tests(&cause.costs),
+        "example": cause.example.failure(),
+    })
+}
+
+fn of_run(run: &RunReport) -> Value {
+    json!({ "seed": run.seed, "text": run.text, "failure": run.failure() })
+}
