@@ -46,6 +46,7 @@ pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};
 pub use protocol::order::{Clock, Order};
 pub use protocol::record::{Figures, Finding, Outcome, RECORD_BYTES_MAX, Record, RecordError};
+pub use protocol::variables::{VariableChange, Variables};
 
 /// The version of orders and records. Raise it when a field changes its meaning. A battery refuses
 /// orders with any other.

@@ -4,10 +4,11 @@ use std::process::ExitCode;
 
 use lab_cluster::Submission;
 use lab_record::{Failure, Finding, Order, Ordered, Outcome};
+use lab_trace::Purpose;
 
 use super::picture::run_with_picture;
 use super::series::run_test;
-use super::trial::config;
+use super::trial::{Runner, config};
 use crate::test::{Approach, Battery, Test};
 
 /// If there is an order for this process, runs its test, and returns the record.
@@ -58,5 +59,10 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
     } else {
         (run_test(battery, &test, submission, &config), None)
     };
-    Finding { picture, ..run.finding(order.clock) }
+    let mut finding = Finding { picture, ..run.finding(order.clock) };
+    if order.variables && run.verdict.is_failure() {
+        let runner = Runner { battery, test: &test, submission, config: &config };
+        finding.variables = runner.record_of(&run.trial, Purpose::Variables).into_variables();
+    }
+    finding
 }

@@ -82,6 +82,7 @@ impl TestRun {
             event_hash: (clock == Clock::Virtual).then_some(self.event_hash),
             lateness: self.lateness,
             picture: None,
+            variables: None,
         }
     }
 
@@ -164,6 +165,13 @@ impl Runner<'_> {
         let record = recorder.end();
         let run = TestRun { trial, ..self.judge(&outcome, notes, overload, Some(&record)) };
         (run, draw(&record, outcome.result.as_ref().err()))
+    }
+
+    /// Runs one trial only for its record.
+    pub(super) fn record_of(&self, trial: &Trial, purpose: Purpose) -> RunRecord {
+        let recorder = Recorder::new(purpose);
+        self.play(trial, Some(Arc::new(recorder.clone())));
+        recorder.end()
     }
 
     fn play(

@@ -5,3 +5,4 @@ pub(crate) mod order;
 pub(crate) mod record;
 #[cfg(unix)]
 mod series;
+pub(crate) mod variables;

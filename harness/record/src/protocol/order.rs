@@ -76,6 +76,9 @@ pub struct Order {
     /// harm fails it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_harm: bool,
+    /// Whether the record of a failure must have the values that `labrt::watch!` has shown.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub variables: bool,
 }
 
 impl Order {
@@ -91,6 +94,7 @@ impl Order {
             is_control: false,
             trials_max: None,
             only_harm: false,
+            variables: false,
         }
     }
 

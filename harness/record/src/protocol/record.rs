@@ -5,12 +5,14 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Failure, Note, Order, Overload};
+use crate::{Failure, Note, Order, Overload, Variables};
 
 /// The longest record without a picture. The battery shortens a longer failure.
 pub const RECORD_BYTES_MAX: usize = 256 * 1024;
 /// A picture may add this many bytes.
 const PICTURE_BYTES_MAX: usize = 4 << 20;
+/// So may the variables.
+const VARIABLES_BYTES_MAX: usize = 15 << 20;
 const NOTES_MAX: usize = 16;
 
 /// The result of a run. The grader also uses it for a run that the harness did not see to its end.
@@ -110,6 +112,9 @@ pub struct Finding {
     /// The picture as JSON, if the order asked for it. The submission decides what it shows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
+    /// The watched variables of a failed trial, if the order asked for them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub variables: Option<Variables>,
 }
 
 impl Finding {
@@ -165,7 +170,8 @@ impl Record {
             return Err(RecordError::Unfinished("no completion record came".to_owned()));
         }
         let picture_bytes_max = if order.picture { PICTURE_BYTES_MAX } else { 0 };
-        if RECORD_BYTES_MAX + picture_bytes_max < bytes.len() {
+        let variables_bytes_max = if order.variables { VARIABLES_BYTES_MAX } else { 0 };
+        if RECORD_BYTES_MAX + picture_bytes_max + variables_bytes_max < bytes.len() {
             return Err(RecordError::Forged(
                 "the process wrote more than a record can have".to_owned(),
             ));

@@ -5,6 +5,7 @@ mod prints;
 mod record;
 mod recorder;
 mod threads;
+mod variables;
 mod witness;
 
 pub(crate) use call::Body;

@@ -16,12 +16,15 @@ use smallvec::SmallVec;
 
 use super::call::Call;
 use super::threads::{Context, Threads};
+use super::variables::Watched;
 
 /// Everything that is known of one run.
 #[derive(Default)]
 pub struct RunRecord {
     /// All events in their order. `None` if nobody will draw them.
     pub(crate) timeline: Option<Vec<(Duration, Entry)>>,
+    /// `None` unless the run is recorded for its variables.
+    pub(crate) watched: Option<Watched>,
     pub(crate) groups: Vec<Arc<Members>>,
     pub(crate) directory: Arc<Parties>,
     /// Whether a rule is broken, which ends the record.

@@ -29,6 +29,8 @@ pub enum Purpose {
     Trail,
     /// A picture shows everything, and the trail too.
     Picture,
+    /// An audit needs the values that the servers have shown.
+    Variables,
 }
 
 impl Recorder {
@@ -36,6 +38,7 @@ impl Recorder {
     pub fn new(purpose: Purpose) -> Self {
         let record = RunRecord {
             timeline: (purpose == Purpose::Picture).then(Vec::new),
+            watched: (purpose == Purpose::Variables).then(Default::default),
             ..RunRecord::default()
         };
         let prints = Prints::catch().ok();
@@ -54,7 +57,7 @@ impl Recorder {
     fn add(&self, machine: impl Fn() -> Option<String>, event: impl FnOnce(&mut RunRecord)) {
         let Sources { record, journal, prints } = &mut *self.0.lock();
         let (entries, is_drawn) = (journal.take(), record.timeline.is_some());
-        if record.is_over || !(is_drawn || record.is_whole()) {
+        if record.is_over || !(is_drawn || record.watched.is_some() || record.is_whole()) {
             return;
         }
         entries.into_iter().for_each(|entry| record.read(entry));

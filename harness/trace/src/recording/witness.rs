@@ -30,6 +30,9 @@ impl RunRecord {
     }
 
     pub(super) fn read(&mut self, entry: JournalEntry) {
+        if let Some(watched) = &mut self.watched {
+            watched.read(&entry);
+        }
         if let watch::Action::Logs { .. } | watch::Action::Watches(..) = entry.action {
             return self.push(Entry::Journal(Box::new(entry)));
         }
