@@ -21,7 +21,7 @@ mod guide;
 mod witnesses;
 
 pub use catalogue::{Break, Catalogue, CatalogueError, Mutant, Variant, rule_of};
-pub use change::{Change, apply, without_assertions};
+pub use change::{Change, apply, with_probes, without_assertions};
 pub use deadlines::Unfinished;
 pub use generated::{Generated, HARMLESS_FILE};
 pub use guide::guide;

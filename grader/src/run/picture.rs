@@ -8,7 +8,7 @@ use std::io;
 use std::path::Path;
 
 use lab_picture::Picture;
-use lab_record::{Clock, Record};
+use lab_record::{Clock, Finding, Order, Record, Variables};
 
 use super::report::RunReport;
 use super::runner::{Purpose, Runner, order};
@@ -39,17 +39,34 @@ impl Runner {
         if report.clock == Clock::Real {
             return Err(NoPicture::RealClock);
         }
-        let Some(hash) = &report.event_hash else { return Err(NoPicture::Died) };
+
         let mut order = order(&report.run(), Purpose::Verdict);
         order.picture = true;
-        let ended = self.run(battery, &order)?;
-        let record = Record::parse(&ended.record, &order).map_err(|_| NoPicture::Died)?;
-        let finding = record.finding;
-        if finding.event_hash.map(hash_text).as_ref() != Some(hash) {
-            return Err(NoPicture::Diverged);
-        }
+        let finding = self.repeat(battery, report, &order)?;
         let mut picture = Picture::parse(&finding.picture.ok_or(NoPicture::Died)?)?;
         picture.set_failure(Some(report.failure().into_owned()));
         Ok(picture)
+    }
+
+    /// Repeats the run of `report`, for its watched variables. `None` if that fails.
+    pub(crate) fn variables_of(&self, battery: &Path, report: &RunReport) -> Option<Variables> {
+        let mut order = order(&report.run(), Purpose::Verdict);
+        order.variables = true;
+        self.repeat(battery, report, &order).ok()?.variables
+    }
+
+    fn repeat(
+        &self,
+        battery: &Path,
+        report: &RunReport,
+        order: &Order,
+    ) -> Result<Finding, NoPicture> {
+        let Some(hash) = &report.event_hash else { return Err(NoPicture::Died) };
+        let ended = self.run(battery, order)?;
+        let finding = Record::parse(&ended.record, order).map_err(|_| NoPicture::Died)?.finding;
+        if finding.event_hash.map(hash_text).as_ref() != Some(hash) {
+            return Err(NoPicture::Diverged);
+        }
+        Ok(finding)
     }
 }

@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use lab_record::{Clock, Failure, Note};
+use lab_record::{Clock, Failure, Note, Variables};
 use serde::{Deserialize, Serialize};
 
 use crate::run::old_texts;
@@ -40,6 +40,9 @@ pub(crate) struct RunReport {
     pub(crate) has_panicked: bool,
     #[serde(skip)]
     pub(crate) picture: Option<PictureLink>,
+    /// The values that a mutant has shown in this run, for an audit.
+    #[serde(skip)]
+    pub(crate) variables: Option<Variables>,
 }
 
 /// The picture of a failure, or the reason why there is none.
@@ -101,6 +104,7 @@ impl RunReport {
             verdict,
             attempts: 1,
             picture: None,
+            variables: None,
             text: failure
                 .as_ref()
                 .map_or(String::new(), |it| format!("{it}\n{}", version(event_hash))),

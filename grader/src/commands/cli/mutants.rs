@@ -81,6 +81,10 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "DIR", conflicts_with = "witnesses")]
     pub(crate) reports: Option<PathBuf>,
 
+    /// Let each mutant show its real state, and add that to each failure in --reports
+    #[arg(long, requires = "reports", conflicts_with_all = ["clock", "only_harm"])]
+    pub(crate) audit: bool,
+
     /// Keep each finished row in DIR, and measure only the rows that are missing there or outdated.
     /// A mutant then begins with the test that caught it last
     #[arg(long, value_name = "DIR", conflicts_with = "picture")]

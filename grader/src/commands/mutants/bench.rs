@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use lab_mutants::{apply, without_assertions};
+use lab_mutants::{apply, with_probes, without_assertions};
 
 use super::candidate::Candidate;
 use super::hunt::Hunt;
@@ -49,6 +49,10 @@ impl Bench<'_> {
             sources.files.extend(own.files.clone());
         }
         sources.files.extend(changed.map_err(|source| candidate.does_not_fit(source))?);
+        if self.options.audit {
+            let probed = with_probes(sources.files, &self.options.place.workspace);
+            sources.files = probed.map_err(|source| candidate.does_not_fit(source))?;
+        }
         for krate in student_crates::names() {
             if let Some(root) = sources.files.get_mut(&format!("{krate}/src/lib.rs")) {
                 *root = without_assertions(root);
@@ -82,6 +86,11 @@ impl Bench<'_> {
             hunt.run(&tests, &battery.path, runner);
             let new_runs = &mut hunt.results[earlier_count..];
             new_runs.iter_mut().for_each(|run| run.quote(|file| sources.files.get(file).cloned()));
+            if options.audit {
+                for run in new_runs.iter_mut().filter(|run| run.verdict.is_failure()) {
+                    run.variables = runner.variables_of(&battery.path, run);
+                }
+            }
             if options.picture
                 && !has_picture
                 && let Some(failed) = new_runs.iter().find(|run| candidate.is_caught_by(run))

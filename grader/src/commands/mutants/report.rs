@@ -47,5 +47,5 @@ fn of_cause(cause: &Cause<'_>) -> Value {
 }
 
 fn of_run(run: &RunReport) -> Value {
-    json!({ "seed": run.seed, "text": run.text, "failure": run.failure() })
+    json!({ "seed": run.seed, "text": run.text, "failure": run.failure(), "variables": run.variables })
 }
