@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lab_messages::in_one_line;
+use lab_messages::cut;
 use lab_rules::{counted, seconds};
 use labgob::Value;
 use labrpc_host::{Event, Stage};
@@ -73,8 +73,7 @@ impl Attempts {
 
 impl Exchange {
     fn replies_in_words(&self) -> String {
-        let reply = in_one_line(Value::new(&self.last_reply));
-        let reply: String = reply.chars().take(REPLY_CHARS_MAX).collect();
+        let reply = cut(Value::new(&self.last_reply).to_string(), REPLY_CHARS_MAX);
         match self.reply_count {
             0 => "with no reply".to_owned(),
             1 => format!("with the one reply {reply}"),

@@ -1,47 +1,18 @@
-//! Shows the contents of a message, without knowing its type.
+//! Shortens the contents of a message, without knowing its type.
 
-use labgob::{Value, from_bytes};
+use labgob::Value;
 
-/// The value on one line, with the number of bytes instead of the bytes:
-/// `{term: 3, entries: [{term: 3, command: <7 bytes>}]}`.
-pub fn in_one_line(value: Value<'_>) -> String {
-    if let Some(fields) = value.fields() {
-        let fields =
-            fields.map(|(name, it)| format!("{}: {}", name.escape_ascii(), in_one_line(it)));
-        format!("{{{}}}", fields.collect::<Vec<_>>().join(", "))
-    } else if let Some(elements) = value.elements() {
-        format!("[{}]", elements.map(in_one_line).collect::<Vec<_>>().join(", "))
-    } else if let Some(bytes) = value.as_bytes() {
-        format!("<{} bytes>", bytes.len())
-    } else if let Some(number) = value.as_u64() {
-        number.to_string()
-    } else if let Some(is_true) = value.as_bool() {
-        is_true.to_string()
-    } else if value.is_none() {
-        "none".to_owned()
-    } else if let Ok(number) = from_bytes::<i64>(value.bytes()) {
-        number.to_string()
-    } else if let Ok(number) = from_bytes::<f64>(value.bytes()) {
-        number.to_string()
-    } else {
-        from_bytes::<&str>(value.bytes()).map_or("?".to_owned(), |text| format!("{text:?}"))
-    }
-}
+const FIELD_CHARS_MAX: usize = 60;
+const CHARS_MAX: usize = 220;
 
-/// Like [`in_one_line`], for a sentence. Long lists and texts are shortened, so that all fields fit.
+/// The value for a sentence. Long lists and texts are shortened, so that all fields fit.
 pub fn in_brief(value: Value<'_>) -> String {
-    const FIELD_CHARS_MAX: usize = 60;
-    const CHARS_MAX: usize = 220;
-    let cut = |text: String, most: usize| match text.char_indices().nth(most) {
-        Some((end, _)) => format!("{}...", &text[..end]),
-        None => text,
-    };
-    let whole = in_one_line(value);
+    let whole = value.to_string();
     if whole.len() <= FIELD_CHARS_MAX / 2 {
         whole
-    } else if let Some(fields) = value.fields() {
-        let fields = fields.map(|(name, it)| format!("{}: {}", name.escape_ascii(), in_brief(it)));
-        cut(format!("{{{}}}", fields.collect::<Vec<_>>().join(", ")), CHARS_MAX)
+    } else if let Some(entries) = value.as_map() {
+        let entries: Vec<String> = entries.into_iter().map(entry_in_brief).collect();
+        cut(format!("{{{}}}", entries.join(", ")), CHARS_MAX)
     } else if let Some(elements) = value.elements() {
         format!("<{}>", lab_record::counted(elements.count(), "item", "items"))
     } else {
@@ -49,26 +20,41 @@ pub fn in_brief(value: Value<'_>) -> String {
     }
 }
 
+fn entry_in_brief((key, value): (Value<'_>, Value<'_>)) -> String {
+    match key.as_str() {
+        Some(name) => format!("{}: {}", name.escape_debug(), in_brief(value)),
+        None => format!("{} => {}", in_brief(key), in_brief(value)),
+    }
+}
+
+/// The beginning of `text`, and `...` if it has more than `chars_max` characters.
+pub fn cut(text: String, chars_max: usize) -> String {
+    match text.char_indices().nth(chars_max) {
+        Some((end, _)) => format!("{}...", &text[..end]),
+        None => text,
+    }
+}
+
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use labgob::to_bytes;
 
     use super::*;
 
     #[test]
-    fn every_kind_of_value_is_shown() {
-        let value = (u64::MAX, -33, i64::MIN, 0.5, true, None::<u8>, "a \"b\"", [0_u64; 0]);
-        assert_eq!(
-            in_one_line(Value::new(&to_bytes(&value).expect("it can be encoded"))),
-            r#"[18446744073709551615, -33, -9223372036854775808, 0.5, true, none, "a \"b\"", []]"#
-        );
+    fn a_map_shows_its_keys_of_any_kind() {
+        let groups = BTreeMap::from([(7, vec!["a"]), (101, vec!["a server"; 9])]);
+        let bytes = to_bytes(&BTreeMap::from([("groups", groups)])).expect("it can be encoded");
+        assert_eq!(in_brief(Value::new(&bytes)), r#"{groups: {7 => ["a"], 101 => <9 items>}}"#);
     }
 
     #[test]
     fn damaged_bytes_are_shown() {
         for first in 0..=u8::MAX {
-            assert_ne!(in_one_line(Value::new(&[first, 0xc1])), "", "marker {first:#x}");
+            assert_ne!(in_brief(Value::new(&[first, 0xc1])), "", "marker {first:#x}");
         }
-        assert_eq!(in_one_line(Value::new(&[0x91; 100_000])), "[]", "it is nested too deeply");
+        assert_eq!(in_brief(Value::new(&[0x91; 100_000])), "?", "it is nested too deeply");
     }
 }

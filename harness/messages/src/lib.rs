@@ -16,7 +16,7 @@ mod template;
 mod tests;
 mod transit;
 
-pub use contents::{in_brief, in_one_line};
+pub use contents::{cut, in_brief};
 pub use envelope::{Envelope, Kind, request_term};
 pub use fields::{Field, Fields, INDEX_LIMIT, TERM_LIMIT};
 pub use figure2::{

@@ -3,7 +3,7 @@
 use std::ops::Deref;
 use std::time::Duration;
 
-use lab_messages::{EntryId, Party, Reply, Rpc, in_brief, in_one_line};
+use lab_messages::{EntryId, Party, Reply, Rpc, cut, in_brief};
 use labgob::Value;
 use labrt_host::Place;
 use smallvec::SmallVec;
@@ -84,11 +84,7 @@ impl Body {
         if let Some(summary) = &self.summary {
             return summary.1.clone();
         }
-        let text = in_one_line(Value::new(self));
-        match text.char_indices().nth(DETAIL_CHARS_MAX) {
-            Some((end, _)) => format!("{}...", &text[..end]),
-            None => text,
-        }
+        cut(Value::new(self).to_string(), DETAIL_CHARS_MAX)
     }
 }
 

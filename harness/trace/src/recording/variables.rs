@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use lab_messages::Party;
+use lab_messages::{Party, cut};
 use lab_picture::micros;
 use lab_record::{VariableChange, Variables};
 use labrt_host::watch::{Action, JournalEntry};
@@ -29,10 +29,7 @@ impl Watched {
         if self.values.insert((machine, name), value.clone()).as_ref() == Some(value) {
             return;
         }
-        let value = match value.char_indices().nth(VALUE_CHARS_MAX) {
-            Some((end, _)) => format!("{}...", &value[..end]),
-            None => value.clone(),
-        };
+        let value = cut(value.clone(), VALUE_CHARS_MAX);
         self.changes.push_back((micros(entry.at), machine, name, value));
         if CHANGES_MAX < self.changes.len() {
             self.changes.pop_front();
