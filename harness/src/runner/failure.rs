@@ -8,7 +8,7 @@ use lab_record::{
     Clock, EarlierBreach, Fact, FactKind, Hint, MissedLimit, Outcome as Verdict, Overload,
     RuleInWords, Step,
 };
-use lab_rules::{Breach, ShownState, Violation, rule, seconds};
+use lab_rules::{Breach, Violation, rule, seconds};
 use labrt_host::{Failure, FailureKind, Finding};
 
 use super::notes;
@@ -205,7 +205,7 @@ fn cited(kind: FactKind, words: &str) -> Fact {
     fact
 }
 
-/// The state of each server when the run failed. The page shows the same words next to the trace.
+/// The last actions of each server when the run failed.
 fn servers(notes: &Notes) -> Vec<String> {
     let tells_applied = notes.servers.iter().any(|status| status.applied.is_some());
     let mut lines = Vec::new();
@@ -220,19 +220,15 @@ fn servers(notes: &Notes) -> Vec<String> {
 }
 
 fn server(status: &ServerStatus, tells_applied: bool) -> String {
-    let ShownState { role, term, commit } = status.shown;
     let applied = status.applied.unwrap_or_default();
-    // A server applies only what it believes to be committed.
-    let commit = commit.max(applied);
+
     let applied = if tells_applied { format!(", applied {applied}") } else { String::new() };
     let standing = match status.standing {
         Standing::Connected => "",
         Standing::CutOff => ", cut off",
         Standing::Crashed => ", crashed",
     };
-    // No message shows the term of a server that has sent none.
-    let term = if term == 0 { "?".to_owned() } else { term.to_string() };
-    format!("{role}, term {term}, commit {commit}{applied}{standing}")
+    format!("{}{applied}{standing}", status.shown.seen)
 }
 
 fn locks(failure: &Failure, clock: Clock) -> Vec<String> {

@@ -12,6 +12,7 @@ mod committed;
 mod coverage;
 mod elections;
 mod entries;
+mod last_seen;
 mod log_end;
 mod noticing;
 mod occasions;

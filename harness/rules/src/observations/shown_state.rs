@@ -1,8 +1,9 @@
-//! The state of a server, as its own messages and answers show it. The text of a failure and its
-//! picture both use this, so they say the same.
+//! The state of a server, as its own messages and answers show it. Its role is inferred, so
+//! the text of a failure prints only `seen`.
 
 use lab_messages::{Reply, Rpc};
 
+use super::last_seen::LastSeen;
 use crate::role::Role;
 
 /// A server's state, as far as it has shown it.
@@ -14,6 +15,8 @@ pub struct ShownState {
     pub term: u64,
     /// The highest commit index that it has sent or accepted.
     pub commit: u64,
+    /// Its actions since it last started.
+    pub seen: LastSeen,
 }
 
 impl ShownState {
@@ -33,6 +36,7 @@ impl ShownState {
 
     /// The server has returned this state to the harness.
     pub fn tell(&mut self, state: labapi::State) {
+        self.seen.tell(state);
         if state.is_leader {
             self.act(Role::Leader, state.term)
         } else {
@@ -42,11 +46,13 @@ impl ShownState {
 
     /// The server starts again, with a snapshot up to `snapshot`.
     pub fn restart(&mut self, snapshot: u64) {
+        self.seen = LastSeen::default();
         (self.role, self.commit) = (Role::Follower, snapshot);
     }
 
     /// The server sends this request.
     pub fn ask(&mut self, request: Rpc) {
+        self.seen.ask(request);
         match request {
             Rpc::Vote { term } => self.act(Role::Candidate, term),
             Rpc::Append { term, commit, .. } => {
@@ -60,6 +66,7 @@ impl ShownState {
 
     /// The server sends this reply.
     pub fn answer(&mut self, request: Rpc, reply: &Reply) {
+        self.seen.answer(request, reply);
         let Some(asked) = request.term() else { return };
         let term = reply.term.unwrap_or(asked);
         self.show_term(term);

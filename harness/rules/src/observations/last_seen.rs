@@ -1,0 +1,98 @@
+//! The last telling action of a server, for the text of a failure. It names no role: a broken server
+//! may send AppendEntries as a candidate, and a lone one stands for election without a message.
+
+use std::fmt;
+
+use lab_messages::{Reply, Rpc};
+
+/// The things that one incarnation of a server has done.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct LastSeen {
+    /// Its highest term, and an action with it, in words that the term continues.
+    action: Option<(u64, &'static str)>,
+    /// The highest commit index that it has sent, or accepted for entries that it has confirmed.
+    commit: u64,
+}
+
+impl LastSeen {
+    pub(super) fn ask(&mut self, request: Rpc) {
+        match request {
+            Rpc::Vote { term } => self.act(term, "asked for votes in"),
+            Rpc::Append { term, commit, .. } => {
+                self.act(term, "sent AppendEntries in");
+                self.commit = self.commit.max(commit);
+            }
+            Rpc::Snapshot { term, .. } => self.act(term, "sent a snapshot in"),
+            Rpc::PreVote | Rpc::Other => {}
+        }
+    }
+
+    pub(super) fn answer(&mut self, request: Rpc, reply: &Reply) {
+        let (Some(asked), Some(term)) = (request.term(), reply.term) else { return };
+        match (request, reply.success) {
+            (Rpc::Append { .. }, Some(true)) if asked == term => {
+                self.act(term, "accepted AppendEntries in");
+                self.commit = self.commit.max(request.confirmed());
+            }
+            (Rpc::Append { .. }, Some(false)) if asked == term => {
+                self.act(term, "refused AppendEntries in");
+            }
+            _ => self.show_term(term, "answered with"),
+        }
+    }
+
+    pub(super) fn tell(&mut self, state: labapi::State) {
+        if state.is_leader {
+            self.act(state.term, "said that it leads");
+        } else {
+            self.show_term(state.term, "said that it is in");
+        }
+    }
+
+    fn act(&mut self, term: u64, words: &'static str) {
+        if self.action.is_none_or(|(known, _)| known <= term) {
+            self.action = Some((term, words));
+        }
+    }
+
+    /// Such an action says little, so it replaces no other of the same term.
+    fn show_term(&mut self, term: u64, words: &'static str) {
+        if self.action.is_none_or(|(known, _)| known < term) {
+            self.action = Some((term, words));
+        }
+    }
+}
+
+impl fmt::Display for LastSeen {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.action {
+            Some((term, words)) => write!(f, "{words} term {term}")?,
+            None => write!(f, "has shown no term since it last started")?,
+        }
+        if 0 < self.commit {
+            write!(f, ", commit {} by its messages", self.commit)?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn silence_shows_no_role_and_no_commit_index() {
+        assert_eq!(LastSeen::default().to_string(), "has shown no term since it last started");
+    }
+
+    #[test]
+    fn the_action_of_the_highest_term_is_shown() {
+        let mut seen = LastSeen::default();
+        seen.ask(Rpc::Append { term: 3, prev: 9, last: 9, commit: 5 });
+        seen.ask(Rpc::Vote { term: 2 });
+        seen.tell(labapi::State { term: 3, is_leader: false });
+        assert_eq!(seen.to_string(), "sent AppendEntries in term 3, commit 5 by its messages");
+        seen.answer(Rpc::Vote { term: 4 }, &Reply { term: Some(4), ..Reply::default() });
+        assert_eq!(seen.to_string(), "answered with term 4, commit 5 by its messages");
+    }
+}
