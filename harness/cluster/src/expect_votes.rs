@@ -33,7 +33,10 @@ impl ScriptedPeers {
         if !answer.yes {
             self.fail(
                 Breach::VOTE_WITHHELD,
-                format!("server {} to vote for the first candidate of term {term}", self.subject),
+                format!(
+                    "server {} to grant its vote of term {term}, which no reply has given away",
+                    self.subject
+                ),
                 format!("it refused server {candidate}, whose log is up to date"),
             );
         }
@@ -153,7 +156,7 @@ let late = Violation::new(
                             self.subject,
                             seconds(limit)
                         ),
-                        format!("it started none; it only got {others}"),
+                        format!("it has asked for no vote; it only got {others}"),
 );
 self.fail_with(late.within(limit).by(Act::Nothing(self.subject)));
                 }

@@ -41,7 +41,7 @@ impl<K: GroupKind> Group<K> {
                     self.fail(
                         Breach::SERVER_GROWS,
                         format!("at most {GROWTH_BYTES_MAX} more bytes of {what} after {since}"),
-                        format!("server {server} has {after}; before, no server had over {before}"),
+                        format!("server {server} had {after} when the test crashed it; before, none had over {before}"),
                     );
                 }
             }
@@ -50,7 +50,7 @@ impl<K: GroupKind> Group<K> {
                 self.fail(
                     Breach::SERVER_GROWS,
                     format!("at most {GROWTH_THREADS_MAX} more threads after {since}"),
-                    format!("server {server} has {threads}"),
+                    format!("server {server} had {threads} when the test crashed it"),
                 );
             }
         }

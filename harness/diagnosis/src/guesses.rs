@@ -1,12 +1,13 @@
 //! Tells the rules that a failed run proves to be broken from those that it only suggests.
 
 use lab_cluster::Notes;
-use lab_record::Fact;
+use lab_record::{Fact, Hint};
 use lab_rules::{Breach, Severity, Violation, rule};
 use lab_trace::RunRecord;
 use labrt_host::{Failure, FailureKind, Finding};
 
 use crate::evidence::Explanation;
+use crate::hints::hint;
 use crate::locks::{rules_of_deadlock, waits_under_lock};
 use crate::reasons::{Aim, Guess, Reasons};
 
@@ -29,6 +30,8 @@ pub struct Diagnosis {
     pub suspects: Vec<&'static str>,
     /// The events that led to it.
     pub trail: Vec<Fact>,
+    /// Advice for the proven rule, or else for the likeliest one.
+    pub hint: Option<Hint>,
 }
 
 impl Diagnosis {
@@ -64,7 +67,7 @@ impl Diagnosis {
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
         let evidence = record.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
-        let Explanation { trail, clues, kept } = evidence.unwrap_or_default();
+        let Explanation { trail, clues, kept, advice } = evidence.unwrap_or_default();
         reasons.add_clues(clues, &mut diagnosis.suspects);
         if violation.is_some() {
             reasons.add_test(test, notes.suspect);
@@ -77,7 +80,9 @@ impl Diagnosis {
         candidates.retain(|it| Some(*it) != proven && !kept.contains(it));
         let mut guesses = reasons.guesses(&candidates);
         guesses.truncate(GUESSES_MAX);
-        Self { guesses, trail, ..diagnosis }
+        let likeliest = proven.or(guesses.first().map(|guess| guess.rule));
+        let hint = hint(likeliest, shown.map(|it| it.breach), advice);
+        Self { guesses, trail, hint, ..diagnosis }
     }
 
     fn of_violation(violation: &Violation, failure: &Failure, notes: &Notes, test: &Aim) -> Self {

@@ -7,6 +7,7 @@
 
 mod evidence;
 mod guesses;
+mod hints;
 mod locks;
 mod reasons;
 

@@ -35,13 +35,6 @@ pub struct Guess {
     pub weight: u32,
 }
 
-impl Guess {
-    /// Whether the run says more about it than about a rule that it proves to be broken.
-    pub fn is_strong(&self) -> bool {
-        STRONG_CLUE <= self.weight
-    }
-}
-
 /// In the order in which a reader would like to hear them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Kind {

@@ -164,7 +164,9 @@ impl Model {
             if is_first && is_good && answer.term == term {
                 return Err(Violation::new(
                     Breach::VOTE_WITHHELD,
-                    format!("server {server} to vote for the first candidate of term {term}"),
+                    format!(
+                        "server {server} to grant its vote of term {term}, which no reply has given away"
+                    ),
                     format!(
                         "it refused server {candidate}, whose log ends at {last} and is up to date"
                     ),

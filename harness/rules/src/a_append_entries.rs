@@ -74,8 +74,8 @@ impl Observations {
         let earlier = EntryId { term: earlier, ..id };
         Err(Violation::new(
             Breach::LEADER_REWROTE_LOG,
-            format!("leader {server} of term {term} to keep {earlier}, which it sent before"),
-            format!("it sent an entry of term {} there", id.term),
+            format!("leader {server} of term {term} to keep {earlier}, which it named before"),
+            format!("it named term {} for that index", id.term),
         ))
     }
 

@@ -61,7 +61,7 @@ pub struct Description {
     /// The rules about moves that may cause it in a sharded service.
     #[doc(hidden)]
     pub move_rules: Option<&'static [&'static str]>,
-    /// Advice that replaces the hint of a rule.
+    /// Advice that replaces the hint of its first rule.
     #[doc(hidden)]
     pub hint: Option<&'static str>,
 }

@@ -64,7 +64,7 @@ impl Observations {
                 (Breach::ENTRY_MOVED, format!("; it received this entry for index {other}"))
             }
             None if was_refused => {
-                let why = "; its `start` refused this command, because it did not lead";
+                let why = "; its `start` refused this command";
                 (Breach::REFUSED_COMMAND_APPLIED, why.to_owned())
             }
             None => (Breach::APPLIED_FROM_NOWHERE, String::new()),

@@ -37,11 +37,11 @@ pub(crate) const RULES: &[Rule] = &[
 
 breaches! {
     TWO_LEADERS: Harm, suggests ["E5", "E7", "L5", "P1"], follows Actor,
-        "two servers lead one term";
+        "two servers act as the leader of one term";
     NO_LEADER: Limit, fits ["E2", "E1", "E3", "E4", "E9", "S1", "S3"], follows Election,
         "no leader is elected", family NO_LEADER;
     NOBODY_STANDS: Limit, suggests ["E9", "S1", "E1", "E2"], follows Election,
-        "no leader is elected: nobody stands for election in time", family NO_LEADER;
+        "no leader is elected: nobody asks for votes in time", family NO_LEADER;
     VOTES_SPLIT: Limit, suggests ["E4", "E9", "E2"], follows Election,
         "no leader is elected: the votes are split again and again", family NO_LEADER;
     VOTES_KEPT: Limit, suggests ["E3", "E6", "E5"], follows Election,
@@ -75,7 +75,7 @@ breaches! {
     VOTE_FOR_STALE_LOG: Hazard of ["E6", "N7"], suggests ["E6", "N7"], follows Actor,
         "a server votes for a log that is behind its own";
     LEADER_WITHOUT_VOTES: Hazard of ["E7", "L5"], proves ["E7", "L5", "E8"], follows Actor,
-        "a server leads without the votes of a majority";
+        "a server acts as a leader without the votes of a majority";
     TERM_FELL: Hazard of ["E3", "E10"], suggests ["E10", "E3", "L3"], follows Actor,
         "a server goes back to an earlier term";
     TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"], follows Actor,
@@ -89,7 +89,7 @@ breaches! {
     COMMITTED_MISSING: Hazard of ["C1", "E6"], suggests ["E6", "C1", "P1", "A2", "N7"],
         follows Actor, "a leader lacks a committed entry";
     VOTE_WITHHELD: Hazard of ["E3", "E6"], suggests ["E6", "E3"], follows Actor,
-        "a server refuses the first candidate of a term, whose log is up to date";
+        "a server refuses a candidate with an up-to-date log, and has granted no other vote";
     STALE_TERM_ACCEPTED: Hazard of ["A6", "E10"], proves ["E10", "A6"], follows Actor,
         "a server accepts a request of an earlier term";
     TERM_HIDDEN: Letter, proves ["E10"], follows Actor,
@@ -97,11 +97,11 @@ breaches! {
     HIGHER_TERM_IGNORED: Limit, proves ["E3", "R2"], follows Reply,
         "a server ignores a later term in a reply";
     ELECTION_TIMER_RESTARTED: Limit, suggests ["E1", "E2"], follows Election,
-        "a server without a leader does not stand for election";
+        "a server without a leader asks for no votes";
     VOTE_WITHOUT_WAIT: Limit, suggests ["E1", "E5"], follows Candidacy,
         "a server stands for election right after it has voted";
     NEVER_STANDS_AGAIN: Limit, suggests ["E1", "E2", "S1"], follows Election,
-        "a former leader does not stand for election again";
+        "a former leader does not ask for votes again";
     TIMEOUTS_NOT_RANDOM: Limit, suggests ["E4", "S1"], follows Actor,
         "a server waits almost equally long before each election";
     LEADER_NOT_FOLLOWED: Limit, suggests ["E11", "E1"], follows Candidacy,
@@ -272,15 +272,15 @@ impl Observations {
             return Err(Violation::new(
                 if is_candidate { Breach::TWO_LEADERS } else { Breach::LEADS_OTHER_TERM },
                 format!(
-                    "no leader of term {term} but server {}, which led it at {} ({})",
+                    "no leader of term {term} but server {}, which acted as one at {} ({})",
                     first.server,
                     seconds(first.at),
                     first.how
                 ),
                 format!(
-                    "server {} leads it too ({how}){}",
+                    "server {} acts as one too ({how}){}",
                     who.server,
-                    if is_candidate { "" } else { ", and never asked for a vote in it" }
+                    if is_candidate { "" } else { ", and has asked for no vote in it" }
                 ),
             )
             .recalling([Moment::Server(first.server, first.at)]));
@@ -313,7 +313,7 @@ impl Observations {
         let votes = if has_stood {
             format!("with the votes of {}", servers(&voters))
         } else {
-            "and never asked for a vote in this term".to_owned()
+            "and has asked for no vote in this term".to_owned()
         };
         let moment = late.map(|late| Moment::Server(server, late.at));
         let late = late.map_or(String::new(), |LateReply { from, term, at, .. }| {
@@ -327,7 +327,7 @@ impl Observations {
             format!(
                 "server {server} to lead term {term} with the votes of a majority of {all} servers"
             ),
-            format!("it leads ({how}) {votes}{late}"),
+            format!("it acts as the leader ({how}) {votes}{late}"),
         )
         .recalling(moment))
     }
@@ -345,7 +345,7 @@ impl Observations {
                 committed.leader_term,
                 seconds(committed.at)
             ),
-            format!("leader {server} of term {term} sent an entry of term {} there", entry.term),
+            format!("leader {server} of term {term} named term {} for that index", entry.term),
         )
         .by(crate::Act::Sent { server, index: entry.index })
         .recalling(

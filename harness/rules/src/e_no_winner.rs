@@ -67,8 +67,11 @@ impl Observations {
     ) -> Option<(Breach, String)> {
         let first = self.elections.first_candidacy_after(begin)?;
         let is_late = begin + (end - begin) / 2 < first;
-        let fact =
-            format!("nobody stood for election from {} to {}", seconds(begin), seconds(first));
+        let fact = format!(
+            "nobody asked for a vote of a new term from {} to {}",
+            seconds(begin),
+            seconds(first)
+        );
         is_late.then_some((Breach::NOBODY_STANDS, fact))
     }
 

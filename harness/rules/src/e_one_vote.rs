@@ -55,7 +55,7 @@ impl Observations {
             );
             (Breach::STRAY_VOTE_REQUEST, "")
         } else if has_forgotten_term && 0 < saves {
-            let why = "; so it has also forgotten the term, although it does save";
+            let why = "; so it seems to have forgotten the term too, although it does save";
             (Breach::STATE_FORGOTTEN, why)
         } else if has_crashed {
             (Breach::VOTE_FORGOTTEN, "")

@@ -32,7 +32,7 @@ breaches! {
         "a server grants a vote that it has not saved";
     // It has won that term. If it has lost entries in the crash, other checks find that.
     LEADS_AFTER_RESTART: Letter of ["P2"], proves ["P2"], follows Actor,
-        "a restarted server leads without an election";
+        "a restarted server acts as a leader without an election";
     TERM_FORGOTTEN: Hazard of ["P1", "P2"], suggests ["P1", "P2", "P3", "E10"], follows Actor,
         "a restarted server acts in an earlier term than it has shown";
     UNSAVED_TERM: Hazard of ["P1"] + unsaved, proves ["P1"], follows Actor,
@@ -166,7 +166,9 @@ impl Observations {
         Err(Violation::new(
             Breach::LEADS_AFTER_RESTART,
             format!("server {server} to be a follower of term {term} after its restart"),
-            format!("it leads that term ({how}), and has asked nobody for votes since"),
+            format!(
+                "it acts as the leader of that term ({how}), and has asked nobody for votes since"
+            ),
         ))
     }
 }

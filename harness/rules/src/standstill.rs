@@ -74,7 +74,7 @@ impl Standstill<'_> {
                         Breach::LEADER_LOST_WITH_PEER
                     };
                     let but = if all_answer { "" } else { ". Not all servers are connected" };
-                    (breach, format!("by now, server {server} is in term {later}{but}"))
+                    (breach, format!("by now, server {server} has shown term {later}{but}"))
                 }
                 (None, ..) if expected <= knowing.len() => {
                     let fact = format!(
@@ -164,7 +164,7 @@ impl Standstill<'_> {
             shown.role == Role::Leader && shown.term < latest.term.min(met)
         })?;
         let fact = format!(
-            "server {server} last acted as the leader of term {}, although server {other} is in term {}",
+            "server {server} last acted as the leader of term {}, although server {other} has shown term {}",
             leader.term, latest.term
         );
         Some((*server, fact))
@@ -187,7 +187,7 @@ impl Standstill<'_> {
             (Breach::REFUSED_AGAIN, "")
         };
         let fact = format!(
-            "server {server} has refused entries {count} times: the leader went back to index {after}{why}"
+            "server {server} has refused {count} requests in a row; their lowest previous index is {after}{why}"
         );
         Some((breach, fact))
     }

@@ -280,7 +280,7 @@ impl Violation {
     pub fn at(mut self, time: Duration) -> Self {
         let end = self.seen.find('\n').unwrap_or(self.seen.len());
         self.report.found_at = Some(time);
-        self.seen.insert_str(end, &format!(", at {}", seconds(time)));
+        self.seen.insert_str(end, &format!("; found at {}", seconds(time)));
         self
     }
 

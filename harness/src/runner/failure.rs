@@ -5,8 +5,8 @@ use lab_diagnosis::Diagnosis;
 use lab_picture::{Standing, micros};
 use lab_record::places::is_of_submission;
 use lab_record::{
-    Clock, EarlierBreach, Fact, FactKind, Hint, MissedLimit, Outcome as Verdict, Overload,
-    RuleInWords, Step,
+    Clock, EarlierBreach, Fact, FactKind, MissedLimit, Outcome as Verdict, Overload, RuleInWords,
+    Step,
 };
 use lab_rules::{Breach, Violation, rule, seconds};
 use labrt_host::{Failure, FailureKind, Finding};
@@ -119,20 +119,12 @@ impl Report<'_> {
 
     /// Adds the rules to look at, and a hint for the likeliest one.
     fn with_advice(&self, failure: lab_record::Failure) -> lab_record::Failure {
-        let Diagnosis { proven, guesses, suspects, .. } = &self.diagnosis;
+        let Diagnosis { proven, guesses, suspects, hint, .. } = &self.diagnosis;
         // A reader compares these with the facts, so the IDs alone would not help.
         let in_words = |id: &str, reason: Option<String>| {
             Some(RuleInWords { id: id.to_owned(), text: rule(id)?.text.to_owned(), reason })
         };
-        let first = guesses.first().filter(|guess| proven.is_none() || guess.is_strong());
-        let likeliest = first.map(|guess| guess.rule).or(*proven);
-        let hint = match self.breach().and_then(|it| it.hint) {
-            Some(words) => Some(Hint { rule: None, words: words.to_owned() }),
-            None => likeliest.and_then(rule).map(|first| Hint {
-                rule: Some(first.id.to_owned()),
-                words: first.hint.to_owned(),
-            }),
-        };
+
         lab_record::Failure {
             late: self.overload.filter(|overload| overload.missed.is_some()).map(excuse_of),
             broken: proven.and_then(|id| in_words(id, None)),
@@ -142,7 +134,7 @@ impl Report<'_> {
                 .collect(),
             suspects: suspects.iter().map(|id| (*id).to_owned()).collect(),
             clarity: guesses.first().map_or(0, |guess| guess.weight),
-            hint,
+            hint: hint.clone(),
             ..failure
         }
     }

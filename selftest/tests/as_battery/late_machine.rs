@@ -93,7 +93,7 @@ mod stopped {
     pub(super) fn two_leaders_are_a_failure_on_any_machine() {
         let (text, code) = stopped("all lead", "2A::initial_election", Duration::from_millis(2500));
         assert!(
-            text.contains("2A::initial_election FAIL  two servers lead one term"),
+            text.contains("2A::initial_election FAIL  two servers act as the leader of one term"),
             "no delay excuses two leaders: {text}"
         );
         assert_ne!(code, Some(0), "{text}");

@@ -91,8 +91,10 @@ impl<'a> Scene<'a> {
             self.tell_exchange("the last refused one is", refusal);
             let asked = refusal.arrived.unwrap_or_default();
             if self.term_before(refusal.to, asked) < term {
-                let reason =
-                    format!("{} refused the first candidate of term {term}", self.name(refusal.to));
+                let reason = format!(
+                    "{} refused this candidate, and had not shown term {term} before",
+                    self.name(refusal.to)
+                );
                 self.clue(&["E3", "E6"], Strength::Sign, &reason);
             }
         } else {
@@ -106,15 +108,39 @@ impl<'a> Scene<'a> {
         let is_twin = |call: &Call| call.from != first.from && call.sent < first.sent + AT_ONCE;
         if TIMEOUT_MAX < first.sent && self.candidacies(group).any(is_twin) {
             let reason = format!(
-                "several servers first stood at {}, so a fixed pause has decided that, and no random timeout",
+                "several servers first asked for votes at {}, which suggests a fixed pause",
                 seconds(first.sent)
             );
             self.clue(&["S1"], Strength::Strong, &reason);
         }
     }
 
-    /// `server` has no leader, and does not stand for election.
+    /// A server without peers sends nothing, so only its saves show its elections.
+    fn explain_lone_server(&mut self, server: Party) {
+        let name = self.name(server);
+        let is_save = |deed: &&Deed| matches!(deed.action, Action::Saves(_));
+        if let Some(save) = self.deeds(server).rfind(is_save)
+            && let Some(context) = save.context
+        {
+            self.tell_deed(&Deed { context: None, ..*save });
+            self.tell_stimulus(server, context.stimulus);
+        }
+        // Once it has accepted a command, its election is not the problem.
+        let has_led = self.deeds(server).any(|deed| matches!(deed.action, Action::Accepts(_)));
+        let rule = if has_led { "C2" } else { "E7" };
+        self.clue(
+            &[rule],
+            Strength::Decisive,
+            &format!("{name} has no peers, so it gets no reply that it could count"),
+        );
+        self.advise(rule, "a single server is a majority: count its own vote and its own entries at once, not only when a reply arrives");
+    }
+
+    /// `server` has no leader, and asks for no votes.
     fn explain_silence(&mut self, server: Party) {
+        if server.group().is_some_and(|group| self.servers(group).len() == 1) {
+            return self.explain_lone_server(server);
+        }
         let name = self.name(server);
         let last = self.calls().rfind(|call| call.from == server);
         let since = last.map(|call| call.sent).max(self.last_restart(server)).unwrap_or_default();
@@ -132,23 +158,21 @@ impl<'a> Scene<'a> {
         };
         let refused: Vec<&Call> = self.calls().filter(is_futile).collect();
         if let [_, _, .., last] = refused[..] {
-            let words = format!("{name} has refused {} requests since then", refused.len());
-            self.clue(
-                &["E1"],
-                Strength::Strong,
-                &format!("{words}, and its election timer has not run out"),
-            );
+            let words =
+                format!("{name} has refused at least {} requests since then", refused.len());
+            self.clue(&["E1"], Strength::Strong, &format!("{words}, and has asked for no vote"));
             return self.tell_exchange(&format!("{words}; the last one is"), last);
         }
         match last.filter(|last| last.sent == since) {
             Some(last) if last.rpc.is_vote() => {
-                let reason =
-                    format!("{name} stood for election at {}, and never again", seconds(since));
+                let reason = format!(
+                    "{name} asked for votes at {}, and has sent no request since",
+                    seconds(since)
+                );
                 self.clue(&["E2"], Strength::Sign, &reason);
             }
             Some(_) => {
-                let reason =
-                    format!("{name} led until {}, and has not stood since", seconds(since));
+                let reason = format!("{name} has sent no request since {}", seconds(since));
                 let waits =
                     self.waiting_threads(server).into_iter().filter_map(|it| it.waits.as_ref());
                 match waits
@@ -158,7 +182,7 @@ impl<'a> Scene<'a> {
                 {
                     Some(last) => {
                         let reason = format!(
-                            "{reason}; no timer has woken a thread of it after {}",
+                            "{reason}; none of its waiting threads has run after {}",
                             seconds(last)
                         );
                         self.clue(&["E2"], Strength::Strong, &reason);
@@ -167,8 +191,7 @@ impl<'a> Scene<'a> {
                 }
             }
             None => {
-                let reason =
-                    format!("{name} has not stood for election for {}", span(self.at - since));
+                let reason = format!("{name} has sent no request for {}", span(self.at - since));
                 self.clue(&["E9", "S1"], Strength::Sign, &reason);
             }
         }
@@ -213,20 +236,18 @@ impl<'a> Scene<'a> {
         let Some((place, heard)) = heard.max_by_key(|(_, call)| call.arrived) else { return };
         let silence = stood.sent - heard.arrived.unwrap_or_default();
         self.tell_stimulus(server, Stimulus::Request(place));
-        let words = format!(
-            "{} later, at {}, {name} stood for election",
-            span(silence),
-            seconds(stood.sent)
-        );
+        let words =
+            format!("{} later, at {}, {name} asked for votes", span(silence), seconds(stood.sent));
         self.tell(server, stood.sent, words, self.sending_line(stood));
         let reason = format!(
-            "{name} stood for election {} after a request that must restart its timer",
+            "{name} asked for votes {} after a request that must restart its timer",
             span(silence)
         );
         if silence < TIMEOUT_MIN {
             let was_candidate = self
                 .candidacies(group)
                 .any(|it| it.from == server && it.rpc.term() == heard.rpc.term());
+            self.advise("E1", "restart the timer for each granted vote and for each request of the current leader, even if the logs do not match");
             self.clue(
                 if was_candidate && heard.is_accepted() && heard.rpc.last().is_some() {
                     &["E11"]
@@ -264,7 +285,7 @@ impl<'a> Scene<'a> {
         match self.calls().rfind(is_stuck) {
             Some(stuck) => {
                 let words = format!(
-                    "the thread of {leader} that sends to {follower} also called {} at {}, and got no reply",
+                    "the thread of {leader} that sends to {follower} also called {} at {}, and has got no reply",
                     self.name(stuck.to),
                     seconds(stuck.sent)
                 );

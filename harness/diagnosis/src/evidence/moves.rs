@@ -129,11 +129,8 @@ impl<'a> Scene<'a> {
                 None,
             );
         };
-        let later = if query.got < latest {
-            format!(", and none of those up to {latest}")
-        } else {
-            String::new()
-        };
+        let later =
+            if query.got < latest { format!("; the latest is {latest}") } else { String::new() };
         let words =
             format!("{name} got configuration {} at {}{later}", query.got, seconds(query.at));
         self.tell_timeless(query.by, words, None);
@@ -144,7 +141,7 @@ impl<'a> Scene<'a> {
         self.tell_config(group);
         let (name, number) = (self.group_name(group), self.config_number(group));
         let reason = format!(
-            "{name} is stuck, although configuration {number} moves no shard between it and another group"
+            "{name} seems stuck, although configuration {number} moves no shard between it and another group"
         );
         self.clue(&["M10", "M2"], Strength::Sign, &reason);
         self.note_new_leader(group, Duration::ZERO);
@@ -198,7 +195,7 @@ impl<'a> Scene<'a> {
             self.clue(&["M9"], Strength::Sign, &format!("{reason}, before a restart"));
         }
         if self.config_number(step.to) < self.config_number(step.from) {
-            let ahead = format!("{reason}, and {from} has gone on to a later configuration");
+            let ahead = format!("{reason}, and {from} has got a later configuration");
             self.clue(&["M2", "M12"], Strength::Sign, &ahead);
             self.clue(&["M2", "M12"], Strength::Circumstance, &ahead);
         }
@@ -328,7 +325,9 @@ impl<'a> Scene<'a> {
     /// Notes a leader that came after `since`, and has no entry of its own term.
     fn note_new_leader(&mut self, group: GroupIndex, since: Duration) {
         let Some((leader, term)) = self.leader(group) else { return };
-        let leads = |call: &&Call| call.from == leader && call.rpc.term() == Some(term);
+        let leads = |call: &&Call| {
+            call.from == leader && call.rpc.last().is_some() && call.rpc.term() == Some(term)
+        };
         let Some(elected) = self.calls().find(leads).filter(|first| since < first.sent && 1 < term)
         else {
             return;
@@ -338,10 +337,12 @@ impl<'a> Scene<'a> {
             self.clue(
                 &["M8"],
                 Strength::Sign,
-                &format!("{name} became leader at {at}, during the move"),
+                &format!("{name} began to act as the leader at {at}"),
             );
         } else {
-            let words = format!("{name} has led since {at}, and has sent no entry of its own term");
+            let words = format!(
+                "{name} has acted as the leader since {at}, and has sent no entry of its own term"
+            );
             self.clue(&["M8"], Strength::Strong, &words);
             self.tell_timeless(leader, words, None);
         }

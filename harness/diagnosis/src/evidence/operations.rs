@@ -111,7 +111,8 @@ impl<'a> Scene<'a> {
         };
         self.tell_exchange(&opening, call);
         if is_without_log {
-            let words = format!("{} answered before it had sent any new entry", self.name(call.to));
+            let words =
+                format!("{} sent no new entry while it handled this request", self.name(call.to));
             self.tell_timeless(call.to, words.clone(), None);
             let is_its_save = |deed: &Deed| {
                 matches!(deed.action, lab_trace::Action::Saves(_))
@@ -132,10 +133,8 @@ impl<'a> Scene<'a> {
         } else if matches!(operation.request, ClientRequest::Query(None))
             && violation.breach == Breach::CHANGE_MISSING
         {
-            let reason = format!(
-                "{} sent a new entry for this query, so it has not skipped the log",
-                self.name(call.to)
-            );
+            let reason =
+                format!("{} sent a new entry while it handled this query", self.name(call.to));
             if self.entry_during(call).is_some() {
                 self.clue(&["G1"], Strength::Strong, &reason);
             }
@@ -147,7 +146,9 @@ impl<'a> Scene<'a> {
                 self.clue(
                     &["G3"],
                     Strength::Strong,
-                    &format!("only {name} has led, so it has changed its own answer"),
+                    &format!(
+                        "only {name} has sent AppendEntries, so both answers are probably its own"
+                    ),
                 );
             }
         }
@@ -163,11 +164,11 @@ impl<'a> Scene<'a> {
         let has_same_reply = |call: &&Call| {
             call.delivered.is_some_and(|at| at < last.sent)
                 && call.method == last.method
-                && call.reply_in_words() == last.reply_in_words()
+                && call.has_reply_of(last)
         };
         let has_given_up = calls.iter().any(has_same_reply);
         if has_given_up {
-            let reason = "the clerk returned after a reply that it had taken for a refusal before";
+            let reason = "the clerk returned after a reply like an earlier one, after which it had asked again";
             self.clue(&["K7"], Strength::Strong, reason);
         }
         has_given_up
@@ -212,7 +213,10 @@ impl<'a> Scene<'a> {
         };
         let name = self.name(leader);
         if recent.iter().all(|call| call.to != leader) {
-            let words = format!("{name} leads, and client {} does not ask it", operation.client);
+            let words = format!(
+                "{name} acts as the leader, and client {} has not asked it lately",
+                operation.client
+            );
             let is_sharded = !self.record.configs.is_empty();
             self.clue(if is_sharded { &["M11"] } else { &["K7"] }, Strength::Strong, &words);
             return self.tell_exchange(&format!("{words}; it sends"), recent[recent.len() - 1]);
@@ -231,10 +235,10 @@ impl<'a> Scene<'a> {
     ) {
         let Some(last) = answered.last() else { return };
         let name = self.name(last.to);
-        let has_same_reply = |call: &&&Call| call.reply_in_words() == last.reply_in_words();
+        let has_same_reply = |call: &&&Call| call.has_reply_of(last);
         let count = answered.iter().rev().take_while(has_same_reply).count();
         let opening = format!(
-            "leader {name} gave the same answer {}, last to",
+            "{name} acts as the leader, and gave the same answer {}, last to",
             counted(count, "time", "times")
         );
         self.tell_exchange(&opening, last);
@@ -271,7 +275,8 @@ impl<'a> Scene<'a> {
         if let Some(first) = answered.iter().find(|call| self.entry_during(call).is_some()) {
             let at = seconds(first.arrived.unwrap_or_default());
             words += &format!("; it did when it got this operation at {at}");
-            let reason = format!("{name} turns a repeated request away before it reaches the log");
+            let reason =
+                format!("{name} seems to turn a repeated request away before it reaches the log");
             let rule = if operation.input().is_some() { "K3" } else { "G1" };
             self.clue(&[rule], Strength::Strong, &reason);
         }
@@ -313,7 +318,7 @@ impl<'a> Scene<'a> {
             let (rules, strength, words): (&[_], _, _) = match self.entry_during(last) {
                 _ if term < later => {
                     let words = format!(
-                        "{name} got the request in term {term}, and is now in term {later}"
+                        "{name} had shown term {term} when it got the request, and has shown term {later} since"
                     );
                     (&["K2"], Strength::Sign, words)
                 }

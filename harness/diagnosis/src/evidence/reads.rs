@@ -95,7 +95,7 @@ impl Scene<'_> {
             self.record.entries.values().filter(|it| contains(&it.command, &call.request)).count();
         if breach == Breach::STALE_READ && 1 < count {
             let words =
-                format!("the log has this read {count} times, and a later read returns the write");
+                format!("the log has this read {count} times, and another read returns the write");
             self.clue(&["K3"], Strength::Strong, &words);
             self.tell_timeless(call.to, words, None);
         }
@@ -125,12 +125,10 @@ impl Scene<'_> {
             let strength = if is_restored { Strength::Circumstance } else { Strength::Sign };
             self.clue(&["K5"], strength, "the log has the write only once");
         } else if was_never_read && !is_moved {
-            let reason =
-                "the write is committed once and has had no effect, as if it were a repetition";
+            let reason = "the write is committed, and no read shows it, as if it were a repetition";
             self.clue(&["K3", "M6", "M7"], Strength::Sign, reason);
         } else if !is_restored && !self.notes.has_snapshots && self.record.configs.is_empty() {
-            let reason =
-                "the log has the write, so the state that answered does not follow the log";
+            let reason = "the log has the write, so the state that answered may not follow the log";
             self.clue(&["K5"], Strength::Sign, reason);
         }
         self.note_late_transfer(write, copy.group, time);
@@ -259,7 +257,7 @@ impl Scene<'_> {
         let Some(deed) = self.record.deeds.iter().find(restores) else { return false };
         let how = if deed.action == Action::Restarts { "restarted" } else { "got a snapshot" };
         let words = format!(
-            "{} {how} after that write, at {}, and led later",
+            "{} {how} after that write, at {}, and acted as a leader later",
             self.name(deed.by),
             seconds(deed.at)
         );

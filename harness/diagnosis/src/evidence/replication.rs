@@ -47,7 +47,7 @@ impl<'a> Scene<'a> {
         let (holders, lacking): (Vec<Party>, Vec<Party>) =
             servers.iter().partition(|it| self.acknowledgement(journey, **it).is_some());
         let words = format!(
-            "{name} leads term {term}; {} of its {} acknowledged index {index}",
+            "{name} acts as the leader of term {term}; {} of its {} acknowledged index {index}",
             holders.len(),
             counted(servers.len(), "connected follower", "connected followers")
         );
@@ -153,7 +153,7 @@ impl<'a> Scene<'a> {
         let woke = self.tell_applier(server, first.arrived.unwrap_or_default());
         self.tell_stimulus(server, Stimulus::Request(place));
         let words = format!(
-            "it has accepted {} with a commit beyond index {delivered}, and has delivered nothing",
+            "it has accepted {} with a commit beyond index {delivered}, and has delivered nothing beyond it",
             counted(news.len(), "request", "requests"),
         );
         self.tell_timeless(server, words, None);
@@ -206,7 +206,7 @@ impl<'a> Scene<'a> {
             && Self::waits_for_news(wait.operation)
         {
             let words = format!(
-                "that thread of {name} released the lock before it waited, and another one took it meanwhile"
+                "that thread of {name} took a lock twice before it waited, and another thread took one in between"
             );
             self.clue(&["S2"], Strength::Decisive, &words);
             self.tell(server, gap.at, words, line_of(gap.second));
@@ -223,7 +223,7 @@ impl<'a> Scene<'a> {
         let words =
             format!("{name} got that reply, and has sent no commit index above {announced}");
         let reason = format!(
-            "a majority has acknowledged index {}, and {name} does not commit it",
+            "a majority has acknowledged index {}, and {name} has announced no commit of it",
             journey.index
         );
         self.clue(&["C2", "C6", "C5"], Strength::Sign, &reason);
@@ -264,13 +264,14 @@ impl<'a> Scene<'a> {
         let refusals: Vec<&Call> =
             answered.iter().rev().copied().take_while(|it| !it.is_accepted()).collect();
         let Some(last) = recent.last().filter(|last| self.at < last.sent + 2 * PATIENCE) else {
-            let words = format!("{leader} has stopped sending to {name}");
+            let words =
+                format!("{leader} has lately sent no AppendEntries and no snapshot to {name}");
             self.clue(&["R3", "S3", "N6"], Strength::Sign, &words);
             return match all.last() {
                 Some(last) => self.tell_exchange(&format!("{words}; its last request is"), last),
                 None => self.tell_timeless(
                     journey.leader,
-                    format!("{leader} has sent nothing to {name}"),
+                    format!("{leader} has sent no AppendEntries to {name} in that term"),
                     None,
                 ),
             };
@@ -312,7 +313,7 @@ impl<'a> Scene<'a> {
             (Some(term), _) => (
                 &["R2", "E3"],
                 Strength::Strong,
-                format!("{leader} got a reply of term {term}, and still leads"),
+                format!("{leader} got a reply of term {term}, and has not shown that term"),
             ),
             (_, [third, second, first, ..]) if *first == second + 1 && *second == third + 1 => (
                 &["B3"],

@@ -37,7 +37,7 @@ impl Scene<'_> {
             let own = self.term_before(deed.by, at);
             if term < own && self.last_restart(deed.by).is_none_or(|restart| at < restart) {
                 let words = format!(
-                    "{} had been in term {own}, and voted in term {term}",
+                    "{} had shown term {own}, and voted in term {term}",
                     self.name(deed.by)
                 );
                 self.clue(&["E10"], Strength::Strong, &words);
@@ -95,7 +95,7 @@ impl Scene<'_> {
         };
         if began < told && told < deed.at && !self.calls().any(has_stood) {
             let words = format!(
-                "this election of {} began at {}, and it has answered a request of term {term} since",
+                "the timer for this request of {} ran out at {}, and it has answered a request of term {term} since",
                 self.name(deed.by),
                 seconds(began)
             );
@@ -111,7 +111,7 @@ impl Scene<'_> {
         let has_peers = deed.by.group().is_some_and(|group| 1 < self.servers(group).len());
         if has_peers && !self.calls().any(stands) {
             let reason = format!(
-                "{} leads term {term}, and has asked for no vote since its restart",
+                "{} sent AppendEntries in term {term}, and has asked for no vote since its restart",
                 self.name(deed.by)
             );
             self.clue(&["P2"], Strength::Decisive, &reason);

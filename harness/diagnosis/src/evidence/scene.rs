@@ -20,6 +20,8 @@ pub(crate) struct Explanation {
     pub(crate) clues: Vec<Clue>,
     /// The rules that the trail shows as kept. They are no guesses.
     pub(crate) kept: Vec<&'static str>,
+    /// A rule, and a hint for it that fits this trail better than its usual one.
+    pub(crate) advice: Option<(&'static str, &'static str)>,
 }
 
 /// A fact of this run that points to a rule.
@@ -144,6 +146,10 @@ impl<'a> Scene<'a> {
     pub(super) fn clue(&mut self, rules: &[&'static str], strength: Strength, reason: &str) {
         let clue = |rule: &&'static str| Clue { rule, strength, reason: reason.to_owned() };
         self.evidence.clues.extend(rules.iter().map(clue));
+    }
+
+    pub(super) fn advise(&mut self, rule: &'static str, hint: &'static str) {
+        self.evidence.advice = Some((rule, hint));
     }
 
     pub(super) fn note_kept(&mut self, rule: &'static str) {

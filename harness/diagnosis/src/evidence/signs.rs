@@ -38,7 +38,7 @@ impl Scene<'_> {
                 (
                     rules,
                     Strength::Sign,
-                    format!("was in term {own}, and got a reply to a request of term {term}"),
+                    format!("had shown term {own}, and got a reply to a request of term {term}"),
                 )
             }
             Some(last) if last < committed && self.had_not_committed(deed.by, committed, at) => {
@@ -90,7 +90,7 @@ impl Scene<'_> {
             _ if term < own => (
                 &["E10", "A6"],
                 Sign,
-                format!("was in term {own}, and got a request of term {term}"),
+                format!("had shown term {own}, and got a request of term {term}"),
             ),
             (Rpc::Vote { .. }, Action::Answers(_))
                 if call.is_accepted() && self.has_stood(deed.by, term) =>
@@ -98,7 +98,7 @@ impl Scene<'_> {
                 (
                     &["E8"],
                     Sign,
-                    format!("gave its vote in term {term}, in which it had stood itself"),
+                    format!("gave its vote in term {term}, in which it had asked for votes itself"),
                 )
             }
             (Rpc::Vote { .. }, _) => return,
@@ -110,17 +110,13 @@ impl Scene<'_> {
             }
             (rpc, _) if is_refused && delivers => {
                 let rules: &[_] = if rpc.is_heartbeat() { &["A1", "A6"] } else { &["A6"] };
-                (
-                    rules,
-                    Strong,
-                    "refused a request, and delivered an entry because of it".to_owned(),
-                )
+                (rules, Strong, "refused a request, and then delivered an entry".to_owned())
             }
             (Rpc::Append { prev, .. }, Action::Answers(_)) if self.has_older_entry(call, prev) => (
                 &["A4"],
                 Sign,
                 format!(
-                    "got a request after index {prev}, where it had an entry of an earlier term"
+                    "got a request after index {prev}, which it had last seen in a request of an earlier term"
                 ),
             ),
             (rpc, _) if rpc.is_heartbeat() => (&["A1", "A5"], Sign, "got a heartbeat".to_owned()),
@@ -191,7 +187,7 @@ impl Scene<'_> {
                 self.clue(
                     &["N2"],
                     Strength::Strong,
-                    &format!("{name} has this snapshot from its persister"),
+                    &format!("{name} has got no snapshot from a leader since its restart"),
                 );
             }
         }

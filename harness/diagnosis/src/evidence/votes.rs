@@ -29,7 +29,7 @@ impl<'a> Scene<'a> {
         if !self.quorum(group).is_reached_by(votes.len() + 1) {
             let count = counted(votes.len(), "vote", "votes");
             let words = format!(
-                "{} leads term {term} with {count} besides its own, of {} servers",
+                "{} acts as the leader of term {term} with {count} besides its own, of {} servers",
                 self.name(server),
                 all.len()
             );
@@ -102,13 +102,13 @@ impl<'a> Scene<'a> {
         {
             Some(call) => {
                 let words = format!(
-                    "{name} had acknowledged index {index} to the leader before it, so it has removed that entry itself"
+                    "{name} had acknowledged index {index} to the leader before it, and has not restarted since"
                 );
                 self.clue(&["A2"], Strength::Strong, &words);
                 self.tell_exchange("before its election, it had got", call);
                 self.tell_timeless(server, words, self.resuming_line(vote));
             }
-            None => self.tell_exchange(&format!("{name} was elected with"), vote),
+            None => self.tell_exchange(&format!("{name} got a vote for"), vote),
         }
     }
 }

@@ -151,10 +151,10 @@ impl<'a> Scene<'a> {
     /// The clerk has returned, and no committed entry has the write.
     fn explain_uncommitted_write(&mut self, write: &Operation, copies: &[Logged<'_>]) {
         match copies.last() {
-            Some(copy) => self.tell_copy("no committed entry has it; it was", *copy),
+            Some(copy) => self.tell_copy("no message shows its commit; it was", *copy),
             None => self.tell_timeless(
                 Party::Test,
-                "no leader has sent an entry with it".to_owned(),
+                "no entry in the messages shows its key and value".to_owned(),
                 None,
             ),
         }
@@ -181,13 +181,13 @@ impl<'a> Scene<'a> {
                 && term == self.term_before(last.to, last.answered().unwrap_or_default())
         {
             let reason = format!(
-                "{name} answered after {}, and the write is in no committed entry",
+                "{name} answered after {}, and no message shows a commit of the write",
                 span(took)
             );
             self.clue(&["K9"], Strength::Strong, &reason);
         } else {
             let reason = format!(
-                "the handler on {name} waited for {}, and answered although the write was not committed",
+                "the handler on {name} waited for {}, and answered although no message shows a commit of the write",
                 span(took)
             );
             self.clue(&["K2", "K4", "K9"], Strength::Sign, &reason);
@@ -210,7 +210,7 @@ impl<'a> Scene<'a> {
         }
         let between = |at: Duration| first.entry.at < at && at < last.entry.at;
         let is_later = |it: &&Operation| it.client == write.client && between(it.called);
-        let mut words = "the same request is in the log twice".to_owned();
+        let mut words = "two entries have its key and value".to_owned();
         if let Some(later) = self.record.operations.iter().find(is_later) {
             words += &format!(
                 ", and its client began a later one in between, at {}",

@@ -115,6 +115,11 @@ impl Call {
         })
     }
 
+    /// Whether both replies have the same contents. Their shortened words may hide a difference.
+    pub fn has_reply_of(&self, other: &Self) -> bool {
+        self.reply.as_ref().map(|(_, body)| body) == other.reply.as_ref().map(|(_, body)| body)
+    }
+
     /// Whether the network has delivered this request before.
     pub fn is_copy(&self) -> bool {
         self.original.is_some()

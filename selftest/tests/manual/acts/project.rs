@@ -126,7 +126,11 @@ fn measure_figures(act: &Act, course: &Shell) {
     let overload = act.script(FIGURES, "export LAB_TESTS_OF_BATTERY").with("400", "2");
     let (build, runs) = overload.split_once('\n').expect("several commands");
     let said = in_script(build, runs);
-    assert_eq!(said.text.matches("FAIL  two servers lead one term").count(), 2, "{said}");
+    assert_eq!(
+        said.text.matches("FAIL  two servers act as the leader of one term").count(),
+        2,
+        "{said}"
+    );
 }
 
 /// The pages in the project must be those that these commands write.
