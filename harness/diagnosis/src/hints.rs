@@ -17,3 +17,23 @@ pub(crate) fn hint(
     let words = fitting.map_or(rule(id)?.hint, |(_, words)| words);
     Some(Hint { rule: Some(id.to_owned()), words: words.to_owned() })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn words(likeliest: &str, breach: Breach) -> String {
+        hint(Some(likeliest), Some(breach), None).expect("each rule has a hint").words
+    }
+
+    #[test]
+    fn opposite_breaches_of_one_rule_get_opposite_hints() {
+        assert!(words("E1", Breach::VOTE_WITHOUT_WAIT).starts_with("restart"));
+        assert!(words("E1", Breach::ELECTION_TIMER_RESTARTED).contains("does not restart"));
+    }
+
+    #[test]
+    fn another_rule_keeps_its_own_hint() {
+        assert_eq!(words("E5", Breach::VOTE_WITHOUT_WAIT), rule("E5").expect("a rule").hint);
+    }
+}

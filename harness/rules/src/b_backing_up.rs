@@ -20,7 +20,9 @@ breaches! {
     SHORT_LOG_IGNORED: Limit, suggests ["B1", "B3", "B2", "B4"], follows Traffic,
         "a leader sends much more than a short log lacks";
     REFUSED_AGAIN: Limit, suggests ["B3", "C5", "A3", "B1", "R3"], follows Entry,
-        "no agreement: a follower refuses entries again and again";
+        "no agreement: a follower refuses entries again and again",
+        hint "after each refusal, also of a heartbeat, next_index must fall below the refused \
+              index";
     TOO_MANY_BYTES: Limit, suggests ["B4", "R3"], follows Traffic,
         "agreement costs too many bytes";
     CONFLICT_COSTS_TOO_MUCH: Limit, suggests ["B2", "B3", "B4", "B1"], follows Traffic,

@@ -32,7 +32,8 @@ breaches! {
     WRONG_INDEX: Harm, suggests ["C7", "C3"], follows Actor,
         "a command has another index than it should";
     HELD_AND_NOT_COMMITTED: Limit, suggests ["C2", "C6", "C5", "C4"], follows Entry,
-        "no agreement: a majority holds the command, and nobody applies it";
+        "no agreement: a majority holds the command, and nobody applies it",
+        hint "after each success, move match_index and look for a majority, the leader included";
     NOT_APPLIED_BY_ALL: Limit, fits ["C4", "R3", "B3", "A5", "N6"], follows Entry,
         "some servers do not apply a committed command", family NOT_APPLIED;
     COMMITTED_BY_MINORITY: Harm, suggests ["C2", "E7", "C3"], follows Actor,
@@ -42,13 +43,17 @@ breaches! {
     OUT_OF_ORDER: Harm, proves ["C3", "S2", "N8", "N3"], follows Actor,
         "a server delivers entries out of order";
     NO_SUCH_INDEX: Harm, proves ["C3"], follows Actor,
-        "a server delivers an index that no entry has";
+        "a server delivers an index that no entry has",
+        hint "the first entry has index 1";
     DELIVERED_AGAIN: Harm, proves ["C3", "N4", "N8", "S2"], follows Actor,
         "a server delivers an entry again";
     COMMIT_WITHOUT_MAJORITY: Hazard of ["C2", "C5"], proves ["C2", "C5", "C6", "R1"], follows Actor,
-        "a leader commits an entry that no majority has acknowledged";
+        "a leader commits an entry that no majority has acknowledged",
+        hint "count more than half of all servers, and each only for the entries that it has \
+              acknowledged";
     COMMIT_UNACKNOWLEDGED: Hazard of ["C2", "C6"], proves ["C2", "C6", "C5", "R1"], follows Actor,
-        "a leader commits an entry that no follower has acknowledged";
+        "a leader commits an entry that no follower has acknowledged",
+        hint "only a success moves match_index, and only to the last entry of its own request";
     COMMIT_OF_OLD_TERM: Hazard of ["C1"], proves ["C1"], follows Actor,
         "a leader commits an entry of an older term by counting its copies";
     OLD_ENTRY_APPLIED: Hazard of ["C1", "C2"], suggests ["C1", "C2", "C6", "E12"], follows Actor,
@@ -66,7 +71,8 @@ breaches! {
     NOT_APPLIED_IN_SILENCE: Limit, suggests ["C4", "S2", "N8", "A5"], follows Entry,
         "a server does not apply an entry that it can know to be committed", family NOT_APPLIED;
     CALL_HANGS: Limit, suggests ["C7", "L4", "S3"], follows Actor,
-        "a call to a server does not return";
+        "a call to a server does not return",
+        hint "`start`, `state` and `snapshot` wait for no reply, no commit and no delivery";
     FOLLOWER_APPENDED: Hazard of ["C7", "P2"], suggests ["C7", "P2"], follows Actor,
         "a server names or applies an entry that no leader has accepted";
 }

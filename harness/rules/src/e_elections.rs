@@ -9,7 +9,7 @@ use crate::{Breach, Check, Moment, Violation, before_crash, seconds, servers};
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
     r("E1", "only a current leader, a granted vote or a new election restarts the election timer",
-        "a refused vote or an AppendEntries of an old term does not restart the timer"),
+        "restart the timer in each of these three cases, and in no other"),
     r("E2", "a candidate whose timer runs out starts another election",
         "each time the timer runs out: new term, new vote, new requests"),
     r("E3", "a higher term in any message is adopted first",
@@ -51,7 +51,8 @@ breaches! {
     LEADER_OF_MINORITY: Harm, proves ["E7"], follows Actor,
         "a minority elects a leader";
     OLD_COPIES_COUNTED: Hazard of ["C2", "E12"], proves ["C2", "E12", "R1", "C5"], follows Actor,
-        "a leader commits an entry that no majority has acknowledged in this term";
+        "a leader commits an entry that no majority has acknowledged in this term",
+        hint "set each match_index to 0 whenever you win an election";
     NO_TERM: Harm, suggests ["E2"], follows Actor,
         "a leader is elected in term 0";
     IMPOSSIBLE_TERM: Harm, suggests ["E2", "E3"], follows Actor,
@@ -59,13 +60,17 @@ breaches! {
     TERMS_DISAGREE: Limit, suggests ["E3", "E9", "E10"], follows Actor,
         "connected servers stay in different terms";
     TERM_CHANGES_TOO_OFTEN: Limit, suggests ["E1", "E4", "E9", "E11"], follows Candidacy,
-        "the term changes or a request is refused, although nothing disturbs the leader";
+        "the term changes or a request is refused, although nothing disturbs the leader",
+        hint "restart the timer for each request of the current leader, and send heartbeats more \
+              often than it runs out";
     NOBODY_ACCEPTS: Limit, fits ["E2", "E9", "C7", "E6"], follows Election,
         "no agreement: no server accepts a command";
     LEADER_REPLACED: Limit, fits ["E9", "S3", "S1", "R3", "E1", "L4"], follows Candidacy,
         "no agreement: another election begins";
     TWO_VOTES: Hazard of ["E5", "E8"], proves ["E5", "E8", "L2", "L5"], follows Actor,
-        "a server votes twice in one term";
+        "a server votes twice in one term",
+        hint "record each vote, also that of a candidate for itself, and forget it only when the \
+              term rises";
     SPARE_VOTE: Letter, proves ["E5", "E8"], follows Actor,
         "a server votes again after its first candidate has lost";
     STRAY_VOTE_REQUEST: Letter, suggests ["E5", "L5", "E8"], follows Actor,
@@ -75,7 +80,9 @@ breaches! {
     VOTE_FOR_STALE_LOG: Hazard of ["E6", "N7"], suggests ["E6", "N7"], follows Actor,
         "a server votes for a log that is behind its own";
     LEADER_WITHOUT_VOTES: Hazard of ["E7", "L5"], proves ["E7", "L5", "E8"], follows Actor,
-        "a server acts as a leader without the votes of a majority";
+        "a server acts as a leader without the votes of a majority",
+        hint "send AppendEntries only after more than half of `peers.len()` have voted in this \
+              term, and count each voter once";
     TERM_FELL: Hazard of ["E3", "E10"], suggests ["E10", "E3", "L3"], follows Actor,
         "a server goes back to an earlier term";
     TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"], follows Actor,
@@ -89,23 +96,32 @@ breaches! {
     COMMITTED_MISSING: Hazard of ["C1", "E6"], suggests ["E6", "C1", "P1", "A2", "N7"],
         follows Actor, "a leader lacks a committed entry";
     VOTE_WITHHELD: Hazard of ["E3", "E6"], suggests ["E6", "E3"], follows Actor,
-        "a server refuses a candidate with an up-to-date log, and has granted no other vote";
+        "a server refuses a candidate with an up-to-date log, and has granted no other vote",
+        hint "an equal log is up to date; a new term frees the vote, and only a granted vote uses \
+              it up";
     STALE_TERM_ACCEPTED: Hazard of ["A6", "E10"], proves ["E10", "A6"], follows Actor,
         "a server accepts a request of an earlier term";
     TERM_HIDDEN: Letter, proves ["E10"], follows Actor,
         "a reply does not have the current term of its server";
     HIGHER_TERM_IGNORED: Limit, proves ["E3", "R2"], follows Reply,
-        "a server ignores a later term in a reply";
+        "a server ignores a later term in a reply",
+        hint "compare the term of each reply too, before any early return";
     ELECTION_TIMER_RESTARTED: Limit, suggests ["E1", "E2"], follows Election,
-        "a server without a leader asks for no votes";
+        "a server without a leader asks for no votes",
+        hint "a refused vote, a later term alone, or an AppendEntries of an old term does not \
+              restart the timer";
     VOTE_WITHOUT_WAIT: Limit, suggests ["E1", "E5"], follows Candidacy,
-        "a server stands for election right after it has voted";
+        "a server stands for election right after it has voted",
+        hint "restart the election timer each time you grant a vote";
     NEVER_STANDS_AGAIN: Limit, suggests ["E1", "E2", "S1"], follows Election,
-        "a former leader does not ask for votes again";
+        "a former leader does not ask for votes again",
+        hint "the election timer must run again when a leader steps down";
     TIMEOUTS_NOT_RANDOM: Limit, suggests ["E4", "S1"], follows Actor,
         "a server waits almost equally long before each election";
     LEADER_NOT_FOLLOWED: Limit, suggests ["E11", "E1"], follows Candidacy,
-        "a server stands for election although it hears from its leader";
+        "a server stands for election although it hears from its leader",
+        hint "on each AppendEntries of the current term, become a follower and restart the timer, \
+              even if the logs do not match";
     TOO_MANY_IDLE_RPCS: Limit, suggests ["E9", "R3"], follows Traffic,
         "an idle cluster sends too many messages";
     TOO_FEW_RPCS: Harm, proves ["E7"], follows Actor,

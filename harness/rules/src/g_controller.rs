@@ -31,13 +31,16 @@ breaches! {
     CHANGE_MISSING: Harm, suggests ["G3", "G1", "K1", "K2", "K9"], follows Actor,
         "a query misses a change that had finished before it";
     OTHER_CONFIG: Harm, proves ["G3"], follows Actor,
-        "a query returns a later configuration than the named one";
+        "a query returns a later configuration than the named one",
+        hint "return the latest configuration only if the query names none, or one that does not \
+              exist yet";
     CONFIG_DIFFERS: Harm, suggests ["G2", "G3", "G1"], follows Actor,
         "two queries return different configurations with the same number";
     CONFIG_UNEXPLAINED: Harm, suggests ["G1", "G3", "G5", "G2"], follows Actor,
         "no change explains a configuration";
     WRONG_OWNER: Harm, proves ["G4"], follows Actor,
-        "a shard has an owner that is no group of its configuration";
+        "a shard has an owner that is no group of its configuration",
+        hint "give all shards of a group that leaves to the others, or to no group if none is left";
     UNBALANCED: Letter + cost, proves ["G4"], follows Actor,
         "the shards are not spread evenly";
     TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Actor,

@@ -70,17 +70,20 @@ breaches! {
     OPERATIONS_TOO_SLOW: Limit, proves ["K10", "K7"], follows Actor,
         "operations take too long";
     LEADER_NOT_REMEMBERED: Limit, proves ["K7"], follows Actor,
-        "clients ask other servers although they know the leader";
+        "clients ask other servers although they know the leader",
+        hint "begin each operation with the server that answered the last one";
     LOG_NOT_TRIMMED: Limit, suggests ["K8", "N10", "N1"], follows Actor,
         "the saved log grows beyond the limit", moves SNAPSHOTS;
     UNWANTED_SNAPSHOT: Letter + cost, suggests ["K8", "N2"], follows Actor,
-        "a server saves a snapshot although it was told to make none", moves SNAPSHOTS;
+        "a server saves a snapshot although it was told to make none", moves SNAPSHOTS,
+        hint "without a size limit, take no snapshot";
     SNAPSHOT_TOO_LARGE: Harm, suggests ["K6", "K8"], follows Actor,
         "a snapshot is too large";
     SERVER_GROWS: Limit, proves ["K11", "K8", "K6"], follows Actor,
         "a server grows with the number of operations";
-    CLERK_FLOODS: Limit, proves ["K7"], follows Actor,
-        "a clerk tries again without a pause";
+    CLERK_FLOODS: Limit, proves ["K7"], follows Traffic,
+        "a clerk tries again without a pause",
+        hint "sleep after each round in which no server has taken the request";
     ANSWERED_FOR_ANOTHER: Harm, suggests ["K2", "K4", "K9"], follows Actor,
         "an append is acknowledged although another operation took its index";
     NOT_LINEARIZABLE: Harm, fits ["K3", "K2", "K1", "K4", "K5", "K8", "K9"], follows Actor,

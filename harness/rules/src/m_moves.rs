@@ -57,10 +57,12 @@ breaches! {
         "the new owner does not serve a shard, although its move had time to finish", family HANG;
     STAYS_WITH_GROUP: Limit, proves ["M11"], follows Actor,
         "a clerk stays with a group that is gone, and never asks the controller";
-    SHARD_CLERK_FLOODS: Limit, proves ["M11"], follows Actor,
-        "a clerk of the groups tries again without a pause";
-    GROUP_FLOODS: Limit, proves ["M8"], follows Actor,
-        "a group calls another group or the controller again without a pause";
+    SHARD_CLERK_FLOODS: Limit, proves ["M11"], follows Traffic,
+        "a clerk of the groups tries again without a pause",
+        hint "sleep after each round in which no server has taken the request";
+    GROUP_FLOODS: Limit, proves ["M8"], follows Traffic,
+        "a group calls another group or the controller again without a pause",
+        hint "sleep between two tries of a move, and between two queries";
     SHARD_KEPT: Limit, suggests ["M12", "M9", "K8"], follows Actor,
         "a group keeps more bytes than its shards need";
     OTHER_SHARD_WAITS: Limit, suggests ["M13", "M8", "M10"], follows Actor,

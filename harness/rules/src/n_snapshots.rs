@@ -58,7 +58,8 @@ breaches! {
     SNAPSHOT_IGNORED: Limit, suggests ["N8", "N4", "C4", "S2"], follows Entry,
         "a server does not deliver a snapshot that it has acknowledged", family NOT_APPLIED;
     SNAPSHOT_LOST: Hazard of ["N2", "P1"] + unsaved, proves ["N2", "P1"], follows Actor,
-        "a server saves its state without its snapshot";
+        "a server saves its state without its snapshot",
+        hint "pass the present snapshot to each `save`, also after a restart";
     OLDER_SNAPSHOT_TAKEN: Hazard of ["N1", "N9"], suggests ["N9", "N1", "N2"], follows Actor,
         "a server replaces its snapshot by an older one";
     SNAPSHOT_WENT_BACK: Hazard of ["N4", "N9"], suggests ["N4", "N9", "N2"], follows Actor,
@@ -68,7 +69,8 @@ breaches! {
     SNAPSHOT_CONTENT: Hazard of ["N1", "N2"], proves ["N1", "N2"], follows Actor,
         "a leader sends a snapshot with the index of another one";
     SNAPSHOT_SENT_AGAIN: Limit, suggests ["N6"], follows Traffic,
-        "a leader sends a snapshot that no follower needs";
+        "a leader sends a snapshot that no follower needs",
+        hint "after the reply to a snapshot, continue with the entry after it";
     LOG_TOO_LARGE: Limit, suggests ["N10", "N1", "C4"], follows Actor,
         "the saved state stays large in a cluster with snapshots";
 }

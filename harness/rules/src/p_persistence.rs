@@ -22,7 +22,8 @@ breaches! {
     COMMAND_LOST: Harm, fits ["P1", "C1", "E6", "A2"], follows Actor,
         "an applied command disappears from the log";
     VOTE_FORGOTTEN: Hazard of ["E5", "P1"], proves ["E5", "P1", "P3", "E8"], follows Actor,
-        "a restarted server votes twice in one term";
+        "a restarted server votes twice in one term",
+        hint "save the vote before the reply leaves, and read it back after a restart";
     STATE_FORGOTTEN: Hazard of ["P1", "P3"], suggests ["P1", "P3", "P2", "E5"], follows Actor,
         "a server stands again in a term in which it voted before a crash";
     VOTE_AFTER_CRASH: Hazard of ["E6", "P1"], suggests ["P1", "E6", "P2", "P3", "N7"],
@@ -32,7 +33,8 @@ breaches! {
         "a server grants a vote that it has not saved";
     // It has won that term. If it has lost entries in the crash, other checks find that.
     LEADS_AFTER_RESTART: Letter of ["P2"], proves ["P2"], follows Actor,
-        "a restarted server acts as a leader without an election";
+        "a restarted server acts as a leader without an election",
+        hint "always start as a follower, whatever the role was before the crash";
     TERM_FORGOTTEN: Hazard of ["P1", "P2"], suggests ["P1", "P2", "P3", "E10"], follows Actor,
         "a restarted server acts in an earlier term than it has shown";
     UNSAVED_TERM: Hazard of ["P1"] + unsaved, proves ["P1"], follows Actor,

@@ -21,11 +21,14 @@ breaches! {
     NEVER_SENT: Limit, suggests ["R3", "K10", "S3", "A3"], follows Entry,
         "no agreement: no follower acknowledges the command";
     LATE_REPLY_COUNTED: Hazard of ["C2", "R1"], proves ["C2", "R1", "L5", "E12"], follows Actor,
-        "a leader commits an entry that no majority has acknowledged, after a late reply";
-    LEADER_FLOODS: Limit, proves ["R3"], follows Actor,
-        "a leader calls a peer again without a pause";
+        "a leader commits an entry that no majority has acknowledged, after a late reply",
+        hint "drop a reply whose request has an earlier term, before it moves match_index";
+    LEADER_FLOODS: Limit, proves ["R3"], follows Traffic,
+        "a leader calls a peer again without a pause",
+        hint "after a call without a reply, wait for the next heartbeat";
     TOO_MANY_RPCS: Limit, suggests ["R3", "E9"], follows Traffic,
-        "agreement costs too many messages";
+        "agreement costs too many messages",
+        hint "send again only for new entries, after a refusal, or when a heartbeat is due";
 }
 
 /// Checks R3: `count` requests have reached the `servers` while they agreed on this many `commands`.
