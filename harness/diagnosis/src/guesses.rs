@@ -49,19 +49,17 @@ impl Diagnosis {
             Some(violation) => Self::of_violation(violation, failure, notes, test),
             None => Self::of_runtime(failure, &mut reasons),
         };
-        let hazard = first_hazard(notes);
+        // A proven rule keeps its own trail and hint. An earlier hazard may be a second mistake.
+        let hazard = first_hazard(notes).filter(|_| diagnosis.proven.is_none());
         if let Some(hazard) = hazard {
             diagnosis.suspects.splice(..0, hazard.rules());
-            diagnosis.proven = hazard.proven_rule().or(diagnosis.proven);
+            diagnosis.proven = hazard.proven_rule();
             reasons.add_violation(hazard, "the earlier facts", notes.suspect);
         }
         if let Some(violation) = violation {
             reasons.add_violation(violation, "the facts above", notes.suspect);
             if notes.shard_notes.is_some() && violation.breach.move_rules == Some(&["M9"]) {
                 reasons.add_fact("M9", "the facts above are about the snapshots of a group");
-            }
-            if hazard.is_some() {
-                reasons.add_proof(violation);
             }
         }
         // The trail of a panic or a deadlock belongs to its own thread.
@@ -92,7 +90,7 @@ impl Diagnosis {
             suspects.splice(..0, move_rules(violation.breach, test.rules));
         }
         let mut proven = violation.proven_rule();
-        if !violation.breach.is_safety() && waits_under_lock(failure) {
+        if proven.is_none() && !violation.breach.is_safety() && waits_under_lock(failure) {
             proven = Some("L4");
         }
         suspects.extend(proven);

@@ -86,18 +86,6 @@ impl Reasons {
         }
     }
 
-    /// For a violation whose rule the headline may not name, because an earlier hazard has one.
-    pub(crate) fn add_proof(&mut self, violation: &Violation) {
-        if let Some(rule) = violation.proven_rule() {
-            self.add(
-                Kind::Symptom,
-                rule,
-                SYMPTOM,
-                "the facts above show a breach of it".to_owned(),
-            );
-        }
-    }
-
     /// A strong clue makes its rule one of the `suspects`.
     pub(crate) fn add_clues(&mut self, clues: Vec<Clue>, suspects: &mut Vec<&'static str>) {
         for Clue { rule, strength, reason } in clues {

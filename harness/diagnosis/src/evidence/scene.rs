@@ -103,7 +103,7 @@ impl<'a> Scene<'a> {
             Trail::Traffic => self.explain_traffic(),
             Trail::Nothing => return,
         }
-        if breach.severity == Severity::Limit {
+        if breach.severity == Severity::Limit && violation.proven_rule().is_none() {
             self.note_findings();
         }
     }
