@@ -38,8 +38,8 @@ mod protocol;
 pub mod system;
 
 pub use failure::{
-    Cause, Consequence, EarlierBreach, Excerpt, Fact, FactKind, Failure, Hint, Note, RuleInWords,
-    Step, causes, counted, seconds,
+    Cause, Consequence, EarlierBreach, Excerpt, Fact, FactKind, Failure, Hint, Link, Note,
+    RuleInWords, Step, causes, counted, seconds,
 };
 pub use letters::{LETTERS, Letter};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};

@@ -259,7 +259,7 @@ impl<'a> Scene<'a> {
     }
 
     pub(super) fn tell_deed(&mut self, deed: &Deed) {
-        let mut line = deed.context.and_then(|context| line_of(context.place));
+        let mut line = deed.context.and_then(|context| line_of(context.place)).into();
         let words = match deed.action {
             Action::Sends(call) => {
                 let call = &self.record.calls[call];

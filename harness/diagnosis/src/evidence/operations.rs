@@ -12,7 +12,7 @@ use lab_trace::{Call, Deed, Operation, SentEntry};
 use labrt_host::Operation as Wait;
 
 use super::scene::{Scene, Strength};
-use super::words::{AT_ONCE, span};
+use super::words::{AT_ONCE, Line, span};
 use super::writes::contains;
 
 /// A handler or a clerk that has done nothing for this long is stuck.
@@ -280,12 +280,12 @@ impl<'a> Scene<'a> {
             let rule = if operation.input().is_some() { "K3" } else { "G1" };
             self.clue(&[rule], Strength::Strong, &reason);
         }
-        self.tell_timeless(last.to, words, self.last_line_of_handler(last));
+        self.tell_timeless(last.to, words, Line::passed(self.last_line_of_handler(last)));
     }
 
     /// The handler's deepest known line in the crate in which it began.
     fn last_line_of_handler(&self, call: &Call) -> Option<String> {
-        let first = self.handling_line(call)?;
+        let first = self.handling_line(call).source?;
         let places = &self.record.threads.all.get(&call.handler?)?.places;
         let mut lines = places.iter().filter_map(|place| line_of(place));
         lines.rfind(|line| line.split('/').next() == first.split('/').next())

@@ -12,6 +12,8 @@ use lab_trace::{Action, Call, Deed, RunRecord};
 use labrt_host::watch::ThreadReport;
 use labrt_host::{Failure, FailureKind, Finding};
 
+use super::words::Line;
+
 /// The result of the search.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Explanation {
@@ -121,7 +123,13 @@ impl<'a> Scene<'a> {
     }
 
     /// Adds a line about an event of `party` to the trail.
-    pub(super) fn tell(&mut self, party: Party, at: Duration, words: String, line: Option<String>) {
+    pub(super) fn tell(
+        &mut self,
+        party: Party,
+        at: Duration,
+        words: String,
+        line: impl Into<Line>,
+    ) {
         self.tell_timeless(party, words, line);
         if let Some(fact) = self.evidence.trail.last_mut() {
             fact.at_us = Some(micros(at));
@@ -129,7 +137,8 @@ impl<'a> Scene<'a> {
     }
 
     /// Adds a line that names no single event.
-    pub(super) fn tell_timeless(&mut self, party: Party, words: String, source: Option<String>) {
+    pub(super) fn tell_timeless(&mut self, party: Party, words: String, line: impl Into<Line>) {
+        let Line { source, link } = line.into();
         let (server, client) = (self.lane(party), party.client());
         if !self.involved.contains(&party) {
             self.involved.push(party);
@@ -139,6 +148,7 @@ impl<'a> Scene<'a> {
             server,
             client,
             source,
+            link,
             ..Fact::new(FactKind::Seen, words)
         });
     }

@@ -34,8 +34,11 @@ impl<'a> Scene<'a> {
                 all.len()
             );
             self.clue(&["E7"], Strength::Strong, &words);
-            let line =
-                votes.iter().max_by_key(|it| it.delivered).and_then(|it| self.resuming_line(it));
+            let line = votes
+                .iter()
+                .max_by_key(|it| it.delivered)
+                .map(|it| self.resuming_line(it))
+                .unwrap_or_default();
             return self.tell_timeless(server, words, line);
         }
         let has_another = |vote: &&&Call| {

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
+use lab_record::Link;
 use lab_record::places::line_of;
 use lab_rules::seconds;
 use lab_trace::{Call, Stimulus};
@@ -22,6 +23,25 @@ pub(super) fn span(time: Duration) -> String {
         micros @ 50..10_000 => format!("{:.1} ms", micros as f64 / 1e3),
         10_000..1_000_000 => format!("{} ms", time.as_millis()),
         _ => seconds(time),
+    }
+}
+
+/// The line of the submission for a sentence, if one is known.
+#[derive(Default)]
+pub(super) struct Line {
+    pub(super) source: Option<String>,
+    pub(super) link: Link,
+}
+
+impl Line {
+    pub(super) fn passed(source: Option<String>) -> Self {
+        Self { source, link: Link::Passed }
+    }
+}
+
+impl From<Option<String>> for Line {
+    fn from(source: Option<String>) -> Self {
+        Self { source, link: Link::Direct }
     }
 }
 
@@ -48,13 +68,13 @@ impl Scene<'_> {
     }
 
     /// The first line of its handler that called labrt. Mostly it takes the lock.
-    pub(super) fn handling_line(&self, call: &Call) -> Option<String> {
-        self.record.line_of_thread(call.handler?)
+    pub(super) fn handling_line(&self, call: &Call) -> Line {
+        Line::passed(call.handler.and_then(|it| self.record.line_of_thread(it)))
     }
 
     /// The first such line after the call had returned.
-    pub(super) fn resuming_line(&self, call: &Call) -> Option<String> {
-        line_of(call.resumed_at?)
+    pub(super) fn resuming_line(&self, call: &Call) -> Line {
+        Line { source: call.resumed_at.and_then(line_of), link: Link::Next }
     }
 
     /// Tells a request and its reply. `opening` is the beginning of the sentence.
@@ -104,13 +124,17 @@ impl Scene<'_> {
                 (at, words, self.resuming_line(call))
             }
             Stimulus::Timer(place, at) => {
-                (at, format!("a timer of {name} ran out"), line_of(place))
+                (at, format!("a timer of {name} ran out"), line_of(place).into())
             }
             Stimulus::Test(thread) => {
                 let called = self.record.threads.all.get(&thread);
                 let Some(called) = called.filter(|it| it.name != "make") else { return };
                 let words = format!("the test called `{}` of {name}", called.name);
-                return self.tell_timeless(server, words, self.record.line_of_thread(thread));
+                return self.tell_timeless(
+                    server,
+                    words,
+                    Line::passed(self.record.line_of_thread(thread)),
+                );
             }
         };
         self.tell(server, at, format!("at {}, {words}", seconds(at)), line);

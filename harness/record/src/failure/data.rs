@@ -94,6 +94,29 @@ pub struct Fact {
     /// The line of the submission that it is about, as `file:line`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
+    /// How that line belongs to the sentence.
+    #[serde(skip_serializing_if = "Link::is_direct")]
+    pub link: Link,
+}
+
+/// How the line of a [`Fact`] belongs to its sentence. The battery sees only calls of the lab's crates,
+/// so it often knows only a line near the event.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Link {
+    /// The event has happened at that line.
+    #[default]
+    Direct,
+    /// The thread has passed that line, some time between its start and its answer.
+    Passed,
+    /// The thread has reached that line after the event.
+    Next,
+}
+
+impl Link {
+    fn is_direct(&self) -> bool {
+        *self == Self::Direct
+    }
 }
 
 /// The part of a [`Fact`] in the evidence.

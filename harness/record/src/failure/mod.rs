@@ -9,7 +9,7 @@ mod note;
 mod words;
 
 pub use cause::{Cause, Consequence, causes};
-pub use data::{EarlierBreach, Fact, FactKind, Failure, Hint, RuleInWords, Step};
+pub use data::{EarlierBreach, Fact, FactKind, Failure, Hint, Link, RuleInWords, Step};
 pub use excerpt::Excerpt;
 pub use note::Note;
 pub use words::{counted, seconds};

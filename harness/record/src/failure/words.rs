@@ -4,7 +4,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::data::{Fact, FactKind, Failure, Hint, RuleInWords};
+use super::data::{Fact, FactKind, Failure, Hint, Link, RuleInWords};
 use super::excerpt::Excerpt;
 use crate::Letter;
 
@@ -82,7 +82,12 @@ impl RuleInWords {
 
 impl Fact {
     fn with_source(&self) -> String {
-        let source = self.source.as_ref().map_or(String::new(), |it| format!(" [{it}]"));
+        let link = match self.link {
+            Link::Direct => "",
+            Link::Passed => "by way of ",
+            Link::Next => "then ",
+        };
+        let source = self.source.as_ref().map_or(String::new(), |it| format!(" [{link}{it}]"));
         format!("{self}{source}")
     }
 }
