@@ -80,6 +80,8 @@ pub struct ServerStatus {
     pub applied: Option<u64>,
     /// Whether it is up and connected.
     pub standing: Standing,
+    /// Whether the test has called its `kill`.
+    pub is_killed: bool,
 }
 
 impl Referee {
@@ -197,7 +199,11 @@ impl Referee {
         for (members, checkers) in &*self.checkers.lock() {
             for server in 0..members.len() {
                 let shown = checkers.shown(server);
-                self.update(members.offset + server, |status| status.shown = shown);
+                let is_killed = checkers.look_up(|known| known.is_killed(server));
+                self.update(members.offset + server, |status| {
+                    status.shown = shown;
+                    status.is_killed = is_killed;
+                });
             }
         }
     }

@@ -65,7 +65,7 @@ impl Diagnosis {
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
         let evidence = record.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
-        let Explanation { trail, clues, kept, advice } = evidence.unwrap_or_default();
+        let Explanation { trail, clues, kept, blame, advice } = evidence.unwrap_or_default();
         reasons.add_clues(clues, &mut diagnosis.suspects);
         if violation.is_some() {
             reasons.add_test(test, notes.suspect);
@@ -74,6 +74,10 @@ impl Diagnosis {
         diagnosis
             .suspects
             .retain(|it| violation.is_none() || proven == Some(it) || is_possible(it, notes));
+        if let (None, Some(words)) = (proven, blame) {
+            let hint = Some(Hint { rule: None, words: words.to_owned() });
+            return Self { trail, hint, ..diagnosis };
+        }
         let mut candidates = diagnosis.suspects.clone();
         candidates.retain(|it| Some(*it) != proven && !kept.contains(it));
         let mut guesses = reasons.guesses(&candidates);

@@ -23,6 +23,12 @@ pub fn line_of(place: &Location<'_>) -> Option<String> {
         .then(|| format!("{}:{}", place.file().replace('\\', "/"), place.line()))
 }
 
+/// Whether two files are below the same folder `src`.
+pub fn are_of_one_crate(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|file| file.rsplit_once("src").map(|(krate, _)| krate));
+    one == other
+}
+
 /// Whether the harness or the scenarios of this very build have this file. The answer decides verdicts,
 /// so a submission's folder of the same name does not count.
 pub fn is_of_battery(file: &str) -> bool {

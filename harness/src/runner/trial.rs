@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lab_cluster::{Choices, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time};
+use lab_cluster::{
+    Choice, Choices, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time,
+};
 use lab_diagnosis::Diagnosis;
 use lab_history::Evidence;
 use lab_picture::Picture;
@@ -111,6 +113,14 @@ impl Trial {
     pub(super) fn of(seed: u64) -> Self {
         Self { seed, ..Self::default() }
     }
+
+    /// The same trial with the ordinary value of a dimension, if it is known to pass then.
+    fn without_needed_dimension(&self) -> Option<Self> {
+        let mut passing = self.clone();
+        let needed = passing.choices.values_mut().find(|choice| choice.is_needed)?;
+        *needed = Choice { level: 0, is_needed: false };
+        Some(passing)
+    }
 }
 
 /// A test of a submission, ready to run.
@@ -162,7 +172,11 @@ impl Runner<'_> {
     /// Runs one trial with a recorder. Its trail and its picture come from the same record.
     pub(super) fn record_trial(&self, trial: Trial, recorder: &Recorder) -> (TestRun, Picture) {
         let (outcome, notes, overload) = self.play(&trial, Some(Arc::new(recorder.clone())));
-        let record = recorder.end();
+        let mut record = recorder.end();
+        if let Some(passing) = trial.without_needed_dimension() {
+            record.timeouts_if_passed =
+                Some(self.record_of(&passing, Purpose::Trail).threads.timeouts);
+        }
         let run = TestRun { trial, ..self.judge(&outcome, notes, overload, Some(&record)) };
         (run, draw(&record, outcome.result.as_ref().err()))
     }

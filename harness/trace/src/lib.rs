@@ -12,5 +12,5 @@ mod recording;
 pub use drawing::draw;
 pub use recording::{
     Action, Call, Deed, Gap, Operation, Prints, Purpose, Query, Recorder, RunRecord, SentEntry,
-    Stimulus,
+    Stimulus, Thread, WaitEnd,
 };

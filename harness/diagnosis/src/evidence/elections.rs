@@ -3,10 +3,8 @@
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
-use lab_record::places::line_of;
 use lab_rules::{counted, seconds};
 use lab_trace::{Action, Call, Deed, Stimulus};
-use labrt_host::Operation;
 
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, span};
@@ -198,27 +196,6 @@ impl<'a> Scene<'a> {
         self.tell_waits(server);
     }
 
-    /// Tells where the threads of `party` wait. They are few if it does nothing.
-    pub(super) fn tell_waits(&mut self, party: Party) {
-        const THREADS_MAX: usize = 3;
-        let mut places = Vec::new();
-        for thread in self.waiting_threads(party) {
-            let Some(wait) = thread.waits.as_ref().filter(|it| !places.contains(&it.place)) else {
-                continue;
-            };
-            places.push(wait.place);
-            if places.len() <= THREADS_MAX {
-                let (verb, since) = (wait.operation.verb(), seconds(wait.since));
-                let words = format!(
-                    "thread '{}' of {} {verb} since {since}",
-                    thread.name,
-                    self.name(party)
-                );
-                self.tell_timeless(party, words, line_of(wait.place));
-            }
-        }
-    }
-
     /// A server has stood for election although it had a leader.
     pub(super) fn explain_candidacy(&mut self, group: GroupIndex) {
         let is_heard = |call: &&Call| self.is_connected(call.from) || self.notes.is_scripted;
@@ -316,10 +293,5 @@ impl<'a> Scene<'a> {
                 self.tell_timeless(heard.from, reason, self.sending_line(heard));
             }
         }
-    }
-
-    /// Whether this wait ends only if another thread of the same server acts.
-    pub(super) fn waits_for_news(operation: Operation) -> bool {
-        matches!(operation, Operation::ConditionWait | Operation::Receive)
     }
 }

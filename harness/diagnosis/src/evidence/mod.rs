@@ -6,6 +6,7 @@
 //! * a wrong step: `acts`, `signs`, `roles` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
 //! * a wrong value: `writes` and `reads`
+//! * any of these: `threads`
 //!
 //! They write the *trail*, and note *clues*: facts of this run that point to a rule. `reasons` turns the
 //! clues into guesses.
@@ -22,6 +23,7 @@ mod replication;
 mod roles;
 mod scene;
 mod signs;
+mod threads;
 mod votes;
 mod words;
 mod writes;

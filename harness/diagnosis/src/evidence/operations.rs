@@ -110,6 +110,7 @@ impl<'a> Scene<'a> {
             ),
         };
         self.tell_exchange(&opening, call);
+        self.tell_end_of_wait(call);
         if is_without_log {
             let words =
                 format!("{} sent no new entry while it handled this request", self.name(call.to));
@@ -234,6 +235,9 @@ impl<'a> Scene<'a> {
         answered: &[&Call],
     ) {
         let Some(last) = answered.last() else { return };
+        if self.explain_impatience(group, answered) {
+            return;
+        }
         let name = self.name(last.to);
         let has_same_reply = |call: &&&Call| call.has_reply_of(last);
         let count = answered.iter().rev().take_while(has_same_reply).count();
@@ -241,7 +245,9 @@ impl<'a> Scene<'a> {
             "{name} acts as the leader, and gave the same answer {}, last to",
             counted(count, "time", "times")
         );
+        self.tell_idle_threads(last.to);
         self.tell_exchange(&opening, last);
+        self.tell_end_of_wait(last);
         let entry = self.entry_during(last);
         if entry.is_some_and(|index| self.commit_of(group) + 1 < index) {
             return self.follow_entry(group);
@@ -283,6 +289,34 @@ impl<'a> Scene<'a> {
         self.tell_timeless(last.to, words, Line::passed(self.last_line_of_handler(last)));
     }
 
+    /// Explains it if the last handlers have all given up on entries that were committed later.
+    fn explain_impatience(&mut self, group: GroupIndex, answered: &[&Call]) -> bool {
+        const TRIES: usize = 3;
+        let commit = self.commit_of(group);
+        let logged =
+            answered.iter().rev().filter_map(|call| Some((*call, self.entry_during(call)?)));
+        let tries: Vec<_> = logged.filter(|(_, index)| *index <= commit).take(TRIES).collect();
+        let is_early = |(call, index): &(&Call, u64)| {
+            let holders = self.holder_count(call.to, *index, call.answered().unwrap_or_default());
+            !self.quorum(group).is_reached_by(holders)
+        };
+        if tries.len() < TRIES || !tries.iter().all(is_early) {
+            return false;
+        }
+        let (call, index) = tries[0];
+        self.tell_exchange("one of the last requests to the leader is", call);
+        let words = format!(
+            "{} sent index {index} meanwhile, and a majority acknowledged it only after that answer",
+            self.name(call.to)
+        );
+        self.tell_timeless(call.to, words, None);
+        self.tell_end_of_wait(call);
+        self.blame_line(
+            "a handler must wait longer than a commit takes; allow for several slow round trips",
+        );
+        true
+    }
+
     /// The handler's deepest known line in the crate in which it began.
     fn last_line_of_handler(&self, call: &Call) -> Option<String> {
         let first = self.handling_line(call).source?;
@@ -306,6 +340,7 @@ impl<'a> Scene<'a> {
             }
             return self.tell_waits(Party::Client(operation.client));
         };
+        self.tell_idle_threads(last.to);
         let (name, verb) = (self.name(last.to), wait.operation.verb());
         let waits = format!(
             "its handler on {name} has not returned: it {verb} since {}",

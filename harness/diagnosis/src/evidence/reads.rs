@@ -135,6 +135,7 @@ impl Scene<'_> {
         self.note_early_write(write, copy);
         if let Some(call) = self.calls_of(read).iter().rfind(|call| call.delivered.is_some()) {
             self.tell_exchange("the read is", call);
+            self.tell_end_of_wait(call);
         }
     }
 

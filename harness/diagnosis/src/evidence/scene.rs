@@ -22,6 +22,8 @@ pub(crate) struct Explanation {
     pub(crate) clues: Vec<Clue>,
     /// The rules that the trail shows as kept. They are no guesses.
     pub(crate) kept: Vec<&'static str>,
+    /// The hint if the trail ends at a line that explains the failure without any rule.
+    pub(crate) blame: Option<&'static str>,
     /// A rule, and a hint for it that fits this trail better than its usual one.
     pub(crate) advice: Option<(&'static str, &'static str)>,
 }
@@ -105,8 +107,10 @@ impl<'a> Scene<'a> {
             Trail::Traffic => self.explain_traffic(),
             Trail::Nothing => return,
         }
+        self.tell_exceeded_timeouts();
         if breach.severity == Severity::Limit && violation.proven_rule().is_none() {
             self.note_findings();
+            self.tell_ended_thread();
         }
     }
 
@@ -162,6 +166,10 @@ impl<'a> Scene<'a> {
         self.evidence.advice = Some((rule, hint));
     }
 
+    pub(super) fn blame_line(&mut self, hint: &'static str) {
+        self.evidence.blame = Some(hint);
+    }
+
     pub(super) fn note_kept(&mut self, rule: &'static str) {
         self.evidence.kept.push(rule);
     }
@@ -184,6 +192,12 @@ impl<'a> Scene<'a> {
     pub(super) fn is_connected(&self, server: Party) -> bool {
         let status = self.lane(server).and_then(|lane| self.notes.servers.get(lane));
         status.is_some_and(|status| status.standing == Standing::Connected)
+    }
+
+    /// Whether it was up, and the test had not called its `kill`, when the run failed.
+    pub(super) fn is_serving(&self, server: Party) -> bool {
+        let status = self.lane(server).and_then(|lane| self.notes.servers.get(lane));
+        status.is_some_and(|status| status.standing != Standing::Crashed && !status.is_killed)
     }
 
     /// The calls up to the breach.

@@ -161,6 +161,7 @@ impl<'a> Scene<'a> {
         let calls = self.calls_of(write);
         let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else { return };
         self.tell_exchange("the clerk returned after", last);
+        self.tell_end_of_wait(last);
         let name = self.name(last.to);
         let Some(took) = last
             .answered()
@@ -218,6 +219,12 @@ impl<'a> Scene<'a> {
             );
         }
         self.tell_timeless(Party::Client(write.client), words.clone(), None);
+        let has_brought_it = |call: &&&Call| {
+            call.to == last.entry.by && call.arrived.is_some_and(|at| at <= last.entry.at)
+        };
+        if let Some(call) = calls.iter().filter(has_brought_it).max_by_key(|call| call.arrived) {
+            self.tell_end_of_wait(call);
+        }
         // A snapshot or a move can lose a request table that would have recognised it.
         let is_restored = self.tell_restore(last.group, first.entry.at..last.entry.at);
         let moves = self.moves();

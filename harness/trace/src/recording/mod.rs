@@ -5,6 +5,7 @@ mod prints;
 mod record;
 mod recorder;
 mod threads;
+mod timeouts;
 mod variables;
 mod witness;
 
@@ -14,4 +15,4 @@ pub use prints::Prints;
 pub(crate) use record::Entry;
 pub use record::{Action, Deed, Operation, Query, RunRecord, SentEntry};
 pub use recorder::{Purpose, Recorder};
-pub use threads::{Gap, Stimulus};
+pub use threads::{Gap, Stimulus, Thread, WaitEnd};

@@ -16,6 +16,7 @@ use smallvec::SmallVec;
 
 use super::call::Call;
 use super::threads::{Context, Threads};
+use super::timeouts::Timeouts;
 use super::variables::Watched;
 
 /// Everything that is known of one run.
@@ -45,6 +46,8 @@ pub struct RunRecord {
     pub configs: Vec<(Duration, Config)>,
     /// The reason why each thread ran.
     pub threads: Threads,
+    /// The timeouts of the same trial with an ordinary value of one dimension, if it passes then.
+    pub timeouts_if_passed: Option<Timeouts>,
     /// The party on each machine.
     pub(crate) machines: BTreeMap<u32, Party>,
     pub(crate) byte_count: usize,

@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use lab_record::places::are_of_one_crate;
 use labrt_host::watch::{Action, JournalEntry, Position};
 use labrt_host::{Operation, Place};
 use smallvec::SmallVec;
+
+use super::timeouts::Timeouts;
 
 /// A thread remembers only its first lines. They show which function it began in.
 const PLACES_MAX: usize = 4;
@@ -32,13 +35,38 @@ pub struct Context {
     pub stimulus: Stimulus,
 }
 
+/// The way in which a wait for a channel or a condition has ended.
+#[derive(Clone, Copy, Debug)]
+pub enum WaitEnd {
+    /// This thread has ended it at this time. The place is its last lock in its own crate.
+    Woken(u64, Duration, Place),
+    /// The wait at this line has run out after this time.
+    Timeout(Place, Duration),
+}
+
+/// The things that the journal shows of one thread.
 pub struct Thread {
+    /// Its name, as in reports.
     pub name: String,
+    /// The number of its machine.
     pub machine: Option<u32>,
+    /// The line that has started it.
     pub spawned_at: Place,
+    /// Whether `make` has started it. Such a thread mostly runs as long as its server.
+    pub is_of_make: bool,
+    /// The reason why it runs.
     pub stimulus: Stimulus,
+    /// Its last line in its own crate, and the time at which it was there.
+    pub last_step: Option<(Place, Duration)>,
+    /// The beginning of its last wait.
+    pub waited_since: Option<Duration>,
+    /// The end of its last wait for a channel or a condition.
+    pub wait_end: Option<WaitEnd>,
+    /// Its last lock in its own crate.
+    own_lock: Option<Place>,
     /// The first lines at which it took a lock, waited or woke another thread.
     pub places: SmallVec<[Place; PLACES_MAX]>,
+    /// The time of its first lock.
     pub first_lock: Option<Duration>,
     /// Its last lock, unless it has waited or handed something over since.
     last_lock: Option<Place>,
@@ -69,6 +97,7 @@ pub struct Gap {
 pub struct Threads {
     pub all: BTreeMap<u64, Thread>,
     pub gaps: Vec<Gap>,
+    pub timeouts: Timeouts,
     /// The thread that last took a lock on each machine.
     lockers: BTreeMap<u32, Position>,
     /// The call whose handler is the next thread that starts, and its method.
@@ -79,6 +108,13 @@ pub struct Threads {
 pub(crate) enum News {
     Handler(usize, u64),
     Resumed(usize, Place),
+}
+
+impl Thread {
+    /// Whether it is a thread of `make`, and this line is in the crate that has started it.
+    fn is_at_home(&self, place: Place) -> bool {
+        self.is_of_make && are_of_one_crate(self.spawned_at.file(), place.file())
+    }
 }
 
 impl Threads {
@@ -108,7 +144,7 @@ impl Threads {
             Action::Spawns(new, name) => return self.spawns(entry.by, *new, name),
             Action::Locks => self.locks(entry.by?, entry.at),
             Action::Waits(operation) if is_delay(*operation) => {}
-            Action::Waits(_) => self.all.get_mut(&entry.by?.thread)?.last_lock = None,
+            Action::Waits(operation) => self.waits(entry.by?, *operation, entry.at),
             Action::Wakes(_, operation) | Action::TimesOut(_, operation)
                 if is_delay(*operation) =>
             {
@@ -119,17 +155,32 @@ impl Threads {
                 return None;
             }
             Action::Wakes(woken, operation) => match entry.by {
-                Some(by) => self.wakes(by, *woken, *operation),
-                None => self.times_out(*woken, entry.at),
+                Some(by) => self.wakes(by, *woken, *operation, entry.at),
+                None => self.times_out(*woken, *operation, entry.at),
             },
-            Action::TimesOut(woken, _) => self.times_out(*woken, entry.at),
+            Action::TimesOut(woken, operation) => {
+                self.times_out(*woken, *operation, entry.at);
+                return None;
+            }
             Action::Watches(..) | Action::Logs { .. } => return None,
         }
-        self.passes(entry.by?)
+        self.passes(entry.by?, entry.at)
     }
 
-    fn passes(&mut self, position: Position) -> Option<News> {
+    fn waits(&mut self, by: Position, operation: Operation, at: Duration) {
+        let Some(thread) = self.all.get_mut(&by.thread) else { return };
+        thread.last_lock = None;
+        thread.waited_since = Some(at);
+        if is_for_news(operation) {
+            self.timeouts.begins(by.place);
+        }
+    }
+
+    fn passes(&mut self, position: Position, at: Duration) -> Option<News> {
         let thread = self.all.get_mut(&position.thread)?;
+        if thread.is_at_home(position.place) {
+            thread.last_step = Some((position.place, at));
+        }
         if thread.places.len() < PLACES_MAX && !thread.places.contains(&position.place) {
             thread.places.push(position.place);
         }
@@ -149,6 +200,11 @@ impl Threads {
             name: name.to_owned(),
             machine: new.machine,
             spawned_at: new.place,
+            is_of_make: parent.is_some_and(|it| self.all[&it.thread].name == "make"),
+            last_step: None,
+            waited_since: None,
+            wait_end: None,
+            own_lock: None,
             stimulus,
             places: SmallVec::new(),
             first_lock: None,
@@ -166,6 +222,9 @@ impl Threads {
             return;
         };
         thread.first_lock.get_or_insert(at);
+        if thread.is_at_home(by.place) {
+            thread.own_lock = Some(by.place);
+        }
         let other = self.lockers.insert(machine, by).filter(|other| other.thread != by.thread);
         if let (Some(first), Some(other)) = (thread.last_lock.replace(by.place), other) {
             let (second, other) = (by.place, other.place);
@@ -173,14 +232,16 @@ impl Threads {
         }
     }
 
-    fn wakes(&mut self, by: Position, woken: Position, operation: Operation) {
+    fn wakes(&mut self, by: Position, woken: Position, operation: Operation, at: Duration) {
         // A receiver that makes room gets the message of the thread that it wakes.
         let (from, to) = if operation == Operation::Send { (woken, by) } else { (by, woken) };
         let Some(context) = self.context(from).filter(|_| from.machine == to.machine) else {
             return;
         };
         let is_channel = matches!(operation, Operation::Send | Operation::Receive);
+        let lock = self.all[&from.thread].own_lock.unwrap_or(from.place);
         if let Some(receiver) = self.all.get_mut(&to.thread) {
+            receiver.wait_end = Some(WaitEnd::Woken(from.thread, at, lock));
             receiver.stimulus = context.stimulus;
             receiver.sender = is_channel.then_some(context);
         }
@@ -189,9 +250,14 @@ impl Threads {
         }
     }
 
-    fn times_out(&mut self, woken: Position, at: Duration) {
-        if let Some(thread) = self.all.get_mut(&woken.thread) {
-            thread.stimulus = Stimulus::Timer(woken.place, at);
+    fn times_out(&mut self, woken: Position, operation: Operation, at: Duration) {
+        let Some(thread) = self.all.get_mut(&woken.thread) else { return };
+        thread.stimulus = Stimulus::Timer(woken.place, at);
+        if is_for_news(operation)
+            && let Some(since) = thread.waited_since
+        {
+            thread.wait_end = Some(WaitEnd::Timeout(woken.place, at - since));
+            self.timeouts.runs_out(woken.place, at - since);
         }
     }
 }
@@ -199,4 +265,9 @@ impl Threads {
 /// Whether such a wait only delays a thread, which then goes on with the same work.
 fn is_delay(operation: Operation) -> bool {
     matches!(operation, Operation::Lock | Operation::Read | Operation::Write | Operation::Stall)
+}
+
+/// Whether such a wait is for another thread, so that its deadline is a timeout and no pause.
+fn is_for_news(operation: Operation) -> bool {
+    matches!(operation, Operation::ConditionWait | Operation::Receive | Operation::Send)
 }

@@ -51,6 +51,11 @@ impl RunRecord {
         self.machines.get(&machine).copied()
     }
 
+    /// The machine of the last incarnation of `party`.
+    pub fn machine_of(&self, party: Party) -> Option<u32> {
+        self.machines.iter().rfind(|(_, known)| **known == party).map(|(machine, _)| *machine)
+    }
+
     /// The first line of the submission that this thread has passed.
     pub fn line_of_thread(&self, thread: u64) -> Option<String> {
         self.threads.all.get(&thread)?.places.iter().find_map(|place| line_of(place))

@@ -1,0 +1,136 @@
+//! Evidence that fits any code: threads that have ended, that wait, that have woken a handler, or whose
+//! waits run out.
+
+use std::time::Duration;
+
+use lab_messages::Party;
+use lab_record::places::line_of;
+use lab_rules::seconds;
+use lab_trace::{Call, Thread, WaitEnd};
+use labrt_host::Operation;
+use labrt_host::watch::ThreadReport;
+
+use super::scene::Scene;
+use super::words::{Line, span};
+
+/// A thread that has waited for this long takes no part in the work.
+const LONG: Duration = Duration::from_secs(2);
+
+impl<'a> Scene<'a> {
+    /// The threads that `make` has started in the last incarnation of `server`, with their numbers.
+    fn threads_of_make(&self, server: Party) -> impl Iterator<Item = (u64, &'a Thread)> + use<'a> {
+        let machine = self.record.machine_of(server);
+        let all = self.record.threads.all.iter().map(|(number, thread)| (*number, thread));
+        all.filter(move |(_, thread)| thread.is_of_make && thread.machine == machine)
+    }
+
+    /// Tells of the thread of `make` that has ended first on a server that is up. Others often end
+    /// because of it, when their channel closes.
+    pub(super) fn tell_ended_thread(&mut self) {
+        let mut ended = Vec::new();
+        for members in &self.notes.groups {
+            for server in self.servers(members.group).into_iter().filter(|it| self.is_serving(*it))
+            {
+                for (number, thread) in self.threads_of_make(server) {
+                    let is_alive = self.failure.threads.iter().any(|it| it.number == number);
+                    // A thread that has never waited was no loop.
+                    if !is_alive
+                        && thread.waited_since.is_some()
+                        && let Some((place, at)) = thread.last_step
+                    {
+                        ended.push((at, server, place, &thread.name));
+                    }
+                }
+            }
+        }
+        let Some((at, server, place, name)) = ended.into_iter().min() else { return };
+        let words = format!(
+            "thread '{name}' of {} has ended; it was last seen at {}",
+            self.name(server),
+            seconds(at)
+        );
+        self.tell(server, at, words, line_of(place));
+        self.blame_line("if that thread must run as long as its server, look for a `return`, `break` or `?` that ends its loop");
+    }
+
+    /// Tells where the threads of `make` have long waited on a server that does not answer a client.
+    pub(super) fn tell_idle_threads(&mut self, server: Party) {
+        let of_make: Vec<u64> = self.threads_of_make(server).map(|(number, _)| number).collect();
+        let mut idle = self.waiting_threads(server);
+        idle.retain(|it| {
+            of_make.contains(&it.number)
+                && it.waits.as_ref().is_some_and(|wait| wait.since + LONG < self.at)
+        });
+        self.tell_waits_of(server, &idle);
+    }
+
+    /// Tells how the last wait of the handler of `call` has ended. In a service, this leads into the
+    /// apply loop.
+    pub(super) fn tell_end_of_wait(&mut self, call: &Call) {
+        let threads = &self.record.threads.all;
+        let name = self.name(call.to);
+        match call.handler.and_then(|it| threads.get(&it)?.wait_end) {
+            Some(WaitEnd::Woken(by, at, lock)) => {
+                let words = format!(
+                    "at {}, thread '{}' of {name} woke the handler of that request",
+                    seconds(at),
+                    threads[&by].name
+                );
+                self.tell(call.to, at, words, Line::passed(line_of(lock)));
+            }
+            Some(WaitEnd::Timeout(place, length)) => {
+                let words =
+                    format!("a wait of its handler on {name} ran out after {}", span(length));
+                self.tell_timeless(call.to, words, line_of(place));
+            }
+            None => {}
+        }
+    }
+
+    /// If the failure needs a dimension: tells the timeouts that run out only with its value.
+    pub(super) fn tell_exceeded_timeouts(&mut self) {
+        let Some(passed) = &self.record.timeouts_if_passed else { return };
+        for (place, here, there) in self.record.threads.timeouts.unlike(passed) {
+            let Some(line) = line_of(place) else { continue };
+            let words = format!(
+                "a timeout of {} ran out in {} of {} waits, and in {} of {} in the run that passes",
+                span(here.length),
+                here.timeout_count,
+                here.count,
+                there.timeout_count,
+                there.count
+            );
+            self.tell_timeless(Party::Test, words, Some(line));
+        }
+    }
+
+    /// Tells where the threads of `party` wait. They are few if it does nothing.
+    pub(super) fn tell_waits(&mut self, party: Party) {
+        self.tell_waits_of(party, &self.waiting_threads(party));
+    }
+
+    fn tell_waits_of(&mut self, party: Party, threads: &[&ThreadReport]) {
+        const THREADS_MAX: usize = 3;
+        let mut places = Vec::new();
+        for thread in threads {
+            let Some(wait) = thread.waits.as_ref().filter(|it| !places.contains(&it.place)) else {
+                continue;
+            };
+            places.push(wait.place);
+            if places.len() <= THREADS_MAX {
+                let (verb, since) = (wait.operation.verb(), seconds(wait.since));
+                let words = format!(
+                    "thread '{}' of {} {verb} since {since}",
+                    thread.name,
+                    self.name(party)
+                );
+                self.tell_timeless(party, words, line_of(wait.place));
+            }
+        }
+    }
+
+    /// Whether this wait ends only if another thread of the same server acts.
+    pub(super) fn waits_for_news(operation: Operation) -> bool {
+        matches!(operation, Operation::ConditionWait | Operation::Receive)
+    }
+}
