@@ -66,6 +66,7 @@ impl Report<'_> {
         locks.extend(findings.map(|finding| notes::of_finding(finding).to_string()));
         let described = lab_record::Failure {
             family: self.breach().and_then(|it| it.family).map(|family| family.0.to_owned()),
+            circumstance_count: circumstance_count(notes),
             facts,
             trail: self.diagnosis.trail.clone(),
             earlier: notes.warnings.iter().map(earlier_breach).collect(),
@@ -138,6 +139,13 @@ impl Report<'_> {
             ..failure
         }
     }
+}
+
+fn circumstance_count(notes: &Notes) -> usize {
+    let has_faults = !notes.steps.taken.is_empty();
+    let is_unusual = notes.dimensions.used.iter().any(|(_, level)| 0 < *level);
+    let kinds = [notes.has_restarts, notes.has_snapshots, has_faults, is_unusual];
+    kinds.into_iter().filter(|is_there| *is_there).count() + notes.warnings.len()
 }
 
 fn earlier_breach(warning: &Violation) -> EarlierBreach {

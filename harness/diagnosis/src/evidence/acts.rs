@@ -56,6 +56,9 @@ impl<'a> Scene<'a> {
             (Breach::VOTE_AFTER_CRASH, ..) => self.explain_vote_after_restart(server),
             _ => self.note_deliveries(server, violation),
         }
+        if violation.breach.rules.contains(&"A2") {
+            self.explain_shorter_request(server);
+        }
         let handler = |stimulus: Stimulus| match stimulus {
             Stimulus::Request(call) => self.record.calls[call].handler,
             Stimulus::Reply(call) => Some(self.record.calls[call].sender?.thread),
@@ -251,9 +254,6 @@ impl<'a> Scene<'a> {
         let mut since_save = self.deeds(server).rev().take_while(|deed| !is_shown(deed));
         if let Some(&Deed { at, .. }) = since_save.find(|deed| deed.action == Action::Restarts) {
             self.tell_deed(&Deed { at, by: server, action: Action::Restarts, context: None });
-            let reason =
-                format!("{} restarted at {}, before this step", self.name(server), seconds(at));
-            self.clue(&["P1", "P2", "P3", "N2", "N3"], Strength::Sign, &reason);
         }
         Some(save?.context?.stimulus)
     }

@@ -13,7 +13,7 @@ use labrt_host::Operation as Wait;
 
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, Line, span};
-use super::writes::contains;
+use super::writes::{contains, written};
 
 /// A handler or a clerk that has done nothing for this long is stuck.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -86,7 +86,9 @@ impl<'a> Scene<'a> {
                 && self.entry_during(call).is_none()
         });
         let has_given_up = operation.input().is_some() && self.has_given_up(&calls);
-        let is_without_log = is_without_log && !has_given_up;
+        let is_without_log = is_without_log
+            && !has_given_up
+            && last.is_some_and(|call| self.may_be_behind(call.to, violation));
         if is_read
             && !is_without_log
             && !has_given_up
@@ -156,6 +158,24 @@ impl<'a> Scene<'a> {
         if !self.notes.groups.iter().any(|group| group.has_raft) {
             self.note_gaps(call.to, call.answered().unwrap_or(self.at), call.handler.as_slice());
         }
+    }
+
+    /// Whether an old state of `server` can explain its wrong answer. It cannot double a write, or lack
+    /// one that this incarnation has acknowledged.
+    fn may_be_behind(&self, server: Party, violation: &Violation) -> bool {
+        if [Breach::APPLIED_TWICE, Breach::APPENDS_REORDERED, Breach::FOREIGN_VALUE]
+            .contains(&violation.breach)
+        {
+            return false;
+        }
+        let is_missing = |it: &&Operation| {
+            it.called < self.at
+                && written(it).is_some_and(|(_, text)| Some(text) == violation.write())
+        };
+        let Some(write) = self.record.operations.iter().rfind(is_missing) else { return true };
+        let acknowledged = self.calls_of(write).into_iter().rfind(|call| call.delivered.is_some());
+        acknowledged
+            .is_none_or(|call| call.to != server || call.answered() < self.last_restart(server))
     }
 
     /// Whether the clerk has returned after a reply that it had taken for a refusal before. `calls` are

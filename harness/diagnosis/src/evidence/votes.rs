@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 
 use lab_messages::{Party, Rpc};
 use lab_rules::counted;
-use lab_trace::{Action, Call, Deed};
+use lab_trace::{Action, Call, Deed, Stimulus};
+use labapi::SaveChange;
 
 use super::scene::{Scene, Strength};
 
@@ -80,6 +81,40 @@ impl<'a> Scene<'a> {
             let reason = format!("{} saved when it got its last entries", self.name(server));
             self.clue(&["E6", "P2"], Strength::Strong, &reason);
         }
+    }
+
+    /// Tells of a save for a request whose entries `server` had all acknowledged to the same leader, with
+    /// later ones. A correct follower changes nothing then, so no restart is to blame.
+    pub(super) fn explain_shorter_request(&mut self, server: Party) {
+        let (mut held, mut found) = ((0, 0), None);
+        for deed in self.deeds(server) {
+            match (deed.action, deed.context.map(|it| it.stimulus)) {
+                (Action::Answers(place), _) if self.record.calls[place].is_accepted() => {
+                    if let Rpc::Append { term, last, .. } = self.record.calls[place].rpc {
+                        held = held.max((term, last));
+                    }
+                }
+                (Action::Saves(SaveChange::RaftState), Some(Stimulus::Request(place))) => {
+                    if let Rpc::Append { term, last, .. } = self.record.calls[place].rpc
+                        && term == held.0
+                        && last < held.1
+                    {
+                        found = Some((place, last, held.1));
+                    }
+                }
+                // It may have lost entries in the crash, and get them again.
+                (Action::Restarts, _) => held = (0, 0),
+                _ => {}
+            }
+        }
+        let Some((place, last, acknowledged)) = found else { return };
+        self.tell_stimulus(server, Stimulus::Request(place));
+        let words = format!(
+            "{} had acknowledged index {acknowledged} in that term, and saved a new state after a request that ends at index {last}",
+            self.name(server)
+        );
+        self.clue(&["A2"], Strength::Decisive, &words);
+        self.tell_timeless(server, words, None);
     }
 
     /// `server` leads `term`, and lacks the committed entry at `index`.

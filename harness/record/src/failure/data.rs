@@ -54,6 +54,9 @@ pub struct Failure {
     pub suspects: Vec<String>,
     /// How well the run supports its first guess. Higher is better, and 0 is not at all.
     pub clarity: u32,
+    /// The number of things in the run that may distract from the mistake: restarts, snapshots, drawn
+    /// faults, unusual dimensions, and each earlier breach.
+    pub circumstance_count: usize,
     /// Advice.
     pub hint: Option<Hint>,
     /// The end of the output of a process that died, below a line that describes it.
