@@ -110,8 +110,22 @@ macro_rules! debug_assert { ($($tokens:tt)*) => { if false { ::core::assert!($($
 pub fn without_assertions(root: &str) -> String {
     let is_head = |line: &&str| {
         let line = line.trim_start();
-        line.is_empty() || line.starts_with("//!") || line.starts_with("#![")
+        let is_comment = line.starts_with("//") && !line.starts_with("///");
+        line.is_empty() || is_comment || line.starts_with("#![")
     };
     let head: usize = root.split_inclusive('\n').take_while(is_head).map(str::len).sum();
     format!("{}{SHADOWS}\n{}", &root[..head], &root[head..])
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn an_attribute_of_the_crate_stays_in_front_even_after_a_comment() {
+        let head = "//! Docs.\n\n// A reason.\n#![allow(dead_code)]\n";
+        let changed = super::without_assertions(&format!("{head}/// Docs.\nmod one;\n"));
+        assert!(
+            changed.starts_with(head) && changed.ends_with("/// Docs.\nmod one;\n"),
+            "{changed}"
+        );
+    }
 }
