@@ -53,6 +53,10 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "N", conflicts_with_all = ["variants", "until"])]
     pub(crate) gradings: Option<NonZeroU32>,
 
+    /// At most this many trials in each run of a random test
+    #[arg(long, value_name = "N", conflicts_with_all = ["picture", "audit", "witnesses"])]
+    pub(crate) trials: Option<NonZeroU32>,
+
     /// The first seed
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub(crate) first_seed: u64,

@@ -63,7 +63,8 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let mut tests = build::tests(&framework.battery)?;
     // A mutant is built like a submission, so it lacks the user's own scenarios.
     tests.retain(|test| !own_scenarios::has(test));
-    let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
+    let mut runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
+    runner.trials_max = options.trials;
     let copies = &ReusedCopies::new(&framework, bench::optimisation(options));
     let bench = Bench {
         options,

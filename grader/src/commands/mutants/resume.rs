@@ -67,6 +67,7 @@ fn inputs(bench: &Bench<'_>, candidate: &Candidate<'_>, sources: &Sources) -> St
         ("points", bench.grading.text.clone()),
         ("flags", format!("{seeds} {gradings:?} {first_seed} {until:?} {tests:?} {clock}")),
         ("reports", format!("{:?}", bench.options.reports)),
+        ("trials", format!("{:?}", bench.options.trials)),
         ("entry", format!("{candidate:?}")),
         ("sources", sources.digest()),
     ];
