@@ -81,7 +81,7 @@ fn a_failure_quotes_only_rust_files_of_the_project() {
             .quote(|_| Some("    pub fn vote(&self) {\r\n        let é = 1;\n    }\n".to_owned()));
         failure.to_string()
     };
-    let text = quoted("waits at raft/src/vote.rs:2:9");
+    let text = quoted("'raft.rs:1' waits at raft/src/vote.rs:2:9");
     assert!(text.contains("code    raft/src/vote.rs:2, in `vote`\n"), "{text}");
     assert!(text.contains(">   2 |     let é = 1;\n"), "{text}");
     for place in ["../secret.rs:2", "/etc/a.rs:2", "raft/src/vote.rs:0", "raft/src/vote.rs:4"] {

@@ -148,7 +148,9 @@ impl Fact {
         let source = words.split_whitespace().find_map(|word| {
             let (file, rest) = word.split_once(".rs:")?;
             let line = rest.split(|symbol: char| !symbol.is_ascii_digit()).next()?;
-            (!line.is_empty()).then(|| format!("{}.rs:{line}", file.replace('\\', "/")))
+            // A thread without a name is called `log.rs:7`, which is no path.
+            let is_place = !line.is_empty() && file.contains(['/', '\\']);
+            is_place.then(|| format!("{}.rs:{line}", file.replace('\\', "/")))
         });
         Self { source, ..Self::new(kind, words) }
     }
