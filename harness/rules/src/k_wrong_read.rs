@@ -8,20 +8,22 @@ use crate::{Breach, Violation, counted};
 pub const ONE_ORDER: &str =
     "operations that take effect one after the other, each between its call and its answer";
 
+pub(crate) const NO_ORDER: &str = "there is no such order\n";
+
 /// The violation of the read that has no place in any order.
 pub fn wrong_read(history: &[Operation], evidence: &Evidence) -> Violation {
     let found = |breach, fact: &str| Violation::new(breach, ONE_ORDER, format!("{fact}{evidence}"));
     let of_key: Vec<&Operation> =
         history.iter().filter(|it| it.input.key == evidence.key).collect();
     let Some(read) = blocked_read(&of_key, evidence) else {
-        return found(Breach::NOT_LINEARIZABLE, "");
+        return found(Breach::NOT_LINEARIZABLE, NO_ORDER);
     };
     let (value, answered) = (evidence.answer.as_str(), read.returned);
     let earlier_writes =
         of_key.iter().copied().filter(|it| Some(it.call) < answered && written(it).is_some());
     let writes: Vec<&Operation> = earlier_writes.collect();
 
-    let Some(parts) = split(value, &writes) else { return found(Breach::FOREIGN_VALUE, "") };
+    let Some(parts) = split(value, &writes) else { return found(Breach::FOREIGN_VALUE, NO_ORDER) };
     let times_read = |text: &str| parts.iter().filter(|part| **part == text).count();
     for part in &parts {
         let times = writes.iter().filter(|it| written(it) == Some(part)).count();
@@ -53,7 +55,7 @@ pub fn wrong_read(history: &[Operation], evidence: &Evidence) -> Violation {
             && times_read(text) < due.iter().filter(|it| written(it) == Some(text)).count()
     };
     let Some(missing) = due.iter().copied().find(is_missing) else {
-        return found(Breach::NOT_LINEARIZABLE, "");
+        return found(Breach::NOT_LINEARIZABLE, NO_ORDER);
     };
     let text = written(missing).unwrap_or_default();
     let has_it = |it: &&&Operation| {

@@ -5,6 +5,7 @@ use lab_history::versions::{Operation, check};
 use labapi::PutOutcome;
 
 use crate::breach::{Rule, breaches, r};
+use crate::k_wrong_read::NO_ORDER;
 use crate::{Act, Breach, Check, Moment, Violation, seconds};
 
 #[rustfmt::skip]
@@ -83,8 +84,11 @@ fn needless_maybe(put: &Operation, why: &str) -> Violation {
 /// Checks V1, V2, V3 and V5: one order explains all answers.
 pub fn check_linearizable(operations: &[Operation]) -> Result<(), Box<(Violation, Evidence)>> {
     let Err(misfit) = check(operations) else { return Ok(()) };
-    let violation =
-        Violation::new(Breach::VERSIONS_NOT_LINEARIZABLE, crate::ONE_ORDER, misfit.to_string());
+    let violation = Violation::new(
+        Breach::VERSIONS_NOT_LINEARIZABLE,
+        crate::ONE_ORDER,
+        format!("{NO_ORDER}{misfit}"),
+    );
     let is_repeated_refusal =
         |put: &Operation| put.has_missed_reply && put.outcome() == Some(PutOutcome::WrongVersion);
     let is_clerk = check(&changed(operations, is_repeated_refusal, PutOutcome::Maybe)).is_ok();

@@ -7,7 +7,7 @@ use std::time::Duration;
 use lab_messages::{GroupIndex, Party, Rpc};
 use lab_record::places::line_of;
 use lab_rules::{Act, Breach, Violation, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus};
+use lab_trace::{Action, Call, Deed, Stimulus, Thread};
 use labapi::{SaveChange, State};
 
 use super::scene::{Scene, Strength};
@@ -45,6 +45,9 @@ impl<'a> Scene<'a> {
             }
         }
         if let Some(deed) = deed {
+            if let Action::Tells(_) = deed.action {
+                self.tell_call_of_test(server, deed.at);
+            }
             self.tell_deed(&deed);
             self.note_role(&deed);
         }
@@ -69,6 +72,18 @@ impl<'a> Scene<'a> {
         let threads: Vec<u64> = handlers.chain(context.map(|context| context.thread)).collect();
         self.note_gaps(server, self.at, &threads);
         self.note_open_handler(server, until, context.map(|context| context.thread));
+    }
+
+    /// A server claims to lead with `state`, or with a `start` that accepts a command.
+    fn tell_call_of_test(&mut self, server: Party, until: Duration) {
+        let is_it = |(number, thread): &(&u64, &Thread)| {
+            thread.stimulus == Stimulus::Test(**number)
+                && thread.machine.and_then(|it| self.record.party_on(it)) == Some(server)
+                && thread.first_lock.is_some_and(|at| at <= until)
+        };
+        if let Some((number, _)) = self.record.threads.all.iter().rfind(is_it) {
+            self.tell_stimulus(server, Stimulus::Test(*number));
+        }
     }
 
     /// For a violation that names no server: the last server that acted has shown it.
@@ -276,8 +291,11 @@ impl<'a> Scene<'a> {
             Action::Saves(SaveChange::Snapshot) => "saved a new snapshot".to_owned(),
             Action::Accepts(index) => format!("accepted a command for index {index}"),
             Action::Tells(State { term, is_leader }) => {
-                let leads = if is_leader { "leads" } else { "is in" };
-                format!("told the test that it {leads} term {term}")
+                if is_leader {
+                    format!("claimed to lead term {term}")
+                } else {
+                    format!("told the test that it is in term {term}")
+                }
             }
             Action::Restarts => "restarted".to_owned(),
         };

@@ -236,6 +236,11 @@ impl<'a> Scene<'a> {
             );
         } else if heard.from.group().is_some() && !heard.rpc.is_vote() {
             self.explain_pause(heard, stood.sent);
+        } else if self.calls().all(|call| call.rpc.last().is_none()) {
+            let words = "no message of this run has the fields of AppendEntries".to_owned();
+            self.clue(&["E9"], Strength::Strong, &words);
+            self.tell_timeless(Party::Test, words, None);
+            self.tell_waits(heard.from);
         }
     }
 

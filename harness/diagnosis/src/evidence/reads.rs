@@ -21,8 +21,15 @@ impl Scene<'_> {
     pub(super) fn note_early_answer(&mut self, read: &Operation, call: &Call) -> bool {
         let (Some(group), Some(at)) = (call.to.group(), call.answered()) else { return false };
         let name = self.name(call.to);
-        let is_minority =
-            |index: &u64| !self.quorum(group).is_reached_by(self.holder_count(call.to, *index, at));
+        // The entry of an earlier try may have brought the answer.
+        let is_first_try = self
+            .calls_of(read)
+            .iter()
+            .all(|it| call.sent <= it.sent || self.entry_during(it).is_none());
+        let is_minority = |index: &u64| {
+            is_first_try
+                && !self.quorum(group).is_reached_by(self.holder_count(call.to, *index, at))
+        };
         let (rules, words): (&[_], _) = if let Some(index) =
             self.entry_during(call).filter(is_minority)
         {

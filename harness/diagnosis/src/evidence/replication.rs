@@ -315,6 +315,11 @@ impl<'a> Scene<'a> {
                 Strength::Strong,
                 format!("{leader} got a reply of term {term}, and has not shown that term"),
             ),
+            (_, [0, ..]) => {
+                let reason = format!("{name} refuses previous index 0, which every log has");
+                self.advise("A4", "index 0 with term 0 matches every log, also an empty one");
+                return self.clue(&["A4"], Strength::Strong, &reason);
+            }
             (_, [third, second, first, ..]) if *first == second + 1 && *second == third + 1 => (
                 &["B3"],
                 Strength::Strong,

@@ -205,7 +205,12 @@ impl<'a> Scene<'a> {
             calls.iter().filter(|it| it.method == calls[calls.len() - 1].method).collect();
         if let Some(other) = to_groups.iter().find(|call| call.request != to_groups[0].request) {
             let words = "the clerk changed its request between two tries";
-            self.clue(if is_sharded { &["M7", "K7"] } else { &["K7"] }, Strength::Strong, words);
+            let rule = if is_sharded { "M7" } else { "K7" };
+            self.clue(&[rule], Strength::Strong, words);
+            self.advise(
+                rule,
+                "give an operation its number once, and send that number in each try",
+            );
             self.tell_exchange("the clerk first sent", to_groups[0]);
             return self.tell_exchange("later it sent", other);
         }

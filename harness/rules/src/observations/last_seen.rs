@@ -43,7 +43,7 @@ impl LastSeen {
 
     pub(super) fn tell(&mut self, state: labapi::State) {
         if state.is_leader {
-            self.act(state.term, "said that it leads");
+            self.act(state.term, "claimed to lead");
         } else {
             self.show_term(state.term, "said that it is in");
         }
