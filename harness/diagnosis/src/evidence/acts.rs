@@ -11,7 +11,7 @@ use lab_trace::{Action, Call, Deed, Stimulus, Thread};
 use labapi::{SaveChange, State};
 
 use super::scene::{Scene, Strength};
-use super::words::span;
+use super::words::{Line, span};
 
 /// Two critical sections matter for a breach if they are at most this much older. Stalls last long.
 pub(super) const RECENTLY: Duration = Duration::from_secs(1);
@@ -23,7 +23,9 @@ impl<'a> Scene<'a> {
         let until = deed.map_or(self.at, |deed| deed.at);
         let stimulus = match context.map(|context| context.stimulus) {
             // A thread that polls acts on the messages that came while it slept.
-            None | Some(Stimulus::Timer(..)) => self.last_message(server, until),
+            timer @ (None | Some(Stimulus::Timer(..))) => {
+                self.last_message(server, until).or(timer)
+            }
             known => known,
         };
         let term = deed.and_then(|deed| self.term_of(&deed));
@@ -36,8 +38,11 @@ impl<'a> Scene<'a> {
         if let Some(earlier) = earlier.filter(|earlier| Some(*earlier) != stimulus) {
             self.tell_stimulus(server, earlier);
         }
-        let saved =
-            if earlier.is_none() { self.tell_last_save(server, until, stimulus) } else { None };
+        let saved = if earlier.is_none() {
+            self.tell_last_save(server, until, stimulus, violation.breach)
+        } else {
+            None
+        };
         if let Some(stimulus) = stimulus {
             self.tell_stimulus(server, stimulus);
             if let Some(deed) = &deed {
@@ -165,12 +170,13 @@ impl<'a> Scene<'a> {
             }
         }
         let time = span(calls[0].sent.saturating_sub(calls[calls.len() - 1].sent));
-        let opening = format!(
-            "one line sent {} of the last {} requests within {time}; the largest is",
+        let words = format!(
+            "one line sent {} of the last {} requests within {time}",
             calls.len(),
             recent.len()
         );
-        self.tell_exchange(&opening, largest);
+        self.tell_exchange("a large one of the last requests is", largest);
+        self.tell_timeless(largest.from, words, self.sending_line(largest));
     }
 
     fn deed_of(&self, server: Party, act: Act) -> Option<&'a Deed> {
@@ -225,7 +231,10 @@ impl<'a> Scene<'a> {
     }
 
     fn last_message(&self, server: Party, until: Duration) -> Option<Stimulus> {
-        let since = self.last_restart(server).unwrap_or_default();
+        /// Few threads poll less often.
+        const PAUSE_MAX: Duration = Duration::from_millis(250);
+        let since =
+            self.last_restart(server).unwrap_or_default().max(until.saturating_sub(PAUSE_MAX));
         let messages = self.messages_to(server).filter(|(at, ..)| (since..=until).contains(at));
         Some(messages.max_by_key(|(at, ..)| *at)?.1)
     }
@@ -250,6 +259,7 @@ impl<'a> Scene<'a> {
         server: Party,
         until: Duration,
         shown: Option<Stimulus>,
+        breach: Breach,
     ) -> Option<Stimulus> {
         let is_earlier_save = |deed: &&Deed| {
             matches!(deed.action, Action::Saves(_))
@@ -257,7 +267,11 @@ impl<'a> Scene<'a> {
                 && deed.context.is_some_and(|context| Some(context.stimulus) != shown)
         };
         let save = self.deeds(server).rfind(is_earlier_save);
-        if let Some(save) = save
+        // A wrong commit or delivery comes from variables that are not saved.
+        let is_about_saved_state =
+            !breach.rules.first().is_some_and(|it| it.starts_with('C')) || breach.is_vague;
+        if is_about_saved_state
+            && let Some(save) = save
             && let Some(context) = save.context
         {
             self.tell_stimulus(server, context.stimulus);
@@ -273,8 +287,18 @@ impl<'a> Scene<'a> {
         Some(save?.context?.stimulus)
     }
 
+    /// Whether all saves pass through one helper, whose line then says nothing about any of them.
+    fn saves_at_one_line(&self) -> bool {
+        let saves = self.record.deeds.iter().filter(|deed| matches!(deed.action, Action::Saves(_)));
+        let places = saves.filter_map(|deed| Some(deed.context?.place));
+        places.clone().min() == places.max()
+    }
+
     pub(super) fn tell_deed(&mut self, deed: &Deed) {
         let mut line = deed.context.and_then(|context| line_of(context.place)).into();
+        if matches!(deed.action, Action::Saves(_)) && self.saves_at_one_line() {
+            line = Line::default();
+        }
         let words = match deed.action {
             Action::Sends(call) => {
                 let call = &self.record.calls[call];

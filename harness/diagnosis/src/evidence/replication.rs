@@ -268,7 +268,10 @@ impl<'a> Scene<'a> {
                 format!("{leader} has lately sent no AppendEntries and no snapshot to {name}");
             self.clue(&["R3", "S3", "N6"], Strength::Sign, &words);
             return match all.last() {
-                Some(last) => self.tell_exchange(&format!("{words}; its last request is"), last),
+                Some(last) => {
+                    self.tell_exchange(&format!("its last request to {name} is"), last);
+                    self.tell_timeless(journey.leader, words, self.sending_line(last));
+                }
                 None => self.tell_timeless(
                     journey.leader,
                     format!("{leader} has sent no AppendEntries to {name} in that term"),
@@ -289,10 +292,10 @@ impl<'a> Scene<'a> {
         if last.rpc.last() < Some(journey.index) {
             self.clue(&["R3", "N6"], Strength::Sign, &words);
         }
-        self.tell_exchange(
-            &format!("{words}; the last answered one is"),
-            answered.last().unwrap_or(last),
-        );
+        if let Some(answered) = answered.last() {
+            self.tell_exchange("the last answered request is", answered);
+        }
+        self.tell_timeless(journey.leader, words, self.sending_line(last));
     }
 
     /// `refusals` are the last replies of one follower, the newest first.

@@ -81,12 +81,21 @@ impl Scene<'_> {
     pub(super) fn tell_exchange(&mut self, opening: &str, call: &Call) {
         let request = call.request_in_words();
         let words = format!("{opening} {request}, sent at {}", seconds(call.sent));
-        self.tell(call.from, call.sent, words, self.sending_line(call));
+        // The line that sends an answered request of Raft has done its job.
+        let line = if call.raft_reply().is_some() { None } else { self.sending_line(call) };
+        self.tell(call.from, call.sent, words, line);
         if let Some(at) = call.answered() {
             let (server, reply) = (self.name(call.to), call.reply_in_words());
             let lost = if call.delivered.is_none() { "; this reply has not arrived" } else { "" };
             let words = format!("{server} answered {reply} at {}{lost}", seconds(at));
-            self.tell(call.to, at, words, self.handling_line(call));
+            // So has a follower that takes its entries, when the trail follows their sender.
+            let is_taken = call.rpc.last().is_some() && call.is_accepted();
+            self.tell(
+                call.to,
+                at,
+                words,
+                if is_taken { Line::default() } else { self.handling_line(call) },
+            );
         }
     }
 
