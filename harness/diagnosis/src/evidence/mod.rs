@@ -14,8 +14,8 @@
 //! Nothing here decides a verdict or proves a rule.
 
 mod acts;
-mod circumstances;
 mod elections;
+mod findings;
 mod moves;
 mod operations;
 mod reads;
