@@ -178,7 +178,7 @@ impl Test {
 
     pub(crate) fn aim(&self) -> Aim {
         let is_aimed = self.approach == Approach::Aimed;
-        Aim { title: self.title, rules: self.rules, is_aimed, is_random: self.is_random() }
+        Aim { title: self.title, rules: self.rules, is_aimed }
     }
 
     pub(crate) fn is_random(&self) -> bool {

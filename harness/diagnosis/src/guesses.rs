@@ -2,7 +2,7 @@
 
 use lab_cluster::Notes;
 use lab_record::{Fact, Hint};
-use lab_rules::{Breach, Severity, Violation, rule};
+use lab_rules::{Breach, Severity, Trail, Violation, rule};
 use lab_trace::RunRecord;
 use labrt_host::{Failure, FailureKind, Finding};
 
@@ -65,9 +65,10 @@ impl Diagnosis {
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
         let evidence = record.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
-        let Explanation { trail, clues, kept, blame, advice } = evidence.unwrap_or_default();
+        let Explanation { trail, clues, blame, advice } = evidence.unwrap_or_default();
         reasons.add_clues(clues, &mut diagnosis.suspects);
-        if violation.is_some() {
+        // A test that gets no leader has provoked nothing yet.
+        if violation.is_some_and(|it| !(it.breach.is_vague && it.breach.trail == Trail::Election)) {
             reasons.add_test(test, notes.suspect);
         }
         let proven = diagnosis.proven;
@@ -79,7 +80,7 @@ impl Diagnosis {
             return Self { trail, hint, ..diagnosis };
         }
         let mut candidates = diagnosis.suspects.clone();
-        candidates.retain(|it| Some(*it) != proven && !kept.contains(it));
+        candidates.retain(|it| Some(*it) != proven);
         let mut guesses = reasons.guesses(&candidates);
         guesses.truncate(GUESSES_MAX);
         let likeliest = proven.or(guesses.first().map(|guess| guess.rule));

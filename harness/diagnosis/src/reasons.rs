@@ -1,4 +1,10 @@
-//! Weighs the reasons that a run gives for each rule. A rule without a reason is no guess.
+//! Ranks the rules by the reasons that a run gives for them. A rule without a reason is no guess.
+//!
+//! A rule with a strong reason comes first. Then it counts how many sources agree: the trail, the
+//! symptom, and the test.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use lab_rules::Violation;
 
@@ -12,19 +18,7 @@ pub struct Aim {
     pub rules: &'static [&'static str],
     /// Whether it provokes a breach of the first.
     pub is_aimed: bool,
-    /// Whether the seed draws its situation.
-    pub is_random: bool,
 }
-
-// The weights of a rule's reasons add up, but only one of each kind counts.
-const DECISIVE_CLUE: u32 = 170;
-const STRONG_CLUE: u32 = 100;
-const SYMPTOM: u32 = 50;
-const SCENARIO: u32 = 45;
-const SIGN: u32 = 35;
-const AIM: u32 = 25;
-const CIRCUMSTANCE: u32 = 10;
-const TOPIC: u32 = 8;
 
 /// A rule that may be broken.
 #[derive(Clone, Debug)]
@@ -32,89 +26,78 @@ pub struct Guess {
     pub rule: &'static str,
     /// It continues the word "because".
     pub reason: String,
-    pub weight: u32,
+    strength: Strength,
+    source_count: u32,
+}
+
+impl Guess {
+    /// The number of sources that agree on it. A strong reason counts as one more.
+    pub fn clarity(&self) -> u32 {
+        self.source_count + u32::from(self.strength == Strength::Strong)
+    }
 }
 
 /// In the order in which a reader would like to hear them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Kind {
-    Clue,
+enum Source {
+    Trail,
     Symptom,
-    Circumstance,
     Test,
 }
 
 #[derive(Default)]
-pub(crate) struct Reasons {
-    all: Vec<(Kind, Guess)>,
-    /// The rules that the test is about. They decide between rules that have a reason.
-    topics: &'static [&'static str],
-    has_symptom: bool,
-}
+pub(crate) struct Reasons(Vec<(Source, Clue)>);
 
 impl Reasons {
-    fn add(&mut self, kind: Kind, rule: &'static str, weight: u32, reason: String) {
-        self.all.push((kind, Guess { rule, reason, weight }));
+    fn add(&mut self, source: Source, rule: &'static str, strength: Strength, reason: String) {
+        self.0.push((source, Clue { rule, strength, reason }));
     }
 
     pub(crate) fn add_fact(&mut self, rule: &'static str, reason: &str) {
-        self.add(Kind::Symptom, rule, SYMPTOM, reason.to_owned());
+        self.add(Source::Symptom, rule, Strength::Sign, reason.to_owned());
     }
 
-    /// `place` says where the text shows the violation. The first one that is added weighs more.
+    /// `place` says where the text shows the violation.
     pub(crate) fn add_violation(
         &mut self,
         violation: &Violation,
         place: &str,
         provoked: Option<&str>,
     ) {
-        let share = if std::mem::replace(&mut self.has_symptom, true) { 2 } else { 1 };
-        let reason = || format!("{place} point to it");
+        let reason = format!("{place} point to it");
         if let Some(cause) = violation.likely_cause() {
-            self.add(Kind::Symptom, cause, STRONG_CLUE / share, reason());
+            self.add(Source::Symptom, cause, Strength::Strong, reason.clone());
         }
-        if let Some(first) = violation.breach.rules.first().filter(|_| !violation.breach.is_vague) {
-            self.add(
-                Kind::Symptom,
-                first,
-                SYMPTOM / share,
-                format!("{place} are its usual symptom"),
-            );
+        if !violation.breach.is_vague
+            && let Some(first) = violation.breach.rules.first()
+        {
+            self.add_fact(first, &format!("{place} are its usual symptom"));
         }
         if let Some(suspect) = violation.suspect.filter(|suspect| Some(*suspect) != provoked) {
-            self.add(Kind::Symptom, suspect, SIGN / share, reason());
+            self.add_fact(suspect, &reason);
         }
     }
 
     /// A strong clue makes its rule one of the `suspects`.
     pub(crate) fn add_clues(&mut self, clues: Vec<Clue>, suspects: &mut Vec<&'static str>) {
-        for Clue { rule, strength, reason } in clues {
-            let (kind, weight) = match strength {
-                Strength::Circumstance => (Kind::Circumstance, CIRCUMSTANCE),
-                Strength::Sign => (Kind::Clue, SIGN),
-                Strength::Strong => (Kind::Clue, STRONG_CLUE),
-                Strength::Decisive => (Kind::Clue, DECISIVE_CLUE),
-            };
-            if Strength::Strong <= strength && !suspects.contains(&rule) {
-                suspects.push(rule);
+        for clue in clues {
+            if clue.strength == Strength::Strong && !suspects.contains(&clue.rule) {
+                suspects.push(clue.rule);
             }
-            self.add(kind, rule, weight, reason);
+            self.0.push((Source::Trail, clue));
         }
     }
 
     /// `provoked` is the rule that the scenario has named.
     pub(crate) fn add_test(&mut self, test: &Aim, provoked: Option<&'static str>) {
-        let reason = || format!("this test provokes it: {}", test.title);
-        if let Some(rule) = provoked {
-            self.add(Kind::Test, rule, SCENARIO, reason());
-        }
-        if test.is_aimed
-            && let Some(rule) = test.rules.first()
-        {
-            self.add(Kind::Test, rule, AIM, reason());
-        }
-        if !test.is_random {
-            self.topics = test.rules;
+        let aim = if test.is_aimed { test.rules.first().copied() } else { None };
+        for rule in provoked.into_iter().chain(aim) {
+            self.add(
+                Source::Test,
+                rule,
+                Strength::Sign,
+                format!("this test provokes it: {}", test.title),
+            );
         }
     }
 
@@ -126,23 +109,25 @@ impl Reasons {
                 guesses.extend(self.guess(rule));
             }
         }
-        guesses.sort_by_key(|guess| std::cmp::Reverse(guess.weight));
-        // A much weaker guess would only distract from the first one.
-        let best = guesses.first().map_or(0, |guess| guess.weight);
-        guesses.retain(|guess| best <= 3 * guess.weight);
+        guesses.sort_by_key(|guess| Reverse((guess.strength, guess.source_count)));
+        // Next to a strong reason, a single weak one would only distract.
+        if guesses.first().is_some_and(|first| first.strength == Strength::Strong) {
+            guesses.retain(|guess| 1 < guess.clarity());
+        }
         guesses
     }
 
     fn guess(&self, rule: &'static str) -> Option<Guess> {
-        let best = |kind: Kind| {
-            let own = self.all.iter().filter(|(of, guess)| *of == kind && guess.rule == rule);
-            own.rev().map(|(_, guess)| guess).max_by_key(|guess| guess.weight)
-        };
-        let reasons = [Kind::Clue, Kind::Symptom, Kind::Circumstance, Kind::Test].map(best);
-        let reason = reasons.iter().flatten().next()?.reason.clone();
-        let topic = self.topics.iter().position(|it| *it == rule);
-        let topic = topic.map_or(0, |place| TOPIC.saturating_sub(place as u32));
-        let weight = reasons.iter().flatten().map(|guess| guess.weight).sum::<u32>() + topic;
-        Some(Guess { rule, reason, weight })
+        let own = self.0.iter().filter(|(_, clue)| clue.rule == rule);
+        let (_, best) =
+            own.clone().min_by_key(|(source, clue)| (*source, Reverse(clue.strength)))?;
+        let strength = own.clone().map(|(_, clue)| clue.strength).max()?;
+        let sources: BTreeSet<Source> = own.map(|(source, _)| *source).collect();
+        Some(Guess {
+            rule,
+            reason: best.reason.clone(),
+            strength,
+            source_count: sources.len() as u32,
+        })
     }
 }

@@ -134,7 +134,7 @@ impl Report<'_> {
                 .filter_map(|it| in_words(it.rule, Some(it.reason.clone())))
                 .collect(),
             suspects: suspects.iter().map(|id| (*id).to_owned()).collect(),
-            clarity: guesses.first().map_or(0, |guess| guess.weight),
+            clarity: guesses.first().map_or(0, |guess| guess.clarity()),
             hint: hint.clone(),
             ..failure
         }

@@ -58,13 +58,17 @@ impl<'a> Scene<'a> {
         }
         match (violation.breach, term, act) {
             (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
-            (Breach::COMMITTED_MISSING, Some(term), Act::Sent { index, .. }) => {
-                self.explain_missing_entry(server, term, index)
+            (Breach::COMMITTED_MISSING, Some(term), Act::Sent { .. }) => {
+                self.explain_missing_entry(server, term)
             }
-            (Breach::VOTE_AFTER_CRASH, ..) => self.explain_vote_after_restart(server),
+            (Breach::VOTE_FORGOTTEN, ..) => {
+                let reason =
+                    format!("{} has restarted, and must remember its vote", self.name(server));
+                self.clue(&["P1"], Strength::Sign, &reason);
+            }
             _ => self.note_deliveries(server, violation),
         }
-        if violation.breach.rules.contains(&"A2") {
+        if violation.breach.rules.contains(&"A2") || violation.breach == Breach::VOTE_AFTER_CRASH {
             self.explain_shorter_request(server);
         }
         let handler = |stimulus: Stimulus| match stimulus {
@@ -76,7 +80,6 @@ impl<'a> Scene<'a> {
         let handlers = earlier.into_iter().chain(saved).chain(stimulus).filter_map(handler);
         let threads: Vec<u64> = handlers.chain(context.map(|context| context.thread)).collect();
         self.note_gaps(server, self.at, &threads);
-        self.note_open_handler(server, until, context.map(|context| context.thread));
     }
 
     /// A server claims to lead with `state`, or with a `start` that accepts a command.

@@ -73,14 +73,18 @@ impl<'a> Scene<'a> {
             else {
                 return;
             };
-            let words = format!("{words}: with its own, these are a majority");
-            self.clue(&["E7", "L5"], Strength::Sign, &words);
+            let reason = format!("{words}: with its own, these are a majority");
+
             let words =
                 format!("{name} got the last of them, and has sent no AppendEntries in that term");
             let has_led = |it: &Call| {
                 it.from == last.from && it.rpc.last().is_some() && it.rpc.term() == Some(term)
             };
             if !self.calls().any(has_led) {
+                // A rival may have ended its term before the last vote came.
+                if self.term_before(last.from, vote.delivered.unwrap_or_default()) == term {
+                    self.clue(&["E7"], Strength::Strong, &reason);
+                }
                 self.tell_timeless(last.from, words, self.resuming_line(vote));
             }
         } else if let Some(refusal) =
@@ -128,7 +132,7 @@ impl<'a> Scene<'a> {
         let rule = if has_led { "C2" } else { "E7" };
         self.clue(
             &[rule],
-            Strength::Decisive,
+            Strength::Strong,
             &format!("{name} has no peers, so it gets no reply that it could count"),
         );
         self.advise(rule, "a single server is a majority: count its own vote and its own entries at once, not only when a reply arrives");
@@ -286,7 +290,7 @@ impl<'a> Scene<'a> {
                 if 1 < accepted_count && heard.delivered.is_some() {
                     let reason =
                         format!("{reason}, although `start` took {accepted_count} commands");
-                    self.clue(&["K10"], Strength::Decisive, &reason);
+                    self.clue(&["K10"], Strength::Strong, &reason);
                 }
                 if heard.delivered.is_some() {
                     self.clue(

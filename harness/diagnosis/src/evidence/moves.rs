@@ -190,28 +190,11 @@ impl<'a> Scene<'a> {
             return self.clue(&["M8", "M5", "M2"], Strength::Sign, &reason);
         }
         let reason = format!("the calls between {from} and {to} ended at {}", seconds(last.sent));
-        let mut servers = [step.from, step.to].into_iter().flat_map(|group| self.servers(group));
-        if servers.any(|server| Some(last.sent) < self.last_restart(server)) {
-            self.clue(&["M9"], Strength::Sign, &format!("{reason}, before a restart"));
-        }
-        if self.config_number(step.to) < self.config_number(step.from) {
-            let ahead = format!("{reason}, and {from} has got a later configuration");
-            self.clue(&["M2", "M12"], Strength::Sign, &ahead);
-            self.clue(&["M2", "M12"], Strength::Circumstance, &ahead);
-        }
+
         self.clue(&["M8", "M12", "M5"], Strength::Sign, &reason);
         self.note_late_reply(step, last.sent);
         self.note_early_confirmation(step, &calls);
-        let has_left = |(_, config): &(Duration, Config)| {
-            let is_partner = |id: &GroupId| self.group_with(*id) == last.to.group();
-            number < config.number && !config.groups.keys().any(is_partner)
-        };
-        if let Some((_, config)) = self.record.configs.iter().find(|it| has_left(it)) {
-            let reason =
-                format!("{reason}, and configuration {} lacks the called group", config.number);
-            self.clue(&["M2"], Strength::Sign, &reason);
-            self.clue(&["M2"], Strength::Circumstance, &reason);
-        }
+
         let thread = last.sender.and_then(|it| self.record.threads.all.get(&it.thread));
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
             let words = "the thread that made the last call was started here".to_owned();
@@ -291,16 +274,7 @@ impl<'a> Scene<'a> {
         let (from, to) = (self.group_name(step.from), self.group_name(step.to));
         let words = format!("{from} and {to} have not called each other since then");
         self.clue(&["M8", "M2"], Strength::Sign, &words);
-        let config = self.record.configs.iter().find(|(_, config)| config.number == step.number);
-        if config.is_some_and(|(_, it)| {
-            it.groups.keys().all(|id| self.group_with(*id) != Some(step.from))
-        }) {
-            self.clue(
-                &["M2"],
-                Strength::Circumstance,
-                &format!("{from} leaves in that configuration"),
-            );
-        }
+
         self.tell_timeless(Party::Test, words, None);
         let is_transfer = |call: &&Call| {
             let is_of_shards = |party: Party| {
@@ -333,13 +307,7 @@ impl<'a> Scene<'a> {
             return;
         };
         let (name, at) = (self.name(leader), seconds(elected.sent));
-        if self.record.entries.keys().any(|(of, _, own)| (*of, *own) == (group, term)) {
-            self.clue(
-                &["M8"],
-                Strength::Sign,
-                &format!("{name} began to act as the leader at {at}"),
-            );
-        } else {
+        if self.record.entries.keys().all(|(of, _, own)| (*of, *own) != (group, term)) {
             let words = format!(
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"
             );

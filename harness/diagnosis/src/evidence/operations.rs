@@ -8,12 +8,12 @@ use lab_history::versions::Request;
 use lab_messages::{GroupIndex, Party};
 use lab_record::places::line_of;
 use lab_rules::{Act, Breach, Violation, counted, seconds};
-use lab_trace::{Call, Deed, Operation, SentEntry};
+use lab_trace::{Call, Deed, Operation};
 use labrt_host::Operation as Wait;
 
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, Line, span};
-use super::writes::{contains, written};
+use super::writes::written;
 
 /// A handler or a clerk that has done nothing for this long is stuck.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -93,14 +93,20 @@ impl<'a> Scene<'a> {
             && !is_without_log
             && !has_given_up
             && !last.is_some_and(|call| {
-                self.note_reply_to_read(operation, call, violation.breach)
-                    || self.note_early_answer(operation, call)
+                self.note_reply_to_read(operation, call) || self.note_early_answer(operation, call)
             })
         {
             if self.follow_writes(operation, violation) {
                 return;
             }
             self.explain_late_copy(operation);
+            if violation.breach == Breach::APPLIED_TWICE {
+                self.clue(
+                    &["K3"],
+                    Strength::Sign,
+                    "most doubled writes come from a repeated request",
+                );
+            }
         }
         let Some(call) = last else { return };
         let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();
@@ -128,11 +134,9 @@ impl<'a> Scene<'a> {
                 (false, _) => &["K9"],
             };
             let is_prompt = call.answered() < call.arrived.map(|at| at + AT_ONCE);
-            self.clue(
-                rules,
-                if is_read || is_prompt { Strength::Strong } else { Strength::Circumstance },
-                &words,
-            );
+            if is_read || is_prompt {
+                self.clue(rules, Strength::Strong, &words);
+            }
         } else if matches!(operation.request, ClientRequest::Query(None))
             && violation.breach == Breach::CHANGE_MISSING
         {
@@ -280,21 +284,7 @@ impl<'a> Scene<'a> {
             let words = format!(
                 "{name} sent index {index} while it handled this request, which took {took}"
             );
-            self.clue(&["K2", "K4"], Strength::Sign, &words);
-            let is_copy = |entry: &&SentEntry| contains(&entry.command, &last.request);
-            let copy_count = self.record.entries.values().filter(is_copy).count();
-            let is_lost_try = |call: &&Call| {
-                (call.delivered.is_none() || call.to != last.to)
-                    && call.reply.is_some()
-                    && self.entry_during(call).is_some()
-            };
-            let has_lost_try = self.calls_of(operation).iter().any(is_lost_try);
-            if 2 < copy_count && has_lost_try && operation.input().is_some() {
-                let reason = format!(
-                    "the log has this request {copy_count} times, and the clerk got no result for a repetition"
-                );
-                self.clue(&["K3"], Strength::Strong, &reason);
-            }
+
             return self.tell_timeless(last.to, words, None);
         }
         let mut words = format!("that took {took}, and {name} sent no new entry meanwhile");

@@ -10,9 +10,8 @@ use lab_trace::{Action, Call, Deed, Operation, Query};
 use labapi::shard_of;
 use labgob::Value;
 
-use super::moves::Move;
 use super::scene::{Scene, Strength};
-use super::words::{AT_ONCE, span};
+use super::words::span;
 use super::writes::{Logged, contains, written};
 
 impl Scene<'_> {
@@ -77,12 +76,7 @@ impl Scene<'_> {
     }
 
     /// Notes the clues in the reply to a read. Returns whether it is the answer to another request.
-    pub(super) fn note_reply_to_read(
-        &mut self,
-        read: &Operation,
-        call: &Call,
-        breach: Breach,
-    ) -> bool {
+    pub(super) fn note_reply_to_read(&mut self, read: &Operation, call: &Call) -> bool {
         let (Some(input), Some((_, reply))) = (read.input(), &call.reply) else { return false };
         let writes = || self.record.operations.iter().filter_map(written);
         let is_foreign = |(key, text): &(&str, &str)| {
@@ -98,14 +92,7 @@ impl Scene<'_> {
             self.tell_timeless(call.to, words, None);
             return true;
         }
-        let count =
-            self.record.entries.values().filter(|it| contains(&it.command, &call.request)).count();
-        if breach == Breach::STALE_READ && 1 < count {
-            let words =
-                format!("the log has this read {count} times, and another read returns the write");
-            self.clue(&["K3"], Strength::Strong, &words);
-            self.tell_timeless(call.to, words, None);
-        }
+
         false
     }
 
@@ -121,61 +108,16 @@ impl Scene<'_> {
         // If no read has ever returned the write, it may never have been in the state.
         let was_never_read = [Breach::APPEND_LOST, Breach::APPEND_SKIPPED].contains(&breach);
         let is_restored = !was_never_read && self.tell_restore(copy.group, time.clone());
-        let is_moved = self.explain_moves(write, copy, time.end, was_never_read);
-        if write.returned.is_some_and(|at| at < copy.entry.at + AT_ONCE / 2) {
-            self.clue(
-                &["K9"],
-                Strength::Sign,
-                "the write ended before its entry can have been committed",
-            );
-        } else if breach == Breach::APPLIED_TWICE {
-            let strength = if is_restored { Strength::Circumstance } else { Strength::Sign };
-            self.clue(&["K5"], strength, "the log has the write only once");
-        } else if was_never_read && !is_moved {
-            let reason = "the write is committed, and no read shows it, as if it were a repetition";
-            self.clue(&["K3", "M6", "M7"], Strength::Sign, reason);
-        } else if !is_restored && !self.notes.has_snapshots && self.record.configs.is_empty() {
+        self.explain_moves(write, copy, time.end);
+        if !is_restored && !self.notes.has_snapshots && self.record.configs.is_empty() {
             let reason = "the log has the write, so the state that answered may not follow the log";
             self.clue(&["K5"], Strength::Sign, reason);
         }
-        self.note_late_transfer(write, copy.group, time);
+
         self.note_early_write(write, copy);
         if let Some(call) = self.calls_of(read).iter().rfind(|call| call.delivered.is_some()) {
             self.tell_exchange("the read is", call);
             self.tell_end_of_wait(call);
-        }
-    }
-
-    /// Tells of a call of another group that brings the key to `group` again, although no move does.
-    fn note_late_transfer(&mut self, write: &Operation, group: GroupIndex, time: Range<Duration>) {
-        let Some((key, _)) = written(write) else { return };
-        let is_moved = |it: &Move| it.shard == shard_of(key) && time.contains(&it.at);
-        let text = labgob::to_bytes(&key).unwrap_or_default();
-        let is_other = |party: Party| party.group().is_some_and(|it| it != group);
-        let is_in_time = |at: Option<Duration>| at.is_some_and(|at| time.contains(&at));
-        // A shard travels in a request of its giver, or in the reply to its receiver.
-        let brings_key = |call: &&Call| match (is_other(call.from), is_other(call.to)) {
-            (true, false) => {
-                is_in_time(call.arrived)
-                    && contains(&call.request, &text)
-                    && self.entry_during(call).is_some()
-            }
-            (false, true) => {
-                call.from.group().is_some()
-                    && is_in_time(call.delivered)
-                    && call.reply.as_ref().is_some_and(|(_, reply)| contains(reply, &text))
-            }
-            _ => false,
-        };
-        if let Some(call) =
-            self.calls().find(brings_key).filter(|_| !self.moves().iter().any(is_moved))
-        {
-            let words = format!(
-                "after that write, another group sent {} the key again",
-                self.group_name(group)
-            );
-            self.clue(&["M5"], Strength::Strong, &words);
-            self.tell_exchange(&format!("{words}, in"), call);
         }
     }
 
@@ -203,15 +145,9 @@ impl Scene<'_> {
         }
     }
 
-    /// Tells it if the shard has left the group of the write. Returns whether it has.
-    fn explain_moves(
-        &mut self,
-        write: &Operation,
-        copy: Logged<'_>,
-        until: Duration,
-        was_never_read: bool,
-    ) -> bool {
-        let Some((key, _)) = written(write) else { return false };
+    /// Tells it if the shard has left the group of the write, or has come to it.
+    fn explain_moves(&mut self, write: &Operation, copy: Logged<'_>, until: Duration) {
+        let Some((key, _)) = written(write) else { return };
         let got =
             self.record.queries.iter().filter(|it| it.by == copy.entry.by && it.at < copy.entry.at);
         let known = got.map(|query| query.got).max().unwrap_or(0);
@@ -221,29 +157,24 @@ impl Scene<'_> {
         let leaves = moves
             .iter()
             .find(|it| it.from == copy.group && arrival.map(|it| it.number) < Some(it.number));
-        let Some(step) = leaves.or(arrival) else { return false };
+        let Some(step) = leaves.or(arrival) else { return };
         let (name, number) = (self.name(copy.entry.by), step.number);
         let (from, to) = (self.group_name(step.from), self.group_name(step.to));
         let moved = format!(
             "configuration {number} moved the shard from {from} to {to}, at {}",
             seconds(step.at)
         );
-        if leaves.is_none() {
-            if !was_never_read {
-                self.clue(&["M5", "M3"], Strength::Sign, &moved);
-            }
-        } else if number <= known {
+        if leaves.is_some() && number <= known {
             let reason = format!(
                 "{name} logged the write after it had got configuration {number}, which takes the shard away"
             );
             self.clue(&["M3", "M4"], Strength::Sign, &reason);
-            self.clue(&["M3"], Strength::Circumstance, &reason);
+
             self.tell_timeless(copy.entry.by, reason, None);
-        } else {
+        } else if leaves.is_some() {
             self.clue(&["M4", "M2", "M1", "M5"], Strength::Sign, &moved);
         }
         self.tell(Party::Test, step.at, moved, None);
-        leaves.is_some()
     }
 
     /// Tells it if a server of `group` has got its state from a snapshot in this time, and has then

@@ -164,13 +164,7 @@ impl<'a> Scene<'a> {
         if first.rpc.is_snapshot() && !self.deeds(server).any(saves_it) {
             let reason =
                 format!("{name} has answered a snapshot up to index {index}, and saved none");
-            self.clue(&["N4"], Strength::Decisive, &reason);
-        } else if first.rpc.is_snapshot() {
-            self.clue(
-                &["N8", "N4"],
-                Strength::Sign,
-                &format!("a snapshot told {name} of index {index}"),
-            );
+            self.clue(&["N4"], Strength::Strong, &reason);
         } else if news.iter().all(|(_, call)| call.rpc.is_heartbeat()) {
             let reason = format!("only heartbeats told {name} that index {index} is committed");
             self.clue(&["A1", "A5", "C4"], Strength::Sign, &reason);
@@ -208,7 +202,7 @@ impl<'a> Scene<'a> {
             let words = format!(
                 "that thread of {name} took a lock twice before it waited, and another thread took one in between"
             );
-            self.clue(&["S2"], Strength::Decisive, &words);
+            self.clue(&["S2"], Strength::Strong, &words);
             self.tell(server, gap.at, words, line_of(gap.second));
         }
         since < wait.since || !Self::waits_for_news(wait.operation) || thread.is_none()
@@ -227,16 +221,7 @@ impl<'a> Scene<'a> {
             journey.index
         );
         self.clue(&["C2", "C6", "C5"], Strength::Sign, &reason);
-        let is_next = |(group, index, _): &&(GroupIndex, u64, u64)| {
-            Some(*group) == journey.leader.group() && *index == announced + 1
-        };
-        let next = self.record.entries.keys().filter(is_next).map(|(.., term)| *term).max();
-        if let Some(older) = next.filter(|term| 0 < announced && *term < journey.term) {
-            let reason = format!(
-                "{reason}; the first uncommitted entry comes from the earlier term {older}"
-            );
-            self.clue(&["C1"], Strength::Strong, &reason);
-        }
+
         self.tell_timeless(journey.leader, words, self.resuming_line(last));
         self.note_dropped_reply(last);
     }
@@ -249,7 +234,7 @@ impl<'a> Scene<'a> {
                 "that reply took {}, and the thread that got it has taken no lock and woken nobody since",
                 span(took)
             );
-            self.clue(&["S3"], Strength::Decisive, &words);
+            self.clue(&["S3"], Strength::Strong, &words);
             self.tell_timeless(call.from, words, self.sending_line(call));
         }
     }
@@ -336,7 +321,7 @@ impl<'a> Scene<'a> {
                         let words = format!(
                             "{words}, although it has sent {name} only up to index {offer}"
                         );
-                        (&["C6"], Strength::Decisive, words)
+                        (&["C6"], Strength::Strong, words)
                     }
                     None => (&["B3", "C5", "N6", "N7"], Strength::Sign, words),
                 }

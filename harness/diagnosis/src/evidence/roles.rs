@@ -20,30 +20,10 @@ impl Scene<'_> {
                 Rpc::Snapshot { .. } | Rpc::PreVote | Rpc::Other => {}
             },
             Action::Delivers(index) => self.note_half(deed, index),
-            Action::Answers(call) if self.record.calls[call].rpc.is_vote() => {
-                self.note_old_vote(deed)
-            }
+
             _ => {}
         }
         self.note_split_save(deed.by);
-    }
-
-    /// Notes one of the last votes of this server that went to a candidate of an earlier term.
-    fn note_old_vote(&mut self, deed: &Deed) {
-        const VOTES_MAX: usize = 5;
-        let is_vote = |call: &&Call| call.to == deed.by && call.rpc.is_vote() && call.is_accepted();
-        for call in self.calls().rev().filter(is_vote).take(VOTES_MAX) {
-            let (Some(term), Some(at)) = (call.rpc.term(), call.arrived) else { continue };
-            let own = self.term_before(deed.by, at);
-            if term < own && self.last_restart(deed.by).is_none_or(|restart| at < restart) {
-                let words = format!(
-                    "{} had shown term {own}, and voted in term {term}",
-                    self.name(deed.by)
-                );
-                self.clue(&["E10"], Strength::Strong, &words);
-                return self.tell_exchange(&format!("{words}, for"), call);
-            }
-        }
     }
 
     /// Notes a crash right after the save of a snapshot, if the code always saves its state after that.
@@ -72,7 +52,7 @@ impl Scene<'_> {
                     "{} saves each snapshot and its state one after the other",
                     self.name(other)
                 );
-                self.clue(&["N2"], Strength::Decisive, &words);
+                self.clue(&["N2"], Strength::Strong, &words);
                 return self.tell_timeless(
                     other,
                     words,
@@ -114,7 +94,7 @@ impl Scene<'_> {
                 "{} sent AppendEntries in term {term}, and has asked for no vote since its restart",
                 self.name(deed.by)
             );
-            self.clue(&["P2"], Strength::Decisive, &reason);
+            self.clue(&["P2"], Strength::Strong, &reason);
         }
     }
 

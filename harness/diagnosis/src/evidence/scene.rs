@@ -20,8 +20,7 @@ pub(crate) struct Explanation {
     /// The events that led to the failure. The last ones are closest to the mistake.
     pub(crate) trail: Vec<Fact>,
     pub(crate) clues: Vec<Clue>,
-    /// The rules that the trail shows as kept. They are no guesses.
-    pub(crate) kept: Vec<&'static str>,
+
     /// The hint if the trail ends at a line that explains the failure without any rule.
     pub(crate) blame: Option<&'static str>,
     /// A rule, and a hint for it that fits this trail better than its usual one.
@@ -38,14 +37,10 @@ pub(crate) struct Clue {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Strength {
-    /// The situation that the rule is about has come up.
-    Circumstance,
-    /// It has come up on the trail.
+    /// The situation that the rule is about has come up on the trail.
     Sign,
     /// The trail looks like a breach of this rule. The symptom need not suggest the rule.
     Strong,
-    /// The trail tells this rule from the one that the symptom usually has.
-    Decisive,
 }
 
 pub(super) struct Scene<'a> {
@@ -55,8 +50,7 @@ pub(super) struct Scene<'a> {
     pub(super) findings: &'a [Finding],
     /// The time of the breach.
     pub(super) at: Duration,
-    /// The servers that the trail names.
-    pub(super) involved: Vec<Party>,
+
     evidence: Explanation,
 }
 
@@ -73,15 +67,15 @@ impl Explanation {
             return None;
         }
         let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
-        let (involved, evidence) = Default::default();
-        let mut scene = Scene { record, notes, failure, findings, at, involved, evidence };
+        let evidence = Explanation::default();
+        let mut scene = Scene { record, notes, failure, findings, at, evidence };
         match violation {
             Some(violation) => scene.explain(violation),
             None if failure.kind == FailureKind::Panic => scene.explain_panic(),
             None if failure.kind == FailureKind::StepLimit => scene.explain_traffic(),
             None => {}
         }
-        scene.note_circumstances();
+
         Some(scene.evidence)
     }
 }
@@ -144,9 +138,7 @@ impl<'a> Scene<'a> {
     pub(super) fn tell_timeless(&mut self, party: Party, words: String, line: impl Into<Line>) {
         let Line { source, link } = line.into();
         let (server, client) = (self.lane(party), party.client());
-        if !self.involved.contains(&party) {
-            self.involved.push(party);
-        }
+
         self.evidence.trail.retain(|known| known.words != words);
         self.evidence.trail.push(Fact {
             server,
@@ -168,10 +160,6 @@ impl<'a> Scene<'a> {
 
     pub(super) fn blame_line(&mut self, hint: &'static str) {
         self.evidence.blame = Some(hint);
-    }
-
-    pub(super) fn note_kept(&mut self, rule: &'static str) {
-        self.evidence.kept.push(rule);
     }
 
     fn lane(&self, party: Party) -> Option<usize> {

@@ -47,9 +47,7 @@ impl Scene<'_> {
                 );
                 (&["C6"], Strength::Strong, what)
             }
-            Some(_) if 0 < committed => {
-                (&["C5"], Strength::Circumstance, "got a reply, and then committed".to_owned())
-            }
+
             _ => return,
         };
         self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(deed.by)));
@@ -82,7 +80,7 @@ impl Scene<'_> {
             ),
             _ if Some(term) < answered_in && call.raft_reply().is_some_and(says_yes) => (
                 &["E10"],
-                Strength::Decisive,
+                Strength::Strong,
                 format!("accepted a request of term {term}, and answered with a later term"),
             ),
             // A test asks in an earlier term to learn the present one.
@@ -172,24 +170,8 @@ impl Scene<'_> {
             && deliveries.len() <= 1
             && !self.calls().any(has_got_one)
         {
-            // The harness has checked the saved snapshot before the restart.
-            let has_saved =
-                self.deeds(server).any(|deed| deed.action == Action::Saves(SaveChange::Snapshot));
-            if has_saved && deliveries.last().is_some_and(|it| self.at < it.at + LATE) {
-                self.clue(
-                    &["P2"],
-                    Strength::Strong,
-                    &format!(
-                        "{name} had saved a snapshot, and delivers another one after its restart"
-                    ),
-                );
-            } else {
-                self.clue(
-                    &["N2"],
-                    Strength::Strong,
-                    &format!("{name} has got no snapshot from a leader since its restart"),
-                );
-            }
+            let reason = format!("{name} has got no snapshot from a leader since its restart");
+            self.clue(&["N2"], Strength::Strong, &reason);
         }
     }
 
@@ -255,27 +237,6 @@ impl Scene<'_> {
                 }
             }
         }
-    }
-
-    /// Notes a handler that had left its critical section without a reply, when another thread acted.
-    pub(super) fn note_open_handler(&mut self, server: Party, until: Duration, actor: Option<u64>) {
-        let since = self.last_restart(server).unwrap_or_default();
-        let is_open = |call: &&Call| {
-            let handler = call.handler.and_then(|it| self.record.threads.all.get(&it));
-            call.to == server
-                && call.rpc.term().is_some()
-                && call.handler != actor
-                && call.answered().is_none_or(|at| until < at)
-                && handler.and_then(|it| it.first_lock).is_some_and(|at| since < at && at < until)
-        };
-        let Some(call) = self.calls().rfind(is_open) else { return };
-        let words = format!(
-            "at that moment, the handler of {} on {} had taken the lock, and had not returned",
-            call.method,
-            self.name(server)
-        );
-        self.clue(&["L2", "L3"], Strength::Sign, &words);
-        self.tell_timeless(server, words, self.handling_line(call));
     }
 }
 

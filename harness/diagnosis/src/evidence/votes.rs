@@ -1,10 +1,8 @@
 //! The trail of a leader that should not have been elected, or that lacks an entry, and of a wrong vote.
 
-use std::cmp::Reverse;
-
 use lab_messages::{Party, Rpc};
 use lab_rules::counted;
-use lab_trace::{Action, Call, Deed, Stimulus};
+use lab_trace::{Action, Call, Stimulus};
 use labapi::SaveChange;
 
 use super::scene::{Scene, Strength};
@@ -54,35 +52,6 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// After a restart, `server` has voted for a log that lacks entries which it had acknowledged.
-    pub(super) fn explain_vote_after_restart(&mut self, server: Party) {
-        let restart = self.last_restart(server);
-        let brought_entries = |call: &&Call| {
-            call.to == server
-                && matches!(call.rpc, Rpc::Append { prev, last, .. } if prev < last)
-                && call.is_accepted()
-                && call.answered() <= restart
-        };
-        let entries = self.calls().filter(brought_entries);
-        let Some(first) =
-            entries.min_by_key(|it| (Reverse((it.rpc.term(), it.rpc.last())), it.arrived))
-        else {
-            return;
-        };
-        let is_its_save = |deed: &Deed| {
-            matches!(deed.action, Action::Saves(_))
-                && deed.context.map(|it| it.thread) == first.handler
-        };
-        // With a new term, the save may have been only for that.
-        let is_same_term =
-            Some(self.term_before(server, first.arrived.unwrap_or_default())) == first.rpc.term();
-        if is_same_term && self.deeds(server).any(is_its_save) {
-            self.note_kept("P1");
-            let reason = format!("{} saved when it got its last entries", self.name(server));
-            self.clue(&["E6", "P2"], Strength::Strong, &reason);
-        }
-    }
-
     /// Tells of a save for a request whose entries `server` had all acknowledged to the same leader, with
     /// later ones. A correct follower changes nothing then, so no restart is to blame.
     pub(super) fn explain_shorter_request(&mut self, server: Party) {
@@ -113,40 +82,14 @@ impl<'a> Scene<'a> {
             "{} had acknowledged index {acknowledged} in that term, and saved a new state after a request that ends at index {last}",
             self.name(server)
         );
-        self.clue(&["A2"], Strength::Decisive, &words);
+        self.clue(&["A2"], Strength::Strong, &words);
         self.tell_timeless(server, words, None);
     }
 
-    /// `server` leads `term`, and lacks the committed entry at `index`.
-    pub(super) fn explain_missing_entry(&mut self, server: Party, term: u64, index: u64) {
+    /// `server` leads `term`, and lacks a committed entry.
+    pub(super) fn explain_missing_entry(&mut self, server: Party, term: u64) {
         let name = self.name(server);
         let Some(vote) = self.votes_for(server, term).pop() else { return };
-        let has_acknowledged = |call: &&Call| {
-            call.to == server
-                && call.sent < vote.sent
-                && call.is_accepted()
-                && Some(index) <= call.rpc.last()
-        };
-        let has_restarted = |call: &&Call| call.answered() < self.last_restart(server);
-        let latest_term = self
-            .calls()
-            .filter(|it| it.sent < vote.sent && it.rpc.last().is_some())
-            .map(|it| it.rpc.term())
-            .max();
-        match self
-            .calls()
-            .rfind(has_acknowledged)
-            .filter(|it| !has_restarted(it) && Some(it.rpc.term()) == latest_term)
-        {
-            Some(call) => {
-                let words = format!(
-                    "{name} had acknowledged index {index} to the leader before it, and has not restarted since"
-                );
-                self.clue(&["A2"], Strength::Strong, &words);
-                self.tell_exchange("before its election, it had got", call);
-                self.tell_timeless(server, words, self.resuming_line(vote));
-            }
-            None => self.tell_exchange(&format!("{name} got a vote for"), vote),
-        }
+        self.tell_exchange(&format!("{name} got a vote for"), vote);
     }
 }

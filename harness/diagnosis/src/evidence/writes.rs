@@ -299,7 +299,6 @@ impl<'a> Scene<'a> {
             let reason =
                 format!("the shard has reached {name} without a write of its former owner");
             self.clue(&["M4", "M3", "M5"], Strength::Sign, &reason);
-            self.clue(&["M4"], Strength::Circumstance, &reason);
         }
         let is_transfer = |call: &&Call| {
             call.to == shard.entry.by
