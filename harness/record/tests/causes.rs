@@ -1,6 +1,6 @@
 //! Failures with one cause are one group, and other failures are not in it.
 
-use lab_record::{Fact, FactKind, Failure, Outcome, RuleInWords, causes};
+use lab_record::{Excerpt, Fact, FactKind, Failure, Outcome, RuleInWords, causes};
 
 fn failure(symptom: &str, broken: Option<&str>, guess: Option<&str>, fact_count: usize) -> Failure {
     let rule = |id: &str| RuleInWords { id: id.to_owned(), ..RuleInWords::default() };
@@ -63,13 +63,42 @@ fn a_symptom_that_a_clearer_one_explains_stands_below_it() {
 }
 
 #[test]
-fn the_example_has_the_best_supported_guess_even_if_it_is_longer() {
-    let with = |guess, clarity, facts| Failure {
-        clarity,
+fn the_example_has_the_most_common_guess_and_then_the_fewest_circumstances() {
+    let with = |guess, circumstance_count, facts| Failure {
+        circumstance_count,
         ..failure("it hangs", None, Some(guess), facts)
     };
-    let all = [with("K7", 70, 0), with("K2", 50, 1), with("K2", 60, 5)];
+    let all = [with("K7", 0, 0), with("K2", 2, 1), with("K2", 1, 5)];
     assert_eq!(causes(&all.each_ref(), |_| ())[0].example, 2);
+}
+
+#[test]
+fn two_proven_rules_are_two_causes_even_if_each_suspects_the_other() {
+    let all = [
+        of_test("2B::a", Some("E5"), &["E5", "E7"]),
+        of_test("2B::b", Some("E7"), &["E7", "E5"]),
+        of_test("3X::c", Some("K7"), &["K7"]),
+    ];
+    assert_eq!(causes(&all.each_ref(), |_| ()).len(), 3);
+}
+
+#[test]
+fn one_symptom_is_two_causes_only_if_it_leads_to_different_functions() {
+    let with = |test: &str, guess, function: &str| Failure {
+        test: test.to_owned(),
+        clarity: 2,
+        suspects: vec!["K3".to_owned(), "K7".to_owned()],
+        code: vec![Excerpt {
+            place: "kvraft/src/a.rs:1".to_owned(),
+            function: Some(function.to_owned()),
+            ..Excerpt::default()
+        }],
+        ..failure("it is doubled", None, Some(guess), 0)
+    };
+    for (function, count) in [("apply", 1), ("ask", 2)] {
+        let all = [with("3A::a", "K3", "apply"), with("3A::b", "K7", function)];
+        assert_eq!(causes(&all.each_ref(), |_| ()).len(), count, "{function}");
+    }
 }
 
 #[test]

@@ -52,7 +52,7 @@ pub struct Failure {
     /// together, and no text shows them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub suspects: Vec<String>,
-    /// How well the run supports its first guess. Higher is better, and 0 is not at all.
+    /// The number of reasons for its first guess. A strong one counts twice.
     pub clarity: u32,
     /// The number of things in the run that may distract from the mistake: restarts, snapshots, drawn
     /// faults, unusual dimensions, and each earlier breach.

@@ -4,6 +4,7 @@
 mod cause;
 mod data;
 mod excerpt;
+mod group;
 mod last_words;
 mod note;
 mod words;

@@ -1,0 +1,151 @@
+//! The failures that point to the same rule, or else look the same; and which of them can follow from
+//! which.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::data::Failure;
+
+#[derive(PartialEq)]
+enum Key<'a> {
+    Rule(&'a str),
+    /// A symptom, or its family. That of a panic also has its file.
+    Symptom(&'a str, Option<&'a str>),
+}
+
+pub(super) struct Group<'a> {
+    /// The places of its failures in the list.
+    pub(super) places: Vec<usize>,
+    members: Vec<&'a Failure>,
+    pub(super) clearest: &'a Failure,
+    /// The place of the clearest one.
+    pub(super) example: usize,
+}
+
+pub(super) fn groups<'a, R: Ord>(
+    failures: &[&'a Failure],
+    rank: impl Fn(usize) -> R,
+) -> Vec<Group<'a>> {
+    let founded: BTreeSet<&str> = failures.iter().filter_map(|it| founded_rule(it)).collect();
+    let mut keyed: Vec<(Key<'_>, Vec<usize>)> = Vec::new();
+    for (place, failure) in failures.iter().enumerate() {
+        let key = match failure.rule().or(failure.first_guess()) {
+            Some(rule) if founded.contains(rule) => Key::Rule(rule),
+            _ if failure.suspects.is_empty() => {
+                Key::Symptom(symptom_of(failure), function_of(failure).map(|(file, _)| file))
+            }
+            _ => Key::Symptom(symptom_of(failure), None),
+        };
+        match keyed.iter_mut().find(|(known, _)| *known == key) {
+            Some((_, places)) => places.push(place),
+            None => keyed.push((key, vec![place])),
+        }
+    }
+    keyed.into_iter().filter_map(|(_, places)| Group::new(places, failures, &rank)).collect()
+}
+
+/// The proven rule, or a guess that has more than one weak reason.
+fn founded_rule(failure: &Failure) -> Option<&str> {
+    let guess = if 1 < failure.clarity { failure.first_guess() } else { None };
+    failure.rule().or(guess)
+}
+
+fn symptom_of(failure: &Failure) -> &str {
+    failure.family.as_ref().unwrap_or(&failure.symptom)
+}
+
+/// The file and the function to which it leads.
+fn function_of(failure: &Failure) -> Option<(&str, &str)> {
+    let excerpt = failure.code.first()?;
+    Some((excerpt.place.rsplit_once(':')?.0, excerpt.function.as_ref()?))
+}
+
+/// The number of its lab, with which the name of its test begins.
+fn lab_of(failure: &Failure) -> u32 {
+    failure.test.chars().next().and_then(|first| first.to_digit(10)).unwrap_or(u32::MAX)
+}
+
+impl<'a> Group<'a> {
+    fn new<R: Ord>(
+        places: Vec<usize>,
+        failures: &[&'a Failure],
+        rank: impl Fn(usize) -> R,
+    ) -> Option<Self> {
+        let members: Vec<&Failure> = places.iter().map(|place| failures[*place]).collect();
+        // A failure after an earlier breach has guesses about both.
+        let mut votes = BTreeMap::<Option<&str>, usize>::new();
+        for failure in members.iter().filter(|it| it.earlier.is_empty()) {
+            *votes.entry(failure.first_guess()).or_default() += 1;
+        }
+        let order = |place: &usize| {
+            let failure = failures[*place];
+            (
+                failure.broken.is_none(),
+                rank(*place),
+                lab_of(failure),
+                Reverse(votes.get(&failure.first_guess())),
+                failure.circumstance_count,
+                Reverse(failure.clarity),
+                failure.to_string().len(),
+            )
+        };
+        let example = places.iter().copied().min_by_key(order)?;
+        Some(Self { places, members, clearest: failures[example], example })
+    }
+
+    pub(super) fn lab(&self) -> u32 {
+        self.members.iter().map(|failure| lab_of(failure)).min().unwrap_or(u32::MAX)
+    }
+
+    pub(super) fn likeliest(&self) -> Option<&str> {
+        self.clearest.rule().or(self.clearest.first_guess())
+    }
+
+    fn names(&self, rule: Option<&str>) -> bool {
+        rule.is_some() && [self.clearest.rule(), self.clearest.first_guess()].contains(&rule)
+    }
+
+    fn suspects(&self) -> BTreeSet<&str> {
+        self.members.iter().flat_map(|failure| &failure.suspects).map(String::as_str).collect()
+    }
+
+    fn symptoms(&self) -> BTreeSet<&str> {
+        self.members.iter().map(|failure| symptom_of(failure)).collect()
+    }
+
+    fn functions(&self) -> BTreeSet<(&str, &str)> {
+        self.members.iter().filter_map(|failure| function_of(failure)).collect()
+    }
+
+    fn tests(&self) -> BTreeSet<&str> {
+        self.members.iter().map(|failure| failure.test.as_str()).collect()
+    }
+
+    /// Whether the mistake behind the `clearer` group can also explain this one.
+    pub(super) fn may_follow(&self, clearer: &Self) -> bool {
+        const RAFT: u32 = 2;
+        // The services of the later labs run on Raft.
+        let runs_on_it = clearer.lab() == RAFT && RAFT < self.lab();
+        if self.lab() != clearer.lab() && !runs_on_it {
+            return false;
+        }
+        if self.names(clearer.likeliest()) || clearer.names(self.likeliest()) {
+            return true;
+        }
+        if self.clearest.broken.is_some() {
+            return false;
+        }
+        let suspects = self.suspects();
+        if suspects.is_empty() {
+            // A panic names its own line. A test that has missed its situation has only a hint.
+            return self.clearest.hint.is_some() && self.clearest.code.is_empty();
+        }
+        let is_related = runs_on_it || !suspects.is_disjoint(&clearer.suspects());
+        let is_founded = self.members.iter().any(|failure| founded_rule(failure).is_some());
+        let looks_the_same = self.symptoms().is_subset(&clearer.symptoms())
+            && !self.functions().is_disjoint(&clearer.functions());
+        // With many seeds, a mistake now and then shows in an unusual way.
+        let is_stray = self.tests().is_subset(&clearer.tests());
+        is_related && (!is_founded || looks_the_same || is_stray)
+    }
+}
