@@ -24,7 +24,7 @@ pub(crate) mod terminal;
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-use crate::results::{Cause, Passes, Report, TestReport};
+use crate::results::{Cost, Passes, Report, TestReport};
 
 /// Writes a number with at most two decimals, and without zeros at its end.
 pub(crate) fn number(points: f64) -> String {
@@ -39,9 +39,14 @@ pub(crate) fn counted(count: impl Display, thing: &str) -> String {
 }
 
 /// For example `12 points in 3 tests`.
-fn price(cause: &Cause<'_>) -> String {
-    let points = counted(number(cause.points()), "point");
-    format!("{points} in {}", counted(cause.costs.len(), "test"))
+fn price(costs: &[Cost<'_>]) -> String {
+    let points = counted(number(Cost::sum(costs)), "point");
+    format!("{points} in {}", counted(costs.len(), "test"))
+}
+
+/// The same for the tests that a cause does not claim.
+fn shared_price(costs: &[Cost<'_>]) -> String {
+    format!("{} that may also fail for another cause", price(costs))
 }
 
 /// The names of all parts, in order. A submission may have been graded without some of them.

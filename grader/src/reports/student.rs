@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use super::document::{self, Block, Link};
-use super::{counted, late_penalty_text, number, price, tally};
+use super::{counted, late_penalty_text, number, price, shared_price, tally};
 use crate::results::{Cause, Cost, PartReport, Report, Status, TestReport};
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::Verdict;
@@ -86,7 +86,7 @@ fn missing_crates(report: &Report) -> Vec<Block> {
 
 fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
     let mut blocks = vec![
-        Block::Paragraph(format!("It costs {}. This is its clearest failure:", price(cause))),
+        Block::Paragraph(format!("It {}. This is its clearest failure:", claim(cause))),
         Block::Code(cause.example.text.clone()),
     ];
     if let Some(PictureLink::Missing(why)) = &cause.example.picture {
@@ -97,7 +97,6 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
     if !consequences.is_empty() {
         let words = "These symptoms may follow from it. Look at them when you have fixed it:";
         blocks.extend([Block::Paragraph(words.to_owned()), Block::List(consequences)]);
-        blocks.push(Block::Paragraph("These tests have lost points:".to_owned()));
     }
     let line = |Cost { test, first, run_count, points }: &Cost<'_>| {
         let runs = format!("{run_count} of {}", counted(test.runs.len(), "run"));
@@ -106,8 +105,26 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
         let text = format!("{name}: {points}, {runs}, first with seed {seed} ({clock} clock)");
         (text, link("picture", first))
     };
-    blocks.push(Block::List(cause.costs.iter().map(line).collect()));
+    let lists = [
+        ("These tests should pass when you have fixed it:", &cause.costs),
+        ("These tests may also fail for another cause:", &cause.shared),
+    ];
+    for (words, costs) in lists.into_iter().filter(|(_, costs)| !costs.is_empty()) {
+        blocks.extend([
+            Block::Paragraph(words.to_owned()),
+            Block::List(costs.iter().map(line).collect()),
+        ]);
+    }
     blocks
+}
+
+/// The price of a cause, in words that continue "it".
+fn claim(Cause { costs, shared, .. }: &Cause<'_>) -> String {
+    match (&costs[..], &shared[..]) {
+        (_, []) => format!("costs {}", price(costs)),
+        ([], _) => format!("shares {}", shared_price(shared)),
+        _ => format!("costs {}, and shares {}", price(costs), shared_price(shared)),
+    }
 }
 
 fn link(words: &'static str, run: &RunReport) -> Option<Link> {
@@ -155,7 +172,7 @@ pub(crate) fn summary(report: &Report) -> String {
         let _ = write!(text, "\n\n{}", report.message.trim_end());
     }
     for cause in report.causes() {
-        let _ = write!(text, "\n* {}; it costs {}", cause.title(), price(&cause));
+        let _ = write!(text, "\n* {}; it {}", cause.title(), claim(&cause));
     }
     for warning in report.warnings() {
         let _ = write!(text, "\n* warning: {warning}");

@@ -102,6 +102,25 @@ fn one_symptom_is_two_causes_only_if_it_leads_to_different_functions() {
 }
 
 #[test]
+fn a_cause_claims_no_test_that_may_hide_another_mistake() {
+    let with = |test, rule, circumstance_count| Failure {
+        circumstance_count,
+        ..of_test(test, Some(rule), &[rule])
+    };
+    let all = [
+        with("2A::a", "E7", 0),
+        with("2A::b", "E7", 0),
+        with("2C::restarts", "E7", 1),
+        with("2B::both", "E7", 0),
+        with("2B::both", "C2", 0),
+        with("2B::next_to_it", "E7", 0),
+    ];
+    let found = causes(&all.each_ref(), |_| ());
+    assert_eq!(Vec::from_iter(&found[0].own_tests), ["2A::a", "2A::b"]);
+    assert_eq!(found[1].own_tests.len(), 0, "its only test also fails for the first cause");
+}
+
+#[test]
 fn a_failure_quotes_only_rust_files_of_the_project() {
     let quoted = |words: &str| {
         let mut failure =

@@ -15,13 +15,17 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
     let causes = causes(&failures, |_| ());
 
     let mut text = String::new();
-    for (number, Cause { title, members, example, consequences }) in (1..).zip(&causes) {
+    for (number, Cause { title, members, own_tests, example, consequences }) in (1..).zip(&causes) {
         let heading = format!("cause {number} of {}: {title}", causes.len());
-        let names: Vec<&str> = members.iter().map(|place| &*failures[*place].test).collect();
-        let points: Option<f64> = names.iter().map(|name| (battery.points)(name)).sum();
-        let points = points.map_or(String::new(), |points| {
-            format!("up to {}, in ", counted(points, "point", "points"))
-        });
+        let names = members.iter().map(|place| &*failures[*place].test);
+        let (own, shared): (Vec<&str>, Vec<&str>) = names.partition(|it| own_tests.contains(*it));
+        let mut costs = format!("costs   {}\n", price(&own, battery));
+        if !shared.is_empty() {
+            costs += &format!(
+                "shared  {}; they may also fail for another cause\n",
+                price(&shared, battery)
+            );
+        }
         let also = |it: &Consequence| {
             format!(
                 "also    {} ({}); it may follow from this cause\n",
@@ -29,12 +33,13 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
             )
         };
         let also: String = consequences.iter().map(also).collect();
-        text += &format!(
-            "\n{}\ncosts   {points}{}\n{also}\n{}\n",
-            heading.red().bold(),
-            names.join(", "),
-            printed[*example]
-        );
+        text += &format!("\n{}\n{costs}{also}\n{}\n", heading.red().bold(), printed[*example]);
     }
     text
+}
+
+fn price(tests: &[&str], battery: Battery<'_>) -> String {
+    let points: Option<f64> = tests.iter().map(|name| (battery.points)(name)).sum();
+    let points = points.map(|points| format!("up to {}, in ", counted(points, "point", "points")));
+    points.unwrap_or_default() + &tests.join(", ")
 }

@@ -40,8 +40,9 @@ fn of_cause(cause: &Cause<'_>) -> Value {
     let tests = |costs: &[Cost<'_>]| Vec::from_iter(costs.iter().map(|it| it.first.test.clone()));
     json!({
         "title": cause.title(),
-        "points": cause.points(),
+        "points": Cost::sum(&cause.costs),
         "tests": tests(&cause.costs),
+        "shared": tests(&cause.shared),
         "example": cause.example.failure(),
     })
 }

@@ -4,6 +4,7 @@
 //! a cause itself.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use super::data::Failure;
 use super::group::{Group, groups};
@@ -15,6 +16,8 @@ pub struct Cause {
     pub title: String,
     /// The places of its failures in the list, in order. Those of its consequences are among them.
     pub members: Vec<usize>,
+    /// The tests that should pass when it is mended. Its other tests may also fail for another cause.
+    pub own_tests: BTreeSet<String>,
     /// The place of the failure to show.
     pub example: usize,
     /// Its other symptoms.
@@ -51,11 +54,11 @@ pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<C
             None => found.push((group, Vec::new())),
         }
     }
-    found.iter().map(|(first, below)| Cause::new(first, below)).collect()
+    found.iter().map(|(first, below)| Cause::new(first, below, failures)).collect()
 }
 
 impl Cause {
-    fn new(first: &Group<'_>, below: &[&Group<'_>]) -> Self {
+    fn new(first: &Group<'_>, below: &[&Group<'_>], failures: &[&Failure]) -> Self {
         let mut members = first.places.clone();
         let mut consequences: Vec<Consequence> = Vec::new();
         for group in below {
@@ -68,8 +71,40 @@ impl Cause {
             }
         }
         members.sort_unstable();
-        Self { title: title(first.clearest), members, example: first.example, consequences }
+        let own_tests = own_tests(first, &members, failures);
+        Self {
+            title: title(first.clearest),
+            members,
+            own_tests,
+            example: first.example,
+            consequences,
+        }
     }
+}
+
+/// A run ends at its first failure, so it may hide a second mistake. That is likely if it has more
+/// circumstances than the mistake needs, or if its part also fails for another cause.
+fn own_tests(first: &Group<'_>, members: &[usize], failures: &[&Failure]) -> BTreeSet<String> {
+    let others = (0..failures.len()).filter(|place| members.binary_search(place).is_err());
+    let shared: BTreeSet<&str> = others.map(|place| failures[place].test.as_str()).collect();
+    let is_own = |failure: &&Failure| {
+        if failure.test == first.clearest.test {
+            return !shared.contains(failure.test.as_str());
+        }
+        failure.circumstance_count <= first.clearest.circumstance_count
+            && shared.iter().all(|other| part_of(other) != part_of(&failure.test))
+    };
+    first
+        .places
+        .iter()
+        .map(|place| failures[*place])
+        .filter(is_own)
+        .map(|it| it.test.clone())
+        .collect()
+}
+
+fn part_of(test: &str) -> &str {
+    test.split_once("::").map_or(test, |(part, _)| part)
 }
 
 fn title(failure: &Failure) -> String {
