@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde::Deserialize;
 
-use crate::catalogue::{CatalogueError, parse, unreadable};
+use crate::catalogue::{CatalogueError, unreadable};
 
 /// One replacement in one file.
 #[derive(Clone, Debug, Deserialize)]
@@ -29,35 +29,8 @@ pub fn apply(changes: &[Change], root: &Path) -> Result<BTreeMap<String, String>
     apply_after(BTreeMap::new(), changes, root)
 }
 
-/// Lets the reference in `texts` show its real state and messages, for an audit of its failures.
-///
-/// # Errors
-/// If a probe does not match the sources.
-pub fn with_probes(
-    texts: BTreeMap<String, String>,
-    root: &Path,
-) -> Result<BTreeMap<String, String>, CatalogueError> {
-    apply_file(texts, &root.join("selftest/reports/probes.toml"), root)
-}
-
-/// Makes the changes that `file` lists.
-pub(crate) fn apply_file(
-    texts: BTreeMap<String, String>,
-    file: &Path,
-    root: &Path,
-) -> Result<BTreeMap<String, String>, CatalogueError> {
-    #[derive(Deserialize)]
-    #[serde(deny_unknown_fields)]
-    struct Changes {
-        change: Vec<Change>,
-    }
-
-    let Changes { change } = parse(file)?;
-    apply_after(texts, &change, root)
-}
-
 /// Like [`apply`], after these `texts` have replaced their files.
-fn apply_after(
+pub(crate) fn apply_after(
     mut texts: BTreeMap<String, String>,
     changes: &[Change],
     root: &Path,

@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use crate::Change;
 use crate::catalogue::{CatalogueError, parse, unreadable};
-use crate::change::apply_file;
+use crate::change::apply_after;
 
 const FOLDER: &str = "selftest/deadlines";
 
@@ -34,6 +34,13 @@ pub struct Unfinished {
 #[serde(deny_unknown_fields)]
 struct File {
     solution: Vec<Unfinished>,
+}
+
+/// The edits of an overlay in the files of earlier ones.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Edits {
+    change: Vec<Change>,
 }
 
 impl Unfinished {
@@ -63,7 +70,8 @@ impl Unfinished {
             add_sources(overlay, "", &mut files).map_err(|error| unreadable(overlay, &error))?;
             let edits = overlay.join("changes.toml");
             if edits.exists() {
-                files = apply_file(files, &edits, overlay)?;
+                let Edits { change } = parse(&edits)?;
+                files = apply_after(files, &change, overlay)?;
             }
         }
         Ok(files)

@@ -18,11 +18,13 @@ mod change;
 mod deadlines;
 mod generated;
 mod guide;
+mod probes;
 mod witnesses;
 
 pub use catalogue::{Break, Catalogue, CatalogueError, Mutant, Variant, rule_of};
-pub use change::{Change, apply, with_probes, without_assertions};
+pub use change::{Change, apply, without_assertions};
 pub use deadlines::Unfinished;
 pub use generated::{Generated, HARMLESS_FILE};
 pub use guide::guide;
+pub use probes::with_probes;
 pub use witnesses::{Sighting, WITNESSES_FILE, Witness};
