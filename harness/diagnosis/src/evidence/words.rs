@@ -21,7 +21,7 @@ pub(super) fn span(time: Duration) -> String {
     match time.as_micros() {
         0..50 => "under 0.1 ms".to_owned(),
         micros @ 50..10_000 => format!("{:.1} ms", micros as f64 / 1e3),
-        10_000..1_000_000 => format!("{} ms", time.as_millis()),
+        micros @ 10_000..1_000_000 => format!("{:.0} ms", micros as f64 / 1e3),
         _ => seconds(time),
     }
 }
