@@ -38,12 +38,12 @@ breaches! {
         "two queries return different configurations with the same number";
     CONFIG_UNEXPLAINED: Harm, suggests ["G1", "G3", "G5", "G2"], follows Actor,
         "no change explains a configuration";
-    WRONG_OWNER: Harm, proves ["G4"], follows Actor,
+    WRONG_OWNER: Harm, proves ["G4"], follows Nothing,
         "a shard has an owner that is no group of its configuration",
         hint "give all shards of a group that leaves to the others, or to no group if none is left";
-    UNBALANCED: Letter + cost, proves ["G4"], follows Actor,
+    UNBALANCED: Letter + cost, proves ["G4"], follows Nothing,
         "the shards are not spread evenly";
-    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Actor,
+    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Nothing,
         "a change moves more shards than necessary";
     CONTROLLER_HANGS: Limit, fits ["G1", "K2", "K7", "C4"], follows Actor,
         "a request to the controller does not end";
