@@ -307,13 +307,13 @@ function drawLogs(servers, about) {
   // With a service on top of Raft, the battery cannot see the applied entries.
   const tellsApplied = picture.events.some(event => event.now?.applied);
   const row = (server, number) => make("tr", {}, make("th", {scope: "row"}, `${number}`), ...indexes.map(index => cell(server, index)));
-  // The text of the failure has the same words.
   const standing = {connected: "", cut_off: ", cut off", crashed: ", crashed"};
   const state = (server, number) => make("li", {}, `${number} ${server.role}, term ${server.term || "?"}, commit ${server.commit}${tellsApplied ? `, applied ${server.applied}` : ""}${standing[server.standing]}`);
   return make("div", {class: "logs"},
     last ? make("table", {}, make("tr", {}, make("th", {}, "index"), ...indexes.map(index => make("th", {scope: "col"}, `${index}`))), ...servers.map(row)) : "",
     make("p", {class: "legend"}, last ? "A box is an entry, its number the term; filled if its server knows that it is committed." : "All logs are empty."),
-    make("ul", {}, ...servers.map(state)));
+    make("ul", {}, ...servers.map(state)),
+    make("p", {class: "legend"}, "Roles, logs and indexes are inferred from messages. A silent or broken server may differ."));
 }
 
 // Keys, and the address.
