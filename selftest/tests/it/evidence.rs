@@ -54,6 +54,46 @@ fn a_wrong_answer_shows_its_request() {
     assert!(answer.contains("vote_granted: true"), "{failure}");
 }
 
+/// The reference behind a thread that passes no delivery on. It ends at the first one, or never.
+struct Swallows<const ENDS: bool>(raft::Raft, #[allow(dead_code)] Sender<ApplyMsg>);
+
+impl<const ENDS: bool> Behaviour for Swallows<ENDS> {
+    fn make(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Self {
+        let (sender, deliveries) = labrt::channel::unbounded();
+        labrt::thread::spawn(move || while deliveries.recv().is_ok() && !ENDS {});
+        Self(raft::Raft::make(peers, me, persister, sender), apply)
+    }
+
+    fn services(&self) -> Vec<Service> {
+        self.0.services()
+    }
+
+    fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader> {
+        self.0.start(command)
+    }
+
+    fn state(&self) -> State {
+        self.0.state()
+    }
+}
+
+#[test]
+fn a_hang_names_a_thread_only_if_it_has_ended() {
+    let ended = failure("2B::basic_agree", submission::<Swallows<true>>());
+    let last = ended.trail.last().expect("it has a trail");
+    assert!(
+        last.words.starts_with("thread 'evidence.rs:") && last.words.contains("has ended"),
+        "{ended}"
+    );
+    let alive = failure("2B::basic_agree", submission::<Swallows<false>>());
+    assert!(!alive.to_string().contains("has ended"), "{alive}");
+}
+
 /// A clerk that sends each append as two requests.
 struct AppendsTwice(kvraft::Clerk);
 
