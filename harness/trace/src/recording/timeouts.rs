@@ -52,3 +52,24 @@ impl Waits {
         self.count < 2 * self.timeout_count
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Four waits at one line. Those with a length in milliseconds run out.
+    fn run(lengths: &[u64]) -> Timeouts {
+        let (mut timeouts, place) = (Timeouts::default(), std::panic::Location::caller());
+        (0..4).for_each(|_| timeouts.begins(place));
+        lengths.iter().for_each(|it| timeouts.runs_out(place, Duration::from_millis(*it)));
+        timeouts
+    }
+
+    #[test]
+    fn only_a_fixed_timeout_that_the_passing_run_mostly_keeps_is_named() {
+        let count = |failed: &[u64], passed: &[u64]| run(failed).unlike(&run(passed)).count();
+        assert_eq!(count(&[100; 4], &[100]), 1);
+        assert_eq!(count(&[100; 4], &[100; 3]), 0, "a heartbeat runs out in each run");
+        assert_eq!(count(&[410, 730], &[]), 0, "an election timeout is random");
+    }
+}
