@@ -156,7 +156,7 @@ fn two_votes_of_one_server_are_found_in_its_messages() {
     assert_eq!(violation.breach, Breach::TWO_VOTES, "{}", run.text);
     assert_eq!((run.verdict, run.rule), (Verdict::Fail, Some("E5")), "{}", run.text);
     assert!(
-        run.text.contains("\n        1 candidate, term 1, commit 0\n"),
+        run.text.contains("\n        1 asked for votes in term 1\n"),
         "the state of server 1 comes from its messages: {}",
         run.text
     );

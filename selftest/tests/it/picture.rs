@@ -1,34 +1,25 @@
 //! The picture of a run and the text of its failure agree.
 
 use lab_harness::{Battery, Submission, Test, run_with_picture};
-use lab_picture::{Picture, Role, Standing};
+use lab_picture::{Picture, Standing};
 use lab_tests::TESTS;
 use labrt_host::RunConfig;
 
-/// The lines about the servers in the text of a failure, from the events of its picture.
-fn servers(picture: &Picture) -> Vec<String> {
+/// The term of each server, and the end of its line in the text of a failure, from the picture.
+fn servers(picture: &Picture) -> Vec<(u64, String)> {
     let state = |lane: usize| {
-        let (mut role, mut standing, mut numbers) = ("follower", "", [0; 3]);
+        let (mut standing, mut term, mut applied) = ("", 0, 0);
         for now in picture.events.iter().filter(|it| it.lane == lane).map(|it| &it.now) {
-            role = match now.role {
-                Some(Role::Follower) => "follower",
-                Some(Role::Candidate) => "candidate",
-                Some(Role::Leader) => "leader",
-                None => role,
-            };
             standing = match now.standing {
                 Some(Standing::Connected) => "",
                 Some(Standing::CutOff) => ", cut off",
                 Some(Standing::Crashed) => ", crashed",
                 None => standing,
             };
-            for (number, now) in numbers.iter_mut().zip([now.term, now.commit, now.applied]) {
-                *number = now.unwrap_or(*number);
-            }
+            term = now.term.unwrap_or(term);
+            applied = now.applied.unwrap_or(applied);
         }
-        let [term, commit, applied] = numbers;
-        let term = if term == 0 { "?".to_owned() } else { term.to_string() };
-        format!("{lane} {role}, term {term}, commit {commit}, applied {applied}{standing}")
+        (term, format!(", applied {applied}{standing}"))
     };
     (0..picture.servers).map(state).collect()
 }
@@ -41,8 +32,11 @@ fn the_text_and_the_picture_show_the_same_servers() {
         let submission = Submission::of::<::raft::Raft>();
         let config = RunConfig::virtual_time(7);
         let (run, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
-        for server in servers(&picture) {
-            assert!(run.text.contains(&server), "the picture shows {server}:\n{}", run.text);
+        let lines = run.failure.expect("a control fails").servers;
+        assert_eq!(lines.len(), picture.servers, "{}", run.text);
+        for (line, (term, end)) in lines.iter().zip(servers(&picture)) {
+            let is_same = line.contains(&format!(" term {term},")) && line.ends_with(&end);
+            assert!(is_same, "the picture shows term {term}{end}:\n{}", run.text);
         }
     }
 }

@@ -106,7 +106,7 @@ fn the_text_and_the_picture_of_a_doubled_value_show_the_path_of_its_shard() {
         "{}",
         run.text
     );
-    assert_eq!(run.guesses[..2], ["M7", "K7"], "the clerk has changed its request");
+    assert_eq!(run.guesses, ["M7"], "the clerk has changed its request");
 
     let names: Vec<&str> = picture.groups.iter().map(|group| group.name.as_str()).collect();
     assert_eq!(names, ["group 100", "group 101"]);
