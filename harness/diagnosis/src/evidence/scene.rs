@@ -159,7 +159,10 @@ impl<'a> Scene<'a> {
     }
 
     pub(super) fn blame_line(&mut self, hint: &'static str) {
-        self.evidence.blame = Some(hint);
+        // A thread may end on purpose, so a strong clue keeps its guess.
+        if self.evidence.clues.iter().all(|clue| clue.strength < Strength::Strong) {
+            self.evidence.blame = Some(hint);
+        }
     }
 
     fn lane(&self, party: Party) -> Option<usize> {

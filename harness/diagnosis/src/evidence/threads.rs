@@ -24,6 +24,15 @@ impl<'a> Scene<'a> {
         all.filter(move |(_, thread)| thread.is_of_make && thread.machine == machine)
     }
 
+    /// Whether it has ended without a successor. Some designs start a new thread for each term.
+    fn is_gone(&self, number: u64, thread: &Thread) -> bool {
+        let is_successor = |it: &Thread| {
+            !it.is_of_make && (it.machine, it.spawned_at) == (thread.machine, thread.spawned_at)
+        };
+        self.failure.threads.iter().all(|it| it.number != number)
+            && !self.record.threads.all.values().any(is_successor)
+    }
+
     /// Tells of the thread of `make` that has ended first on a server that is up. Others often end
     /// because of it, when their channel closes.
     pub(super) fn tell_ended_thread(&mut self) {
@@ -32,9 +41,8 @@ impl<'a> Scene<'a> {
             for server in self.servers(members.group).into_iter().filter(|it| self.is_serving(*it))
             {
                 for (number, thread) in self.threads_of_make(server) {
-                    let is_alive = self.failure.threads.iter().any(|it| it.number == number);
                     // A thread that has never waited was no loop.
-                    if !is_alive
+                    if self.is_gone(number, thread)
                         && thread.waited_since.is_some()
                         && let Some((place, at)) = thread.last_step
                     {
