@@ -1,0 +1,90 @@
+"""Compares the facts of failures with the real states and messages of their servers.
+
+`audit.py FOLDER` reads what `./grade.sh mutants --audit --reports FOLDER` has written.
+"""
+
+import json
+import re
+import sys
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from claims import CLAIMS
+from truth import read_servers
+
+
+@dataclass
+class Audit:
+    failure_count: int = 0
+    # The failures with at least one compared fact, and these facts.
+    audited_count: int = 0
+    fact_count: int = 0
+    # The facts that may be about the beginning of a long run, whose truth is not kept.
+    unknown_count: int = 0
+    false_facts: list[str] = field(default_factory=list)
+
+    def add(self, mutant: str, run: dict[str, Any]) -> None:
+        self.failure_count += 1
+        if run["variables"] is None:
+            return
+        servers, before = read_servers(run["variables"]), self.fact_count
+        for group, text in passages(run["failure"]):
+            for pattern, check in CLAIMS:
+                for match in pattern.finditer(text):
+                    name = f"server {match['server']}"
+                    server = servers.get(name) or servers.get(f"{name} of {group}")
+                    if server is None or is_played(name, run["failure"]):
+                        continue
+                    is_true = check(server, match)
+                    if not is_true and run["variables"]["is_cut"]:
+                        self.unknown_count += 1
+                        continue
+                    self.fact_count += 1
+                    if not is_true:
+                        self.false_facts.append(f"{mutant}, {run['failure']['test']}, seed {run['seed']}: {match[0]}")
+        self.audited_count += before < self.fact_count
+
+    def summary(self) -> str:
+        return (
+            f"The audit compared {self.fact_count:,} facts in {self.audited_count:,} of {self.failure_count:,} failures, "
+            f"and found {len(self.false_facts)} false. It could not judge {self.unknown_count} more."
+        )
+
+
+def is_played(name: str, failure: dict[str, Any]) -> bool:
+    """Whether the test sends the requests of this server."""
+    subjects = (re.search(r"in their names to (server \d+)", fact["words"]) for fact in failure["facts"])
+    return any(subject and subject[1] != name for subject in subjects)
+
+
+def passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
+    """The texts of a failure, each with the group whose servers it names only by their numbers."""
+    found = []
+    for facts in [failure["facts"], failure.get("trail", []), *(it["facts"] for it in failure["earlier"])]:
+        text = "\n".join(fact["words"] for fact in facts)
+        found.append(("".join(re.findall("these are servers of (.*)", text)), text))
+    for line in failure["servers"]:
+        group, _, words = line.rpartition(": ")
+        found.append((group, f"server {words}"))
+    return found + [("", guess["reason"]) for guess in failure["guesses"]]
+
+
+def audit(files: list[Path]) -> Audit:
+    result = Audit()
+    for file in files:
+        for run in json.loads(file.read_text(encoding="utf-8"))["failures"]:
+            result.add(file.stem, run)
+    return result
+
+
+def main(folder: str) -> int:
+    result = audit(sorted(Path(folder).glob("*.json")))
+    for fact in result.false_facts:
+        print(f"false   {fact}")
+    print(result.summary())
+    return 1 if result.false_facts or not result.fact_count else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1]) if len(sys.argv) == 2 else __doc__)

@@ -1,0 +1,155 @@
+"""The things that the text of a failure says about a server, each with its check against the truth.
+
+The patterns read the printed words, not the harness's data. So they also judge a new sentence with the same words.
+"""
+
+import re
+from collections.abc import Callable
+
+from truth import Server, scalars
+
+Match = re.Match[str]
+Check = Callable[[Server, Match], bool]
+
+NAME = r"(?P<server>\d+(?: of (?:group \d+|the controller))?)\b"
+SERVER = rf"server {NAME}"
+TIME = r"(?P<at>\d+\.\d+) s"
+TERM = r"term (?P<term>\d+)"
+INDEX = r"index (?P<index>\d+)"
+VALUE = r'(?P<value>[{"\[].*?)'
+# The line of a failure's seen fact follows that of its expectation, and calls the server "it".
+THEN = r"[^\n]*\n[^\n]*?"
+
+CLAIMS: list[tuple[re.Pattern[str], Check]] = []
+
+
+def claim(*patterns: str) -> Callable[[Check], Check]:
+    def register(check: Check) -> Check:
+        CLAIMS.extend((re.compile(pattern, re.MULTILINE), check) for pattern in patterns)
+        return check
+
+    return register
+
+
+def number(match: Match, name: str) -> int | None:
+    text = match.groupdict().get(name)
+    return None if text is None else int(text)
+
+
+def time_us(match: Match) -> int | None:
+    text = match.groupdict().get("at")
+    return None if text is None else round(float(text) * 1e6)
+
+
+@claim(
+    rf"\bleader {NAME}(?: of {TERM})?",
+    rf"\bleader {SERVER}",
+    rf"{SERVER},? (?:which )?(?:leads|led|has led|became leader)(?: {TERM})?",
+)
+def leads(server: Server, match: Match) -> bool:
+    return server.had("Leader", number(match, "term"))
+
+
+@claim(rf"{SERVER} (?:is an? )?(?P<role>follower|candidate|leader)\b")
+def has_role_now(server: Server, match: Match) -> bool:
+    return server.states[-1].role == match["role"].title()
+
+
+@claim(rf"{SERVER} stood for election(?: in {TERM})?")
+def has_stood(server: Server, match: Match) -> bool:
+    return server.had("Candidate", number(match, "term"))
+
+
+@claim(rf"{SERVER} (?:has not|has never|never) stood")
+def has_never_stood(server: Server, match: Match) -> bool:
+    return not server.had("Candidate")
+
+
+@claim(
+    rf"{SERVER},? (?:which )?(?:is|was|had been) in {TERM}",
+    rf"{SERVER} (?:sent AppendEntries|sent a snapshot|asked for votes) in {TERM}",
+    rf"{SERVER} (?:claimed to lead|(?:said|told the test) that it is in) {TERM}",
+    rf"{SERVER} (?:acts|last acted) as the leader of {TERM}",
+    rf"{SERVER} sent \w+ \{{term: (?P<term>\d+)",
+)
+def had_term(server: Server, match: Match) -> bool:
+    return server.had(term=int(match["term"]))
+
+
+@claim(rf"{SERVER} answered with {TERM}", rf"^expected {SERVER}{THEN}it answered with {TERM}")
+def has_answered_with_term(server: Server, match: Match) -> bool:
+    return any(scalars(reply)[:1] == [match["term"]] for _, reply in server.messages["reply"])
+
+
+@claim(rf"{SERVER},? (?:which )?ha[sd] shown {TERM}")
+def has_shown_term(server: Server, match: Match) -> bool:
+    return had_term(server, match) or has_answered_with_term(server, match)
+
+
+@claim(rf"{SERVER} (?P<answer>accepted|refused) AppendEntries in {TERM}")
+def has_answered_leader(server: Server, match: Match) -> bool:
+    wanted = ("append", int(match["term"]), match["answer"] == "accepted")
+    return any((it.method, it.reply_term, it.is_accepted) == wanted for it in server.exchanges)
+
+
+@claim(rf"^{SERVER} [^\n]*, commit (?P<index>\d+) by its messages")
+def knows_of_commit(server: Server, match: Match) -> bool:
+    told = [min(it.commit, it.last) for it in server.exchanges if it.is_accepted]
+    return int(match["index"]) in told or had_commit(server, match)
+
+
+@claim(rf"^{SERVER} [^\n]*, commit (?P<index>\d+)(?:,|$)", rf"{SERVER} has announced commit {INDEX}")
+def had_commit(server: Server, match: Match) -> bool:
+    return any(it.commit == int(match["index"]) for it in server.states)
+
+
+@claim(rf"{SERVER} (?:has )?sent (?:and committed )?{INDEX}", rf"{INDEX}, which {SERVER} first sent")
+def had_entry(server: Server, match: Match) -> bool:
+    return any(it.base < int(match["index"]) <= it.last for it in server.states)
+
+
+@claim(rf"{SERVER} had acknowledged {INDEX}", rf"{SERVER} [^\n]*{INDEX} of term \d+, which it acknowledged")
+def has_acknowledged(server: Server, match: Match) -> bool:
+    held = [it.last for it in server.exchanges if it.method == "append" and it.is_accepted]
+    return int(match["index"]) <= max(held + [it.base for it in server.states])
+
+
+@claim(rf"{SERVER} has refused [^\n]*previous index is (?P<index>\d+)")
+def has_refused_index(server: Server, match: Match) -> bool:
+    return any(it.first == int(match["index"]) and not it.is_accepted for it in server.exchanges)
+
+
+@claim(
+    rf"one vote of {SERVER} in {TERM}: it (?:gave it to|voted for) server (?P<candidate>\d+)",
+    rf"one vote of {SERVER} in {TERM}{THEN}it (?:gave it to|voted for) server (?P<candidate>\d+)",
+    rf"{SERVER} to save its vote for server (?P<candidate>\d+) in {TERM}",
+    rf"^expected {SERVER}{THEN}it voted in {TERM} for server (?P<candidate>\d+)",
+)
+def has_voted(server: Server, match: Match) -> bool:
+    wanted = ("vote", int(match["term"]), int(match["candidate"]), True)
+    return any((it.method, it.term, it.sender, it.is_accepted) == wanted for it in server.exchanges)
+
+
+@claim(rf"{SERVER} gave no vote in {TERM}", rf"{SERVER} to grant its vote of {TERM}, which no reply")
+def has_granted_no_vote(server: Server, match: Match) -> bool:
+    return all((it.method, it.term, it.is_accepted) != ("vote", int(match["term"]), True) for it in server.exchanges)
+
+
+@claim(rf"{SERVER} [^\n]*first candidate of {TERM}")
+def had_one_candidate(server: Server, match: Match) -> bool:
+    return len({it.sender for it in server.exchanges if (it.method, it.term) == ("vote", int(match["term"]))}) == 1
+
+
+@claim(rf"^at {TIME}, {SERVER} got \w+ {VALUE} from ", rf" \w+ {VALUE}, sent at [^\n]*\n{SERVER} answered")
+def has_got(server: Server, match: Match) -> bool:
+    return server.has_message("request", match["value"], time_us(match))
+
+
+@claim(
+    rf"^{SERVER} answered {VALUE} at {TIME}",
+    rf"^at {TIME}, {SERVER} answered {VALUE}$",
+    rf"got the reply {VALUE} from {SERVER}",
+    rf"^ +{SERVER}: \d+ times?, with [^\n{{\"]*(?:reply|last one|each) {VALUE}$",
+)
+def has_answered(server: Server, match: Match) -> bool:
+    return server.has_message("reply", match["value"], time_us(match))

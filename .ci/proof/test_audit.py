@@ -1,0 +1,64 @@
+"""The audit accepts true sentences about a run, and names false ones."""
+
+import unittest
+
+from audit import Audit
+from truth import is_printed_as
+
+# Server 0 refuses one candidate of term 2 and votes for another. Then it stands for election itself.
+RUN = [
+    (1000, "exchange", '(("vote", 2, 1, 0, 0, 0), 2, false)'),
+    (5000, "request", "RequestVoteArgs { term: 2, candidate_id: 2 }"),
+    (5000, "state", "(Follower, 2, Some(2), 4, 0, 6)"),
+    (5000, "exchange", '(("vote", 2, 2, 6, 6, 0), 2, true)'),
+    (5000, "reply", "RequestVoteReply { term: 2, vote_granted: true }"),
+    (900000, "state", "(Candidate, 3, Some(0), 4, 0, 6)"),
+]
+
+
+def audit_of(words, is_cut=False):
+    changes = [{"at_us": at, "server": "server 0", "name": name, "value": value} for at, name, value in RUN]
+    failure = {"test": "2A::t", "facts": [{"words": words}], "earlier": [], "servers": [], "guesses": []}
+    audit = Audit()
+    audit.add("E1a", {"seed": 1, "failure": failure, "variables": {"is_cut": is_cut, "changes": changes}})
+    return audit
+
+
+class Facts(unittest.TestCase):
+    def test_a_true_sentence_is_accepted_and_its_false_twin_is_named(self):
+        for true, false in [
+            ("server 0 stood for election in term 3", "server 0 has not stood for election for 10 s"),
+            ("server 0 candidate, term 3", "server 0 follower, term 3"),
+            ("server 0 acts as the leader of term 3", "server 0 leads term 3"),
+            ("server 0 is in term 3", "server 0 is in term 4"),
+            ("server 0 candidate, commit 4", "server 0 candidate, commit 0"),
+            ("server 0 sent index 6", "server 0 sent index 7"),
+            ("server 0 gave no vote in term 1", "server 0 refused the first candidate of term 2"),
+            (
+                "one vote of server 0 in term 2: it gave it to server 2",
+                "one vote of server 0 in term 2: it gave it to server 1",
+            ),
+            (
+                "at 0.005 s, server 0 got request_vote {term: 2, candidate_id: 2} from server 2",
+                "at 0.001 s, server 0 got request_vote {term: 2, candidate_id: 2} from server 2",
+            ),
+            (
+                "server 0 answered {term: 2, vote_granted: true} at 0.005 s",
+                "server 0 answered {term: 2, vote_granted: false} at 0.005 s",
+            ),
+        ]:
+            with self.subTest(true):
+                self.assertLess(0, audit_of(true).fact_count)
+                self.assertEqual(audit_of(true).false_facts, [])
+                self.assertEqual(len(audit_of(false).false_facts), 1)
+
+    def test_a_fact_without_its_truth_is_neither_true_nor_false(self):
+        audit = audit_of("server 0 leads term 1", is_cut=True)
+        self.assertEqual((audit.fact_count, audit.unknown_count, audit.false_facts), (0, 1, []))
+
+    def test_a_value_may_be_shortened_but_not_changed(self):
+        real = 'Config { number: 2, shards: [7, 7], groups: {7: ["a"]} }'
+        self.assertTrue(is_printed_as(real, '{number: 2, shards: <2 items>, groups: {7 => ["a"]}}'))
+        self.assertFalse(is_printed_as(real, "{number: 2, shards: [7, 7], groups: {}}"))
+        self.assertFalse(is_printed_as(real, "{number: 2, shards: <2 items>, groups: {}}"))
+        self.assertFalse(is_printed_as("WrongGroup", '"Retry"'))

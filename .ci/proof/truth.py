@@ -1,0 +1,100 @@
+"""The real states and messages of the servers in one run, as selftest/reports/probes.toml shows them."""
+
+import re
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import Any
+
+# A printed time is rounded to the millisecond, and a handler begins some steps after its request has arrived.
+TOLERANCE_US = 1500
+SCALAR = r"\d+|\btrue\b|\bfalse\b"
+
+
+@dataclass(frozen=True)
+class State:
+    at_us: int
+    role: str
+    term: int
+    vote: int | None
+    commit: int
+    base: int
+    last: int
+
+
+@dataclass(frozen=True)
+class Exchange:
+    """A request for a vote or AppendEntries, and its reply."""
+
+    method: str
+    term: int
+    sender: int
+    # The candidate's last index, or the previous index; and the last index of the entries.
+    first: int
+    last: int
+    commit: int
+    reply_term: int
+    is_accepted: bool
+
+
+def scalars(value: str) -> list[str]:
+    return re.findall(SCALAR, value)
+
+
+def parse_state(at_us: int, value: str) -> State:
+    role, term, vote, *indexes = value[1:-1].split(", ")
+    return State(at_us, role, int(term), None if vote == "None" else int(vote[5:-1]), *map(int, indexes))
+
+
+def parse_exchange(value: str) -> Exchange:
+    *numbers, is_accepted = scalars(value)
+    term, sender, first, last, commit, reply_term = map(int, numbers)
+    return Exchange(value.split('"')[1], term, sender, first, last, commit, reply_term, is_accepted == "true")
+
+
+def is_printed_as(real: str, printed: str) -> bool:
+    """Whether both have the same numbers and booleans, except in the parts that one of them leaves out."""
+    printed = re.sub(r"entries: (?:<(\d+) items?>|\[\])", lambda it: it[1] or "0", printed)
+    pieces = re.split(r"<\d+ \w+>|\w*\.\.\.", printed)
+    known = ["".join(f"{it} " for it in scalars(piece)) for piece in pieces]
+    real_text = "".join(f"{it} " for it in scalars(re.sub(r"\w*\.\.\.$", "", real)))
+    if real.endswith("..."):
+        return real_text.startswith(known[0]) or known[0].startswith(real_text)
+    if real.count("{}") < printed.count("{}"):
+        return False
+    # A variant without data has only its name.
+    if name := re.fullmatch(r'"(\w+)"', printed):
+        return real == name[1]
+    return re.fullmatch(r"(?:\w+ )*".join(known), real_text) is not None
+
+
+class Server:
+    def __init__(self) -> None:
+        self.states: list[State] = []
+        self.exchanges: list[Exchange] = []
+        # Each new value of `request` and of `reply`, with its time.
+        self.messages: dict[str, list[tuple[int, str]]] = defaultdict(list)
+
+    def had(self, role: str | None = None, term: int | None = None) -> bool:
+        return any(role in (None, it.role) and term in (None, it.term) for it in self.states)
+
+    def has_message(self, name: str, printed: str, at_us: int | None = None) -> bool:
+        values = self.messages[name]
+        if at_us is not None:
+            # A repeated message is no change, so the last earlier one counts too.
+            earlier = [it for it in values if it[0] < at_us - TOLERANCE_US]
+            values = earlier[-1:] + [it for it in values if abs(it[0] - at_us) <= TOLERANCE_US]
+        return any(is_printed_as(value, printed) for _, value in reversed(values))
+
+
+def read_servers(variables: dict[str, Any]) -> dict[str, Server]:
+    """Each server that has probes, by its name."""
+    servers: dict[str, Server] = defaultdict(Server)
+    for change in variables["changes"]:
+        server = servers[change["server"]]
+        if change["name"] == "state":
+            server.states.append(parse_state(change["at_us"], change["value"]))
+        elif change["name"] == "exchange":
+            server.exchanges.append(parse_exchange(change["value"]))
+        else:
+            server.messages[change["name"]].append((change["at_us"], change["value"]))
+    return dict(servers)
