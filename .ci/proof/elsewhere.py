@@ -1,0 +1,109 @@
+"""Measures whether the first cause leads to a mistake in other code than the reference."""
+
+import json
+import random
+import re
+import subprocess
+import tempfile
+import zlib
+from collections.abc import Iterator
+from difflib import SequenceMatcher
+from itertools import islice
+from pathlib import Path
+from typing import Any
+
+from gradings import Case, Failure, grade, named_rules
+from solutions import OTHERS, ROOT, Mistake, crate_of, read_mistakes, read_toml, solution, write
+
+# The mistakes of each kind: written ones, and those of `cargo mutants`.
+COUNT = 30
+# The first was used to choose the clues. No generated mistake is in both.
+SETS = ["tuning", "held-out"]
+FUNCTION = re.compile(r"^( *)(?:pub\S* )?(?:const )?fn \w+")
+
+
+def list_generated(name: str) -> list[Mistake]:
+    """All mutants that `cargo mutants` makes of a solution."""
+    sources = solution(name)
+    crates = sorted({crate_of(file) for file in sources})
+    manifests = {f"{it}/Cargo.toml": f'[package]\nname = "{it}"\nedition = "2024"\n' for it in crates}
+    manifests["Cargo.toml"] = f'[workspace]\nresolver = "3"\nmembers = {json.dumps(crates)}\n'
+    with tempfile.TemporaryDirectory() as folder:
+        write(sources | manifests, Path(folder))
+        listed = subprocess.check_output(["cargo", "mutants", "--list", "--json", "--workspace"], cwd=folder)
+    labels = read_toml(ROOT / "selftest/reports/labels.toml")
+    mistakes = []
+    for mutant in json.loads(listed):
+        # Its own name has spaces and slashes.
+        short = f"{name}-{zlib.crc32(mutant['name'].encode()):08x}"
+        mistakes.append(Mistake(short, name, labels.get(short, []), [replacement(mutant, sources[mutant["file"]])]))
+    return mistakes
+
+
+def replacement(mutant: dict[str, Any], text: str) -> dict[str, str]:
+    lines = text.splitlines(keepends=True)
+    start, end = (
+        len("".join(lines[: position["line"] - 1])) + position["column"] - 1
+        for position in (mutant["span"]["start"], mutant["span"]["end"])
+    )
+    return {"file": mutant["file"], "find": text, "replace": text[:start] + mutant["replacement"] + text[end:]}
+
+
+def function_around(lines: list[str], at: int) -> range:
+    """The places of the lines of the function with this line, in formatted code. Outside one, only `at`."""
+    for first in range(at, -1, -1):
+        if head := FUNCTION.match(lines[first]):
+            ends = (it for it in range(first, len(lines)) if lines[it] == head[1] + "}")
+            if at <= (last := next(ends, first)):
+                return range(first, last + 1)
+    return range(at, at + 1)
+
+
+def changed_functions(case: Case) -> set[str]:
+    """Each line of each changed function, as `file:line`."""
+    [mistake] = case.mistakes
+    before, after = solution(mistake.solution), case.sources()
+    places: set[str] = set()
+    for file in {change["file"] for change in mistake.changes}:
+        lines = after[file].splitlines()
+        for kind, _, _, first, _ in SequenceMatcher(None, before[file].splitlines(), lines).get_opcodes():
+            if kind != "equal":
+                places.update(f"{file}:{at + 1}" for at in function_around(lines, min(first, len(lines) - 1)))
+    return places
+
+
+def shown_lines(failure: Failure) -> set[str]:
+    return {fact["source"] for fact in failure["facts"] + failure.get("trail", []) if "source" in fact}
+
+
+def caught(mistakes: Iterator[Mistake]) -> list[tuple[Case, Failure]]:
+    """The first COUNT mistakes that compile and lose points, each with the failure of its first cause."""
+    found: list[tuple[Case, Failure]] = []
+    while cases := [Case([it], it.crates) for it in islice(mistakes, COUNT - len(found))]:
+        grade(cases)
+        for case in cases:
+            if (report := case.report()) and report["causes"]:
+                found.append((case, report["causes"][0]["example"]))
+    return found
+
+
+def draw(name: str, seed: int) -> dict[str, list[Mistake]]:
+    generated = [mistake for other in OTHERS for mistake in list_generated(other)]
+    kinds = {
+        "written": read_mistakes(ROOT / f"selftest/reports/{name}.toml"),
+        "generated": generated[SETS.index(name) :: len(SETS)],
+    }
+    for mistakes in kinds.values():
+        random.Random(seed).shuffle(mistakes)
+    return kinds
+
+
+def measure(name: str, seed: int) -> None:
+    for kind, mistakes in draw(name, seed).items():
+        cases = caught(iter(mistakes))
+        by_rule = {case.name for case, failure in cases if named_rules(failure) & set(case.mistakes[0].rules)}
+        by_line = {case.name for case, failure in cases if shown_lines(failure) & changed_functions(case)}
+        missed = [case.name for case, _ in cases if case.name not in by_rule | by_line]
+        print(f"{kind} mistakes to which the first cause leads: {len(cases) - len(missed)} of {len(cases)}")
+        print(f"    it names the rule of {len(by_rule)}, and shows a line of the changed function of {len(by_line)}")
+        print(f"    not {' '.join(missed)}")

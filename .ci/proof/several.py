@@ -1,0 +1,125 @@
+"""Measures the causes of reports about several mistakes at once."""
+
+import random
+from itertools import combinations, islice
+from statistics import mean
+
+from gradings import Case, Failure, Report, grade, named_rules
+from solutions import DoesNotFit, Mistake, catalogue
+
+# The crates of one grading, the mutants that are drawn from them, and their pairs and triples.
+# Each mutant is in several combinations, because it must also be graded alone.
+PLANS = [
+    ({"raft"}, 20, 24, 6),
+    ({"kvraft"}, 7, 8, 2),
+    ({"raft", "kvraft"}, 6, 6, 1),
+    ({"shardctrler"}, 5, 4, 1),
+    ({"shardkv"}, 4, 3, 1),
+    ({"kvsrv"}, 5, 3, 1),
+]
+
+
+def draw_mutants(crates: set[str], count: int, dice: random.Random) -> list[Mistake]:
+    """Equally many for each crate, all of different rules."""
+    drawn: list[Mistake] = []
+    for crate in sorted(crates):
+        own = [it for it in catalogue() if it.crates == {crate}]
+        dice.shuffle(own)
+        drawn += list({it.rules[0]: it for it in own}.values())[: count // len(crates)]
+    return drawn
+
+
+def combine(mutants: list[Mistake], crates: set[str], size: int, count: int, dice: random.Random) -> list[Case]:
+    """Up to `count` combinations that change all of these crates, and compile."""
+    cases = [Case(list(it), crates) for it in combinations(mutants, size)]
+    dice.shuffle(cases)
+    fitting = filter(fits, cases)
+    found: list[Case] = []
+    while more := list(islice(fitting, count - len(found))):
+        grade(more)
+        found += filter(has_failed, more)
+    return found
+
+
+def fits(case: Case) -> bool:
+    try:
+        case.sources()
+    except DoesNotFit:
+        return False
+    return {crate for it in case.mistakes for crate in it.crates} == case.crates
+
+
+def has_failed(case: Case) -> bool:
+    report = case.report()
+    return report is not None and bool(report["causes"])
+
+
+def report_of(case: Case) -> Report:
+    report = case.report()
+    if report is None:
+        raise SystemExit(f"{case.name} does not compile")
+    return report
+
+
+def likeness(example: Failure, alone: Report, rules: list[str]) -> tuple[bool, bool, bool]:
+    """Whether a mutant alone has the symptom of `example` in that test, has its rule, and has it in any test."""
+    tests = [it["failure"]["test"] for it in alone["failures"] if it["failure"]["symptom"] == example["symptom"]]
+    return example["test"] in tests, bool(named_rules(example) & set(rules)), bool(tests)
+
+
+def behind(example: Failure, case: Case) -> Mistake | None:
+    """The mistake that a failure shows."""
+    found = [(likeness(example, report_of(Case([it], case.crates)), it.rules), it) for it in case.mistakes]
+    best, mistake = max(found, key=lambda it: it[0])
+    return mistake if any(best) else None
+
+
+def mended(case: Case) -> Case:
+    """The case without the mistake of its first cause."""
+    first = behind(report_of(case)["causes"][0]["example"], case)
+    return Case([it for it in case.mistakes if it is not first], case.crates)
+
+
+def shows_all(case: Case) -> bool:
+    shown = [behind(cause["example"], case) for cause in report_of(case)["causes"]]
+    return all(mistake in shown for mistake in case.mistakes)
+
+
+def hides_one(case: Case) -> bool:
+    shown = [behind(run["failure"], case) for run in report_of(case)["failures"]]
+    return any(mistake not in shown for mistake in case.mistakes)
+
+
+def print_share(what: str, cases: list[Case], results: list[bool]) -> None:
+    print(f"{what}: {sum(results)} of {len(results)}")
+    print("    not", *(case.name for case, is_good in zip(cases, results) if not is_good))
+
+
+def draw(seed: int) -> tuple[list[Case], list[Case], list[Case]]:
+    """Graded single mutants, pairs and triples."""
+    dice = random.Random(seed)
+    singles, pairs, triples = [], [], []
+    for crates, mutant_count, pair_count, triple_count in PLANS:
+        alone = [Case([it], crates) for it in draw_mutants(crates, mutant_count, dice)]
+        grade(alone)
+        alone = list(filter(has_failed, alone))
+        mutants = [case.mistakes[0] for case in alone]
+        singles += alone
+        pairs += combine(mutants, crates, 2, pair_count, dice)
+        triples += combine(mutants, crates, 3, triple_count, dice)
+    return singles, pairs, triples
+
+
+def measure(seed: int) -> None:
+    singles, pairs, triples = draw(seed)
+    cases = pairs + triples
+    grade([mended(case) for case in triples])
+    claimed = [report_of(case)["causes"][0]["points"] for case in cases]
+    won = [report_of(mended(case))["points"] - report_of(case)["points"] for case in cases]
+    is_kept = [claim <= gain + 0.01 for claim, gain in zip(claimed, won)]
+    print_share("mending the first cause wins back what it claims", cases, is_kept)
+    print(f"    they claim {sum(claimed):g} points, and win back {sum(won):g}; {claimed.count(0)} claim none")
+    print_share("pairs in which both mistakes are a cause", pairs, [shows_all(case) for case in pairs])
+    print(f"    in {sum(map(hides_one, pairs))} pairs, no failure at all shows one of the two")
+    count = mean(len(report_of(case)["causes"]) for case in singles)
+    print(f"causes for a single mistake: {count:.2f} on average, for {len(singles)} mutants")

@@ -1,0 +1,102 @@
+"""The correct solutions of the project as sources, and the mistakes that go into them."""
+
+import tomllib
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).parents[2]
+# The lab of each crate that students write.
+LABS = {"kvsrv": 1, "raft": 2, "kvraft": 3, "shardctrler": 4, "shardkv": 4}
+# The solutions that share no code with the reference. An adapter of a library cannot be built like a submission.
+OTHERS = ["deadlines", "event-loop", "ordinary", "pipeline", "replicators", "timers"]
+
+# The text of each file, by its path in a submission.
+Sources = dict[str, str]
+# The fields `file`, `find` and `replace`, as in the catalogue.
+Change = dict[str, str]
+
+
+class DoesNotFit(Exception):
+    """The text that a change replaces is not in its file exactly once."""
+
+
+@dataclass(frozen=True)
+class Mistake:
+    name: str
+    solution: str
+    # The rules that it breaks, the main one first. Most generated mistakes have no label.
+    rules: list[str]
+    changes: list[Change]
+
+    @property
+    def crates(self) -> set[str]:
+        return {crate_of(change["file"]) for change in self.changes}
+
+
+def crate_of(file: str) -> str:
+    return file.split("/")[0]
+
+
+def read_toml(file: Path) -> dict[str, Any]:
+    return tomllib.loads(file.read_text(encoding="utf-8"))
+
+
+def read_crate(crate: str, folder: Path) -> Sources:
+    files = sorted(folder.glob("src/**/*.rs"))
+    return {f"{crate}/{file.relative_to(folder)}": file.read_text(encoding="utf-8") for file in files}
+
+
+def read_crates(folder: Path) -> Sources:
+    return {name: text for crate in LABS for name, text in read_crate(crate, folder / crate).items()}
+
+
+def changed(sources: Sources, changes: list[Change]) -> Sources:
+    sources = dict(sources)
+    for change in changes:
+        text = sources.get(change["file"], "")
+        if (count := text.count(change["find"])) != 1:
+            raise DoesNotFit(f"{change['file']} has this text {count} times:\n{change['find']}")
+        sources[change["file"]] = text.replace(change["find"], change["replace"])
+    return sources
+
+
+def after_all_deadlines() -> Sources:
+    folder = ROOT / "selftest/deadlines"
+    overlays = {it["name"]: it.get("overlays") for it in read_toml(folder / "solutions.toml")["solution"]}
+    sources = read_crates(ROOT / "handout")
+    for overlay in overlays["1B"] + overlays["4B"]:
+        sources |= read_crates(folder / overlay)
+        if (edits := folder / overlay / "changes.toml").exists():
+            sources = changed(sources, read_toml(edits)["change"])
+    return sources
+
+
+def solution(name: str) -> Sources:
+    """`reference`, or one of OTHERS. It has only the crates that are its own."""
+    if name == "reference":
+        return read_crates(ROOT)
+    if name == "deadlines":
+        return after_all_deadlines()
+    folder = ROOT / "selftest/independent" / name
+    return read_crate("raft", folder) | read_crates(folder)
+
+
+def write(sources: Sources, folder: Path) -> None:
+    for name, text in sources.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text, encoding="utf-8")
+
+
+def read_mistakes(file: Path) -> list[Mistake]:
+    return [Mistake(it["name"], it["solution"], it["rules"], it["change"]) for it in read_toml(file)["mistake"]]
+
+
+def catalogue() -> list[Mistake]:
+    """The mutants of the reference."""
+    return [
+        Mistake(mutant["name"], "reference", [way["id"][:-1], *mutant.get("beside", [])], mutant["change"])
+        for file in sorted((ROOT / "selftest/mutants").glob("*.toml"))
+        for way in read_toml(file)["break"]
+        for mutant in way.get("mutant", [])
+    ]

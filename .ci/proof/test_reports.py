@@ -1,0 +1,27 @@
+"""The mistakes fit their solutions, and a shown line counts only inside a changed function."""
+
+import unittest
+
+import elsewhere
+import several
+from gradings import Case
+from solutions import ROOT, Mistake, read_mistakes
+
+
+class Reports(unittest.TestCase):
+    def test_each_written_mistake_changes_its_solution(self):
+        for name in elsewhere.SETS:
+            for mistake in read_mistakes(ROOT / f"selftest/reports/{name}.toml"):
+                with self.subTest(mistake.name):
+                    self.assertTrue(elsewhere.changed_functions(Case([mistake], mistake.crates)))
+
+    def test_a_function_ends_with_its_brace(self):
+        lines = ["impl A {", "    pub(crate) fn a() {", "        if b {", "        }", "    }", "}", "const C: u8 = 1;"]
+        self.assertEqual(elsewhere.function_around(lines, 3), range(1, 5))
+        self.assertEqual(elsewhere.function_around(lines, 6), range(6, 7))
+
+    def test_two_changes_of_one_text_are_no_pair(self):
+        change = {"file": "raft/src/state.rs", "find": "self.current_term += 1;", "replace": ""}
+        mistake = Mistake("E2z", "reference", ["E2"], [change])
+        self.assertTrue(several.fits(Case([mistake], {"raft"})))
+        self.assertFalse(several.fits(Case([mistake, mistake], {"raft"})))
