@@ -1,0 +1,33 @@
+"""Checks the reports about the mistakes in selftest/reports/cases.toml."""
+
+import json
+from typing import Any
+
+from audit import audit
+from gradings import FOLDER, Report, run_mutants
+from solutions import ROOT, changed, read_toml, solution
+
+
+def faults(case: dict[str, Any], report: Report) -> list[str]:
+    examples = [cause["example"] for cause in report["causes"]]
+    text = "\n\n".join(run["text"] for run in report["failures"] if run["failure"] in examples)
+    found = [f"it lacks `{words}`" for words in case["says"] if words not in text]
+    found += [f"it has `{words}`" for words in case["never"] if words in text]
+    if len(examples) != case["causes"]:
+        found.append(f"it has {len(examples)} causes, not {case['causes']}")
+    return [f"{case['name']}: {'; '.join(found)}\n{text}\n"] if found else []
+
+
+def check() -> None:
+    cases = read_toml(ROOT / "selftest/reports/cases.toml")["case"]
+    folder, reference = FOLDER / "cases", solution("reference")
+    files = [folder / "reports" / f"{case['name']}.json" for case in cases]
+    for tests in sorted({case["tests"] for case in cases}):
+        sources = {case["name"]: changed(reference, case["change"]) for case in cases if case["tests"] == tests}
+        if run_mutants(sources, folder, ["--tests", tests, "--seeds", "2", "--audit"]) != 0:
+            raise SystemExit(f"a case passes, or does not compile; see {folder / 'output.txt'}")
+    facts = audit(files)
+    print(facts.summary())
+    found = [it for case, file in zip(cases, files) for it in faults(case, json.loads(file.read_bytes()))]
+    if found or facts.false_facts:
+        raise SystemExit("\n".join(found + [f"false   {fact}" for fact in facts.false_facts]))

@@ -1,0 +1,24 @@
+"""The command line of .ci/reports."""
+
+import argparse
+
+import cases
+import elsewhere
+import several
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog=".ci/reports", description="docs/mutants.md has the method.")
+    parser.add_argument("what", choices=["cases", "several", *elsewhere.SETS])
+    parser.add_argument("--seed", type=int, default=1, help="draws the mistakes")
+    options = parser.parse_args()
+    if options.what == "cases":
+        cases.check()
+    elif options.what == "several":
+        several.measure(options.seed)
+    else:
+        elsewhere.measure(options.what, options.seed)
+
+
+if __name__ == "__main__":
+    main()
