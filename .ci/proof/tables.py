@@ -50,7 +50,7 @@ def figures(proof: Proof, version: str) -> str:
         ],
     )
     return (
-        f"These tables come from framework {version}.\n\n{mutants}\n{correct}\n"
+        f"These tables come from framework {version}.\n\n{mutants}\n{proof.audit.summary()}\n\n{correct}\n"
         f"Each test of correct code had {proof.seeds} seeds. The variants also failed {exempt} runs in tests from which\n"
         "their files exempt them.\n"
     )

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import tables
 import verdicts
+from audit import Audit
 from verdicts import Proof, Row, Stress
 from write import ROOT
 
@@ -16,6 +17,7 @@ GOOD = Proof(
     variants=[Row("pre-vote", runs=10), Row("no-deletion", runs=10, failures=2)],
     independent=[Stress("timers", 1200, 1200, 0)],
     seeds=2,
+    audit=Audit(fact_count=9),
 )
 
 
@@ -25,6 +27,8 @@ class Verdicts(unittest.TestCase):
 
     def test_each_wrong_verdict_is_named(self):
         for change, words in [
+            ({"audit": Audit(fact_count=9, false_facts=["leader 0"])}, "false fact: leader 0"),
+            ({"audit": Audit()}, "compared no fact"),
             ({"mutants": [Row("C1a", runs=9)]}, "C1a survives"),
             ({"mutants": [Row("C1a", panicked=1)]}, "C1a survives"),
             ({"mutants": [Row("C1a", caught=1, accused=1)]}, "accuses a rule that the mutant C1a keeps"),

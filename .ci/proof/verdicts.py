@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from audit import Audit, audit
+
 # The Rafts that must have results: each has a folder here.
 INDEPENDENT = Path(__file__).parents[2] / "selftest/independent"
 
@@ -57,10 +59,13 @@ class Proof:
     independent: list[Stress]
     # The seeds for each test of correct code.
     seeds: int
+    audit: Audit
 
     def mistakes(self) -> list[str]:
-        """A sentence for each wrong verdict, and for each run of correct code that has none."""
-        found = []
+        """A sentence for each wrong verdict or fact, and for each run of correct code that has none."""
+        found = [f"a failure has a false fact: {fact}" for fact in self.audit.false_facts]
+        if not self.audit.fact_count:
+            found.append("the audit has compared no fact")
         for row in self.mutants:
             if not row.is_caught:
                 found.append(f"the mutant {row.name} survives")
@@ -91,7 +96,11 @@ def read(folder: Path) -> Proof:
     for manifest in sorted(INDEPENDENT.glob("*/Cargo.toml")):
         if manifest.parent.name not in measured:
             raise Incomplete(f"the independent Raft {manifest.parent.name} has no results")
-    return Proof(parse_rows(mutants), parse_rows(variants), independent, variants["seeds"])
+    try:
+        facts = audit([folder / "reports" / f"{row['name']}.json" for row in mutants["rows"]])
+    except OSError as error:
+        raise Incomplete(f"a report cannot be read: {error}") from error
+    return Proof(parse_rows(mutants), parse_rows(variants), independent, variants["seeds"], facts)
 
 
 def read_matrix(file: Path) -> dict[str, Any]:
