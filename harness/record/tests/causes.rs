@@ -113,7 +113,7 @@ fn a_cause_claims_no_test_that_may_hide_another_mistake() {
         with("2C::restarts", "E7", 1),
         with("2B::both", "E7", 0),
         with("2B::both", "C2", 0),
-        with("2B::next_to_it", "E7", 0),
+        with("2X::stricter", "E7", 0),
     ];
     let found = causes(&all.each_ref(), |_| ());
     assert_eq!(Vec::from_iter(&found[0].own_tests), ["2A::a", "2A::b"]);

@@ -145,7 +145,7 @@ fn circumstance_count(notes: &Notes) -> usize {
     let has_faults = !notes.steps.taken.is_empty();
     let is_unusual = notes.dimensions.used.iter().any(|(_, level)| 0 < *level);
     let kinds = [notes.has_restarts, notes.has_snapshots, has_faults, is_unusual];
-    kinds.into_iter().filter(|is_there| *is_there).count() + notes.warnings.len()
+    kinds.into_iter().filter(|is_there| *is_there).count()
 }
 
 fn earlier_breach(warning: &Violation) -> EarlierBreach {

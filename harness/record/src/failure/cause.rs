@@ -83,16 +83,16 @@ impl Cause {
 }
 
 /// A run ends at its first failure, so it may hide a second mistake. That is likely if it has more
-/// circumstances than the mistake needs, or if its part also fails for another cause.
+/// circumstances than the mistake needs, or if it is of another X or R part: those fail for hazards too.
 fn own_tests(first: &Group<'_>, members: &[usize], failures: &[&Failure]) -> BTreeSet<String> {
     let others = (0..failures.len()).filter(|place| members.binary_search(place).is_err());
     let shared: BTreeSet<&str> = others.map(|place| failures[place].test.as_str()).collect();
     let is_own = |failure: &&Failure| {
-        if failure.test == first.clearest.test {
-            return !shared.contains(failure.test.as_str());
-        }
-        failure.circumstance_count <= first.clearest.circumstance_count
-            && shared.iter().all(|other| part_of(other) != part_of(&failure.test))
+        let part = part_of(&failure.test);
+        let is_stricter = part.ends_with(['X', 'R']) && part != part_of(&first.clearest.test);
+        !shared.contains(failure.test.as_str())
+            && !is_stricter
+            && failure.circumstance_count <= first.clearest.circumstance_count
     };
     first
         .places

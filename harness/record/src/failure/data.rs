@@ -55,7 +55,7 @@ pub struct Failure {
     /// The number of reasons for its first guess. A strong one counts twice.
     pub clarity: u32,
     /// The number of things in the run that may distract from the mistake: restarts, snapshots, drawn
-    /// faults, unusual dimensions, and each earlier breach.
+    /// faults, and unusual dimensions.
     pub circumstance_count: usize,
     /// Advice.
     pub hint: Option<Hint>,

@@ -84,7 +84,7 @@ impl<'a> Group<'a> {
                 rank(*place),
                 lab_of(failure),
                 Reverse(votes.get(&failure.first_guess())),
-                failure.circumstance_count,
+                failure.circumstance_count + failure.earlier.len(),
                 Reverse(failure.clarity),
                 failure.to_string().len(),
             )
