@@ -10,8 +10,8 @@ use lab_rules::{Act, Breach, Violation, seconds};
 use lab_trace::{Action, Call, Deed, Stimulus, Thread};
 use labapi::{SaveChange, State};
 
-use super::scene::{Scene, Strength};
-use super::words::{Line, span};
+use super::scene::{Line, Scene, Strength};
+use super::words::span;
 
 /// Two critical sections matter for a breach if they are at most this much older. Stalls last long.
 pub(super) const RECENTLY: Duration = Duration::from_secs(1);

@@ -11,8 +11,8 @@ use lab_rules::{Act, Breach, Violation, counted, seconds};
 use lab_trace::{Call, Deed, Operation};
 use labrt_host::Operation as Wait;
 
-use super::scene::{Scene, Strength};
-use super::words::{AT_ONCE, Line, span};
+use super::scene::{Line, Scene, Strength};
+use super::words::{AT_ONCE, span};
 use super::writes::written;
 
 /// A handler or a clerk that has done nothing for this long is stuck.

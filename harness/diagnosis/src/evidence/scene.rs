@@ -6,13 +6,11 @@ use lab_cluster::Notes;
 use lab_messages::{GroupIndex, Party, ServerId};
 use lab_picture::{Standing, micros};
 use lab_record::places::is_of_submission;
-use lab_record::{Fact, FactKind};
+use lab_record::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};
 use lab_trace::{Action, Call, Deed, RunRecord};
 use labrt_host::watch::ThreadReport;
 use labrt_host::{Failure, FailureKind, Finding};
-
-use super::words::Line;
 
 /// The result of the search.
 #[derive(Clone, Debug, Default)]
@@ -41,6 +39,25 @@ pub(crate) enum Strength {
     Sign,
     /// The trail looks like a breach of this rule. The symptom need not suggest the rule.
     Strong,
+}
+
+/// The line of the submission for a sentence, if one is known.
+#[derive(Default)]
+pub(super) struct Line {
+    pub(super) source: Option<String>,
+    pub(super) link: Link,
+}
+
+impl Line {
+    pub(super) fn passed(source: Option<String>) -> Self {
+        Self { source, link: Link::Passed }
+    }
+}
+
+impl From<Option<String>> for Line {
+    fn from(source: Option<String>) -> Self {
+        Self { source, link: Link::Direct }
+    }
 }
 
 pub(super) struct Scene<'a> {

@@ -10,8 +10,8 @@ use lab_trace::{Call, Thread, WaitEnd};
 use labrt_host::Operation;
 use labrt_host::watch::ThreadReport;
 
-use super::scene::Scene;
-use super::words::{Line, span};
+use super::scene::{Line, Scene};
+use super::words::span;
 
 /// A thread that has waited for this long takes no part in the work.
 const LONG: Duration = Duration::from_secs(2);

@@ -8,7 +8,7 @@ use lab_record::places::line_of;
 use lab_rules::seconds;
 use lab_trace::{Call, Stimulus};
 
-use super::scene::Scene;
+use super::scene::{Line, Scene};
 
 /// No entry is committed in less time.
 pub(super) const AT_ONCE: Duration = Duration::from_millis(1);
@@ -23,25 +23,6 @@ pub(super) fn span(time: Duration) -> String {
         micros @ 50..10_000 => format!("{:.1} ms", micros as f64 / 1e3),
         micros @ 10_000..1_000_000 => format!("{:.0} ms", micros as f64 / 1e3),
         _ => seconds(time),
-    }
-}
-
-/// The line of the submission for a sentence, if one is known.
-#[derive(Default)]
-pub(super) struct Line {
-    pub(super) source: Option<String>,
-    pub(super) link: Link,
-}
-
-impl Line {
-    pub(super) fn passed(source: Option<String>) -> Self {
-        Self { source, link: Link::Passed }
-    }
-}
-
-impl From<Option<String>> for Line {
-    fn from(source: Option<String>) -> Self {
-        Self { source, link: Link::Direct }
     }
 }
 

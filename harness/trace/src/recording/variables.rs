@@ -2,12 +2,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use lab_messages::{Party, cut};
+use lab_messages::cut;
 use lab_picture::micros;
 use lab_record::{VariableChange, Variables};
 use labrt_host::watch::{Action, JournalEntry};
-
-use super::record::RunRecord;
 
 /// With these limits, they fit into the record of a process.
 const CHANGES_MAX: usize = 30_000;
@@ -36,17 +34,17 @@ impl Watched {
             self.is_cut = true;
         }
     }
-}
 
-impl RunRecord {
-    /// `None` unless the run was recorded for them.
-    pub fn into_variables(mut self) -> Option<Variables> {
-        let Watched { changes, is_cut, .. } = self.watched.take()?;
-        let changes = changes.into_iter().filter_map(|(at_us, machine, name, value)| {
-            let Party::Server(id) = self.party_on(machine)? else { return None };
-            let server = self.groups[id.group.0].names[id.number].clone();
-            Some(VariableChange { at_us, server, name: name.to_owned(), value })
+    /// `server_on` returns the name of the server on a machine.
+    pub(super) fn into_variables(self, server_on: impl Fn(u32) -> Option<String>) -> Variables {
+        let changes = self.changes.into_iter().filter_map(|(at_us, machine, name, value)| {
+            Some(VariableChange {
+                at_us,
+                server: server_on(machine)?,
+                name: name.to_owned(),
+                value,
+            })
         });
-        Some(Variables { is_cut, changes: changes.collect() })
+        Variables { is_cut: self.is_cut, changes: changes.collect() }
     }
 }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use lab_cluster::{Event, ServerEvent};
 use lab_messages::{AppendArgs, EntryId, Party, Request, Rpc, Transit, sender};
+use lab_record::Variables;
 use lab_record::places::line_of;
 use labrpc_host::Stage;
 use labrt_host::watch::{self, JournalEntry, position};
@@ -49,6 +50,14 @@ impl RunRecord {
     /// The party on this machine, if it is known yet.
     pub fn party_on(&self, machine: u32) -> Option<Party> {
         self.machines.get(&machine).copied()
+    }
+
+    /// `None` unless the run was recorded for them.
+    pub fn into_variables(mut self) -> Option<Variables> {
+        Some(self.watched.take()?.into_variables(|machine| {
+            let Party::Server(id) = self.party_on(machine)? else { return None };
+            Some(self.groups[id.group.0].names[id.number].clone())
+        }))
     }
 
     /// The machine of the last incarnation of `party`.
