@@ -114,7 +114,7 @@ impl Break {
 /// The rule in an id: `E5` in `E5b` and in `E5b2`.
 pub fn rule_of(id: &str) -> &str {
     let digits = id.bytes().skip(1).take_while(u8::is_ascii_digit).count();
-    &id[..id.len().min(1 + digits)]
+    id.get(..1 + digits).unwrap_or(id)
 }
 
 /// The TOML files of a folder, except for the manifest, by name.
@@ -138,4 +138,12 @@ pub(crate) fn parse<T: DeserializeOwned>(path: &Path) -> Result<T, CatalogueErro
 
 pub(crate) fn unreadable(path: &Path, error: &io::Error) -> CatalogueError {
     CatalogueError(format!("`{}` cannot be read: {error}", path.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn any_name_of_a_folder_can_be_sorted_by_its_rule() {
+        assert_eq!(["E10a2", "élan", ""].map(super::rule_of), ["E10", "élan", ""]);
+    }
 }
