@@ -174,8 +174,8 @@ impl Runner<'_> {
         let (outcome, notes, overload) = self.play(&trial, Some(Arc::new(recorder.clone())));
         let mut record = recorder.end();
         if let Some(passing) = trial.without_needed_dimension() {
-            record.timeouts_if_passed =
-                Some(self.record_of(&passing, Purpose::Trail).threads.timeouts);
+            let passed = self.record_of(&passing, Purpose::Trail);
+            record.timeouts_if_passed = passed.is_whole().then_some(passed.threads.timeouts);
         }
         let run = TestRun { trial, ..self.judge(&outcome, notes, overload, Some(&record)) };
         (run, draw(&record, outcome.result.as_ref().err()))
