@@ -6,7 +6,7 @@ use lab_cluster::ClientRequest;
 use lab_history::Action;
 use lab_history::versions::Request;
 use lab_messages::{GroupIndex, Party};
-use lab_record::places::line_of;
+use lab_record::places::{are_of_one_crate, line_of};
 use lab_rules::{Act, Breach, Violation, counted, seconds};
 use lab_trace::{Call, Deed, Operation};
 use labrt_host::Operation as Wait;
@@ -332,7 +332,7 @@ impl<'a> Scene<'a> {
         let first = self.handling_line(call).source?;
         let places = &self.record.threads.all.get(&call.handler?)?.places;
         let mut lines = places.iter().filter_map(|place| line_of(place));
-        lines.rfind(|line| line.split('/').next() == first.split('/').next())
+        lines.rfind(|line| are_of_one_crate(line, &first))
     }
 
     /// The clerk has sent nothing since `last`.

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use lab_messages::{Party, Reply, Rpc};
-use lab_record::places::line_of;
+use lab_record::places::{are_of_one_crate, line_of};
 use lab_rules::{Breach, Violation, seconds};
 use lab_trace::{Action, Call, Deed, Stimulus};
 use labapi::SaveChange;
@@ -207,14 +207,13 @@ impl Scene<'_> {
     pub(super) fn note_gaps(&mut self, server: Party, until: Duration, threads: &[u64]) {
         let (record, name) = (self.record, self.name(server));
         let is_recent = |at: Duration| at <= until && until <= at + RECENTLY;
-        let of_one_crate =
-            |one: &str, other: &str| one.split('/').next() == other.split('/').next();
+
         for gap in record.threads.gaps.iter().rev() {
             if is_recent(gap.at)
                 && record.party_on(gap.machine) == Some(server)
                 && let [Some(first), Some(second), Some(other)] =
                     [gap.first, gap.second, gap.other].map(line_of)
-                && of_one_crate(&first, &second)
+                && are_of_one_crate(&first, &second)
             {
                 let words = format!(
                     "a thread of {name} took a lock at {first}, and at {} again at {second}; another \
