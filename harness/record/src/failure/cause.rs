@@ -83,7 +83,8 @@ impl Cause {
 }
 
 /// A run ends at its first failure, so it may hide a second mistake. That is likely if it has more
-/// circumstances than the mistake needs, or if it is of another X or R part: those fail for hazards too.
+/// circumstances than the mistake needs, or if it belongs to another X or R part. Those parts fail for
+/// hazards too.
 fn own_tests(first: &Group<'_>, members: &[usize], failures: &[&Failure]) -> BTreeSet<String> {
     let others = (0..failures.len()).filter(|place| members.binary_search(place).is_err());
     let shared: BTreeSet<&str> = others.map(|place| failures[place].test.as_str()).collect();
