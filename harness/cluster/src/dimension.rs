@@ -28,12 +28,25 @@ impl Dimension {
 }
 
 /// The level that a trial gives a dimension, instead of the drawn one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Choice {
     /// A place in [`Dimension::values`].
     pub level: usize,
     /// Whether the same trial is known to pass with the ordinary value.
     pub is_needed: bool,
+    /// A value between the levels. It replaces that of `level` in the search for a threshold.
+    pub value: Option<u64>,
+    /// Where the same trial begins to fail, if that is known.
+    pub threshold: Option<Threshold>,
+}
+
+/// Two values of a dimension. A limit in the submission may lie between them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Threshold {
+    /// The trial passes with this one.
+    pub passes: u64,
+    /// It fails with this larger one.
+    pub fails: u64,
 }
 
 /// The choices of a trial, by the names of their dimensions.
@@ -48,17 +61,28 @@ pub struct Drawn {
 }
 
 impl Drawn {
-    /// One line for each dimension that is not ordinary.
+    /// One line for each dimension that is not ordinary, and one for its threshold.
     pub fn in_words(&self) -> Vec<String> {
-        let line = |(dimension, level): &(&Dimension, usize)| {
+        let mut lines = Vec::new();
+        for (dimension, level) in self.used.iter().filter(|(_, level)| 0 < *level) {
             let (drawn, ordinary) = (dimension.words_at(*level), dimension.words_at(0));
-            if self.choices.get(dimension.name).is_some_and(|choice| choice.is_needed) {
+            let choice = self.choices.get(dimension.name).copied().unwrap_or_default();
+            lines.push(if choice.is_needed {
                 format!("only with {drawn}: the same run passes with {ordinary}")
             } else {
                 format!("the seed drew a run with {drawn}")
+            });
+            if let Some(Threshold { passes, fails }) = choice.threshold {
+                let [passes, fails] = [passes, fails].map(dimension.words);
+                lines.push(format!("it also passes with {passes}, but fails with {fails}"));
             }
-        };
-        self.used.iter().filter(|(_, level)| 0 < *level).map(line).collect()
+        }
+        lines
+    }
+
+    fn value(&self, dimension: &Dimension, level: usize) -> u64 {
+        let chosen = self.choices.get(dimension.name).and_then(|choice| choice.value);
+        chosen.unwrap_or(dimension.values[level].0)
     }
 }
 
@@ -74,15 +98,17 @@ impl World {
         let chosen =
             self.referee.note(|notes| notes.dimensions.choices.get(dimension.name).copied());
         let level = chosen.map_or_else(|| draw_level(dimension), |choice| choice.level);
-        self.referee.note(|notes| notes.dimensions.used.push((dimension, level)));
-        dimension.values[level].0
+        self.referee.note(|notes| {
+            notes.dimensions.used.push((dimension, level));
+            notes.dimensions.value(dimension, level)
+        })
     }
 
     /// The value of `dimension`, if this trial has used it.
     pub fn drawn(&self, dimension: &Dimension) -> Option<u64> {
         self.referee.note(|notes| {
             let (_, level) = notes.dimensions.used.iter().find(|it| it.0.name == dimension.name)?;
-            Some(dimension.values[*level].0)
+            Some(notes.dimensions.value(dimension, *level))
         })
     }
 }

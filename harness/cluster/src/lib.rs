@@ -45,7 +45,7 @@ mod world;
 pub use aim::{discard, drop_all};
 pub use calls::command;
 pub use ctrler::{Admin, Ctrler, CtrlerCluster};
-pub use dimension::{Choice, Choices, Dimension};
+pub use dimension::{Choice, Choices, Dimension, Threshold};
 pub use events::{ClientRequest, Event, Observer, ServerEvent};
 pub use flag::Flag;
 pub use group::{Group, GroupKind};

@@ -17,6 +17,7 @@ mod series;
 mod shrink;
 mod suite;
 mod summary;
+mod threshold;
 mod trial;
 
 pub use command::main;

@@ -63,7 +63,7 @@ impl Search<'_> {
 
     fn run_with_level(&mut self, name: &'static str, level: usize) -> TestRun {
         let mut trial = self.best.trial.clone();
-        trial.choices.insert(name, Choice { level, is_needed: false });
+        trial.choices.insert(name, Choice { level, ..Choice::default() });
         self.run(trial)
     }
 
@@ -95,11 +95,16 @@ impl Search<'_> {
                 self.best = run;
                 (needed, untried) = (Vec::new(), self.unusual());
             } else if run.verdict == Verdict::Pass {
-                needed.push((name, Choice { level, is_needed: true }));
+                needed.push((name, Choice { level, is_needed: true, ..Choice::default() }));
             }
         }
         if needed.is_empty() {
             return self.best;
+        }
+        let mut steps_left = STEPS_MAX;
+        for (name, choice) in &mut needed {
+            choice.threshold =
+                self.runner.threshold(&self.best, name, choice.level, &mut steps_left);
         }
         let mut trial = self.best.trial.clone();
         trial.choices.extend(needed);

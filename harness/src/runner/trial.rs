@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lab_cluster::{
-    Choice, Choices, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time,
+    Choice, Choices, Dimension, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time,
 };
 use lab_diagnosis::Diagnosis;
 use lab_history::Evidence;
@@ -65,6 +65,8 @@ pub struct TestRun {
     pub(super) trial: Trial,
     /// The numbers of the drawn steps that this trial has taken.
     pub(super) taken: Vec<usize>,
+    /// The dimensions that this trial has used.
+    pub(super) dimensions: Vec<&'static Dimension>,
 }
 
 impl TestRun {
@@ -118,7 +120,7 @@ impl Trial {
     fn without_needed_dimension(&self) -> Option<Self> {
         let mut passing = self.clone();
         let needed = passing.choices.values_mut().find(|choice| choice.is_needed)?;
-        *needed = Choice { level: 0, is_needed: false };
+        *needed = Choice::default();
         Some(passing)
     }
 }
@@ -290,6 +292,7 @@ impl Runner<'_> {
             guesses: report.diagnosis.guesses.iter().map(|guess| guess.rule).collect(),
             fault_count: seen.steps.taken_numbers().len(),
             taken: seen.steps.taken_numbers(),
+            dimensions: seen.dimensions.used.iter().map(|(it, _)| *it).collect(),
             shards: seen.shard_notes.as_ref().map(|shard_notes| shard_notes.shards(&seen)),
             violation: seen.violation,
             evidence: seen.evidence,

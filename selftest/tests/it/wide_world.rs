@@ -96,3 +96,22 @@ fn a_failure_names_only_the_dimension_that_it_needs() {
     let line = "only with a length of 100: the same run passes with a length of 1";
     assert!(failed.text.contains(line) && !failed.text.contains("width"), "{}", failed.text);
 }
+
+#[test]
+fn a_failure_shows_the_limit_that_its_dimension_exceeds() {
+    let text = |scenario| run(Test::new("2H::length", "", &["P1"], scenario), 1).text;
+    let limited = text(|lab| {
+        if 64 < lab.draw(&LENGTH) {
+            lab.fail(Breach::COMMAND_LOST, "a short length", "it is long");
+        }
+    });
+    let line = "it also passes with a length of 64, but fails with a length of 65";
+    assert!(limited.contains(line), "{limited}");
+
+    let by_chance = text(|lab| {
+        if lab.draw(&LENGTH).is_multiple_of(100) {
+            lab.fail(Breach::COMMAND_LOST, "another length", "it is round");
+        }
+    });
+    assert!(by_chance.contains("only with") && !by_chance.contains("also passes"), "{by_chance}");
+}
