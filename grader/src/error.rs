@@ -89,7 +89,7 @@ pub(crate) enum GradeError {
     NoCache { folder: PathBuf, source: io::Error },
     #[error(
         "error[sandbox]: the grader can only watch runs here, and not isolate them\n  {why}\n\
-         run     the same command without --require-sandbox, or on another machine\n\
+         run     the same command on another machine, or with --require-sandbox only-watched\n\
          means   no test was run; exit code 122"
     )]
     Sandbox { why: String },

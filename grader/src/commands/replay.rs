@@ -219,7 +219,7 @@ fn build_in_sandbox(
         let why = "a submission needs a battery of its own";
         return Err(GradeError::usage(why, "the same command without --battery"));
     }
-    let (sandbox, words) = Sandbox::choose(Level::Contained, args.require_sandbox)?;
+    let (sandbox, words) = Sandbox::choose(Level::Contained, args.required_sandbox()?)?;
     remark!("sandbox: {words}");
     let runner = Runner::open(grading.file.limits, sandbox)?;
     let (workspace, tests) = (&args.battery.place.workspace, std::slice::from_ref(&run.test));

@@ -19,10 +19,15 @@ const BASES: [Basis; 3] = [
 ];
 
 /// Earlier releases did not store these, so they only tell lines of one framework apart.
-const DETAILS: [Basis; 2] = [
+const DETAILS: [Basis; 3] = [
+    Basis { name: "another number of runs", key: run_count, words: run_count },
     Basis { name: "another late policy", key: late_policy, words: late_policy },
     Basis { name: "other seeds", key: seeds, words: seeds },
 ];
+
+fn run_count(report: &Report) -> String {
+    report.runs_planned.to_string()
+}
 
 fn late_policy(report: &Report) -> String {
     report.late_policy.as_ref().map_or("none".to_owned(), |percents| format!("{percents:?}"))

@@ -51,6 +51,7 @@ impl Report {
         term.exit_code = worst_code(&reports);
         term.interrupted = reports.iter().any(|report| report.interrupted);
         term.is_incomplete = reports.iter().any(|report| report.is_incomplete);
+        term.runs_planned = reports.iter().map(|report| report.runs_planned).sum();
         term.late = None;
         // Each deadline has its own, and its table says if they are mixed.
         (term.late_policy, term.secret) = (None, None);

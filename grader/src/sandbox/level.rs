@@ -26,7 +26,8 @@ pub(crate) enum Level {
 
 /// The weakest sandbox that the user accepts. The aliases here and in [`Level`] are the levels of
 /// release 0.1.0.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub(crate) enum Required {
     /// Any machine will do
     #[value(alias = "groups")]

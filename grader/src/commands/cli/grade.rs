@@ -32,6 +32,10 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "N")]
     pub(crate) runs: Option<NonZeroU32>,
 
+    /// Forget the --runs that the folder of results remembers
+    #[arg(long, requires = "out", conflicts_with = "runs")]
+    pub(crate) default_runs: bool,
+
     /// How many runs under the virtual clock happen at once [default: one per core]
     #[arg(long, value_name = "N")]
     pub(crate) jobs: Option<NonZeroUsize>,
@@ -47,7 +51,7 @@ pub(crate) struct GradeArgs {
 
     /// Grade submissions. The first argument is a submission, a folder with several, or the
     /// download of a learning platform. A submission is a folder, .tar.gz, .tgz, .tar or .zip.
-    /// DIR gets the results, and remembers the parts, points, hidden tests, secret, roster and column
+    /// DIR gets the results, and remembers the parts and each flag that affects a grade or the sandbox
     #[arg(long, value_name = "DIR", conflicts_with_all = ["json", "seed", "battery"])]
     pub(crate) out: Option<PathBuf>,
 
@@ -141,9 +145,9 @@ impl GradeArgs {
         }
     }
 
-    /// The strongest sandbox to use.
+    /// The strongest sandbox for the working tree.
     pub(crate) fn sandbox_at_most(&self) -> Level {
-        let is_asked = self.out.is_some() || self.require_sandbox.is_some();
+        let is_asked = self.require_sandbox.is_some();
         self.sandbox.unwrap_or(if is_asked { Level::Contained } else { Level::OnlyWatched })
     }
 }

@@ -124,6 +124,14 @@ impl ReplayArgs {
         Ok(recall::grading(&self.battery, settings.as_ref(), &mut Vec::new())?.0)
     }
 
+    /// The flag, or else the one that the folder of these results remembers.
+    pub(crate) fn required_sandbox(&self) -> Result<Option<Required>, GradeError> {
+        let results = self.submission().filter(|it| it.join(FILE).exists());
+        let settings =
+            results.map(|it| Settings::read(&it.join("..").join(SETTINGS))).transpose()?;
+        Ok(self.require_sandbox.or(settings.flatten().and_then(|it| it.flags.require_sandbox)))
+    }
+
     /// The other words.
     pub(crate) fn tests(&self) -> Vec<String> {
         let words = self.words.iter().enumerate();

@@ -35,7 +35,7 @@ use crate::run::plan::ClockChoice;
 use crate::run::runner::Runner;
 use crate::run::seeds::Seeds;
 use crate::run::selection::select;
-use crate::sandbox::Sandbox;
+use crate::sandbox::{Level, Sandbox};
 use crate::support::interrupt::interrupted;
 use crate::support::print::{self, remark, say};
 use builds::Builder;
@@ -97,6 +97,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     }
     let before = publish::lines(ledger)?;
     let old = Settings::read(&out.join(SETTINGS))?;
+    let flags = recall::flags(args, old.as_ref());
     let request = Request {
         submissions: folder,
         results: &out,
@@ -104,7 +105,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         roster: args.roster.as_deref(),
         kept_roster: &out.join(ROSTER),
         overruled_roster: old.as_ref().and_then(|old| old.overruled_roster.as_deref()),
-        reads_names: recall::reads_names(args, old.as_ref()),
+        reads_names: flags.reads_names,
     };
     let Course { entries, roster, overruled_roster, is_one, is_whole, outdated } =
         Course::list(&request)?;
@@ -125,7 +126,8 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         let instead = "the same command without it; DIR/NAME/autolab.json has each one's line";
         return Err(GradeError::usage(why, instead));
     }
-    let (sandbox, words) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
+    let (sandbox, words) =
+        Sandbox::choose(flags.sandbox.unwrap_or(Level::Contained), flags.require_sandbox)?;
     remark!("sandbox: {words}");
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
     let mut builder = Builder::prepare(args, &plan, groups.len(), &runner)?;

@@ -9,10 +9,11 @@ use crate::error::GradeError;
 use crate::lab::points::{self, Grading, part_of};
 use crate::lab::version;
 use crate::results::Report;
-use crate::results::ledger::{PointsFile, Secret, Settings};
+use crate::results::ledger::{Flags, PointsFile, Secret, Settings};
 use crate::run::plan::{ClockChoice, Plan};
 use crate::run::seeds::Seeds;
 use crate::run::selection::select;
+use crate::sandbox::Required;
 use crate::support::digest::digest;
 use crate::support::print::remark;
 
@@ -53,35 +54,32 @@ impl Folder<'_> {
         self.check_tests(&parts, &tests, &grading)?;
         let (seeds, secret) = self.seeds(args.secret.as_deref(), &mut recalled)?;
 
-        // A late student gets the runs of the class. For the class itself, no flag means the default.
-        let of_class = old.filter(|_| !self.is_graded_whole);
-        let clock = args.clock.or(of_class.map(|old| old.clock)).unwrap_or(ClockChoice::Both);
-        let runs = args.runs.or(of_class.and_then(|old| old.runs));
-        if args.clock.is_none() && clock != ClockChoice::Both {
-            recalled.push(format!("--clock {}", format!("{clock:?}").to_lowercase()));
-        }
-        if let (None, Some(runs)) = (args.runs, runs) {
-            recalled.push(format!("--runs {runs}"));
-        }
-        let reads_names = reads_names(args, old);
-        if !reads_names && !args.no_platform {
-            recalled.push("--no-platform".to_owned());
-        }
+        let (mut own, named) = (flags(args, old), flags(args, None).words());
+        recalled.extend(own.words().into_iter().filter(|flag| !named.contains(flag)));
         if !recalled.is_empty() {
             remark!("as before: {}", recalled.join(" "));
         }
-        let plan = args.plan(grading, tests, seeds, clock, runs);
+        let plan = args.plan(grading, tests, seeds, own.clock, own.runs);
+        // An exception for some students is no rule for the next one.
+        if let Some(old) = old
+            && !self.is_graded_whole
+        {
+            own = Flags {
+                clock: old.flags.clock,
+                runs: old.flags.runs,
+                sandbox: old.flags.sandbox,
+                ..own
+            };
+        }
         let settings = Settings {
             framework: version::text(version::VERSION, &plan.framework_hash),
             selection,
             parts,
-            clock,
-            runs,
+            flags: own,
             points,
             hidden,
             hidden_hash: None,
             secret,
-            reads_names,
             overruled_roster: None,
         };
         Ok((plan, settings))
@@ -185,8 +183,19 @@ impl Folder<'_> {
     }
 }
 
-pub(super) fn reads_names(args: &GradeArgs, old: Option<&Settings>) -> bool {
-    !args.no_platform && old.is_none_or(|old| old.reads_names)
+/// The flags on the command line, or else those in `old`.
+pub(super) fn flags(args: &GradeArgs, old: Option<&Settings>) -> Flags {
+    let old = old.map(|old| old.flags);
+    let require_sandbox = args.require_sandbox.or(old.and_then(|old| old.require_sandbox));
+    let may_be_weak = require_sandbox.is_none_or(|level| level == Required::OnlyWatched);
+    let old_sandbox = if may_be_weak { old.and_then(|old| old.sandbox) } else { None };
+    Flags {
+        clock: args.clock.or(old.map(|old| old.clock)).unwrap_or(ClockChoice::Both),
+        runs: if args.default_runs { None } else { args.runs.or(old.and_then(|old| old.runs)) },
+        reads_names: !args.no_platform && old.is_none_or(|old| old.reads_names),
+        sandbox: args.sandbox.or(old_sandbox),
+        require_sandbox,
+    }
 }
 
 /// The points and the hidden tests in the flags, or else those in `old`. Also returns what to remember

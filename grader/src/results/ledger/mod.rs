@@ -17,7 +17,7 @@ mod transaction;
 
 pub(crate) use lock::Lock;
 pub(crate) use offers::Offers;
-pub(crate) use settings::{PointsFile, Secret, Settings};
+pub(crate) use settings::{Flags, PointsFile, Secret, Settings};
 pub(crate) use transaction::Transaction;
 
 pub(crate) const NEW: &str = ".new";

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::stored;
 use crate::error::GradeError;
 use crate::run::plan::ClockChoice;
+use crate::sandbox::{Level, Required};
 
 /// All paths are absolute.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -18,18 +19,28 @@ pub(crate) struct Settings {
     /// The parts and tests as the command line named them. Empty for all.
     pub(crate) selection: Vec<String>,
     pub(crate) parts: Vec<String>,
-    pub(crate) clock: ClockChoice,
-    pub(crate) runs: Option<NonZeroU32>,
+    #[serde(flatten)]
+    pub(crate) flags: Flags,
     pub(crate) points: PointsFile,
     /// The value of `--hidden`.
     pub(crate) hidden: Option<String>,
     /// A hash of the hidden tests, also if the points file names them.
     pub(crate) hidden_hash: Option<String>,
     pub(crate) secret: Option<Secret>,
-    /// The opposite of `--no-platform`.
-    pub(crate) reads_names: bool,
+
     /// The hash of a roster among the submissions, in whose place the instructor has named another.
     pub(crate) overruled_roster: Option<String>,
+}
+
+/// The flags that name no file.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(crate) struct Flags {
+    pub(crate) clock: ClockChoice,
+    pub(crate) runs: Option<NonZeroU32>,
+    /// The opposite of `--no-platform`.
+    pub(crate) reads_names: bool,
+    pub(crate) sandbox: Option<Level>,
+    pub(crate) require_sandbox: Option<Required>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -59,12 +70,12 @@ impl Settings {
     }
 
     /// The name of each setting that decides a grade, and its value in words.
-    pub(crate) fn described(&self) -> [(&'static str, String); 8] {
+    pub(crate) fn described(&self) -> [(&'static str, String); 10] {
         let or_none = |text: Option<String>| text.unwrap_or_else(|| "none".to_owned());
         let short = |hash: &str| hash.chars().take(8).collect::<String>();
         let selection = if self.selection.is_empty() { &self.parts } else { &self.selection };
         let policy = self.points.late_policy.as_ref();
-        let clock = self.clock.to_possible_value().map(|clock| clock.get_name().to_owned());
+        let Flags { clock, runs, sandbox, require_sandbox, .. } = self.flags;
         [
             ("the framework", self.framework.clone()),
             ("the parts", selection.join(" ")),
@@ -72,11 +83,28 @@ impl Settings {
             ("the late policy", or_none(policy.map(|percents| format!("{percents:?} % off")))),
             ("the hidden tests", or_none(self.hidden_hash.clone())),
             ("the secret", or_none(self.secret.as_ref().map(|it| short(&it.fingerprint)))),
-            ("the clock", or_none(clock)),
-            (
-                "the runs",
-                self.runs.map_or("those of the points file".to_owned(), |it| it.to_string()),
-            ),
+            ("the clock", word(clock)),
+            ("--sandbox", word(sandbox.unwrap_or(Level::Contained))),
+            ("--require-sandbox", or_none(require_sandbox.map(word))),
+            ("the runs", runs.map_or("those of the points file".to_owned(), |it| it.to_string())),
         ]
     }
+}
+
+impl Flags {
+    /// Those that are not the default, as a command line has them.
+    pub(crate) fn words(self) -> Vec<String> {
+        let words = [
+            (self.clock != ClockChoice::Both).then(|| format!("--clock {}", word(self.clock))),
+            self.runs.map(|runs| format!("--runs {runs}")),
+            (!self.reads_names).then(|| "--no-platform".to_owned()),
+            self.sandbox.map(|level| format!("--sandbox {}", word(level))),
+            self.require_sandbox.map(|level| format!("--require-sandbox {}", word(level))),
+        ];
+        words.into_iter().flatten().collect()
+    }
+}
+
+fn word(value: impl ValueEnum) -> String {
+    value.to_possible_value().map(|it| it.get_name().to_owned()).unwrap_or_default()
 }
