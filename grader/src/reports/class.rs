@@ -67,6 +67,9 @@ pub(crate) fn text(reports: &[Report]) -> String {
         let back = [points(report.score), format!("{not_passed}/{}", report.runs().count())];
         rows.push(front.into_iter().chain(of_parts).chain(back).collect());
     }
+    if reports.iter().any(|report| !report.lateness().is_empty()) {
+        add_column(&mut rows, "handed in", reports.iter().map(Report::lateness));
+    }
     let mut text = print::table(&rows, 2);
     for report in reports {
         let name = &report.submission;
@@ -96,4 +99,9 @@ pub(crate) fn text(reports: &[Report]) -> String {
     let submissions = if count == 1 { "submission" } else { "submissions" };
     let total = format!("{count} {submissions}, {} points on average\n", number(average));
     format!("{text}{}", total.bold())
+}
+
+fn add_column(rows: &mut [Vec<String>], heading: &str, cells: impl Iterator<Item = String>) {
+    let cells = [heading.to_owned()].into_iter().chain(cells);
+    rows.iter_mut().zip(cells).for_each(|(row, cell)| row.push(cell));
 }

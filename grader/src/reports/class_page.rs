@@ -17,11 +17,15 @@ pub(crate) fn page(reports: &[Report]) -> String {
     lab_picture::fill(PAGE, STYLE, SCRIPT, &class(reports).to_string())
 }
 
+type Mark = fn(&Report) -> String;
+
 struct Columns<'a> {
     /// The title and the tests of each part. A submission may have been graded without some of
     /// them.
     parts: BTreeMap<&'a str, (&'a str, Vec<&'a str>)>,
     roster: Vec<&'a str>,
+    /// Further columns of text, each with its heading.
+    marks: Vec<(&'a str, Mark)>,
 }
 
 fn class(reports: &[Report]) -> Value {
@@ -35,13 +39,16 @@ fn class(reports: &[Report]) -> Value {
             }
         }
     }
-    let columns = Columns { parts, roster: roster_columns(reports) };
+    let mut marks: Vec<(&str, Mark)> = vec![("handed in", Report::lateness)];
+    marks.retain(|(_, mark)| reports.iter().any(|report| !mark(report).is_empty()));
+    let columns = Columns { parts, roster: roster_columns(reports), marks };
+    let headings = columns.roster.iter().chain(columns.marks.iter().map(|(heading, _)| heading));
     let parts = columns.parts.iter();
     let parts =
         parts.map(|(part, (title, tests))| json!({ "part": part, "title": title, "tests": tests }));
     json!({
         "parts": parts.collect::<Vec<_>>(),
-        "roster": columns.roster,
+        "roster": headings.collect::<Vec<_>>(),
         "points_max": reports.iter().map(|report| report.score.points_max).max().unwrap_or(0),
         "submissions": reports.iter().map(|report| submission(report, &columns)).collect::<Vec<_>>(),
         "notes": mixed::sentences(reports),
@@ -57,7 +64,8 @@ fn submission(report: &Report, columns: &Columns<'_>) -> Value {
     let parts = columns.parts.iter();
     let tests = parts.flat_map(|(part, (_, tests))| tests.iter().map(move |test| (part, test)));
     let passes = tests.map(|(part, test)| of_test(part, test).unwrap_or_default());
-    let roster = columns.roster.iter().map(|column| report.enrolled(column));
+    let roster = columns.roster.iter().map(|column| report.enrolled(column).to_owned());
+    let roster = roster.chain(columns.marks.iter().map(|(_, mark)| mark(report)));
     json!({
         "name": report.submission,
         "status": report.status.name(),

@@ -7,7 +7,7 @@ use crate::results::Report;
 use crate::support::text::without_formula;
 
 /// The grader's own columns, apart from those of the parts.
-const OWN: [&str; 10] = [
+const OWN: [&str; 11] = [
     "submission",
     "status",
     "total",
@@ -18,6 +18,7 @@ const OWN: [&str; 10] = [
     "final",
     "unchecked_rules",
     "grader_note",
+    "grader_lateness",
 ];
 
 pub(crate) fn table(reports: &[Report]) -> String {
@@ -28,6 +29,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
     let mut remarks = vec![
         ("unchecked_rules", reports.iter().map(unchecked).collect()),
         ("grader_note", mixed::notes(reports)),
+        ("grader_lateness", reports.iter().map(Report::lateness).collect()),
     ];
     remarks.retain(|(_, cells)| cells.iter().any(|cell| !cell.is_empty()));
 

@@ -39,6 +39,30 @@ impl Report {
         let cell = self.roster.iter().find(|cell| letters(&cell.column) == "dayslate");
         let of_cell = cell.and_then(|cell| decimal(&cell.value)).map(|days| days.ceil() as u32);
         let own = self.student.as_ref().and_then(|student| student.days_late);
-        own.or(self.late.map(|late| late.days)).or(of_cell)
+        // With a time, the penalty may come from the deadline, and not from a roster.
+        let penalty = if self.handed_in().is_none() { self.late } else { None };
+        own.or(penalty.map(|late| late.days)).or(of_cell)
+    }
+
+    pub(crate) fn handed_in(&self) -> Option<&String> {
+        self.student.as_ref()?.handed_in.as_ref()
+    }
+
+    /// The time of the upload and how late it is, as far as these are known.
+    pub(crate) fn lateness(&self) -> String {
+        let of_roster = self.days_late();
+        let late = match self.late.map(|late| late.days).or(of_roster) {
+            _ if self.status.is_absent() => None,
+            Some(0) if 0 < of_roster.unwrap_or(0) => Some("late, without a penalty".to_owned()),
+            Some(0) | None => {
+                self.upload().is_some_and(|it| it.is_late).then(|| "marked late".to_owned())
+            }
+            Some(1) => Some("1 day late".to_owned()),
+            Some(days) => Some(format!("{days} days late")),
+        };
+        let draft =
+            self.student.as_ref().is_some_and(|it| it.is_draft).then(|| "a draft".to_owned());
+        let facts = [self.handed_in().cloned(), late, draft];
+        Vec::from_iter(facts.into_iter().flatten()).join(", ")
     }
 }

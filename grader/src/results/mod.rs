@@ -27,7 +27,7 @@ mod workplace;
 
 pub(crate) use causes::{Cause, Cost};
 pub(crate) use file::{Entry, FILE, Head, Log, LoggedRun, latest, read, write};
-pub(crate) use report::{LatePenalty, PartReport, Report, Score, TestReport, worst_code};
+pub(crate) use report::{PartReport, Report, Score, TestReport, worst_code};
 pub(crate) use reports::{PICTURES, SOURCES, report, reports};
 pub(crate) use score::Passes;
 pub(crate) use status::Status;

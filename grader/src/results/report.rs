@@ -2,7 +2,6 @@
 //! `docs/results.md` explains them.
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::time::Instant;
 
 use lab_record::Clock;
@@ -11,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::score::{Passes, test_share};
 use super::status::Status;
 use crate::exit_code;
-use crate::lab::points::{Curve, Grading, PerClock, part_of};
+use crate::lab::points::{Curve, Grading, LatePenalty, PerClock, part_of};
 use crate::lab::version;
 use crate::run::plan::Run;
 use crate::run::report::{PictureLink, RunReport, seconds, wall_s};
@@ -105,20 +104,6 @@ impl Score {
             points_max: sum.points_max + score.points_max,
             points_undecided: sum.points_undecided + score.points_undecided,
         })
-    }
-}
-
-/// How late a submission is, and how many points that costs.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(crate) struct LatePenalty {
-    pub(crate) days: u32,
-    pub(crate) percent_off: u32,
-}
-
-impl fmt::Display for LatePenalty {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let days = if self.days == 1 { "day" } else { "days" };
-        write!(f, "{} {days} late: {} % off", self.days, self.percent_off)
     }
 }
 

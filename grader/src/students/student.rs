@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::lab::points::{LatePenalty, LatePolicy};
 use crate::students::intake::Upload;
 
 /// The owner of a folder of results. Its field names are those of the JSON results.
@@ -15,6 +16,26 @@ pub(crate) struct Student {
     /// `None` if no roster says it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) days_late: Option<u32>,
+    /// The same more exactly, if the learning platform has measured it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) seconds_late: Option<u64>,
+    /// The time in the name of the upload.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) handed_in: Option<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_draft: bool,
     /// `None` if the student has sent nothing. The members of a group have the same upload.
     pub(crate) upload: Option<Upload>,
+}
+
+impl Student {
+    /// `None` if nothing says how late the upload is.
+    pub(crate) fn penalty(&self, policy: &LatePolicy) -> Option<LatePenalty> {
+        let days = match (self.seconds_late, self.days_late) {
+            (Some(seconds), _) => policy.days(seconds),
+            (None, Some(days)) => days,
+            (None, None) => policy.days(policy.seconds_late(self.handed_in.as_ref()?)?),
+        };
+        Some(LatePenalty::new(days, &policy.percent_off))
+    }
 }

@@ -66,6 +66,15 @@ fn lab_with(release: &str) -> Lab {
     lab
 }
 
+/// A later release may add columns at the end.
+#[track_caller]
+fn assert_extends(new: &str, old: &str) {
+    assert_eq!(new.lines().count(), old.lines().count(), "{new}");
+    for (new, old) in new.lines().zip(old.lines()) {
+        assert!(format!("{new},").starts_with(&format!("{old},")), "{new}\n{old}");
+    }
+}
+
 fn final_points(lab: &Lab, folder: &str) -> Vec<String> {
     lab.columns(&format!("{folder}/scores.csv"), &["final"])
 }
@@ -76,10 +85,7 @@ fn an_old_class_is_merged_and_its_last_grading_is_undone() {
         let lab = lab_with(release);
         let scores = lab.read("scores.csv");
         lab.run(&["merge", "results", "--out", "copy"]);
-        assert_eq!(
-            fs::read_to_string(lab.folder.path().join("copy/scores.csv")).ok(),
-            Some(scores)
-        );
+        assert_extends(&lab.read("../copy/scores.csv"), &scores);
         let imported = |file: &str| lab.columns(file, &["ID", "Lab 2A (3301)"]).split_off(1);
         assert_eq!(imported("copy/gradebook.csv"), ["4101 15", "4102 15", "4103 12"], "{release}");
         assert!(lab.run(&["history", "results"]).out.contains("ostrombo_4102"), "{release}");
@@ -98,7 +104,7 @@ fn a_ledger_of_0_6_0_keeps_its_scores_its_history_and_its_settings() {
     let lab = lab_with("0.6.0");
     let scores = lab.read("scores.csv");
     lab.run(&["merge", "results", "--out", "copy"]);
-    assert_eq!(fs::read_to_string(lab.folder.path().join("copy/scores.csv")).ok(), Some(scores));
+    assert_extends(&lab.read("../copy/scores.csv"), &scores);
     let history = lab.run(&["history", "results"]).out;
     for words in ["the points of perrindov_4105 from none to 15", "/course/late.toml"] {
         assert!(history.contains(words), "`{words}` is not in\n{history}");

@@ -26,11 +26,11 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
     assert!(said.err.contains("roster: it has no line for cleo;"), "{}", said.err);
     let scores = lab.read("scores.csv");
     let expected = "\
-        submission,status,2A,total,of,undecided,message,student_id,days_late,percent_off,final\r\n\
-        ann,graded,10,10,10,0,,007,0,0,10\r\n\
-        bob,graded,10,10,10,0,,008,3,25,7.5\r\n\
-        cleo,graded,10,10,10,0,,,,,10\r\n\
-        dan,no submission,0,0,10,0,no file was found,009,,,0\r\n";
+        submission,status,2A,total,of,undecided,message,student_id,days_late,percent_off,final,grader_lateness\r\n\
+        ann,graded,10,10,10,0,,007,0,0,10,\r\n\
+        bob,graded,10,10,10,0,,008,3,25,7.5,3 days late\r\n\
+        cleo,graded,10,10,10,0,,,,,10,\r\n\
+        dan,no submission,0,0,10,0,no file was found,009,,,0,\r\n";
     assert_eq!(scores, expected);
     let late = "3 days late: 25 % off, which leaves 7.5 points";
     assert!(lab.read("bob/report.md").contains(&format!("\n10 of 10 points. {late}.\n")));
@@ -92,8 +92,8 @@ fn without_a_policy_nobody_loses_points() {
     let lab = class();
     lab.grade(&[]);
     let scores = lab.read("scores.csv");
-    assert!(scores.contains("message,student_id,days_late\r\n"), "{scores}");
-    assert!(scores.contains("bob,graded,10,10,10,0,,008,3\r\n"), "{scores}");
+    assert!(scores.contains("message,student_id,days_late,grader_lateness\r\n"), "{scores}");
+    assert!(scores.contains("bob,graded,10,10,10,0,,008,3,3 days late\r\n"), "{scores}");
     assert_eq!(lab.json("summary.json")["submissions"][1]["points_final"], 10.0);
 }
 

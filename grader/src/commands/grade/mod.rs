@@ -190,8 +190,9 @@ fn grade_groups<'a>(
         places.push((&group.first, place));
     }
     changes::announce(&places);
-    if plan.grading.late_policy().is_some() {
-        if submissions.iter().all(|submission| submission.report.late.is_none()) {
+    if let Some(policy) = plan.grading.late() {
+        let mut entries = groups.iter().flat_map(|it| it.others.iter().chain([&it.first]));
+        if entries.all(|entry| entry.student.penalty(policy).is_none()) {
             remark!(
                 "roster: no roster says how late these submissions are, so they lose no points"
             );

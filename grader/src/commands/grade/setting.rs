@@ -7,7 +7,7 @@ use crate::build::workspace::{Framework, no_files};
 use crate::commands::grade::course::{Entry, Work};
 use crate::error::GradeError;
 use crate::results::ledger::Transaction;
-use crate::results::{Head, LatePenalty, Report, SOURCES, Status};
+use crate::results::{Head, Report, SOURCES, Status};
 use crate::run::plan::Plan;
 use crate::run::shard::Shard;
 use crate::run::verdict::clean;
@@ -63,9 +63,7 @@ impl<'a> Setting<'a> {
         report.late_policy = self.plan.grading.late_policy().map(<[u32]>::to_vec);
         report.secret = self.head.settings.get(Head::SECRET).cloned();
         report.roster.clone_from(&entry.cells);
-        report.late = entry.student.days_late.and_then(|days| {
-            Some(LatePenalty { days, percent_off: self.plan.grading.percent_off(days)? })
-        });
+        report.late = self.plan.grading.late().and_then(|policy| entry.student.penalty(policy));
     }
 
     /// Whether earlier results still have their sources.

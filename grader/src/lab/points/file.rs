@@ -9,6 +9,7 @@ use lab_record::Clock;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
+use super::late::LatePolicy;
 use super::mistakes::{fraction_in, nearest, place, wrong_at};
 use crate::error::{GradeError, Indented};
 use crate::lab::own_scenarios;
@@ -118,13 +119,6 @@ impl BuildLimits {
             open_files: 4096,
         }
     }
-}
-
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct LatePolicy {
-    /// For one day, two days, and so on. The last number is for all later days.
-    percent_off: Vec<u32>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -263,12 +257,7 @@ impl Grading {
 
     fn check_late_policy(&self) -> Result<(), GradeError> {
         let Some(policy) = &self.file.late else { return Ok(()) };
-        let percent_off = &policy.get_ref().percent_off;
-        let fact = match percent_off.iter().find(|percent| 100 < **percent) {
-            Some(percent) => format!("{percent} percent are more than all points"),
-            None if percent_off.is_empty() => "`percent_off` is empty".to_owned(),
-            None => return Ok(()),
-        };
+        let Some(fact) = policy.get_ref().mistake() else { return Ok(()) };
         let what = "the late policy cannot be applied".to_owned();
         Err(self.wrong(what, policy.span().start, &fact))
     }
@@ -395,15 +384,11 @@ impl Grading {
 
     /// The percentages for one day late, for two days, and so on.
     pub(crate) fn late_policy(&self) -> Option<&[u32]> {
-        Some(&self.file.late.as_ref()?.get_ref().percent_off)
+        Some(&self.late()?.percent_off)
     }
 
-    /// The percentage of its points that a submission loses if it is this many days late. `None` if
-    /// there is no late policy.
-    pub(crate) fn percent_off(&self, days_late: u32) -> Option<u32> {
-        let percent_off = self.late_policy()?;
-        let Some(index) = (days_late as usize).checked_sub(1) else { return Some(0) };
-        percent_off.get(index).or(percent_off.last()).copied()
+    pub(crate) fn late(&self) -> Option<&LatePolicy> {
+        self.file.late.as_ref().map(Spanned::get_ref)
     }
 
     pub(crate) fn parts(&self) -> impl Iterator<Item = (&String, &Part)> {

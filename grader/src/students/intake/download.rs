@@ -154,15 +154,20 @@ impl Sent {
         }
     }
 
+    /// The time of the attempt that counts, if its name has one. A later note makes nobody late.
+    pub(crate) fn time(&self) -> Option<String> {
+        let has_code = |it: &&Attempt| self.attempts.len() == 1 || !has_no_code(&take_attempt(it));
+        let attempt = self.attempts.iter().find(has_code).or(self.attempts.first())?;
+        Some(attempt[0].1.time?.to_string())
+    }
+
     /// Takes the sources of the latest attempt that has any, and returns a remark that names it.
     pub(crate) fn take(&self) -> (Result<Sources, Refusal>, Option<String>) {
         let count = self.attempts.len();
         if 1 < count && self.attempts.iter().any(|attempt| order_of(attempt).is_none()) {
             return (Err(Refusal::UnknownOrder { count }), None);
         }
-        let has_no_code = |taken: &Result<Sources, Refusal>| {
-            matches!(taken, Err(Refusal::NoSources | Refusal::UnknownKind))
-        };
+
         let mut tries = self.attempts.iter().map(take_attempt).enumerate();
         let Some(latest) = tries.next() else { return (Err(Refusal::NoSources), None) };
         let (later_count, taken) = if has_no_code(&latest.1) {
@@ -210,4 +215,8 @@ fn take_attempt(attempt: &Attempt) -> Result<Sources, Refusal> {
         }
     }
     super::search::sources(contents)
+}
+
+fn has_no_code(taken: &Result<Sources, Refusal>) -> bool {
+    matches!(taken, Err(Refusal::NoSources | Refusal::UnknownKind))
 }

@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use chrono::NaiveDateTime;
 use regex_lite::Regex;
 
 use super::interface::pattern;
@@ -37,6 +38,7 @@ impl LearningPlatform for Blackboard {
             person: sender.to_owned(),
             attempt: time.to_owned(),
             order: time.replace('-', "").parse().ok(),
+            time: NaiveDateTime::parse_from_str(time, "%F-%H-%M-%S").ok(),
             own_name: file[1..].to_owned(),
             is_late: false,
             is_form: file == ".txt",
@@ -107,7 +109,7 @@ impl LearningPlatform for Blackboard {
 
     fn read_row(&self, layout: &Layout, row: &Row, _: &str) -> Result<Enrolment, String> {
         let sender = row.id(layout.sender).to_owned();
-        Ok(Enrolment { label: sender.clone(), sender, lateness: Lateness::Unsaid })
+        Ok(Enrolment { label: sender.clone(), sender, lateness: Lateness::Unsaid, is_draft: false })
     }
 
     fn read_grade(&self, cell: &str) -> Entered {

@@ -46,6 +46,7 @@ impl LearningPlatform for Brightspace {
             person: person.to_owned(),
             attempt: format!("{date} {hour}:{minute}"),
             order: days.map(|days| (days * 24 + hour) * 60 + minute),
+            time: day.and_then(|day| day.and_hms_opt(hour as u32, minute as u32, 0)),
             own_name: file.trim_start_matches(" - ").to_owned(),
             is_late: false,
             is_form: false,
@@ -95,7 +96,12 @@ impl LearningPlatform for Brightspace {
 
     fn read_row(&self, layout: &Layout, row: &Row, name: &str) -> Result<Enrolment, String> {
         let sender = row.id(layout.sender).to_owned();
-        Ok(Enrolment { sender, label: name.to_owned(), lateness: Lateness::Unsaid })
+        Ok(Enrolment {
+            sender,
+            label: name.to_owned(),
+            lateness: Lateness::Unsaid,
+            is_draft: false,
+        })
     }
 
     fn read_grade(&self, cell: &str) -> Entered {

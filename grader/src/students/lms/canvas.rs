@@ -106,7 +106,7 @@ impl LearningPlatform for Canvas {
         let sender = row.id(layout.sender).to_owned();
         let name = [layout.full_name, layout.last_name, layout.first_name].map(|it| row.cell(it));
         let label = format!("{}_{sender}", letters(&name.concat()));
-        Ok(Enrolment { sender, label, lateness: Lateness::Unsaid })
+        Ok(Enrolment { sender, label, lateness: Lateness::Unsaid, is_draft: false })
     }
 
     /// `N/A` means that the student does not have the assignment.
@@ -134,6 +134,7 @@ fn label(person: &str, late: &str, sender: &str, file: &str) -> Label {
         person: person.to_owned(),
         attempt: String::new(),
         order: file_id.parse().ok(),
+        time: None,
         own_name: COPY.replace(own_name, ".rs").into_owned(),
         is_late: !late.is_empty(),
         is_form: file_id.is_empty(),

@@ -26,6 +26,7 @@ impl LearningPlatform for Gradescope {
             person: String::new(),
             attempt: String::new(),
             order: Some(order),
+            time: None,
             own_name: String::new(),
             is_late: false,
             is_form: false,
@@ -87,7 +88,12 @@ impl LearningPlatform for Gradescope {
             time => lateness_in(time)
                 .ok_or_else(|| format!("`{}` is not a time like 26:00:00", shown(time)))?,
         };
-        Ok(Enrolment { sender: row.id(layout.sender).to_owned(), label: name.to_owned(), lateness })
+        Ok(Enrolment {
+            sender: row.id(layout.sender).to_owned(),
+            label: name.to_owned(),
+            lateness,
+            is_draft: false,
+        })
     }
 
     /// No import reaches these cells, so there is nothing to protect.
@@ -109,5 +115,5 @@ impl LearningPlatform for Gradescope {
 fn lateness_in(time: &str) -> Option<Lateness> {
     let numbers: Vec<f64> = time.split(':').map(decimal).collect::<Option<_>>()?;
     let [hours, minutes, seconds] = numbers[..] else { return None };
-    Lateness::of_days(((hours * 60.0 + minutes) * 60.0 + seconds) / 86_400.0)
+    Some(Lateness::of_seconds((hours * 60.0 + minutes) * 60.0 + seconds))
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use chrono::NaiveDateTime;
 use regex_lite::Regex;
 
 use super::Lms;
@@ -49,6 +50,8 @@ pub(crate) struct Label {
     pub(crate) attempt: String,
     /// A later attempt has a larger number.
     pub(crate) order: Option<u64>,
+    /// The local time of the upload.
+    pub(crate) time: Option<NaiveDateTime>,
     /// The name that the student gave the file.
     pub(crate) own_name: String,
     pub(crate) is_late: bool,
@@ -157,11 +160,15 @@ pub(crate) struct Enrolment {
     /// The name of the student's results. If it is empty, an ID takes its place.
     pub(crate) label: String,
     pub(crate) lateness: Lateness,
+    /// Whether the student has uploaded files, and has not handed them in.
+    pub(crate) is_draft: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Lateness {
     Days(u32),
+    /// The learning platform has measured it, so a grace period applies.
+    Seconds(u64),
     Unsaid,
     /// The student had sent nothing at the time of the export.
     NoUpload,
@@ -173,6 +180,19 @@ impl Lateness {
     /// A part of a day counts as a whole day.
     pub(crate) fn of_days(days: f64) -> Option<Self> {
         days.is_finite().then(|| Lateness::Days(days.max(0.0).ceil() as u32))
+    }
+
+    pub(super) fn of_seconds(seconds: f64) -> Self {
+        if 0.0 < seconds { Lateness::Seconds(seconds.round() as u64) } else { Lateness::Days(0) }
+    }
+
+    /// The days without a grace period.
+    pub(crate) fn days(self) -> Option<u32> {
+        match self {
+            Lateness::Days(days) => Some(days),
+            Lateness::Seconds(seconds) => seconds.div_ceil(86_400).try_into().ok(),
+            Lateness::Unsaid | Lateness::NoUpload | Lateness::Unreadable => None,
+        }
     }
 }
 

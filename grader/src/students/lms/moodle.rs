@@ -35,6 +35,7 @@ impl LearningPlatform for Moodle {
             person: person.to_owned(),
             attempt: String::new(),
             order: None,
+            time: None,
             own_name: own_name.to_owned(),
             is_late: false,
             is_form: kind != "file",
@@ -111,7 +112,12 @@ impl LearningPlatform for Moodle {
             "" => Lateness::Unsaid,
             status => lateness_in(status),
         };
-        Ok(Enrolment { label: format!("{name}_{sender}"), sender, lateness })
+        Ok(Enrolment {
+            label: format!("{name}_{sender}"),
+            sender,
+            lateness,
+            is_draft: status.starts_with("Draft"),
+        })
     }
 
     fn read_grade(&self, cell: &str) -> Entered {
@@ -218,7 +224,7 @@ impl Worksheet {
             let has = |is_it: fn(Lateness) -> bool| {
                 table.cells(*at).any(|cell| cell.contains(" - ") && is_it(lateness_in(cell)))
             };
-            let has_duration = has(|it| matches!(it, Lateness::Days(1..)));
+            let has_duration = has(|it| matches!(it, Lateness::Seconds(_)));
             (has_duration, has(|it| it == Lateness::Unreadable), Reverse(*at))
         };
         let status = others.iter().copied().max_by_key(merit);
@@ -274,6 +280,5 @@ fn lateness_in(status: &str) -> Lateness {
     numbers
         .map(days)
         .sum::<Option<f64>>()
-        .and_then(Lateness::of_days)
-        .unwrap_or(Lateness::Unreadable)
+        .map_or(Lateness::Unreadable, |days| Lateness::of_seconds(days * 86_400.0))
 }

@@ -31,6 +31,7 @@ pub(crate) struct Member {
     pub(crate) label: String,
     pub(crate) cells: Vec<Cell>,
     pub(crate) lateness: Lateness,
+    pub(crate) is_draft: bool,
     /// The submission, if the roster names it.
     pub(super) file: String,
     /// The ID that the learning platform writes into the names of files.
@@ -53,7 +54,8 @@ fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member,
     if name.is_empty() {
         name = format!("{first} {last}").trim().to_owned();
     }
-    let Enrolment { sender, label, lateness } = lms.platform().read_row(layout, row, &name)?;
+    let Enrolment { sender, label, lateness, is_draft } =
+        lms.platform().read_row(layout, row, &name)?;
     let lateness = match row.cell(table.column(&[DAYS_LATE])) {
         "" => lateness,
         days => decimal(days)
@@ -76,6 +78,7 @@ fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member,
         label: folder_name(label.map_or("", String::as_str)),
         cells: layout.shown.iter().map(cell).collect(),
         lateness,
+        is_draft,
         file: row.cell(layout.file).to_owned(),
         sender,
         ids,

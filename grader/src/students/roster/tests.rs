@@ -115,8 +115,8 @@ fn an_export_says_how_late_a_student_is() {
         "SID,Total Score,Submission ID,Lateness (H:M:S)\n1,,5,00:00:00\n2,,6,24:00:01\n";
     for export in [moodle, gradescope] {
         let days: Vec<_> =
-            parse(export).expect(export).members.iter().map(|it| it.lateness).collect();
-        assert_eq!(days, [Lateness::Days(0), Lateness::Days(2)], "{export}");
+            parse(export).expect(export).members.iter().map(|it| it.lateness.days()).collect();
+        assert_eq!(days, [Some(0), Some(2)], "{export}");
     }
 }
 
@@ -173,7 +173,8 @@ fn a_worksheet_of_moodle_is_read_in_any_language() {
     );
     let roster = parse(german.clone()).expect("a worksheet");
     let lateness: Vec<Lateness> = roster.members.iter().map(|member| member.lateness).collect();
-    assert_eq!(lateness, [Lateness::Days(2), Lateness::NoUpload, Lateness::Days(0)]);
+    assert_eq!(lateness[0].days(), Some(2));
+    assert_eq!(lateness[1..], [Lateness::NoUpload, Lateness::Days(0)]);
     let expected = "ID,Vollständiger Name,E-Mail-Adresse,Bewertung,Bewertet\n\
                     Teilnehmer/in7,Ada Quill,a@example.org,7.5,-\n";
     assert_eq!(import(&roster), expected);

@@ -27,31 +27,37 @@ pub(crate) enum Work {
     Nothing(Status, String),
 }
 
+impl Work {
+    fn describe(&self, student: &mut Student) {
+        (student.upload, student.handed_in) = match self {
+            Work::Sent(sent) => (Some(sent.upload.clone()), sent.time()),
+            Work::Kept(report) => (report.upload().cloned(), report.handed_in().cloned()),
+            Work::Nothing(..) => (None, None),
+        };
+    }
+}
+
 impl Entry {
     /// If the roster has no row for the student, the facts in the `old` results stay.
     pub(super) fn new(member: Option<&Member>, old: Option<&Report>, work: Work) -> Self {
-        let upload = match &work {
-            Work::Sent(sent) => Some(sent.upload.clone()),
-            Work::Kept(report) => report.upload().cloned(),
-            Work::Nothing(..) => None,
-        };
-        let (student, cells) = match (member, old) {
-            (Some(member), _) => {
-                let id = member.id.clone().or_else(|| old?.id().cloned());
-                let name = (!member.name.is_empty()).then(|| member.name.clone());
-                let days_late = match member.lateness {
-                    Lateness::Days(days) => Some(days),
-                    Lateness::NoUpload | Lateness::Unreadable => old.and_then(Report::days_late),
-                    Lateness::Unsaid => None,
+        let mut student = old.and_then(|old| old.student.clone()).unwrap_or_default();
+        student.days_late = old.and_then(Report::days_late);
+        let mut cells = old.map_or(Vec::new(), |old| old.roster.clone());
+        if let Some(member) = member {
+            student.id = member.id.clone().or(student.id);
+            student.name = (!member.name.is_empty()).then(|| member.name.clone());
+            student.is_draft = member.is_draft;
+            if !matches!(member.lateness, Lateness::NoUpload | Lateness::Unreadable) {
+                student.days_late = member.lateness.days();
+                student.seconds_late = if let Lateness::Seconds(seconds) = member.lateness {
+                    Some(seconds)
+                } else {
+                    None
                 };
-                (Student { id, name, days_late, upload }, member.cells.clone())
             }
-            (None, Some(old)) => {
-                let student = old.student.clone().unwrap_or_default();
-                (Student { days_late: old.days_late(), upload, ..student }, old.roster.clone())
-            }
-            (None, None) => (Student { upload, ..Student::default() }, Vec::new()),
-        };
+            cells.clone_from(&member.cells);
+        }
+        work.describe(&mut student);
         Entry {
             name: old.map_or(String::new(), |old| old.submission.clone()),
             student,

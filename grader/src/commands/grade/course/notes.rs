@@ -35,6 +35,9 @@ pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
              `days_late` costs points"
         );
     }
+    if let Some(names) = those(&|it| it.sent().is_some() && it.student.is_draft) {
+        remark!("roster: the upload of {names} is a draft that was not handed in; it is graded");
+    }
     let unlisted = entries.iter().filter(|entry| !entry.has_row);
     advice(unlisted.filter_map(Entry::sent)).iter().for_each(|advice| remark!("roster: {advice}"));
     let Some(roster) = roster else { return };
