@@ -2,6 +2,7 @@
 //! command line names: `grade` if it names none. `publish` ends those that change a folder of results.
 
 pub(crate) mod cli;
+mod decide;
 pub(crate) mod grade;
 pub(crate) mod handout;
 pub(crate) mod history;

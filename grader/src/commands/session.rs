@@ -1,11 +1,13 @@
 //! Calls the command that the command line names, and makes an exit code of its errors.
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches};
 
 use crate::commands::cli::{Cli, Command};
+use crate::commands::decide;
 use crate::commands::grade;
 use crate::commands::handout;
 use crate::commands::history;
@@ -22,7 +24,7 @@ use crate::support::interrupt;
 use crate::support::print::{remark, say};
 
 pub(crate) fn run() -> u8 {
-    let matches = Cli::command().bin_name(installed::command()).try_get_matches();
+    let matches = Cli::command().bin_name(installed::command()).try_get_matches_from(words());
     let done = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => call(cli),
         Err(answer) if answer.kind() == ErrorKind::DisplayVersion => print_version(),
@@ -46,6 +48,16 @@ pub(crate) fn run() -> u8 {
     }
 }
 
+/// With `--out`, the word `decide` names a folder of submissions.
+fn words() -> Vec<OsString> {
+    let mut words: Vec<OsString> = std::env::args_os().collect();
+    let has_out = words.iter().any(|word| word.as_encoded_bytes().starts_with(b"--out"));
+    if has_out && words.get(1).is_some_and(|word| word == "decide") {
+        words[1] = "./decide".into();
+    }
+    words
+}
+
 fn call(mut cli: Cli) -> Result<u8, GradeError> {
     interrupt::watch();
     cli.find_workspace()?;
@@ -55,6 +67,7 @@ fn call(mut cli: Cli) -> Result<u8, GradeError> {
         Some(Command::Merge(args)) => merge::merge(&args),
         Some(Command::Mutants(args)) => mutants::run(&args),
         Some(Command::Handout(args)) => handout::handout(&args),
+        Some(Command::Decide(args)) => decide::decide(&args),
         Some(Command::Undo(args)) => undo::undo(&args),
         Some(Command::History(args)) => history::history(&args),
         Some(Command::Replay(args)) => replay::replay(&args),

@@ -12,8 +12,9 @@ use crate::error::GradeError;
 use crate::exit_code;
 use crate::reports::changes::Reasons;
 use crate::reports::class;
+use crate::results::Decisions;
 use crate::results::ledger::history::{self, Revision};
-use crate::results::ledger::{OFFERS, Transaction};
+use crate::results::ledger::{APPLIED, OFFERS, Transaction};
 use crate::support::print::{self, remark};
 
 pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
@@ -30,6 +31,7 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
                 &format!("./grade.sh history {}", folder.display()),
             ));
         }
+        Decisions::settled(folder)?;
         let before = publish::lines(ledger)?;
         for (name, old) in earlier_entries(folder, &records)? {
             match old {
@@ -43,7 +45,9 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
         let numbers: Vec<String> = records.iter().map(|it| it.number.to_string()).collect();
         let of_all = Some(format!("undo of command {}", numbers.join(", ")));
         let reasons = Reasons { of_all, ..Reasons::default() };
-        let reports = publish::publish(ledger, &before, Outcome { reasons, ..Outcome::default() })?;
+        let decisions = Some(Decisions::read(&ledger.path(APPLIED))?);
+        let outcome = Outcome { reasons, decisions, ..Outcome::default() };
+        let reports = publish::publish(ledger, &before, outcome)?.tell();
         print::out(class::text(&reports));
         Ok(exit_code::ALL_PASSED)
     })

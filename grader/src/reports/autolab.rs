@@ -9,11 +9,11 @@ use crate::results::Report;
 /// The line; Autolab reads the last one on stdout. The scoreboard has a column for each part and
 /// one for the total.
 pub(crate) fn line(report: &Report) -> String {
-    let points = |points| Value::from(rounded(report.after_late_penalty(points)));
-    let of_parts = || report.parts.iter().map(|part| (part, points(part.score.points)));
+    let points = |score| Value::from(rounded(report.final_share(score)));
+    let of_parts = || report.parts.iter().map(|part| (part, points(part.score)));
     let scores: Map<String, Value> =
         of_parts().map(|(part, points)| (part.part.clone(), points)).collect();
-    let total = points(report.score.points);
+    let total = points(report.score);
     let board: Vec<Value> = of_parts().map(|(_, points)| points).chain([total]).collect();
     json!({ "scores": scores, "scoreboard": board }).to_string()
 }

@@ -15,7 +15,7 @@ pub(crate) struct Reasons {
     pub(crate) of_all: Option<String>,
 }
 
-/// A sentence for each student whose points differ.
+/// A sentence for each student whose points or decisions differ.
 pub(crate) fn between(
     before: &[Report],
     after: &[Report],
@@ -29,12 +29,22 @@ pub(crate) fn between(
     let gone = (0..before.len()).filter(|at| !earlier.contains(&Some(*at)));
     let sentence = |(old, new): (Option<&Report>, Option<&Report>)| {
         let (name, from, to) = (&new.or(old)?.submission, grade(old), grade(new));
+        let [earlier, decision] = [old, new].map(decisions);
+        let is_decided = new.is_some() && earlier != decision;
         if from == to {
-            return None;
+            return is_decided
+                .then(|| format!("the decision about {name} from {earlier} to {decision}"));
         }
         let mut why: Vec<String> = reasons.of_all.iter().cloned().collect();
+        if is_decided {
+            why.push(match decision.as_str() {
+                "none" => format!("a decision is taken back: {earlier}"),
+                decision => format!("a decision: {decision}"),
+            });
+        }
         let known = reasons.of_students.get(name).cloned().unwrap_or_default();
         match new {
+            Some(new) if is_decided && (new.decision.is_fixed() || new.decision.is_dropped) => {}
             Some(new) if is_term => why.extend(of_parts(old, new)),
             Some(new) => why.extend(of_reports(old, new, known)),
             None if known.is_empty() => why.push("the line leaves the tables".to_owned()),
@@ -54,13 +64,13 @@ fn identity(report: &Report) -> Identity {
 }
 
 fn grade(report: Option<&Report>) -> String {
-    match report {
-        Some(report) if report.is_final() => number(report.final_points()),
-        Some(report) if 0.0 < report.final_points() => {
-            format!("{} (not final)", number(report.final_points()))
-        }
-        _ => "none".to_owned(),
-    }
+    let so_far = report.filter(|it| 0.0 < it.final_points() && !it.decision.is_dropped);
+    let so_far = so_far.map(|it| format!("{} (not final)", number(it.final_points())));
+    report.and_then(Report::grade).or(so_far).unwrap_or("none".to_owned())
+}
+
+fn decisions(report: Option<&Report>) -> String {
+    report.filter(|it| it.has_decisions()).map_or("none".to_owned(), Report::explained_decisions)
 }
 
 fn of_reports(old: Option<&Report>, new: &Report, mut why: Vec<String>) -> Vec<String> {
@@ -98,7 +108,8 @@ fn of_parts(old: Option<&Report>, new: &Report) -> Vec<String> {
         }
     }
     let penalty = |report: &Report| number(report.score.points - report.final_points());
-    if old.map_or("0".to_owned(), penalty) != penalty(new) {
+    let is_decided = old.into_iter().chain([new]).any(Report::has_decisions);
+    if !is_decided && old.map_or("0".to_owned(), penalty) != penalty(new) {
         why.push(format!("late submissions cost {}", penalty(new)));
     }
     why

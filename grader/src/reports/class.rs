@@ -4,7 +4,7 @@ use colored::Colorize;
 use serde_json::{Value, json};
 
 use super::terminal::points;
-use super::{late_penalty_text, mixed, number, part_names};
+use super::{counts_in_average, enrolled, late_penalty_text, mixed, number, part_names};
 use crate::lab::version;
 use crate::results::{Report, Score, Status, worst_code};
 use crate::run::verdict::Verdict;
@@ -27,7 +27,8 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
             "parts": parts.collect::<Vec<_>>(),
             "roster": roster.collect::<Value>(),
             "percent_off": report.late.map(|late| late.percent_off),
-            "points_final": report.final_points(),
+            "points_final": report.shown_points(),
+            "decision": report.explained_decisions(),
         });
         scored(line, report.score)
     };
@@ -54,7 +55,8 @@ fn scored(mut of: Value, score: Score) -> Value {
 }
 
 /// The table, and notes for the instructor.
-pub(crate) fn text(reports: &[Report]) -> String {
+pub(crate) fn text(all: &[Report]) -> String {
+    let reports = &*enrolled(all);
     let parts = part_names(reports);
     let head = ["submission", "status"].into_iter().chain(parts.iter().copied());
     let head = head.chain(["total", "runs not passed"]).map(str::to_owned);
@@ -66,6 +68,15 @@ pub(crate) fn text(reports: &[Report]) -> String {
         let of_parts = parts.iter().map(|name| of_part(name).unwrap_or_default());
         let back = [points(report.score), format!("{not_passed}/{}", report.runs().count())];
         rows.push(front.into_iter().chain(of_parts).chain(back).collect());
+    }
+    if reports.iter().any(|report| {
+        report.late.is_some() || report.points_of_term.is_some() || report.has_decisions()
+    }) {
+        add_column(
+            &mut rows,
+            "final",
+            reports.iter().map(|report| report.grade().unwrap_or_default()),
+        );
     }
     if reports.iter().any(|report| !report.lateness().is_empty()) {
         add_column(&mut rows, "handed in", reports.iter().map(Report::lateness));
@@ -89,10 +100,17 @@ pub(crate) fn text(reports: &[Report]) -> String {
             text.push_str(&format!("note    {name}: {remark}\n"));
         }
     }
+    for report in all.iter().filter(|report| report.has_decisions()) {
+        text.push_str(&format!(
+            "decided {}: {}\n",
+            report.submission,
+            report.explained_decisions()
+        ));
+    }
     if reports.iter().any(|report| report.interrupted) {
         text.push_str("note    interrupted; the same command continues where this one stopped\n");
     }
-    let judged = || reports.iter().filter(|report| report.status.has_points());
+    let judged = || reports.iter().filter(|report| counts_in_average(report));
     let count = judged().count();
     let points = judged().map(Report::final_points);
     let average = points.fold(0.0, |sum, points| sum + points) / count.max(1) as f64;

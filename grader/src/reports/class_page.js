@@ -38,7 +38,7 @@ function submissionRow(submission) {
   const { name, status, message, points, lateness, points_undecided: undecided } = submission;
   const report = make("a", { href: `./${encodeURIComponent(name)}/report.html`, title: name }, name);
   const undecidedText = undecided ? ` (${number(undecided)} undecided)` : "";
-  const pointsText = number(points) + (lateness ? " (late)" : "") + undecidedText;
+  const pointsText = (points === null ? "excused" : number(points)) + (lateness ? " (late)" : "") + undecidedText;
   const cells = submission.tests.map((passes, at) => {
     const leftOut = passes.left_out ? `, ${passes.left_out} undecided` : "";
     const runs = `${passes.passed} of ${counted(passes.counted, "run")} passed${leftOut}`;
@@ -110,7 +110,7 @@ function showTable() {
 }
 
 /// The points of every submission that the grader could judge.
-const judged = submissions.filter(({ status }) => !["not graded", "no submission", "not matched"].includes(status)).map(({ points }) => points);
+const judged = submissions.filter(({ counts }) => counts).map(({ points }) => points);
 
 function showHistogram() {
   const widths = [1, 2, 5, 10, 25, 50, 100, 250, 500];

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::{late_penalty_text, mixed, roster_columns};
+use super::{counts_in_average, late_penalty_text, mixed, roster_columns};
 use crate::results::{Passes, Report};
 use crate::run::report::RunReport;
 
@@ -39,7 +39,8 @@ fn class(reports: &[Report]) -> Value {
             }
         }
     }
-    let mut marks: Vec<(&str, Mark)> = vec![("handed in", Report::lateness)];
+    let mut marks: Vec<(&str, Mark)> =
+        vec![("decision", Report::explained_decisions), ("handed in", Report::lateness)];
     marks.retain(|(_, mark)| reports.iter().any(|report| !mark(report).is_empty()));
     let columns = Columns { parts, roster: roster_columns(reports), marks };
     let headings = columns.roster.iter().chain(columns.marks.iter().map(|(heading, _)| heading));
@@ -71,7 +72,8 @@ fn submission(report: &Report, columns: &Columns<'_>) -> Value {
         "status": report.status.name(),
         "message": report.message,
         "roster": roster.collect::<Vec<_>>(),
-        "points": report.final_points(),
+        "points": report.shown_points(),
+        "counts": counts_in_average(report),
         "lateness": late_penalty_text(report),
         "points_undecided": report.score.points_undecided,
         "tests": passes.collect::<Vec<_>>(),

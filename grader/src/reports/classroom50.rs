@@ -14,8 +14,7 @@ pub(crate) fn result(report: &Report, variable: impl Fn(&str) -> Option<String>)
     let classroom = variable("CLASSROOM")?;
     let tests =
         || report.parts.iter().flat_map(|part| part.tests.iter().map(move |test| (part, test)));
-    let points = tests()
-        .map(|(_, test)| (report.after_late_penalty(test.score.points), test.score.points_max));
+    let points = tests().map(|(_, test)| (report.final_share(test.score), test.score.points_max));
     let scores = whole(points);
     let lines = tests().zip(&scores).map(|((part, test), score)| {
         json!({
@@ -38,6 +37,12 @@ pub(crate) fn result(report: &Report, variable: impl Fn(&str) -> Option<String>)
         "max-score": report.score.points_max,
         "tests": lines.collect::<Vec<_>>(),
     }))
+}
+
+/// The value that a variable had when an earlier file was written.
+pub(crate) fn variable_in(earlier: &Value, name: &str) -> Option<String> {
+    let field = name.split('_').next()?.to_lowercase();
+    earlier[field].as_str().map(str::to_owned)
 }
 
 /// Rounds the points of tests, each with its maximum, so that the sum is also correct: each test gets

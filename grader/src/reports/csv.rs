@@ -7,7 +7,7 @@ use crate::results::Report;
 use crate::support::text::without_formula;
 
 /// The grader's own columns, apart from those of the parts.
-const OWN: [&str; 11] = [
+const OWN: [&str; 12] = [
     "submission",
     "status",
     "total",
@@ -19,17 +19,21 @@ const OWN: [&str; 11] = [
     "unchecked_rules",
     "grader_note",
     "grader_lateness",
+    "grader_decision",
 ];
 
 pub(crate) fn table(reports: &[Report]) -> String {
     let parts = part_names(reports);
     let of_roster = roster_columns(reports);
-    let has_late_policy = reports.iter().any(|it| it.late.is_some() || it.points_of_term.is_some());
+    let has_final = reports
+        .iter()
+        .any(|it| it.late.is_some() || it.points_of_term.is_some() || it.has_decisions());
     let unchecked = |report: &Report| Vec::from_iter(report.unchecked_rules()).join(" ");
     let mut remarks = vec![
         ("unchecked_rules", reports.iter().map(unchecked).collect()),
         ("grader_note", mixed::notes(reports)),
         ("grader_lateness", reports.iter().map(Report::lateness).collect()),
+        ("grader_decision", reports.iter().map(Report::explained_decisions).collect()),
     ];
     remarks.retain(|(_, cells)| cells.iter().any(|cell| !cell.is_empty()));
 
@@ -39,7 +43,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
     // These columns come last, so that a script that counts columns still reads the right ones.
     let headings = roster_headings(reports);
     head.extend(headings.iter().map(String::as_str));
-    if has_late_policy {
+    if has_final {
         head.extend(["percent_off", "final"]);
     }
     head.extend(remarks.iter().map(|(heading, _)| heading));
@@ -56,9 +60,12 @@ pub(crate) fn table(reports: &[Report]) -> String {
             report.message.lines().next().unwrap_or_default().to_owned(),
         ]);
         cells.extend(of_roster.iter().map(|column| report.enrolled(column).to_owned()));
-        if has_late_policy {
+        if has_final {
             let percent_off = report.late.map(|late| late.percent_off.to_string());
-            cells.extend([percent_off.unwrap_or_default(), number(report.final_points())]);
+            cells.extend([
+                percent_off.unwrap_or_default(),
+                report.shown_points().map(number).unwrap_or_default(),
+            ]);
         }
         cells.extend(remarks.iter().map(|(_, column)| column[at].clone()));
         rows.push(cells);

@@ -6,23 +6,53 @@ use std::path::Path;
 use lab_picture::Picture;
 use serde::Serialize;
 
-use super::{autolab, class, class_page, classroom50, csv, gradescope, junit, mixed, student};
+use super::{
+    autolab, class, class_page, classroom50, csv, enrolled, gradescope, junit, mixed, student,
+};
 use crate::error::GradeError;
-use crate::results::Report;
 use crate::results::ledger::Transaction;
-use crate::support::files::write_bytes;
+use crate::results::{self, Report};
+use crate::support::files::{remove, write_bytes};
 
 const PAGE: &str = "report.html";
+/// The decision that the files of a student show.
+const SHOWN_DECISION: &str = ".decision";
 
 /// Writes the report about one submission in every format.
 pub(crate) fn write_submission(report: &Report, folder: &Path) -> Result<(), GradeError> {
     write_json(report, &folder.join("grading.json"))?;
+    write_views(report, folder)
+}
+
+fn is_outdated(report: &Report, folder: &Path) -> bool {
+    let shown = fs::read_to_string(folder.join(SHOWN_DECISION)).unwrap_or_default();
+    shown != report.explained_decisions() || !folder.join(PAGE).exists()
+}
+
+fn write_again(report: &Report, folder: &Path) -> Result<(), GradeError> {
+    // In format 1, `grading.json` has the results themselves.
+    if results::read(folder, drop)?.is_scored {
+        write_views(report, folder)
+    } else {
+        write_submission(report, folder)
+    }
+}
+
+fn write_views(report: &Report, folder: &Path) -> Result<(), GradeError> {
+    match report.explained_decisions().as_str() {
+        "" => remove(&folder.join(SHOWN_DECISION))?,
+        decision => write_text(decision, &folder.join(SHOWN_DECISION))?,
+    }
     write_json(&gradescope::results(report), &folder.join("results.json"))?;
     write_for_student(report, folder)?;
     write_text(&junit::document(report), &folder.join("junit.xml"))?;
     write_text(&(autolab::line(report) + "\n"), &folder.join("autolab.json"))?;
-    match classroom50::result(report, |name| std::env::var(name).ok()) {
-        Some(result) => write_json(&result, &folder.join("classroom50.json")),
+    let path = folder.join("classroom50.json");
+    let earlier = serde_json::from_slice(&fs::read(&path).unwrap_or_default()).unwrap_or_default();
+    let variable =
+        |name: &str| std::env::var(name).ok().or(classroom50::variable_in(&earlier, name));
+    match classroom50::result(report, variable) {
+        Some(result) => write_json(&result, &path),
         None => Ok(()),
     }
 }
@@ -32,14 +62,11 @@ pub(crate) fn write_for_student(report: &Report, folder: &Path) -> Result<(), Gr
     write_text(&student::page(report), &folder.join(PAGE))
 }
 
-/// The class page has links to the students' pages, and earlier releases wrote none.
-pub(crate) fn write_missing_pages(
-    ledger: &mut Transaction,
-    reports: &[Report],
-) -> Result<(), GradeError> {
+/// Brings the files of each student up to date. Earlier releases wrote no page.
+pub(crate) fn refresh(ledger: &mut Transaction, reports: &[Report]) -> Result<(), GradeError> {
     for report in reports {
-        if !ledger.path(&report.submission).join(PAGE).exists() {
-            write_text(&student::page(report), &ledger.edit(&report.submission)?.join(PAGE))?;
+        if is_outdated(report, &ledger.path(&report.submission)) {
+            write_again(report, &ledger.edit(&report.submission)?)?;
         }
     }
     Ok(())
@@ -60,18 +87,19 @@ pub(crate) fn write_tables(
     Ok(mixed::sentences(reports).into_iter().chain(csv::renamed_columns(reports)).collect())
 }
 
-/// Writes the tables and the missing pages for the copy of a deadline in a term.
+/// Writes the tables and the outdated reports for the copy of a deadline in a term.
 pub(crate) fn write_deadline(reports: &[Report], folder: &Path) -> Result<(), GradeError> {
     for report in reports {
-        let page = folder.join(&report.submission).join(PAGE);
-        if !page.exists() {
-            write_text(&student::page(report), &page)?;
+        let own = folder.join(&report.submission);
+        if is_outdated(report, &own) {
+            write_again(report, &own)?;
         }
     }
     tables(reports).iter().try_for_each(|(name, text)| write_text(text, &folder.join(name)))
 }
 
 fn tables(reports: &[Report]) -> [(&'static str, String); 3] {
+    let reports = &*enrolled(reports);
     [
         ("summary.json", json(&class::summary(reports))),
         ("scores.csv", csv::table(reports)),

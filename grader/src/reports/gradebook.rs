@@ -44,8 +44,8 @@ pub(crate) fn remove(ledger: &mut Transaction) -> Result<(), GradeError> {
 
 /// The final points, by the students' IDs.
 pub(crate) fn final_points(reports: &[Report]) -> BTreeMap<&str, String> {
-    let graded = reports.iter().filter(|report| report.is_final());
-    graded.filter_map(|it| Some((it.id()?.as_str(), number(it.final_points())))).collect()
+    let graded = reports.iter().filter(|report| !report.decision.is_excused());
+    graded.filter_map(|it| Some((it.id()?.as_str(), it.grade()?))).collect()
 }
 
 /// A grade in the form in which the grader writes points.

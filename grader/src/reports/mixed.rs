@@ -49,13 +49,17 @@ fn points(report: &Report) -> String {
     format!("{} points for {}", report.score.points_max, parts.join(" "))
 }
 
+fn is_compared(report: &Report) -> bool {
+    !report.status.is_absent() && !report.decision.is_dropped && !report.has_excused_deadline()
+}
+
 /// For each report, how it differs from most others. Empty if it does not.
 pub(crate) fn notes(reports: &[Report]) -> Vec<String> {
     let mut notes = vec![Vec::new(); reports.len()];
     let bases = BASES.map(|basis| (basis, false)).into_iter().chain(DETAILS.map(|it| (it, true)));
     for (Basis { name, key, words }, is_detail) in bases {
         let mut groups = BTreeMap::<String, Vec<usize>>::new();
-        for (at, report) in reports.iter().enumerate().filter(|(_, it)| !it.status.is_absent()) {
+        for (at, report) in reports.iter().enumerate().filter(|(_, it)| is_compared(it)) {
             groups.entry(key(report)).or_default().push(at);
         }
         let mut groups: Vec<Vec<usize>> = groups.into_values().collect();

@@ -21,16 +21,12 @@ pub(crate) mod statistics;
 mod student;
 pub(crate) mod terminal;
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
 use crate::results::{Cost, Passes, Report, TestReport};
-
-/// Writes a number with at most two decimals, and without zeros at its end.
-pub(crate) fn number(points: f64) -> String {
-    let text = format!("{points:.2}");
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
-}
+pub(crate) use crate::support::text::number;
 
 /// For example `1 test`, or `2.5 points`.
 pub(crate) fn counted(count: impl Display, thing: &str) -> String {
@@ -54,6 +50,19 @@ pub(crate) fn part_names<'a>(reports: impl IntoIterator<Item = &'a Report>) -> B
     reports.into_iter().flat_map(|report| &report.parts).map(|part| part.part.as_str()).collect()
 }
 
+/// The reports without those of dropped students.
+pub(crate) fn enrolled(reports: &[Report]) -> Cow<'_, [Report]> {
+    if reports.iter().any(|report| report.decision.is_dropped) {
+        reports.iter().filter(|report| !report.decision.is_dropped).cloned().collect()
+    } else {
+        Cow::Borrowed(reports)
+    }
+}
+
+fn counts_in_average(report: &Report) -> bool {
+    (report.status.has_points() || report.grade().is_some()) && !report.decision.is_excused()
+}
+
 fn roster_columns(reports: &[Report]) -> Vec<&str> {
     let mut columns = Vec::new();
     for cell in reports.iter().flat_map(|report| &report.roster) {
@@ -70,7 +79,10 @@ fn late_penalty_text(report: &Report) -> Option<String> {
     if report.is_incomplete || !report.status.has_points() {
         return None;
     }
-    let points = number(report.final_points());
+    if report.decision.is_fixed() || !report.deadline_decisions.is_empty() {
+        return None;
+    }
+    let points = number(report.computed_points());
     if report.points_of_term.is_some_and(|left| left + 1e-9 < report.score.points) {
         return Some(format!("Late submissions leave {points} points"));
     }

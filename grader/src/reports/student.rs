@@ -185,6 +185,23 @@ pub(crate) fn summary(report: &Report) -> String {
 
 /// The result in one or two lines.
 pub(crate) fn headline(report: &Report) -> String {
+    if !report.has_decisions() {
+        return outcome_of_runs(report);
+    }
+    let grade = match report.shown_points() {
+        Some(points) => {
+            format!("Final grade: {} of {} points. ", number(points), report.score.points_max)
+        }
+        None => String::new(),
+    };
+    let decisions = report.decisions_in(ToString::to_string);
+    format!(
+        "{grade}Your instructor has decided: {decisions}. The tests: {}",
+        outcome_of_runs(report)
+    )
+}
+
+fn outcome_of_runs(report: &Report) -> String {
     let score = report.score;
     match report.status {
         Status::Graded => {

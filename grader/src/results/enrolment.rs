@@ -1,4 +1,4 @@
-//! The student of a report: the row of the roster, the upload, and the late penalty.
+//! The student of a report: the row of the roster, the upload, and how late it is.
 
 use super::report::Report;
 use crate::students::intake::Upload;
@@ -9,15 +9,6 @@ impl Report {
     pub(crate) fn enrolled(&self, column: &str) -> &str {
         let cell = self.roster.iter().find(|cell| cell.column == column);
         cell.map_or("", |cell| &cell.value)
-    }
-
-    /// The points that remain of `points` after the penalty for a late hand-in.
-    pub(crate) fn after_late_penalty(&self, points: f64) -> f64 {
-        points * f64::from(100 - self.late.map_or(0, |late| late.percent_off)) / 100.0
-    }
-
-    pub(crate) fn final_points(&self) -> f64 {
-        self.points_of_term.unwrap_or(self.after_late_penalty(self.score.points))
     }
 
     pub(crate) fn upload(&self) -> Option<&Upload> {
@@ -39,8 +30,9 @@ impl Report {
         let cell = self.roster.iter().find(|cell| letters(&cell.column) == "dayslate");
         let of_cell = cell.and_then(|cell| decimal(&cell.value)).map(|days| days.ceil() as u32);
         let own = self.student.as_ref().and_then(|student| student.days_late);
-        // With a time, the penalty may come from the deadline, and not from a roster.
-        let penalty = if self.handed_in().is_none() { self.late } else { None };
+        // A penalty can also come from a deadline or from a decision.
+        let is_from_roster = self.handed_in().is_none() && self.decision.days_late.is_none();
+        let penalty = if is_from_roster { self.late } else { None };
         own.or(penalty.map(|late| late.days)).or(of_cell)
     }
 
@@ -50,6 +42,9 @@ impl Report {
 
     /// The time of the upload and how late it is, as far as these are known.
     pub(crate) fn lateness(&self) -> String {
+        if !self.late_deadlines.is_empty() {
+            return self.late_deadlines.join("; ");
+        }
         let of_roster = self.days_late();
         let late = match self.late.map(|late| late.days).or(of_roster) {
             _ if self.status.is_absent() => None,

@@ -11,9 +11,12 @@
 //! these.
 
 mod causes;
+mod decision;
+mod decisions;
 mod enrolment;
 mod file;
 mod format_1;
+mod grade;
 pub(crate) mod ledger;
 mod report;
 mod reports;
@@ -26,6 +29,7 @@ mod term;
 mod workplace;
 
 pub(crate) use causes::{Cause, Cost};
+pub(crate) use decisions::Decisions;
 pub(crate) use file::{Entry, FILE, Head, Log, LoggedRun, latest, read, write};
 pub(crate) use report::{PartReport, Report, Score, TestReport, worst_code};
 pub(crate) use reports::{PICTURES, SOURCES, report, reports};

@@ -7,6 +7,7 @@ use std::time::Instant;
 use lab_record::Clock;
 use serde::{Deserialize, Serialize};
 
+use super::decision::Decision;
 use super::score::{Passes, test_share};
 use super::status::Status;
 use crate::exit_code;
@@ -80,9 +81,23 @@ pub(crate) struct Report {
     /// A hash of the instructor's hidden tests, if there are any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) hidden_tests: Option<String>,
-    /// For several deadlines with a late policy: the points that all penalties leave.
+    /// For a term with a late policy or with decisions: the sum of the final grades.
     #[serde(skip)]
     pub(crate) points_of_term: Option<f64>,
+    /// For a term: the decisions about its deadlines, and its late uploads in words.
+    #[serde(skip)]
+    pub(crate) deadline_decisions: Vec<(String, Decision)>,
+    #[serde(skip)]
+    pub(crate) late_deadlines: Vec<String>,
+    /// For a deadline in a term: its name.
+    #[serde(skip)]
+    pub(crate) deadline: String,
+    /// No log has it. It comes from the table of decisions.
+    #[serde(skip_deserializing, skip_serializing_if = "Decision::is_empty")]
+    pub(crate) decision: Decision,
+    /// The final points, if there is a decision.
+    #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
+    pub(super) points_final: Option<f64>,
     /// When the grading of a single submission began. If several were graded together, each has the
     /// time of its own runs. `None` if the report was read from a log.
     #[serde(skip)]
@@ -358,7 +373,9 @@ impl Report {
 /// The exit code for many submissions: that of the worst one. It says that submissions do not
 /// compile only if none of them compiles.
 pub(crate) fn worst_code(reports: &[Report]) -> u8 {
-    let codes = || reports.iter().filter(|it| !it.status.is_absent()).map(|it| it.exit_code);
+    let code =
+        |it: &Report| if it.decision.is_dropped { exit_code::ALL_PASSED } else { it.exit_code };
+    let codes = || reports.iter().filter(|it| !it.status.is_absent()).map(code);
     if codes().any(|code| code == exit_code::INTERRUPTED) {
         return exit_code::INTERRUPTED;
     }

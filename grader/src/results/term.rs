@@ -2,9 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use super::decision::{Decision, Ruling};
 use super::report::{Report, Score, worst_code};
 use super::status::Status;
 use crate::run::report::PictureLink;
+use crate::students::student::Student;
+use crate::support::text::{letters, number};
 
 impl Report {
     /// The report of a student who is not among the results of this report's deadline.
@@ -17,6 +20,8 @@ impl Report {
         report.roster.clear();
         report.late = None;
         report.student = None;
+        report.decision = Decision::default();
+        report.points_final = None;
         report.finish(false);
         report
     }
@@ -31,56 +36,109 @@ impl Report {
         }
     }
 
-    /// One report of those that a student has, each with the name of its deadline. If several have a
-    /// test, the last submission counts for it.
-    pub(crate) fn of_term(name: String, mut deadlines: Vec<(&str, Report)>) -> Self {
-        keep_each_test_once(&mut deadlines);
-        let reports: Vec<Report> = deadlines.iter().map(|(_, report)| report.clone()).collect();
-        let mut term = reports.last().cloned().unwrap_or_default();
-        if let Some(listed) = reports.iter().rfind(|report| !report.roster.is_empty()) {
-            term.roster.clone_from(&listed.roster);
-            term.student.clone_from(&listed.student);
+    /// One report of those that a student has at the deadlines. If several have a test, the last
+    /// submission counts for it.
+    pub(crate) fn of_term(name: String, mut deadlines: Vec<Report>) -> Self {
+        let mut term = Report::empty_term(name, &deadlines);
+        let shares = keep_each_test_once(&mut deadlines);
+        if deadlines.iter().any(|report| report.late.is_some() || report.has_decisions()) {
+            term.points_of_term = Some(shares.iter().sum());
         }
-        // It belongs to one deadline.
-        term.roster.retain(|cell| crate::support::text::letters(&cell.column) != "dayslate");
-        let has = |status: &Status| reports.iter().any(|report| report.status == *status);
+        let counting = || deadlines.iter().filter(|it| !it.parts.is_empty());
+        let has = |status: &Status| counting().any(|report| report.status_in_term() == *status);
         let open = [Status::NotGraded, Status::NotBegun, Status::NotMatched];
         let judged = [Status::Graded, Status::DoesNotCompile, Status::Refused];
         term.status = open.into_iter().chain(judged).find(has).unwrap_or(Status::NotSubmitted);
-        term.submission = name;
-        term.exit_code = worst_code(&reports);
-        term.interrupted = reports.iter().any(|report| report.interrupted);
-        term.is_incomplete = reports.iter().any(|report| report.is_incomplete);
-        term.runs_planned = reports.iter().map(|report| report.runs_planned).sum();
-        term.late = None;
-        // Each deadline has its own, and its table says if they are mixed.
-        (term.late_policy, term.secret) = (None, None);
-        if reports.iter().any(|report| report.late.is_some()) {
-            term.points_of_term = Some(reports.iter().map(Report::final_points).sum());
+        term.is_incomplete = counting().any(|it| it.is_incomplete && !it.decision.is_fixed());
+        term.message = Vec::from_iter(counting().filter_map(Report::message_in_term)).join("; ");
+
+        deadlines.into_iter().for_each(|deadline| term.add_deadline(deadline));
+        if term.parts.is_empty() && term.has_excused_deadline() {
+            term.decision.grade = Some(Ruling::Excused);
         }
-        term.parts.clear();
-        term.remarks.clear();
-        let mut messages = Vec::new();
-        for (deadline, report) in deadlines {
-            match (report.status, report.message.lines().next()) {
-                (Status::Graded, None) => {}
-                (Status::Graded, Some(message)) => messages.push(format!("{deadline}: {message}")),
-                (status, _) => messages.push(format!("{deadline}: {}", status.name())),
-            }
-            let late = report.late.filter(|late| 0 < late.percent_off).map(|late| late.to_string());
-            let remarks = late.iter().chain(&report.remarks);
-            term.remarks.extend(remarks.map(|remark| format!("{deadline}: {remark}")));
-            for part in report.parts {
-                match term.parts.iter_mut().find(|known| known.part == part.part) {
-                    Some(known) => known.tests.extend(part.tests),
-                    None => term.parts.push(part),
-                }
-            }
-        }
-        term.message = messages.join("; ");
         term.parts.sort_by(|one, other| one.part.cmp(&other.part));
         term.add_up();
         term
+    }
+
+    /// The facts that belong to no single deadline.
+    fn empty_term(name: String, deadlines: &[Report]) -> Self {
+        let mut term = deadlines.last().map(Report::without_submission).unwrap_or_default();
+        let listed = deadlines.iter().rfind(|report| !report.roster.is_empty());
+        if let Some(Report { roster, student, .. }) = listed {
+            term.roster.clone_from(roster);
+            term.roster.retain(|cell| letters(&cell.column) != "dayslate");
+            term.student = student.clone().map(|it| Student {
+                id: it.id,
+                name: it.name,
+                ..Student::default()
+            });
+        }
+        term.submission = name;
+        term.exit_code = worst_code(deadlines);
+        term.interrupted = deadlines.iter().any(|report| report.interrupted);
+        term.runs_planned = deadlines.iter().map(|report| report.runs_planned).sum();
+        // Each deadline has its own, and its table says if they are mixed.
+        (term.late_policy, term.secret) = (None, None);
+        term.deadline.clear();
+        term.parts.clear();
+        term
+    }
+
+    /// Among deadlines with the same test, the last one with the lowest rank counts: a submission or
+    /// decided points, then an excuse, then nothing.
+    pub(crate) fn rank_in_term(&self) -> impl Ord + use<> {
+        (self.status_in_term().is_absent(), self.decision.is_excused())
+    }
+
+    fn status_in_term(&self) -> Status {
+        if !self.status.has_points() && self.grade().is_some() {
+            Status::Graded
+        } else {
+            self.status
+        }
+    }
+
+    fn message_in_term(&self) -> Option<String> {
+        let message = if self.status == Status::Graded {
+            self.message.lines().next()?
+        } else {
+            self.status.name()
+        };
+        Some(format!("{}: {message}", self.deadline))
+    }
+
+    fn add_deadline(&mut self, report: Report) {
+        let deadline = &report.deadline;
+        self.decision.is_dropped |= report.decision.is_dropped;
+        if report.parts.is_empty() && !report.decision.is_excused() {
+            if let Some(grade) = report.points_final.map(number) {
+                self.remarks.push(format!(
+                    "{deadline}: a later deadline replaces the decided {grade} points"
+                ));
+            }
+            return;
+        }
+        if report.has_decisions() {
+            self.deadline_decisions.push((deadline.clone(), report.decision.clone()));
+        }
+        if !report.lateness().is_empty() {
+            self.late_deadlines.push(format!("{deadline}: {}", report.lateness()));
+        }
+        let is_fixed = report.decision.is_fixed();
+        let late =
+            report.late.filter(|late| 0 < late.percent_off && !is_fixed).map(|it| it.to_string());
+        self.remarks
+            .extend(late.iter().chain(&report.remarks).map(|it| format!("{deadline}: {it}")));
+        for mut part in report.parts {
+            if is_fixed {
+                part.tests.iter_mut().for_each(|test| test.score.points_undecided = 0.0);
+            }
+            match self.parts.iter_mut().find(|known| known.part == part.part) {
+                Some(known) => known.tests.extend(part.tests),
+                None => self.parts.push(part),
+            }
+        }
     }
 
     fn add_up(&mut self) {
@@ -92,14 +150,18 @@ impl Report {
     }
 }
 
-fn keep_each_test_once(deadlines: &mut [(&str, Report)]) {
-    let mut reports: Vec<&mut Report> = deadlines.iter_mut().rev().map(|(_, it)| it).collect();
-    reports.sort_by_key(|report| report.status.is_absent());
-    let mut seen = BTreeSet::new();
+/// Returns the final points of the tests that each deadline keeps. An excused one keeps none.
+fn keep_each_test_once(deadlines: &mut [Report]) -> Vec<f64> {
+    let mut reports: Vec<&mut Report> = deadlines.iter_mut().rev().collect();
+    reports.sort_by_key(|report| report.rank_in_term());
+    let (mut seen, mut shares) = (BTreeSet::new(), Vec::new());
     for report in reports {
+        let counts = !report.decision.is_excused();
         for part in &mut report.parts {
-            part.tests.retain(|test| seen.insert((part.part.clone(), test.test.clone())));
+            part.tests.retain(|test| seen.insert((part.part.clone(), test.test.clone())) && counts);
         }
+        shares.push(report.final_share(Score::sum(report.tests().map(|test| test.score))));
         report.add_up();
     }
+    shares
 }

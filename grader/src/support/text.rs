@@ -61,6 +61,12 @@ pub(crate) fn decimal(text: &str) -> Option<f64> {
     text.trim().replace(',', ".").parse().ok().filter(|number: &f64| number.is_finite())
 }
 
+/// Writes a number with at most two decimals, and without zeros at its end.
+pub(crate) fn number(points: f64) -> String {
+    let text = format!("{points:.2}");
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
+}
+
 /// If a spreadsheet would read the cell as a formula, it begins with a quote.
 pub(crate) fn without_formula(cell: &str) -> String {
     let is_formula = cell.starts_with(['=', '+', '-', '@', '\t']) && cell.parse::<f64>().is_err();

@@ -52,8 +52,20 @@ pub(crate) enum Command {
     Mutants(MutantsArgs),
     Replay(ReplayArgs),
     Handout(HandoutArgs),
+    Decide(DecideArgs),
     Undo(UndoArgs),
     History(HistoryArgs),
+}
+
+/// Applies your edits of DIR/decisions.csv to all tables, reports and gradebooks.
+///
+/// A row names a student, and sets the points, an adjustment, an excuse, the attempt that counts or the days
+/// late, or drops the student. docs/decisions.md describes the table.
+#[derive(Debug, Args)]
+pub(crate) struct DecideArgs {
+    /// The folder of results
+    #[arg(value_name = "DIR")]
+    pub(crate) results: PathBuf,
 }
 
 /// Takes back the last command in a folder of results, with its settings.
@@ -261,7 +273,7 @@ impl Cli {
             Some(Command::Merge(args)) => args.place.find_framework(),
             Some(Command::Mutants(args)) => args.place.find_framework(),
             Some(Command::Handout(args)) => args.place.find_framework(),
-            Some(Command::Undo(_) | Command::History(_)) => Ok(()),
+            Some(Command::Decide(_) | Command::Undo(_) | Command::History(_)) => Ok(()),
         }
     }
 }

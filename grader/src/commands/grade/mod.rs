@@ -14,6 +14,7 @@ pub(crate) mod runs;
 mod setting;
 pub(crate) mod submission;
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 use std::sync::Arc;
@@ -142,19 +143,12 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let (students, built_count) =
         grade_groups(&groups, &setting, &mut builder, &runner, is_roster_old)?;
     let shown = students.iter().filter(|it| !is_one || !it.report.status.is_absent());
-    let mut reports: Vec<Report> = shown.map(|student| student.report.clone()).collect();
-    reports.sort_by(|one, other| one.submission.cmp(&other.submission));
-    print::out(class::text(&reports));
-    if let Some(cpu) = cpu_text(&runner, built_count) {
-        say!("{cpu}");
-    }
-    if args.autolab
-        && let Some(report) = reports.iter().find(|report| !report.status.is_absent())
-    {
-        say!("{}", autolab::line(report));
-    }
+    let mut shown: BTreeMap<String, Report> =
+        shown.map(|it| (it.entry.name.clone(), it.report.clone())).collect();
+    let cpu = cpu_text(&runner, built_count);
     // Points so far are better than none, and an autograder with a time limit reads them.
     if interrupted() && before.iter().any(Report::is_final) {
+        print_table(args, shown, cpu);
         remark!("note    no result in `{}` has changed; the finished runs are kept", out.display());
         return Ok(exit_code::INTERRUPTED);
     }
@@ -165,12 +159,31 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     roster.map_or(Ok(()), |roster| ledger.write(ROSTER, &roster.bytes))?;
     outdated.iter().try_for_each(|name| ledger.remove(name))?;
     let outcome = changes::include(students, ledger)?;
-    publish::publish(
-        ledger,
-        &before,
-        Outcome { brings_roster: true, overwrites: args.overwrite, ..outcome },
-    )?;
-    Ok(results::worst_code(&reports))
+    let outcome = Outcome { brings_roster: true, overwrites: args.overwrite, ..outcome };
+    let published = publish::publish(ledger, &before, outcome)?;
+    for report in &published.reports {
+        if let Some((name, own)) = shown.remove_entry(&report.submission) {
+            shown.insert(name, own.decided(&report.decision));
+        }
+    }
+    let code = print_table(args, shown, cpu);
+    published.tell();
+    Ok(code)
+}
+
+/// Prints the students that this command has graded, and returns their exit code.
+fn print_table(args: &GradeArgs, reports: BTreeMap<String, Report>, cpu: Option<String>) -> u8 {
+    let reports: Vec<Report> = reports.into_values().collect();
+    print::out(class::text(&reports));
+    if let Some(cpu) = cpu {
+        say!("{cpu}");
+    }
+    if args.autolab
+        && let Some(report) = reports.iter().find(|report| !report.status.is_absent())
+    {
+        say!("{}", autolab::line(report));
+    }
+    results::worst_code(&reports)
 }
 
 /// Builds and runs the upload of each group. Also returns the number of builds.

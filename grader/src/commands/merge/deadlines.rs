@@ -13,8 +13,8 @@ use crate::error::GradeError;
 use crate::lab::points::part_of;
 use crate::reports::gradebook::{self, Gradebook, Sheet};
 use crate::reports::{files, part_names};
-use crate::results::Report;
 use crate::results::ledger::{COLUMN, DEADLINES, OFFERS, OVERWRITTEN, Offers, ROSTER, Transaction};
+use crate::results::{Decisions, Report};
 use crate::students::identity::{Identity, Key, Match, Proof, identify};
 use crate::students::intake::{FreeNames, folder_name, stem};
 use crate::students::lms::Lms;
@@ -52,6 +52,15 @@ pub(super) fn folders_in(deadlines: &Path) -> Vec<PathBuf> {
     folders.filter(|folder| folder.join("scores.csv").exists()).collect()
 }
 
+impl Deadline {
+    /// With the decisions of its own folder.
+    pub(crate) fn reports(&self) -> Vec<Report> {
+        let mut reports = self.shares.reports();
+        reports.iter_mut().for_each(|report| report.deadline.clone_from(&self.name));
+        reports
+    }
+}
+
 impl Term {
     /// Reads the `deadlines` of a term. `None` if there are none.
     pub(crate) fn read(deadlines: &Path) -> Result<Option<Self>, GradeError> {
@@ -77,12 +86,13 @@ impl Term {
         Ok(Term { deadlines })
     }
 
-    pub(crate) fn join(&self) -> Joined {
+    /// Applies the decisions of the term about its deadlines, but not those about the total.
+    pub(crate) fn join(&self, decisions: &mut Decisions) -> Joined {
         // For each student, the report of each deadline so far.
         let mut students: Vec<Vec<Option<Report>>> = Vec::new();
         let (mut blanks, mut notes) = (Vec::new(), Vec::new());
         for (number, deadline) in self.deadlines.iter().enumerate() {
-            let reports = deadline.shares.reports();
+            let reports = decisions.apply(deadline.reports());
             let graded = reports.iter().find(|report| !report.status.is_absent());
             blanks.push(graded.map(Report::without_submission).unwrap_or_default());
             let new: Vec<Identity> = reports.iter().map(|report| identity([report])).collect();
@@ -115,8 +125,8 @@ impl Term {
             }
             let all =
                 student.into_iter().zip(&blanks).map(|(it, blank)| it.unwrap_or(blank.clone()));
-            let deadlines = self.deadlines.iter().map(|deadline| deadline.name.as_str());
-            reports.push(Report::of_term(name, deadlines.zip(all).collect()));
+
+            reports.push(Report::of_term(name, all.collect()));
         }
         if !unknown.is_empty() {
             let names = some_of(&unknown);
@@ -144,8 +154,10 @@ impl Term {
         ledger: &mut Transaction,
         before: &[Report],
         outcome: &Outcome,
+        decisions: &mut Decisions,
     ) -> Result<(Vec<Report>, Vec<String>), GradeError> {
-        let Joined { reports, notes } = self.join();
+        let Joined { reports, notes } = self.join(decisions);
+        let reports = decisions.apply(reports);
         before.iter().try_for_each(|report| ledger.remove(&report.submission))?;
         for report in &reports {
             let folder = ledger.replace(&report.submission)?;

@@ -12,7 +12,7 @@ use crate::reports::{class, files, mixed};
 use crate::results::ledger::{
     COLUMN, DEADLINES, Lock, OFFERS, OVERWRITTEN, ROSTER, SETTINGS, Transaction,
 };
-use crate::results::{self, Report};
+use crate::results::{self, Decisions, Report};
 use crate::students::roster::Roster;
 use crate::support::print::{self, remark};
 
@@ -25,7 +25,7 @@ pub(super) fn merge_gradings(args: &MergeArgs) -> Result<u8, GradeError> {
             let (reports, mut notes) = match term.deadlines.as_slice() {
                 [only] => (only.shares.reports(), Vec::new()),
                 _ => {
-                    let joined = term.join();
+                    let joined = term.join(&mut Decisions::default());
                     (joined.reports, joined.notes)
                 }
             };
@@ -86,7 +86,7 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>,
         let own = Roster::kept_at(&ledger.path(ROSTER))?;
         publish::name_column(ledger, own.as_ref().or(term.last_roster()), wanted)?;
     }
-    publish::publish(ledger, &before, outcome)
+    Ok(publish::publish(ledger, &before, outcome)?.tell())
 }
 
 /// The results of one deadline must not be written over those of another.

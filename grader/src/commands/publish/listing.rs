@@ -1,10 +1,12 @@
 //! Lists the changes that no comparison of two reports shows.
 
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::error::GradeError;
+use crate::reports::number;
 use crate::results::Report;
 use crate::results::ledger::{COLUMN, SETTINGS, Settings, Transaction};
 use crate::students::intake::shown;
@@ -43,8 +45,43 @@ pub(super) fn deleted_lines(folder: &Path, before: &[Report]) -> Vec<String> {
     let sentence = |line: &serde_json::Value| {
         let name = line["submission"].as_str().filter(|name| !known.contains(name))?;
         let points = line["points_final"].as_f64().or(line["points"].as_f64())?;
-        let points = crate::reports::number(points);
-        Some(format!("the points of {name} from {points} to none: the results are gone"))
+        let points = number(points);
+        Some(format!(
+            "the points of {name} from {points} to none: the results are gone; to leave a student out, \
+             mark the student as dropped in decisions.csv"
+        ))
     };
     summary["submissions"].as_array().into_iter().flatten().filter_map(sentence).collect()
+}
+
+/// A sentence for each decision that may not do what the instructor expects.
+pub(super) fn doubts(before: &[Report], reports: &[Report]) -> Vec<String> {
+    let before: BTreeMap<&String, &Report> = before.iter().map(|it| (&it.submission, it)).collect();
+    let mut doubts = Vec::new();
+    for report in reports.iter().filter(|it| !it.decision.is_empty() && !it.decision.is_dropped) {
+        let (name, decision, points_max) =
+            (&report.submission, &report.decision, report.score.points_max);
+        let old = before.get(name);
+        if old.is_none_or(|old| old.grade() != report.grade())
+            && f64::from(points_max) < report.final_points()
+        {
+            doubts.push(format!(
+                "{name} has {} points, and the maximum is {points_max}",
+                number(report.final_points())
+            ));
+        }
+        let computed = number(report.computed_points());
+        if decision.is_fixed() && old.is_some_and(|old| number(old.computed_points()) != computed) {
+            doubts.push(format!(
+                "the tests now give {name} {computed} points, but a decision stays: {}",
+                decision.explained()
+            ));
+        }
+        if decision.days_late.is_some_and(|days| 0 < days) && report.late_policy.is_none() {
+            doubts.push(format!(
+                "the days late of {name} change nothing: these results have no late policy"
+            ));
+        }
+    }
+    doubts
 }

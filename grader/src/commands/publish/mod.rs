@@ -13,7 +13,9 @@ use crate::lab::installed;
 use crate::reports::changes;
 use crate::reports::files;
 use crate::reports::gradebook::{self};
+use crate::results::Decisions;
 use crate::results::Report;
+use crate::results::ledger::{APPLIED, DECISIONS};
 use crate::results::ledger::{COLUMN, DEADLINES, ROSTER, Transaction};
 use crate::students::roster::Roster;
 use crate::support::print::remark;
@@ -22,10 +24,12 @@ use listing::{changed_settings, deleted_lines};
 
 /// The lines of the folder's tables, before the command changes anything.
 pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
-    Ok(match Term::read(&ledger.path(DEADLINES))? {
-        Some(term) => term.join().reports,
+    let mut decisions = Decisions::applied(ledger.folder())?;
+    let reports = match Term::read(&ledger.path(DEADLINES))? {
+        Some(term) => term.join(&mut decisions).reports,
         None => students(ledger, Vec::new()),
-    })
+    };
+    Ok(decisions.apply(reports))
 }
 
 /// Notes the column that `--column` names.
@@ -40,27 +44,49 @@ pub(crate) fn name_column(
     ledger.write(COLUMN, column.heading.as_bytes())
 }
 
-/// Returns the lines that the tables have now.
+/// A command after its commit.
+#[must_use]
+pub(crate) struct Published {
+    /// The lines that the tables have now, and those of dropped students.
+    pub(crate) reports: Vec<Report>,
+    remarks: Vec<String>,
+}
+
+impl Published {
+    /// Prints what the command has changed, and what to import.
+    pub(crate) fn tell(self) -> Vec<Report> {
+        self.remarks.iter().for_each(|line| remark!("{line}"));
+        self.reports
+    }
+}
+
 pub(crate) fn publish(
     ledger: &mut Transaction,
     before: &[Report],
     mut outcome: Outcome,
-) -> Result<Vec<Report>, GradeError> {
+) -> Result<Published, GradeError> {
     let folder = ledger.folder().to_owned();
     let has_other_roster = fs::read(folder.join(ROSTER)).ok() != fs::read(ledger.path(ROSTER)).ok();
     outcome.brings_roster &= has_other_roster;
     let term = Term::read(&ledger.path(DEADLINES))?;
+    let mut decisions = outcome.decisions.take().map_or_else(|| Decisions::edited(&folder), Ok)?;
+    let applied = Decisions::read(&ledger.path(APPLIED))?;
     gradebook::remove(ledger)?;
     let (reports, last_lines) = match &term {
-        Some(term) => term.publish(ledger, before, &outcome)?,
+        Some(term) => term.publish(ledger, before, &outcome, &mut decisions)?,
         None => {
-            let reports = students(ledger, std::mem::take(&mut outcome.fresh));
-            files::write_missing_pages(ledger, &reports)?;
+            let reports = decisions.apply(students(ledger, std::mem::take(&mut outcome.fresh)));
+            files::refresh(ledger, &reports)?;
             let lines = write_gradebook(ledger, before, &reports, &outcome)?;
             (reports, lines)
         }
     };
-    let notes = files::write_tables(ledger, &reports)?;
+    let mut notes = decisions.check(&applied, term.is_some())?;
+    notes.extend(listing::doubts(before, &reports));
+    for name in [DECISIONS, APPLIED] {
+        ledger.write(name, &decisions.bytes(term.is_some()))?;
+    }
+    notes.extend(files::write_tables(ledger, &reports)?);
 
     let mut changed = deleted_lines(&folder, before);
     if !before.is_empty() && !reports.is_empty() {
@@ -69,18 +95,18 @@ pub(crate) fn publish(
     changed.extend(changes::between(before, &reports, &outcome.reasons, term.is_some()));
     let number = ledger.commit(changed.clone())?;
 
-    notes.iter().for_each(|note| remark!("note    {note}"));
+    let mut remarks: Vec<String> = notes.iter().map(|note| format!("note    {note}")).collect();
     // For a new folder, the table says it all.
     if !before.is_empty() || outcome.reasons.of_all.is_some() {
-        changed.iter().for_each(|change| remark!("changed {change}"));
+        remarks.extend(changed.iter().map(|change| format!("changed {change}")));
         let (command, folder) = (installed::command(), folder.display());
-        match number {
+        remarks.push(match number {
             Some(number) => {
-                remark!("saved   as command {number}; `{command} undo {folder}` takes it back")
+                format!("saved   as command {number}; `{command} undo {folder}` takes it back")
             }
-            None => remark!("saved   nothing, because `{folder}` has these results already"),
-        }
+            None => format!("saved   nothing, because `{folder}` has these results already"),
+        });
     }
-    last_lines.iter().for_each(|line| remark!("{line}"));
-    Ok(reports)
+    remarks.extend(last_lines);
+    Ok(Published { reports, remarks })
 }

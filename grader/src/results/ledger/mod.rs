@@ -32,3 +32,6 @@ pub(crate) const OFFERS: &str = ".offers.json";
 pub(crate) const OVERWRITTEN: &str = ".overwritten.json";
 /// The folder of a term has the results of each deadline in here.
 pub(crate) const DEADLINES: &str = "deadlines";
+/// The instructor's table, and its content at the end of the last command.
+pub(crate) const DECISIONS: &str = "decisions.csv";
+pub(crate) const APPLIED: &str = ".decisions.csv";

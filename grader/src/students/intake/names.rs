@@ -9,9 +9,10 @@ use crate::support::text::{composed, folded, is_invisible, is_of_word};
 const FOLDER_BYTES_MAX: usize = 200;
 
 /// Files in a folder of results, next to the folders of the students.
-const RESERVED: [&str; 8] = [
+const RESERVED: [&str; 9] = [
     "class.html",
     "deadlines",
+    "decisions.csv",
     "gradebook.csv",
     "gradebook.xls",
     "gradebook-changes.csv",

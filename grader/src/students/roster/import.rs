@@ -47,7 +47,7 @@ impl Roster {
 }
 
 /// All lines have the same number of cells.
-pub(super) fn encode(lines: &[Vec<String>], style: Style, has_byte_order_mark: bool) -> Vec<u8> {
+pub(crate) fn encode(lines: &[Vec<String>], style: Style, has_byte_order_mark: bool) -> Vec<u8> {
     let mut builder = WriterBuilder::new();
     builder.terminator(Terminator::CRLF);
     match style {

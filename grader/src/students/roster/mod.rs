@@ -16,6 +16,7 @@ mod tests;
 
 pub(crate) use column::parts_in;
 pub(crate) use file::Roster;
+pub(crate) use import::encode;
 pub(crate) use matching::Candidate;
 pub(crate) use member::{Cell, Member, plain_id};
-pub(crate) use table::{Row, Table};
+pub(crate) use table::{Mistake, Row, Table};

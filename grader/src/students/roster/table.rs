@@ -58,7 +58,7 @@ const DESCRIBING: [&str; 20] = [
 
 #[derive(Clone, Debug)]
 pub(crate) struct Table {
-    pub(super) head: Row,
+    pub(crate) head: Row,
     pub(crate) rows: Vec<Row>,
     pub(crate) has_tabs: bool,
     pub(super) has_byte_order_mark: bool,
@@ -66,12 +66,12 @@ pub(crate) struct Table {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Row {
-    pub(super) line: usize,
-    pub(super) cells: Vec<String>,
+    pub(crate) line: usize,
+    pub(crate) cells: Vec<String>,
 }
 
 /// A line, and what is wrong with it.
-pub(super) struct Mistake(pub(super) usize, pub(super) String);
+pub(crate) struct Mistake(pub(crate) usize, pub(crate) String);
 
 impl Row {
     /// Empty if the table has no such column, or the row ends before it.
@@ -94,7 +94,7 @@ impl Row {
 }
 
 impl Table {
-    pub(super) fn read(bytes: &[u8]) -> Result<Self, Mistake> {
+    pub(crate) fn read(bytes: &[u8]) -> Result<Self, Mistake> {
         // Some programs for DOS end a file with Ctrl-Z.
         let text =
             decode(bytes).0.trim_end_matches('\x1a').replace("\r\n", "\n").replace('\r', "\n");

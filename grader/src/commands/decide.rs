@@ -1,0 +1,18 @@
+//! Applies the edits in a folder's table of decisions. It needs no download, and runs no test.
+
+use super::history::records_in;
+use super::outcome::Outcome;
+use super::publish;
+use crate::commands::cli::DecideArgs;
+use crate::error::GradeError;
+use crate::exit_code;
+use crate::results::ledger::Transaction;
+
+pub(crate) fn decide(args: &DecideArgs) -> Result<u8, GradeError> {
+    records_in(&args.results)?;
+    Transaction::run(&args.results, &[], |ledger| {
+        let before = publish::lines(ledger)?;
+        publish::publish(ledger, &before, Outcome::default())?.tell();
+        Ok(exit_code::ALL_PASSED)
+    })
+}

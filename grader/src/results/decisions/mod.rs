@@ -1,0 +1,11 @@
+//! The table of decisions in a folder of results.
+//!
+//! The instructor edits `decisions.csv`. Each command applies it, and keeps a copy of what it has applied.
+//! `file` reads and writes the rows, `names` finds their students, and `table` joins the two.
+
+mod file;
+mod names;
+mod table;
+
+pub(crate) use names::Names;
+pub(crate) use table::Decisions;

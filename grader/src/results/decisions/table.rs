@@ -1,0 +1,174 @@
+//! The decisions of a folder: which student each row is about, and changes by the grader.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use super::file::{self, Row};
+use super::names::Names;
+use crate::error::{GradeError, Indented};
+use crate::results::decision::{Decision, Subject};
+use crate::results::ledger::{APPLIED, DECISIONS};
+use crate::results::report::Report;
+use crate::students::intake::shown;
+use crate::students::roster::Mistake;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Decisions {
+    path: PathBuf,
+    rows: Vec<Row>,
+    /// The file as the instructor has saved it, unless the grader has changed a row.
+    bytes: Option<Vec<u8>>,
+}
+
+impl Decisions {
+    /// The decisions that the tables of this folder show.
+    pub(crate) fn applied(folder: &Path) -> Result<Self, GradeError> {
+        Decisions::read(&folder.join(APPLIED))
+    }
+
+    /// The same with the instructor's edits. A deleted file takes back no decision.
+    pub(crate) fn edited(folder: &Path) -> Result<Self, GradeError> {
+        let path = folder.join(DECISIONS);
+        if path.exists() { Decisions::read(&path) } else { Decisions::applied(folder) }
+    }
+
+    /// The applied decisions, for a command that would lose an edit or pass over it.
+    pub(crate) fn settled(folder: &Path) -> Result<Self, GradeError> {
+        let (applied, edited) = (Decisions::applied(folder)?, Decisions::edited(folder)?);
+        if file::write(&applied.rows, true) == file::write(&edited.rows, true) {
+            return Ok(applied);
+        }
+        let why = format!("`{}` has edits that do not count yet", edited.path.display());
+        let instead =
+            format!("./grade.sh decide {}        and then the same command", folder.display());
+        Err(GradeError::usage(why, &instead))
+    }
+
+    /// Empty if there is no such file.
+    pub(crate) fn read(path: &Path) -> Result<Self, GradeError> {
+        let empty = Decisions { path: path.to_owned(), ..Decisions::default() };
+        let bytes = match fs::read(path) {
+            Ok(bytes) => bytes,
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(empty),
+            Err(error) => {
+                return Err(GradeError::NotRead { path: empty.path, why: error.to_string() });
+            }
+        };
+        let rows = file::read(&bytes).map_err(|Mistake(line, why)| empty.wrong(line, &why))?;
+        Ok(Decisions { rows, bytes: Some(bytes), ..empty })
+    }
+
+    pub(crate) fn bytes(&self, is_term: bool) -> Vec<u8> {
+        self.bytes.clone().unwrap_or_else(|| file::write(&self.rows, is_term))
+    }
+
+    fn wrong(&self, line: usize, why: &str) -> GradeError {
+        let path = self.path.display();
+        GradeError::Config {
+            what: format!("the decisions in `{path}` cannot be applied"),
+            facts: Indented(format!("{path}:{line}  {why}")),
+            mend: format!("mend line {line}"),
+        }
+    }
+
+    /// Finds the students of the rows that are about this deadline.
+    pub(crate) fn bind_to(&mut self, deadline: &str, names: &Names) {
+        for row in self.rows.iter_mut().filter(|row| row.deadline.eq_ignore_ascii_case(deadline)) {
+            row.owner = names.find(&row.student).cloned();
+        }
+    }
+
+    /// The same for the lines of one table.
+    pub(crate) fn bind(&mut self, reports: &[Report]) {
+        let mut names = Names::default();
+        reports.iter().for_each(|it| names.add(&it.submission, it.student.as_ref(), &it.roster));
+        self.bind_to(reports.first().map_or("", |report| &report.deadline), &names);
+    }
+
+    /// The lines of one table with their final grades.
+    pub(crate) fn apply(&mut self, reports: Vec<Report>) -> Vec<Report> {
+        self.bind(&reports);
+        reports
+            .into_iter()
+            .map(|report| {
+                let decision = self.about(&report.subject());
+                report.decided(&decision)
+            })
+            .collect()
+    }
+
+    /// Refuses new rows that cannot be applied. Returns notes about rows and columns without an effect.
+    pub(crate) fn check(
+        &self,
+        applied: &Decisions,
+        is_term: bool,
+    ) -> Result<Vec<String>, GradeError> {
+        let (mut notes, mut seen) = (Vec::new(), BTreeMap::<Subject, Vec<&Row>>::new());
+        for row in self.rows.iter().filter(|row| !row.decision.is_empty()) {
+            let (student, decision) = (shown(&row.student), &row.decision);
+            let earlier = seen.entry(subject(row)).or_default();
+            if let Some(other) = earlier.iter().find(|it| it.decision.overlaps(decision)) {
+                let why = format!(
+                    "`{student}` has {decision} here, and {} in line {}",
+                    other.decision, other.line
+                );
+                return Err(self.wrong(row.line, &why));
+            }
+            earlier.push(row);
+            if is_term && (decision.attempt.is_some() || decision.days_late.is_some()) {
+                return Err(self.wrong(
+                    row.line,
+                    "an attempt and days late belong in the folder of their deadline",
+                ));
+            }
+            if row.owner.is_none() {
+                let place = if row.deadline.is_empty() {
+                    String::new()
+                } else {
+                    format!(" in a deadline `{}`", shown(&row.deadline))
+                };
+                let why = format!(
+                    "`{student}` names no single student{place}; take a name from the first column of scores.csv"
+                );
+                // A student may leave the roster after a decision.
+                if !applied.rows.iter().any(|it| {
+                    it.student == row.student
+                        && it.deadline == row.deadline
+                        && it.decision == *decision
+                }) {
+                    return Err(self.wrong(row.line, &why));
+                }
+                notes.extend((!decision.is_dropped).then(|| format!("{DECISIONS}: {why}")));
+            }
+        }
+        if self.bytes != applied.bytes {
+            let others: BTreeSet<&String> =
+                self.rows.iter().flat_map(|row| row.others.keys()).collect();
+            notes.extend(
+                others
+                    .iter()
+                    .map(|it| format!("{DECISIONS}: the column `{}` decides nothing", shown(it))),
+            );
+        }
+        Ok(notes)
+    }
+
+    pub(crate) fn about(&self, wanted: &Subject) -> Decision {
+        let rows = self.rows.iter().filter(|row| is_about(row, wanted));
+        rows.fold(Decision::default(), |all, row| all.and(&row.decision))
+    }
+}
+
+fn subject(row: &Row) -> Subject {
+    Subject {
+        name: row.owner.as_ref().unwrap_or(&row.student).clone(),
+        deadline: row.deadline.clone(),
+    }
+}
+
+fn is_about(row: &Row, wanted: &Subject) -> bool {
+    *row.owner.as_ref().unwrap_or(&row.student) == wanted.name
+        && row.deadline.eq_ignore_ascii_case(&wanted.deadline)
+}

@@ -1,0 +1,95 @@
+//! The final grade of a student: a function of the runs, the points file and the decision.
+
+use super::decision::{Decision, Ruling, Subject};
+use super::report::{Report, Score};
+use super::status::Status;
+use crate::lab::points::LatePenalty;
+use crate::support::text::number;
+
+/// The grade of an excused student.
+pub(crate) const EXCUSED: &str = "excused";
+
+impl Report {
+    pub(crate) fn subject(&self) -> Subject {
+        Subject { name: self.submission.clone(), deadline: self.deadline.clone() }
+    }
+
+    /// The same report with a further decision.
+    pub(crate) fn decided(mut self, decision: &Decision) -> Self {
+        if decision.is_empty() {
+            return self;
+        }
+        self.decision = self.decision.and(decision);
+        match (decision.days_late, &self.late_policy) {
+            (Some(days), Some(percents)) => self.late = Some(LatePenalty::new(days, percents)),
+            (Some(0), None) => self.late = self.late.and(Some(LatePenalty::new(0, &[]))),
+            _ => {}
+        }
+        self.points_final = self.shown_points();
+        self
+    }
+
+    /// The points that a late penalty leaves.
+    pub(crate) fn computed_points(&self) -> f64 {
+        let percent = 100 - self.late.map_or(0, |late| late.percent_off);
+        self.points_of_term.unwrap_or(self.score.points * f64::from(percent) / 100.0)
+    }
+
+    pub(crate) fn final_points(&self) -> f64 {
+        match self.decision.grade {
+            None => self.computed_points(),
+            Some(Ruling::Points(points)) => points,
+            Some(Ruling::Adjustment(points)) => (self.computed_points() + points).max(0.0),
+            Some(Ruling::Excused) => 0.0,
+        }
+    }
+
+    /// The same for a table, in which an excuse must not look like a zero.
+    pub(crate) fn shown_points(&self) -> Option<f64> {
+        (!self.decision.is_excused()).then(|| self.final_points())
+    }
+
+    /// The final points as text, or [`EXCUSED`]. `None` if the student has no grade, or none yet.
+    pub(crate) fn grade(&self) -> Option<String> {
+        let is_adjusted = self.decision.grade.is_some() && self.status == Status::NotSubmitted;
+        let has_grade = self.is_final() || self.decision.is_fixed() || is_adjusted;
+        (has_grade && !self.decision.is_dropped)
+            .then(|| self.shown_points().map_or(EXCUSED.to_owned(), number))
+    }
+
+    /// The share of the final points for some tests. A loss comes from the points that they have, and a
+    /// gain goes to those that they lack.
+    pub(crate) fn final_share(&self, tests: Score) -> f64 {
+        let change = self.final_points() - self.score.points;
+        let lacking = |score: Score| f64::from(score.points_max) - score.points;
+        let share = if change < 0.0 {
+            tests.points / self.score.points
+        } else if 0.0 < lacking(self.score) {
+            lacking(tests) / lacking(self.score)
+        } else {
+            f64::from(tests.points_max) / f64::from(self.score.points_max.max(1))
+        };
+        tests.points + share * change
+    }
+
+    pub(crate) fn has_decisions(&self) -> bool {
+        !self.decision.is_empty() || !self.deadline_decisions.is_empty()
+    }
+
+    /// Whether a term leaves out a deadline for this student.
+    pub(crate) fn has_excused_deadline(&self) -> bool {
+        self.deadline_decisions.iter().any(|(_, decision)| decision.is_excused())
+    }
+
+    /// All decisions with their reasons. Empty if there is none.
+    pub(crate) fn explained_decisions(&self) -> String {
+        self.decisions_in(Decision::explained)
+    }
+
+    pub(crate) fn decisions_in(&self, words: fn(&Decision) -> String) -> String {
+        let of_deadlines =
+            self.deadline_decisions.iter().map(|(name, it)| format!("{name}: {}", words(it)));
+        let own = (!self.decision.is_empty()).then(|| words(&self.decision));
+        Vec::from_iter(of_deadlines.chain(own)).join("; ")
+    }
+}
