@@ -102,6 +102,13 @@ pub(crate) enum GradeError {
     )]
     Mixed { one: PathBuf, other: PathBuf, differences: Indented, instead: &'static str },
     #[error(
+        "error[conflict]: {what}\n{values}\n\
+         run     {mend}\n\
+         means   no result was changed; exit code 3"
+    )]
+    Conflict { what: &'static str, values: Indented, mend: &'static str },
+
+    #[error(
         "error[results]: `{}` cannot be read: {why}\n\
          run     the same command with another file or folder\n\
          means   nothing was run and no result was changed; exit code 3",
@@ -128,6 +135,18 @@ pub(crate) enum GradeError {
 impl GradeError {
     pub(crate) fn usage(why: impl Into<String>, instead: &str) -> Self {
         GradeError::Usage { why: why.into(), instead: instead.to_owned() }
+    }
+
+    /// Stops a command if two sources disagree. Each of the `values` shows both.
+    pub(crate) fn if_conflicts(
+        what: &'static str,
+        values: &[String],
+        mend: &'static str,
+    ) -> Result<(), Self> {
+        if values.is_empty() {
+            return Ok(());
+        }
+        Err(GradeError::Conflict { what, values: Indented(values.join("\n")), mend })
     }
 
     /// For `map_err`: `path` cannot be written.

@@ -26,6 +26,7 @@ pub(crate) fn of_error(error: &GradeError) -> u8 {
         | GradeError::Catalogue(_)
         | GradeError::DoesNotFit { .. }
         | GradeError::Mixed { .. }
+        | GradeError::Conflict { .. }
         | GradeError::NotRead { .. } => USAGE,
         GradeError::Nothing { .. } | GradeError::NoMutant { .. } => NOTHING_SELECTED,
         GradeError::Compile(_) => DOES_NOT_COMPILE,

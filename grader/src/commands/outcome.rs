@@ -1,8 +1,9 @@
 //! The outcome that a command hands over to `publish`.
 
+use std::collections::BTreeSet;
+
 use crate::reports::changes::Reasons;
-use crate::results::Decisions;
-use crate::results::Report;
+use crate::results::{Decisions, Report};
 
 /// The facts that a command knows about its changes.
 #[derive(Default)]
@@ -10,9 +11,13 @@ pub(crate) struct Outcome {
     /// The reports that need not be read from their logs.
     pub(crate) fresh: Vec<Report>,
     pub(crate) reasons: Reasons,
-    /// Whether the command line or the download has brought the roster.
-    pub(crate) brings_roster: bool,
+    /// The fingerprint of the roster, if the command line or the download has brought it.
+    pub(crate) export: Option<String>,
+    /// The students that the command names. `None` for the whole class.
+    pub(crate) named: Option<BTreeSet<String>>,
     pub(crate) overwrites: bool,
+    pub(crate) is_merge: bool,
+    pub(crate) names_column: bool,
     /// The decisions, if they are not those in the folder's table.
     pub(crate) decisions: Option<Decisions>,
 }

@@ -5,35 +5,40 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{counted, number, part_names};
 use crate::error::GradeError;
-use crate::results::Report;
-use crate::results::ledger::{OFFERS, OVERWRITTEN, Offers, Transaction};
+use crate::results::ledger::{Books, Offers, Transaction};
+use crate::results::{EXCUSED, Report, Ruling};
 use crate::students::intake::shown;
-use crate::students::lms::{Entered, GradeColumn};
+use crate::students::lms::{Entered, GradeColumn, ImportForm};
 use crate::students::roster::{Member, Roster, parts_in};
 use crate::support::print::some_of;
-use crate::support::text::{decimal, without_formula};
+use crate::support::text::{decimal, plain_number, without_formula};
 
 /// The file with all students, and the one with those whose points have changed since the first one.
 const ALL: &str = "gradebook";
 const CHANGES: &str = "gradebook-changes";
 
+/// A student, with a cell for each column.
+type Row<'a> = (&'a Member, Vec<String>);
+
 /// The points for one column.
 pub(crate) struct Sheet<'a> {
     pub(crate) column: &'a GradeColumn,
-    pub(crate) reports: &'a [Report],
+    pub(crate) reports: Vec<Report>,
 }
 
 pub(crate) struct Gradebook<'a> {
     /// The export whose rows the files have.
     pub(crate) roster: &'a Roster,
-    /// Whether this command has brought it, so that it shows the learning platform as it is now.
-    pub(crate) is_roster_new: bool,
-    /// Further exports of the course. Any of them may be the latest.
-    pub(crate) other_exports: Vec<&'a Roster>,
     pub(crate) sheets: Vec<Sheet<'a>>,
-    /// The points in the gradebooks of other folders.
-    pub(crate) other_offers: Vec<Offers>,
-    pub(crate) overwrites: bool,
+    /// The students whose corrections are offered again, unless an export has shown them.
+    pub(crate) named: &'a BTreeSet<String>,
+}
+
+/// The cells that an import may set in one column, by the students' IDs.
+#[derive(Default)]
+struct Filled {
+    cells: BTreeMap<String, String>,
+    corrected: BTreeSet<String>,
 }
 
 /// An old gradebook must not pass for that of new results.
@@ -46,11 +51,6 @@ pub(crate) fn remove(ledger: &mut Transaction) -> Result<(), GradeError> {
 pub(crate) fn final_points(reports: &[Report]) -> BTreeMap<&str, String> {
     let graded = reports.iter().filter(|report| !report.decision.is_excused());
     graded.filter_map(|it| Some((it.id()?.as_str(), it.grade()?))).collect()
-}
-
-/// A grade in the form in which the grader writes points.
-fn plain(grade: &str) -> String {
-    decimal(grade).map_or_else(|| grade.to_owned(), number)
 }
 
 /// The column with the heading that the folder remembers, or else a guess. An error says why there is
@@ -69,8 +69,10 @@ pub(crate) fn column<'a>(
     let points = final_points(reports);
     let of_others = |member: &Member| {
         let Entered::Grade(grade) = roster.entered(member, &column.key) else { return None };
-        let (id, grade) = (member.id.as_deref().unwrap_or_default(), plain(&grade));
-        let is_ours = points.get(id) == Some(&grade) || offers.has(&column.key, id, &grade);
+        let (id, grade) = (member.id.as_deref().unwrap_or_default(), plain_number(&grade));
+        // A learning platform may give 0 for a missing submission.
+        let is_ours = points.get(id).map_or("0", String::as_str) == grade
+            || offers.has(&column.key, id, &grade);
         (!is_ours).then(|| format!("{} {}", member.label, shown(&grade)))
     };
     let others: Vec<String> = roster.members.iter().filter_map(of_others).collect();
@@ -80,52 +82,102 @@ pub(crate) fn column<'a>(
     Err(format!("the column `{}` has other grades: {}", shown(&column.title), some_of(&others)))
 }
 
-/// The records of a folder, and the lines for the instructor.
-struct Books {
-    offers: Offers,
-    overwritten: Offers,
-    lines: Vec<String>,
+/// The meaning of a grade in an export. `None` if it is no number of points, like a letter or a percentage.
+pub(crate) fn ruling(column: &GradeColumn, grade: &str) -> Option<Ruling> {
+    if grade == EXCUSED {
+        return Some(Ruling::Excused);
+    }
+    decimal(grade).filter(|points| 0.0 <= *points && column.caveat.is_none()).map(Ruling::Points)
+}
+
+fn id_of(member: &Member) -> &str {
+    member.id.as_deref().unwrap_or_default()
 }
 
 impl Gradebook<'_> {
     /// Returns the lines to print after the commit.
-    pub(crate) fn write(&self, ledger: &mut Transaction) -> Result<Vec<String>, GradeError> {
+    pub(crate) fn write(
+        &self,
+        ledger: &mut Transaction,
+        books: &mut Books,
+    ) -> Result<Vec<String>, GradeError> {
         let Some(form) = &self.roster.layout.import else { return Ok(Vec::new()) };
-        let mut books = Books {
-            offers: Offers::read(&ledger.path(OFFERS))?,
-            overwritten: Offers::read(&ledger.path(OVERWRITTEN))?,
-            lines: Vec::new(),
-        };
-        let filled: Vec<_> = self.sheets.iter().map(|sheet| self.fill(sheet, &mut books)).collect();
-        ledger.write(OFFERS, &books.offers.bytes())?;
-        if self.overwrites {
-            ledger.write(OVERWRITTEN, &books.overwritten.bytes())?;
+        let mut lines = Vec::new();
+        let filled: Vec<Filled> =
+            self.sheets.iter().map(|it| self.fill(it, form, books, &mut lines)).collect();
+        let all = self.rows(&filled, books, &mut lines);
+        // A command that corrects nothing leaves the last corrections, which may not be imported yet.
+        let corrected: BTreeSet<String> = filled.into_iter().flat_map(|it| it.corrected).collect();
+        let is_correction = !corrected.is_empty();
+        if is_correction {
+            books.offers.corrected = corrected;
         }
 
         let columns: Vec<&GradeColumn> = self.sheets.iter().map(|sheet| sheet.column).collect();
-        let (mut all, mut changed, mut with_gaps) = (Vec::new(), Vec::new(), Vec::new());
-        for member in &self.roster.members {
-            let id = member.id.as_deref().unwrap_or_default();
-            let cells =
-                || columns.iter().zip(&filled).map(|(column, points)| (column, points.get(id)));
-            if cells().all(|(_, points)| points.is_none()) {
-                continue; // an empty cell would erase a grade
-            }
-            if cells().any(|(_, points)| points.is_none()) {
-                with_gaps.push(&member.label);
-            }
-            let text = |(column, points): (&&GradeColumn, Option<&String>)| {
-                points.cloned().unwrap_or_else(|| self.exported(member, column, &books))
-            };
-            let row = (member, cells().map(text).collect::<Vec<_>>());
-            if cells()
-                .any(|(it, points)| points.is_some() && books.offers.is_correction(&it.key, id))
-            {
-                changed.push(row.clone());
-            }
-            all.push(row);
+        let is_open = |member: &Member| {
+            columns.iter().any(|it| books.offers.is_correction(&it.key, id_of(member)))
+        };
+        let open = all.iter().filter(|(member, _)| is_open(member)).cloned();
+        let (changed, earlier): (Vec<_>, Vec<_>) =
+            open.partition(|(member, _)| books.offers.corrected.contains(id_of(member)));
+        let mut write = |name: &str, rows: &[Row<'_>]| {
+            let (ending, bytes) = self.roster.import_file(form, &columns, rows);
+            let name = format!("{name}.{ending}");
+            ledger.write(&name, &bytes).map(|()| ledger.folder().join(name).display().to_string())
+        };
+        let path = write(ALL, &all)?;
+        let is_first = columns.iter().any(|it| !books.earlier_offers.has_column(&it.key));
+        if is_first || books.is_export_new {
+            let headings: Vec<String> =
+                columns.iter().map(|it| format!("`{}`", it.shown())).collect();
+            let count = counted(all.len(), "student");
+            lines
+                .push(format!("import  {path}: {count}, in the column {}", headings.join(" and ")));
+        } else {
+            lines.push(format!("note    {path} has the whole class; name a new export before you import it a second time"));
         }
-        let mut lines = books.lines;
+        if !changed.is_empty() {
+            let path = write(CHANGES, &changed)?;
+            if is_correction {
+                lines.push(format!(
+                    "import  {path}: only the corrections, for {}",
+                    labels(&changed)
+                ));
+                lines.extend(form.advice.map(|advice| format!("note    {advice}")));
+            }
+        }
+        if is_correction && !earlier.is_empty() {
+            lines.push(format!(
+                "note    it lacks the earlier corrections for {}; if you have not imported them, \
+                 grade the class with a new export",
+                labels(&earlier)
+            ));
+        }
+        Ok(lines)
+    }
+
+    /// An empty cell would erase a grade. So a student without points has no row, and a gap repeats the export.
+    fn rows(&self, filled: &[Filled], books: &Books, lines: &mut Vec<String>) -> Vec<Row<'_>> {
+        let (mut rows, mut with_gaps) = (Vec::new(), Vec::new());
+        for member in &self.roster.members {
+            let id = id_of(member);
+            match filled.iter().filter(|it| it.cells.contains_key(id)).count() {
+                0 => continue,
+                count if count < filled.len() => with_gaps.push(&member.label),
+                _ => {}
+            }
+            let cell = |(sheet, filled): (&Sheet<'_>, &Filled)| {
+                let exported = books.exports.cell(&sheet.column.key, id).map(|it| it.text.as_str());
+                let exported =
+                    exported.or(self.roster.cell(member, &sheet.column.key)).unwrap_or_default();
+                filled
+                    .cells
+                    .get(id)
+                    .cloned()
+                    .unwrap_or_else(|| without_formula(&plain_number(exported)))
+            };
+            rows.push((member, self.sheets.iter().zip(filled).map(cell).collect()));
+        }
         if !with_gaps.is_empty() {
             lines.push(format!(
                 "note    the cells without points of {} repeat the export; name a current one with \
@@ -133,156 +185,142 @@ impl Gradebook<'_> {
                 some_of(&with_gaps)
             ));
         }
-        let mut write = |name: &str, rows: &[(&Member, Vec<String>)]| {
-            let (ending, bytes) = self.roster.import_file(form, &columns, rows);
-            let name = format!("{name}.{ending}");
-            ledger.write(&name, &bytes).map(|()| ledger.folder().join(name))
-        };
-        let headings: Vec<String> = columns.iter().map(|it| format!("`{}`", it.shown())).collect();
-        let (path, count) = (write(ALL, &all)?, counted(all.len(), "student"));
-        lines.push(format!(
-            "import  {}: {count}, in the column {}",
-            path.display(),
-            headings.join(" and ")
-        ));
-        if !changed.is_empty() {
-            let names: Vec<&String> = changed.iter().map(|(member, _)| &member.label).collect();
-            let path = write(CHANGES, &changed)?;
-            lines.push(format!(
-                "import  {}: only the corrections, for {}",
-                path.display(),
-                some_of(&names)
-            ));
-            lines.extend(form.advice.map(|advice| format!("note    {advice}")));
-        }
-        Ok(lines)
+        rows
     }
 
-    /// The student's row in each export, that of `roster` first.
-    fn rows<'a>(&'a self, member: &'a Member) -> impl Iterator<Item = (&'a Roster, &'a Member)> {
-        let row_in = move |export: &&'a Roster| {
-            Some((*export, export.members.iter().find(|other| other.id == member.id)?))
-        };
-        [(self.roster, member)].into_iter().chain(self.other_exports.iter().filter_map(row_in))
-    }
-
-    /// The cell of an export, if somebody else has entered it. An excuse always counts as that.
-    fn by_hand(&self, member: &Member, key: &str, books: &Books) -> Option<(Entered, String)> {
-        let id = member.id.as_deref()?;
-        let is_ours = |grade: &str| {
-            let mut all = [&books.offers, &books.overwritten].into_iter().chain(&self.other_offers);
-            all.any(|offers| offers.has(key, id, grade))
-        };
-        self.rows(member).find_map(|(export, row)| match export.entered(row, key) {
-            Entered::Nothing => None,
-            Entered::Grade(grade) if is_ours(&plain(&grade)) => None,
-            other => Some((other, export.cell(row, key)?.to_owned())),
-        })
-    }
-
-    /// The text for a cell that the import must leave as it is.
-    fn exported(&self, member: &Member, column: &GradeColumn, books: &Books) -> String {
-        let by_hand = self.by_hand(member, &column.key, books).map(|(_, cell)| cell);
-        let mut cells = self.rows(member).filter_map(|(export, row)| export.cell(row, &column.key));
-        let cell = by_hand.or(cells.find(|cell| !cell.is_empty()).map(str::to_owned));
-        without_formula(&plain(&cell.unwrap_or_default()))
-    }
-
-    /// The points that an import may set in one column, by the students' IDs.
-    fn fill(&self, sheet: &Sheet<'_>, books: &mut Books) -> BTreeMap<String, String> {
+    fn fill(
+        &self,
+        sheet: &Sheet<'_>,
+        form: &ImportForm,
+        books: &mut Books,
+        lines: &mut Vec<String>,
+    ) -> Filled {
         let (key, heading) = (sheet.column.key.as_str(), sheet.column.shown());
-        let is_first = !books.offers.has_column(key);
-        let final_points = final_points(sheet.reports);
-        let (mut filled, mut left, mut has_grades_by_hand) = (BTreeMap::new(), Vec::new(), false);
+        let reports: BTreeMap<&str, &Report> =
+            sheet.reports.iter().filter_map(|it| Some((it.id()?.as_str(), it))).collect();
+        let (mut filled, mut left) = (Filled::default(), Vec::new());
         for member in &self.roster.members {
-            let (id, name) = (member.id.as_deref().unwrap_or_default(), &member.label);
-            let now = match self.roster.entered(member, key) {
-                Entered::Grade(grade) => Some(plain(&grade)),
-                Entered::Nothing | Entered::Excused => None,
-            };
-            let Some(points) = final_points.get(id) else {
+            let (id, name) = (id_of(member), &member.label);
+            let Some((report, grade)) = reports.get(id).and_then(|it| Some((it, it.grade()?)))
+            else {
                 match books.offers.latest(key, id) {
-                    Some(earlier) => books.lines.push(format!(
-                        "note    {name} had {earlier} in an earlier gradebook, and has no points now; \
-                         if you have imported it, clear that cell by hand"
-                    )),
-                    None => left.push(name),
-                }
+_ if reports.get(id).is_some_and(|it| it.decision.is_dropped) => {}
+Some(earlier) => lines.push(format!("note    {name} had {earlier} in an earlier gradebook, and has no points now; \
+                         if you have imported it, clear that cell by hand")),
+None => left.push(name),
+}
                 continue;
             };
-            match self.by_hand(member, key, books) {
-                Some((Entered::Grade(grade), _)) if plain(&grade) == *points => {}
-                Some((Entered::Grade(grade), _)) if self.overwrites => {
-                    books.overwritten.add(key, id, &plain(&grade), true);
-                }
-                Some((entered, cell)) => {
-                    has_grades_by_hand |= entered != Entered::Excused;
-                    let why =
-                        if entered == Entered::Excused { "excused" } else { "entered by hand" };
-                    let cell = shown(&cell);
-                    books.lines.push(format!(
-                        "stays   {name} has `{cell}` in `{heading}` ({why}), and not {points}"
-                    ));
-                    continue;
-                }
-                None => {}
-            }
-            books.offers.add(key, id, points, is_first);
-            if let Some(now) = &now {
-                if self.is_roster_new {
-                    books.offers.confirm(key, id, now);
-                }
-                if now != points {
-                    books.lines.push(format!(
-                        "note    the import changes `{heading}` of {name} from {} to {points}",
-                        shown(now)
-                    ));
+            let Some(cell) = cell(member, &grade, sheet.column, form, books, lines) else {
+                continue;
+            };
+            filled.cells.insert(id.to_owned(), cell);
+
+            let is_changed = books.offers.latest(key, id) != Some(&grade);
+            let exported = books.exports.cell(key, id).map(|cell| cell.grade.clone());
+            books.offers.add(key, id, &grade, !books.earlier_offers.has_column(key));
+            if books.is_export_new && self.roster.cell(member, key).is_some() {
+                match &exported {
+                    Some(exported) => books.offers.confirm(key, id, exported),
+                    None => books.offers.confirm_empty(key, id),
                 }
             }
-            filled.insert(id.to_owned(), points.clone());
+            if !is_changed && !self.named.contains(&report.submission) {
+                continue;
+            }
+            if books.offers.is_correction(key, id) {
+                filled.corrected.insert(id.to_owned());
+            }
+            if let Some(exported) = exported.filter(|exported| *exported != grade) {
+                lines.push(format!(
+                    "note    the import changes `{heading}` of {name} from {} to {grade}",
+                    shown(&exported)
+                ));
+            }
         }
-        if has_grades_by_hand {
-            books.lines.push(
-                "        --overwrite replaces the grades that were entered by hand".to_owned(),
-            );
-        }
+        let mut notes = Vec::new();
         if !left.is_empty() {
-            let names = some_of(&left);
-            books.lines.push(format!(
-                "note    `{heading}` gets no points for {names}; scores.csv says why"
-            ));
+            notes.push(format!("gets no points for {}; scores.csv says why", some_of(&left)));
         }
-        let listed: BTreeSet<&String> = self.roster.members.iter().flat_map(|it| &it.id).collect();
-        let is_unlisted =
-            |it: &&Report| it.is_final() && it.id().is_none_or(|id| !listed.contains(id));
-        let unlisted: Vec<&String> =
-            sheet.reports.iter().filter(is_unlisted).map(|it| &it.submission).collect();
-        if !unlisted.is_empty() {
-            let names = some_of(&unlisted);
-            books.lines.push(format!(
-                "note    `{heading}` lacks the points of {names}: the export has no row for them"
-            ));
-        }
-        let caveats = self.caveats(sheet).into_iter();
-        books.lines.extend(caveats.map(|caveat| format!("note    `{heading}` {caveat}")));
+        notes.extend(self.unlisted(sheet).into_iter().chain(caveats(sheet)));
+        lines.extend(notes.iter().map(|note| format!("note    `{heading}` {note}")));
         filled
     }
 
-    /// The signs that the column is not the right one for these points.
-    fn caveats(&self, Sheet { column, reports }: &Sheet<'_>) -> Vec<String> {
-        let mut caveats: Vec<String> = column.caveat.iter().map(|it| (*it).to_owned()).collect();
-        let mut maxima = reports.iter().filter(|it| it.is_final()).map(|it| it.score.points_max);
-        if let Some(theirs) = column.points_max
-            && let Some(ours) = maxima.find(|ours| f64::from(*ours) != theirs)
-        {
-            caveats.push(format!("is out of {theirs}, and the grading out of {ours} points"));
-        }
-        let parts = part_names(*reports);
-        let named = parts_in(column);
-        if !named.is_empty() && !named.iter().any(|part| parts.contains(part.as_str())) {
-            let parts = Vec::from_iter(parts).join(" ");
-            caveats.push(format!("names another part than {parts}; --column names another column"));
-        }
-        caveats
+    fn unlisted(&self, sheet: &Sheet<'_>) -> Option<String> {
+        let listed: BTreeSet<&String> = self.roster.members.iter().flat_map(|it| &it.id).collect();
+        let is_unlisted =
+            |it: &&Report| it.grade().is_some() && it.id().is_none_or(|id| !listed.contains(id));
+        let names: Vec<&String> =
+            sheet.reports.iter().filter(is_unlisted).map(|it| &it.submission).collect();
+        (!names.is_empty()).then(|| {
+            format!("lacks the points of {}: the export has no row for them", some_of(&names))
+        })
     }
+}
+
+/// The text that gives a student this grade. `None` if the import must leave the cell alone.
+fn cell(
+    member: &Member,
+    grade: &str,
+    column: &GradeColumn,
+    form: &ImportForm,
+    books: &Books,
+    lines: &mut Vec<String>,
+) -> Option<String> {
+    let (id, name, heading) = (id_of(member), &member.label, column.shown());
+    if let Some(exported) = books.exports.cell(&column.key, id) {
+        // The learning platform has several words for an excuse, and they do not all mean the same.
+        let latest = books.offers.latest(&column.key, id);
+        if grade == EXCUSED && exported.grade == EXCUSED && latest.is_none_or(|it| it == EXCUSED) {
+            return None;
+        }
+        let is_foreign =
+            exported.grade != grade && !books.is_ours(&column.key, id, &exported.grade);
+        if is_foreign && ruling(column, &exported.grade).is_none() {
+            let text = shown(&exported.text);
+            lines.push(format!(
+                "stays   {name} has `{text}` in `{heading}`, which is no score, and not {grade}; \
+                 --overwrite replaces it"
+            ));
+            return None;
+        }
+    }
+    if grade != EXCUSED {
+        return Some(grade.to_owned());
+    }
+    if form.excuse.is_none() {
+        lines.push(format!("note    {name} is excused; no import can say so, so enter it by hand"));
+    }
+    form.excuse.map(str::to_owned)
+}
+
+fn labels(rows: &[Row<'_>]) -> String {
+    some_of(&rows.iter().map(|(member, _)| &member.label).collect::<Vec<_>>())
+}
+
+/// The signs that the column is not the right one for these points.
+fn caveats(Sheet { column, reports }: &Sheet<'_>) -> Vec<String> {
+    let mut caveats: Vec<String> = column.caveat.iter().map(|it| (*it).to_owned()).collect();
+    let mut maxima = reports
+        .iter()
+        .filter(|it| it.is_final() && !it.has_excused_deadline())
+        .map(|it| it.score.points_max);
+    if let Some(theirs) = column.points_max
+        && let Some(ours) = maxima.find(|ours| f64::from(*ours) != theirs)
+    {
+        caveats.push(format!("is out of {theirs}, and the grading out of {ours} points"));
+    }
+    for report in reports.iter().filter(|it| it.has_excused_deadline() && it.decision.is_empty()) {
+        let (name, points, points_max) =
+            (&report.submission, number(report.final_points()), report.score.points_max);
+        caveats.push(format!("gets {points} for {name}, out of only {points_max} because of an excuse; to scale them, decide the points"));
+    }
+    let parts = part_names(reports);
+    let named = parts_in(column);
+    if !named.is_empty() && !named.iter().any(|part| parts.contains(part.as_str())) {
+        let parts = Vec::from_iter(parts).join(" ");
+        caveats.push(format!("names another part than {parts}; --column names another column"));
+    }
+    caveats
 }

@@ -29,8 +29,10 @@ mod term;
 mod workplace;
 
 pub(crate) use causes::{Cause, Cost};
+pub(crate) use decision::{Decision, Ruling};
 pub(crate) use decisions::Decisions;
 pub(crate) use file::{Entry, FILE, Head, Log, LoggedRun, latest, read, write};
+pub(crate) use grade::EXCUSED;
 pub(crate) use report::{PartReport, Report, Score, TestReport, worst_code};
 pub(crate) use reports::{PICTURES, SOURCES, report, reports};
 pub(crate) use score::Passes;

@@ -14,6 +14,11 @@ pub(crate) fn digest<'a>(pieces: impl IntoIterator<Item = (&'a str, &'a [u8])>) 
     hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
+/// Sixteen digits for texts in this order.
+pub(crate) fn short_digest<'a>(texts: impl IntoIterator<Item = &'a str>) -> String {
+    digest(texts.into_iter().map(|text| ("", text.as_bytes())))[..16].to_owned()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -67,6 +67,11 @@ pub(crate) fn number(points: f64) -> String {
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
+/// `7.5` for `7,50`. Any other text stays as it is.
+pub(crate) fn plain_number(text: &str) -> String {
+    decimal(text).map_or_else(|| text.to_owned(), number)
+}
+
 /// If a spreadsheet would read the cell as a formula, it begins with a quote.
 pub(crate) fn without_formula(cell: &str) -> String {
     let is_formula = cell.starts_with(['=', '+', '-', '@', '\t']) && cell.parse::<f64>().is_err();

@@ -36,15 +36,15 @@ fn excuses_and_grades_by_hand_stay_and_are_listed() {
         &[
             "ada_4101 has `7.50` in `Lab 2A (1)` (entered by hand), and not 10",
             "bo_4102 has `EX` in `Lab 2A (1)` (excused)",
-            "gradebook.csv: 1 student, in the column `Lab 2A (1)`",
+            "gradebook.csv: 3 students, in the column `Lab 2A (1)`",
         ],
     );
-    assert_eq!(class.imported(ALL, LAB), ["4103 10"]);
+    assert_eq!(class.imported(ALL, LAB), ["4101 7.5", "4103 10", "4104 3"]);
     assert_says(&class.grade("download --overwrite"), &["of ada_4101 from 7.5 to 10"]);
     class.grade("download");
-    assert_eq!(class.imported(ALL, LAB), ["4101 10", "4103 10"]);
+    assert_eq!(class.imported(ALL, LAB), ["4101 10", "4103 10", "4104 3"]);
     class.run("undo results");
-    assert_eq!(class.imported(ALL, LAB), ["4103 10"]);
+    assert_eq!(class.imported(ALL, LAB), ["4101 7.5", "4103 10", "4104 3"]);
 }
 
 #[test]
@@ -57,8 +57,11 @@ fn a_second_import_has_only_the_corrections() {
     assert!(!class.path(CHANGES).exists());
     class.grade("late/dov_4104_900003_lab.zip");
     assert_eq!(class.imported(CHANGES, LAB), ["4104 10"]);
-    class.grade("late/bo_4102_900002_lab.zip");
-    assert_eq!(class.imported(CHANGES, LAB), ["4102 10", "4104 10"], "nobody knows of an import");
+    assert_says(
+        &class.grade("late/bo_4102_900002_lab.zip"),
+        &["lacks the earlier corrections for dov_4104"],
+    );
+    assert_eq!(class.imported(CHANGES, LAB), ["4102 10"], "somebody may have changed Dov's since");
 
     // Dov's points were imported, and Bo's were not. Cyd's were raised, and the lab has a new title.
     let renamed = "Elections (1)";
@@ -70,7 +73,7 @@ fn a_second_import_has_only_the_corrections() {
     assert_eq!(class.imported(CHANGES, renamed), ["4102 10"]);
 
     assert_says(&class.run("undo results --to 1"), &["dov_4104 had 10 in an earlier gradebook"]);
-    assert_eq!(class.imported(CHANGES, LAB), ["4102 0"]);
+    assert_eq!(class.imported(CHANGES, LAB), ["4102 0", "4103 8"]);
 }
 
 #[test]
@@ -90,7 +93,7 @@ fn a_merge_keeps_what_a_later_export_shows_for_an_earlier_deadline() {
         class.run(&format!("merge results second --out term {flags}"));
         assert_eq!(
             class.imported("term/gradebook.csv", "Labs (3)"),
-            ["4101 20", "4102 0", "4103 18"]
+            ["4101 20", "4102 0", "4103 19"]
         );
     }
 }

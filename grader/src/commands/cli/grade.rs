@@ -73,7 +73,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "TITLE", requires = "out")]
     pub(crate) column: Option<String>,
 
-    /// Let the gradebook replace grades that somebody has entered by hand. Excused students stay excused
+    /// For the graded students, take back the grades that were entered on the learning platform. Excused students stay excused
     #[arg(long, requires = "out")]
     pub(crate) overwrite: bool,
 

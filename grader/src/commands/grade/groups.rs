@@ -1,6 +1,6 @@
 //! Chooses the students that a command grades. Those with the same upload are graded once.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use crate::commands::cli::GradeArgs;
@@ -20,6 +20,14 @@ impl Group {
     pub(super) fn is_sent(&self) -> bool {
         matches!(self.first.work, Work::Sent(_))
     }
+}
+
+/// The students whose uploads the command names.
+pub(super) fn sent_names(groups: &[Group]) -> BTreeSet<String> {
+    let sent = groups.iter().filter(|group| group.is_sent());
+    sent.flat_map(|it| it.others.iter().chain([&it.first]))
+        .map(|entry| entry.name.clone())
+        .collect()
 }
 
 /// The groups to grade, and their share if they are not the whole class.

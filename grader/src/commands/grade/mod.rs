@@ -37,11 +37,12 @@ use crate::run::runner::Runner;
 use crate::run::seeds::Seeds;
 use crate::run::selection::select;
 use crate::sandbox::{Level, Sandbox};
+use crate::students::roster::Roster;
 use crate::support::interrupt::interrupted;
 use crate::support::print::{self, remark, say};
 use builds::Builder;
 use changes::Graded;
-use groups::Group;
+use groups::{Group, sent_names};
 use runs::{make_runs, make_runs_with};
 use setting::Setting;
 use submission::Submission;
@@ -108,7 +109,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         overruled_roster: old.as_ref().and_then(|old| old.overruled_roster.as_deref()),
         reads_names: flags.reads_names,
     };
-    let Course { entries, roster, overruled_roster, is_one, is_whole, outdated } =
+    let Course { entries, roster, overruled_roster, is_one, is_class, is_whole, outdated } =
         Course::list(&request)?;
     let results = recall::Folder {
         path: &out,
@@ -156,10 +157,17 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let settings =
         Settings { hidden_hash: builder.framework.hidden_hash(), overruled_roster, ..settings };
     ledger.write(SETTINGS, &settings.bytes())?;
+    let export = roster.as_ref().filter(|it| it.path != out.join(ROSTER)).map(Roster::fingerprint);
     roster.map_or(Ok(()), |roster| ledger.write(ROSTER, &roster.bytes))?;
     outdated.iter().try_for_each(|name| ledger.remove(name))?;
     let outcome = changes::include(students, ledger)?;
-    let outcome = Outcome { brings_roster: true, overwrites: args.overwrite, ..outcome };
+    let outcome = Outcome {
+        export,
+        named: (!is_class).then(|| sent_names(&groups)),
+        names_column: args.column.is_some(),
+        overwrites: args.overwrite,
+        ..outcome
+    };
     let published = publish::publish(ledger, &before, outcome)?;
     for report in &published.reports {
         if let Some((name, own)) = shown.remove_entry(&report.submission) {

@@ -8,16 +8,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::shares::{Line, Shares, tests_of};
-use crate::commands::outcome::Outcome;
 use crate::error::GradeError;
 use crate::lab::points::part_of;
-use crate::reports::gradebook::{self, Gradebook, Sheet};
-use crate::reports::{files, part_names};
-use crate::results::ledger::{COLUMN, DEADLINES, OFFERS, OVERWRITTEN, Offers, ROSTER, Transaction};
+use crate::reports::gradebook::{self};
+use crate::reports::part_names;
+use crate::results::ledger::{COLUMN, DEADLINES, Offers};
 use crate::results::{Decisions, Report};
 use crate::students::identity::{Identity, Key, Match, Proof, identify};
 use crate::students::intake::{FreeNames, folder_name, stem};
-use crate::students::lms::Lms;
+use crate::students::lms::{GradeColumn, Lms};
 use crate::students::roster::Roster;
 use crate::support::files::names_in;
 use crate::support::print::some_of;
@@ -26,21 +25,21 @@ use crate::support::text::{folded, letters};
 /// The names of the deadlines, in the order in which they were merged.
 pub(super) const ORDER: &str = ".order";
 
-pub(super) struct Deadline {
+pub(crate) struct Deadline {
     /// Its parts: `2D-2X`.
-    pub(super) name: String,
-    pub(super) tests: BTreeSet<String>,
-    pub(super) shares: Shares,
+    pub(crate) name: String,
+    pub(crate) tests: BTreeSet<String>,
+    pub(crate) shares: Shares,
 }
 
 pub(crate) struct Term {
-    pub(super) deadlines: Vec<Deadline>,
+    pub(crate) deadlines: Vec<Deadline>,
 }
 
 pub(crate) struct Joined {
     /// One for each student.
     pub(crate) reports: Vec<Report>,
-    pub(super) notes: Vec<String>,
+    pub(crate) notes: Vec<String>,
 }
 
 /// The folders in the `deadlines` of a term. Empty if there is no such folder.
@@ -53,6 +52,17 @@ pub(super) fn folders_in(deadlines: &Path) -> Vec<PathBuf> {
 }
 
 impl Deadline {
+    /// Its column in a gradebook that has all assignments of the course.
+    pub(crate) fn column(&self) -> Option<&GradeColumn> {
+        let roster = self.shares.roster.as_ref().filter(|it| it.layout.is_of_course)?;
+        if let Ok(heading) = fs::read_to_string(self.shares.file(COLUMN)) {
+            return roster.column_as_before(&heading).ok();
+        }
+        let reports = self.reports();
+        let parts = Vec::from_iter(part_names(&reports));
+        gradebook::column(roster, None, &parts, &reports, &Offers::default()).ok()
+    }
+
     /// With the decisions of its own folder.
     pub(crate) fn reports(&self) -> Vec<Report> {
         let mut reports = self.shares.reports();
@@ -147,88 +157,8 @@ impl Term {
         Joined { reports, notes }
     }
 
-    /// Writes the reports of the students and the gradebook. Returns the reports, and the lines to
-    /// print after the commit.
-    pub(crate) fn publish(
-        &self,
-        ledger: &mut Transaction,
-        before: &[Report],
-        outcome: &Outcome,
-        decisions: &mut Decisions,
-    ) -> Result<(Vec<Report>, Vec<String>), GradeError> {
-        let Joined { reports, notes } = self.join(decisions);
-        let reports = decisions.apply(reports);
-        before.iter().try_for_each(|report| ledger.remove(&report.submission))?;
-        for report in &reports {
-            let folder = ledger.replace(&report.submission)?;
-            fs::create_dir(&folder).map_err(GradeError::not_written(&folder))?;
-            files::write_for_student(report, &folder)?;
-        }
-        let mut lines: Vec<String> = notes.iter().map(|note| format!("note    {note}")).collect();
-        lines.extend(self.write_gradebook(ledger, &reports, outcome)?);
-        Ok((reports, lines))
-    }
-
-    pub(super) fn last_roster(&self) -> Option<&Roster> {
+    pub(crate) fn last_roster(&self) -> Option<&Roster> {
         self.deadlines.iter().rev().find_map(|deadline| deadline.shares.roster.as_ref())
-    }
-
-    /// Fills a column for each deadline, or one with the total.
-    fn write_gradebook(
-        &self,
-        ledger: &mut Transaction,
-        totals: &[Report],
-        outcome: &Outcome,
-    ) -> Result<Vec<String>, GradeError> {
-        let named = Roster::kept_at(&ledger.path(ROSTER))?;
-        let roster = named.as_ref().or(self.last_roster());
-        let Some(roster) = roster.filter(|roster| roster.layout.import.is_some()) else {
-            return Ok(Vec::new());
-        };
-        let mut gradebook = Gradebook {
-            roster,
-            is_roster_new: outcome.brings_roster,
-            other_exports: Vec::new(),
-            sheets: Vec::new(),
-            other_offers: Vec::new(),
-            overwrites: outcome.overwrites,
-        };
-        let reports: Vec<Vec<Report>> =
-            self.deadlines.iter().map(|it| it.shares.reports()).collect();
-        for (Deadline { shares, .. }, reports) in self.deadlines.iter().zip(&reports) {
-            let own = shares.roster.as_ref().filter(|own| own.lms == roster.lms);
-            let Some(own) = own.filter(|own| own.layout.is_of_course) else { continue };
-            let offers = Offers::read(&shares.file(OFFERS))?;
-            let heading = fs::read_to_string(shares.file(COLUMN)).ok();
-            let parts = Vec::from_iter(part_names(reports));
-            let column = gradebook::column(own, heading.as_deref(), &parts, reports, &offers);
-            // The title or the maximum may have changed since.
-            let column = column.map(|it| roster.column_as_before(&it.heading).unwrap_or(it));
-            gradebook.sheets.extend(column.ok().map(|column| Sheet { column, reports }));
-            gradebook.other_exports.push(own);
-            gradebook.other_offers.extend([offers, Offers::read(&shares.file(OVERWRITTEN))?]);
-        }
-        let keys: BTreeSet<&String> = gradebook.sheets.iter().map(|it| &it.column.key).collect();
-        let heading = fs::read_to_string(ledger.path(COLUMN)).ok();
-        if heading.is_none() && keys.len() == self.deadlines.len() {
-            return gradebook.write(ledger);
-        }
-        // The total must not replace the grades of one deadline, unless the instructor asks for that.
-        let mut column = Err("not every deadline has a column of its own".to_owned());
-        if heading.is_some() || named.is_some() {
-            let offers = Offers::read(&ledger.path(OFFERS))?;
-            column = gradebook::column(roster, heading.as_deref(), &[], totals, &offers);
-        }
-        match column {
-            Ok(column) => {
-                gradebook.sheets = vec![Sheet { column, reports: totals }];
-                gradebook.write(ledger)
-            }
-            Err(why) => Ok(vec![format!(
-                "note    there is no gradebook: {why}; for the total, name an export with --roster \
-                 and --column"
-            )]),
-        }
     }
 }
 

@@ -21,11 +21,11 @@ pub(super) struct Line {
 /// The results of one deadline. Each student counts once; if several machines graded them, the last
 /// results count.
 #[derive(Default)]
-pub(super) struct Shares {
+pub(crate) struct Shares {
     lines: BTreeMap<String, Line>,
     /// The name of the line with each ID.
     names: BTreeMap<String, String>,
-    pub(super) roster: Option<Roster>,
+    pub(crate) roster: Option<Roster>,
     /// The folders of results, in the order of the command line.
     sources: Vec<PathBuf>,
 }
@@ -151,7 +151,7 @@ impl Shares {
         Ok(has_own_gradings)
     }
 
-    pub(super) fn reports(&self) -> Vec<Report> {
+    pub(crate) fn reports(&self) -> Vec<Report> {
         self.lines.values().map(|line| line.report.clone()).collect()
     }
 
@@ -161,7 +161,7 @@ impl Shares {
     }
 
     /// The last file with this name in the folders of results. It may not exist.
-    pub(super) fn file(&self, name: &str) -> PathBuf {
+    pub(crate) fn file(&self, name: &str) -> PathBuf {
         self.sources.iter().map(|it| it.join(name)).rfind(|it| it.exists()).unwrap_or_default()
     }
 }

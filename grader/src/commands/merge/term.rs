@@ -57,7 +57,8 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>,
     check_out(ledger.folder(), &term.deadlines, is_term)?;
     let mut outcome = Outcome {
         overwrites: args.overwrite,
-        brings_roster: args.roster.is_some(),
+        is_merge: true,
+        names_column: args.column.is_some(),
         ..Outcome::default()
     };
     match term.deadlines.as_mut_slice() {
@@ -76,6 +77,7 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>,
     }
     if let Some(path) = &args.roster {
         let mut roster = Roster::read(path)?;
+        outcome.export = Some(roster.fingerprint());
         // A late student is graded with this roster, and must not lose the days late.
         if let (false, Ok(Some(kept))) = (is_term, Roster::kept_at(&ledger.path(ROSTER))) {
             (roster, _) = roster.with_columns_of(&kept)?;

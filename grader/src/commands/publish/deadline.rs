@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
-use crate::commands::outcome::Outcome;
+use super::draft::Draft;
 use crate::error::GradeError;
-use crate::reports::gradebook::{self, Gradebook, Sheet};
-use crate::reports::part_names;
+use crate::reports::gradebook::{self, Sheet};
+use crate::reports::{files, part_names};
 use crate::results::ledger::{COLUMN, OFFERS, Offers, ROSTER, Transaction};
 use crate::results::{self, Report};
+use crate::students::lms::GradeColumn;
 use crate::students::roster::Roster;
 use crate::support::print::remark;
 
@@ -36,42 +37,51 @@ pub(super) fn students(ledger: &Transaction, fresh: Vec<Report>) -> Vec<Report> 
     reports
 }
 
-pub(super) fn write_gradebook(
-    ledger: &mut Transaction,
-    before: &[Report],
-    reports: &[Report],
-    outcome: &Outcome,
-) -> Result<Vec<String>, GradeError> {
-    let roster = Roster::kept_at(&ledger.path(ROSTER))?;
-    let Some(roster) = roster.filter(|it| it.layout.import.is_some() && !reports.is_empty()) else {
-        return Ok(Vec::new());
-    };
-    adopt_old_gradebook(ledger, before)?;
-    let remembered = fs::read_to_string(ledger.path(COLUMN)).ok();
-    let (parts, offers) =
-        (Vec::from_iter(part_names(reports)), Offers::read(&ledger.path(OFFERS))?);
-    let column = match gradebook::column(&roster, remembered.as_deref(), &parts, reports, &offers) {
-        Ok(column) => column,
-        Err(why) => {
-            return Ok(vec![format!(
-                "note    there is no gradebook: {why}; name the column with --column"
-            )]);
+impl Draft<'_> {
+    /// Returns the lines of the tables.
+    pub(super) fn finish_deadline(&mut self) -> Result<Vec<Report>, GradeError> {
+        let reports = students(self.ledger, std::mem::take(&mut self.outcome.fresh));
+        self.decisions.bind(&reports);
+        self.books.bring(self.outcome.export.as_deref());
+        let roster = Roster::kept_at(&self.ledger.path(ROSTER))?;
+        let roster = roster.filter(|it| it.layout.import.is_some() && !reports.is_empty());
+        let target =
+            roster.as_ref().and_then(|roster| Some((roster, self.column(roster, &reports)?)));
+        if let Some((roster, column)) = target {
+            self.ledger.write(COLUMN, column.heading.as_bytes())?;
+            self.leave_earlier_column(column, &reports);
+            let fingerprint = self.books.exports.current();
+            self.books.exports.see(roster, fingerprint.as_deref(), &column.key);
+            self.adopt(column, &reports)?;
         }
-    };
-    ledger.write(COLUMN, column.heading.as_bytes())?;
-    let gradebook = Gradebook {
-        roster: &roster,
-        is_roster_new: outcome.brings_roster,
-        other_exports: Vec::new(),
-        sheets: vec![Sheet { column, reports }],
-        other_offers: Vec::new(),
-        overwrites: outcome.overwrites,
-    };
-    gradebook.write(ledger)
+        let reports = self.decisions.apply(reports);
+        files::refresh(self.ledger, &reports)?;
+        if let Some((roster, column)) = target {
+            let reports = reports.iter().map(Report::without_runs).collect();
+            self.write_gradebook(roster, vec![Sheet { column, reports }])?;
+        }
+        if roster.is_some() {
+            self.books.close(self.ledger)?;
+        }
+        Ok(reports)
+    }
+
+    fn column<'a>(&mut self, roster: &'a Roster, reports: &[Report]) -> Option<&'a GradeColumn> {
+        let remembered = fs::read_to_string(self.ledger.path(COLUMN)).ok();
+        let parts = Vec::from_iter(part_names(reports));
+        let column =
+            gradebook::column(roster, remembered.as_deref(), &parts, reports, &self.books.offers);
+        let note =
+            |why| format!("note    there is no gradebook: {why}; name the column with --column");
+        column.map_err(|why| self.lines.push(note(why))).ok()
+    }
 }
 
 /// Releases before 0.4.0 kept no offers. Their gradebook had the points that the folder has.
-fn adopt_old_gradebook(ledger: &mut Transaction, before: &[Report]) -> Result<(), GradeError> {
+pub(super) fn adopt_old_gradebook(
+    ledger: &mut Transaction,
+    before: &[Report],
+) -> Result<(), GradeError> {
     let old = |name: &str| -> PathBuf { ledger.folder().join(name) };
     let has_gradebook = ["gradebook.csv", "gradebook.xls"].iter().any(|name| old(name).exists());
     if !has_gradebook || ledger.path(OFFERS).exists() {

@@ -2,7 +2,10 @@
 //! new results, commits everything, and lists what has changed.
 
 mod deadline;
+mod draft;
+mod entered;
 mod listing;
+mod term;
 
 use std::fs;
 
@@ -13,13 +16,12 @@ use crate::lab::installed;
 use crate::reports::changes;
 use crate::reports::files;
 use crate::reports::gradebook::{self};
-use crate::results::Decisions;
-use crate::results::Report;
-use crate::results::ledger::{APPLIED, DECISIONS};
-use crate::results::ledger::{COLUMN, DEADLINES, ROSTER, Transaction};
+use crate::results::ledger::{APPLIED, Books, COLUMN, DEADLINES, DECISIONS, ROSTER, Transaction};
+use crate::results::{Decisions, Report};
 use crate::students::roster::Roster;
 use crate::support::print::remark;
-use deadline::{students, write_gradebook};
+use deadline::{adopt_old_gradebook, students};
+use draft::Draft;
 use listing::{changed_settings, deleted_lines};
 
 /// The lines of the folder's tables, before the command changes anything.
@@ -67,20 +69,22 @@ pub(crate) fn publish(
 ) -> Result<Published, GradeError> {
     let folder = ledger.folder().to_owned();
     let has_other_roster = fs::read(folder.join(ROSTER)).ok() != fs::read(ledger.path(ROSTER)).ok();
-    outcome.brings_roster &= has_other_roster;
+
     let term = Term::read(&ledger.path(DEADLINES))?;
-    let mut decisions = outcome.decisions.take().map_or_else(|| Decisions::edited(&folder), Ok)?;
+    let decisions = outcome.decisions.take().map_or_else(|| Decisions::edited(&folder), Ok)?;
     let applied = Decisions::read(&ledger.path(APPLIED))?;
     gradebook::remove(ledger)?;
-    let (reports, last_lines) = match &term {
-        Some(term) => term.publish(ledger, before, &outcome, &mut decisions)?,
-        None => {
-            let reports = decisions.apply(students(ledger, std::mem::take(&mut outcome.fresh)));
-            files::refresh(ledger, &reports)?;
-            let lines = write_gradebook(ledger, before, &reports, &outcome)?;
-            (reports, lines)
-        }
+    if term.is_none() {
+        adopt_old_gradebook(ledger, before)?;
+    }
+    let books = Books::open(ledger)?;
+    let mut draft = Draft { ledger, before, outcome, decisions, books, lines: Vec::new() };
+    let reports = match &term {
+        Some(term) => draft.finish_term(term)?,
+        None => draft.finish_deadline()?,
     };
+    let Draft { outcome, decisions, lines: last_lines, .. } = draft;
+
     let mut notes = decisions.check(&applied, term.is_some())?;
     notes.extend(listing::doubts(before, &reports));
     for name in [DECISIONS, APPLIED] {

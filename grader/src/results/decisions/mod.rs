@@ -7,5 +7,4 @@ mod file;
 mod names;
 mod table;
 
-pub(crate) use names::Names;
 pub(crate) use table::Decisions;

@@ -159,6 +159,31 @@ impl Decisions {
         let rows = self.rows.iter().filter(|row| is_about(row, wanted));
         rows.fold(Decision::default(), |all, row| all.and(&row.decision))
     }
+
+    /// Replaces the rows about a student with one. The instructor's further cells stay.
+    pub(crate) fn set(&mut self, subject: &Subject, decision: Decision) {
+        if self.about(subject) == decision {
+            return;
+        }
+        self.bytes = None;
+        let mut own = self.rows.iter_mut().filter(|row| is_about(row, subject));
+        if let Some(first) = own.next() {
+            first.decision = decision;
+            own.for_each(|row| row.decision = Decision::default());
+        } else {
+            let Subject { name, deadline } = subject.clone();
+            self.rows.push(Row {
+                student: name.clone(),
+                owner: Some(name),
+                deadline,
+                decision,
+                ..Row::default()
+            });
+        }
+        self.rows.retain(|row| {
+            !is_about(row, subject) || row.decision != Decision::default() || !row.others.is_empty()
+        });
+    }
 }
 
 fn subject(row: &Row) -> Subject {

@@ -5,8 +5,10 @@
 //!   the folder's `lock` meanwhile, and a `journal` completes a commit that was killed.
 //! * `history`: a record of each command. [`PREVIOUS`] keeps the files that it has replaced.
 //! * `settings`: the flags that a later command may leave out.
-//! * `offers`: the points that the gradebooks of the folder have had.
+//! * `offers`: the points that the gradebooks of the folder have had. `exports`: those that came back.
 
+mod books;
+mod exports;
 pub(crate) mod history;
 mod journal;
 mod lock;
@@ -15,6 +17,8 @@ mod settings;
 mod stored;
 mod transaction;
 
+pub(crate) use books::Books;
+pub(crate) use exports::{ExportedCell, Exports};
 pub(crate) use lock::Lock;
 pub(crate) use offers::Offers;
 pub(crate) use settings::{Flags, PointsFile, Secret, Settings};
@@ -28,6 +32,7 @@ pub(crate) const ROSTER: &str = ".roster";
 pub(crate) const COLUMN: &str = ".column";
 /// `undo` leaves this file as it is, because it cannot take back an import.
 pub(crate) const OFFERS: &str = ".offers.json";
+pub(crate) const EXPORTS: &str = ".exports.json";
 /// The grades of others that `--overwrite` has released, in the same format.
 pub(crate) const OVERWRITTEN: &str = ".overwritten.json";
 /// The folder of a term has the results of each deadline in here.

@@ -1,18 +1,22 @@
 //! The points that the gradebooks of a folder have had. The grader cannot see an import, so these tell
 //! its own grades in an export from those that somebody has entered by hand.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
 use super::stored;
 use crate::error::GradeError;
+use crate::support::text::decimal;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Offers {
     /// By the key of the column, and by the student's ID.
     columns: BTreeMap<String, BTreeMap<String, Offer>>,
+    /// The IDs in the latest file of corrections.
+    #[serde(default)]
+    pub(crate) corrected: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -21,6 +25,9 @@ struct Offer {
     points: Vec<String>,
     /// Whether the latest came after the first gradebook, and no export has shown it yet.
     is_correction: bool,
+    /// The grade that somebody has entered in place of all earlier offers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    entered: Option<String>,
 }
 
 impl Offers {
@@ -45,7 +52,8 @@ impl Offers {
     }
 
     pub(crate) fn latest(&self, column: &str, id: &str) -> Option<&String> {
-        self.get(column, id)?.points.last()
+        let offer = self.get(column, id)?;
+        offer.points.last().or(offer.entered.as_ref())
     }
 
     pub(crate) fn is_correction(&self, column: &str, id: &str) -> bool {
@@ -56,7 +64,7 @@ impl Offers {
     pub(crate) fn add(&mut self, column: &str, id: &str, points: &str, is_first_gradebook: bool) {
         let offer =
             self.columns.entry(column.to_owned()).or_default().entry(id.to_owned()).or_default();
-        if offer.points.last().is_none_or(|latest| latest != points) {
+        if offer.points.last().or(offer.entered.as_ref()).is_none_or(|latest| latest != points) {
             offer.points.push(points.to_owned());
             offer.is_correction = !is_first_gradebook;
         }
@@ -71,5 +79,21 @@ impl Offers {
             offer.points.drain(..at);
             offer.is_correction = offer.points.last().is_some_and(|latest| latest != points);
         }
+    }
+
+    /// Notes that a new export has an empty cell, so no replaced offer was imported. The export may only be
+    /// an edited old one. So the lower offers stay, and a doubt never costs the student points.
+    pub(crate) fn confirm_empty(&mut self, column: &str, id: &str) {
+        if let Some(offer) = self.columns.get_mut(column).and_then(|offers| offers.get_mut(id))
+            && let Some(latest) = offer.points.last().and_then(|latest| decimal(latest))
+        {
+            offer.points.retain(|points| decimal(points).is_some_and(|points| points <= latest));
+        }
+    }
+
+    /// Notes that somebody has entered this grade.
+    pub(crate) fn overrule(&mut self, column: &str, id: &str, grade: &str) {
+        let offer = Offer { entered: Some(grade.to_owned()), ..Offer::default() };
+        self.columns.entry(column.to_owned()).or_default().insert(id.to_owned(), offer);
     }
 }

@@ -102,6 +102,7 @@ impl LearningPlatform for Blackboard {
                 maxima_row: None,
                 line_end: None,
                 style: if table.has_tabs { Style::Xls } else { Style::QuotedCsv },
+                excuse: None,
                 advice: None,
             }),
         })

@@ -89,6 +89,7 @@ impl LearningPlatform for Brightspace {
                 maxima_row: None,
                 line_end: Some(("End-of-Line Indicator", "#")),
                 style: Style::Csv,
+                excuse: None,
                 advice: None,
             }),
         })

@@ -97,6 +97,7 @@ impl LearningPlatform for Canvas {
                 maxima_row: maxima.map(|_| "    Points Possible"),
                 line_end: None,
                 style: Style::Csv,
+                excuse: Some("EX"),
                 advice: None,
             }),
         })

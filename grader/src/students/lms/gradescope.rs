@@ -77,6 +77,7 @@ impl LearningPlatform for Gradescope {
                 maxima_row: None,
                 line_end: None,
                 style: Style::Csv,
+                excuse: None,
                 advice: None,
             }),
         })

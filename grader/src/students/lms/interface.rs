@@ -141,6 +141,8 @@ pub(crate) struct ImportForm {
     /// The heading of a last column, and the text in each of its cells.
     pub(crate) line_end: Option<(&'static str, &'static str)>,
     pub(crate) style: Style,
+    /// The cell that excuses a student, if an import can do that.
+    pub(crate) excuse: Option<&'static str>,
     /// Advice for the instructor who imports a correction.
     pub(crate) advice: Option<&'static str>,
 }

@@ -93,6 +93,7 @@ impl LearningPlatform for Moodle {
                 maxima_row: None,
                 line_end: None,
                 style: Style::Csv,
+                excuse: None,
                 advice: Some(
                     "Moodle skips a grade that is newer than the worksheet, unless you tick \"Allow \
                      updating records that have been modified more recently in Moodle\"",

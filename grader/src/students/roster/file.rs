@@ -2,12 +2,14 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
 
 use super::member::{self, Member};
 use super::table::{Mistake, Table};
 use crate::error::{GradeError, Indented};
 use crate::students::intake::{Item, shown};
 use crate::students::lms::{Layout, Lms};
+use crate::support::digest::short_digest;
 use crate::support::text::folded;
 
 /// The name of a roster among the submissions.
@@ -64,6 +66,16 @@ impl Roster {
             tables.filter_map(|it| Roster::read(&it.path).ok()).collect();
         exports.retain(|roster| roster.lms != Lms::None);
         Ok(if exports.len() == 1 { exports.pop() } else { None })
+    }
+
+    /// A text that is the same if a command names the same file again.
+    pub(crate) fn fingerprint(&self) -> String {
+        let modified = fs::metadata(&self.path).and_then(|about| about.modified()).ok();
+        let time =
+            modified.and_then(|time| time.duration_since(UNIX_EPOCH).ok()).unwrap_or_default();
+        let time = time.as_nanos().to_string();
+        let cells = self.layout.grades.iter().flat_map(|column| self.table.cells(column.at));
+        short_digest(cells.chain([time.as_str()]))
     }
 
     /// Whether a row names this file or folder.

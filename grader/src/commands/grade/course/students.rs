@@ -23,6 +23,8 @@ pub(crate) struct Course {
     pub(crate) overruled_roster: Option<String>,
     /// Whether the command names one student.
     pub(crate) is_one: bool,
+    /// Whether it names the class, and not some late students.
+    pub(crate) is_class: bool,
     /// Whether every student with results has an entry.
     pub(crate) is_whole: bool,
     /// Lines that say that a student has sent nothing, and are no longer true.
@@ -103,6 +105,7 @@ impl Course {
             roster,
             overruled_roster,
             is_one: named.is_some(),
+            is_class,
             is_whole,
             outdated,
         })

@@ -1,0 +1,39 @@
+//! The state of a command between its last run and its commit.
+
+use std::collections::BTreeSet;
+
+use crate::commands::outcome::Outcome;
+use crate::error::GradeError;
+use crate::reports::gradebook::{Gradebook, Sheet};
+use crate::results::ledger::{Books, Transaction};
+use crate::results::{Decisions, Report};
+use crate::students::roster::Roster;
+
+pub(super) struct Draft<'a> {
+    pub(super) ledger: &'a mut Transaction,
+    /// The lines that the tables had.
+    pub(super) before: &'a [Report],
+    pub(super) outcome: Outcome,
+    pub(super) decisions: Decisions,
+    pub(super) books: Books,
+    /// The lines to print last.
+    pub(super) lines: Vec<String>,
+}
+
+impl Draft<'_> {
+    pub(super) fn write_gradebook(
+        &mut self,
+        roster: &Roster,
+        sheets: Vec<Sheet<'_>>,
+    ) -> Result<(), GradeError> {
+        // Only a new export shows which of the earlier corrections the class still needs.
+        let mut class = BTreeSet::new();
+        if self.books.is_export_new {
+            class.extend(sheets.iter().flat_map(|it| &it.reports).map(|it| it.submission.clone()));
+        }
+        let gradebook =
+            Gradebook { roster, sheets, named: self.outcome.named.as_ref().unwrap_or(&class) };
+        self.lines.extend(gradebook.write(self.ledger, &mut self.books)?);
+        Ok(())
+    }
+}

@@ -1,0 +1,239 @@
+//! The grades and the gradebook in the folder of a term.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use super::draft::Draft;
+use crate::commands::merge::deadlines::{Deadline, Joined, Term};
+use crate::error::GradeError;
+use crate::reports::files;
+use crate::reports::gradebook::{self, Sheet};
+use crate::results::ledger::{
+    COLUMN, DEADLINES, EXPORTS, Exports, OFFERS, OVERWRITTEN, Offers, ROSTER,
+};
+use crate::results::{Decision, Decisions, Report};
+use crate::students::lms::GradeColumn;
+use crate::students::roster::Roster;
+
+/// A column of the gradebook, with its deadline and any second chances.
+struct Assignment<'a> {
+    column: &'a GradeColumn,
+    deadlines: Vec<&'a Deadline>,
+}
+
+/// An export, and its fingerprint.
+type Export<'a> = (&'a Roster, Option<String>);
+
+impl Draft<'_> {
+    /// Returns the lines of the tables.
+    pub(super) fn finish_term(&mut self, term: &Term) -> Result<Vec<Report>, GradeError> {
+        let named = Roster::kept_at(&self.ledger.path(ROSTER))?;
+        let roster = named.as_ref().or(term.last_roster()).filter(|it| it.layout.import.is_some());
+        term.deadlines.iter().for_each(|deadline| self.decisions.bind(&deadline.reports()));
+        let reports = match roster {
+            Some(roster) => self.totals_with_gradebook(term, roster, named.is_some())?,
+            None => {
+                let totals = self.totals(term)?;
+                self.decisions.apply(totals)
+            }
+        };
+        self.before.iter().try_for_each(|report| self.ledger.remove(&report.submission))?;
+        for report in &reports {
+            let folder = self.ledger.replace(&report.submission)?;
+            fs::create_dir(&folder).map_err(GradeError::not_written(&folder))?;
+            files::write_for_student(report, &folder)?;
+        }
+        Ok(reports)
+    }
+
+    /// Without the decisions about the totals themselves.
+    fn totals(&mut self, term: &Term) -> Result<Vec<Report>, GradeError> {
+        term.deadlines.iter().try_for_each(|deadline| self.compare_decisions(deadline))?;
+        let Joined { reports, notes } = term.join(&mut self.decisions);
+        self.lines.extend(notes.iter().map(|note| format!("note    {note}")));
+        self.decisions.bind(&reports);
+        Ok(reports)
+    }
+
+    /// Fills a column for each deadline, or one with the total.
+    fn totals_with_gradebook(
+        &mut self,
+        term: &Term,
+        roster: &Roster,
+        is_named: bool,
+    ) -> Result<Vec<Report>, GradeError> {
+        let exports = self.exports(term, roster, is_named)?;
+        let assignments = assignments(term, roster);
+        for assignment in &assignments {
+            self.adopt_from(&exports, assignment.column, &assignment.reports())?;
+        }
+        let totals = self.totals(term)?;
+
+        let heading = fs::read_to_string(self.ledger.path(COLUMN)).ok();
+        let covered_count: usize = assignments.iter().map(|it| it.deadlines.len()).sum();
+        let has_all_columns = covered_count == term.deadlines.len();
+        // The total must not replace the grades of one deadline, unless the instructor asks for that.
+        let mut total = Err("not every deadline has a column of its own".to_owned());
+        if heading.is_some() || (is_named && !has_all_columns) {
+            total = gradebook::column(roster, heading.as_deref(), &[], &totals, &self.books.offers);
+        }
+        if let Ok(column) = total
+            && assignments.iter().all(|it| it.column.key != column.key)
+        {
+            self.leave_earlier_column(column, &totals);
+            self.adopt_from(&exports, column, &totals)?;
+        }
+        let totals = self.decisions.apply(totals);
+        match total {
+            Ok(column) => {
+                self.write_gradebook(roster, vec![Sheet { column, reports: totals.clone() }])?
+            }
+            Err(_) if heading.is_none() && has_all_columns => {
+                self.write_assignments(roster, &assignments, &totals)?
+            }
+            Err(why) => self.lines.push(format!(
+                "note    there is no gradebook: {why}; for the total, name an export with --roster \
+                 and --column"
+            )),
+        }
+        self.books.close(self.ledger)?;
+        Ok(totals)
+    }
+
+    fn write_assignments(
+        &mut self,
+        roster: &Roster,
+        assignments: &[Assignment<'_>],
+        totals: &[Report],
+    ) -> Result<(), GradeError> {
+        for total in totals.iter().filter(|it| self.decisions.about(&it.subject()).grade.is_some())
+        {
+            let name = &total.submission;
+            self.lines.push(format!(
+                "note    the decision about the total of {name} is in no column; give it a \
+                 `deadline`, or name a column for the total with --column"
+            ));
+        }
+        let dropped: Vec<_> =
+            totals.iter().filter(|it| it.decision.is_dropped).map(Report::id).collect();
+        let decided = |report: Report| {
+            let mut decision = self.decisions.about(&report.subject());
+            decision.is_dropped |= report.id().is_some() && dropped.contains(&report.id());
+            report.decided(&decision)
+        };
+        let sheets = assignments.iter().map(|it| Sheet {
+            column: it.column,
+            reports: it.reports().into_iter().map(decided).collect(),
+        });
+        self.write_gradebook(roster, sheets.collect())
+    }
+
+    /// All exports of the course. Adds the records of the deadlines to the books.
+    fn exports<'a>(
+        &mut self,
+        term: &'a Term,
+        roster: &'a Roster,
+        is_named: bool,
+    ) -> Result<Vec<Export<'a>>, GradeError> {
+        let (books, mut exports) = (&mut self.books, Vec::new());
+        for Deadline { shares, .. } in &term.deadlines {
+            let own =
+                shares.roster.as_ref().filter(|it| it.lms == roster.lms && it.layout.is_of_course);
+            let Some(own) = own else { continue };
+            let seen = Exports::read(&shares.file(EXPORTS))?;
+            exports.push((own, seen.current()));
+            books.other_exports.join(&seen);
+            books.other_offers.extend([
+                Offers::read(&shares.file(OFFERS))?,
+                Offers::read(&shares.file(OVERWRITTEN))?,
+            ]);
+        }
+        books.exports.join(&books.other_exports);
+        books.bring(self.outcome.export.as_deref());
+        if is_named {
+            exports.push((roster, books.exports.current()));
+        }
+        Ok(exports)
+    }
+
+    fn adopt_from(
+        &mut self,
+        exports: &[Export<'_>],
+        column: &GradeColumn,
+        reports: &[Report],
+    ) -> Result<(), GradeError> {
+        for (export, fingerprint) in exports {
+            self.books.exports.see(export, fingerprint.as_deref(), &column.key);
+        }
+        self.adopt(column, reports)
+    }
+
+    /// A row of the term overrules a deadline, but not a decision that the deadline has got since.
+    fn compare_decisions(&mut self, deadline: &Deadline) -> Result<(), GradeError> {
+        let mut earlier =
+            Decisions::applied(&self.ledger.folder().join(DEADLINES).join(&deadline.name))?;
+        let mut conflicts = Vec::new();
+        let reports = deadline.shares.reports();
+        earlier.bind(&reports);
+        for mut report in reports.into_iter().filter(|it| it.decision.grade.is_some()) {
+            let is_new = earlier.about(&report.subject()).grade != report.decision.grade;
+            report.deadline.clone_from(&deadline.name);
+            let (name, part, own) =
+                (&report.submission, &deadline.name, self.decisions.about(&report.subject()));
+            if own.grade == report.decision.grade && own.has_reason(Decision::ENTERED) {
+                self.release(&report);
+            } else if is_new
+                && own.is_fixed()
+                && own.grade != report.decision.grade
+                && self.outcome.is_merge
+            {
+                conflicts.push(format!(
+                    "{name}: {part} has {}; the term has {}",
+                    report.decision.explained(),
+                    own.explained()
+                ));
+            } else if self.outcome.overwrites && report.decision.has_reason(Decision::ENTERED) {
+                self.lines.push(format!(
+                    "stays   {name} in {part}: {}; take it back in the folder of that deadline",
+                    report.decision
+                ));
+            }
+        }
+        GradeError::if_conflicts(
+            "a deadline and the term have different decisions",
+            &conflicts,
+            "delete the wrong row in its decisions.csv, then the same command again",
+        )
+    }
+}
+
+/// The columns that belong to one set of tests.
+fn assignments<'a>(term: &'a Term, roster: &'a Roster) -> Vec<Assignment<'a>> {
+    let mut assignments: Vec<Assignment<'a>> = Vec::new();
+    for deadline in &term.deadlines {
+        let is_on_platform = deadline.shares.roster.as_ref().is_some_and(|it| it.lms == roster.lms);
+        let (Some(column), true) = (deadline.column(), is_on_platform) else { continue };
+        // The title or the maximum may have changed since.
+        let column = roster.column_as_before(&column.heading).unwrap_or(column);
+        match assignments.iter_mut().find(|it| it.column.key == column.key) {
+            Some(known) => known.deadlines.push(deadline),
+            None => assignments.push(Assignment { column, deadlines: vec![deadline] }),
+        }
+    }
+    assignments.retain(|it| it.deadlines.windows(2).all(|pair| pair[0].tests == pair[1].tests));
+    assignments
+}
+
+impl Assignment<'_> {
+    /// The report that counts for each student.
+    fn reports(&self) -> Vec<Report> {
+        let mut counting = BTreeMap::<String, Report>::new();
+        for report in self.deadlines.iter().flat_map(|deadline| deadline.reports()) {
+            let student = report.id().unwrap_or(&report.submission).clone();
+            if counting.get(&student).is_none_or(|it| report.rank_in_term() <= it.rank_in_term()) {
+                counting.insert(student, report);
+            }
+        }
+        counting.into_values().collect()
+    }
+}

@@ -1,0 +1,102 @@
+//! The grades that the exports of a learning platform have shown. With them, a change on the learning platform
+//! counts once, and an old export takes nothing back.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::SystemTime;
+
+use chrono::{DateTime, Utc};
+use serde::{Deserialize, Serialize};
+
+use super::stored;
+use crate::error::GradeError;
+use crate::results::EXCUSED;
+use crate::students::lms::Entered;
+use crate::students::roster::Roster;
+use crate::support::text::plain_number;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Exports {
+    /// For the fingerprint of each export, when a command has first named it: microseconds since 1970.
+    files: BTreeMap<String, i64>,
+    /// The fingerprint of the folder's roster.
+    current: Option<String>,
+    /// The latest cell that was not empty, by the key of the column and by the student's ID.
+    cells: BTreeMap<String, BTreeMap<String, ExportedCell>>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct ExportedCell {
+    pub(crate) text: String,
+    /// The same in the form in which the grader writes grades.
+    pub(crate) grade: String,
+    time: i64,
+}
+
+impl Exports {
+    pub(crate) fn read(path: &Path) -> Result<Self, GradeError> {
+        Ok(stored::read(path)?.unwrap_or_default())
+    }
+
+    pub(crate) fn bytes(&self) -> Vec<u8> {
+        stored::bytes(self)
+    }
+
+    /// Notes that a command has named this export. Returns whether it is new.
+    pub(crate) fn bring(&mut self, fingerprint: &str) -> bool {
+        self.current = Some(fingerprint.to_owned());
+        if self.files.contains_key(fingerprint) {
+            return false;
+        }
+        let now = DateTime::<Utc>::from(SystemTime::now()).timestamp_micros();
+        // The clocks of two machines may differ.
+        let time = self.files.values().map(|time| time + 1).fold(now, i64::max);
+        self.files.insert(fingerprint.to_owned(), time);
+        true
+    }
+
+    pub(crate) fn current(&self) -> Option<String> {
+        self.current.clone()
+    }
+
+    pub(crate) fn cell(&self, column: &str, id: &str) -> Option<&ExportedCell> {
+        self.cells.get(column)?.get(id)
+    }
+
+    /// Takes the cells of a column from the export with this fingerprint, unless later ones are known.
+    pub(crate) fn see(&mut self, export: &Roster, fingerprint: Option<&str>, column: &str) {
+        let time = fingerprint.and_then(|it| self.files.get(it)).copied().unwrap_or(0);
+        for member in &export.members {
+            let grade = match export.entered(member, column) {
+                Entered::Nothing => continue,
+                Entered::Excused => EXCUSED.to_owned(),
+                Entered::Grade(grade) => plain_number(&grade),
+            };
+            if let (Some(id), Some(text)) = (&member.id, export.cell(member, column)) {
+                self.insert(column, id, ExportedCell { text: text.to_owned(), grade, time });
+            }
+        }
+    }
+
+    /// Forgets a column, so that its grades count again if it comes back.
+    pub(crate) fn forget(&mut self, column: &str) {
+        self.cells.remove(column);
+    }
+
+    /// Adds what another folder knows.
+    pub(crate) fn join(&mut self, other: &Exports) {
+        for (fingerprint, time) in &other.files {
+            let first = self.files.entry(fingerprint.clone()).or_insert(*time);
+            *first = (*first).min(*time);
+        }
+        for (column, cells) in &other.cells {
+            cells.iter().for_each(|(id, cell)| self.insert(column, id, cell.clone()));
+        }
+    }
+
+    fn insert(&mut self, column: &str, id: &str, cell: ExportedCell) {
+        if self.cell(column, id).is_none_or(|known| known.time <= cell.time) {
+            self.cells.entry(column.to_owned()).or_default().insert(id.to_owned(), cell);
+        }
+    }
+}
