@@ -8,7 +8,7 @@ pub(crate) mod changes;
 pub(crate) mod class;
 mod class_page;
 mod classroom50;
-mod csv;
+pub(crate) mod csv;
 mod document;
 pub(crate) mod files;
 pub(crate) mod gradebook;

@@ -37,6 +37,12 @@ pub(super) fn changed_settings(
     Ok(changed)
 }
 
+pub(super) fn new_maximum(before: &[Report], reports: &[Report]) -> Option<String> {
+    let maximum = |reports: &[Report]| reports.iter().map(|report| report.score.points_max).max();
+    let (from, to) = (maximum(before)?, maximum(reports)?);
+    (from != to).then(|| format!("the maximum from {from} to {to} points"))
+}
+
 /// The lines of the last tables whose folders somebody has deleted.
 pub(super) fn deleted_lines(folder: &Path, before: &[Report]) -> Vec<String> {
     let summary = fs::read(folder.join("summary.json")).unwrap_or_default();

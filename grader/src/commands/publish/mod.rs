@@ -3,6 +3,7 @@
 
 mod deadline;
 mod draft;
+pub(crate) mod edits;
 mod entered;
 mod listing;
 mod term;
@@ -16,7 +17,9 @@ use crate::lab::installed;
 use crate::reports::changes;
 use crate::reports::files;
 use crate::reports::gradebook::{self};
-use crate::results::ledger::{APPLIED, Books, COLUMN, DEADLINES, DECISIONS, ROSTER, Transaction};
+use crate::results::ledger::{
+    APPLIED, Books, COLUMN, DEADLINES, DECISIONS, ROSTER, Transaction, history,
+};
 use crate::results::{Decisions, Report};
 use crate::students::roster::Roster;
 use crate::support::print::remark;
@@ -95,11 +98,20 @@ pub(crate) fn publish(
     let mut changed = deleted_lines(&folder, before);
     if !before.is_empty() && !reports.is_empty() {
         changed.extend(changed_settings(ledger, has_other_roster)?);
+        changed.extend(listing::new_maximum(before, &reports));
     }
     changed.extend(changes::between(before, &reports, &outcome.reasons, term.is_some()));
-    let number = ledger.commit(changed.clone())?;
+    let edits = edits::edits_in(&folder, before);
+    edits::keep_tables(ledger)?;
+    let replaced = edits.iter().map(|edit| format!("an edited table: {edit}"));
+    let number = ledger.commit(changed.iter().cloned().chain(replaced).collect())?;
 
     let mut remarks: Vec<String> = notes.iter().map(|note| format!("note    {note}")).collect();
+    if let Some(number) = number {
+        let kept = history::previous(&folder, number);
+        remarks.extend(edits.iter().map(|edit| format!("warning {edit}; the edited table is replaced, and kept in `{}`. Grades that you set \
+                 belong in {DECISIONS}", kept.display())));
+    }
     // For a new folder, the table says it all.
     if !before.is_empty() || outcome.reasons.of_all.is_some() {
         remarks.extend(changed.iter().map(|change| format!("changed {change}")));

@@ -40,3 +40,5 @@ pub(crate) const DEADLINES: &str = "deadlines";
 /// The instructor's table, and its content at the end of the last command.
 pub(crate) const DECISIONS: &str = "decisions.csv";
 pub(crate) const APPLIED: &str = ".decisions.csv";
+/// Copies of the tables as the grader has written them.
+pub(crate) const WRITTEN: &str = ".written";
