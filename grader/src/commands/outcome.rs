@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::reports::changes::Reasons;
-use crate::results::{Decisions, Report};
+use crate::results::{Decisions, Report, Subject};
 
 /// The facts that a command knows about its changes.
 #[derive(Default)]
@@ -20,4 +20,6 @@ pub(crate) struct Outcome {
     pub(crate) names_column: bool,
     /// The decisions, if they are not those in the folder's table.
     pub(crate) decisions: Option<Decisions>,
+    /// The attempts that count from now on, or no longer.
+    pub(crate) choices: Vec<(Subject, Option<String>)>,
 }

@@ -2,7 +2,7 @@
 
 use super::report::Report;
 use crate::students::intake::Upload;
-use crate::support::text::{decimal, letters};
+use crate::support::text::{decimal, folded, letters};
 
 impl Report {
     /// The value of the roster in this column; empty if there is none.
@@ -13,6 +13,10 @@ impl Report {
 
     pub(crate) fn upload(&self) -> Option<&Upload> {
         self.student.as_ref()?.upload.as_ref()
+    }
+
+    pub(crate) fn has_upload(&self, file: &str) -> bool {
+        self.upload().is_some_and(|upload| folded(&upload.file) == folded(file))
     }
 
     /// The student's ID in the roster.

@@ -29,8 +29,8 @@ mod term;
 mod workplace;
 
 pub(crate) use causes::{Cause, Cost};
-pub(crate) use decision::{Decision, Ruling};
-pub(crate) use decisions::Decisions;
+pub(crate) use decision::{Decision, Ruling, Subject};
+pub(crate) use decisions::{Decisions, Names};
 pub(crate) use file::{Entry, FILE, Head, Log, LoggedRun, latest, read, write};
 pub(crate) use grade::EXCUSED;
 pub(crate) use report::{PartReport, Report, Score, TestReport, worst_code};

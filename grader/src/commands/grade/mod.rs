@@ -109,7 +109,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         overruled_roster: old.as_ref().and_then(|old| old.overruled_roster.as_deref()),
         reads_names: flags.reads_names,
     };
-    let Course { entries, roster, overruled_roster, is_one, is_class, is_whole, outdated } =
+    let Course { entries, roster, overruled_roster, is_one, is_class, is_whole, outdated, choices } =
         Course::list(&request)?;
     let results = recall::Folder {
         path: &out,
@@ -163,6 +163,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let outcome = changes::include(students, ledger)?;
     let outcome = Outcome {
         export,
+        choices,
         named: (!is_class).then(|| sent_names(&groups)),
         names_column: args.column.is_some(),
         overwrites: args.overwrite,

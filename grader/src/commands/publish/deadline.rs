@@ -42,6 +42,9 @@ impl Draft<'_> {
     pub(super) fn finish_deadline(&mut self) -> Result<Vec<Report>, GradeError> {
         let reports = students(self.ledger, std::mem::take(&mut self.outcome.fresh));
         self.decisions.bind(&reports);
+        for (subject, attempt) in &self.outcome.choices {
+            self.decisions.choose(subject, attempt.clone());
+        }
         self.books.bring(self.outcome.export.as_deref());
         let roster = Roster::kept_at(&self.ledger.path(ROSTER))?;
         let roster = roster.filter(|it| it.layout.import.is_some() && !reports.is_empty());

@@ -83,6 +83,12 @@ pub(super) fn doubts(before: &[Report], reports: &[Report]) -> Vec<String> {
                 decision.explained()
             ));
         }
+        if let Some(file) = decision.attempt.as_ref().filter(|file| !report.has_upload(file)) {
+            doubts.push(format!(
+                "`{}` does not count for {name} yet; grade that file, or the download",
+                shown(file)
+            ));
+        }
         if decision.days_late.is_some_and(|days| 0 < days) && report.late_policy.is_none() {
             doubts.push(format!(
                 "the days late of {name} change nothing: these results have no late policy"
@@ -90,4 +96,23 @@ pub(super) fn doubts(before: &[Report], reports: &[Report]) -> Vec<String> {
         }
     }
     doubts
+}
+
+/// A sentence for each team whose members have different grades.
+pub(super) fn unequal_teams(reports: &[Report]) -> Vec<String> {
+    let mut teams = BTreeMap::<String, Vec<(&String, String)>>::new();
+    for report in reports {
+        if let (Some(upload), Some(grade)) = (report.upload(), report.grade()) {
+            teams.entry(upload.path.clone()).or_default().push((&report.submission, grade));
+        }
+    }
+    let sentence = |team: Vec<(&String, String)>| {
+        let grades = Vec::from_iter(team.iter().map(|(name, grade)| format!("{name} {grade}")));
+        format!("partners with one upload have different grades: {}", grades.join(", "))
+    };
+    teams
+        .into_values()
+        .filter(|team| team.iter().any(|(_, grade)| *grade != team[0].1))
+        .map(sentence)
+        .collect()
 }

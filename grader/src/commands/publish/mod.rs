@@ -90,6 +90,7 @@ pub(crate) fn publish(
 
     let mut notes = decisions.check(&applied, term.is_some())?;
     notes.extend(listing::doubts(before, &reports));
+    notes.extend(listing::unequal_teams(&reports));
     for name in [DECISIONS, APPLIED] {
         ledger.write(name, &decisions.bytes(term.is_some()))?;
     }

@@ -7,4 +7,5 @@ mod file;
 mod names;
 mod table;
 
+pub(crate) use names::Names;
 pub(crate) use table::Decisions;

@@ -160,6 +160,19 @@ impl Decisions {
         rows.fold(Decision::default(), |all, row| all.and(&row.decision))
     }
 
+    /// Notes the attempt that a command has named, or that it no longer counts.
+    pub(crate) fn choose(&mut self, subject: &Subject, attempt: Option<String>) {
+        let decision = Decision { attempt, ..self.about(subject) }.without_reason(Decision::NAMED);
+        self.set(
+            subject,
+            if decision.attempt.is_some() {
+                decision.with_reason(Decision::NAMED)
+            } else {
+                decision
+            },
+        );
+    }
+
     /// Replaces the rows about a student with one. The instructor's further cells stay.
     pub(crate) fn set(&mut self, subject: &Subject, decision: Decision) {
         if self.about(subject) == decision {

@@ -12,7 +12,7 @@ use super::names::{folder_name, shown};
 use super::refusal::Refusal;
 use super::sources::Sources;
 use crate::students::lms::{Class, Label, Lms};
-use crate::support::text::composed;
+use crate::support::text::{composed, folded};
 
 /// Where a submission came from. Its field names are those of the JSON results.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,12 +33,20 @@ pub(crate) struct Upload {
     /// Whether this file counts although its attempt has another lab too.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_chosen: bool,
+    /// If the instructor has chosen it, the `order` of the latest upload that was known then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) passed_over: Option<u64>,
 }
 
 impl Upload {
     /// All uploads of one sender have the same key.
     pub(crate) fn key(&self) -> String {
         format!("{:?} {}", self.lms, self.sender)
+    }
+
+    /// The `order` of the sender's latest upload.
+    pub(crate) fn latest_order(&self) -> Option<u64> {
+        self.order.max(self.passed_over)
     }
 
     /// The name of its results, if no roster has a better one.
@@ -121,6 +129,7 @@ impl Sent {
         let has_two_labs = |files: &Attempt| {
             1 < files.len() && matches!(take_attempt(files), Err(Refusal::TwoArchives { .. }))
         };
+        let latest = self.upload.latest_order();
         self.upload = upload_of(&chosen);
         if has_two_labs(&chosen) {
             chosen.sort_by_key(|(item, label)| (item.path != path, Reverse(label.order)));
@@ -134,6 +143,21 @@ impl Sent {
             self.upload = Upload { order, is_chosen: true, ..upload_of(&chosen) };
         }
         self.attempts = vec![chosen];
+        self.pass_over(latest);
+    }
+
+    pub(crate) fn pass_over(&mut self, latest: Option<u64>) {
+        self.upload.passed_over = if self.upload.order < latest { latest } else { None };
+    }
+
+    /// Only the attempt that has a file with this name.
+    pub(crate) fn attempt_with(&self, name: &str) -> Option<Sent> {
+        let (item, _) =
+            self.attempts.iter().flatten().find(|(item, _)| folded(&item.name) == folded(name))?;
+        let mut chosen = self.clone();
+        chosen.choose(&item.path);
+        chosen.upload.file.clone_from(&item.name);
+        Some(chosen)
     }
 
     /// Repeats the instructor's choice for the `earlier` upload. If a later download was unpacked into
@@ -200,6 +224,7 @@ fn upload_of(files: &Attempt) -> Upload {
         order: order_of(files),
         is_late: label.is_late,
         is_chosen: false,
+        passed_over: None,
     }
 }
 

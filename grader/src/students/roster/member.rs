@@ -33,7 +33,7 @@ pub(crate) struct Member {
     pub(crate) lateness: Lateness,
     pub(crate) is_draft: bool,
     /// The submission, if the roster names it.
-    pub(super) file: String,
+    pub(crate) file: String,
     /// The ID that the learning platform writes into the names of files.
     pub(crate) sender: String,
     /// The values of all columns with IDs.
@@ -42,7 +42,7 @@ pub(crate) struct Member {
     /// The name in each usual order.
     pub(crate) names: Vec<String>,
     /// The members of a team share an upload. Empty if the student has none.
-    pub(super) team: String,
+    pub(crate) team: String,
     /// The texts that may be the name of the student's group.
     pub(crate) groups: Vec<String>,
 }

@@ -1,7 +1,9 @@
 //! One student of a grading: who it is, and what there is to grade.
 
-use crate::results::{Report, Status};
-use crate::students::intake::{Sent, Upload};
+use std::path::Path;
+
+use crate::results::{Report, SOURCES, Status, Subject};
+use crate::students::intake::{self, Sent, Upload};
 use crate::students::lms::Lateness;
 use crate::students::roster::{Cell, Member};
 use crate::students::student::Student;
@@ -11,14 +13,14 @@ pub(crate) struct Entry {
     pub(crate) name: String,
     pub(crate) student: Student,
     pub(crate) cells: Vec<Cell>,
-    /// Whether the roster has the student, and what it says about a late upload.
-    pub(super) has_row: bool,
-    pub(super) lateness: Lateness,
+    /// The student's row in the roster.
+    pub(super) member: Option<Member>,
     pub(crate) work: Work,
     /// Further folders of results that belong to this student.
     pub(crate) replaces: Vec<String>,
 }
 
+#[derive(Clone)]
 pub(crate) enum Work {
     Sent(Box<Sent>),
     /// The download does not have the student's latest upload. These results have its sources.
@@ -28,6 +30,24 @@ pub(crate) enum Work {
 }
 
 impl Work {
+    pub(super) fn upload(&self) -> Option<&Upload> {
+        match self {
+            Work::Sent(sent) => Some(&sent.upload),
+            Work::Kept(report) => report.upload(),
+            Work::Nothing(..) => None,
+        }
+    }
+
+    /// A hash of its sources, if it has any. `results` is the folder of results.
+    pub(super) fn code(&self, results: &Path) -> Option<String> {
+        let sources = match self {
+            Work::Sent(sent) => sent.take().0,
+            Work::Kept(report) => intake::take(&results.join(&report.submission).join(SOURCES)),
+            Work::Nothing(..) => return None,
+        };
+        Some(sources.ok()?.digest())
+    }
+
     fn describe(&self, student: &mut Student) {
         (student.upload, student.handed_in) = match self {
             Work::Sent(sent) => (Some(sent.upload.clone()), sent.time()),
@@ -62,11 +82,29 @@ impl Entry {
             name: old.map_or(String::new(), |old| old.submission.clone()),
             student,
             cells,
-            has_row: member.is_some(),
-            lateness: member.map_or(Lateness::Unsaid, |member| member.lateness),
+            member: member.cloned(),
             work,
             replaces: Vec::new(),
         }
+    }
+
+    pub(super) fn set_work(&mut self, work: Work) {
+        work.describe(&mut self.student);
+        self.work = work;
+    }
+
+    pub(super) fn subject(&self) -> Subject {
+        Subject { name: self.name.clone(), deadline: String::new() }
+    }
+
+    /// What the roster says about a late upload.
+    pub(super) fn lateness(&self) -> Lateness {
+        self.member.as_ref().map_or(Lateness::Unsaid, |member| member.lateness)
+    }
+
+    /// Whether the file at `path` is among those that the student has sent.
+    pub(super) fn has_sent(&self, path: &Path) -> bool {
+        matches!(&self.work, Work::Sent(sent) if sent.items.iter().any(|item| item.path == path))
     }
 
     /// The upload, if it is in the download.

@@ -4,8 +4,10 @@
 //! * `known`: the students who already have results.
 //! * `request`: the flags, and the roster that counts.
 //! * `students`: one `entry` for each student, whatever they have sent.
+//! * `attempts`: the upload that counts, if a student or a team has several.
 //! * `notes`: what the instructor must know about them.
 
+mod attempts;
 mod entry;
 mod known;
 mod locate;

@@ -1,10 +1,10 @@
 //! Tells the instructor where the roster and the download do not agree.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::entry::{Entry, Work};
 use crate::error::{GradeError, Indented};
-use crate::results::Status;
+use crate::results::{Report, Status};
 use crate::students::identity::Match;
 use crate::students::intake::{Sent, Upload, shown};
 use crate::students::lms::{Lateness, Lms};
@@ -23,13 +23,13 @@ pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
             "roster: the download marks {names} as late; only a column `days_late` costs points"
         );
     }
-    if let Some(names) = those(&|it| it.sent().is_some() && it.lateness == Lateness::NoUpload) {
+    if let Some(names) = those(&|it| it.sent().is_some() && it.lateness() == Lateness::NoUpload) {
         remark!(
             "roster: it is older than the upload of {names}, and does not say how late that is; \
              name a new export with --roster"
         );
     }
-    if let Some(names) = those(&|it| it.sent().is_some() && it.lateness == Lateness::Unreadable) {
+    if let Some(names) = those(&|it| it.sent().is_some() && it.lateness() == Lateness::Unreadable) {
         remark!(
             "roster: it says in an unknown language how late {names} handed in; only a column \
              `days_late` costs points"
@@ -38,7 +38,7 @@ pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
     if let Some(names) = those(&|it| it.sent().is_some() && it.student.is_draft) {
         remark!("roster: the upload of {names} is a draft that was not handed in; it is graded");
     }
-    let unlisted = entries.iter().filter(|entry| !entry.has_row);
+    let unlisted = entries.iter().filter(|entry| entry.member.is_none());
     advice(unlisted.filter_map(Entry::sent)).iter().for_each(|advice| remark!("roster: {advice}"));
     let Some(roster) = roster else { return };
     let is_missing = |it: &Entry| matches!(it.work, Work::Nothing(Status::NotSubmitted, _));
@@ -52,12 +52,26 @@ pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
             some_of(&doubled)
         );
     }
-    let is_unlisted = |it: &Entry| it.sent().is_some() && !it.has_row;
+    let is_unlisted = |it: &Entry| it.sent().is_some() && it.member.is_none();
     if let Some(names) = those(&|it| is_unlisted(it) && it.cells.is_empty()) {
         remark!("roster: it has no line for {names}; without one, nobody counts as late");
     }
     if let Some(names) = those(&|it| is_unlisted(it) && !it.cells.is_empty()) {
         remark!("roster: it has no line for {names}, so that of an earlier roster counts");
+    }
+}
+
+/// Names those of the students outside this grading for whom the roster has other days late.
+pub(super) fn tell_waiting(others: &[Entry], graded: &BTreeMap<&String, &Report>) {
+    let has_other_days = |it: &&Entry| {
+        graded
+            .get(&it.name)
+            .is_some_and(|old| old.days_late().unwrap_or(0) != it.student.days_late.unwrap_or(0))
+    };
+    let waiting: Vec<&String> = others.iter().filter(has_other_days).map(|it| &it.name).collect();
+    if !waiting.is_empty() {
+        let names = some_of(&waiting);
+        remark!("roster: it has other days late for {names}; grade the whole class to apply them");
     }
 }
 

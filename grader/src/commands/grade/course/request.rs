@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
+use super::entry::Entry;
 use crate::error::GradeError;
-use crate::results::Report;
+use crate::results::{Decisions, Names, Report};
 use crate::students::intake::Item;
 use crate::students::roster::Roster;
 use crate::support::digest::digest;
@@ -60,5 +61,15 @@ impl Request<'_> {
             }
         };
         Ok((roster, overruled))
+    }
+
+    /// The decisions about these students. A mistake in them stops the command before any build.
+    pub(super) fn decisions(&self, entries: &[Entry]) -> Result<Decisions, GradeError> {
+        let mut names = Names::default();
+        entries.iter().for_each(|it| names.add(&it.name, Some(&it.student), &it.cells));
+        let mut decisions = Decisions::edited(self.results)?;
+        decisions.bind_to("", &names);
+        decisions.check(&Decisions::applied(self.results)?, false)?;
+        Ok(decisions)
     }
 }

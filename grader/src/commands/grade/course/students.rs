@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use super::attempts::Attempts;
 use super::entry::{Entry, Work, whereabouts};
 use super::known::Known;
 use super::locate::{Located, locate};
 use super::notes;
 use super::request::Request;
 use crate::error::GradeError;
-use crate::results::{Report, Status};
+use crate::results::{Report, Status, Subject};
 use crate::students::identity::{Identity, Key, Match, Proof, identify};
 use crate::students::intake::{self, FreeNames, Sent, former_folder_name, shown};
 use crate::students::lms::Lms;
@@ -29,6 +30,8 @@ pub(crate) struct Course {
     pub(crate) is_whole: bool,
     /// Lines that say that a student has sent nothing, and are no longer true.
     pub(crate) outdated: Vec<String>,
+    /// The attempts that count from now on, or no longer.
+    pub(crate) choices: Vec<(Subject, Option<String>)>,
 }
 
 /// A row of the roster, an upload, or both.
@@ -65,41 +68,44 @@ impl Course {
         let mut entries = uploads.entries(&persons, named.is_some(), is_own_table);
         let graded: BTreeMap<&String, &Report> =
             known.graded.iter().map(|report| (&report.submission, report)).collect();
+        // A few late students may come with a roster of their own, which says nothing about the others.
+        let is_class = named.is_none() && uploads.cover_the_class();
+        let is_sender =
+            |it: &&Entry| named.as_ref().map_or(it.sent().is_some(), |path| it.has_sent(path));
+        let senders: BTreeSet<String> =
+            entries.iter().filter(is_sender).map(|it| it.name.clone()).collect();
+        let mut decisions = request.decisions(&entries)?;
+        let mut attempts = Attempts {
+            sent: &uploads.sent,
+            graded: &graded,
+            results: request.results,
+            named: named.as_deref(),
+            is_class,
+            decisions: &mut decisions,
+            choices: Vec::new(),
+        };
+        attempts.choose(&mut entries)?;
+        let choices = attempts.choices;
+        // A decision may give a student an upload that no row has matched.
+        let taken: BTreeSet<String> =
+            entries.iter().filter(|it| it.member.is_some()).map(Entry::group).collect();
+        entries.retain(|it| {
+            it.member.is_some() || graded.contains_key(&it.name) || !taken.contains(&it.group())
+        });
+
         let is_wanted = |entry: &mut Entry| match (&entry.work, &named) {
-            (Work::Sent(sent), Some(named)) => sent.items.iter().any(|item| item.path == *named),
+            _ if senders.contains(&entry.name) => true,
+            (Work::Sent(_), Some(named)) => entry.has_sent(named),
             (Work::Nothing(..), Some(_)) => !known.graded.is_empty() || !known.absent.is_empty(),
-            (Work::Kept(_), _) => named.is_none() && uploads.cover_the_class(),
+            (Work::Kept(_), _) => is_class,
             (_, None) => true,
         };
         let others: Vec<Entry> = entries.extract_if(.., |entry| !is_wanted(entry)).collect();
         notes::tell(&entries, roster.as_ref(), named.is_some());
-        let has_other_days = |it: &&Entry| {
-            graded.get(&it.name).is_some_and(|old| {
-                old.days_late().unwrap_or(0) != it.student.days_late.unwrap_or(0)
-            })
-        };
-        let waiting: Vec<&String> =
-            others.iter().filter(has_other_days).map(|it| &it.name).collect();
-        if !waiting.is_empty() {
-            let names = some_of(&waiting);
-            remark!(
-                "roster: it has other days late for {names}; grade the whole class to apply them"
-            );
-        }
+        notes::tell_waiting(&others, &graded);
         let is_whole = others.iter().all(|entry| !graded.contains_key(&entry.name));
-        // A few late students may come with a roster of their own, which says nothing about the others.
-        let is_class = named.is_none() && uploads.cover_the_class();
-        let names: BTreeSet<&String> = entries.iter().map(|entry| &entry.name).collect();
-        let ids: BTreeSet<&String> =
-            entries.iter().filter_map(|it| it.student.id.as_ref()).collect();
-        let folded_names: BTreeSet<String> = names.iter().map(|name| folded(name)).collect();
-        let is_outdated = |line: &&Report| {
-            let has_other_line = line.id().is_some_and(|id| ids.contains(id))
-                || folded_names.contains(&folded(&line.submission));
-            !names.contains(&line.submission) && (is_class || has_other_line)
-        };
-        let outdated =
-            known.absent.iter().filter(is_outdated).map(|it| it.submission.clone()).collect();
+
+        let outdated = outdated_lines(&known, &entries, is_class);
         Ok(Course {
             entries,
             roster,
@@ -108,8 +114,21 @@ impl Course {
             is_class,
             is_whole,
             outdated,
+            choices,
         })
     }
+}
+
+fn outdated_lines(known: &Known, entries: &[Entry], is_class: bool) -> Vec<String> {
+    let names: BTreeSet<&String> = entries.iter().map(|entry| &entry.name).collect();
+    let ids: BTreeSet<&String> = entries.iter().filter_map(|it| it.student.id.as_ref()).collect();
+    let folded_names: BTreeSet<String> = names.iter().map(|name| folded(name)).collect();
+    let is_outdated = |line: &&Report| {
+        let has_other_line = line.id().is_some_and(|id| ids.contains(id))
+            || folded_names.contains(&folded(&line.submission));
+        !names.contains(&line.submission) && (is_class || has_other_line)
+    };
+    known.absent.iter().filter(is_outdated).map(|it| it.submission.clone()).collect()
 }
 
 fn uploads_among(
@@ -285,7 +304,10 @@ impl<'a> Uploads<'a> {
             && let Some(graded) = old.upload()
             && !is_one
         {
-            let is_older = graded.lms == sent.upload.lms && sent.upload.order < graded.order;
+            let is_partners =
+                graded.lms.platform().has_lasting_senders() && graded.sender != sent.upload.sender;
+            let is_older =
+                graded.lms == sent.upload.lms && !is_partners && sent.upload.order < graded.order;
             let was_mailed = graded.lms == Lms::None && sent.upload.lms != Lms::None;
             if is_older || (was_mailed && self.results[at].is_none()) {
                 let (file, other) = (shown(&graded.file), shown(&sent.upload.file));

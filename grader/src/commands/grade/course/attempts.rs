@@ -1,0 +1,247 @@
+//! Chooses the upload that counts for each student, or for the members of a team together.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use super::entry::{Entry, Work};
+use crate::error::GradeError;
+use crate::results::{Decision, Decisions, Report, Subject};
+use crate::students::intake::{Sent, Upload, shown};
+use crate::students::lms::Lateness;
+use crate::support::print::remark;
+use crate::support::text::folded;
+
+pub(super) struct Attempts<'a> {
+    pub(super) sent: &'a [Sent],
+    /// The earlier results by their names, and their folder.
+    pub(super) graded: &'a BTreeMap<&'a String, &'a Report>,
+    pub(super) results: &'a Path,
+    /// The file that the command names alone.
+    pub(super) named: Option<&'a Path>,
+    pub(super) is_class: bool,
+    pub(super) decisions: &'a mut Decisions,
+    /// The changes of these decisions.
+    pub(super) choices: Vec<(Subject, Option<String>)>,
+}
+
+/// A student without a team is a team of one.
+type Team<'a> = [&'a mut Entry];
+
+impl Attempts<'_> {
+    pub(super) fn choose(&mut self, entries: &mut [Entry]) -> Result<(), GradeError> {
+        let mut conflicts = Vec::new();
+        for mut team in self.teams(entries) {
+            let is_named =
+                |it: &&mut Entry| self.named.map_or(it.sent().is_some(), |path| it.has_sent(path));
+            if self.is_class || team.iter().any(is_named) {
+                conflicts.extend(self.choose_for(&mut team).err());
+            }
+            share_lateness(&mut team);
+        }
+        GradeError::if_conflicts(
+            "it is not clear which upload counts",
+            &conflicts,
+            "the same command with only the file that counts, or write its name into the column \
+             `attempt` of decisions.csv",
+        )
+    }
+
+    fn teams<'e>(&self, entries: &'e mut [Entry]) -> Vec<Vec<&'e mut Entry>> {
+        let (mut teams, mut singles) = (BTreeMap::<String, Vec<_>>::new(), Vec::new());
+        for entry in entries.iter_mut().filter(|it| !self.decision(it).is_dropped) {
+            match entry.member.as_ref().map(|member| folded(&member.team)) {
+                Some(team) if !team.is_empty() => teams.entry(team).or_default().push(entry),
+                _ => singles.push(vec![entry]),
+            }
+        }
+        teams.into_values().chain(singles).collect()
+    }
+
+    fn decision(&self, entry: &Entry) -> Decision {
+        self.decisions.about(&entry.subject())
+    }
+
+    fn graded_upload(&self, entry: &Entry) -> Option<&Upload> {
+        self.graded.get(&entry.name)?.upload()
+    }
+
+    fn choose_for(&mut self, team: &mut Team<'_>) -> Result<(), String> {
+        let known = team.iter().filter_map(|it| self.graded_upload(it)?.latest_order()).max();
+        let latest = team.iter().filter_map(|it| it.sent()?.latest_order()).max().max(known);
+        let rivals = self.rivals(team);
+        if let Some(path) = self.named {
+            self.follow_command(team, path, latest, &rivals)?;
+        } else if known.is_some() && known < latest {
+            self.record(team, None);
+        }
+
+        for (at, attempt) in self.attempts(team).into_iter().enumerate() {
+            let work = match (attempt, rivals.as_slice()) {
+                (Some(file), _) => {
+                    let name = &team[at].name;
+                    let work = self.find(&file, latest).ok_or_else(|| {
+                        format!(
+                            "{name}: `{}` is neither in the download nor in the results",
+                            shown(&file)
+                        )
+                    })?;
+                    if known < latest && work.upload().is_some_and(|it| it.order < latest) {
+                        remark!(
+                            "note    {name}: `{}` counts as you have chosen, and not a later upload",
+                            shown(&file)
+                        );
+                    }
+                    work
+                }
+                (None, []) => continue,
+                (None, [only]) => only.clone(),
+                (None, several) => {
+                    let names =
+                        Vec::from_iter(team.iter().map(|entry| entry.name.as_str())).join(" and ");
+                    let files = several
+                        .iter()
+                        .filter_map(Work::upload)
+                        .map(|it| format!("`{}`", shown(&it.file)));
+                    return Err(format!(
+                        "{names} are a team with different uploads: {}",
+                        Vec::from_iter(files).join(", ")
+                    ));
+                }
+            };
+            team[at].set_work(work);
+        }
+        Ok(())
+    }
+
+    /// The uploads of partners that have different code. A note has none, so it displaces nothing.
+    fn rivals(&self, team: &Team<'_>) -> Vec<Work> {
+        if team.len() < 2 {
+            return Vec::new();
+        }
+        let mut members: Vec<&&mut Entry> = team.iter().collect();
+        members.sort_by_key(|it| {
+            (
+                !self.named.is_some_and(|path| it.has_sent(path)),
+                it.sent().is_none(),
+                it.sent().map(|it| it.order),
+            )
+        });
+        let (mut rivals, mut senders, mut codes) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
+        for work in members.iter().map(|entry| &entry.work) {
+            if let Some(code) = work.code(self.results)
+                && senders.insert(work.upload().map(Upload::key))
+                && codes.insert(code)
+            {
+                rivals.push(work.clone());
+            }
+        }
+        if rivals.is_empty() {
+            let mut earlier =
+                team.iter().filter_map(|it| self.graded.get(&it.name)).map(|it| kept(it));
+            rivals.extend(earlier.find(|work| work.code(self.results).is_some()));
+        }
+        rivals
+    }
+
+    /// A file that the command names alone becomes a decision, if another one would count otherwise.
+    fn follow_command(
+        &mut self,
+        team: &Team<'_>,
+        path: &Path,
+        latest: Option<u64>,
+        rivals: &[Work],
+    ) -> Result<(), String> {
+        let Some(at) = team.iter().position(|entry| entry.has_sent(path)) else { return Ok(()) };
+        let (sender, file) = (&team[at], path.file_name().unwrap_or_default().to_string_lossy());
+        if !rivals.is_empty() && sender.work.code(self.results).is_none() {
+            return Ok(());
+        }
+        self.record(team, None);
+        let is_other = |attempt: &String| !matches!(&sender.work, Work::Sent(sent) if sent.attempt_with(attempt).is_some());
+        let other = self.attempts(team).swap_remove(at).filter(is_other);
+        if team.iter().any(|entry| self.decision(entry).attempt.is_some()) {
+            return other.map_or(Ok(()), |other| {
+                Err(format!(
+                    "{}: the command names `{}`, and decisions.csv `{}`",
+                    sender.name,
+                    shown(&file),
+                    shown(&other)
+                ))
+            });
+        }
+        if let Some(upload) = sender.sent() {
+            let is_earlier = upload.order.is_some() && upload.order < latest;
+            if is_earlier || other.is_some() || 1 < rivals.len() {
+                self.record(team, Some(&upload.file));
+            }
+        }
+        Ok(())
+    }
+
+    /// Changes no attempt that the instructor has typed into the table.
+    fn record(&mut self, team: &Team<'_>, file: Option<&String>) {
+        for entry in team {
+            let decision = self.decision(entry);
+            let is_named = decision.has_reason(Decision::NAMED)
+                && decision.attempt.as_ref() == self.graded_upload(entry).map(|it| &it.file);
+            if is_named || (decision.attempt.is_none() && file.is_some()) {
+                self.decisions.choose(&entry.subject(), file.cloned());
+                self.choices.push((entry.subject(), file.cloned()));
+            }
+        }
+    }
+
+    /// The file of each member, by a decision or else by the roster. The only one counts for all.
+    fn attempts(&self, team: &Team<'_>) -> Vec<Option<String>> {
+        let mut own: Vec<_> = team.iter().map(|entry| self.decision(entry).attempt).collect();
+        if own.iter().all(Option::is_none) {
+            own = team.iter().map(|entry| self.attempt_in_roster(entry)).collect();
+        }
+        let files: BTreeSet<&String> = own.iter().flatten().collect();
+        if files.len() == 1 { vec![files.first().copied().cloned(); team.len()] } else { own }
+    }
+
+    /// The column `file` may also name only the sender.
+    fn attempt_in_roster(&self, entry: &Entry) -> Option<String> {
+        let (file, Work::Sent(sent)) = (&entry.member.as_ref()?.file, &entry.work) else {
+            return None;
+        };
+        let graded = self.graded_upload(entry).filter(|it| it.order.is_some()).map(|it| &it.file);
+        let mut names = sent.items.iter().map(|item| &item.name).chain(graded);
+        (sent.upload.order.is_some() && names.any(|name| folded(name) == folded(file)))
+            .then(|| file.clone())
+    }
+
+    fn find(&self, file: &str, latest: Option<u64>) -> Option<Work> {
+        if let Some(mut sent) = self.sent.iter().find_map(|sent| sent.attempt_with(file)) {
+            sent.pass_over(latest);
+            return Some(Work::Sent(Box::new(sent)));
+        }
+        self.graded.values().find(|it| it.has_upload(file)).map(|report| kept(report))
+    }
+}
+
+fn kept(report: &Report) -> Work {
+    Work::Kept(Box::new(report.clone()))
+}
+
+/// A member with an empty cell is as late as the partners with the same upload, if they agree.
+fn share_lateness(team: &mut Team<'_>) {
+    let is_stated =
+        |entry: &Entry| !matches!(entry.lateness(), Lateness::Unsaid | Lateness::NoUpload);
+    for at in 0..team.len() {
+        let entry = &team[at];
+        let is_sender =
+            entry.member.as_ref().map(|it| &it.sender) == entry.work.upload().map(|it| &it.sender);
+        let partners = team.iter().filter(|it| is_stated(it) && it.group() == entry.group());
+        let stated: BTreeSet<_> =
+            partners.map(|it| (it.student.days_late, it.student.seconds_late)).collect();
+        if let [(days, seconds)] = Vec::from_iter(stated)[..]
+            && !is_sender
+            && !is_stated(entry)
+        {
+            team[at].student.days_late = days;
+            team[at].student.seconds_late = seconds;
+        }
+    }
+}
