@@ -24,8 +24,17 @@ pub(crate) struct Student {
     pub(crate) handed_in: Option<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_draft: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) dated: Option<DatedCode>,
     /// `None` if the student has sent nothing. The members of a group have the same upload.
     pub(crate) upload: Option<Upload>,
+}
+
+/// The time of an upload in an export, and a hash of the sources that first came with that time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct DatedCode {
+    pub(crate) time: String,
+    pub(crate) code: String,
 }
 
 impl Student {

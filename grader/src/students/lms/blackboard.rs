@@ -110,7 +110,13 @@ impl LearningPlatform for Blackboard {
 
     fn read_row(&self, layout: &Layout, row: &Row, _: &str) -> Result<Enrolment, String> {
         let sender = row.id(layout.sender).to_owned();
-        Ok(Enrolment { label: sender.clone(), sender, lateness: Lateness::Unsaid, is_draft: false })
+        Ok(Enrolment {
+            label: sender.clone(),
+            sender,
+            lateness: Lateness::Unsaid,
+            latest: None,
+            is_draft: false,
+        })
     }
 
     fn read_grade(&self, cell: &str) -> Entered {

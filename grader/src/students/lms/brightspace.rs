@@ -101,6 +101,7 @@ impl LearningPlatform for Brightspace {
             sender,
             label: name.to_owned(),
             lateness: Lateness::Unsaid,
+            latest: None,
             is_draft: false,
         })
     }

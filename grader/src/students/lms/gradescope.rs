@@ -1,8 +1,8 @@
 //! Gradescope: an export of the submissions of an assignment, and its scores.
 
 use super::{
-    Class, Enrolment, Entered, GradeColumn, ImportForm, Label, Lateness, Layout, LearningPlatform,
-    Lms, Style,
+    Class, Enrolment, Entered, GradeColumn, ImportForm, Label, Lateness, LatestUpload, Layout,
+    LearningPlatform, Lms, Style,
 };
 use crate::students::identity::{Key, Proof};
 use crate::students::intake::{Upload, folder_name, shown};
@@ -93,6 +93,7 @@ impl LearningPlatform for Gradescope {
             sender: row.id(layout.sender).to_owned(),
             label: name.to_owned(),
             lateness,
+            latest: row.id(layout.sender).parse().ok().map(LatestUpload::Order),
             is_draft: false,
         })
     }

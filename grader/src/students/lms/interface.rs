@@ -97,7 +97,7 @@ pub(crate) struct Layout {
     pub(crate) groups: Vec<usize>,
     /// A text about a late upload.
     pub(crate) lateness: Option<usize>,
-    /// The time of the upload, if nothing else says whether there is one.
+    /// The time of the upload, or a dash if there is none.
     pub(crate) submitted: Option<usize>,
     /// The columns that the tables of the class show.
     pub(crate) shown: Vec<usize>,
@@ -164,6 +164,7 @@ pub(crate) struct Enrolment {
     pub(crate) lateness: Lateness,
     /// Whether the student has uploaded files, and has not handed them in.
     pub(crate) is_draft: bool,
+    pub(crate) latest: Option<LatestUpload>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -196,6 +197,15 @@ impl Lateness {
             Lateness::Unsaid | Lateness::NoUpload | Lateness::Unreadable => None,
         }
     }
+}
+
+/// How an export tells a student's latest upload from earlier ones.
+#[derive(Clone, Debug)]
+pub(crate) enum LatestUpload {
+    /// The name of the upload has the same number.
+    Order(u64),
+    /// The download does not have this time.
+    Time(String),
 }
 
 /// The content of a cell for points.

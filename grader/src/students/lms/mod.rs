@@ -13,8 +13,8 @@ mod tests;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use interface::{
-    Class, Enrolment, Entered, GradeColumn, ImportForm, Label, Lateness, Layout, LearningPlatform,
-    Style,
+    Class, Enrolment, Entered, GradeColumn, ImportForm, Label, Lateness, LatestUpload, Layout,
+    LearningPlatform, Style,
 };
 
 /// The name of a learning platform in stored results.

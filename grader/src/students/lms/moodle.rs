@@ -8,8 +8,8 @@ use regex_lite::Regex;
 
 use super::interface::pattern;
 use super::{
-    Class, Enrolment, Entered, GradeColumn, ImportForm, Label, Lateness, Layout, LearningPlatform,
-    Lms, Style,
+    Class, Enrolment, Entered, GradeColumn, ImportForm, Label, Lateness, LatestUpload, Layout,
+    LearningPlatform, Lms, Style,
 };
 use crate::students::identity::{Key, Proof};
 use crate::students::intake::{Upload, folder_name};
@@ -105,9 +105,9 @@ impl LearningPlatform for Moodle {
     fn read_row(&self, layout: &Layout, row: &Row, name: &str) -> Result<Enrolment, String> {
         let sender = number_in(row.cell(layout.sender)).unwrap_or_default().to_owned();
         let status = row.cell(layout.lateness);
-        let has_no_upload = row.cell(layout.submitted) == "-"
-            || status.starts_with("No submission")
-            || status.contains("overdue by");
+        let time = row.cell(layout.submitted);
+        let has_no_upload =
+            time == "-" || status.starts_with("No submission") || status.contains("overdue by");
         let lateness = match status {
             _ if has_no_upload => Lateness::NoUpload,
             "" => Lateness::Unsaid,
@@ -117,6 +117,8 @@ impl LearningPlatform for Moodle {
             label: format!("{name}_{sender}"),
             sender,
             lateness,
+            latest: (!has_no_upload && !time.is_empty())
+                .then(|| LatestUpload::Time(time.to_owned())),
             is_draft: status.starts_with("Draft"),
         })
     }
@@ -184,7 +186,7 @@ impl Worksheet {
             status: column("status"),
             groups: Vec::new(),
             grade: column("grade").zip(maximum),
-            submitted: None, // the status says it
+            submitted: column("lastmodifiedsubmission"),
             graded,
         })
     }

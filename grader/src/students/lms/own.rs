@@ -67,7 +67,13 @@ impl LearningPlatform for Own {
 
     fn read_row(&self, layout: &Layout, row: &Row, _: &str) -> Result<Enrolment, String> {
         let label = row.cell(layout.file).to_owned();
-        Ok(Enrolment { sender: String::new(), label, lateness: Lateness::Unsaid, is_draft: false })
+        Ok(Enrolment {
+            sender: String::new(),
+            label,
+            lateness: Lateness::Unsaid,
+            latest: None,
+            is_draft: false,
+        })
     }
 
     fn read_grade(&self, _: &str) -> Entered {

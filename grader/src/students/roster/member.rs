@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::table::{DAYS_LATE, Mistake, Table};
 use crate::students::intake::{folder_name, shown};
-use crate::students::lms::{Enrolment, Lateness, Layout, Lms};
+use crate::students::lms::{Enrolment, Lateness, LatestUpload, Layout, Lms};
 use crate::support::text::{decimal, folded, letters};
 
 /// People write these into the column `team` for a student who has none.
@@ -32,6 +32,7 @@ pub(crate) struct Member {
     pub(crate) cells: Vec<Cell>,
     pub(crate) lateness: Lateness,
     pub(crate) is_draft: bool,
+    pub(crate) latest: Option<LatestUpload>,
     /// The submission, if the roster names it.
     pub(crate) file: String,
     /// The ID that the learning platform writes into the names of files.
@@ -54,7 +55,7 @@ fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member,
     if name.is_empty() {
         name = format!("{first} {last}").trim().to_owned();
     }
-    let Enrolment { sender, label, lateness, is_draft } =
+    let Enrolment { sender, label, lateness, is_draft, latest } =
         lms.platform().read_row(layout, row, &name)?;
     let lateness = match row.cell(table.column(&[DAYS_LATE])) {
         "" => lateness,
@@ -79,6 +80,7 @@ fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member,
         cells: layout.shown.iter().map(cell).collect(),
         lateness,
         is_draft,
+        latest,
         file: row.cell(layout.file).to_owned(),
         sender,
         ids,

@@ -5,9 +5,11 @@
 //! * `request`: the flags, and the roster that counts.
 //! * `students`: one `entry` for each student, whatever they have sent.
 //! * `attempts`: the upload that counts, if a student or a team has several.
+//! * `dates`: whether the export is about these uploads.
 //! * `notes`: what the instructor must know about them.
 
 mod attempts;
+mod dates;
 mod entry;
 mod known;
 mod locate;

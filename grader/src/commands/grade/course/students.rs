@@ -7,8 +7,8 @@ use super::attempts::Attempts;
 use super::entry::{Entry, Work, whereabouts};
 use super::known::Known;
 use super::locate::{Located, locate};
-use super::notes;
 use super::request::Request;
+use super::{dates, notes};
 use crate::error::GradeError;
 use crate::results::{Report, Status, Subject};
 use crate::students::identity::{Identity, Key, Match, Proof, identify};
@@ -101,6 +101,7 @@ impl Course {
             (_, None) => true,
         };
         let others: Vec<Entry> = entries.extract_if(.., |entry| !is_wanted(entry)).collect();
+        dates::check(&mut entries, &graded, &decisions, request.results)?;
         notes::tell(&entries, roster.as_ref(), named.is_some());
         notes::tell_waiting(&others, &graded);
         let is_whole = others.iter().all(|entry| !graded.contains_key(&entry.name));
