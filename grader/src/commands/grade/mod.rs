@@ -116,6 +116,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         settings: old.as_ref(),
         lines: &before,
         is_graded_whole: is_whole,
+        entries: &entries,
     };
     let (plan, settings) = results.recall(args, words)?;
     if let Some(wanted) = &args.column {

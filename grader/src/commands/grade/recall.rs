@@ -1,9 +1,10 @@
 //! Completes the flags of a grading with the settings that its folder remembers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use super::course::Entry;
 use crate::commands::cli::{BatteryArgs, GradeArgs};
 use crate::error::GradeError;
 use crate::lab::points::{self, Grading, part_of};
@@ -14,6 +15,7 @@ use crate::run::plan::{ClockChoice, Plan};
 use crate::run::seeds::Seeds;
 use crate::run::selection::select;
 use crate::sandbox::Required;
+use crate::students::lms::Lms;
 use crate::support::digest::digest;
 use crate::support::print::remark;
 
@@ -27,6 +29,7 @@ pub(super) struct Folder<'a> {
     pub(super) lines: &'a [Report],
     /// Whether the grading has all students that have results.
     pub(super) is_graded_whole: bool,
+    pub(super) entries: &'a [Entry],
 }
 
 impl Folder<'_> {
@@ -97,6 +100,19 @@ impl Folder<'_> {
         different.into_iter().max_by_key(|one| all.iter().filter(|it| it == one).count()).cloned()
     }
 
+    /// Whether most uploads from a learning platform replace others, as those of another assignment do.
+    fn has_other_uploads(&self) -> bool {
+        let lines: BTreeMap<&String, &Report> =
+            self.graded().map(|it| (&it.submission, it)).collect();
+        let is_other = |entry: &Entry| {
+            let upload = entry.sent().filter(|upload| upload.lms != Lms::None)?;
+            Some(upload.file != lines.get(&entry.name)?.upload()?.file)
+        };
+        let answers: Vec<bool> = self.entries.iter().filter_map(is_other).collect();
+        self.is_graded_whole
+            && answers.len() < 2 * answers.iter().filter(|is_other| **is_other).count()
+    }
+
     /// A folder has one deadline, and all its students have the same tests.
     fn check_tests(
         &self,
@@ -109,7 +125,8 @@ impl Folder<'_> {
         let has_other_tests = self.settings.is_some_and(|old| {
             select(&old.selection, grading).ok().is_none_or(|earlier| earlier != tests)
         });
-        let is_other_deadline = !parts.iter().any(|part| earlier.contains(part));
+        let is_other_deadline = !parts.iter().any(|part| earlier.contains(part))
+            || (earlier != parts && self.has_other_uploads());
         let differs = earlier != parts || has_other_tests;
         if !is_other_deadline && (self.is_graded_whole || !differs) {
             return Ok(());

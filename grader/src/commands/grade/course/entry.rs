@@ -108,7 +108,7 @@ impl Entry {
     }
 
     /// The upload, if it is in the download.
-    pub(super) fn sent(&self) -> Option<&Upload> {
+    pub(crate) fn sent(&self) -> Option<&Upload> {
         if let Work::Sent(sent) = &self.work { Some(&sent.upload) } else { None }
     }
 
