@@ -14,7 +14,7 @@ use crate::reports::changes::Reasons;
 use crate::reports::class;
 use crate::results::Decisions;
 use crate::results::ledger::history::{self, Revision};
-use crate::results::ledger::{APPLIED, OFFERS, Transaction};
+use crate::results::ledger::{APPLIED, LINEAGE, OFFERS, Transaction};
 use crate::support::print::{self, remark};
 
 pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
@@ -45,7 +45,7 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
         let numbers: Vec<String> = records.iter().map(|it| it.number.to_string()).collect();
         let of_all = Some(format!("undo of command {}", numbers.join(", ")));
         let reasons = Reasons { of_all, ..Reasons::default() };
-        let decisions = Some(Decisions::read(&ledger.path(APPLIED))?);
+        let decisions = Some(Decisions::applied_at(&ledger.path(APPLIED))?);
         let outcome = Outcome { reasons, decisions, ..Outcome::default() };
         let reports = publish::publish(ledger, &before, outcome)?.tell();
         print::out(class::text(&reports));
@@ -64,7 +64,9 @@ fn earlier_entries<'a>(
         entries.extend(record.added.iter().map(|name| (name, None)));
         entries.extend(record.replaced.iter().map(|name| (name, Some(previous.join(name)))));
     }
-    entries.retain(|name, _| *name != OFFERS);
+    // For another copy of the folder, an undo is a further change. But a merge can be repeated.
+    let keeps_lineage = !records.iter().all(Revision::is_merge);
+    entries.retain(|name, _| *name != OFFERS && !(*name == LINEAGE && keeps_lineage));
     if let Some(missing) = entries.values().flatten().find(|old| !old.exists()) {
         let why =
             format!("the earlier results are incomplete: `{}` was deleted", missing.display());

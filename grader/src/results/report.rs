@@ -75,6 +75,9 @@ pub(crate) struct Report {
     /// A hash that tells secrets apart. Only the log has it.
     #[serde(skip)]
     pub(crate) secret: Option<String>,
+    /// The same for the sources.
+    #[serde(skip)]
+    pub(crate) sources: Option<String>,
     /// `None` for the working tree, and in results of earlier releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) student: Option<Student>,

@@ -47,6 +47,7 @@ pub(crate) fn report(folder: &Path) -> Result<Report, GradeError> {
         why: "it belongs to a stress run, and not to a submission".to_owned(),
     })?;
     report.secret = head.settings.get(Head::SECRET).cloned();
+    report.sources = head.sources;
     if head.is_scored {
         return Ok(report);
     }

@@ -127,7 +127,8 @@ fn a_second_merge_keeps_what_was_graded_in_its_folder() {
     let said = merge();
     assert_eq!(lab.read("scores.csv").matches(",graded,").count(), 3, "{}", lab.read("scores.csv"));
     assert!(
-        said.contains("`results/ann` was graded separately") && !said.contains("bob"),
+        said.contains("ann: `results` has 0 points for `ann`, which is later")
+            && !said.contains("bob"),
         "{said}"
     );
     assert!(!lab.folder.path().join("results/bob/build.txt").exists(), "it compiles now");
@@ -135,6 +136,6 @@ fn a_second_merge_keeps_what_was_graded_in_its_folder() {
     lab.write("secret", "more than sixteen bytes");
     run(lab.command("submissions/bob", "second", &["--secret", "secret"]));
     let said = merge();
-    assert!(said.contains("hash of the framework, secret, sandbox and limits"), "{said}");
+    assert!(said.contains("they differ in the secret"), "{said}");
     assert!(!said.contains("--battery"), "a grading has no use for it\n{said}");
 }

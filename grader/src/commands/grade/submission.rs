@@ -110,6 +110,7 @@ impl Submission {
         let Submission { report, open, .. } = &mut submission;
         setting.describe(entry, report);
         let sources = setting.sources(entry, report).map(Arc::new);
+        report.sources = Some(sources.as_deref().map_or(String::new(), Sources::digest));
         match &sources {
             Some(sources) => {
                 for krate in sources.missing_crates() {
@@ -125,7 +126,7 @@ impl Submission {
         let head = Head {
             report: Some(report.clone()),
             planned: open.clone(),
-            sources: Some(sources.as_deref().map_or(String::new(), Sources::digest)),
+            sources: report.sources.clone(),
             ..setting.head.clone()
         };
         let place = Workplace::new(ledger, &entry.name, &head)?;

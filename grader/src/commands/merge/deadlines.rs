@@ -7,15 +7,15 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::shares::{Line, Shares, tests_of};
+use super::shares::Shares;
+use super::source::{Role, Source};
 use crate::error::GradeError;
-use crate::lab::points::part_of;
 use crate::reports::gradebook::{self};
 use crate::reports::part_names;
 use crate::results::ledger::{COLUMN, DEADLINES, Offers};
 use crate::results::{Decisions, Report};
 use crate::students::identity::{Identity, Key, Match, Proof, identify};
-use crate::students::intake::{FreeNames, folder_name, stem};
+use crate::students::intake::{FreeNames, stem};
 use crate::students::lms::{GradeColumn, Lms};
 use crate::students::roster::Roster;
 use crate::support::files::names_in;
@@ -28,6 +28,8 @@ pub(super) const ORDER: &str = ".order";
 pub(crate) struct Deadline {
     /// Its parts: `2D-2X`.
     pub(crate) name: String,
+    /// Its name in the term before this merge.
+    pub(super) former_name: Option<String>,
     pub(crate) tests: BTreeSet<String>,
     pub(crate) shares: Shares,
 }
@@ -49,6 +51,10 @@ pub(super) fn folders_in(deadlines: &Path) -> Vec<PathBuf> {
     names.sort_by_key(|name| order.lines().position(|line| line == name));
     let folders = names.iter().map(|name| deadlines.join(name));
     folders.filter(|folder| folder.join("scores.csv").exists()).collect()
+}
+
+pub(super) fn name_of(copy: &Path) -> String {
+    copy.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
 impl Deadline {
@@ -74,26 +80,17 @@ impl Deadline {
 impl Term {
     /// Reads the `deadlines` of a term. `None` if there are none.
     pub(crate) fn read(deadlines: &Path) -> Result<Option<Self>, GradeError> {
-        let folders = folders_in(deadlines);
-        (!folders.is_empty()).then(|| Term::of_folders(&folders)).transpose()
-    }
-
-    /// Folders with the same tests are one deadline.
-    pub(super) fn of_folders(folders: &[PathBuf]) -> Result<Self, GradeError> {
-        let mut deadlines: Vec<Deadline> = Vec::new();
-        let mut names = FreeNames::except([]);
-        for folder in folders {
-            let lines = Line::all_in(folder)?;
-            let tests = tests_of(&lines);
-            let at = deadlines.iter().position(|it| it.tests == tests).unwrap_or(deadlines.len());
-            if at == deadlines.len() {
-                let parts: BTreeSet<&str> = tests.iter().map(|test| part_of(test)).collect();
-                let name = names.take(&folder_name(&Vec::from_iter(parts).join("-")));
-                deadlines.push(Deadline { name, tests, shares: Shares::default() });
-            }
-            deadlines[at].shares.add(folder, lines)?;
+        let mut all = Vec::new();
+        for folder in folders_in(deadlines) {
+            let copy = Source::read(&folder, Role::Copy)?;
+            all.push(Deadline {
+                name: name_of(&folder),
+                former_name: None,
+                tests: copy.tests.clone(),
+                shares: Shares::of(&[copy])?,
+            });
         }
-        Ok(Term { deadlines })
+        Ok((!all.is_empty()).then_some(Term { deadlines: all }))
     }
 
     /// Applies the decisions of the term about its deadlines, but not those about the total.

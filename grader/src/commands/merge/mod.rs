@@ -1,8 +1,11 @@
 //! Combines results: the stress runs of several machines, the shares of a class, or the deadlines of
 //! a term.
 
+mod copies;
 pub(crate) mod deadlines;
+mod places;
 mod shares;
+mod source;
 mod stress_runs;
 mod term;
 

@@ -1,108 +1,97 @@
-//! Combines gradings of the same tests.
+//! Combines gradings of the same tests: the shares of a class, or copies of one folder.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
 
+use super::copies::{Candidate, Differences, joined_lineage};
+use super::source::{Line, Role, Source, latest};
 use crate::error::{GradeError, Indented};
-use crate::results::ledger::ROSTER;
-use crate::results::{self, FILE, Head, Report};
+use crate::results::ledger::{
+    COLUMN, EXPORTS, Exports, LINEAGE, Lineage, OFFERS, OVERWRITTEN, Offers, Part, ROSTER, SETTINGS,
+};
+use crate::results::{Decisions, Report};
 use crate::run::shard::Shard;
 use crate::students::intake::shown;
 use crate::students::roster::Roster;
 use crate::support::print::remark;
 
-/// The results of one student in one folder of results.
-pub(super) struct Line {
-    folder: PathBuf,
-    head: Head,
-    report: Report,
-}
-
-/// The results of one deadline. Each student counts once; if several machines graded them, the last
-/// results count.
-#[derive(Default)]
+/// The results of one deadline. Each student counts once.
 pub(crate) struct Shares {
-    lines: BTreeMap<String, Line>,
-    /// The name of the line with each ID.
-    names: BTreeMap<String, String>,
+    lines: Vec<Line>,
+    pub(super) decisions: Decisions,
     pub(crate) roster: Option<Roster>,
-    /// The folders of results, in the order of the command line.
-    sources: Vec<PathBuf>,
-}
-
-impl Line {
-    pub(super) fn all_in(results: &Path) -> Result<Vec<Self>, GradeError> {
-        results::reports(results)?.into_iter().map(|report| Line::new(results, report)).collect()
-    }
-
-    fn new(results: &Path, report: Report) -> Result<Self, GradeError> {
-        let folder = results.join(&report.submission);
-        Ok(Line { head: results::read(&folder, drop)?, folder, report })
-    }
-
-    fn check(&self, other: &Line) -> Result<(), GradeError> {
-        let (one, two) = (&self.report, &other.report);
-        if one.submission == two.submission
-            && let (Some(first), Some(second)) = (one.upload(), two.upload())
-            && first.key() != second.key()
-            && (one.id().is_none() || one.id() != two.id())
-        {
-            let (first, second) = (shown(&first.file), shown(&second.file));
-            return Err(GradeError::Mixed {
-                one: self.folder.clone(),
-                other: other.folder.clone(),
-                differences: Indented(format!("one name for two students: `{first}`, `{second}`")),
-                instead: "the grading of the second one again, with the --out of the first",
-            });
-        }
-        self.head.check(&self.folder, &other.head, &other.folder)
-    }
-}
-
-/// The full names of all tests in these results.
-pub(super) fn tests_of(lines: &[Line]) -> BTreeSet<String> {
-    let graded = lines.iter().filter(|line| !line.report.status.is_absent());
-    let parts = graded.flat_map(|line| &line.report.parts);
-    parts
-        .flat_map(|part| part.tests.iter().map(|it| format!("{}::{}", part.part, it.test)))
-        .collect()
+    /// The differences between the folders.
+    notes: Vec<String>,
+    lineage: Lineage,
+    /// The folders. The one whose roster counts is first.
+    folders: Vec<PathBuf>,
+    settings: PathBuf,
 }
 
 impl Shares {
-    /// Adds a folder. Its own lines may differ from each other, and then the tables say so.
-    pub(super) fn add(&mut self, results: &Path, lines: Vec<Line>) -> Result<(), GradeError> {
-        for line in lines.iter().filter(|line| !line.report.status.is_absent()) {
-            let same = self.lines.get(&line.report.submission).into_iter();
-            let mut known =
-                same.chain(self.lines.values()).filter(|it| !it.report.status.is_absent());
-            known.next().map_or(Ok(()), |known| known.check(line))?;
-        }
-        lines.into_iter().for_each(|line| self.insert(line));
-        self.roster = Roster::kept_at(&results.join(ROSTER))?.or(self.roster.take());
-        self.sources.push(results.to_owned());
-        Ok(())
+    pub(super) fn of(sources: &[Source]) -> Result<Self, GradeError> {
+        let mut differences = Differences::default();
+        let mut chosen: Vec<Candidate<'_>> =
+            by_student(sources)?.iter().filter_map(|all| differences.line(all)).collect();
+        // A student who has left the folder of a deadline leaves its copy too.
+        chosen.retain(|(source, Line { report, .. })| {
+            let has_left = |it: &Source| {
+                it.role == Role::Named
+                    && (report.status.is_absent()
+                        || it
+                            .lineage
+                            .supersedes(&source.lineage, Part::Results(&report.submission)))
+            };
+            source.role != Role::Copy || !sources.iter().any(has_left)
+        });
+        chosen.sort_by_key(|(_, line)| &line.report.submission);
+        // Shares that were graded again from the start replace the roster of their earlier merge.
+        let counts = |source: &&Source| {
+            source.role == Role::Named
+                || chosen.iter().any(|(it, _)| std::ptr::eq(*it, *source))
+                || sources
+                    .iter()
+                    .any(|it| it.role == Role::Named && it.lineage.is_related(&source.lineage))
+        };
+        let counting: Vec<&Source> = sources.iter().filter(counts).collect();
+        let of_roster = differences.roster(&counting);
+        let mut decisions = differences.decisions(sources);
+        let notes = differences.end()?;
+        check_settings(sources, &chosen)?;
+
+        let reports: Vec<Report> =
+            chosen.iter().map(|(_, line)| line.report.without_runs()).collect();
+        decisions.bind(&reports);
+        let mut lineage = joined_lineage(sources);
+        let settings = latest(counting, Part::File(SETTINGS))
+            .last()
+            .map(|it| it.folder.join(SETTINGS))
+            .unwrap_or_default();
+        let roster = of_roster.and_then(|source| source.roster.clone());
+        let roster_path = roster.as_ref().map(|roster| roster.path.clone()).unwrap_or_default();
+        lineage.advance(&reports, &decisions, |name| {
+            if name == ROSTER { &roster_path } else { &settings }.clone()
+        });
+        let mut folders: Vec<&Source> = sources.iter().collect();
+        folders.sort_by_key(|it| {
+            it.roster.as_ref().map(|it| &it.bytes) != roster.as_ref().map(|it| &it.bytes)
+        });
+        Ok(Shares {
+            lines: chosen.into_iter().map(|(_, line)| line.clone()).collect(),
+            folders: folders.iter().map(|source| source.folder.clone()).collect(),
+            decisions,
+            roster,
+            notes,
+            lineage,
+            settings,
+        })
     }
 
-    /// The student's line so far, which may have another name.
-    fn line_of(&self, report: &Report) -> Option<&Line> {
-        let by_id = report.id().and_then(|id| self.lines.get(self.names.get(id)?));
-        by_id.or_else(|| self.lines.get(&report.submission))
-    }
-
-    fn insert(&mut self, line: Line) {
-        if let Some(known) = self.line_of(&line.report) {
-            if line.report.status.is_absent() && !known.report.status.is_absent() {
-                return;
-            }
-            let name = known.report.submission.clone();
-            self.lines.remove(&name);
-        }
-        self.names.extend(line.report.id().map(|id| (id.clone(), line.report.submission.clone())));
-        self.lines.insert(line.report.submission.clone(), line);
-    }
-
-    pub(super) fn tell_missing(&self) {
-        let shards = self.lines.values().filter_map(|line| line.head.shard.as_ref()?.parse().ok());
+    /// Prints the differences between the folders, and the missing shares.
+    pub(super) fn tell(&self) {
+        self.notes.iter().for_each(|note| remark!("note    {note}"));
+        let shards = self.lines.iter().filter_map(|line| line.head.shard.as_ref()?.parse().ok());
         let shards: Vec<Shard> = shards.collect();
         let count = shards.first().map_or(0, |shard| shard.count);
         for shard in
@@ -112,56 +101,102 @@ impl Shares {
         }
     }
 
-    /// Adds the students that only `out` has, and prefers those that were graded again there. So a
-    /// second merge loses no results. Returns whether `out` has such gradings of its own.
-    pub(super) fn keep_results_in(
-        &mut self,
-        out: &Path,
-        lines: &[Report],
-    ) -> Result<bool, GradeError> {
-        let mut has_own_gradings = false;
-        let log_in = |folder: &Path| std::fs::read(folder.join(FILE)).unwrap_or_default();
-        for report in lines {
-            let own = Line::new(out, report.clone())?;
-            let other = self.line_of(&own.report);
-            if own.report.status.is_absent() {
-                if other.is_none() {
-                    self.insert(own);
-                }
-                continue;
-            }
-            if let Some(other) = other.filter(|other| !other.report.status.is_absent()) {
-                if own.head.shard.is_some()
-                    || log_in(&other.folder).starts_with(&log_in(&own.folder))
-                {
-                    continue; // an earlier merge has copied it
-                }
-                let (own, other) = (own.folder.display(), other.folder.display());
-                remark!(
-                    "note    `{own}` was graded separately and stays; delete it to get `{other}`"
-                );
-            }
-            let is_other = |it: &&Line| {
-                it.report.submission != own.report.submission && !it.report.status.is_absent()
-            };
-            self.lines.values().find(is_other).map_or(Ok(()), |known| known.check(&own))?;
-            has_own_gradings |= own.head.shard.is_none();
-            self.insert(own);
-        }
-        Ok(has_own_gradings)
+    /// With the decisions.
+    pub(crate) fn reports(&self) -> Vec<Report> {
+        self.computed().map(|it| it.clone().decided(&self.decisions.about(&it.subject()))).collect()
     }
 
-    pub(crate) fn reports(&self) -> Vec<Report> {
-        self.lines.values().map(|line| line.report.clone()).collect()
+    /// Without the decisions.
+    pub(super) fn computed(&self) -> impl Iterator<Item = &Report> {
+        self.lines.iter().map(|line| &line.report)
     }
 
     /// The name and the folder of each student.
     pub(super) fn folders(&self) -> impl Iterator<Item = (&String, &PathBuf)> {
-        self.lines.iter().map(|(name, line)| (name, &line.folder))
+        self.lines.iter().map(|line| (&line.report.submission, &line.folder))
     }
 
-    /// The last file with this name in the folders of results. It may not exist.
+    /// The first file with this name in the folders. It may not exist.
     pub(crate) fn file(&self, name: &str) -> PathBuf {
-        self.sources.iter().map(|it| it.join(name)).rfind(|it| it.exists()).unwrap_or_default()
+        self.folders.iter().map(|it| it.join(name)).find(|it| it.exists()).unwrap_or_default()
     }
+
+    /// The name and the content of each hidden file of the merged folder.
+    pub(super) fn records(&self) -> Result<Vec<(&'static str, Vec<u8>)>, GradeError> {
+        let mut records = vec![(LINEAGE, self.lineage.bytes())];
+        for name in [SETTINGS, ROSTER, COLUMN, OVERWRITTEN] {
+            let path = if name == SETTINGS { self.settings.clone() } else { self.file(name) };
+            if path.exists() {
+                let bytes = fs::read(&path)
+                    .map_err(|it| GradeError::NotRead { path, why: it.to_string() })?;
+                records.push((name, bytes));
+            }
+        }
+        if self.file(OFFERS).exists() {
+            let (mut offers, mut exports) =
+                (Offers::default(), Exports::read(&self.file(EXPORTS))?);
+            for folder in &self.folders {
+                offers.complete_with(Offers::read(&folder.join(OFFERS))?);
+                exports.join(&Exports::read(&folder.join(EXPORTS))?);
+            }
+            records.extend([(OFFERS, offers.bytes()), (EXPORTS, exports.bytes())]);
+        }
+        Ok(records)
+    }
+}
+
+/// The lines of each student, who may have another name in another folder.
+fn by_student(sources: &[Source]) -> Result<Vec<Vec<Candidate<'_>>>, GradeError> {
+    let (mut students, mut names) =
+        (BTreeMap::<&String, Vec<Candidate<'_>>>::new(), BTreeMap::new());
+    for source in sources {
+        for line in &source.lines {
+            let own = &line.report.submission;
+            let name = line.report.id().map_or(own, |id| *names.entry(id).or_insert(own));
+            let known = students.entry(name).or_default();
+            let mut strangers = known.iter().filter(|(it, _)| {
+                !it.lineage.supersedes(&source.lineage, Part::Results(own))
+                    && !source.lineage.supersedes(&it.lineage, Part::Results(own))
+            });
+            strangers.try_for_each(|(_, other)| check_names(other, line))?;
+            known.push((source, line));
+        }
+    }
+    Ok(students.into_values().collect())
+}
+
+fn check_names(line: &Line, other: &Line) -> Result<(), GradeError> {
+    let (one, two) = (&line.report, &other.report);
+    if let (Some(first), Some(second)) = (one.upload(), two.upload())
+        && first.key() != second.key()
+        && (one.id().is_none() || one.id() != two.id())
+    {
+        let (first, second) = (shown(&first.file), shown(&second.file));
+        return Err(GradeError::Mixed {
+            one: line.folder.clone(),
+            other: other.folder.clone(),
+            differences: Indented(format!("one name for two students: `{first}`, `{second}`")),
+            instead: "the grading of the second one again, with the --out of the first",
+        });
+    }
+    Ok(())
+}
+
+/// The folders must be graded alike. The lines of one folder may differ, and then the tables say so.
+fn check_settings(sources: &[Source], chosen: &[Candidate<'_>]) -> Result<(), GradeError> {
+    let mut earlier: Vec<&Line> = Vec::new();
+    for source in sources {
+        let own = chosen
+            .iter()
+            .filter(|(it, line)| std::ptr::eq(*it, source) && !line.report.status.is_absent());
+        let own: Vec<&Line> = own.map(|(_, line)| *line).collect();
+        for line in &own {
+            let check = |known: &&Line| known.head.check(&known.folder, &line.head, &line.folder);
+            if !earlier.iter().any(|known| check(known).is_ok()) {
+                earlier.first().map_or(Ok(()), check)?;
+            }
+        }
+        earlier.extend(own);
+    }
+    Ok(())
 }

@@ -1,79 +1,146 @@
-//! Merges gradings: the shares of one deadline, or the deadlines of a term.
+//! Merges gradings: the shares or copies of one deadline, or the deadlines of a term.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use super::copies::{Differences, joined_lineage};
 use super::deadlines::{Deadline, ORDER, Term, folders_in};
-use super::shares::{Line, Shares, tests_of};
+use super::places;
+use super::shares::Shares;
+use super::source::{Role, Source};
 use crate::commands::cli::MergeArgs;
 use crate::commands::outcome::Outcome;
-use crate::commands::publish;
+use crate::commands::publish::{self, edits::edits_in};
 use crate::error::GradeError;
 use crate::reports::{class, files, mixed};
 use crate::results::ledger::{
-    COLUMN, DEADLINES, Lock, OFFERS, OVERWRITTEN, ROSTER, SETTINGS, Transaction,
+    APPLIED, COLUMN, DEADLINES, DECISIONS, EXPORTS, Exports, LINEAGE, Lock, OFFERS, OVERWRITTEN,
+    ROSTER, Transaction,
 };
 use crate::results::{self, Decisions, Report};
 use crate::students::roster::Roster;
+use crate::support::files::write_bytes;
 use crate::support::print::{self, remark};
+
+/// The folders that the command line names.
+struct Named {
+    deadlines: Vec<Vec<Source>>,
+    /// These have only the decisions of a term.
+    terms: Vec<Source>,
+}
 
 pub(super) fn merge_gradings(args: &MergeArgs) -> Result<u8, GradeError> {
     let reports = match &args.out {
         Some(out) => Transaction::run(out, &args.results, |ledger| merge_into(ledger, args))?,
-        None => {
-            let _locks = Lock::all(&args.results, None)?;
-            let term = read(args)?;
-            let (reports, mut notes) = match term.deadlines.as_slice() {
-                [only] => (only.shares.reports(), Vec::new()),
-                _ => {
-                    let joined = term.join(&mut Decisions::default());
-                    (joined.reports, joined.notes)
-                }
-            };
-            notes.extend(mixed::sentences(&reports));
-            notes.iter().for_each(|note| remark!("note    {note}"));
-            reports
-        }
+        None => merge_for_table(args)?,
     };
     print::out(class::text(&reports));
     Ok(results::worst_code(&reports))
 }
 
-/// The deadlines in the folders that the command line names.
-fn read(args: &MergeArgs) -> Result<Term, GradeError> {
-    let folders = |results: &PathBuf| match folders_in(&results.join(DEADLINES)) {
-        deadlines if deadlines.is_empty() => vec![results.clone()],
-        deadlines => deadlines,
+fn merge_for_table(args: &MergeArgs) -> Result<Vec<Report>, GradeError> {
+    let _locks = Lock::all(&args.results, None)?;
+    let named = read(args)?;
+    let term = places::term(named.deadlines, Vec::new())?;
+    term.deadlines.iter().for_each(|deadline| deadline.shares.tell());
+    let (reports, notes) = match term.deadlines.as_slice() {
+        [only] => (only.shares.reports(), Vec::new()),
+        _ => {
+            let mut decisions = merge_decisions(&named.terms)?;
+            let joined = term.join(&mut decisions);
+            (decisions.apply(joined.reports), joined.notes)
+        }
     };
-    let term = Term::of_folders(&args.results.iter().flat_map(folders).collect::<Vec<_>>())?;
-    term.deadlines.iter().for_each(|deadline| deadline.shares.tell_missing());
-    Ok(term)
+    notes.iter().chain(&mixed::sentences(&reports)).for_each(|note| remark!("note    {note}"));
+    Ok(reports)
+}
+
+fn read(args: &MergeArgs) -> Result<Named, GradeError> {
+    let (mut sources, mut terms) = (Vec::new(), Vec::new());
+    let out = args.out.as_ref().and_then(|out| out.canonicalize().ok());
+    for folder in &args.results {
+        let is_out = out.is_some() && folder.canonicalize().ok() == out;
+        let role = if is_out { Role::Out } else { Role::Named };
+        let copies = folders_in(&folder.join(DEADLINES));
+        if copies.is_empty() {
+            let source = Source::read(folder, role)?;
+            let reports: Vec<Report> =
+                source.lines.iter().map(|it| it.report.without_runs()).collect();
+            for edit in edits_in(folder, &reports) {
+                remark!("warning {edit}; a merge reads only the runs and {DECISIONS}");
+            }
+            sources.push(source);
+        } else if !is_out {
+            terms.push(decisions_in(folder, role)?);
+        }
+        for copy in copies {
+            sources.push(Source::read(&copy, Role::Named)?);
+        }
+    }
+    Ok(Named { deadlines: places::by_deadline(sources), terms })
+}
+
+/// The folder of a term, or one without results.
+fn decisions_in(folder: &Path, role: Role) -> Result<Source, GradeError> {
+    let mut decisions = role.decisions(folder)?;
+    if !decisions.subjects().is_empty()
+        && let Some(term) = Term::read(&folder.join(DEADLINES))?
+    {
+        let totals = term.join(&mut decisions).reports;
+        decisions.bind(&totals);
+    }
+    Source::new(folder, role, Vec::new(), decisions)
+}
+
+fn merge_decisions(terms: &[Source]) -> Result<Decisions, GradeError> {
+    let mut differences = Differences::default();
+    let decisions = differences.decisions(terms);
+    differences.end()?.iter().for_each(|note| remark!("note    {note}"));
+    Ok(decisions)
 }
 
 fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>, GradeError> {
-    let mut term = read(args)?;
+    let mut named = read(args)?;
     let before = publish::lines(ledger)?;
-    let earlier = Term::read(&ledger.path(DEADLINES))?;
-    let is_term = earlier.is_some() || 1 < term.deadlines.len();
-    check_out(ledger.folder(), &term.deadlines, is_term)?;
+    let was_term = !folders_in(&ledger.path(DEADLINES)).is_empty();
+    let is_term = was_term || 1 < named.deadlines.len();
+    let own = if was_term || before.is_empty() {
+        None
+    } else {
+        Some(Source::read(ledger.folder(), Role::Out)?)
+    };
+    // The results of one deadline must not be written over those of another.
+    let is_other = |own: &Source| {
+        is_term || named.deadlines.iter().flatten().any(|it| it.tests.is_disjoint(&own.tests))
+    };
+    if own.as_ref().is_some_and(|own| !own.tests.is_empty() && is_other(own)) {
+        let why = format!(
+            "`{}` has the results of one deadline, and cannot take others",
+            ledger.folder().display()
+        );
+        return Err(GradeError::usage(why, "./grade.sh merge results-2A results-2B --out term"));
+    }
+
     let mut outcome = Outcome {
         overwrites: args.overwrite,
         is_merge: true,
         names_column: args.column.is_some(),
         ..Outcome::default()
     };
-    match term.deadlines.as_mut_slice() {
-        [only] if !is_term => {
-            copy_shares(&mut only.shares, &before, ledger)?;
-            outcome.fresh = only.shares.reports();
-            outcome.reasons.of_all =
-                (!before.is_empty()).then(|| "the merge has other results".to_owned());
-        }
-        _ => {
-            let mut kept = earlier.map_or(Vec::new(), |earlier| earlier.deadlines);
-            kept.retain(|old| term.deadlines.iter().all(|new| new.name != old.name));
-            term.deadlines.splice(..0, kept);
-            copy_deadlines(&term.deadlines, ledger)?;
-        }
+    let mut last_roster = None;
+    if is_term {
+        let (term, decisions) = merge_term(named, ledger)?;
+        last_roster = term.last_roster().cloned();
+        outcome.decisions = Some(decisions);
+    } else {
+        let mut sources = named.deadlines.pop().unwrap_or_default();
+        sources.retain(|source| source.role != Role::Out);
+        sources.push(own.map_or_else(|| decisions_in(ledger.folder(), Role::Out), Ok)?);
+        let shares = Shares::of(&sources)?;
+        copy_shares(&shares, &before, ledger)?;
+        outcome.fresh = shares.computed().cloned().collect();
+        outcome.decisions = Some(shares.decisions);
+        outcome.reasons.of_all =
+            (!before.is_empty()).then(|| "the merge has other results".to_owned());
     }
     if let Some(path) = &args.roster {
         let mut roster = Roster::read(path)?;
@@ -85,51 +152,67 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>,
         ledger.write(ROSTER, &roster.bytes)?;
     }
     if let Some(wanted) = &args.column {
-        let own = Roster::kept_at(&ledger.path(ROSTER))?;
-        publish::name_column(ledger, own.as_ref().or(term.last_roster()), wanted)?;
+        let roster = Roster::kept_at(&ledger.path(ROSTER))?.or(last_roster);
+        publish::name_column(ledger, roster.as_ref(), wanted)?;
     }
     Ok(publish::publish(ledger, &before, outcome)?.tell())
 }
 
-/// The results of one deadline must not be written over those of another.
-fn check_out(out: &Path, deadlines: &[Deadline], is_term: bool) -> Result<(), GradeError> {
-    let tests = tests_of(&Line::all_in(out).unwrap_or_default());
-    if tests.is_empty() || (!is_term && deadlines.iter().all(|it| !it.tests.is_disjoint(&tests))) {
-        return Ok(());
+/// Prepares the copies of the deadlines. Also returns the term's own decisions.
+fn merge_term(
+    Named { deadlines, mut terms }: Named,
+    ledger: &mut Transaction,
+) -> Result<(Term, Decisions), GradeError> {
+    let copies = folders_in(&ledger.path(DEADLINES));
+    let copies =
+        copies.iter().map(|copy| Source::read(copy, Role::Copy)).collect::<Result<_, _>>()?;
+    let term = places::term(deadlines, copies)?;
+    for other in &terms {
+        let mut exports = Exports::read(&ledger.path(EXPORTS))?;
+        exports.join(&Exports::read(&other.folder.join(EXPORTS))?);
+        ledger.write(EXPORTS, &exports.bytes())?;
     }
-    let why =
-        format!("`{}` has the results of one deadline, and cannot take others", out.display());
-    Err(GradeError::usage(why, "./grade.sh merge results-2A results-2B --out term"))
+    terms.push(decisions_in(ledger.folder(), Role::Out)?);
+    let mut decisions = merge_decisions(&terms)?;
+    if 1 < terms.len() {
+        ledger.write(LINEAGE, &joined_lineage(&terms).bytes())?;
+    }
+
+    let all = ledger.replace(DEADLINES)?;
+    for Deadline { name, former_name, shares, .. } in &term.deadlines {
+        shares.tell();
+        if let Some(former) = former_name.as_ref().filter(|former| *former != name) {
+            remark!("note    the deadline {name} takes the place of {former}");
+            decisions.rename_deadline(former, name);
+        }
+        let to = all.join(name);
+        shares.folders().try_for_each(|(name, folder)| ledger.copy(folder, &to.join(name)))?;
+        shares
+            .records()?
+            .iter()
+            .try_for_each(|(name, bytes)| write_bytes(bytes, &to.join(name)))?;
+        write_bytes(&shares.decisions.bytes(false), &to.join(APPLIED))?;
+        files::write_deadline(&shares.reports(), &to)?;
+    }
+    let order: String =
+        term.deadlines.iter().map(|deadline| format!("{}\n", deadline.name)).collect();
+    files::write_text(&order, &all.join(ORDER))?;
+    Ok((term, decisions))
 }
 
 fn copy_shares(
-    shares: &mut Shares,
+    shares: &Shares,
     before: &[Report],
     ledger: &mut Transaction,
 ) -> Result<(), GradeError> {
-    let has_own_gradings = shares.keep_results_in(ledger.folder(), before)?;
+    shares.tell();
     before.iter().try_for_each(|report| ledger.remove(&report.submission))?;
     shares.folders().try_for_each(|(name, folder)| ledger.copy_in(folder, name))?;
-    for name in [SETTINGS, ROSTER, COLUMN, OFFERS, OVERWRITTEN] {
-        // A grading in the merged folder is later than the shares, and so is its gradebook.
-        let follows_shares = [SETTINGS, ROSTER].contains(&name) && !has_own_gradings;
-        if shares.file(name).exists() && (follows_shares || !ledger.path(name).exists()) {
-            ledger.copy_in(&shares.file(name), name)?;
+    for (name, bytes) in shares.records()? {
+        // The merged folder goes on with its own gradebook.
+        if !([COLUMN, OFFERS, OVERWRITTEN].contains(&name) && ledger.path(name).exists()) {
+            ledger.write(name, &bytes)?;
         }
     }
     Ok(())
-}
-
-fn copy_deadlines(deadlines: &[Deadline], ledger: &mut Transaction) -> Result<(), GradeError> {
-    let all = ledger.replace(DEADLINES)?;
-    for Deadline { name, shares, .. } in deadlines {
-        let to = all.join(name);
-        shares.folders().try_for_each(|(name, folder)| ledger.copy(folder, &to.join(name)))?;
-        for name in [SETTINGS, ROSTER, COLUMN, OFFERS, OVERWRITTEN] {
-            ledger.copy(&shares.file(name), &to.join(name))?;
-        }
-        files::write_deadline(&shares.reports(), &to)?;
-    }
-    let order: String = deadlines.iter().map(|deadline| format!("{}\n", deadline.name)).collect();
-    files::write_text(&order, &all.join(ORDER))
 }

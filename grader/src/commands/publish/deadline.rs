@@ -57,6 +57,7 @@ impl Draft<'_> {
             self.books.exports.see(roster, fingerprint.as_deref(), &column.key);
             self.adopt(column, &reports)?;
         }
+        self.write_lineage(self.before, &reports)?;
         let reports = self.decisions.apply(reports);
         files::refresh(self.ledger, &reports)?;
         if let Some((roster, column)) = target {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::commands::outcome::Outcome;
 use crate::error::GradeError;
 use crate::reports::gradebook::{Gradebook, Sheet};
-use crate::results::ledger::{Books, Transaction};
+use crate::results::ledger::{Books, LINEAGE, Lineage, Transaction};
 use crate::results::{Decisions, Report};
 use crate::students::roster::Roster;
 
@@ -35,5 +35,21 @@ impl Draft<'_> {
             Gradebook { roster, sheets, named: self.outcome.named.as_ref().unwrap_or(&class) };
         self.lines.extend(gradebook.write(self.ledger, &mut self.books)?);
         Ok(())
+    }
+
+    /// `before` and `reports` are the results of a deadline, without decisions.
+    pub(super) fn write_lineage(
+        &mut self,
+        before: &[Report],
+        reports: &[Report],
+    ) -> Result<(), GradeError> {
+        let path = self.ledger.path(LINEAGE);
+        let mut lineage = Lineage::read(&path)?;
+        if !path.exists() && !self.ledger.folder().join(LINEAGE).exists() {
+            // Copies of a folder of an earlier release begin with the same versions.
+            lineage.advance(before, &Decisions::default(), |name| self.ledger.folder().join(name));
+        }
+        lineage.advance(reports, &self.decisions, |name| self.ledger.path(name));
+        self.ledger.write(LINEAGE, &lineage.bytes())
     }
 }

@@ -75,7 +75,7 @@ pub(crate) fn publish(
 
     let term = Term::read(&ledger.path(DEADLINES))?;
     let decisions = outcome.decisions.take().map_or_else(|| Decisions::edited(&folder), Ok)?;
-    let applied = Decisions::read(&ledger.path(APPLIED))?;
+
     gradebook::remove(ledger)?;
     if term.is_none() {
         adopt_old_gradebook(ledger, before)?;
@@ -88,7 +88,7 @@ pub(crate) fn publish(
     };
     let Draft { outcome, decisions, lines: last_lines, .. } = draft;
 
-    let mut notes = decisions.check(&applied, term.is_some())?;
+    let mut notes = decisions.check(term.is_some())?;
     notes.extend(listing::doubts(before, &reports));
     notes.extend(listing::unequal_teams(&reports));
     for name in [DECISIONS, APPLIED] {

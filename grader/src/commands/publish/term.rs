@@ -37,6 +37,7 @@ impl Draft<'_> {
                 self.decisions.apply(totals)
             }
         };
+        self.write_lineage(&[], &[])?;
         self.before.iter().try_for_each(|report| self.ledger.remove(&report.submission))?;
         for report in &reports {
             let folder = self.ledger.replace(&report.submission)?;

@@ -31,6 +31,17 @@ pub(super) struct Row {
     pub(super) decision: Decision,
     /// The cells in the instructor's further columns, by their headings.
     pub(super) others: BTreeMap<String, String>,
+    /// Whether an earlier command has accepted it.
+    pub(super) is_applied: bool,
+}
+
+impl Row {
+    pub(super) fn has_cells_of(&self, other: &Row) -> bool {
+        self.student == other.student
+            && self.deadline == other.deadline
+            && self.decision == other.decision
+            && self.others == other.others
+    }
 }
 
 pub(super) fn read(bytes: &[u8]) -> Result<Vec<Row>, Mistake> {
@@ -82,6 +93,7 @@ fn row(table: &Table, row: &roster::Row) -> Result<Row, String> {
         line: row.line,
         student,
         owner: None,
+        is_applied: false,
         deadline: deadline.to_uppercase(),
         decision,
         others,

@@ -25,19 +25,34 @@ pub(crate) struct Decisions {
 impl Decisions {
     /// The decisions that the tables of this folder show.
     pub(crate) fn applied(folder: &Path) -> Result<Self, GradeError> {
-        Decisions::read(&folder.join(APPLIED))
+        Decisions::applied_at(&folder.join(APPLIED))
+    }
+
+    pub(crate) fn applied_at(path: &Path) -> Result<Self, GradeError> {
+        let mut applied = Decisions::read(path)?;
+        applied.rows.iter_mut().for_each(|row| row.is_applied = true);
+        Ok(applied)
     }
 
     /// The same with the instructor's edits. A deleted file takes back no decision.
     pub(crate) fn edited(folder: &Path) -> Result<Self, GradeError> {
-        let path = folder.join(DECISIONS);
-        if path.exists() { Decisions::read(&path) } else { Decisions::applied(folder) }
+        let (path, applied) = (folder.join(DECISIONS), Decisions::applied(folder)?);
+        if !path.exists() {
+            return Ok(applied);
+        }
+        let mut edited = Decisions::read(&path)?;
+        for row in &mut edited.rows {
+            row.is_applied = applied.rows.iter().any(|it| it.has_cells_of(row));
+        }
+        Ok(edited)
     }
 
     /// The applied decisions, for a command that would lose an edit or pass over it.
     pub(crate) fn settled(folder: &Path) -> Result<Self, GradeError> {
         let (applied, edited) = (Decisions::applied(folder)?, Decisions::edited(folder)?);
-        if file::write(&applied.rows, true) == file::write(&edited.rows, true) {
+        if applied.rows.iter().all(|it| edited.rows.iter().any(|row| it.has_cells_of(row)))
+            && edited.rows.iter().all(|row| row.is_applied)
+        {
             return Ok(applied);
         }
         let why = format!("`{}` has edits that do not count yet", edited.path.display());
@@ -47,7 +62,7 @@ impl Decisions {
     }
 
     /// Empty if there is no such file.
-    pub(crate) fn read(path: &Path) -> Result<Self, GradeError> {
+    fn read(path: &Path) -> Result<Self, GradeError> {
         let empty = Decisions { path: path.to_owned(), ..Decisions::default() };
         let bytes = match fs::read(path) {
             Ok(bytes) => bytes,
@@ -100,11 +115,7 @@ impl Decisions {
     }
 
     /// Refuses new rows that cannot be applied. Returns notes about rows and columns without an effect.
-    pub(crate) fn check(
-        &self,
-        applied: &Decisions,
-        is_term: bool,
-    ) -> Result<Vec<String>, GradeError> {
+    pub(crate) fn check(&self, is_term: bool) -> Result<Vec<String>, GradeError> {
         let (mut notes, mut seen) = (Vec::new(), BTreeMap::<Subject, Vec<&Row>>::new());
         for row in self.rows.iter().filter(|row| !row.decision.is_empty()) {
             let (student, decision) = (shown(&row.student), &row.decision);
@@ -133,26 +144,41 @@ impl Decisions {
                     "`{student}` names no single student{place}; take a name from the first column of scores.csv"
                 );
                 // A student may leave the roster after a decision.
-                if !applied.rows.iter().any(|it| {
-                    it.student == row.student
-                        && it.deadline == row.deadline
-                        && it.decision == *decision
-                }) {
+                if !row.is_applied {
                     return Err(self.wrong(row.line, &why));
                 }
                 notes.extend((!decision.is_dropped).then(|| format!("{DECISIONS}: {why}")));
             }
         }
-        if self.bytes != applied.bytes {
-            let others: BTreeSet<&String> =
-                self.rows.iter().flat_map(|row| row.others.keys()).collect();
-            notes.extend(
-                others
-                    .iter()
-                    .map(|it| format!("{DECISIONS}: the column `{}` decides nothing", shown(it))),
-            );
-        }
+        let new = self.rows.iter().filter(|row| !row.is_applied);
+        let others: BTreeSet<&String> = new.flat_map(|row| row.others.keys()).collect();
+        notes.extend(
+            others
+                .iter()
+                .map(|it| format!("{DECISIONS}: the column `{}` decides nothing", shown(it))),
+        );
         Ok(notes)
+    }
+
+    pub(crate) fn subjects(&self) -> BTreeSet<Subject> {
+        self.rows.iter().filter(|row| row.decision != Decision::default()).map(subject).collect()
+    }
+
+    /// Takes the rows about a student from another table.
+    pub(crate) fn copy_from(&mut self, other: &Decisions, subject: &Subject) {
+        if self.about(subject) != other.about(subject) {
+            self.rows.retain(|row| !is_about(row, subject));
+            self.rows.extend(other.rows.iter().filter(|row| is_about(row, subject)).cloned());
+            self.bytes = None;
+        }
+    }
+
+    /// For a deadline that was graded again with other parts.
+    pub(crate) fn rename_deadline(&mut self, from: &str, to: &str) {
+        for row in self.rows.iter_mut().filter(|row| row.deadline.eq_ignore_ascii_case(from)) {
+            to.clone_into(&mut row.deadline);
+            self.bytes = None;
+        }
     }
 
     pub(crate) fn about(&self, wanted: &Subject) -> Decision {

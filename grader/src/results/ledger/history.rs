@@ -19,6 +19,9 @@ const FOLDER: &str = ".history";
 pub(crate) struct Revision {
     pub(crate) number: u32,
     pub(crate) time: String,
+    /// The same in microseconds. It tells two folders apart that began with the same command.
+    #[serde(default)]
+    time_us: i64,
     pub(crate) command: String,
     /// A sentence for each setting and each grade that it has changed.
     pub(crate) changes: Vec<String>,
@@ -32,13 +35,19 @@ impl Revision {
     /// The record of the command that this process runs.
     pub(super) fn of_this_command(number: u32, changes: Vec<String>) -> Self {
         let words = std::env::args_os().skip(1).map(|word| quoted(&word.to_string_lossy()));
+        let now = DateTime::<Utc>::from(SystemTime::now());
         Revision {
             number,
-            time: DateTime::<Utc>::from(SystemTime::now()).format("%F %R UTC").to_string(),
+            time_us: now.timestamp_micros(),
+            time: now.format("%F %R UTC").to_string(),
             command: format!("{} {}", installed::command(), words.collect::<Vec<_>>().join(" ")),
             changes,
             ..Revision::default()
         }
+    }
+
+    pub(crate) fn is_merge(&self) -> bool {
+        self.command.split(' ').nth(1) == Some("merge")
     }
 
     pub(crate) fn title(&self) -> String {

@@ -5,12 +5,14 @@
 //!   the folder's `lock` meanwhile, and a `journal` completes a commit that was killed.
 //! * `history`: a record of each command. [`PREVIOUS`] keeps the files that it has replaced.
 //! * `settings`: the flags that a later command may leave out.
+//! * `lineage`: the versions by which `merge` compares copies of the folder.
 //! * `offers`: the points that the gradebooks of the folder have had. `exports`: those that came back.
 
 mod books;
 mod exports;
 pub(crate) mod history;
 mod journal;
+mod lineage;
 mod lock;
 mod offers;
 mod settings;
@@ -19,6 +21,7 @@ mod transaction;
 
 pub(crate) use books::Books;
 pub(crate) use exports::{ExportedCell, Exports};
+pub(crate) use lineage::{Lineage, Part};
 pub(crate) use lock::Lock;
 pub(crate) use offers::Offers;
 pub(crate) use settings::{Flags, PointsFile, Secret, Settings};
@@ -42,3 +45,4 @@ pub(crate) const DECISIONS: &str = "decisions.csv";
 pub(crate) const APPLIED: &str = ".decisions.csv";
 /// Copies of the tables as the grader has written them.
 pub(crate) const WRITTEN: &str = ".written";
+pub(crate) const LINEAGE: &str = ".lineage.json";

@@ -96,4 +96,13 @@ impl Offers {
         let offer = Offer { entered: Some(grade.to_owned()), ..Offer::default() };
         self.columns.entry(column.to_owned()).or_default().insert(id.to_owned(), offer);
     }
+
+    /// Adds the students that only another folder has.
+    pub(crate) fn complete_with(&mut self, other: Offers) {
+        for (column, mut offers) in other.columns {
+            let own = self.columns.entry(column).or_default();
+            offers.append(own);
+            *own = offers;
+        }
+    }
 }

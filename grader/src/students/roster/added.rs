@@ -6,10 +6,34 @@ use super::member::Member;
 use super::table::{ADDED, DAYS_LATE, Row};
 use crate::error::GradeError;
 use crate::students::identity::{Identity, Key, Proof, identify};
+use crate::students::intake::shown;
 use crate::students::lms::{Lms, Style};
 use crate::support::text::folded;
 
 impl Roster {
+    /// The students whose cells in the instructor's columns differ, each with both cells in words.
+    pub(crate) fn added_cells_unlike(&self, other: &Roster) -> Vec<(String, [String; 2])> {
+        let mut found = Vec::new();
+        for (member, same) in
+            self.members.iter().zip(identify(&identities(self), &identities(other)))
+        {
+            let Some(same) = same.sure().map(|at| &other.members[at]) else { continue };
+            for heading in ADDED.iter().filter(|it| self.lms != Lms::None || **it == DAYS_LATE) {
+                let cells = [(self, member), (other, same)].map(|(it, member)| {
+                    it.table.rows[member.row].cell(it.table.column(&[heading]))
+                });
+                if cells[0] != cells[1] {
+                    let heading = heading.replace(DAYS_LATE, "days_late");
+                    found.push((
+                        member.label.clone(),
+                        cells.map(|cell| format!("`{}` in `{heading}`", shown(cell))),
+                    ));
+                }
+            }
+        }
+        found
+    }
+
     /// Adds the instructor's columns that `earlier` has, and this roster lacks. Also returns their
     /// headings.
     pub(crate) fn with_columns_of(
@@ -21,7 +45,6 @@ impl Roster {
             ADDED.iter().filter(|it| !self.table.has(it) && (are_exports || **it == DAYS_LATE));
         let columns = earlier.table.columns(&lacking.copied().collect::<Vec<_>>());
 
-        let identities = |roster: &Roster| roster.members.iter().map(identity).collect::<Vec<_>>();
         let mut earlier_rows: Vec<Option<&Row>> = vec![None; self.table.rows.len()];
         for (member, found) in
             self.members.iter().zip(identify(&identities(&self), &identities(earlier)))
@@ -48,6 +71,10 @@ impl Roster {
         let headings = columns.iter().map(|at| earlier.table.heading(*at).to_owned()).collect();
         Ok((Roster::parse(&self.path, bytes)?, headings))
     }
+}
+
+fn identities(roster: &Roster) -> Vec<Identity> {
+    roster.members.iter().map(identity).collect()
 }
 
 fn identity(member: &Member) -> Identity {

@@ -69,7 +69,7 @@ impl Request<'_> {
         entries.iter().for_each(|it| names.add(&it.name, Some(&it.student), &it.cells));
         let mut decisions = Decisions::edited(self.results)?;
         decisions.bind_to("", &names);
-        decisions.check(&Decisions::applied(self.results)?, false)?;
+        decisions.check(false)?;
         Ok(decisions)
     }
 }

@@ -1,0 +1,153 @@
+//! Chooses between folders that have the same student. If only one has changed something, that one
+//! counts. If they disagree otherwise, the merge stops.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use super::source::{Line, Role, Source, latest};
+use crate::error::GradeError;
+use crate::reports::number;
+use crate::results::ledger::{Lineage, Part, ROSTER};
+use crate::results::{Decisions, FILE, Report};
+use crate::students::intake::shown;
+
+pub(super) type Candidate<'a> = (&'a Source, &'a Line);
+
+/// The differences between the folders. Each shows both values.
+#[derive(Default)]
+pub(super) struct Differences {
+    settled: Vec<String>,
+    conflicts: Vec<String>,
+}
+
+impl Differences {
+    /// The results that count for one student.
+    pub(super) fn line<'a>(&mut self, all: &[Candidate<'a>]) -> Option<Candidate<'a>> {
+        let name = &all.first()?.1.report.submission;
+        let sources = latest(all.iter().map(|(source, _)| *source), Part::Results(name));
+        let mut open = all.to_vec();
+        open.retain(|(source, _)| sources.iter().any(|it| std::ptr::eq(*it, *source)));
+        let mut chosen = *open.first()?;
+        for other in open.into_iter().skip(1) {
+            if gives_way(other, chosen.1) || agree(&chosen.1.report, &other.1.report) {
+                continue;
+            }
+            if gives_way(chosen, other.1) {
+                chosen = other;
+            } else {
+                self.conflicts.push(format!("{name}: {}; {}", has(chosen), has(other)));
+            }
+        }
+        for other in all
+            .iter()
+            .filter(|(source, line)| source.role == Role::Named && !line.report.status.is_absent())
+        {
+            if !agree(&chosen.1.report, &other.1.report) {
+                self.settled.push(format!(
+                    "{name}: {}, which is later and counts; {}",
+                    has(chosen),
+                    has(*other)
+                ));
+            }
+        }
+        Some(chosen)
+    }
+
+    pub(super) fn decisions(&mut self, sources: &[Source]) -> Decisions {
+        let first = sources.iter().find(|source| source.role == Role::Out).or(sources.first());
+        let mut merged = first.map(|source| source.decisions.clone()).unwrap_or_default();
+        let subjects: BTreeSet<_> =
+            sources.iter().flat_map(|source| source.decisions.subjects()).collect();
+        for subject in &subjects {
+            let open = latest(sources, Part::Decision(subject));
+            let Some(chosen) = open.first() else { continue };
+            let decision = |source: &Source| source.decisions.about(subject);
+            let differs =
+                |other: &&Source| decision(other).to_string() != decision(chosen).to_string();
+            let has = |source: &Source| {
+                format!("in {} is {}", source.shown(), decision(source).explained())
+            };
+            let name = &subject.name;
+            for other in open.iter().copied().filter(differs) {
+                self.conflicts.push(format!(
+                    "{name}: the decision {}; that {}",
+                    has(chosen),
+                    has(other)
+                ));
+            }
+            if let Some(other) = sources.iter().filter(|it| it.role == Role::Named).find(differs) {
+                self.settled.push(format!(
+                    "{name}: the decision {}, which is later and counts; that {}",
+                    has(chosen),
+                    has(other)
+                ));
+            }
+            merged.copy_from(&chosen.decisions, subject);
+        }
+        merged
+    }
+
+    /// The next grading would apply the roster that counts, and take back what only another one says.
+    pub(super) fn roster<'a>(&mut self, sources: &[&'a Source]) -> Option<&'a Source> {
+        let mut open =
+            latest(sources.iter().copied().filter(|it| it.roster.is_some()), Part::File(ROSTER));
+        let chosen = open.pop()?;
+        for other in open {
+            for (name, [ours, theirs]) in
+                chosen.roster.as_ref()?.added_cells_unlike(other.roster.as_ref()?)
+            {
+                self.conflicts.push(format!(
+                    "{name}: the roster of {} has {ours}; that of {} has {theirs}",
+                    chosen.shown(),
+                    other.shown()
+                ));
+            }
+        }
+        Some(chosen)
+    }
+
+    /// Returns the notes about the differences that are settled.
+    pub(super) fn end(self) -> Result<Vec<String>, GradeError> {
+        GradeError::if_conflicts(
+            "the folders disagree, and none of them is the later one",
+            &self.conflicts,
+            "grade or decide in the wrong folder as in the right one, then the same command again",
+        )?;
+        Ok(self.settled)
+    }
+}
+
+pub(super) fn joined_lineage(sources: &[Source]) -> Lineage {
+    let mut lineage = Lineage::default();
+    sources.iter().for_each(|source| lineage.join(&source.lineage));
+    lineage
+}
+
+fn agree(one: &Report, other: &Report) -> bool {
+    let facts = |it: &Report| (it.sources.clone(), it.grade(), it.days_late().unwrap_or(0));
+    facts(one) == facts(other)
+}
+
+/// Whether results yield to `other` although no lineage says so.
+fn gives_way((source, line): Candidate<'_>, other: &Line) -> bool {
+    if line.report.status.is_absent() || other.report.status.is_absent() {
+        return line.report.status.is_absent();
+    }
+    let log = |line: &Line| fs::read(line.folder.join(FILE)).unwrap_or_default();
+    let is_copy_of_share = source.role != Role::Named && line.head.shard.is_some();
+    let is_unfinished = line.report.sources == other.report.sources
+        && !line.report.is_final()
+        && other.report.is_final();
+    is_copy_of_share || is_unfinished || log(other).starts_with(&log(line))
+}
+
+fn has((source, Line { report, .. }): Candidate<'_>) -> String {
+    let mut facts = vec![if report.status.has_points() {
+        format!("{} points", number(report.final_points()))
+    } else {
+        report.status.name().to_owned()
+    }];
+    facts.extend(report.upload().map(|upload| format!("for `{}`", shown(&upload.file))));
+    facts.extend(report.late.filter(|late| 0 < late.days).map(|late| format!("({late})")));
+    format!("{} has {}", source.shown(), facts.join(" "))
+}

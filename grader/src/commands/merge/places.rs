@@ -1,0 +1,158 @@
+//! Sorts folders into the deadlines of a term. A deadline that the term has keeps its place.
+
+use std::collections::BTreeSet;
+
+use super::deadlines::{Deadline, Term, name_of};
+use super::shares::Shares;
+use super::source::Source;
+use crate::error::GradeError;
+use crate::lab::points::part_of;
+use crate::students::intake::{FreeNames, folder_name};
+
+/// The folders of one deadline.
+#[derive(Default)]
+struct Place {
+    named: Vec<Source>,
+    /// The term's copy of it.
+    copy: Option<Source>,
+}
+
+/// The signs that a folder takes the place of a copy. An earlier one outranks a later one.
+const SIGNS: [fn(&Source, &Source) -> bool; 4] = [
+    |copy, new| copy.tests == new.tests && copy.lineage.is_related(&new.lineage),
+    |copy, new| copy.lineage.is_related(&new.lineage) && !copy.tests.is_disjoint(&new.tests),
+    |copy, new| parts(copy) == parts(new) && !is_second_chance(copy, new),
+    |copy, new| {
+        copy.column().is_some()
+            && copy.column() == new.column()
+            && !copy.tests.is_disjoint(&new.tests)
+            && !is_second_chance(copy, new)
+    },
+];
+
+/// The folders of each deadline, in the order of the command line.
+pub(super) fn by_deadline(named: Vec<Source>) -> Vec<Vec<Source>> {
+    let mut groups: Vec<Vec<Source>> = Vec::new();
+    for source in named {
+        let fits = |it: &&mut Vec<Source>| {
+            it[0].tests == source.tests && !is_second_chance(&it[0], &source)
+        };
+        match groups.iter_mut().find(fits) {
+            Some(group) => group.push(source),
+            None => groups.push(vec![source]),
+        }
+    }
+    groups
+}
+
+pub(super) fn term(groups: Vec<Vec<Source>>, copies: Vec<Source>) -> Result<Term, GradeError> {
+    let taken: Vec<String> = copies.iter().map(|copy| name_of(&copy.folder)).collect();
+    let mut names = FreeNames::except(taken.iter().map(String::as_str));
+    let deadlines = places(groups, copies).into_iter().map(|place| place.deadline(&mut names));
+    Ok(Term { deadlines: deadlines.collect::<Result<_, _>>()? })
+}
+
+fn places(groups: Vec<Vec<Source>>, copies: Vec<Source>) -> Vec<Place> {
+    let mut found: Vec<Option<usize>> = vec![None; groups.len()];
+    for sign in SIGNS {
+        for (number, group) in groups.iter().enumerate() {
+            let fits = |at: &usize| {
+                !found.contains(&Some(*at)) && group.iter().any(|it| sign(&copies[*at], it))
+            };
+            found[number] = found[number].or_else(|| (0..copies.len()).find(fits));
+        }
+    }
+    // A new deadline comes before the next known one that the command names, or else last.
+    let end = copies.len();
+    let mut known: Vec<Place> =
+        copies.into_iter().map(|it| Place { copy: Some(it), ..Place::default() }).collect();
+    let mut all = Vec::new();
+    for (number, named) in groups.into_iter().enumerate() {
+        match found[number] {
+            Some(at) => known[at].named = named,
+            None => all.push((
+                found[number..].iter().flatten().next().copied().unwrap_or(end),
+                Place { named, copy: None },
+            )),
+        }
+    }
+    all.extend(known.into_iter().enumerate());
+    all.sort_by_key(|(at, _)| *at);
+    all.into_iter().map(|(_, place)| place).collect()
+}
+
+impl Place {
+    fn deadline(self, names: &mut FreeNames) -> Result<Deadline, GradeError> {
+        let Place { named: mut sources, copy } = self;
+        let former_name = copy.as_ref().map(|copy| name_of(&copy.folder));
+        let mut name = None;
+        if let Some(copy) = copy {
+            let new = sources.first().unwrap_or(&copy);
+            if parts(new) == parts(&copy) {
+                name.clone_from(&former_name);
+            }
+            let is_related =
+                sources.is_empty() || sources.iter().any(|it| it.lineage.is_related(&copy.lineage));
+            if !is_related {
+                check_decisions(&copy, &sources)?;
+            } else if new.tests == copy.tests {
+                sources.push(copy);
+            }
+        }
+        let name = name.unwrap_or_else(|| {
+            names.take(&folder_name(&Vec::from_iter(parts(&sources[0])).join("-")))
+        });
+        Ok(Deadline {
+            name,
+            former_name,
+            tests: sources[0].tests.clone(),
+            shares: Shares::of(&sources)?,
+        })
+    }
+}
+
+/// A deadline that was graded again in a new folder must not lose its decisions.
+fn check_decisions(copy: &Source, new: &[Source]) -> Result<(), GradeError> {
+    let mut lost = Vec::new();
+    for subject in copy.decisions.subjects() {
+        let decision = copy.decisions.about(&subject);
+        if !decision.is_empty() && new.iter().all(|it| it.decisions.about(&subject).is_empty()) {
+            lost.push(format!(
+                "{}: {} has {}; {} has none",
+                subject.name,
+                copy.shown(),
+                decision.explained(),
+                new[0].shown()
+            ));
+        }
+    }
+    GradeError::if_conflicts(
+        "a new folder would replace a deadline, and lacks its decisions",
+        &lost,
+        "write them into the new folder's decisions.csv, or delete the term's copy of the deadline",
+    )
+}
+
+fn parts(source: &Source) -> BTreeSet<&str> {
+    source.tests.iter().map(|test| part_of(test)).collect()
+}
+
+/// Whether `new` is a deadline of its own: with new uploads, and with another secret or column.
+fn is_second_chance(first: &Source, new: &Source) -> bool {
+    let is_share = first.graded().chain(new.graded()).any(|line| line.head.shard.is_some());
+    let secrets = |source: &Source| {
+        source.graded().map(|it| it.report.secret.clone()).collect::<BTreeSet<_>>()
+    };
+    let uploads = |source: &Source| {
+        source
+            .graded()
+            .map(|it| (it.report.upload().map(|it| it.file.clone()), it.report.sources.clone()))
+            .collect::<BTreeSet<_>>()
+    };
+    let has_other_column =
+        first.column().zip(new.column()).is_some_and(|(one, other)| one != other);
+    !is_share
+        && !first.lineage.is_related(&new.lineage)
+        && (has_other_column || secrets(first).is_disjoint(&secrets(new)))
+        && !uploads(new).is_subset(&uploads(first))
+}

@@ -1,0 +1,105 @@
+//! One folder that a merge reads.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::error::GradeError;
+use crate::results::ledger::{COLUMN, Lineage, Part, ROSTER};
+use crate::results::{self, Decisions, Head, Report};
+use crate::students::roster::Roster;
+
+pub(super) struct Source {
+    pub(super) folder: PathBuf,
+    pub(super) role: Role,
+    pub(super) lines: Vec<Line>,
+    /// The full names of all its tests.
+    pub(super) tests: BTreeSet<String>,
+    pub(super) decisions: Decisions,
+    pub(super) lineage: Lineage,
+    pub(super) roster: Option<Roster>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    /// The command line names it.
+    Named,
+    /// The merge writes it.
+    Out,
+    /// A term has this copy of a deadline from an earlier merge.
+    Copy,
+}
+
+/// The results of one student, without a decision.
+#[derive(Clone)]
+pub(super) struct Line {
+    pub(super) folder: PathBuf,
+    pub(super) head: Head,
+    pub(super) report: Report,
+}
+
+impl Role {
+    pub(super) fn decisions(self, folder: &Path) -> Result<Decisions, GradeError> {
+        match self {
+            Role::Named => Decisions::settled(folder),
+            Role::Out => Decisions::edited(folder),
+            Role::Copy => Decisions::applied(folder),
+        }
+    }
+}
+
+impl Source {
+    /// The folder of one deadline.
+    pub(super) fn read(folder: &Path, role: Role) -> Result<Self, GradeError> {
+        let reports = results::reports(folder)?;
+        let mut decisions = role.decisions(folder)?;
+        decisions.bind(&reports);
+        Source::new(folder, role, reports, decisions)
+    }
+
+    pub(super) fn new(
+        folder: &Path,
+        role: Role,
+        reports: Vec<Report>,
+        decisions: Decisions,
+    ) -> Result<Self, GradeError> {
+        let lineage = Lineage::of(folder, &reports, &decisions)?;
+        let parts = reports.iter().filter(|it| !it.status.is_absent()).flat_map(|it| &it.parts);
+        let tests = parts
+            .flat_map(|part| part.tests.iter().map(|it| format!("{}::{}", part.part, it.test)))
+            .collect();
+        let line = |report: Report| {
+            let folder = folder.join(&report.submission);
+            Ok(Line { head: results::read(&folder, drop)?, folder, report })
+        };
+        let lines = reports.into_iter().map(line).collect::<Result<_, GradeError>>()?;
+        let roster = Roster::kept_at(&folder.join(ROSTER))?;
+        Ok(Source { folder: folder.to_owned(), role, lines, tests, decisions, lineage, roster })
+    }
+
+    pub(super) fn graded(&self) -> impl Iterator<Item = &Line> {
+        self.lines.iter().filter(|line| !line.report.status.is_absent())
+    }
+
+    /// The key of its column in the gradebook of the course.
+    pub(super) fn column(&self) -> Option<&String> {
+        let roster = self.roster.as_ref().filter(|roster| roster.layout.is_of_course)?;
+        let heading = fs::read_to_string(self.folder.join(COLUMN)).ok()?;
+        Some(&roster.column_as_before(&heading).ok()?.key)
+    }
+
+    pub(super) fn shown(&self) -> String {
+        format!("`{}`", self.folder.display())
+    }
+}
+
+/// The sources whose version of a part no other one has changed since.
+pub(super) fn latest<'a>(
+    sources: impl IntoIterator<Item = &'a Source>,
+    part: Part<'_>,
+) -> Vec<&'a Source> {
+    let sources = Vec::from_iter(sources);
+    let is_latest =
+        |one: &&Source| !sources.iter().any(|other| other.lineage.supersedes(&one.lineage, part));
+    sources.iter().copied().filter(is_latest).collect()
+}

@@ -1,0 +1,152 @@
+//! The versions that each part of a folder has had. A copy of the folder has the same ones at first. So
+//! `merge` can tell which copy has changed a part, as with version vectors, and needs no clock.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use super::{LINEAGE, ROSTER, SETTINGS, history, stored};
+use crate::error::GradeError;
+use crate::results::{Decisions, Report, Subject};
+use crate::support::digest::short_digest;
+use crate::support::text::number;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Lineage {
+    /// A hash of the first command of this folder, and of each one that was merged into it.
+    origins: BTreeSet<String>,
+    parts: BTreeMap<String, Version>,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct Version {
+    /// A hash of the content. Empty if there is none.
+    content: String,
+    /// The IDs of all versions that led to this one. Its own is last.
+    ids: Vec<String>,
+}
+
+/// A part of a folder that can change by itself.
+#[derive(Clone, Copy)]
+pub(crate) enum Part<'a> {
+    Results(&'a str),
+    Decision(&'a Subject),
+    File(&'a str),
+}
+
+impl Part<'_> {
+    fn key(self) -> String {
+        match self {
+            Part::Results(name) => format!("results/{name}"),
+            Part::Decision(Subject { name, deadline }) => format!("decision/{deadline}/{name}"),
+            Part::File(name) => name.to_owned(),
+        }
+    }
+}
+
+impl Lineage {
+    pub(crate) fn read(path: &Path) -> Result<Self, GradeError> {
+        Ok(stored::read(path)?.unwrap_or_default())
+    }
+
+    /// The lineage of a folder that has this content now.
+    pub(crate) fn of(
+        folder: &Path,
+        reports: &[Report],
+        decisions: &Decisions,
+    ) -> Result<Self, GradeError> {
+        let mut lineage = Lineage::read(&folder.join(LINEAGE))?;
+        let first = fs::read_to_string(folder.join(history::file(1))).ok();
+        lineage.origins.extend(first.map(|record| short_digest([record.as_str()])));
+        lineage.advance(reports, decisions, |name| folder.join(name));
+        Ok(lineage)
+    }
+
+    pub(crate) fn bytes(&self) -> Vec<u8> {
+        stored::bytes(self)
+    }
+
+    /// Gives a new version to each part that has changed. The reports have no decisions.
+    pub(crate) fn advance(
+        &mut self,
+        reports: &[Report],
+        decisions: &Decisions,
+        path: impl Fn(&str) -> PathBuf,
+    ) {
+        let mut contents: BTreeMap<String, String> =
+            self.parts.keys().map(|key| (key.clone(), String::new())).collect();
+        for report in reports.iter().filter(|report| !report.status.is_absent()) {
+            contents.insert(Part::Results(&report.submission).key(), content(report));
+        }
+        for subject in decisions.subjects() {
+            let decision = serde_json::to_string(&decisions.about(&subject)).unwrap_or_default();
+            contents.insert(Part::Decision(&subject).key(), short_digest([decision.as_str()]));
+        }
+        for name in [ROSTER, SETTINGS] {
+            if let Ok(bytes) = fs::read(path(name)) {
+                contents.insert(
+                    Part::File(name).key(),
+                    short_digest([&*String::from_utf8_lossy(&bytes)]),
+                );
+            }
+        }
+        for (key, content) in contents {
+            let version = self.parts.entry(key).or_default();
+            if version.content != content {
+                let parent = version.ids.last().map_or("", String::as_str);
+                version.ids.push(short_digest([parent, &content]));
+                version.content = content;
+            }
+        }
+    }
+
+    /// Whether one folder is a copy of the other, or has got its results.
+    pub(crate) fn is_related(&self, other: &Lineage) -> bool {
+        !self.origins.is_disjoint(&other.origins)
+    }
+
+    fn ids(&self, part: Part<'_>) -> &[String] {
+        self.parts.get(&part.key()).map_or(&[], |version| &version.ids)
+    }
+
+    /// Whether this folder has had the other one's version of a part, and has changed it since.
+    pub(crate) fn supersedes(&self, other: &Lineage, part: Part<'_>) -> bool {
+        let knows =
+            |one: &[String], other: &[String]| other.last().is_none_or(|id| one.contains(id));
+        knows(self.ids(part), other.ids(part)) && !knows(other.ids(part), self.ids(part))
+    }
+
+    /// Adds all versions of another folder.
+    pub(crate) fn join(&mut self, other: &Lineage) {
+        self.origins.extend(other.origins.iter().cloned());
+        for (key, theirs) in &other.parts {
+            let ours = self.parts.entry(key.clone()).or_default();
+            let is_later = ours.ids.last().is_none_or(|id| theirs.ids.contains(id));
+            let mut earlier = if is_later {
+                std::mem::replace(ours, theirs.clone()).ids
+            } else {
+                theirs.ids.clone()
+            };
+            earlier.retain(|id| !ours.ids.contains(id));
+            ours.ids.splice(..0, earlier);
+        }
+    }
+}
+
+/// A hash of everything that a grade depends on. Paths and times differ between machines.
+fn content(report: &Report) -> String {
+    let grade =
+        (report.status, report.is_final(), number(report.computed_points()), report.days_late());
+    let setting = (
+        report.framework(),
+        report.scale(),
+        &report.secret,
+        &report.hidden_tests,
+        &report.late_policy,
+        report.runs_planned,
+    );
+    let code = (&report.sources, report.upload().map(|upload| &upload.file));
+    short_digest([serde_json::to_string(&(grade, setting, code)).unwrap_or_default().as_str()])
+}
