@@ -3,13 +3,14 @@
 //! The folder of a term has the results of each deadline in `deadlines/PARTS`. Everything else in it
 //! follows from these.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::shares::Shares;
 use super::source::{Role, Source};
 use crate::error::GradeError;
+use crate::lab::points::part_of;
 use crate::reports::gradebook::{self};
 use crate::reports::part_names;
 use crate::results::ledger::{COLUMN, DEADLINES, Offers};
@@ -37,6 +38,9 @@ pub(crate) struct Deadline {
 pub(crate) struct Term {
     pub(crate) deadlines: Vec<Deadline>,
 }
+
+/// By the place of a deadline and the name of a part.
+type Headings<'a> = BTreeMap<(usize, &'a str), String>;
 
 pub(crate) struct Joined {
     /// One for each student.
@@ -95,11 +99,16 @@ impl Term {
 
     /// Applies the decisions of the term about its deadlines, but not those about the total.
     pub(crate) fn join(&self, decisions: &mut Decisions) -> Joined {
+        let headings = self.repeated_parts();
         // For each student, the report of each deadline so far.
         let mut students: Vec<Vec<Option<Report>>> = Vec::new();
         let (mut blanks, mut notes) = (Vec::new(), Vec::new());
         for (number, deadline) in self.deadlines.iter().enumerate() {
-            let reports = decisions.apply(deadline.reports());
+            let mut reports = decisions.apply(deadline.reports());
+            for part in reports.iter_mut().flat_map(|report| &mut report.parts) {
+                part.part =
+                    headings.get(&(number, part.part.as_str())).unwrap_or(&part.part).clone();
+            }
             let graded = reports.iter().find(|report| !report.status.is_absent());
             blanks.push(graded.map(Report::without_submission).unwrap_or_default());
             let new: Vec<Identity> = reports.iter().map(|report| identity([report])).collect();
@@ -141,17 +150,60 @@ impl Term {
                 "some deadlines have no line for {names}; a roster's IDs join lines"
             ));
         }
-        let mut seen = BTreeSet::new();
-        let tests = self.deadlines.iter().flat_map(|deadline| &deadline.tests);
-        let twice: Vec<&String> = tests.filter(|test| !seen.insert(*test)).collect();
-        if !twice.is_empty() {
-            notes.push(format!(
-                "several deadlines grade {}; the last submission counts",
-                some_of(&twice)
-            ));
-        }
+        notes.extend(self.notes_on_repeats(&headings));
         reports.sort_by(|one, other| one.submission.cmp(&other.submission));
         Joined { reports, notes }
+    }
+
+    /// A deadline with a column of its own counts in full, because the learning platform adds the columns.
+    /// So a part that it repeats gets a heading of its own.
+    fn repeated_parts(&self) -> Headings<'_> {
+        let columns: Vec<_> =
+            self.deadlines.iter().map(|it| it.column().map(|it| &it.key)).collect();
+        let mut headings = Headings::new();
+        for (number, deadline) in
+            self.deadlines.iter().enumerate().filter(|(at, _)| columns[*at].is_some())
+        {
+            let first = columns.iter().position(|it| *it == columns[number]).unwrap_or(number);
+            for earlier in (0..first).filter(|at| columns[*at].is_some()) {
+                for part in deadline
+                    .tests
+                    .intersection(&self.deadlines[earlier].tests)
+                    .map(|it| part_of(it))
+                {
+                    headings.insert(
+                        (number, part),
+                        format!("{part} in {}", self.deadlines[first].name),
+                    );
+                }
+            }
+        }
+        headings
+    }
+
+    fn notes_on_repeats(&self, headings: &Headings<'_>) -> Vec<String> {
+        let mut notes = Vec::new();
+        let own = Vec::from_iter(headings.values().collect::<BTreeSet<_>>());
+        if !own.is_empty() {
+            notes.push(format!(
+                "{} counts again, because its deadline has a column of its own",
+                some_of(&own)
+            ));
+        }
+        let mut seen = BTreeSet::new();
+        for (number, Deadline { name, tests, .. }) in self.deadlines.iter().enumerate() {
+            let twice = tests
+                .iter()
+                .filter(|test| !seen.insert((headings.get(&(number, part_of(test))), *test)));
+            let twice = Vec::from_iter(twice);
+            if !twice.is_empty() {
+                notes.push(format!(
+                    "{name} grades {} again; a submission there replaces the earlier one",
+                    some_of(&twice)
+                ));
+            }
+        }
+        notes
     }
 
     pub(crate) fn last_roster(&self) -> Option<&Roster> {

@@ -1,7 +1,6 @@
 //! Lists the changes that no comparison of two reports shows.
 
 use std::collections::BTreeMap;
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -43,15 +42,25 @@ pub(super) fn new_maximum(before: &[Report], reports: &[Report]) -> Option<Strin
     (from != to).then(|| format!("the maximum from {from} to {to} points"))
 }
 
-/// The lines of the last tables whose folders somebody has deleted.
-pub(super) fn deleted_lines(folder: &Path, before: &[Report]) -> Vec<String> {
+/// The lines of the last tables that are no longer true: somebody has deleted their results, or an
+/// earlier release has added them up in another way.
+pub(super) fn outdated_lines(folder: &Path, before: &[Report]) -> Vec<String> {
     let summary = fs::read(folder.join("summary.json")).unwrap_or_default();
     let summary: serde_json::Value = serde_json::from_slice(&summary).unwrap_or_default();
-    let known: BTreeSet<&str> = before.iter().map(|it| it.submission.as_str()).collect();
+    let known: BTreeMap<&str, &Report> =
+        before.iter().map(|it| (it.submission.as_str(), it)).collect();
     let sentence = |line: &serde_json::Value| {
-        let name = line["submission"].as_str().filter(|name| !known.contains(name))?;
+        let name = line["submission"].as_str()?;
         let points = line["points_final"].as_f64().or(line["points"].as_f64())?;
         let points = number(points);
+        if let Some(report) = known.get(name) {
+            let now = number(report.shown_points()?);
+            return (now != points).then(|| {
+                format!(
+                    "the points of {name} from {points} to {now}: the stored results give that now"
+                )
+            });
+        }
         Some(format!(
             "the points of {name} from {points} to none: the results are gone; to leave a student out, \
              mark the student as dropped in decisions.csv"

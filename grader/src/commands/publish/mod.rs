@@ -25,7 +25,7 @@ use crate::students::roster::Roster;
 use crate::support::print::remark;
 use deadline::{adopt_old_gradebook, students};
 use draft::Draft;
-use listing::{changed_settings, deleted_lines};
+use listing::{changed_settings, outdated_lines};
 
 /// The lines of the folder's tables, before the command changes anything.
 pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
@@ -96,7 +96,7 @@ pub(crate) fn publish(
     }
     notes.extend(files::write_tables(ledger, &reports)?);
 
-    let mut changed = deleted_lines(&folder, before);
+    let mut changed = outdated_lines(&folder, before);
     if !before.is_empty() && !reports.is_empty() {
         changed.extend(changed_settings(ledger, has_other_roster)?);
         changed.extend(listing::new_maximum(before, &reports));
