@@ -14,7 +14,7 @@ use crate::reports::changes::Reasons;
 use crate::reports::class;
 use crate::results::Decisions;
 use crate::results::ledger::history::{self, Revision};
-use crate::results::ledger::{APPLIED, LINEAGE, OFFERS, Transaction};
+use crate::results::ledger::{APPLIED, DEADLINES, LINEAGE, OFFERS, Transaction};
 use crate::support::print::{self, remark};
 
 pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
@@ -34,10 +34,7 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
         Decisions::settled(folder)?;
         let before = publish::lines(ledger)?;
         for (name, old) in earlier_entries(folder, &records)? {
-            match old {
-                Some(old) => ledger.copy_in(&old, name)?,
-                None => ledger.remove(name)?,
-            }
+            ledger.restore(name, old.as_deref())?;
         }
         for record in records.iter().rev() {
             remark!("undo    command {}: {}", record.number, record.title());
@@ -61,6 +58,12 @@ fn earlier_entries<'a>(
     let mut entries = BTreeMap::new();
     for record in records.iter().rev() {
         let previous = history::previous(folder, record.number);
+        // A whole folder takes the place of the paths in it that later commands have changed.
+        for name in
+            record.added.iter().chain(&record.replaced).filter(|it| it.starts_with(DEADLINES))
+        {
+            entries.retain(|inner: &&String, _| !Path::new(inner).starts_with(name));
+        }
         entries.extend(record.added.iter().map(|name| (name, None)));
         entries.extend(record.replaced.iter().map(|name| (name, Some(previous.join(name)))));
     }

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use super::history::{self, Revision};
 use super::journal::{self, Journal};
-use super::{Lock, NEW, PREVIOUS, stored};
+use super::{DEADLINES, Lock, NEW, PREVIOUS, stored};
 use crate::error::GradeError;
 use crate::results::{FILE, PICTURES};
 use crate::support::files::{have_same_content, move_to, names_in, remove, write_bytes};
@@ -110,6 +110,16 @@ impl Transaction {
         self.copy(from, &to)
     }
 
+    /// Gives an entry, or a path in one, the content of `from`. Without `from`, it is removed.
+    pub(crate) fn restore(&mut self, name: &str, from: Option<&Path>) -> Result<(), GradeError> {
+        let to = match name.split_once('/') {
+            Some((entry, inner)) => self.edit(entry)?.join(inner),
+            None => self.replace(name)?,
+        };
+        remove(&to)?;
+        from.map_or(Ok(()), |from| self.copy(from, &to))
+    }
+
     /// Copies a file or a folder, if it exists, to a free place in `.new`. A kill leaves no half copy.
     pub(crate) fn copy(&self, from: &Path, to: &Path) -> Result<(), GradeError> {
         if !from.exists() {
@@ -137,9 +147,12 @@ impl Transaction {
         let mut record = Revision::of_this_command(number, changes);
         let (mut leaving, mut arriving) = (Vec::new(), Vec::new());
         // The tables leave first and arrive last, so none is ever next to results that it contradicts.
-        let mut names = Vec::from_iter(&self.touched);
+        let mut names = Vec::new();
+        for name in &self.touched {
+            self.list(name.clone(), if name == DEADLINES { 2 } else { 0 }, &mut names);
+        }
         names.sort_by_key(|name| self.folder.join(name).is_dir() || self.staged(name).is_dir());
-        for name in names {
+        for name in &names {
             let (old, new) = (self.folder.join(name), self.staged(name));
             if have_same_content(&old, &new, &[]) {
                 continue;
@@ -161,6 +174,19 @@ impl Transaction {
         Journal { number, moves }.commit(&self.folder)?;
         self.graded.clear();
         Ok(Some(number))
+    }
+
+    /// Adds an entry to `names`, or the paths in it that are `depth` levels below. So a corrected term
+    /// keeps the old results of the changed students only.
+    fn list(&self, name: String, depth: u32, names: &mut Vec<String>) {
+        let (old, new) = (self.folder.join(&name), self.staged(&name));
+        if depth == 0 || !old.is_dir() || !new.is_dir() {
+            names.push(name);
+        } else if !have_same_content(&old, &new, &["class.html"]) {
+            for inner in BTreeSet::from_iter(names_in(&old).into_iter().chain(names_in(&new))) {
+                self.list(format!("{name}/{inner}"), depth - 1, names);
+            }
+        }
     }
 
     /// Removes everything in `.new` but the runs that a later command can continue.
