@@ -14,7 +14,7 @@ use crate::reports::changes::Reasons;
 use crate::reports::class;
 use crate::results::Decisions;
 use crate::results::ledger::history::{self, Revision};
-use crate::results::ledger::{APPLIED, DEADLINES, LINEAGE, OFFERS, Transaction};
+use crate::results::ledger::{APPLIED, DEADLINES, LINEAGE, Lineage, OFFERS, Transaction};
 use crate::support::print::{self, remark};
 
 pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
@@ -35,6 +35,11 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
         let before = publish::lines(ledger)?;
         for (name, old) in earlier_entries(folder, &records)? {
             ledger.restore(name, old.as_deref())?;
+        }
+        let mut lineage = Lineage::read(&ledger.path(LINEAGE))?;
+        if folder.join(LINEAGE).exists() {
+            lineage.undo(&Lineage::read(&folder.join(LINEAGE))?);
+            ledger.write(LINEAGE, &lineage.bytes())?;
         }
         for record in records.iter().rev() {
             remark!("undo    command {}: {}", record.number, record.title());

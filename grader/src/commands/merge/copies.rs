@@ -91,6 +91,10 @@ impl Differences {
     pub(super) fn roster<'a>(&mut self, sources: &[&'a Source]) -> Option<&'a Source> {
         let mut open =
             latest(sources.iter().copied().filter(|it| it.roster.is_some()), Part::File(ROSTER));
+        // Nothing is graded in the copy of a term.
+        if 1 < open.len() {
+            open.retain(|source| source.role != Role::Copy);
+        }
         let chosen = open.pop()?;
         for other in open {
             for (name, [ours, theirs]) in

@@ -95,7 +95,7 @@ impl Place {
                 sources.is_empty() || sources.iter().any(|it| it.lineage.is_related(&copy.lineage));
             if !is_related {
                 check_decisions(&copy, &sources)?;
-            } else if new.tests == copy.tests {
+            } else if new.tests == copy.tests && !new.lineage.has_undone(&copy.lineage) {
                 sources.push(copy);
             }
         }

@@ -18,6 +18,8 @@ pub(crate) struct Lineage {
     /// A hash of the first command of this folder, and of each one that was merged into it.
     origins: BTreeSet<String>,
     parts: BTreeMap<String, Version>,
+    /// The versions that came with a merge which was undone.
+    undone: BTreeSet<(String, String)>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -118,9 +120,27 @@ impl Lineage {
         knows(self.ids(part), other.ids(part)) && !knows(other.ids(part), self.ids(part))
     }
 
+    fn versions(&self) -> BTreeSet<(String, String)> {
+        self.parts
+            .iter()
+            .flat_map(|(key, it)| it.ids.iter().map(|id| (key.clone(), id.clone())))
+            .collect()
+    }
+
+    /// Notes that an undo has brought the folder back from `later`.
+    pub(crate) fn undo(&mut self, later: &Lineage) {
+        self.undone = &(&later.versions() | &later.undone) - &self.versions();
+    }
+
+    /// Whether the other folder has a version that this one has taken back.
+    pub(crate) fn has_undone(&self, other: &Lineage) -> bool {
+        !(&self.undone - &self.versions()).is_disjoint(&other.versions())
+    }
+
     /// Adds all versions of another folder.
     pub(crate) fn join(&mut self, other: &Lineage) {
         self.origins.extend(other.origins.iter().cloned());
+        self.undone.extend(other.undone.iter().cloned());
         for (key, theirs) in &other.parts {
             let ours = self.parts.entry(key.clone()).or_default();
             let is_later = ours.ids.last().is_none_or(|id| theirs.ids.contains(id));
