@@ -106,8 +106,9 @@ impl LearningPlatform for Moodle {
         let sender = number_in(row.cell(layout.sender)).unwrap_or_default().to_owned();
         let status = row.cell(layout.lateness);
         let time = row.cell(layout.submitted);
-        let has_no_upload =
-            time == "-" || status.starts_with("No submission") || status.contains("overdue by");
+        let has_no_upload = (time == "-" && !status.starts_with("Submitted"))
+            || status.starts_with("No submission")
+            || status.contains("overdue by");
         let lateness = match status {
             _ if has_no_upload => Lateness::NoUpload,
             "" => Lateness::Unsaid,
