@@ -30,11 +30,14 @@ type Team<'a> = [&'a mut Entry];
 impl Attempts<'_> {
     pub(super) fn choose(&mut self, entries: &mut [Entry]) -> Result<(), GradeError> {
         let mut conflicts = Vec::new();
-        for mut team in self.teams(entries) {
+        for mut team in teams(entries) {
             let is_named =
                 |it: &&mut Entry| self.named.map_or(it.sent().is_some(), |path| it.has_sent(path));
             if self.is_class || team.iter().any(is_named) {
-                conflicts.extend(self.choose_for(&mut team).err());
+                let conflict = self.choose_for(&mut team).err();
+                if !team.iter().all(|entry| self.decision(entry).is_dropped) {
+                    conflicts.extend(conflict);
+                }
             }
             share_lateness(&mut team);
         }
@@ -44,17 +47,6 @@ impl Attempts<'_> {
             "the same command with only the file that counts, or write its name into the column \
              `attempt` of decisions.csv",
         )
-    }
-
-    fn teams<'e>(&self, entries: &'e mut [Entry]) -> Vec<Vec<&'e mut Entry>> {
-        let (mut teams, mut singles) = (BTreeMap::<String, Vec<_>>::new(), Vec::new());
-        for entry in entries.iter_mut().filter(|it| !self.decision(it).is_dropped) {
-            match entry.member.as_ref().map(|member| folded(&member.team)) {
-                Some(team) if !team.is_empty() => teams.entry(team).or_default().push(entry),
-                _ => singles.push(vec![entry]),
-            }
-        }
-        teams.into_values().chain(singles).collect()
     }
 
     fn decision(&self, entry: &Entry) -> Decision {
@@ -219,6 +211,17 @@ impl Attempts<'_> {
         }
         self.graded.values().find(|it| it.has_upload(file)).map(|report| kept(report))
     }
+}
+
+fn teams(entries: &mut [Entry]) -> Vec<Vec<&mut Entry>> {
+    let (mut teams, mut singles) = (BTreeMap::<String, Vec<_>>::new(), Vec::new());
+    for entry in entries {
+        match entry.member.as_ref().map(|member| folded(&member.team)) {
+            Some(team) if !team.is_empty() => teams.entry(team).or_default().push(entry),
+            _ => singles.push(vec![entry]),
+        }
+    }
+    teams.into_values().chain(singles).collect()
 }
 
 fn kept(report: &Report) -> Work {
