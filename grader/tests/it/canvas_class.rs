@@ -6,11 +6,17 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::common::{GraderOutput, grader, run, zip};
-use crate::small_lab::{CLAIMING, HONEST, Lab, POINTS};
+use crate::small_lab::{CLAIMING, HONEST, Lab, PANICKING, POINTS};
 
 /// The names of the students' results. Their IDs are 4101 to 4104.
 pub(crate) const NAMES: [&str; 4] = ["ada_4101", "bo_4102", "cyd_4103", "dov_4104"];
 pub(crate) const FLAGS: &str = "2A --grading late.toml --secret secret --roster export.csv";
+/// Late uploads that get all points.
+pub(crate) const BO: &str = "late/bo_4102_900002_lab.zip";
+pub(crate) const DOV: &str = "late/dov_4104_900003_lab.zip";
+pub(crate) const ALL: &str = "results/gradebook.csv";
+pub(crate) const CHANGES: &str = "results/gradebook-changes.csv";
+pub(crate) const LAB: &str = "Lab 2A (1)";
 
 pub(crate) struct Class {
     pub(crate) lab: Lab,
@@ -19,6 +25,11 @@ pub(crate) struct Class {
 /// A lab that gets all points, or an archive that is refused without a build.
 pub(crate) fn upload(is_good: bool) -> Vec<u8> {
     zip(&[if is_good { ("raft/src/lib.rs", HONEST) } else { ("readme.txt", "") }])
+}
+
+/// A lab that compiles, and gets no points.
+pub(crate) fn failing_upload() -> Vec<u8> {
+    zip(&[("raft/src/lib.rs", PANICKING)])
 }
 
 /// The parts 2A and 2B, each with these points.
@@ -91,6 +102,28 @@ impl Class {
 
     pub(crate) fn run(&self, words: &str) -> GraderOutput {
         run(self.command(words))
+    }
+
+    /// Writes the table of decisions, and applies it.
+    pub(crate) fn decide(&self, folder: &str, table: &str) -> GraderOutput {
+        self.lab.write(&format!("{folder}/decisions.csv"), table);
+        self.run(&format!("decide {folder}"))
+    }
+
+    /// Copies a folder, as for an assistant.
+    pub(crate) fn copy(&self, from: &str, to: &str) {
+        let _ = fs::remove_dir_all(self.path(to));
+        let copied = Command::new("cp").arg("-r").args([self.path(from), self.path(to)]).status();
+        assert!(copied.is_ok_and(|status| status.success()), "a copy of {from}");
+    }
+
+    /// Checks that a command stops with these texts, and leaves `folder` as it is.
+    #[track_caller]
+    pub(crate) fn assert_stops(&self, folder: &str, command: Command, texts: &[&str]) {
+        let files = self.files(folder);
+        let said = run(command);
+        assert_says(&said, texts);
+        assert!(said.code == 3 && self.files(folder) == files, "{}", said.err);
     }
 
     /// The points of each line, after a late penalty.

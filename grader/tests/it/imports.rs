@@ -1,10 +1,7 @@
 //! A file for the learning platform sets our grades in our column, and nothing else.
 
-use crate::canvas_class::{Class, FLAGS, assert_says, export, upload};
-
-const ALL: &str = "results/gradebook.csv";
-const CHANGES: &str = "results/gradebook-changes.csv";
-const LAB: &str = "Lab 2A (1)";
+use crate::canvas_class::{ALL, BO, CHANGES, Class, DOV, FLAGS, LAB, assert_says, export, upload};
+use crate::common::GraderOutput;
 
 #[test]
 fn a_column_with_other_grades_is_never_guessed() {
@@ -131,4 +128,87 @@ fn blackboard_gets_quotes_and_a_warning_for_percentages() {
     class.lab.write("one/Lab 2A_aq_attempt_2026-11-02-21-11-05_lab.zip", upload(false));
     assert_says(&class.grade("one 2A --roster export.csv"), &["does not show a score"]);
     assert!(class.lab.read("gradebook.csv").ends_with("\"Quill\",\"Ada\",\"aq\",\"0\"\r\n"));
+}
+
+fn grade_with(class: &Class, words: &str, cells: [&str; 4]) -> GraderOutput {
+    class.lab.write("new.csv", export(LAB, cells));
+    class.grade(&format!("{words} --roster new.csv"))
+}
+
+#[test]
+fn a_grade_by_hand_is_listed_once_and_follows_the_platform() {
+    let class = Class::graded();
+    assert_says(&grade_with(&class, "download", ["10", "9", "8", "EX"]), &["bo_4102 has `9`"]);
+    assert!(!grade_with(&class, "download", ["10", "9.0", "8", "EX"]).err.contains("stays"));
+    assert_eq!(class.finals("results"), ["10", "9", "8", ""]);
+    assert!(!class.path(CHANGES).exists(), "the platform has these grades");
+    grade_with(&class, "download", ["10", "0", "8", ""]);
+    assert_eq!(class.lab.columns("results/decisions.csv", &["student"]), ["dov_4104"]);
+}
+
+#[test]
+fn an_old_export_takes_nothing_back() {
+    let class = Class::graded();
+    class.lab.write("old.csv", export(LAB, ["10", "0", "8", ""]));
+    class.grade(&format!("{BO} --roster old.csv"));
+    grade_with(&class, "download", ["7", "10", "8", ""]);
+    class.grade("download --roster old.csv");
+    assert_eq!(class.finals("results"), ["7", "10", "8", "0"]);
+}
+
+#[test]
+fn a_penalty_that_was_waived_by_hand_stays_waived() {
+    let class = Class::new();
+    grade_with(&class, "download 2A --grading late.toml", [""; 4]);
+    class.grade("download --roster export.csv");
+    assert_says(&grade_with(&class, "download", ["10", "0", "10", ""]), &["stays   cyd_4103"]);
+    assert_eq!(class.finals("results"), ["10", "0", "10", "0"]);
+}
+
+#[test]
+fn a_correction_that_is_not_imported_yet_is_no_grade_by_hand() {
+    let class = Class::graded();
+    grade_with(&class, BO, [""; 4]);
+    grade_with(&class, "download", ["10", "0", "8", ""]);
+    assert_eq!(class.imported(CHANGES, LAB), ["4102 10"]);
+}
+
+#[test]
+fn overwrite_affects_only_the_named_students() {
+    let class = Class::graded();
+    grade_with(&class, DOV, ["A-", "9", "8", "1"]);
+    class.grade(&format!("{DOV} --overwrite"));
+    assert_eq!(class.imported(ALL, LAB), ["4102 9", "4103 8", "4104 10"]);
+    assert_eq!(class.imported(CHANGES, LAB), ["4104 10"]);
+}
+
+#[test]
+fn a_zero_for_a_missing_submission_is_no_decision() {
+    let class = Class::new();
+    grade_with(&class, "download 2A", ["", "", "", "0.00"]);
+    assert_says(&class.grade(DOV), &["of dov_4104 from 0 to 10"]);
+    assert_eq!(class.imported(CHANGES, LAB), ["4104 10"]);
+}
+
+#[test]
+fn a_grade_by_hand_does_not_replace_a_decision() {
+    let class = Class::graded();
+    class.decide("results", "student,points\nbo,5\n");
+    class.lab.write("new.csv", export(LAB, ["", "6", "", ""]));
+    class.assert_stops(
+        "results",
+        class.grading("download --roster new.csv"),
+        &["bo_4102 has `6`", "and 5 by the decision"],
+    );
+    class.grade("download --roster new.csv --overwrite");
+    assert_eq!(class.imported(CHANGES, LAB), ["4102 5"]);
+}
+
+#[test]
+fn the_grades_of_a_wrong_column_leave_with_it() {
+    let class = Class::new();
+    class.lab.write("export.csv", export("Lab 2A (1),Quiz (2)", [",3"; 4]));
+    class.grade(&format!("download {FLAGS} --column Quiz"));
+    class.grade("download --column 2A");
+    assert_eq!(class.finals("results"), ["10", "0", "10", "0"]);
 }

@@ -6,12 +6,9 @@ use std::process::{Command, Stdio};
 
 use rustix::fs::{FlockOperation, flock};
 
-use crate::canvas_class::{Class, FLAGS, assert_says, export, points};
+use crate::canvas_class::{BO, Class, DOV, FLAGS, assert_says, export, points};
 use crate::common::{GRADER, run};
 use crate::small_lab::CLAIMING;
-
-const BO: &str = "late/bo_4102_900002_lab.zip";
-const DOV: &str = "late/dov_4104_900003_lab.zip";
 
 #[test]
 fn forgotten_flags_change_nothing() {
@@ -54,6 +51,7 @@ fn new_points_count_if_they_are_named_and_each_changed_grade_is_listed() {
     assert_says(&class.grade("download"), &["late.toml` has changed since"]);
     assert_eq!(class.finals("results"), ["10", "0", "8", "0"]);
     let changes = [
+        "changed the maximum from 10 to 6 points",
         "changed the late policy from [10, 20] % off to none",
         "changed the points of ada_4101 from 10 to 6: another scale, with 6 points",
         "changed the points of cyd_4103 from 8 to 6: no late penalty; another scale",
@@ -115,7 +113,9 @@ fn other_tests_are_refused_and_undo_takes_back_the_last_command() {
     );
     let now = class.files("results");
     let is_back = |(path, bytes): (&std::path::PathBuf, &Vec<u8>)| {
-        [".offers.json", "gradebook-changes.csv", "class.html"].iter().any(|it| path.ends_with(it))
+        [".offers.json", ".lineage.json", "gradebook-changes.csv", "class.html"]
+            .iter()
+            .any(|it| path.ends_with(it))
             || now[path] == *bytes
     };
     assert!(files.iter().all(is_back), "the roster, the column and all results are back");
@@ -232,4 +232,35 @@ fn a_student_without_points_has_no_late_penalty_yet() {
     let said = class.run("merge results --out copy");
     assert!(said.out.contains("incomplete") && !said.out.contains("which leaves"), "{}", said.out);
     assert_eq!(class.imported("copy/gradebook.csv", "Lab 2A (1)"), ["4101 10", "4102 0"]);
+}
+
+#[test]
+fn the_clock_and_the_runs_are_remembered_and_an_exception_is_not() {
+    let class = Class::graded();
+    assert_says(
+        &class.run("download --out results"),
+        &["--clock virtual --runs 1", "saved   nothing"],
+    );
+    assert_says(
+        &class.run(&format!("{DOV} --out results --runs 3")),
+        &["dov_4104: graded with another number of runs"],
+    );
+    assert_says(&class.run(&format!("{BO} --out results")), &["--runs 1"]);
+    assert_says(
+        &class.run("download --out results --default-runs"),
+        &["the runs from 1 to those of the points file"],
+    );
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_required_sandbox_is_remembered() {
+    let class = Class::new();
+    class.grade(&format!("{BO} 2A --require-sandbox contained"));
+    for mut command in
+        [class.grading(DOV), class.command("replay results/bo_4102 2A::passes --seed 1")]
+    {
+        command.env("LAB_LANDLOCK_VERSION", "0");
+        assert_eq!(run(command).code, 122);
+    }
 }

@@ -2,19 +2,24 @@
 #![cfg(target_os = "linux")]
 
 mod again;
+mod attempts;
 mod builds;
 mod canvas_class;
 mod causes;
 mod class_page;
 mod common;
 mod configuration;
+mod copies;
 mod corpus;
+mod deadlines;
+mod decisions;
 mod drawing;
 mod ended_early;
 mod handout;
 mod hidden;
 mod imports;
 mod laptop;
+mod lateness;
 mod latest;
 mod ledger;
 mod ledger_model;

@@ -123,8 +123,14 @@ fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
     copy(&of_release("0.6.0", "grading"), &lab.folder.path().join("2A"));
     let totals = || lab.columns("term/gradebook.csv", &["ID", "Raft total (3303)"]).split_off(1);
     let said = lab.run(&["merge", "2A", "--out", "term"]);
-    assert_eq!(final_points(&lab, "term"), ["30", "45", "45", "42"], "{}", said.err);
-    assert_eq!(totals(), ["4101 45", "4102 30", "4103 42", "4105 45"]);
+    // Its export has a grade by hand and an excuse, which that release left out of the total.
+    for change in ["ostrombo_4102 from 30 to 39", "perrindov_4105 from 45 to 30"] {
+        assert!(said.err.contains(change), "{}", said.err);
+    }
+    assert_eq!(totals(), ["4101 45", "4102 39", "4103 42", "4105 30"]);
+    lab.write("term/decisions.csv", "student\n");
+    lab.run(&["decide", "term"]);
+    assert_eq!(final_points(&lab, "term"), ["30", "45", "45", "42"]);
 
     lab.run(&["undo", "2A"]);
     let said = lab.run(&["merge", "2A", "--out", "term"]);

@@ -1,0 +1,123 @@
+//! Each upload pays for its own lateness, and the tables show all of it.
+
+use crate::canvas_class::{Class, FLAGS, assert_says, points, upload};
+use crate::common::zip;
+use crate::small_lab::HONEST;
+
+fn with_policy(more: &str) -> Class {
+    let class = Class::new();
+    class.lab.write("late.toml", format!("{}[late]\npercent_off = [10, 20]\n{more}\n", points(10)));
+    class
+}
+
+fn lateness(class: &Class) -> Vec<String> {
+    class.lab.columns("results/scores.csv", &["final", "grader_lateness"])
+}
+
+/// Each student has a status and the time of an upload.
+fn moodle(class: &Class, students: &[(&str, &str)]) {
+    let mut text =
+        "Identifier,Full name,Status,Grade,Maximum grade,Last modified (submission)\n".to_owned();
+    for (number, (status, time)) in (1..).zip(students) {
+        text += &format!("Participant {number},Kit,{status},,10,{time}\n");
+        class
+            .lab
+            .write(&format!("moodle/Kit_{number}_assignsubmission_file/lab.zip"), upload(true));
+    }
+    class.lab.write("export.csv", text);
+}
+
+#[test]
+fn a_grace_period_costs_nothing_and_a_draft_is_named() {
+    let class = with_policy("grace_minutes = 15");
+    moodle(
+        &class,
+        &["Submitted - 15 mins late", "Submitted - 15 mins 1 sec late", "Draft (not submitted)"]
+            .map(|it| (it, "Monday")),
+    );
+    assert_says(&class.grade(&format!("moodle {FLAGS}")), &["Kit_3 is a draft"]);
+    assert_eq!(lateness(&class), ["10 late, without a penalty", "9 1 day late", "10 a draft"]);
+}
+
+#[test]
+fn a_deadline_counts_for_the_time_of_the_attempt_with_code() {
+    for deadline in ["\"2026-11-02 23:59\"", "2026-11-02T23:59:59", "2026-11-02 23:59"] {
+        let class = with_policy(&format!("deadline = {deadline}"));
+        for (user, time, has_code) in
+            [("a", "02-23-59-30", true), ("a", "04-09-00-00", false), ("b", "09-09-00-00", true)]
+        {
+            class
+                .lab
+                .write(&format!("all/Lab_{user}_attempt_2026-11-{time}_lab.zip"), upload(has_code));
+        }
+        class.grade("all 2A --grading late.toml");
+        assert_eq!(
+            lateness(&class),
+            ["10 2026-11-02 23:59:30", "8 2026-11-09 09:00:00, 7 days late"]
+        );
+    }
+    let class = with_policy("deadline = \"Monday\"");
+    class.assert_stops(
+        "results",
+        class.grading("download --grading late.toml"),
+        &["not a local time"],
+    );
+}
+
+#[test]
+fn the_tables_mark_every_late_upload() {
+    let class = Class::new();
+    (10..22).for_each(|id| {
+        class.lab.write(&format!("many/pat_LATE_50{id}_9200{id}_lab.zip"), upload(false))
+    });
+    let said = class.grade("many 2A");
+    for table in [said.out, class.lab.read("scores.csv"), class.lab.read("class.html")] {
+        assert_eq!(table.matches("marked late").count(), 12, "{table}");
+    }
+}
+
+#[test]
+fn old_code_does_not_pay_for_a_new_upload_on_gradescope() {
+    let class = Class::new();
+    let export = |row: &str| {
+        class.lab.write(
+            "export.csv",
+            format!(
+                "Name,SID,Total Score,Submission ID,Lateness (H:M:S)\nAda,1,,{row}\nBo,2,,302,\n"
+            ),
+        )
+    };
+    (301..303)
+        .for_each(|it| class.lab.write(&format!("all/submission_{it}/lab.zip"), upload(true)));
+    let words = format!("all {FLAGS}");
+    for _ in 0..2 {
+        export("777,58:01:00");
+        class.assert_stops(
+            "results",
+            class.grading(&words),
+            &["older than the export", "Ada: the export names upload 777"],
+        );
+        export("301,00:00:00");
+        class.grade(&words);
+    }
+    export("777,58:01:00");
+    class.decide("results", "student,days_late\nAda,0\n");
+    assert_eq!(class.grade(&words).code, 0);
+    assert_eq!(class.finals("results"), ["10", "10"]);
+}
+
+#[test]
+fn old_code_does_not_pay_for_a_new_upload_on_moodle() {
+    let class = Class::new();
+    let words = format!("moodle {FLAGS}");
+    moodle(&class, &[("Submitted", "Monday")]);
+    class.grade(&words);
+    moodle(&class, &[("Submitted - 2 days late", "Thursday")]);
+    class.assert_stops("results", class.grading(&words), &["`Thursday`", "`Monday`"]);
+
+    let new_code = zip(&[("raft/src/lib.rs", format!("{HONEST}// More.\n"))]);
+    class.lab.write("moodle/Kit_1_assignsubmission_file/lab.zip", new_code);
+    class.grade("moodle");
+    class.grade(&words);
+    assert_eq!(class.finals("results"), ["8"], "the export may come after its download");
+}
