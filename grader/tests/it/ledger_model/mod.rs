@@ -1,34 +1,29 @@
 //! Plays random terms against a model of the ledger. After each step, every student has one line with
-//! the model's points, and the command has printed every change.
+//! the model's grade and decision, and the command has printed every change.
 //!
 //! `LEDGER_SEEDS=4..100 cargo test -p grader --test it ledger_model` plays other terms.
 
+mod book;
+mod outputs;
+mod people;
+
 use std::fs;
 use std::io::{BufRead, BufReader};
+use std::ops::Range;
 use std::process::{Command, Stdio};
 
 use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
 
-use crate::canvas_class::{Class, NAMES, export, points, upload};
+use crate::canvas_class::{Class, NAMES, export, failing_upload, points, upload};
 use crate::common::{GraderOutput, run};
+use book::Book;
 
-const STEP_COUNT: usize = 20;
+const STEP_COUNT: usize = 30;
 /// Each deadline's folder has the name of its part.
 const PARTS: [&str; 2] = ["2A", "2B"];
 const TERM: usize = 2;
 const FOLDERS: [&str; 3] = ["2A", "2B", "term"];
-
-/// The final points of each student, in hundredths.
-type Grades = [Option<u32>; 4];
-
-/// The content of a folder. For the term, only the grades count.
-#[derive(Clone, Copy, Debug, Default)]
-struct Book {
-    points_max: u32,
-    days_late: [u32; 4],
-    grades: Grades,
-}
 
 struct Game {
     class: Class,
@@ -38,6 +33,8 @@ struct Game {
     /// For each folder, its content after each command. `None` if it has no results.
     histories: [Vec<Option<Book>>; 3],
     file_count: u32,
+    /// Whether Cyd and Dov are partners. Then she uploads, and he sends a note.
+    has_team: bool,
     /// The commands so far, with their output.
     story: String,
 }
@@ -47,15 +44,32 @@ impl Game {
         self.histories[folder].last().copied().flatten()
     }
 
-    fn send(&mut self, deadline: usize, student: usize) {
+    /// The students who have the same upload. The first one sends it.
+    fn team(&self, student: usize) -> Range<usize> {
+        if self.has_team && 2 <= student { 2..4 } else { student..student + 1 }
+    }
+
+    /// Returns the path of the new upload.
+    fn send(&mut self, deadline: usize, student: usize) -> String {
         self.file_count += 1;
+        let team = self.team(student);
         let name =
-            format!("sent-{deadline}/{}_{}_lab.zip", NAMES[student], 900_000 + self.file_count);
+            format!("sent-{deadline}/{}_{}_lab.zip", NAMES[team.start], 900_000 + self.file_count);
         let is_good = self.random.random_bool(0.7);
-        self.class.lab.write(&name, upload(is_good));
-        if let Some((old, _)) = self.uploads[deadline][student].replace((name, is_good)) {
-            fs::remove_file(self.class.path(&old)).expect("the earlier upload");
+        let has_partner = 1 < team.len();
+        self.class
+            .lab
+            .write(&name, if has_partner && !is_good { failing_upload() } else { upload(is_good) });
+        if has_partner {
+            self.class
+                .lab
+                .write(&format!("sent-{deadline}/{}_900000_note.txt", NAMES[3]), "Cyd has it.");
         }
+        if let Some((old, _)) = &self.uploads[deadline][student] {
+            fs::remove_file(self.class.path(old)).expect("the earlier upload");
+        }
+        self.uploads[deadline][team].fill(Some((name.clone(), is_good)));
+        name
     }
 
     /// The words of a grading of one student or of all, and its result. Once the folder has results,
@@ -84,9 +98,12 @@ impl Game {
             let mut text = export("Lab 2A (1),Lab 2B (2)", [","; 4]);
             if old.is_none() || self.random.random_bool(0.5) {
                 book.days_late = [(); 4].map(|()| self.random.random_range(0..3));
-                let cells = book.days_late.map(|days| format!(",,{days}"));
-                text =
-                    export("Lab 2A (1),Lab 2B (2),days_late", cells.each_ref().map(String::as_str));
+                let cells = [0, 1, 2, 3]
+                    .map(|it| format!(",,{},t{}", book.days_late[it], self.team(it).start));
+                text = export(
+                    "Lab 2A (1),Lab 2B (2),days_late,team",
+                    cells.each_ref().map(String::as_str),
+                );
             }
             self.class.lab.write("export.csv", text);
             words.push_str(" --roster export.csv");
@@ -98,9 +115,11 @@ impl Game {
     }
 
     fn score(&self, book: &mut Book, deadline: usize, student: usize) {
-        let of_good = book.points_max * (100 - 10 * book.days_late[student]);
         let upload = self.uploads[deadline][student].as_ref();
-        book.grades[student] = upload.map(|(_, is_good)| if *is_good { of_good } else { 0 });
+        let points = upload.map(|(_, is_good)| if *is_good { book.points_max } else { 0 });
+        for member in self.team(student) {
+            book.results[member] = points.map(|points| (points, book.days_late[member]));
+        }
     }
 
     fn command_count(&self, folder: usize) -> usize {
@@ -111,10 +130,12 @@ impl Game {
     /// Notes the result of a command, and checks that `printed` has each of its changes.
     fn expect(&mut self, folder: usize, book: Option<Book>, printed: &str) {
         let (old, history_count) = (self.book(folder), self.histories[folder].len());
-        let grades = |book: Option<Book>| book.unwrap_or_default().grades;
+        let grades = |book: Option<Book>| {
+            book.unwrap_or_default().grades().map(|it| it.text("none", "excused"))
+        };
         for ((name, from), to) in NAMES.iter().zip(grades(old)).zip(grades(book)) {
             let line = format!("changed the points of {name} ");
-            let change = format!("{line}from {} to {}: ", text(from, "none"), text(to, "none"));
+            let change = format!("{line}from {from} to {to}: ");
             let is_right =
                 if from == to { !printed.contains(&line) } else { printed.contains(&change) };
             assert!(is_right || old.is_none(), "`{change}` in the last step of\n{}", self.story);
@@ -141,18 +162,19 @@ impl Game {
 
     fn grade_wrong_part(&mut self, deadline: usize) {
         let words = format!("sent-{deadline} {} --out {}", PARTS[1 - deadline], PARTS[deadline]);
-        let files = self.class.files(PARTS[deadline]);
-        let said = self.tell(&words, self.class.grade(&words));
-        assert!(said.code == 3 && self.class.files(PARTS[deadline]) == files, "{}", self.story);
+        self.expect_stop(PARTS[deadline], &words);
+    }
+
+    fn expect_stop(&mut self, folder: &str, words: &str) {
+        let files = self.class.files(folder);
+        let said = self.tell(words, self.class.run(words));
+        assert!(said.code == 3 && self.class.files(folder) == files, "{}", self.story);
     }
 
     fn grade_two_at_once(&mut self, deadline: usize, first: usize) {
-        let students = [first, (first + 1) % 4];
-        let words = students.map(|student| {
-            self.send(deadline, student);
-            let (name, _) = self.uploads[deadline][student].as_ref().expect("an upload");
-            format!("{name} --out {}", PARTS[deadline])
-        });
+        let students = [first, (first + 2) % 4];
+        let words =
+            students.map(|it| format!("{} --out {}", self.send(deadline, it), PARTS[deadline]));
         let commands = words.each_ref().map(|words| self.class.grading(words));
         let threads = commands.map(|command| std::thread::spawn(|| run(command)));
         let outputs = threads.map(|thread| thread.join().expect("a grader"));
@@ -207,16 +229,15 @@ impl Game {
         let [Some(first), Some(second)] = [0, 1].map(|deadline| self.book(deadline)) else {
             return;
         };
-        let sum =
-            |at: usize| [first, second].iter().filter_map(|it| it.grades[at]).reduce(|a, b| a + b);
+
         let words = "merge 2A 2B --out term";
         let said = self.tell(words, self.class.run(words));
-        self.expect(TERM, Some(Book { grades: [0, 1, 2, 3].map(sum), ..first }), &said.err);
+        self.expect(TERM, Some(Book::of_term(first, second)), &said.err);
     }
 
     fn step(&mut self) {
         let (deadline, student) = (self.random.random_range(0..2), self.random.random_range(0..4));
-        let kind = self.random.random_range(0..10);
+        let kind = self.random.random_range(0..18);
         if self.book(deadline).is_none() || [0, 2, 3, 6].contains(&kind) {
             self.send(deadline, student);
         }
@@ -229,39 +250,13 @@ impl Game {
             6 => self.interrupt(deadline),
             7 => self.undo(deadline),
             8 if student == 0 => self.undo(TERM),
+            11 | 12 => self.decide(deadline, student),
+            13 | 14 => self.edit_on_platform(deadline, student),
+            15 | 16 => self.work_in_copy(deadline, student),
+            17 => self.send_rival(deadline),
             _ => self.merge(),
         }
     }
-
-    fn check(&self) {
-        for (at, folder) in FOLDERS.iter().enumerate() {
-            let Some(Book { grades, .. }) = self.book(at) else {
-                assert!(!self.class.path(folder).join("scores.csv").exists(), "{}", self.story);
-                continue;
-            };
-            let names = self.class.lab.columns(&format!("{folder}/scores.csv"), &["submission"]);
-            assert_eq!(names, NAMES, "{folder} after\n{}", self.story);
-            assert_eq!(
-                self.class.finals(folder),
-                grades.map(|it| text(it, "0")),
-                "{folder} after\n{}",
-                self.story
-            );
-            if at != TERM {
-                let row = |(id, grade): (u32, Option<u32>)| {
-                    Some(format!("{id} {}", text(Some(grade?), "")))
-                };
-                let rows: Vec<String> = (4101..).zip(grades).filter_map(row).collect();
-                let heading = format!("Lab {folder} ({})", at + 1);
-                let imported = self.class.imported(&format!("{folder}/gradebook.csv"), &heading);
-                assert_eq!(imported, rows, "{folder} after\n{}", self.story);
-            }
-        }
-    }
-}
-
-fn text(hundredths: Option<u32>, otherwise: &str) -> String {
-    hundredths.map_or(otherwise.to_owned(), |it| (f64::from(it) / 100.0).to_string())
 }
 
 #[test]
@@ -275,6 +270,7 @@ fn random_terms_follow_the_model() {
             uploads: Default::default(),
             histories: Default::default(),
             file_count: 0,
+            has_team: seed % 2 == 1,
             story: format!("seed {seed}"),
         };
         for _ in 0..STEP_COUNT {

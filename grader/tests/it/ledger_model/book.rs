@@ -1,0 +1,93 @@
+//! The model: the content of a folder, and the grades that follow from it. Points are in hundredths.
+
+use std::array;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) enum Grade {
+    #[default]
+    None,
+    Points(u32),
+    Excused,
+    Dropped,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct Decision {
+    pub(super) grade: Grade,
+    pub(super) adjustment: i32,
+    pub(super) days_late: Option<u32>,
+    pub(super) is_entered: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Book {
+    pub(super) points_max: u32,
+    /// The days in the roster.
+    pub(super) days_late: [u32; 4],
+    /// The whole points of each student's runs, and the days late at that grading.
+    pub(super) results: [Option<(u32, u32)>; 4],
+    pub(super) decisions: [Decision; 4],
+    /// The latest cells that exports have shown.
+    pub(super) exported: [Grade; 4],
+    /// For a term.
+    pub(super) totals: Option<[Grade; 4]>,
+}
+
+impl Book {
+    pub(super) fn grades(&self) -> [Grade; 4] {
+        self.totals.unwrap_or(array::from_fn(|student| self.grade(student)))
+    }
+
+    fn grade(&self, student: usize) -> Grade {
+        let Decision { grade, adjustment, days_late, .. } = self.decisions[student];
+        if grade != Grade::None || (self.results[student].is_none() && adjustment == 0) {
+            return grade;
+        }
+        let (points, days) = self.results[student].unwrap_or_default();
+        Grade::Points(
+            (points * (100 - 10 * days_late.unwrap_or(days)))
+                .saturating_add_signed(100 * adjustment),
+        )
+    }
+
+    pub(super) fn of_term(first: Book, second: Book) -> Self {
+        let total = |student| match (first.grade(student), second.grade(student)) {
+            (Grade::Dropped, _) | (_, Grade::Dropped) => Grade::Dropped,
+            (Grade::Points(one), Grade::Points(other)) => Grade::Points(one + other),
+            (Grade::Excused, other)
+            | (other, Grade::Excused | Grade::None)
+            | (Grade::None, other) => other,
+        };
+        Book { totals: Some(array::from_fn(total)), ..Book::default() }
+    }
+}
+
+impl Grade {
+    pub(super) fn text(self, none: &str, excused: &str) -> String {
+        match self {
+            Grade::Points(hundredths) => (f64::from(hundredths) / 100.0).to_string(),
+            Grade::Excused => excused.to_owned(),
+            Grade::None | Grade::Dropped => none.to_owned(),
+        }
+    }
+}
+
+impl Decision {
+    pub(super) const HEADINGS: [&str; 7] =
+        ["student", "points", "adjustment", "excused", "days_late", "dropped", "reason"];
+
+    pub(super) fn row(self, name: &str) -> Option<[String; 7]> {
+        let text = |is_so: bool, text: &str| if is_so { text.to_owned() } else { String::new() };
+        (self != Decision::default()).then(|| {
+            [
+                name.to_owned(),
+                self.grade.text("", ""),
+                text(self.adjustment != 0, &self.adjustment.to_string()),
+                text(self.grade == Grade::Excused, "yes"),
+                self.days_late.map(|days| days.to_string()).unwrap_or_default(),
+                text(self.grade == Grade::Dropped, "yes"),
+                text(self.is_entered, "entered on the learning platform"),
+            ]
+        })
+    }
+}

@@ -1,0 +1,107 @@
+//! The steps of the instructor, an assistant and partners.
+
+use std::fs;
+
+use rand::RngExt;
+
+use super::book::{Book, Decision, Grade};
+use super::{Game, PARTS};
+use crate::canvas_class::{NAMES, export};
+use crate::common::zip;
+
+impl Game {
+    /// Changes the decision about a student in `folder`, and returns what the grader says.
+    fn edit_table(&mut self, folder: &str, book: &mut Book, student: usize) -> String {
+        let old = book.decisions[student];
+        while book.decisions[student] == old {
+            let none = Decision::default();
+            book.decisions[student] = match self.random.random_range(0..7) {
+                0 => {
+                    Decision { grade: Grade::Points(50 * self.random.random_range(0..10)), ..none }
+                }
+                1 => Decision { adjustment: self.random.random_range(-2..3), ..none },
+                2 => Decision { days_late: Some(self.random.random_range(0..3)), ..none },
+                3 => Decision { grade: Grade::Excused, ..none },
+                4 => Decision { grade: Grade::Dropped, ..none },
+                _ => none,
+            };
+        }
+        let rows =
+            book.decisions.iter().zip(NAMES).filter_map(|(it, name)| Some(it.row(name)?.join(",")));
+        let table =
+            format!("{}\n{}", Decision::HEADINGS.join(","), Vec::from_iter(rows).join("\n"));
+        self.tell(&format!("decide {folder}\n{table}"), self.class.decide(folder, &table)).err
+    }
+
+    pub(super) fn decide(&mut self, deadline: usize, student: usize) {
+        let mut book = self.book(deadline).expect("results");
+        let printed = self.edit_table(PARTS[deadline], &mut book, student);
+        self.expect(deadline, Some(book), &printed);
+    }
+
+    /// Imports all grades, changes one by hand, and grades with the new export.
+    pub(super) fn edit_on_platform(&mut self, deadline: usize, student: usize) {
+        let mut book = self.book(deadline).expect("results");
+        let mut cells = book.grades();
+        self.file_count += 1;
+        cells[student] = Grade::Points(10 * self.file_count + 1);
+        let (part, texts) = (PARTS[deadline], cells.map(|cell| cell.text("", "EX")));
+        let heading = format!("Lab {part} ({})", deadline + 1);
+        self.class.lab.write("edited.csv", export(&heading, texts.each_ref().map(String::as_str)));
+        self.story.push_str(&format!("\nthe platform has {texts:?}"));
+        let words = format!("sent-{deadline} --roster edited.csv --out {part}");
+
+        (0..4).for_each(|student| self.score(&mut book, deadline, student));
+        let old = book.decisions[student];
+        if old.grade != Grade::Dropped {
+            if (old.grade != Grade::None || old.adjustment != 0)
+                && book.exported[student] != book.grades()[student]
+            {
+                return self.expect_stop(part, &words);
+            }
+            book.decisions[student] =
+                Decision { grade: cells[student], adjustment: 0, is_entered: true, ..old };
+        }
+        for at in (0..4).filter(|at| !texts[*at].is_empty()) {
+            book.exported[at] = cells[at];
+        }
+        let said = self.tell(&words, self.class.run(&words));
+        self.expect(deadline, Some(book), &said.err);
+    }
+
+    /// The assistant grades an upload and decides in a copy, while the instructor decides too.
+    pub(super) fn work_in_copy(&mut self, deadline: usize, student: usize) {
+        let (part, other) = (PARTS[deadline], self.random.random_range(0..4));
+        let mut theirs = self.book(deadline).expect("results");
+        self.class.copy(part, "copy");
+        self.decide(deadline, student);
+        let words = format!("{} --out copy", self.send(deadline, other));
+        self.tell(&words, self.class.run(&words));
+        self.edit_table("copy", &mut theirs, other);
+
+        let mut book = self.book(deadline).expect("results");
+        let words = format!("merge copy --out {part}");
+        if other == student && theirs.decisions[other] != book.decisions[other] {
+            return self.expect_stop(part, &words);
+        }
+        book.decisions[other] = theirs.decisions[other];
+        self.score(&mut book, deadline, other);
+        let said = self.tell(&words, self.class.run(&words));
+        self.expect(deadline, Some(book), &said.err);
+    }
+
+    /// Dov sends other code than his partner, and takes it back.
+    pub(super) fn send_rival(&mut self, deadline: usize) {
+        let decisions = self.book(deadline).expect("results").decisions;
+        if self.has_team && decisions.iter().all(|it| it.grade != Grade::Dropped) {
+            self.send(deadline, 2);
+            let name = format!("sent-{deadline}/{}_990000_lab.zip", NAMES[3]);
+            self.class.lab.write(&name, zip(&[("raft/src/lib.rs", "// His own.")]));
+            self.expect_stop(
+                PARTS[deadline],
+                &format!("sent-{deadline} --out {}", PARTS[deadline]),
+            );
+            fs::remove_file(self.class.path(&name)).expect("his upload");
+        }
+    }
+}
