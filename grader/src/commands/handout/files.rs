@@ -43,6 +43,7 @@ const FRAMEWORK: &[&str] = &[
     "docs/picture.md",
     "docs/results.md",
     "docs/submissions.md",
+    "docs/decisions.md",
     "docs/platforms.md",
     "docs/stability.md",
     "docs/design/overload.md",
