@@ -21,6 +21,7 @@ fn an_instructor_grades_corrects_and_defends_a_deadline() {
     grade_and_send_reports(&act, &course);
     answer_a_dispute(&act, &course);
     correct(&act, &course);
+    decide(&act, &course);
     grade_a_folder(&act, &course);
     add_hidden_tests(&act, &course);
     act.end();
@@ -84,6 +85,16 @@ fn correct(act: &Act, course: &Shell) {
     let again = act.quote(GUIDE, "./grade.sh download.zip --out results-2A");
     course.run(&*again).succeeds().says("built in");
     assert_eq!(finals(course), ["15", "12"]);
+}
+
+fn decide(act: &Act, course: &Shell) {
+    let sample = act.quote("docs/decisions.md", "student,points");
+    course.write(
+        "results-2A/decisions.csv",
+        &sample.with("ostrombo_4102", ANN).with("Varn, Cyd", BOB),
+    );
+    course.run(&*act.quote(GUIDE, "./grade.sh decide")).succeeds().says("extension");
+    assert_eq!(finals(course), ["9", "15"]);
 }
 
 /// A course without a learning platform, on one machine and in shares.
