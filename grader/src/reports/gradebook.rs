@@ -203,6 +203,9 @@ impl Gradebook<'_> {
             let (id, name) = (id_of(member), &member.label);
             let Some((report, grade)) = reports.get(id).and_then(|it| Some((it, it.grade()?)))
             else {
+                if reports.get(id).is_some_and(|it| it.status.is_absent()) {
+                    books.offers.add_missing(key, id);
+                }
                 match books.offers.latest(key, id) {
 _ if reports.get(id).is_some_and(|it| it.decision.is_dropped) => {}
 Some(earlier) => lines.push(format!("note    {name} had {earlier} in an earlier gradebook, and has no points now; \

@@ -161,7 +161,10 @@ fn a_penalty_that_was_waived_by_hand_stays_waived() {
     let class = Class::new();
     grade_with(&class, "download 2A --grading late.toml", [""; 4]);
     class.grade("download --roster export.csv");
-    assert_says(&grade_with(&class, "download", ["10", "0", "10", ""]), &["stays   cyd_4103"]);
+    assert_says(
+        &grade_with(&class, "download", ["10", "0", "10", ""]),
+        &["stays   cyd_4103", "may only have skipped an import"],
+    );
     assert_eq!(class.finals("results"), ["10", "0", "10", "0"]);
 }
 
@@ -188,6 +191,13 @@ fn a_zero_for_a_missing_submission_is_no_decision() {
     grade_with(&class, "download 2A", ["", "", "", "0.00"]);
     assert_says(&class.grade(DOV), &["of dov_4104 from 0 to 10"]);
     assert_eq!(class.imported(CHANGES, LAB), ["4104 10"]);
+
+    let class = Class::graded();
+    class.grade(DOV);
+    for (cell, points) in [("0", "10"), ("10", "10"), ("0", "0")] {
+        grade_with(&class, "download", ["", "", "", cell]);
+        assert_eq!(class.finals("results")[3], points, "a zero after his import is by hand");
+    }
 }
 
 #[test]

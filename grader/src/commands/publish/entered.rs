@@ -78,7 +78,7 @@ impl Draft<'_> {
         if self.was_entered(column, report) {
             return !books.offers.has(key, id, &cell.grade);
         }
-        // A learning platform may give 0 for a missing submission.
+        // The 0 for a missing submission may come before the first gradebook.
         let mut own = self.before.iter().filter(|it| it.id() == report.id()).chain([report]);
         let was_missing =
             cell.grade == "0" && own.any(|it| it.status.is_absent() && it.grade().is_none());
@@ -123,6 +123,12 @@ impl Draft<'_> {
         let why = if grade == Some(Ruling::Excused) { "excused" } else { "entered by hand" };
         let instead = decided.grade().map_or(String::new(), |ours| format!(", and not {ours}"));
         self.lines.push(format!("stays   {name} has `{text}` in `{heading}` ({why}){instead}"));
+        if self.books.earlier_offers.has_ruled_out(&column.key, id, &cell.grade) {
+            self.lines.push(
+                "        an earlier gradebook had that too, so you may only have skipped an import"
+                    .to_owned(),
+            );
+        }
         Ok(())
     }
 

@@ -17,6 +17,9 @@ pub(crate) struct Offers {
     /// The IDs in the latest file of corrections.
     #[serde(default)]
     pub(crate) corrected: BTreeSet<String>,
+    /// The column and the ID of each student who had sent nothing, until an export shows other points than 0.
+    #[serde(default)]
+    missing: BTreeSet<(String, String)>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -28,6 +31,9 @@ struct Offer {
     /// The grade that somebody has entered in place of all earlier offers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     entered: Option<String>,
+    /// The offers that an empty cell has ruled out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    ruled_out: Vec<String>,
 }
 
 impl Offers {
@@ -49,6 +55,16 @@ impl Offers {
 
     pub(crate) fn has(&self, column: &str, id: &str, points: &str) -> bool {
         self.get(column, id).is_some_and(|offer| offer.points.iter().any(|it| it == points))
+            || (points == "0" && self.missing.contains(&(column.to_owned(), id.to_owned())))
+    }
+
+    pub(crate) fn has_ruled_out(&self, column: &str, id: &str, points: &str) -> bool {
+        self.get(column, id).is_some_and(|offer| offer.ruled_out.iter().any(|it| it == points))
+    }
+
+    /// A learning platform may give 0 for a missing submission, so that counts like an offer.
+    pub(crate) fn add_missing(&mut self, column: &str, id: &str) {
+        self.missing.insert((column.to_owned(), id.to_owned()));
     }
 
     pub(crate) fn latest(&self, column: &str, id: &str) -> Option<&String> {
@@ -72,6 +88,9 @@ impl Offers {
 
     /// Notes that a new export shows these points. If an older value comes back, somebody entered it.
     pub(crate) fn confirm(&mut self, column: &str, id: &str, points: &str) {
+        if points != "0" {
+            self.missing.remove(&(column.to_owned(), id.to_owned()));
+        }
         let offer = self.columns.get_mut(column).and_then(|offers| offers.get_mut(id));
         if let Some(offer) = offer
             && let Some(at) = offer.points.iter().position(|it| it == points)
@@ -87,7 +106,9 @@ impl Offers {
         if let Some(offer) = self.columns.get_mut(column).and_then(|offers| offers.get_mut(id))
             && let Some(latest) = offer.points.last().and_then(|latest| decimal(latest))
         {
-            offer.points.retain(|points| decimal(points).is_some_and(|points| points <= latest));
+            let is_higher =
+                |points: &mut String| decimal(points).is_none_or(|points| latest < points);
+            offer.ruled_out.extend(offer.points.extract_if(.., is_higher));
         }
     }
 
@@ -99,6 +120,7 @@ impl Offers {
 
     /// Adds the students that only another folder has.
     pub(crate) fn complete_with(&mut self, other: Offers) {
+        self.missing.extend(other.missing);
         for (column, mut offers) in other.columns {
             let own = self.columns.entry(column).or_default();
             offers.append(own);
