@@ -152,7 +152,7 @@ fn an_old_export_takes_nothing_back() {
     class.lab.write("old.csv", export(LAB, ["10", "0", "8", ""]));
     class.grade(&format!("{BO} --roster old.csv"));
     grade_with(&class, "download", ["7", "10", "8", ""]);
-    class.grade("download --roster old.csv");
+    assert_says(&class.grade("download --roster old.csv"), &["this export is older"]);
     assert_eq!(class.finals("results"), ["7", "10", "8", "0"]);
 }
 
@@ -212,6 +212,10 @@ fn a_grade_by_hand_does_not_replace_a_decision() {
     );
     class.grade("download --roster new.csv --overwrite");
     assert_eq!(class.imported(CHANGES, LAB), ["4102 5"]);
+    grade_with(&class, "download --overwrite", ["", "EX", "", "3"]);
+    assert_eq!(class.finals("results"), ["10", "5", "8", "3"]);
+    class.decide("results", &class.lab.read("decisions.csv").replace(",3,", ",4,"));
+    assert!(!class.lab.read("scores.csv").contains("platform"), "it has no 4");
 }
 
 #[test]

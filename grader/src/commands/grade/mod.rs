@@ -39,7 +39,7 @@ use crate::run::selection::select;
 use crate::sandbox::{Level, Sandbox};
 use crate::students::roster::Roster;
 use crate::support::interrupt::interrupted;
-use crate::support::print::{self, remark, say};
+use crate::support::print::{self, remark, say, some_of};
 use builds::Builder;
 use changes::Graded;
 use groups::{Group, sent_names};
@@ -215,10 +215,11 @@ fn grade_groups<'a>(
     changes::announce(&places);
     if let Some(policy) = plan.grading.late() {
         let mut entries = groups.iter().flat_map(|it| it.others.iter().chain([&it.first]));
-        if entries.all(|entry| entry.student.penalty(policy).is_none()) {
-            remark!(
-                "roster: no roster says how late these submissions are, so they lose no points"
-            );
+        if groups.iter().any(Group::is_sent)
+            && entries.all(|entry| entry.student.penalty(policy).is_none())
+        {
+            let names = some_of(&Vec::from_iter(sent_names(groups)));
+            remark!("roster: no roster says how late {names} handed in, so that costs no points");
         }
         if is_roster_old {
             changes::tell_old_lateness(&places);

@@ -52,6 +52,9 @@ impl Draft<'_> {
             roster.as_ref().and_then(|roster| Some((roster, self.column(roster, &reports)?)));
         if let Some((roster, column)) = target {
             self.ledger.write(COLUMN, column.heading.as_bytes())?;
+            if self.outcome.export.is_some() && self.books.exports.has_later_one() {
+                self.lines.push("note    this export is older than another that you have named, so its grades decide nothing".to_owned());
+            }
             self.leave_earlier_column(column, &reports);
             let fingerprint = self.books.exports.current();
             self.books.exports.see(roster, fingerprint.as_deref(), &column.key);

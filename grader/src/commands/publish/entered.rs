@@ -24,18 +24,14 @@ impl Draft<'_> {
             let Some(cell) = self.books.exports.cell(&column.key, id).cloned() else { continue };
             let is_named =
                 self.outcome.named.as_ref().is_none_or(|it| it.contains(&report.submission));
-            let is_excuse = ruling(column, &cell.grade) == Some(Ruling::Excused);
-            if self.outcome.overwrites
-                && is_named
-                && !is_excuse
-                && self.has_own_grade(column, report)
-            {
+
+            if self.outcome.overwrites && is_named && self.can_overwrite(column, report, &cell) {
                 self.overwrite(column, report, id, &cell);
             } else if self.is_edit(column, report, id, &cell) {
                 conflicts.extend(self.take(column, report, id, &cell).err());
             }
         }
-        if line_count < self.lines.len() {
+        if self.lines[line_count..].iter().any(|line| line.starts_with("stays")) {
             self.lines.push(
                 "        decisions.csv has these grades now; delete a row to take it back"
                     .to_owned(),
@@ -44,14 +40,20 @@ impl Draft<'_> {
         GradeError::if_conflicts(
             "the learning platform and a decision disagree",
             &conflicts,
-            "write the learning platform's grade into decisions.csv, or add --overwrite to keep the decision",
+            "correct the wrong one, in decisions.csv or in the export; then the same command again",
         )
     }
 
-    /// Whether the student has a grade that did not come from this column.
-    fn has_own_grade(&self, column: &GradeColumn, report: &Report) -> bool {
-        let is_decided = self.decisions.about(&report.subject()).grade.is_some();
-        report.grade().is_some() || (is_decided && !self.was_entered(column, report))
+    /// Whether the student has a grade that did not come from this column. Only a decision replaces an excuse.
+    fn can_overwrite(&self, column: &GradeColumn, report: &Report, cell: &ExportedCell) -> bool {
+        let has_row = self.decisions.about(&report.subject()).grade.is_some();
+        let is_decided = if has_row {
+            !self.was_entered(column, report)
+        } else {
+            report.decision.grade.is_some()
+        };
+        is_decided
+            || (report.grade().is_some() && ruling(column, &cell.grade) != Some(Ruling::Excused))
     }
 
     /// Whether the student's decision came from this column, and nobody has edited it since.
@@ -100,6 +102,11 @@ impl Draft<'_> {
         let decided = report.clone().decided(&decision);
         let ours = decided.grade().unwrap_or("none".to_owned());
         let grade = ruling(column, &cell.grade);
+        if grade.is_none() && !report.deadline.is_empty() {
+            self.lines.push(format!(
+                "note    `{text}` of {name} in `{heading}` is no score, so the total counts {ours}"
+            ));
+        }
         if grade.is_none() || ours == cell.grade || decided.decision.is_dropped {
             return Ok(());
         }
@@ -109,7 +116,7 @@ impl Draft<'_> {
         if decided.decision.grade.is_some() && !was_shown {
             let decision = decided.decision.explained();
             return Err(format!(
-                "{name} has `{text}` in `{heading}`, and {ours} by the decision: {decision}"
+                "{name} has `{text}` in `{heading}` of an export, and {ours} by the decision: {decision}"
             ));
         }
         self.books.offers.overrule(&column.key, id, &cell.grade);

@@ -43,6 +43,16 @@ impl Decisions {
         let mut edited = Decisions::read(&path)?;
         for row in &mut edited.rows {
             row.is_applied = applied.rows.iter().any(|it| it.has_cells_of(row));
+            // A grade that the instructor has typed over is no longer the learning platform's.
+            let mut earlier = applied.rows.iter().filter(|it| {
+                subject(it) == subject(row) && it.decision.has_reason(Decision::ENTERED)
+            });
+            if row.decision.has_reason(Decision::ENTERED)
+                && earlier.any(|it| it.decision.grade != row.decision.grade)
+            {
+                row.decision = row.decision.clone().without_reason(Decision::ENTERED);
+                edited.bytes = None;
+            }
         }
         Ok(edited)
     }

@@ -59,6 +59,20 @@ impl Exports {
         self.current.clone()
     }
 
+    /// When the folder's roster was first named.
+    pub(crate) fn time(&self) -> Option<i64> {
+        self.files.get(self.current.as_ref()?).copied()
+    }
+
+    pub(crate) fn has_later_one(&self) -> bool {
+        self.time() < self.files.values().max().copied()
+    }
+
+    /// Whether a cell is older than all exports of this folder.
+    pub(crate) fn began_after(&self, cell: &ExportedCell) -> bool {
+        self.files.values().min().is_some_and(|first| cell.time < *first)
+    }
+
     pub(crate) fn cell(&self, column: &str, id: &str) -> Option<&ExportedCell> {
         self.cells.get(column)?.get(id)
     }

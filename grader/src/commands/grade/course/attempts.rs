@@ -44,8 +44,8 @@ impl Attempts<'_> {
         GradeError::if_conflicts(
             "it is not clear which upload counts",
             &conflicts,
-            "the same command with only the file that counts, or write its name into the column \
-             `attempt` of decisions.csv",
+            "the same command with only the file that counts; if the column `attempt` of \
+             decisions.csv names another one, correct it first",
         )
     }
 
