@@ -52,7 +52,7 @@ fn a_term_has_decisions_of_its_own() {
     let said =
         class.decide("term", "student,points,dropped,deadline\nada,12,,\nbo,5,,2a\ncyd,,yes,\n");
     assert_says(&said, &["the total of ada_4101 is in no column"]);
-    class.run(MERGE);
+    assert_says(&class.run(MERGE), &["2A gives bo_4102 0, but the term's decision stays"]);
     assert_eq!(class.finals("term"), ["12", "15", "10"]);
     assert_eq!(class.imported(GRADEBOOK, LAB), ["4101 10", "4102 5", "4104 "]);
     class.decide("results", "student,points\nbo,6\n");
@@ -92,6 +92,8 @@ fn a_corrected_deadline_keeps_its_place() {
 #[test]
 fn a_second_chance_counts_for_those_who_take_it() {
     let class = with_second("2B --roster next.csv");
+    class.lab.write("new.csv", export(COLUMNS, [",,", "4,,", ",,", ",,"]));
+    class.grade("next --roster new.csv --out second");
     class.lab.write("other-secret", "the secret of the second chance");
     class.grade(&format!("{BO} 2A --roster next.csv --secret other-secret --out again"));
     for folders in ["results second again", "results", "again"] {
@@ -141,4 +143,14 @@ fn a_correction_stores_only_the_changed_student() {
     assert!(logs("term/deadlines") == first);
     class.run("undo term --to 0");
     assert!(!class.path("term/deadlines").exists());
+}
+
+#[test]
+fn a_total_names_a_grade_that_it_cannot_count() {
+    let class = with_second("2B --roster next.csv");
+    class.lab.write("new.csv", export(COLUMNS, [",,", "60%,,", ",,", ",,"]));
+    assert_says(
+        &class.run(&format!("{MERGE} --roster new.csv --column Labs")),
+        &["`60%` of bo_4102"],
+    );
 }

@@ -66,7 +66,9 @@ impl Draft<'_> {
         let exports = self.exports(term, roster, is_named)?;
         let assignments = assignments(term, roster);
         for assignment in &assignments {
-            self.adopt_from(&exports, assignment.column, &assignment.reports())?;
+            self.see(&exports, assignment.column);
+            let reports = assignment.reports_behind(&self.books.exports)?;
+            self.adopt(assignment.column, &reports)?;
         }
         let totals = self.totals(term)?;
 
@@ -82,7 +84,8 @@ impl Draft<'_> {
             && assignments.iter().all(|it| it.column.key != column.key)
         {
             self.leave_earlier_column(column, &totals);
-            self.adopt_from(&exports, column, &totals)?;
+            self.see(&exports, column);
+            self.adopt(column, &totals)?;
         }
         let totals = self.decisions.apply(totals);
         match total {
@@ -157,16 +160,10 @@ impl Draft<'_> {
         Ok(exports)
     }
 
-    fn adopt_from(
-        &mut self,
-        exports: &[Export<'_>],
-        column: &GradeColumn,
-        reports: &[Report],
-    ) -> Result<(), GradeError> {
+    fn see(&mut self, exports: &[Export<'_>], column: &GradeColumn) {
         for (export, fingerprint) in exports {
             self.books.exports.see(export, fingerprint.as_deref(), &column.key);
         }
-        self.adopt(column, reports)
     }
 
     /// A row of the term overrules a deadline, but not a decision that the deadline has got since.
@@ -176,8 +173,9 @@ impl Draft<'_> {
         let mut conflicts = Vec::new();
         let reports = deadline.shares.reports();
         earlier.bind(&reports);
-        for mut report in reports.into_iter().filter(|it| it.decision.grade.is_some()) {
-            let is_new = earlier.about(&report.subject()).grade != report.decision.grade;
+        for mut report in reports {
+            let is_new = report.decision.grade.is_some()
+                && earlier.about(&report.subject()).grade != report.decision.grade;
             report.deadline.clone_from(&deadline.name);
             let (name, part, own) =
                 (&report.submission, &deadline.name, self.decisions.about(&report.subject()));
@@ -193,6 +191,10 @@ impl Draft<'_> {
                     report.decision.explained(),
                     own.explained()
                 ));
+            } else if own.is_fixed() && self.outcome.is_merge && own.grade != report.decision.grade
+            {
+                let grade = report.grade().unwrap_or("none".to_owned());
+                self.lines.push(format!("note    the folder of {part} gives {name} {grade}, but the term's decision stays: {own}"));
             } else if self.outcome.overwrites && report.decision.has_reason(Decision::ENTERED) {
                 self.lines.push(format!(
                     "stays   {name} in {part}: {}; take it back in the folder of that deadline",
@@ -226,15 +228,35 @@ fn assignments<'a>(term: &'a Term, roster: &'a Roster) -> Vec<Assignment<'a>> {
 }
 
 impl Assignment<'_> {
-    /// The report that counts for each student.
     fn reports(&self) -> Vec<Report> {
-        let mut counting = BTreeMap::<String, Report>::new();
-        for report in self.deadlines.iter().flat_map(|deadline| deadline.reports()) {
-            let student = report.id().unwrap_or(&report.submission).clone();
-            if counting.get(&student).is_none_or(|it| report.rank_in_term() <= it.rank_in_term()) {
-                counting.insert(student, report);
-            }
-        }
-        counting.into_values().collect()
+        counting(self.deadlines.iter().flat_map(|deadline| deadline.reports()))
     }
+
+    /// The reports that the cells are about. A cell from before a second chance is about the first.
+    fn reports_behind(&self, exports: &Exports) -> Result<Vec<Report>, GradeError> {
+        let mut reports = self.deadlines[0].reports();
+        for deadline in &self.deadlines[1..] {
+            let own = Exports::read(&deadline.shares.file(EXPORTS))?;
+            let cell = |report: &Report| exports.cell(&self.column.key, report.id()?);
+            reports.extend(
+                deadline
+                    .reports()
+                    .into_iter()
+                    .filter(|it| !cell(it).is_some_and(|cell| own.began_after(cell))),
+            );
+        }
+        Ok(counting(reports))
+    }
+}
+
+/// The report that counts for each student.
+fn counting(reports: impl IntoIterator<Item = Report>) -> Vec<Report> {
+    let mut counting = BTreeMap::<String, Report>::new();
+    for report in reports {
+        let student = report.id().unwrap_or(&report.submission).clone();
+        if counting.get(&student).is_none_or(|it| report.rank_in_term() <= it.rank_in_term()) {
+            counting.insert(student, report);
+        }
+    }
+    counting.into_values().collect()
 }
