@@ -24,7 +24,8 @@ fn a_copy_takes_no_extension_back() {
         }
         class.copy("results", "copy");
         extend(&class, "results", [",", ",", ",0", ","]);
-        class.grade(&format!("{DOV} --out copy"));
+        class.lab.write("plain.csv", export("Lab 2A (1)", ["10", "0", "8", ""]));
+        class.grade(&format!("{DOV} --roster plain.csv --out copy"));
         for (folders, out) in
             [("results copy", "one"), ("copy results", "other"), ("copy", "results")]
         {

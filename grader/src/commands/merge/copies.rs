@@ -7,7 +7,7 @@ use std::fs;
 use super::source::{Line, Role, Source, latest};
 use crate::error::GradeError;
 use crate::reports::number;
-use crate::results::ledger::{Lineage, Part, ROSTER};
+use crate::results::ledger::{EXPORTS, Exports, Lineage, Part, ROSTER};
 use crate::results::{Decisions, FILE, Report};
 use crate::students::intake::shown;
 
@@ -89,8 +89,9 @@ impl Differences {
 
     /// The next grading would apply the roster that counts, and take back what only another one says.
     pub(super) fn roster<'a>(&mut self, sources: &[&'a Source]) -> Option<&'a Source> {
-        let mut open =
-            latest(sources.iter().copied().filter(|it| it.roster.is_some()), Part::File(ROSTER));
+        let with_roster = sources.iter().copied().filter(|it| it.roster.is_some());
+        let mut open = latest(latest(with_roster, Part::AddedColumns), Part::File(ROSTER));
+        open.sort_by_cached_key(|it| Exports::read(&it.folder.join(EXPORTS)).ok()?.time());
         // Nothing is graded in the copy of a term.
         if 1 < open.len() {
             open.retain(|source| source.role != Role::Copy);

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::{LINEAGE, ROSTER, SETTINGS, history, stored};
 use crate::error::GradeError;
 use crate::results::{Decisions, Report, Subject};
+use crate::students::roster::Roster;
 use crate::support::digest::short_digest;
 use crate::support::text::number;
 
@@ -36,6 +37,8 @@ pub(crate) enum Part<'a> {
     Results(&'a str),
     Decision(&'a Subject),
     File(&'a str),
+    /// The columns that the instructor has added to the roster. They outlast a new export.
+    AddedColumns,
 }
 
 impl Part<'_> {
@@ -44,6 +47,7 @@ impl Part<'_> {
             Part::Results(name) => format!("results/{name}"),
             Part::Decision(Subject { name, deadline }) => format!("decision/{deadline}/{name}"),
             Part::File(name) => name.to_owned(),
+            Part::AddedColumns => "added columns".to_owned(),
         }
     }
 }
@@ -93,6 +97,9 @@ impl Lineage {
                     short_digest([&*String::from_utf8_lossy(&bytes)]),
                 );
             }
+        }
+        if let Ok(roster) = Roster::read(&path(ROSTER)) {
+            contents.insert(Part::AddedColumns.key(), short_digest(roster.added_cells()));
         }
         for (key, content) in contents {
             let version = self.parts.entry(key).or_default();

@@ -1,5 +1,7 @@
 //! Keeps the columns that the instructor has added to an export. The next export does not have them.
 
+use std::collections::BTreeSet;
+
 use super::file::Roster;
 use super::import::encode;
 use super::member::Member;
@@ -11,6 +13,20 @@ use crate::students::lms::{Lms, Style};
 use crate::support::text::folded;
 
 impl Roster {
+    /// The student, the heading and the text of each filled cell in the instructor's columns.
+    pub(crate) fn added_cells(&self) -> Vec<&str> {
+        let mut cells = BTreeSet::new();
+        for heading in ADDED {
+            let column = self.table.column(&[heading]);
+            cells.extend(
+                self.members
+                    .iter()
+                    .map(|it| [&it.label, heading, self.table.rows[it.row].cell(column)]),
+            );
+        }
+        cells.into_iter().filter(|[.., text]| !text.is_empty()).flatten().collect()
+    }
+
     /// The students whose cells in the instructor's columns differ, each with both cells in words.
     pub(crate) fn added_cells_unlike(&self, other: &Roster) -> Vec<(String, [String; 2])> {
         let mut found = Vec::new();
