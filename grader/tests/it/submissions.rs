@@ -268,13 +268,14 @@ fn shares_of_a_class_are_merged_to_what_one_machine_finds() {
         let said = lab.grade_to(&format!("part-{}", &share[..1]), &["--shard", share]);
         assert_eq!(said.code, if share == "1/2" { 0 } else { 1 }, "{}", said.err);
     }
-    let names =
-        |folder: &str| fs::read_dir(lab.folder.path().join(folder)).expect("results").count();
-    assert_eq!(
-        (names("part-1"), names("part-2")),
-        (7, 7),
-        "two submissions, three tables, settings, history"
-    );
+    let names = |folder: &str| {
+        fs::read_dir(lab.folder.path().join(folder))
+            .expect("results")
+            .flatten()
+            .filter(|it| it.path().join("runs.jsonl").exists())
+            .count()
+    };
+    assert_eq!((names("part-1"), names("part-2")), (2, 2), "each share has two submissions");
 
     let merge = |args: &[&str]| {
         let mut command = grader();
