@@ -91,7 +91,7 @@ impl Term {
                 name: name_of(&folder),
                 former_name: None,
                 tests: copy.tests.clone(),
-                shares: Shares::of(&[copy])?,
+                shares: Shares::of_one(copy),
             });
         }
         Ok((!all.is_empty()).then_some(Term { deadlines: all }))

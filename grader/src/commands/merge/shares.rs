@@ -30,6 +30,19 @@ pub(crate) struct Shares {
 }
 
 impl Shares {
+    /// A single folder has nothing to compare.
+    pub(super) fn of_one(Source { folder, lines, decisions, lineage, roster, .. }: Source) -> Self {
+        Shares {
+            settings: folder.join(SETTINGS),
+            folders: vec![folder],
+            notes: Vec::new(),
+            lines,
+            decisions,
+            roster,
+            lineage,
+        }
+    }
+
     pub(super) fn of(sources: &[Source]) -> Result<Self, GradeError> {
         let mut differences = Differences::default();
         let mut chosen: Vec<Candidate<'_>> =

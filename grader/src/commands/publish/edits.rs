@@ -29,6 +29,7 @@ pub(crate) fn edits_in(folder: &Path, reports: &[Report]) -> Vec<String> {
         let path = folder.join(name);
         let bytes = fs::read(&path).ok()?;
         let rows = match fs::read(folder.join(WRITTEN).join(name)) {
+            Ok(written) if written == bytes => return None,
             Ok(written) => edited_rows(&bytes, &written, &[]),
             // Releases before 0.7.0 kept no copies, so only the points can be compared.
             Err(_) if *name == SCORES => edited_rows(

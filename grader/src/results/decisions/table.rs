@@ -41,11 +41,16 @@ impl Decisions {
             return Ok(applied);
         }
         let mut edited = Decisions::read(&path)?;
+        if edited.bytes == applied.bytes {
+            return Ok(Decisions { path, ..applied });
+        }
         for row in &mut edited.rows {
             row.is_applied = applied.rows.iter().any(|it| it.has_cells_of(row));
             // A grade that the instructor has typed over is no longer the learning platform's.
             let mut earlier = applied.rows.iter().filter(|it| {
-                subject(it) == subject(row) && it.decision.has_reason(Decision::ENTERED)
+                it.student == row.student
+                    && it.deadline == row.deadline
+                    && it.decision.has_reason(Decision::ENTERED)
             });
             if row.decision.has_reason(Decision::ENTERED)
                 && earlier.any(|it| it.decision.grade != row.decision.grade)
