@@ -137,6 +137,26 @@ fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
     assert_eq!(final_points(&lab, "term"), ["30", "30", "45", "42"], "{}", said.err);
 }
 
+#[test]
+fn the_decisions_of_0_7_0_outlast_a_merge_with_an_older_copy() {
+    let lab = lab_with("0.7.0");
+    copy(&of_release("0.7.0", "assistant"), &lab.folder.path().join("assistant"));
+    let said = lab.run(&["merge", "assistant", "--out", "results"]);
+    assert!(
+        said.code == 1 && !said.err.contains("warning") && !said.err.contains("stays"),
+        "{}",
+        said.err
+    );
+    assert_eq!(final_points(&lab, "results"), ["9", "", "15", "15"]);
+    lab.write("results/decisions.csv", "student\n");
+    lab.run(&["decide", "results"]);
+    assert_eq!(
+        final_points(&lab, "results"),
+        ["0", "0", "15", "12"],
+        "its export has counted once"
+    );
+}
+
 /// Before 0.4.0, a term had only the copies of its deadlines, and their order was not stored.
 #[test]
 fn an_old_term_takes_a_further_deadline() {
