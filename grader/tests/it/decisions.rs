@@ -108,7 +108,8 @@ fn no_command_loses_an_edit_of_the_decisions() {
         &["the column `ticket` decides nothing"],
     );
     fs::remove_file(class.path("results/decisions.csv")).expect("the table");
-    class.run("decide results");
+    class.lab.write("results/decisions.xlsx", "PK");
+    assert_says(&class.run("decide results"), &["`decisions.xlsx` decides nothing"]);
     assert_eq!(
         class.lab.columns("results/decisions.csv", &["student", "points", "ticket"]),
         ["bo 9 T-17", "ada_4101 4 "]

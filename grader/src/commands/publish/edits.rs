@@ -7,9 +7,10 @@ use std::path::Path;
 use crate::error::GradeError;
 use crate::reports::csv;
 use crate::results::Report;
-use crate::results::ledger::{OFFERS, Offers, Transaction, WRITTEN};
+use crate::results::ledger::{DECISIONS, OFFERS, Offers, Transaction, WRITTEN};
 use crate::students::intake::shown;
 use crate::students::roster::{Roster, Row, Table, plain_id};
+use crate::support::files::names_in;
 use crate::support::print::some_of;
 use crate::support::text::plain_number;
 
@@ -21,6 +22,17 @@ const TABLES: [&str; 5] =
 pub(super) fn keep_tables(ledger: &mut Transaction) -> Result<(), GradeError> {
     let copies = ledger.replace(WRITTEN)?;
     TABLES.iter().try_for_each(|name| ledger.copy(&ledger.path(name), &copies.join(name)))
+}
+
+/// A spreadsheet likes to save in its own format, and a shared drive keeps a conflicting copy.
+pub(super) fn stray_decisions(folder: &Path) -> Vec<String> {
+    let is_stray = |name: &String| {
+        name != DECISIONS && name.starts_with("decisions") && folder.join(name).is_file()
+    };
+    let names = names_in(folder).into_iter().filter(is_stray);
+    names
+        .map(|name| format!("`{}` decides nothing; only {DECISIONS} counts", shown(&name)))
+        .collect()
 }
 
 /// A sentence for each edited table in the folder with these results.

@@ -91,6 +91,7 @@ pub(crate) fn publish(
     let mut notes = decisions.check(term.is_some())?;
     notes.extend(listing::doubts(before, &reports));
     notes.extend(listing::unequal_teams(&reports));
+    notes.extend(edits::stray_decisions(&folder));
     for name in [DECISIONS, APPLIED] {
         ledger.write(name, &decisions.bytes(term.is_some()))?;
     }
