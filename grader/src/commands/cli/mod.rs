@@ -113,7 +113,7 @@ pub(crate) struct MergeArgs {
     #[arg(long, value_name = "TITLE", requires = "out")]
     pub(crate) column: Option<String>,
 
-    /// Let the gradebook replace grades that somebody has entered by hand. Excused students stay excused
+    /// Take back this folder's decisions that were entered on the learning platform. Excused students stay excused
     #[arg(long, requires = "out")]
     pub(crate) overwrite: bool,
 

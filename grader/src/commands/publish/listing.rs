@@ -1,4 +1,4 @@
-//! Lists the changes that no comparison of two reports shows.
+//! Lists the changes that no comparison of two reports shows, and the grades that deserve a second look.
 
 use std::collections::BTreeMap;
 use std::fs;
