@@ -157,3 +157,18 @@ fn a_folder_of_submissions_may_have_the_name_of_the_command() {
     class.copy("late", "decide");
     assert_eq!(class.grade("decide 2A").code, 0);
 }
+
+#[test]
+fn a_namesake_takes_no_decision_back() {
+    let class = Class::graded();
+    class.decide("results", "student,points\nbo,9\n");
+    class.lab.write("new.csv", export(LAB, [""; 4]) + "bo,4109,bo2@,DS,\n");
+    class.assert_stops(
+        "results",
+        class.grading("download --roster new.csv"),
+        &["`bo` names no single student"],
+    );
+    class.decide("results", "student,points\nbo_4102,9\n");
+    class.grade("download --roster new.csv");
+    assert_eq!(class.finals("results"), ["10", "9", "0", "8", "0"]);
+}

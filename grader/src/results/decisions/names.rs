@@ -35,6 +35,10 @@ impl Names {
             fitting.iter().find(|it| folded(it) == folded(word))
         }
     }
+
+    pub(super) fn has(&self, word: &str) -> bool {
+        self.0.contains_key(&key(word))
+    }
 }
 
 /// `Quill, Ada` and `ada quill` have the same key, and so have `#007` and `7`.

@@ -107,6 +107,10 @@ impl Decisions {
     pub(crate) fn bind_to(&mut self, deadline: &str, names: &Names) {
         for row in self.rows.iter_mut().filter(|row| row.deadline.eq_ignore_ascii_case(deadline)) {
             row.owner = names.find(&row.student).cloned();
+            // A namesake who joins the class must not take a decision back, so the row needs a new look.
+            if row.owner.is_none() && names.has(&row.student) {
+                row.is_applied = false;
+            }
         }
     }
 
