@@ -82,6 +82,9 @@ fn a_note_displaces_no_upload_and_partners_are_equally_late() {
         assert!(class.grade(words).code <= 1, "{words}");
         assert_eq!(class.finals("results"), ["10", "10", "8", "8"], "{words}");
     }
+    class.lab.write("damaged/cyd_4103_900008_lab.zip", &upload(true)[..40]);
+    assert_says(&class.grade("damaged"), &["`cyd_4103_900008_lab.zip` has no sources"]);
+    assert!(!said.err.contains(&format!("`{FIRST}` has no sources")), "{}", said.err);
     assert_says(
         &class.decide("results", "student,days_late\ndov,0\n"),
         &["different grades: cyd_4103 8, dov_4104 10"],

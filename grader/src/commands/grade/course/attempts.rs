@@ -86,7 +86,10 @@ impl Attempts<'_> {
                     work
                 }
                 (None, []) => continue,
-                (None, [only]) => only.clone(),
+                (None, [only]) => {
+                    self.tell_passed_over(team[at], only);
+                    only.clone()
+                }
                 (None, several) => {
                     let names =
                         Vec::from_iter(team.iter().map(|entry| entry.name.as_str())).join(" and ");
@@ -103,6 +106,18 @@ impl Attempts<'_> {
             team[at].set_work(work);
         }
         Ok(())
+    }
+
+    /// An upload without sources may be a note, or a lab whose archive is damaged.
+    fn tell_passed_over(&self, entry: &Entry, counting: &Work) {
+        if let (Some(own), Some(other)) = (entry.sent(), counting.upload())
+            && entry.work.code(self.results).is_none()
+        {
+            let (name, own, other) = (&entry.name, shown(&own.file), shown(&other.file));
+            remark!(
+                "note    {name}: `{own}` has no sources that can be graded, so `{other}` counts"
+            );
+        }
     }
 
     /// The uploads of partners that have different code. A note has none, so it displaces nothing.
