@@ -31,9 +31,7 @@ impl Attempts<'_> {
     pub(super) fn choose(&mut self, entries: &mut [Entry]) -> Result<(), GradeError> {
         let mut conflicts = Vec::new();
         for mut team in teams(entries) {
-            let is_named =
-                |it: &&mut Entry| self.named.map_or(it.sent().is_some(), |path| it.has_sent(path));
-            if self.is_class || team.iter().any(is_named) {
+            if self.is_class || team.iter().any(|entry| entry.is_sender(self.named)) {
                 let conflict = self.choose_for(&mut team).err();
                 if !team.iter().all(|entry| self.decision(entry).is_dropped) {
                     conflicts.extend(conflict);
@@ -144,7 +142,7 @@ impl Attempts<'_> {
         }
         if rivals.is_empty() {
             let mut earlier =
-                team.iter().filter_map(|it| self.graded.get(&it.name)).map(|it| kept(it));
+                team.iter().filter_map(|it| self.graded.get(&it.name)).map(|it| Work::kept(it));
             rivals.extend(earlier.find(|work| work.code(self.results).is_some()));
         }
         rivals
@@ -224,7 +222,7 @@ impl Attempts<'_> {
             sent.pass_over(latest);
             return Some(Work::Sent(Box::new(sent)));
         }
-        self.graded.values().find(|it| it.has_upload(file)).map(|report| kept(report))
+        self.graded.values().find(|it| it.has_upload(file)).map(|report| Work::kept(report))
     }
 }
 
@@ -237,10 +235,6 @@ fn teams(entries: &mut [Entry]) -> Vec<Vec<&mut Entry>> {
         }
     }
     teams.into_values().chain(singles).collect()
-}
-
-fn kept(report: &Report) -> Work {
-    Work::Kept(Box::new(report.clone()))
 }
 
 /// A member with an empty cell is as late as the partners with the same upload, if they agree.

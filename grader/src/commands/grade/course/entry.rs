@@ -30,6 +30,10 @@ pub(crate) enum Work {
 }
 
 impl Work {
+    pub(super) fn kept(report: &Report) -> Self {
+        Work::Kept(Box::new(report.clone()))
+    }
+
     pub(super) fn upload(&self) -> Option<&Upload> {
         match self {
             Work::Sent(sent) => Some(&sent.upload),
@@ -100,6 +104,11 @@ impl Entry {
     /// What the roster says about a late upload.
     pub(super) fn lateness(&self) -> Lateness {
         self.member.as_ref().map_or(Lateness::Unsaid, |member| member.lateness)
+    }
+
+    /// Whether the command has an upload of the student. `alone` is the only file that it names.
+    pub(super) fn is_sender(&self, alone: Option<&Path>) -> bool {
+        alone.map_or(self.sent().is_some(), |path| self.has_sent(path))
     }
 
     /// Whether the file at `path` is among those that the student has sent.

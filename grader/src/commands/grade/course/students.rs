@@ -70,8 +70,7 @@ impl Course {
             known.graded.iter().map(|report| (&report.submission, report)).collect();
         // A few late students may come with a roster of their own, which says nothing about the others.
         let is_class = named.is_none() && uploads.cover_the_class();
-        let is_sender =
-            |it: &&Entry| named.as_ref().map_or(it.sent().is_some(), |path| it.has_sent(path));
+        let is_sender = |entry: &&Entry| entry.is_sender(named.as_deref());
         let senders: BTreeSet<String> =
             entries.iter().filter(is_sender).map(|it| it.name.clone()).collect();
         let mut decisions = request.decisions(&entries)?;
@@ -276,15 +275,14 @@ impl<'a> Uploads<'a> {
         }
         self.name(&mut entries, persons, is_own_table);
         let others = graded.iter().zip(is_taken).filter(|(_, is_taken)| !is_taken);
-        entries.extend(others.map(|(report, _)| {
-            Entry::new(None, Some(report), Work::Kept(Box::new(report.clone())))
-        }));
+        entries
+            .extend(others.map(|(report, _)| Entry::new(None, Some(report), Work::kept(report))));
         entries
     }
 
     fn work(&self, person: &Person<'_>, old: Option<&Report>, is_one: bool) -> Work {
-        let kept = |report: &Report| Work::Kept(Box::new(report.clone()));
-        let nothing = |status, message: String| old.map_or(Work::Nothing(status, message), kept);
+        let nothing =
+            |status, message: String| old.map_or(Work::Nothing(status, message), Work::kept);
         let at = match &person.found {
             Match::Sure(at) => *at,
             Match::None => return nothing(Status::NotSubmitted, "no file was found".to_owned()),
@@ -294,7 +292,7 @@ impl<'a> Uploads<'a> {
         };
         let Some(sent) = self.sent.get(at) else {
             let own = self.results[at].map(|at| &self.known.graded[at]);
-            return own.map_or(Work::Nothing(Status::NotSubmitted, String::new()), kept);
+            return own.map_or(Work::Nothing(Status::NotSubmitted, String::new()), Work::kept);
         };
         if !sent.has_code() {
             let message = format!("`{}` has no code", shown(&sent.upload.file));
@@ -314,7 +312,7 @@ impl<'a> Uploads<'a> {
                 let (file, other) = (shown(&graded.file), shown(&sent.upload.file));
                 let name = &old.submission;
                 remark!("note    {name}: `{file}` still counts; name `{other}` alone to grade it");
-                return kept(old);
+                return Work::kept(old);
             }
             sent.choose_after(graded);
         }
