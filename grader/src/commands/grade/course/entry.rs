@@ -101,7 +101,7 @@ impl Entry {
         Subject { name: self.name.clone(), deadline: String::new() }
     }
 
-    /// What the roster says about a late upload.
+    /// The lateness in the roster.
     pub(super) fn lateness(&self) -> Lateness {
         self.member.as_ref().map_or(Lateness::Unsaid, |member| member.lateness)
     }
