@@ -28,6 +28,7 @@
 //! harness's own memory, because the harness and the code under test share it.
 //! `docs/design/grading.md` explains the consequences.
 
+pub mod coverage;
 mod failure;
 pub mod heap;
 mod letters;

@@ -1,0 +1,179 @@
+//! Follows the events of a trial, and notes the circumstances of a server at each of its events.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use lab_cluster::{ClientRequest, Event, Observer, ServerEvent};
+use lab_history::Action;
+use lab_messages::{Label, Parties, Party, Rpc, ServerId, Transit};
+use lab_record::coverage::{Circumstance, Combination, Coverage};
+use labrpc_host::Stage;
+use parking_lot::Mutex;
+
+use crate::group::Group;
+use crate::moves::Moves;
+
+/// The observer of one trial.
+#[derive(Default)]
+pub struct Meter(Mutex<Trial>);
+
+#[derive(Default)]
+struct Trial {
+    directory: Arc<Parties>,
+    groups: Vec<Group>,
+    moves: Moves,
+    /// The clients that wait, and whether each one reads. `None` in a trial without clients.
+    waiting: Option<BTreeMap<usize, bool>>,
+    /// All circumstances of each moment so far.
+    moments: BTreeSet<Combination>,
+}
+
+impl Meter {
+    /// The pairs and triples of circumstances that have held together.
+    pub fn coverage(&self) -> Coverage {
+        let mut situations = Vec::new();
+        for moment in &self.0.lock().moments {
+            let all: Vec<Circumstance> = moment.circumstances().collect();
+            for (third, last) in all.iter().enumerate() {
+                for (second, middle) in all[..third].iter().enumerate() {
+                    let pair = Combination::default().with(*middle).with(*last);
+                    situations.push(pair);
+                    situations.extend(all[..second].iter().map(|first| pair.with(*first)));
+                }
+            }
+        }
+        situations.sort_unstable();
+        situations.dedup();
+        Coverage { trial_count: 1, reached: situations.into_iter().map(|it| (it, 1)).collect() }
+    }
+}
+
+impl Observer for Meter {
+    fn begin(&self, directory: &Arc<Parties>) {
+        self.0.lock().directory = directory.clone();
+    }
+
+    fn see(&self, event: Event) {
+        self.0.lock().see(event);
+    }
+
+    fn see_message(&self, transit: &Transit<'_>) {
+        if !matches!(transit.event.stage, Stage::RequestDropped(_) | Stage::ReplyDropped(_)) {
+            self.0.lock().see_message(transit);
+        }
+    }
+}
+
+impl Trial {
+    fn see(&mut self, event: Event) {
+        match event {
+            Event::Group(members) => self.groups.push(Group::new(members)),
+            Event::Server(server, event) => {
+                if matches!(event, ServerEvent::Crashes) {
+                    self.note(server, Circumstance::Crash);
+                }
+                self.groups[server.group.0].see(server.number, &event);
+            }
+            Event::Cut(from, to) => {
+                if let Party::Server(from) = self.directory.party(&from)
+                    && let Some(to) = self.directory.party(&to).number_in(from.group)
+                {
+                    self.groups[from.group.0].cut(from.number, to);
+                }
+            }
+            Event::CutsEnd => self.groups.iter_mut().for_each(Group::mend),
+            Event::Calls(client, request) => {
+                self.waiting.get_or_insert_default().insert(client, is_read(&request));
+            }
+            Event::Returns(client, _) => {
+                self.waiting.get_or_insert_default().remove(&client);
+            }
+            Event::Configuration(config) => {
+                self.moves.add(&config);
+                self.groups.iter_mut().for_each(Group::see_configuration);
+            }
+            Event::Query { .. } | Event::Step(_) | Event::Warning(_) | Event::Failure(_) => {}
+        }
+    }
+
+    fn see_message(&mut self, transit: &Transit<'_>) {
+        let (from, Party::Server(to)) = transit.parties() else { return };
+        match (transit.event.stage, from) {
+            (_, Party::Server(from)) if from.group == to.group => {
+                self.see_raft(transit, Some(from), to);
+            }
+            (_, Party::Test) => self.see_raft(transit, None, to),
+            (Stage::DuplicateDispatched, _) => self.note(to, Circumstance::RepeatedRequest),
+            (Stage::RequestDispatched, Party::Client(_)) => {
+                self.note(to, Circumstance::ClientRequest);
+            }
+            (Stage::RequestDispatched, _) => self.note(to, Circumstance::GroupRequest),
+            (Stage::ReplyDelivered, Party::Server(from)) => {
+                self.note(from, Circumstance::GroupReply);
+                if let [Some(one), Some(other)] = [from, to].map(|it| self.shard_group(it)) {
+                    self.moves.see_reply(one, other);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// A message within a group. It has no caller if the test plays the peers.
+    fn see_raft(&mut self, transit: &Transit<'_>, from: Option<ServerId>, to: ServerId) {
+        let rpc = transit.request().map_or(Rpc::Other, Rpc::of);
+        let group = &mut self.groups[to.group.0];
+        match (transit.event.stage, from) {
+            (Stage::RequestSent, Some(from)) => group.asks(from.number, rpc),
+            (Stage::ReplySent, _) => group.answers(to.number, rpc, &transit.reply()),
+            (Stage::ReplyDelivered, Some(from)) if group.is_old_for(from.number, rpc) => {
+                self.note(from, Circumstance::OldReply);
+            }
+            (Stage::ReplyDelivered, Some(from)) => self.note(from, Circumstance::Reply),
+            (Stage::RequestDispatched | Stage::DuplicateDispatched, _) => {
+                let event = match rpc {
+                    _ if group.is_old_for(to.number, rpc) => Circumstance::OldRequest,
+                    _ if rpc.is_heartbeat() => Circumstance::Heartbeat,
+                    Rpc::Append { .. } => Circumstance::Entries,
+                    Rpc::Snapshot { .. } => Circumstance::Snapshot,
+                    Rpc::Vote { .. } | Rpc::PreVote => Circumstance::VoteRequest,
+                    Rpc::Other => return,
+                };
+                self.note(to, event);
+            }
+            _ => {}
+        }
+    }
+
+    fn shard_group(&self, server: ServerId) -> Option<labapi::GroupId> {
+        match self.groups[server.group.0].members.label {
+            Some(Label::Shards(id)) => Some(id),
+            _ => None,
+        }
+    }
+
+    fn note(&mut self, server: ServerId, event: Circumstance) {
+        let mut moment = self.groups[server.group.0].circumstances_of(server.number).with(event);
+        if let Some(waiting) = &self.waiting {
+            let waits = |is_read| waiting.values().any(|reads| *reads == is_read);
+            moment = moment.with(match (waits(true), waits(false)) {
+                (false, false) => Circumstance::NoClient,
+                (true, false) => Circumstance::Readers,
+                (false, true) => Circumstance::Writers,
+                (true, true) => Circumstance::ReadersAndWriters,
+            });
+        }
+        if let Some(id) = self.shard_group(server) {
+            moment = self.moves.add_circumstances(id, moment);
+        }
+        self.moments.insert(moment);
+    }
+}
+
+fn is_read(request: &ClientRequest) -> bool {
+    match request {
+        ClientRequest::Kv(input) => input.action == Action::Get,
+        ClientRequest::Versioned(_, request) => *request == lab_history::versions::Request::Get,
+        ClientRequest::Query(_) => true,
+        ClientRequest::Other(_) => false,
+    }
+}

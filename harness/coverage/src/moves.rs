@@ -1,0 +1,56 @@
+//! The moves that cannot have finished yet. Nobody outside a group sees when a move ends, but in any
+//! design its two groups must first exchange a request and a reply.
+
+use std::collections::BTreeSet;
+
+use lab_record::coverage::{Circumstance, Combination};
+use labapi::{Config, GroupId, NO_GROUP};
+
+#[derive(Default)]
+pub(crate) struct Moves {
+    latest: Config,
+    /// Each shard with each of its owners so far.
+    owners: BTreeSet<(usize, GroupId)>,
+    /// The oldest one is first.
+    open: Vec<Move>,
+}
+
+struct Move {
+    config_number: u64,
+    giver: GroupId,
+    receiver: GroupId,
+    is_return: bool,
+}
+
+impl Moves {
+    pub(crate) fn add(&mut self, config: &Config) {
+        let changes = self.latest.shards.into_iter().zip(config.shards).enumerate();
+        for (shard, (giver, receiver)) in changes {
+            let is_return = !self.owners.insert((shard, receiver));
+            if giver != receiver && giver != NO_GROUP && receiver != NO_GROUP {
+                self.open.push(Move { config_number: config.number, giver, receiver, is_return });
+            }
+        }
+        self.latest = config.clone();
+    }
+
+    pub(crate) fn see_reply(&mut self, one: GroupId, other: GroupId) {
+        self.open.retain(|it| ![(one, other), (other, one)].contains(&(it.giver, it.receiver)));
+    }
+
+    pub(crate) fn add_circumstances(&self, group: GroupId, moment: Combination) -> Combination {
+        let Some(oldest) = self.open.iter().find(|it| [it.giver, it.receiver].contains(&group))
+        else {
+            return moment.with(Circumstance::NoMove);
+        };
+        let side = match (oldest.giver == group, oldest.is_return) {
+            (true, _) => Circumstance::Gives,
+            (false, false) => Circumstance::Receives,
+            (false, true) => Circumstance::GetsBack,
+        };
+        let is_latest = oldest.config_number == self.latest.number;
+        let configs =
+            if is_latest { Circumstance::LatestConfig } else { Circumstance::FurtherConfig };
+        moment.with(side).with(configs)
+    }
+}

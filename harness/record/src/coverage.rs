@@ -1,0 +1,183 @@
+//! The situations that a random run has reached.
+//!
+//! At each moment, one [`Circumstance`] of each [`Aspect`] holds for a server. A situation is a
+//! [`Combination`] of two or three of them, so nobody lists situations by hand.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+macro_rules! circumstances {
+    ($($(#[$doc:meta])+ $aspect:ident { $($name:ident $words:literal,)+ })+) => {
+        /// A question about a server. Its answers exclude each other.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Aspect { $($(#[$doc])+ $aspect,)+ }
+
+        /// A fact about a server that any correct design shows.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Circumstance { $($(#[doc = $words] $name,)+)+ }
+
+        impl Circumstance {
+            /// All of them, aspect by aspect.
+            pub const ALL: &[Self] = &[$($(Self::$name,)+)+];
+
+            /// The question that it answers.
+            pub fn aspect(self) -> Aspect {
+                match self { $($(Self::$name)|+ => Aspect::$aspect,)+ }
+            }
+
+            /// The fact as a clause.
+            pub fn words(self) -> &'static str {
+                match self { $($(Self::$name => $words,)+)+ }
+            }
+        }
+    };
+}
+
+circumstances! {
+    /// The event of this moment.
+    Event {
+        Heartbeat "a heartbeat arrives",
+        Entries "entries arrive",
+        Snapshot "a snapshot arrives",
+        VoteRequest "a vote request arrives",
+        OldRequest "a request of an earlier term arrives",
+        Reply "a peer's reply arrives",
+        OldReply "a reply for an earlier term arrives",
+        ClientRequest "a client's request arrives",
+        RepeatedRequest "a request from outside the group arrives again",
+        GroupRequest "another group's request arrives",
+        GroupReply "another group's reply arrives",
+        Crash "the server crashes",
+    }
+    /// The role in which the server last acted.
+    Role {
+        Follows "it follows",
+        Stands "it is a candidate",
+        LeadsWithoutCommit "it leads, and has announced no commit of its term",
+        Leads "it leads, and has announced a commit of its term",
+        LeadsInVain "it leads, but a later term has a leader",
+    }
+    /// The last change of the server in the past two seconds.
+    Change {
+        Unchanged "it has not changed for two seconds",
+        Restarted "it has just restarted",
+        Deposed "it has just lost its leadership",
+        LeadsAgain "it has just won its leadership back",
+        Installed "it has just accepted a snapshot",
+    }
+    /// Its log, compared with the highest commit index that a leader has announced.
+    Log {
+        Committed "its log ends at the commit index",
+        Uncommitted "its log has uncommitted entries",
+        UncommittedOfOldTerm "its log has uncommitted entries of a replaced leader",
+        Behind "its log lacks committed entries",
+    }
+    /// Its saved snapshot.
+    SavedSnapshot {
+        NoSnapshot "it has no snapshot",
+        RecentSnapshot "it has a snapshot",
+        SnapshotBeforeConfig "its snapshot is older than the latest configuration",
+    }
+    /// The links between the servers of its group.
+    Links {
+        Connected "all links of its group work",
+        OthersCut "a link between two of its peers is cut",
+        PeerDown "a peer is down",
+        OneWay "one of its links works in only one direction",
+        PartlyCut "it is cut off from some of its peers",
+        Isolated "it is cut off from all peers",
+    }
+    /// The operations that are under way.
+    Clients {
+        NoClient "no client waits",
+        Readers "only reads wait",
+        Writers "only writes wait",
+        ReadersAndWriters "reads and writes wait",
+    }
+    /// The oldest move of its group whose two groups have not exchanged a reply yet.
+    Move {
+        NoMove "its group awaits no move",
+        Gives "its group must give a shard away",
+        Receives "its group must get a new shard",
+        GetsBack "its group must get a shard back",
+    }
+    /// The configurations after that move.
+    Configs {
+        LatestConfig "that move is of the latest configuration",
+        FurtherConfig "a further configuration follows that move",
+    }
+}
+
+const _: () = assert!(Circumstance::ALL.len() <= u64::BITS as usize, "each needs a bit");
+
+/// Circumstances that hold together.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+#[serde(transparent)]
+pub struct Combination(u64);
+
+impl Combination {
+    /// Its circumstances, in the order of their aspects.
+    pub fn circumstances(self) -> impl Iterator<Item = Circumstance> {
+        Circumstance::ALL.iter().copied().filter(move |it| self.0 >> *it as u32 & 1 == 1)
+    }
+
+    /// The number of its circumstances.
+    pub fn size(self) -> u32 {
+        self.0.count_ones()
+    }
+
+    /// These circumstances, and one more.
+    #[inline]
+    pub fn with(self, circumstance: Circumstance) -> Self {
+        Self(self.0 | 1 << circumstance as u32)
+    }
+}
+
+impl FromIterator<Circumstance> for Combination {
+    fn from_iter<I: IntoIterator<Item = Circumstance>>(circumstances: I) -> Self {
+        circumstances.into_iter().fold(Self::default(), Self::with)
+    }
+}
+
+impl fmt::Display for Combination {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&Vec::from_iter(self.circumstances().map(Circumstance::words)).join("; "))
+    }
+}
+
+/// The situations of some trials.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Coverage {
+    /// The number of trials.
+    pub trial_count: u64,
+    /// Each situation, with the number of trials that have reached it.
+    pub reached: BTreeMap<Combination, u64>,
+}
+
+impl Coverage {
+    /// Adds further trials. Returns the number of situations that only they have reached.
+    pub fn add(&mut self, further: &Self) -> usize {
+        let known_count = self.reached.len();
+        self.trial_count = self.trial_count.saturating_add(further.trial_count);
+        for (situation, count) in &further.reached {
+            let sum = self.reached.entry(*situation).or_default();
+            *sum = sum.saturating_add(*count);
+        }
+        self.reached.len() - known_count
+    }
+
+    /// The pairs that no trial has reached, although trials have reached each of their circumstances.
+    pub fn missed_pairs(&self) -> Vec<Combination> {
+        let all = Combination(self.reached.keys().fold(0, |all, situation| all | situation.0));
+        let pairs = all.circumstances().flat_map(|first| {
+            let later = all.circumstances().filter(move |it| first.aspect() < it.aspect());
+            later.map(move |second| Combination::from_iter([first, second]))
+        });
+        pairs.filter(|pair| !self.reached.contains_key(pair)).collect()
+    }
+}
