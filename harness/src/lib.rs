@@ -30,6 +30,7 @@ pub use lab_messages::{GroupIndex, Party, ServerId};
 pub use lab_random as random;
 /// The result of a run.
 pub use lab_record::Outcome as Verdict;
+pub use lab_record::coverage;
 pub use lab_record::heap::CountingAllocator;
 pub use lab_rules::Quorum;
 pub use runner::{TestRun, main, run_test, run_with_picture};

@@ -52,6 +52,9 @@ pub struct Test {
     /// Whether the run is a control: it fails at its end, even if the servers are correct. A
     /// submission cannot find out that it is one.
     pub is_control: bool,
+    /// Whether a random run under the virtual clock reports its situations, in
+    /// [`TestRun::coverage`](crate::TestRun::coverage). That costs time, and changes no step.
+    pub measures_coverage: bool,
     /// Sets options that only this test needs.
     pub configure: fn(&mut RunConfig),
 }
@@ -96,6 +99,7 @@ impl Test {
             needs_sharding: false,
             needs_kvsrv: false,
             is_control: false,
+            measures_coverage: false,
             configure: |_| {},
         }
     }

@@ -43,7 +43,8 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
         let message = format!("the battery has no test `{}`", order.test);
         return Finding::not_passed(Failure::new(&order.test, Outcome::FrameworkError, message));
     };
-    let test = Test { is_control: order.is_control, ..test.with_trials_max(order.trials_max) };
+    let (is_control, measures_coverage) = (order.is_control, order.coverage);
+    let test = Test { is_control, measures_coverage, ..test.with_trials_max(order.trials_max) };
     let config = config(order.clock, order.seed);
     if order.only_harm {
         let run = run_test(battery, &test.with_approach(Approach::Classic), submission, &config);

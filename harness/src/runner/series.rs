@@ -6,6 +6,7 @@
 
 use lab_cluster::Submission;
 use lab_record::Note;
+use lab_record::coverage::Coverage;
 use lab_rules::Breach;
 use labrt_host::{Clock, RunConfig};
 use rand::rngs::ChaCha8Rng;
@@ -34,27 +35,34 @@ impl Runner<'_> {
         let mut seeds = std::iter::successors(Some(self.config.seed), |_| {
             Some(later.random_range(0..SEED_LIMIT))
         });
-        let trials = if self.config.clock == Clock::Virtual { self.test.trial_count() } else { 1 };
-        let mut all = self.run_until_reached(&mut seeds);
+        let is_virtual = self.config.clock == Clock::Virtual;
+        let trials = if is_virtual { self.test.trial_count() } else { 1 };
+        let is_measured = is_virtual && self.test.is_random() && self.test.measures_coverage;
+        let mut coverage = is_measured.then(Coverage::default);
+        let mut all = self.run_until_reached(&mut seeds, &mut coverage);
         for _ in 1..trials {
             if is_final(&all) {
                 break;
             }
-            all = join(all, self.run_until_reached(&mut seeds));
+            all = join(all, self.run_until_reached(&mut seeds, &mut coverage));
         }
         if all.verdict == Verdict::Pass {
             let noted: String = all.notes.iter().map(|note| format!("note    {note}\n")).collect();
             all.text.insert_str(0, &noted);
         }
-        self.with_evidence(self.shrink(all))
+        TestRun { coverage, ..self.with_evidence(self.shrink(all)) }
     }
 
     /// The first trial that gets into the situation of its test. If none does, the first of all.
-    fn run_until_reached(&self, seeds: &mut impl Iterator<Item = u64>) -> TestRun {
+    fn run_until_reached(
+        &self,
+        seeds: &mut impl Iterator<Item = u64>,
+        coverage: &mut Option<Coverage>,
+    ) -> TestRun {
         let tries = if self.config.clock == Clock::Virtual { 20 } else { 2 };
         let mut missed: Option<TestRun> = None;
         for seed in seeds.take(tries) {
-            let mut run = self.run_trial(Trial::of(seed));
+            let mut run = self.measure_trial(Trial::of(seed), coverage.as_mut());
             if run.breach() != Some(Breach::NOT_REACHED) {
                 if missed.is_some() {
                     run.add_note(Note::OtherSeed);

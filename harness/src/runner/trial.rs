@@ -6,9 +6,11 @@ use std::sync::Arc;
 use lab_cluster::{
     Choice, Choices, Dimension, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time,
 };
+use lab_coverage::Meter;
 use lab_diagnosis::Diagnosis;
 use lab_history::Evidence;
 use lab_picture::Picture;
+use lab_record::coverage::Coverage;
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
 use lab_rules::{Breach, Situation, Violation};
 use lab_trace::{Prints, Purpose, Recorder, RunRecord, draw};
@@ -35,6 +37,8 @@ pub struct TestRun {
     pub warnings: Vec<Violation>,
     /// The rare situations that the run has reached, each with the number of its trials that did.
     pub situations: BTreeMap<Situation, u32>,
+    /// The combinations of circumstances that its trials have reached, if its test measures them.
+    pub coverage: Option<Coverage>,
     /// The dimensions that its trials have used, each by its name and with the level of its value.
     pub levels: BTreeSet<(&'static str, usize)>,
     /// The number of faults and other drawn steps before a failure.
@@ -87,6 +91,7 @@ impl TestRun {
             lateness: self.lateness,
             picture: None,
             variables: None,
+            coverage: self.coverage.clone(),
         }
     }
 
@@ -168,6 +173,15 @@ impl Runner<'_> {
 
     pub(super) fn run_trial(&self, trial: Trial) -> TestRun {
         let (outcome, notes, overload) = self.play(&trial, None);
+        TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
+    }
+
+    /// Runs one trial, and adds its situations to `coverage` if there is one.
+    pub(super) fn measure_trial(&self, trial: Trial, coverage: Option<&mut Coverage>) -> TestRun {
+        let Some(coverage) = coverage else { return self.run_trial(trial) };
+        let meter = Arc::new(Meter::default());
+        let (outcome, notes, overload) = self.play(&trial, Some(meter.clone()));
+        coverage.add(&meter.coverage());
         TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
     }
 

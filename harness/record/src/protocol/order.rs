@@ -79,6 +79,9 @@ pub struct Order {
     /// Whether the record of a failure must have the values that `labrt::watch!` has shown.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub variables: bool,
+    /// Whether the record of a random test must have the situations that its trials have reached.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub coverage: bool,
 }
 
 impl Order {
@@ -95,6 +98,7 @@ impl Order {
             trials_max: None,
             only_harm: false,
             variables: false,
+            coverage: false,
         }
     }
 

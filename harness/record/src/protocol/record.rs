@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::coverage::Coverage;
 use crate::{Failure, Note, Order, Overload, Variables};
 
 /// The longest record without a picture. The battery shortens a longer failure.
@@ -13,6 +14,8 @@ pub const RECORD_BYTES_MAX: usize = 256 * 1024;
 const PICTURE_BYTES_MAX: usize = 4 << 20;
 /// So may the variables.
 const VARIABLES_BYTES_MAX: usize = 15 << 20;
+/// So may the situations.
+const COVERAGE_BYTES_MAX: usize = 1 << 20;
 const NOTES_MAX: usize = 16;
 
 /// The result of a run. The grader also uses it for a run that the harness did not see to its end.
@@ -115,6 +118,9 @@ pub struct Finding {
     /// The watched variables of a failed trial, if the order asked for them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub variables: Option<Variables>,
+    /// The situations of a random run, if the order asked for them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub coverage: Option<Coverage>,
 }
 
 impl Finding {
@@ -171,7 +177,9 @@ impl Record {
         }
         let picture_bytes_max = if order.picture { PICTURE_BYTES_MAX } else { 0 };
         let variables_bytes_max = if order.variables { VARIABLES_BYTES_MAX } else { 0 };
-        if RECORD_BYTES_MAX + picture_bytes_max + variables_bytes_max < bytes.len() {
+        let coverage_bytes_max = if order.coverage { COVERAGE_BYTES_MAX } else { 0 };
+        let more_bytes_max = picture_bytes_max + variables_bytes_max + coverage_bytes_max;
+        if RECORD_BYTES_MAX + more_bytes_max < bytes.len() {
             return Err(RecordError::Forged(
                 "the process wrote more than a record can have".to_owned(),
             ));
