@@ -11,8 +11,8 @@ use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::points::Grading;
 use crate::reports::progress::Progress;
-use crate::reports::{rates, thousands};
-use crate::results::{self, Entry, FILE, Head, Log, Tally};
+use crate::reports::{rates, situations, thousands};
+use crate::results::{self, Entry, FILE, Head, Log, Reaches, Tally};
 use crate::run::plan::{Run, default_widths};
 use crate::run::pool::in_parallel;
 use crate::run::report::RunReport;
@@ -41,6 +41,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let (battery, head) = open_battery(args, &grading, run_count)?;
     let mut runner = Runner::at_home(grading.file.limits)?;
     runner.trials_max = args.trials;
+    runner.measures_coverage = true;
     let mut head = head.of_share(Some(shard));
     let mut results = Results::open(args, &mut head)?;
 
@@ -95,6 +96,10 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let written = results.log.flush();
 
     let given = args.battery.battery.as_ref().map(|path| path.display().to_string());
+    if args.situations {
+        print::out(situations::list(&results.reaches));
+    }
+    print::out(situations::summary(&results.reaches));
     print::out(rates::text(&results.tally, &tests, &head, given.as_deref(), Some(now)));
     trouble.map_or(Ok(()), Err)?;
     written?;
@@ -172,6 +177,7 @@ pub(crate) fn worst_code(tally: &Tally) -> u8 {
 struct Results {
     log: Log,
     tally: Tally,
+    reaches: Reaches,
     /// How many failures of each kind keep all their files.
     keep: u64,
 }
@@ -194,7 +200,7 @@ impl Results {
         } else {
             Log::begin(&folder, head.clone())?
         };
-        Ok(Results { log, tally, keep: args.keep })
+        Ok(Results { log, tally, reaches: Reaches::new(), keep: args.keep })
     }
 
     /// `again` repeats a run whose output is missing.
@@ -204,6 +210,9 @@ impl Results {
         again: impl Fn(&Run) -> Option<FinishedRun>,
     ) -> Result<(), GradeError> {
         let run = &finished.report;
+        if let Some(coverage) = &finished.coverage {
+            self.reaches.entry(run.test.clone()).or_default().add(coverage, finished.cpu);
+        }
         let is_kept = run.verdict != Verdict::Pass && self.tally.count_like(run) < self.keep;
         let output = match run.clock {
             Clock::Virtual if is_kept => again(&run.run()).map(|run| run.output),

@@ -17,6 +17,7 @@ mod junit;
 pub(crate) mod mixed;
 pub(crate) mod progress;
 pub(crate) mod rates;
+pub(crate) mod situations;
 pub(crate) mod statistics;
 mod student;
 pub(crate) mod terminal;

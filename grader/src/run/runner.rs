@@ -6,6 +6,7 @@ use std::num::NonZeroU32;
 use std::path::Path;
 use std::time::Duration;
 
+use lab_record::coverage::Coverage;
 use lab_record::{Clock, Order, VARIABLE};
 use parking_lot::Mutex;
 use rustix::process::{Resource, Rlimit, setrlimit};
@@ -34,6 +35,8 @@ pub(crate) struct Runner {
     sandbox: Sandbox,
     /// The most trials in a run of a random test.
     pub(crate) trials_max: Option<NonZeroU32>,
+    /// Whether the runs of random tests report their situations.
+    pub(crate) measures_coverage: bool,
     /// The environment of each run. A grading has none, so that no score depends on a variable.
     pub(crate) variables: Vec<(String, String)>,
     watch: Watch,
@@ -60,6 +63,9 @@ pub(crate) struct FinishedRun {
     pub(crate) output: Output,
     /// Whether the same code could get another verdict if it were better optimised.
     pub(crate) may_be_too_slow: bool,
+    /// The situations of a random run, if the runner measures them.
+    pub(crate) coverage: Option<Coverage>,
+    pub(crate) cpu: Duration,
 }
 
 impl Runner {
@@ -72,6 +78,7 @@ impl Runner {
             limits,
             sandbox,
             trials_max: None,
+            measures_coverage: false,
             variables: Vec::new(),
             watch: Watch::start(),
             scratch,
@@ -125,7 +132,8 @@ impl Runner {
             Err(error) => {
                 let ended = EndedRun::default();
                 let report = RunReport::new(run, not_started(run, &error), &ended);
-                Some(FinishedRun { report, output: ended.output, may_be_too_slow: false })
+                let (output, cpu) = (ended.output, Duration::ZERO);
+                Some(FinishedRun { report, output, may_be_too_slow: false, coverage: None, cpu })
             }
         }
     }
@@ -146,6 +154,7 @@ impl Runner {
     fn order(&self, run: &Run, purpose: Purpose) -> Order {
         let mut order = order(run, purpose);
         order.trials_max = self.trials_max;
+        order.coverage = self.measures_coverage;
         order
     }
 
@@ -216,8 +225,15 @@ pub(super) fn order(run: &Run, purpose: Purpose) -> Order {
 
 /// Judges a run. `None` if there is nothing to judge.
 fn finished(run: &Run, order: &Order, ended: EndedRun) -> Option<FinishedRun> {
-    let judgement = judge(run, order, &ended)?;
+    let mut judgement = judge(run, order, &ended)?;
+    let coverage = judgement.record.as_mut().and_then(|record| record.finding.coverage.take());
     let may_be_too_slow = may_be_too_slow(run.clock, &judgement, &ended);
     let report = RunReport::new(run, judgement, &ended);
-    Some(FinishedRun { report, output: ended.output, may_be_too_slow })
+    Some(FinishedRun {
+        report,
+        output: ended.output,
+        may_be_too_slow,
+        coverage,
+        cpu: ended.used.cpu,
+    })
 }

@@ -79,6 +79,10 @@ pub(crate) struct StressArgs {
     #[arg(long, value_name = "N", default_value_t = 5)]
     pub(crate) keep: u64,
 
+    /// List each situation that the random tests have reached, the rarest first, with its cost
+    #[arg(long)]
+    pub(crate) situations: bool,
+
     #[command(flatten)]
     pub(crate) edition: EditionArgs,
 

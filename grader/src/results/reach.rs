@@ -1,0 +1,33 @@
+//! Counts the situations that the random tests of one stress command have reached.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use lab_record::coverage::Coverage;
+
+/// After this many runs without a new situation, a test counts as exhausted.
+const QUIET_RUNS_MIN: u64 = 100;
+
+/// The runs of each random test. No log has these numbers, so they begin again with each command.
+pub(crate) type Reaches = BTreeMap<String, Reach>;
+
+/// The situations of some runs, and their cost.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Reach {
+    pub(crate) coverage: Coverage,
+    pub(crate) cpu: Duration,
+    /// The number of runs since the last one that reached a new situation.
+    pub(crate) quiet_count: u64,
+}
+
+impl Reach {
+    pub(crate) fn add(&mut self, coverage: &Coverage, cpu: Duration) {
+        let new_count = self.coverage.add(coverage);
+        self.quiet_count = if new_count == 0 { self.quiet_count + 1 } else { 0 };
+        self.cpu += cpu;
+    }
+
+    pub(crate) fn is_exhausted(&self) -> bool {
+        QUIET_RUNS_MIN <= self.quiet_count
+    }
+}
