@@ -45,6 +45,8 @@ pub(crate) struct Registry {
     party_by_name: BTreeMap<String, PartyId>,
     ends: Vec<End>,
     end_by_name: BTreeMap<String, EndId>,
+    /// The ends that the crash of each machine will revoke.
+    ends_by_machine: BTreeMap<MachineId, Vec<EndId>>,
     /// Servers that have lost their name. They stay here while a request may still use them: a
     /// timer event must not drop the last handle, because that can run a `Drop` in student code.
     retired: Vec<Arc<Server>>,
@@ -68,6 +70,9 @@ impl Registry {
         let (source, destination) = (self.intern(source), self.intern(destination));
         self.ends.push(End { names, source, destination, enabled: false, machine, revoked: false });
         self.end_by_name.insert(name.into(), id);
+        if let Some(machine) = machine {
+            self.ends_by_machine.entry(machine).or_default().push(id);
+        }
         id
     }
 
@@ -124,8 +129,8 @@ impl Registry {
 
     /// A machine has crashed: its ends send nothing more, and its servers are removed.
     pub(crate) fn revoke(&mut self, machine: MachineId) {
-        for end in &mut self.ends {
-            end.revoked |= end.machine == Some(machine);
+        for EndId(end) in self.ends_by_machine.remove(&machine).unwrap_or_default() {
+            self.ends[end as usize].revoked = true;
         }
         for party in &mut self.parties {
             self.retired.extend(party.server.take_if(|server| server.machine.id() == machine));
