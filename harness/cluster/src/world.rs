@@ -136,6 +136,11 @@ impl World {
         })
     }
 
+    /// The number of steps and phases that the scenario has described so far.
+    pub fn taken_count(&self) -> usize {
+        self.referee.note(|notes| notes.steps.taken.len())
+    }
+
     /// Says what the current step does, before it does it. Further words are added to the first.
     pub fn describe_step(&self, words: &str) {
         self.referee.emit(|| Event::Step(words.to_owned()));
