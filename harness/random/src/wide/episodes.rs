@@ -3,15 +3,14 @@
 use std::time::Duration;
 
 use lab_cluster::{Group, Lab, discard};
-use lab_rules::{counted, servers};
-use labrpc_host::Delay;
+use lab_rules::servers;
 use labrt::thread;
 use rand::{RngExt, SeedableRng};
 
 use super::dimensions::{IDLE_TIME, REPEATS};
 use super::lasting::{lose_majority, lose_minority};
 use super::limits::{draw_count, dwell, has_budget, has_large_requests, round_trip};
-use super::steps::{hold_some_replies, leader_of, say};
+use super::steps::{hold_some_replies, leader_of, repeat_old_requests, say};
 use super::subject::Subject;
 use crate::draw::{Random, millis_up_to, other_than, pick, some};
 
@@ -124,14 +123,6 @@ fn play_one<S: Subject>(
         }
         Episode::Own => subject.own_episode(group, random),
     }
-}
-
-fn repeat_old_requests(lab: &Lab, random: &mut Random) {
-    let spread = millis_up_to(random, 200);
-    let count = lab.network().repeat_copies(Delay::uniform(Duration::ZERO, spread));
-    let requests = counted(count, "old request arrives", "old requests arrive");
-    lab.describe_phase(&format!("{requests} again"));
-    thread::sleep(spread + 4 * round_trip(lab));
 }
 
 /// One fault comes again and again. In between, the servers get either a few requests or hardly

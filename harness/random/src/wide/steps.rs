@@ -1,11 +1,15 @@
 //! Small steps that the episodes of all labs take.
 
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
 
-use lab_cluster::{Group, GroupKind};
-use labrpc_host::Hold;
+use lab_cluster::{Group, GroupKind, World};
+use lab_rules::counted;
+use labrpc_host::{Delay, Hold};
+use labrt::thread;
 
-use super::limits::patience;
+use super::limits::{patience, round_trip};
+use crate::draw::{Random, millis_up_to};
 
 /// Describes the next phase of an episode.
 pub(super) fn say<K: GroupKind>(group: &Group<K>, words: impl AsRef<str>) {
@@ -23,4 +27,13 @@ pub(super) fn hold_some_replies<K: GroupKind>(group: &Group<K>, server: usize) -
         let is_reply = !it.is_request() && it.caller() == Some(server) && it.called().is_some();
         is_reply && count.fetch_add(1, Ordering::Relaxed) < 4
     })
+}
+
+/// Lets the requests that the network has kept arrive again.
+pub(super) fn repeat_old_requests(world: &World, random: &mut Random) {
+    let spread = millis_up_to(random, 200);
+    let count = world.network().repeat_copies(Delay::uniform(Duration::ZERO, spread));
+    let requests = counted(count, "old request arrives", "old requests arrive");
+    world.describe_phase(&format!("{requests} again"));
+    thread::sleep(spread + 4 * round_trip(world));
 }
