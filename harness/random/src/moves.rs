@@ -186,6 +186,10 @@ impl ShardNemesis {
         self.between.reconfigure(pick(random, CHANGES), id, random);
     }
 
+    pub(crate) fn repeat_old_transfers(&self) {
+        self.between.repeat_old_transfers();
+    }
+
     /// Ends all faults. Held messages arrive.
     pub fn heal(&mut self) {
         self.groups.iter_mut().for_each(Nemesis::heal);
@@ -245,10 +249,7 @@ impl Between {
                 cluster.cut(id, other);
             }
             Kind::Hold => self.hold(id, random),
-            Kind::Repeat => {
-                self.say("all earlier requests between groups arrive again");
-                cluster.repeat(&self.recording);
-            }
+            Kind::Repeat => self.repeat_old_transfers(),
             Kind::CutFromController => {
                 let is_alone = random.random_bool(0.5);
                 let cut = if is_alone { vec![server] } else { cluster.group(id).everyone() };
@@ -269,6 +270,11 @@ impl Between {
                 cluster.lose_replies(id, client);
             }
         }
+    }
+
+    fn repeat_old_transfers(&self) {
+        self.say("all earlier requests between groups arrive again");
+        self.cluster.repeat(&self.recording);
     }
 
     fn hold(&mut self, id: GroupId, random: &mut Random) {

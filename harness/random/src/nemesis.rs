@@ -15,9 +15,6 @@ use crate::draw::{Random, millis_up_to, other_than, pick};
 use crate::network::NetworkFaults;
 use crate::plan::{Fault, Step, Target};
 
-/// A step waits at most this long for its occasion. That is enough for an election.
-const OCCASION_LIMIT: Duration = Duration::from_millis(1200);
-
 /// Causes the faults of one group, and remembers them so that it can heal them.
 pub struct Nemesis<K: GroupKind> {
     group: Group<K>,
@@ -27,6 +24,7 @@ pub struct Nemesis<K: GroupKind> {
     stalled: Vec<usize>,
     /// The stalls that go on when the other faults end.
     lasting_stalls: Option<Stalls>,
+    last_target: Option<usize>,
 }
 
 impl<K: GroupKind> Nemesis<K> {
@@ -39,6 +37,7 @@ impl<K: GroupKind> Nemesis<K> {
             down: VecDeque::new(),
             stalled: Vec::new(),
             lasting_stalls: None,
+            last_target: None,
         }
     }
 
@@ -78,6 +77,7 @@ impl<K: GroupKind> Nemesis<K> {
     pub fn take(&mut self, step: &Step, work: impl FnOnce(usize, &mut Random)) {
         let Some((target, mut random)) = self.begin(step) else { return };
         let random = &mut random;
+        self.last_target = Some(target);
         if step.heals {
             self.say("all servers are up and connected");
             self.repair();
@@ -99,8 +99,17 @@ impl<K: GroupKind> Nemesis<K> {
                 self.network.isolate_with_late_replies(target, &step.features.occasions(), random)
             }
             Fault::CutLinks => self.network.cut_links(target, random),
+            Fault::CutLink => self.network.cut_link(target, random),
+            Fault::Slow => self.network.slow_down(random),
             Fault::Hold => self.network.hold(target, &step.features.occasions(), random),
             Fault::Favor => self.network.favor(target, &step.features.occasions(), random),
+            Fault::Succeed => {
+                let leader = self.find(Target::Leader, None, random);
+                if leader != target {
+                    self.network.favor(target, &step.features.occasions(), random);
+                }
+                self.network.partition(vec![leader]);
+            }
             Fault::Release => {
                 self.say("all held messages arrive");
                 self.network.release();
@@ -109,6 +118,7 @@ impl<K: GroupKind> Nemesis<K> {
             Fault::Lose => self.network.lose(random),
             Fault::Crash => self.crash(target, random),
             Fault::CrashAtStep => self.crash_at_step(target, random),
+            Fault::CrashAtSnapshot => self.crash_at_snapshot(target, random),
             Fault::Restart => self.restart(&[target]),
             Fault::RestartAll => self.restart(&self.group.everyone()),
             Fault::Kill => self.kill(target, random),
@@ -124,7 +134,7 @@ impl<K: GroupKind> Nemesis<K> {
             return None;
         }
         let actor =
-            step.occasion.and_then(|it| self.group.wait_for_occasion(it, None, OCCASION_LIMIT));
+            step.occasion.and_then(|it| self.group.wait_for_occasion(it, None, step.patience));
         if !step.delay.is_zero() {
             thread::sleep(step.delay);
         }
@@ -149,7 +159,8 @@ impl<K: GroupKind> Nemesis<K> {
         self.network.release();
     }
 
-    fn repair(&mut self) {
+    /// Starts and connects all servers. Held messages and lasting faults stay.
+    pub(crate) fn repair(&mut self) {
         self.stalled.drain(..).for_each(|server| self.group.stall(server, self.lasting_stalls));
         while let Some(server) = self.down.pop_front() {
             self.start(server);
@@ -180,6 +191,7 @@ impl<K: GroupKind> Nemesis<K> {
             Target::Actor => actor.unwrap_or_else(leader),
             Target::Follower => other_than(random, leader(), self.group.len()),
             Target::FormerLeader => self.group.former_leader().unwrap_or(any),
+            Target::Same => self.last_target.unwrap_or(any),
             Target::Any => any,
         }
     }
@@ -211,6 +223,12 @@ impl<K: GroupKind> Nemesis<K> {
         let after = counted(steps, "step", "steps");
         self.say(format!("server {server} will crash after {after} of its threads"));
         self.group.crash_in_steps(server, steps);
+    }
+
+    fn crash_at_snapshot(&mut self, server: usize, random: &mut Random) {
+        self.mark_down(server, random);
+        self.say(format!("server {server} will crash when it saves a new snapshot"));
+        self.group.crash_at_new_snapshot(server);
     }
 
     fn restart(&mut self, which: &[usize]) {

@@ -119,6 +119,24 @@ impl<K: GroupKind> NetworkFaults<K> {
         }
     }
 
+    pub(crate) fn cut_link(&mut self, server: usize, random: &mut Random) {
+        let peer = other_than(random, server, self.group.len());
+        self.say(format!("the link between servers {server} and {peer} is cut"));
+        self.group.cut(server, peer);
+        self.group.cut(peer, server);
+    }
+
+    pub(crate) fn slow_down(&mut self, random: &mut Random) {
+        let longest = Duration::from_millis(pick(random, &[10, 40, 100]));
+        self.say(format!("messages between servers take up to {}", seconds(longest)));
+        for one in self.group.all() {
+            for other in 0..one {
+                let (one, other) = (self.group.name(one), self.group.name(other));
+                self.group.set_latency(one, other, Delay::uniform(longest / 4, longest));
+            }
+        }
+    }
+
     pub(crate) fn hold(&mut self, server: usize, occasions: &[Occasion], random: &mut Random) {
         let (calls, of_calls) = pick(
             random,

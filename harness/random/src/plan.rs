@@ -8,6 +8,9 @@ use rand::RngExt;
 use crate::conditions::Conditions;
 use crate::draw::{Random, millis_up_to, pick, some};
 
+/// A step waits at most this long for its occasion. That is enough for an election.
+pub(crate) const OCCASION_LIMIT: Duration = Duration::from_millis(1200);
+
 /// The features of a run, so that no step waits for something that cannot happen.
 #[derive(Clone, Copy, Debug)]
 pub struct Features {
@@ -45,8 +48,9 @@ pub struct Plan {
 /// One fault, with its moment and its target.
 #[derive(Clone, Copy, Debug)]
 pub struct Step {
-    /// The step waits for this, and then for `delay`.
+    /// The step waits for this, at most for `patience`, and then for `delay`.
     pub(crate) occasion: Option<Occasion>,
+    pub(crate) patience: Duration,
     pub(crate) delay: Duration,
     /// Whether it first starts and connects all servers.
     pub(crate) heals: bool,
@@ -65,6 +69,8 @@ pub(crate) enum Target {
     Follower,
     /// The server of the occasion, or the leader if there was none.
     Actor,
+    /// The target of the step before.
+    Same,
     Any,
 }
 
@@ -77,15 +83,22 @@ pub(crate) enum Fault {
     /// The target is isolated while replies to it are on their way. They arrive much later.
     IsolateWithLateReplies,
     CutLinks,
+    /// The link between the target and one peer, in both directions.
+    CutLink,
+    /// All messages within the group take tens of milliseconds, so that short moments become longer.
+    Slow,
     /// Some kind of message from or to the target is held for a while.
     Hold,
     /// Only the target's vote requests arrive for a while.
     Favor,
+    /// The leader is isolated, and the target is favored.
+    Succeed,
     Release,
     Duplicate,
     Lose,
     Crash,
     CrashAtStep,
+    CrashAtSnapshot,
     Restart,
     RestartAll,
     Kill,
@@ -168,6 +181,7 @@ impl Plan {
             let occasion = (!random.random_bool(waits_for_time)).then(|| pick(random, &occasions));
             Step {
                 occasion,
+                patience: OCCASION_LIMIT,
                 delay: match occasion {
                     Some(_) => millis_up_to(random, reaction_ms),
                     None if random.random_bool(0.3) => millis_up_to(random, 300),
