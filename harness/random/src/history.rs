@@ -3,10 +3,13 @@
 //! The other servers are a majority without that one, so the history does not depend on its answers.
 //! The requests arrive late, repeated and out of order.
 
+use std::collections::BTreeMap;
+
 use lab_messages::EntryId;
-use rand::RngExt;
+use rand::{RngExt, SeedableRng};
 
 use crate::draw::{Random, pick};
+use crate::fit::Fit;
 
 /// The terms of the entries of a log, from index 1.
 pub(crate) type Log = Vec<u64>;
@@ -21,6 +24,7 @@ pub(crate) fn common_length(one: &[u64], other: &[u64]) -> usize {
     one.iter().zip(other).take_while(|(one, other)| one == other).count()
 }
 
+#[derive(Clone)]
 pub(crate) struct Leader {
     pub(crate) term: u64,
     /// Which of the scripted peers it is.
@@ -57,6 +61,7 @@ pub(crate) enum Event {
     Pause,
 }
 
+#[derive(Clone)]
 pub(crate) struct History {
     /// The last one has committed its whole log, and sends none of the `events`.
     pub(crate) leaders: Vec<Leader>,
@@ -68,20 +73,25 @@ pub(crate) struct History {
 pub(crate) const PEERS: usize = 4;
 /// Terms that far apart are safe from the server's own candidacies.
 pub(crate) const TERM_GAP: u64 = 20;
+/// A history takes the rarest of this many ways to go on.
+const WAYS: usize = 5;
 
 /// How likely each kind of event is in one history.
+#[derive(Clone, Copy)]
 struct Odds {
     election: f64,
     commit: f64,
     snapshot: f64,
     delay: f64,
+    absence: f64,
     repeat: f64,
     crash: f64,
     silence: f64,
+    probe: f64,
 }
 
-struct Generator<'a> {
-    random: &'a mut Random,
+struct Generator {
+    random: Random,
     odds: Odds,
     history: History,
     term: u64,
@@ -93,6 +103,10 @@ struct Generator<'a> {
     follower_term: u64,
     /// The server may have begun a term of its own, and would refuse the last leader.
     is_election_due: bool,
+    /// The server gets no request for now.
+    is_absent: bool,
+    /// How the last request that has arrived has fitted the server.
+    fit: Option<Fit>,
 }
 
 impl History {
@@ -106,9 +120,11 @@ impl History {
     ) -> Self {
         let odds = Odds {
             election: pick(random, &[0.05, 0.15, 0.3]),
-            commit: pick(random, &[0.05, 0.2, 0.5]),
-            snapshot: if has_snapshots { pick(random, &[0.1, 0.3]) } else { 0.0 },
+            commit: pick(random, &[0.05, 0.3, 0.8]),
+            snapshot: if has_snapshots { pick(random, &[0.1, 0.3, 0.6]) } else { 0.0 },
             delay: pick(random, &[0.0, 0.1, 0.4]),
+            absence: pick(random, &[0.0, 0.2, 0.5]),
+            probe: pick(random, &[0.0, 0.3, 0.9]),
             repeat: pick(random, &[0.05, 0.2, 0.4]),
             crash: pick(random, &[0.0, 0.1, 0.3]),
             silence: pick(random, &[0.0, 0.04, 0.15]),
@@ -116,7 +132,7 @@ impl History {
         let history = Self { leaders: Vec::new(), events: Vec::new() };
         let (committed, follower) = (base.clone(), base.clone());
         let mut generator = Generator {
-            random,
+            random: Random::seed_from_u64(random.random()),
             odds,
             history,
             term,
@@ -125,17 +141,52 @@ impl History {
             follower,
             follower_term: term,
             is_election_due: false,
+            is_absent: false,
+            fit: None,
         };
+        let mut counts = BTreeMap::new();
         while generator.history.events.len() < count {
-            generator.go_on();
+            let ways: Vec<_> = (0..WAYS).map(|_| generator.continued(random)).collect();
+            ways.iter().for_each(|way| *counts.entry(way.fit).or_insert(0) += 1);
+            generator = ways.into_iter().min_by_key(|way| counts[&way.fit]).expect("some ways");
         }
         generator.end()
     }
 }
 
-impl Generator<'_> {
+impl Generator {
     fn chance(&mut self, odds: f64) -> bool {
         self.random.random_bool(odds)
+    }
+
+    /// One of the ways in which the history may go on.
+    fn continued(&self, random: &mut Random) -> Self {
+        let mut way = Self {
+            random: Random::seed_from_u64(random.random()),
+            history: self.history.clone(),
+            committed: self.committed.clone(),
+            sent: self.sent.clone(),
+            follower: self.follower.clone(),
+            fit: None,
+            ..*self
+        };
+        if way.chance(way.odds.absence) {
+            way.go_on_without_server();
+        }
+        way.go_on();
+        way
+    }
+
+    /// The server misses some steps, so it falls behind by entries, commits and whole terms.
+    fn go_on_without_server(&mut self) {
+        self.is_absent = true;
+        if self.chance(0.5) {
+            self.hold_election();
+        }
+        for _ in 0..pick(&mut self.random, &[1, 2, 5]) {
+            self.go_on();
+        }
+        self.is_absent = false;
     }
 
     fn go_on(&mut self) {
@@ -145,8 +196,9 @@ impl Generator<'_> {
         {
             self.hold_election();
         } else if self.chance(self.odds.repeat) {
-            let recent = pick(self.random, &[4, 12, usize::MAX]);
-            let request = pick(self.random, &self.sent[self.sent.len().saturating_sub(recent)..]);
+            let recent = pick(&mut self.random, &[4, 12, usize::MAX]);
+            let request =
+                pick(&mut self.random, &self.sent[self.sent.len().saturating_sub(recent)..]);
             self.deliver(request);
         } else {
             self.lead();
@@ -159,7 +211,7 @@ impl Generator<'_> {
         let logs = recent
             .chain([&self.committed])
             .filter(|log| log.starts_with(&self.committed[..shortest]));
-        let log = pick(self.random, &logs.collect::<Vec<_>>());
+        let log = pick(&mut self.random, &logs.collect::<Vec<_>>());
         let is_whole = self.random.random_bool(0.5);
         log[..if is_whole { log.len() } else { self.random.random_range(shortest..=log.len()) }]
             .to_vec()
@@ -167,18 +219,19 @@ impl Generator<'_> {
 
     fn hold_election(&mut self) {
         let least = if std::mem::take(&mut self.is_election_due) { TERM_GAP } else { 1 };
-        self.term += pick(self.random, &[least, TERM_GAP]);
+        self.term += pick(&mut self.random, &[least, TERM_GAP]);
         let (term, first) = (self.term, self.random.random_range(0..PEERS));
         let count = self.random.random_range(1..=PEERS);
         // In some terms, none of the candidates wins.
         let winner = self.random.random_range(0..=count);
         for number in 0..count {
             let peer = (first + number) % PEERS;
-            let lag = if number == winner { 0 } else { pick(self.random, &[0, 0, 2]) };
+            let lag = if number == winner { 0 } else { pick(&mut self.random, &[0, 0, 2]) };
             let log = self.some_log(self.committed.len().saturating_sub(lag));
             self.send(Request::Vote { term, peer, last: entry_at(&log, log.len()) });
             if number == winner {
-                let commit = self.committed.len().saturating_sub(pick(self.random, &[0, 0, 1, 3]));
+                let commit =
+                    self.committed.len().saturating_sub(pick(&mut self.random, &[0, 0, 1, 3]));
                 self.history.leaders.push(Leader { term, peer, log, commit });
             }
         }
@@ -190,7 +243,7 @@ impl Generator<'_> {
         let leader = newest.saturating_sub(usize::from(self.chance(0.15)));
         let (commits, sends_snapshot) =
             (self.chance(self.odds.commit), self.chance(self.odds.snapshot));
-        let random = &mut *self.random;
+        let random = &mut self.random;
         let Leader { term, log, commit, .. } = &mut self.history.leaders[leader];
         log.resize(log.len() + pick(random, &[0, 0, 1, 1, 2, 5]), *term);
         if leader == newest
@@ -203,7 +256,8 @@ impl Generator<'_> {
         let matching = common_length(log, &self.follower);
         if sends_snapshot && 0 < *commit {
             let recent = commit.saturating_sub(pick(random, &[0, 0, 1, 2, 6]));
-            let last = pick(random, &[recent, recent, matching + 1]).clamp(1, *commit);
+            let within = random.random_range(matching..=self.follower.len());
+            let last = pick(random, &[recent, recent, matching + 1, within]).clamp(1, *commit);
             return self.send(Request::Snapshot { leader, last });
         }
         let near = random.random_range(matching.saturating_sub(4)..=log.len());
@@ -226,11 +280,21 @@ impl Generator<'_> {
     }
 
     fn deliver(&mut self, request: Request) {
+        if self.is_absent {
+            return;
+        }
+        let fit = Fit::of(request, &self.history.leaders, self.follower_term, &self.follower);
+        self.fit = Some(fit);
         self.follow(request);
         let mut events = vec![Event::Arrives(request)];
         let is_vote = matches!(request, Request::Vote { .. });
-        if self.chance(self.odds.crash) || (is_vote && self.chance(self.odds.crash)) {
-            if self.chance(0.3) {
+        if fit.removes_entries() && self.chance(self.odds.probe) {
+            // A candidate shows its log, before the next request can mend it.
+            events.extend(self.chance(0.5).then_some(Event::Restart));
+            events.push(Event::Silence);
+            self.is_election_due = true;
+        } else if self.chance(self.odds.crash) || (is_vote && self.chance(self.odds.crash)) {
+            if self.chance(0.5) {
                 events = vec![Event::ArrivesAtCrash(request, self.random.random_range(1..=30))];
             } else {
                 events.push(Event::Restart);

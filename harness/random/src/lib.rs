@@ -17,6 +17,7 @@
 mod conditions;
 mod delays;
 mod draw;
+mod fit;
 mod history;
 mod model;
 mod moves;

@@ -65,6 +65,7 @@ impl Play<'_> {
                 ));
                 script.crash_in_steps(server, steps);
                 self.send(request);
+                script.sleep_ms(1); // The steps may be those of its applier.
                 self.restart();
                 self.send(request);
             }

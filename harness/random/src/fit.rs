@@ -1,0 +1,62 @@
+//! How a request of a history fits the server that gets it. A history prefers the rare fits.
+
+use std::cmp::Ordering;
+
+use crate::history::{Leader, Request, common_length, entry_at};
+
+/// The comparisons that Figure 2 and Figure 13 make between a request and the state of its receiver.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Fit {
+    Vote {
+        term: Ordering,
+        last_term: Ordering,
+        last_index: Ordering,
+    },
+    /// A request of a former leader.
+    Stale,
+    Entries {
+        is_snapshot: bool,
+        is_new_term: bool,
+        /// Whether the log has the entry before the first one, and the last one.
+        has_prev: bool,
+        has_last: bool,
+        /// The last index of the request against that of the log.
+        last_index: Ordering,
+        /// The terms of the first two entries that differ.
+        conflict: Option<Ordering>,
+    },
+}
+
+impl Fit {
+    /// The server is in `term`, and has `log`.
+    pub(crate) fn of(request: Request, leaders: &[Leader], term: u64, log: &[u64]) -> Self {
+        let (leader, prev, last) = match request {
+            Request::Vote { term: asked, last, .. } => {
+                let own = entry_at(log, log.len());
+                return Self::Vote {
+                    term: asked.cmp(&term),
+                    last_term: last.term.cmp(&own.term),
+                    last_index: last.index.cmp(&own.index),
+                };
+            }
+            Request::Append { leader, prev, last, .. } => (&leaders[leader], prev, last),
+            Request::Snapshot { leader, last } => (&leaders[leader], 0, last),
+        };
+        if leader.term < term {
+            return Self::Stale;
+        }
+        let common = common_length(&leader.log, log);
+        Self::Entries {
+            is_snapshot: matches!(request, Request::Snapshot { .. }),
+            is_new_term: term < leader.term,
+            has_prev: prev <= common,
+            has_last: last <= common,
+            last_index: last.cmp(&log.len()),
+            conflict: leader.log.get(common).zip(log.get(common)).map(|(sent, own)| sent.cmp(own)),
+        }
+    }
+
+    pub(crate) fn removes_entries(self) -> bool {
+        matches!(self, Self::Entries { has_prev: true, has_last: false, conflict: Some(_), .. })
+    }
+}
