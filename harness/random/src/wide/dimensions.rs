@@ -22,6 +22,7 @@ pub static ALL: &[&Dimension] = &[
     &COMMAND_GAP,
     &SNAPSHOT_INTERVAL,
     &SNAPSHOT_LAG,
+    &UNEVEN_SNAPSHOTS,
     &DELIVERY_TIME,
     &BUSY_TIME,
     &SNAPSHOT_LIMIT,
@@ -152,10 +153,20 @@ pub static BUSY_TIME: Dimension = Dimension {
     words: |millis| format!("a service that is busy for {:?}", Duration::from_millis(millis)),
 };
 
+/// With 1, only the service of server 0 makes snapshots. So a follower can be ahead of its leader.
+pub static UNEVEN_SNAPSHOTS: Dimension = Dimension {
+    name: "uneven snapshots",
+    values: &[(0, 70), (1, 30)],
+    words: |is_uneven| {
+        let who = if is_uneven == 0 { "all services make" } else { "only server 0 makes" };
+        format!("{who} snapshots")
+    },
+};
+
 /// In bytes; 0 means no snapshots.
 pub static SNAPSHOT_LIMIT: Dimension = Dimension {
     name: "snapshot limit",
-    values: &[(0, 25), (1000, 50), (1, 15), (10_000, 10)],
+    values: &[(0, 20), (1000, 35), (1, 12), (3000, 25), (10_000, 8)],
     words: |bytes| match bytes {
         0 => "no snapshots".to_owned(),
         _ => format!("snapshots above {}", counted(bytes, "byte", "bytes")),

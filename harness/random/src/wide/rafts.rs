@@ -10,7 +10,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::dimensions::{
     BATCH, BUSY_TIME, COMMAND_GAP, DELIVERY_TIME, SERVERS, SIZE, SLOW_REPLY, SNAPSHOT_INTERVAL,
-    SNAPSHOT_LAG, TEXT,
+    SNAPSHOT_LAG, TEXT, UNEVEN_SNAPSHOTS,
 };
 use super::episodes::play;
 use super::limits::{self, draw_count, dwell, has_budget, has_large_requests, set_latency};
@@ -28,7 +28,8 @@ const LARGE_COMMANDS_MAX: u32 = 1;
 /// One trial of a cluster of Rafts.
 pub fn run_rafts(lab: &Lab) {
     let entries = lab.draw(&SNAPSHOT_INTERVAL);
-    let snapshots = (0 < entries).then_some(Interval { entries, only: None });
+    let snapshots = (0 < entries)
+        .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });
     let cluster = lab.cluster_with(lab.draw(&SERVERS) as usize, Net::Reliable, snapshots);
     let lag = ServiceLag {
         delivery_time: Duration::from_millis(lab.draw(&DELIVERY_TIME)),
@@ -245,7 +246,9 @@ impl Subject for RaftSubject {
     }
 
     fn check_logs(&self, cluster: &Cluster, connected: &[usize]) {
-        let Some(Interval { entries, .. }) = self.snapshots else { return };
+        let Some(Interval { entries, only }) = self.snapshots else { return };
+        let mut connected = connected.to_vec();
+        connected.retain(|server| only.is_none_or(|only| only == *server));
         if !has_large_requests(cluster) {
             // After a restart, the service forgets the snapshots that it has not handed over.
             let kept_count = 2 * (entries + self.lag.snapshot_entries) as usize;
@@ -254,7 +257,7 @@ impl Subject for RaftSubject {
                 format!("with a snapshot after every {}", counted(entries, "entry", "entries"));
             limits::check_logs(
                 cluster,
-                connected,
+                &connected,
                 most,
                 self.patience(),
                 Breach::LOG_TOO_LARGE,
