@@ -13,6 +13,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::dimensions::{BATCH, CLERKS, KEYS, SIZE, TEXT};
 use super::limits::{draw_count, has_budget, has_large_requests, round_trip};
+use super::subject::{Clerk, Request, Work};
 use crate::draw::{Random, millis_up_to, pick};
 
 /// The keys that all clients share. In a sharded service they are in three shards.
@@ -76,6 +77,8 @@ pub(super) struct Clients {
     lab: Lab,
     make: Box<dyn Fn() -> Client>,
     texts: Texts,
+    /// The key that the clients of a scene mostly use.
+    focus: &'static str,
     regulars: Vec<Client>,
     working: Vec<Background>,
     stop: Flag,
@@ -93,6 +96,7 @@ impl Clients {
             lab: lab.clone(),
             make: Box::new(make),
             texts: Texts { shared_keys, is_unusual, write_count: Arc::default() },
+            focus: shared_keys[0],
             regulars: Vec::new(),
             working: Vec::new(),
             stop: Flag::default(),
@@ -151,6 +155,34 @@ impl Clients {
         self.stop.set();
         let working = std::mem::take(&mut self.working);
         self.finish(working, limit);
+    }
+
+    pub(super) fn focus_on(&mut self, key: &'static str) {
+        self.focus = key;
+    }
+
+    /// Starts a client of a scene, and returns its number.
+    pub(super) fn start(&mut self, clerk: Clerk, work: Work) -> usize {
+        let client = if clerk == Clerk::Regular { self.take() } else { (self.make)() };
+        let (number, texts, lab) = (client.number, self.texts.clone(), self.lab.clone());
+        let other = lab.with_random(|random| pick(random, &texts.shared_keys));
+        let key = if lab.chance(900) { self.focus } else { other };
+        self.working.push(Background::start(client, "the operation", move |client| {
+            work(&mut |request| match request {
+                Request::Read => drop(client.get(key)),
+                // A put hides the writes before it, but keeps the value short.
+                Request::Write if lab.chance(50) => client.put(key, &texts.unique_value(client)),
+                Request::Write => client.append(key, &texts.unique_value(client)),
+            });
+        }));
+        number
+    }
+
+    /// The number of clients that still work. The others are free for more work.
+    pub(super) fn busy_count(&mut self, limit: Duration) -> usize {
+        let done = self.working.extract_if(.., |work| work.is_done()).collect();
+        self.finish(done, limit);
+        self.working.len()
     }
 
     /// Starts an append of `client` to `key`, and then a read.

@@ -8,11 +8,11 @@ use labrt::thread::{self, JoinHandle};
 use rand::{RngExt, SeedableRng};
 
 use super::dimensions::{CONFIGURATIONS, FIRST_ID, MEMBERS, SERVERS};
-use super::episodes::play;
 use super::lasting::OUTAGE_MAX;
 use super::limits::{has_budget, patience, set_latency};
 use super::steps::say;
-use super::subject::Subject;
+use super::subject::{Clerk, Request, Subject, Work};
+use super::trial::Trial;
 use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
 
@@ -22,20 +22,14 @@ const REQUESTS_MAX: u64 = 1200;
 
 /// One trial of a controller.
 pub fn run_controller(lab: &Lab) {
-    let cluster = lab.ctrler_cluster(lab.draw(&SERVERS) as usize, Net::Reliable);
+    let trial = Trial::draw(lab);
+    let cluster = lab.ctrler_cluster(trial.size(lab, &SERVERS) as usize, Net::Reliable);
     set_latency(lab);
-    let owner = |number: u64| {
-        // The IDs of the two clients alternate, and are far enough apart to share their low bits.
-        let ids = (0..lab.draw(&MEMBERS)).map(|group| lab.draw(&FIRST_ID) + 128 * group + number);
-        Owner {
-            admin: cluster.admin(),
-            members: Vec::new(),
-            strangers: ids.collect(),
-            request_count: 0,
-        }
-    };
-    let (first, resting) = (owner(0), Some(owner(1)));
-    play(lab, &mut Controller { cluster, first, resting, working: None, stop: Flag::default() });
+    trial.size(lab, &MEMBERS);
+    let (first, resting) = (Owner::new(&cluster, 0), Some(Owner::new(&cluster, 1)));
+    let (working, stop, guests, busy_guests) = Default::default();
+    trial
+        .play(lab, &mut Controller { cluster, first, resting, working, stop, guests, busy_guests });
 }
 
 /// A client with its own groups, so it knows which of them are members.
@@ -47,6 +41,27 @@ struct Owner {
 }
 
 impl Owner {
+    /// The IDs of the clients alternate, and are far enough apart to share their low bits.
+    fn new(cluster: &CtrlerCluster, number: u64) -> Self {
+        let id = |group| cluster.draw(&FIRST_ID) + 128 * group + number;
+        let strangers = (0..cluster.draw(&MEMBERS)).map(id).collect();
+        Self { admin: cluster.admin(), members: Vec::new(), strangers, request_count: 0 }
+    }
+
+    /// Makes a join, a leave or a move.
+    fn change(&mut self, random: &mut Random) {
+        let Self { admin, members, strangers, .. } = self;
+        match random.random_range(0..3) {
+            0 if !members.is_empty() => {
+                admin.move_shard(random.random_range(0..SHARD_COUNT), pick(random, members));
+            }
+            kind if members.is_empty() || (kind == 1 && !strangers.is_empty()) => {
+                admin.join(&transfer(strangers, members, random));
+            }
+            _ => admin.leave(&transfer(members, strangers, random)),
+        }
+    }
+
     fn request(&mut self, random: &mut Random) {
         let Self { admin, members, strangers, request_count } = self;
         *request_count += 1;
@@ -77,6 +92,9 @@ struct Controller {
     resting: Option<Owner>,
     working: Option<JoinHandle<Owner>>,
     stop: Flag,
+    /// The clients of the scenes: those that are free, and those that work.
+    guests: Vec<Owner>,
+    busy_guests: Vec<(Flag, JoinHandle<Owner>)>,
 }
 
 impl Subject for Controller {
@@ -110,6 +128,8 @@ impl Subject for Controller {
         if let Some(working) = self.working.take() {
             self.resting = Some(working.join().expect("a client ends"));
         }
+        let ended = self.busy_guests.drain(..).map(|(_, it)| it.join().expect("a client ends"));
+        self.guests.extend(ended);
     }
 
     fn check_progress(&mut self, cluster: &CtrlerCluster, _: &[usize], random: &mut Random) {
@@ -141,6 +161,34 @@ impl Subject for Controller {
         self.check_batch(cluster, &cluster.everyone(), random);
         say(cluster, format!("the replies to {name} arrive again"));
         cluster.network().mend_all();
+    }
+
+    fn start_client(&mut self, clerk: Clerk, work: Work) -> Option<usize> {
+        let (cluster, number) = (&self.cluster, 2 + self.busy_guests.len() as u64);
+        let mut owner = self.guests.pop().unwrap_or_else(|| Owner::new(cluster, number));
+        if clerk == Clerk::New {
+            owner.admin = cluster.admin();
+        }
+        owner.admin.limit = patience(cluster) + OUTAGE_MAX;
+        let (client, is_done) = (owner.admin.number, Flag::default());
+        let (mut random, done) =
+            (Random::seed_from_u64(cluster.random(0..u64::MAX)), is_done.clone());
+        let working = thread::spawn(move || {
+            work(&mut |request| match request {
+                Request::Read => drop(owner.admin.query(None)),
+                Request::Write => owner.change(&mut random),
+            });
+            done.set();
+            owner
+        });
+        self.busy_guests.push((is_done, working));
+        Some(client)
+    }
+
+    fn busy_count(&mut self) -> usize {
+        let done = self.busy_guests.extract_if(.., |(is_done, _)| is_done.is_set());
+        self.guests.extend(done.map(|(_, it)| it.join().expect("a client ends")));
+        self.busy_guests.len()
     }
 
     fn check_all(&mut self, _: &mut Random) {

@@ -12,10 +12,10 @@ use super::dimensions::{
     BATCH, BUSY_TIME, COMMAND_GAP, DELIVERY_TIME, SERVERS, SIZE, SLOW_REPLY, SNAPSHOT_INTERVAL,
     SNAPSHOT_LAG, TEXT, UNEVEN_SNAPSHOTS,
 };
-use super::episodes::play;
 use super::limits::{self, draw_count, dwell, has_budget, has_large_requests, set_latency};
 use super::steps::{leader_of, say};
-use super::subject::Subject;
+use super::subject::{Clerk, Request, Subject, Work};
+use super::trial::Trial;
 use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
 
@@ -27,10 +27,11 @@ const LARGE_COMMANDS_MAX: u32 = 1;
 
 /// One trial of a cluster of Rafts.
 pub fn run_rafts(lab: &Lab) {
+    let trial = Trial::draw(lab);
     let entries = lab.draw(&SNAPSHOT_INTERVAL);
     let snapshots = (0 < entries)
         .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });
-    let cluster = lab.cluster_with(lab.draw(&SERVERS) as usize, Net::Reliable, snapshots);
+    let cluster = lab.cluster_with(trial.size(lab, &SERVERS) as usize, Net::Reliable, snapshots);
     let lag = ServiceLag {
         delivery_time: Duration::from_millis(lab.draw(&DELIVERY_TIME)),
         snapshot_entries: snapshots.map_or(0, |_| lab.draw(&SNAPSHOT_LAG)),
@@ -38,9 +39,9 @@ pub fn run_rafts(lab: &Lab) {
     cluster.set_service_lag(lag);
     cluster.network().set_long_delays(lab.chance(300));
     set_latency(lab);
-    lab.draw(&SIZE);
+    trial.size(lab, &SIZE);
     let (stop, large_count, given_count) = (Flag::default(), 0, 0);
-    play(lab, &mut RaftSubject { cluster, snapshots, lag, stop, large_count, given_count });
+    trial.play(lab, &mut RaftSubject { cluster, snapshots, lag, stop, large_count, given_count });
 }
 
 struct RaftSubject {
@@ -279,6 +280,40 @@ impl Subject for RaftSubject {
             2 => self.lone_command(random),
             _ => self.lost_batch(random),
         }
+    }
+
+    /// Raft has no reads. A write gives one command to each leader, and takes about as long as a commit.
+    fn start_client(&mut self, _: Clerk, work: Work) -> Option<usize> {
+        let (cluster, stop) = (self.cluster.clone(), self.stop.clone());
+        thread::spawn(move || {
+            work(&mut |request| {
+                if request == Request::Write && !stop.is_set() {
+                    Self::give(&cluster, &cluster.random_command());
+                    thread::sleep(cluster.with_random(|random| millis_up_to(random, 30)));
+                }
+            });
+        });
+        None
+    }
+
+    fn busy_count(&mut self) -> usize {
+        0
+    }
+
+    fn disturb(&mut self, cluster: &Cluster, server: usize, random: &mut Random) {
+        let time = Duration::from_millis(random.random_range(0..3000));
+        let words = format!("the service of server {server} is busy for {}", seconds(time));
+        cluster.describe_step(&words);
+        cluster.keep_service_busy(server, time);
+    }
+
+    fn check_followers(&self) {
+        self.cluster.check_catches_up_in_silence(self.patience());
+    }
+
+    fn open_scene(&mut self, _: &mut Random) -> Cluster {
+        self.stop = Flag::default();
+        self.cluster.clone()
     }
 
     fn check_all(&mut self, random: &mut Random) {

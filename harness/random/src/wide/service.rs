@@ -6,22 +6,25 @@ use lab_cluster::{Kv, KvCluster, KvSetup, Lab};
 use labrt::thread;
 use labrt_host::{Clock, clock};
 use rand::RngExt;
+use rand::seq::IndexedRandom;
 
 use super::clients::Clients;
-use super::dimensions::SERVERS;
-use super::episodes::play;
+use super::dimensions::{SERVERS, SIZE};
 use super::lasting::{OUTAGE_MAX, fault_time};
 use super::limits::{
     check_service_logs, dwell, latency, patience, round_trip, set_latency, snapshot_above,
 };
 use super::steps::{leader_of, say};
-use super::subject::Subject;
+use super::subject::{Clerk, Subject, Work};
+use super::trial::Trial;
 use crate::Features;
 use crate::draw::{Random, pick};
 
 /// One trial of a key/value service.
 pub fn run_service(lab: &Lab) {
-    let (servers, snapshot_above) = (lab.draw(&SERVERS) as usize, snapshot_above(lab));
+    let trial = Trial::draw(lab);
+    trial.size(lab, &SIZE);
+    let (servers, snapshot_above) = (trial.size(lab, &SERVERS) as usize, snapshot_above(lab));
     let cluster = lab.kv_cluster(KvSetup { servers, snapshot_above, ..KvSetup::BASIC });
     set_latency(lab);
     let served = cluster.clone();
@@ -35,7 +38,7 @@ pub fn run_service(lab: &Lab) {
         }
         client
     });
-    play(lab, &mut Service { cluster, clients });
+    trial.play(lab, &mut Service { cluster, clients });
 }
 
 struct Service {
@@ -101,6 +104,22 @@ impl Subject for Service {
         cluster.network().mend_all();
         cluster.connect_client(number, &cluster.everyone());
         self.clients.finish(vec![waiting], patience(cluster));
+    }
+
+    fn start_client(&mut self, clerk: Clerk, work: Work) -> Option<usize> {
+        Some(self.clients.start(clerk, work))
+    }
+
+    fn busy_count(&mut self) -> usize {
+        self.clients.busy_count(patience(&self.cluster))
+    }
+
+    fn disturb(&mut self, cluster: &KvCluster, server: usize, random: &mut Random) {
+        let Some(client) = self.clients.working_numbers().choose(random).copied() else { return };
+        cluster.describe_step(&format!("client {client} reaches only server {server}"));
+        for other in cluster.all_but(server) {
+            cluster.network().cut(&format!("client {client}"), cluster.name(other));
+        }
     }
 
     fn check_all(&mut self, random: &mut Random) {

@@ -3,26 +3,30 @@
 use std::time::Duration;
 
 use lab_cluster::{A, Lab, Net, ShardGroup, ShardKv, ShardedSetup};
+use lab_rules::seconds;
 use labapi::GroupId;
 use rand::RngExt;
 
 use super::clients::Clients;
-use super::dimensions::{GROUP_SIZE, GROUPS, UNEVEN_GROUPS};
-use super::episodes::play;
+use super::dimensions::{GROUP_SIZE, GROUPS, SIZE, UNEVEN_GROUPS};
 use super::limits::{check_service_logs, round_trip, set_latency, snapshot_above};
 use super::shard_episodes::{self, leave_and_return};
+use super::shard_scenes;
 use super::shards::Shards;
 use super::steps::say;
-use super::subject::Subject;
-use crate::draw::{Random, pick};
+use super::subject::{Clerk, Subject, Work};
+use super::trial::Trial;
+use crate::draw::{Random, millis_up_to, pick};
 use crate::{Conditions, Features, MoveStep, ShardNemesis};
 
 /// One trial of a sharded service.
 pub fn run_shards(lab: &Lab) {
-    let (groups, servers) = (lab.draw(&GROUPS) as usize, lab.draw(&GROUP_SIZE) as usize);
+    let trial = Trial::draw(lab);
+    trial.size(lab, &SIZE);
+    let [groups, servers, more] =
+        [&GROUPS, &GROUP_SIZE, &UNEVEN_GROUPS].map(|it| trial.size(lab, it) as usize);
     let setup =
         ShardedSetup { groups, servers, snapshot_above: snapshot_above(lab), net: Net::Reliable };
-    let more = lab.draw(&UNEVEN_GROUPS) as usize;
     let sizes: Vec<usize> = (0..groups).map(|place| servers + more * (place % 2)).collect();
     let cluster = lab.sharded_cluster_of(setup, &sizes);
     set_latency(lab);
@@ -37,8 +41,8 @@ pub fn run_shards(lab: &Lab) {
     let served = cluster.clone();
     let clients = Clients::new(lab, move || served.client());
     let nemesis = ShardNemesis::new(&cluster, Vec::new(), &clients.shared_keys());
-    let mut shards = Shards { cluster, clients, nemesis };
-    play(lab, &mut shards);
+    let mut shards = Shards { cluster, clients, nemesis, scene: None };
+    trial.play(lab, &mut shards);
     if ends_empty && lab.begin_step().is_none() {
         leave_and_return(&mut shards);
     }
@@ -108,6 +112,47 @@ impl Subject for Shards {
 
     fn own_episode(&mut self, group: &ShardGroup, random: &mut Random) {
         shard_episodes::play_one(self, group, random);
+    }
+
+    fn start_client(&mut self, clerk: Clerk, work: Work) -> Option<usize> {
+        Some(self.clients.start(clerk, work))
+    }
+
+    fn busy_count(&mut self) -> usize {
+        self.clients.busy_count(self.patience())
+    }
+
+    fn disturb(&mut self, group: &ShardGroup, server: usize, random: &mut Random) {
+        if random.random_bool(0.5) {
+            let words = format!("the controller does not answer server {server}");
+            group.describe_step(&group.with_label(&words));
+            self.cluster.cut_from_controller(group.gid(), &[server]);
+        } else {
+            let delay = millis_up_to(random, 600);
+            group.describe_step(&format!("the answers of the controller take {}", seconds(delay)));
+            self.cluster.delay_controller(delay);
+        }
+    }
+
+    fn open_scene(&mut self, random: &mut Random) -> ShardGroup {
+        shard_scenes::open(self, random)
+    }
+
+    fn begin_beat(&mut self, random: &mut Random) {
+        shard_scenes::begin_beat(self, random);
+    }
+
+    fn keep_scene(&self) {
+        self.cluster.mend();
+        shard_scenes::keep(self);
+    }
+
+    fn repeat_old_transfers(&self) {
+        self.nemesis.repeat_old_transfers();
+    }
+
+    fn close_scene(&mut self) {
+        shard_scenes::clear(self);
     }
 
     /// A group that is stuck in an old move cannot take part in a last move of all shards.

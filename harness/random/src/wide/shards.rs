@@ -17,6 +17,27 @@ pub(super) struct Shards {
     pub(super) cluster: ShardedCluster,
     pub(super) clients: Clients,
     pub(super) nemesis: ShardNemesis,
+    pub(super) scene: Option<MoveScene>,
+}
+
+/// The shard of `key` moves between group `id`, which the scene is about, and its `partner`.
+#[derive(Clone, Copy)]
+pub(super) struct MoveScene {
+    pub(super) key: &'static str,
+    pub(super) id: GroupId,
+    pub(super) partner: GroupId,
+    pub(super) obstacle: Option<Obstacle>,
+}
+
+/// The reason why a move stays open.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Obstacle {
+    Cut,
+    /// Only the messages from the partner are lost.
+    Deaf,
+    /// Only the messages to the partner are lost.
+    Mute,
+    PartnerDown,
 }
 
 impl Shards {

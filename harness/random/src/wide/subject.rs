@@ -4,6 +4,23 @@ use lab_cluster::{Group, GroupKind};
 
 use crate::{Features, Nemesis, Plan, Random};
 
+/// A request of a client in a scene. The lab chooses the operation.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Request {
+    Read,
+    Write,
+}
+
+/// The work of a client. It gets a function that makes one request, and waits for the answer.
+pub(super) type Work = Box<dyn FnOnce(&mut dyn FnMut(Request)) + Send>;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Clerk {
+    /// It remembers a leader and a configuration, which may be old ones.
+    Regular,
+    New,
+}
+
 /// The servers under test, with their clients.
 pub(super) trait Subject {
     type Kind: GroupKind;
@@ -54,6 +71,36 @@ pub(super) trait Subject {
 
     /// An episode that only this lab has. It ends all its faults.
     fn own_episode(&mut self, group: &Group<Self::Kind>, random: &mut Random);
+
+    /// Starts a client in the background, until [`Subject::end_work`]. Returns its number, if the lab
+    /// has clients.
+    fn start_client(&mut self, clerk: Clerk, work: Work) -> Option<usize>;
+
+    /// The number of those clients that have not ended yet.
+    fn busy_count(&mut self) -> usize;
+
+    /// A fault of `server` that only this lab has. It ends with the cuts of the network.
+    fn disturb(&mut self, _: &Group<Self::Kind>, _server: usize, _: &mut Random) {}
+
+    /// All servers must catch up without new requests. All faults have ended.
+    fn check_followers(&self) {}
+
+    /// Chooses the group of a scene, and may begin a move that stays open.
+    fn open_scene(&mut self, random: &mut Random) -> Group<Self::Kind> {
+        self.choose_group(random)
+    }
+
+    /// A beat begins, and the lab may add a move.
+    fn begin_beat(&mut self, _: &mut Random) {}
+
+    /// All cuts have just ended, but those that keep a move open must stay.
+    fn keep_scene(&self) {}
+
+    /// Lets the earlier requests between groups arrive again.
+    fn repeat_old_transfers(&self) {}
+
+    /// Lets all moves finish.
+    fn close_scene(&mut self) {}
 
     /// Checks everything that the trial has written. All servers are connected.
     fn check_all(&mut self, random: &mut Random);

@@ -1,0 +1,162 @@
+//! The habits of clients in a scene. They are the same for every lab.
+
+use std::time::Duration;
+
+use lab_cluster::{Group, GroupKind};
+use lab_rules::Occasion;
+use labrt::channel::unbounded;
+use labrt::thread;
+use labrt_host::now;
+use rand::{RngExt, SeedableRng};
+
+use super::subject::{Clerk, Request, Subject};
+use crate::draw::{Random, pick};
+
+/// A client that waits tries again and again, which costs time. So no others join this many.
+const WAITING_MAX: usize = 3;
+/// A client waits at most this long for a new leader.
+const ELECTION_TIME: Duration = Duration::from_millis(1500);
+/// The length of a quiet time. A log that grows all the time exceeds its limit by then.
+pub(super) const LULL: Duration = Duration::from_secs(10);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Habit {
+    Nobody,
+    /// One write.
+    Writer,
+    /// Writes without a pause.
+    Burst,
+    /// Two clients read and write without a pause.
+    Rivals,
+    /// Reads and writes with pauses, for as long as an election takes.
+    Steady,
+    /// The same with reads only.
+    Reader,
+    /// A new client writes at the next leader. Then one that knew the last leader reads at once.
+    Handover,
+    /// The replies to a write are lost, while another client writes.
+    Unanswered,
+    /// Reads through a whole quiet time.
+    Poller,
+}
+
+pub(super) const HABITS: &[Habit] = &[
+    Habit::Nobody,
+    Habit::Writer,
+    Habit::Writer,
+    Habit::Burst,
+    Habit::Burst,
+    Habit::Rivals,
+    Habit::Steady,
+    Habit::Reader,
+    Habit::Handover,
+    Habit::Handover,
+    Habit::Handover,
+    Habit::Unanswered,
+];
+
+/// Starts clients with `habit`. They end by themselves when their requests do.
+pub(super) fn begin<S: Subject>(
+    habit: Habit,
+    subject: &mut S,
+    group: &Group<S::Kind>,
+    random: &mut Random,
+) {
+    if habit == Habit::Nobody || WAITING_MAX <= subject.busy_count() {
+        return;
+    }
+    let (count, clerk) =
+        (pick(random, &[2, 4, 8, 24]), pick(random, &[Clerk::Regular, Clerk::New]));
+    let mut start = |clerk, words: &str, pace: Pace| {
+        let random = Random::seed_from_u64(random.random());
+        let number = subject.start_client(clerk, Box::new(move |ask| pace.keep(ask, random)));
+        describe(group, number, words);
+        number
+    };
+    let at_once = Pace { count, reads: 0.0, pause_ms: 0, time: Duration::from_secs(1) };
+    match habit {
+        Habit::Nobody => {}
+        Habit::Writer => drop(start(clerk, "writes once", Pace { count: 1, ..at_once })),
+        Habit::Burst => drop(start(clerk, "writes without a pause", at_once)),
+        Habit::Rivals => {
+            for clerk in [Clerk::Regular, clerk] {
+                let pace = Pace { count: count.min(8), reads: 0.4, ..at_once };
+                start(clerk, "reads and writes without a pause", pace);
+            }
+        }
+        Habit::Steady => {
+            start(
+                clerk,
+                "reads and writes",
+                Pace { count: 12, reads: 0.4, pause_ms: 200, ..at_once },
+            );
+        }
+        Habit::Reader => {
+            start(clerk, "only reads", Pace { count: 12, reads: 1.0, pause_ms: 200, ..at_once });
+        }
+        Habit::Poller => {
+            let pace = Pace { count: 300, reads: 1.0, pause_ms: 60, time: LULL };
+            start(clerk, "only reads", pace);
+        }
+        Habit::Unanswered => {
+            if let Some(number) = start(clerk, "writes once", Pace { count: 1, ..at_once }) {
+                group.describe_step("the replies of the group to it are lost");
+                let name = format!("client {number}");
+                group.all().for_each(|server| group.network().cut(group.name(server), &name));
+            }
+            let pace = Pace { count: 3, reads: 0.3, pause_ms: 200, ..at_once };
+            start(Clerk::Regular, "reads and writes", pace);
+        }
+        Habit::Handover => hand_over(subject, group),
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Pace {
+    /// The client ends after this many requests, or after `time`.
+    count: u32,
+    time: Duration,
+    /// The share of reads.
+    reads: f64,
+    /// The longest pause between two requests.
+    pause_ms: u64,
+}
+
+impl Pace {
+    fn keep(self, ask: &mut dyn FnMut(Request), mut random: Random) {
+        let end = now() + self.time;
+        for _ in (0..self.count).take_while(|_| now() < end) {
+            ask(if random.random_bool(self.reads) { Request::Read } else { Request::Write });
+            if 0 < self.pause_ms {
+                thread::sleep(Duration::from_millis(random.random_range(0..self.pause_ms)));
+            }
+        }
+    }
+}
+
+fn hand_over<S: Subject>(subject: &mut S, group: &Group<S::Kind>) {
+    let ((written, has_written), watched) = (unbounded(), group.clone());
+    let read = move |ask: &mut dyn FnMut(Request)| {
+        ask(Request::Read);
+        if has_written.recv_timeout(2 * ELECTION_TIME).is_ok() {
+            ask(Request::Read);
+        }
+    };
+    let write = move |ask: &mut dyn FnMut(Request)| {
+        if watched.wait_for_occasion(Occasion::NewLeader, None, ELECTION_TIME).is_some() {
+            ask(Request::Write);
+            let _ = written.send(());
+        }
+    };
+    let reader = subject.start_client(Clerk::Regular, Box::new(read));
+    let writer = subject.start_client(Clerk::New, Box::new(write));
+    describe(group, writer, "will write when there is a new leader");
+    if reader.is_some() {
+        describe(group, reader, "reads now, and again after that write");
+    }
+}
+
+fn describe<K: GroupKind>(group: &Group<K>, client: Option<usize>, words: &str) {
+    let who = client.map_or("the service".to_owned(), |number| format!("client {number}"));
+    group.describe_step(&format!("{who} {words}"));
+}

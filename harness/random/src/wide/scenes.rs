@@ -1,0 +1,154 @@
+//! Plays the scenes of a trial. Each begins and ends with all servers connected.
+
+use std::time::Duration;
+
+use lab_cluster::{Group, Lab};
+use lab_rules::Occasion;
+use labrt::thread;
+use rand::{RngExt, SeedableRng};
+
+use super::habits::{self, Habit, LULL};
+use super::limits::{dwell, has_budget, round_trip};
+use super::script::{Beat, Scene};
+use super::steps::{repeat_old_requests, say};
+use super::subject::Subject;
+use crate::Nemesis;
+use crate::draw::Random;
+use crate::plan::{Fault, OCCASION_LIMIT, Step, Target};
+
+const SCENES: usize = 3;
+/// The network keeps this many requests of each method in each scene, and may repeat them later.
+const COPIES: usize = 6;
+/// A term and a vote alone change the saved state by less than this.
+const GROWTH_BYTES_MIN: usize = 200;
+
+/// Plays the scenes of one trial.
+pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S) {
+    let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
+    lab.lift_time_limits();
+    lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
+    let scenes: Vec<Scene> = (0..SCENES).map(|_| Scene::draw(random, subject.features())).collect();
+    let first = subject.choose_group(random);
+    subject.check_progress(&first, &first.everyone(), random);
+    for scene in scenes.iter().take_while(|_| has_budget(lab)) {
+        let random = &mut Random::seed_from_u64(scene.seed);
+        lab.network().keep_copies(COPIES);
+        let group = subject.open_scene(random);
+        Stage { nemesis: Nemesis::new(&group), group: &group, subject }.play(scene, random);
+        subject.close_scene();
+        subject.end_work();
+        subject.check_progress(&group, &group.everyone(), random);
+        subject.check_logs(&group, &group.everyone());
+    }
+    subject.check_all(random);
+}
+
+struct Stage<'a, S: Subject> {
+    subject: &'a mut S,
+    group: &'a Group<S::Kind>,
+    nemesis: Nemesis<S::Kind>,
+}
+
+impl<S: Subject> Stage<'_, S> {
+    fn play(&mut self, scene: &Scene, random: &mut Random) {
+        self.nemesis.impose(&scene.conditions);
+        for beat in &scene.beats {
+            self.play_beat(beat);
+            if beat.is_checked && self.group.begin_step().is_none() {
+                self.group.describe_step("all faults end, and all servers must catch up");
+                self.nemesis.heal();
+                self.subject.check_followers();
+            }
+            if beat.is_checked {
+                self.nemesis.impose(&scene.conditions);
+            }
+        }
+        self.nemesis.heal();
+        self.group.network().set_duplicates(None);
+        self.subject.keep_scene();
+        if let Some(habit) = scene.lull
+            && self.group.begin_step().is_none()
+        {
+            self.lull(habit, random);
+        }
+    }
+
+    fn play_beat(&mut self, beat: &Beat) {
+        // Each step has its own random numbers, so it keeps its choices when others are left out.
+        let mut seeds = Random::seed_from_u64(beat.seed);
+        let [moves, before, after, copies] =
+            &mut [(); 4].map(|()| Random::seed_from_u64(seeds.random()));
+        if let Some(strain) = &beat.strain {
+            self.take(strain);
+        }
+        self.subject.begin_beat(moves);
+        self.begin_habit(beat.habits[0], before);
+        let mut last = self.take(&beat.fault).then_some(&beat.fault);
+        self.begin_habit(beat.habits[1], after);
+        if let Some(sequel) = &beat.sequel {
+            self.let_pass(last, sequel.pause);
+            if sequel.heals {
+                self.repair();
+            }
+            last = self.take(&sequel.step).then_some(&sequel.step);
+        }
+        if copies.random_bool(0.15) && self.group.begin_step().is_none() {
+            self.subject.repeat_old_transfers();
+            repeat_old_requests(self.group, copies);
+        }
+        self.let_pass(last, beat.rest);
+        self.repair();
+    }
+
+    /// Returns whether the step has described a fault.
+    fn take(&mut self, step: &Step) -> bool {
+        let Self { subject, group, nemesis } = self;
+        let count = group.taken_count();
+        nemesis.take(step, |target, random| subject.disturb(group, target, random));
+        count < group.taken_count()
+    }
+
+    fn begin_habit(&mut self, habit: Habit, random: &mut Random) {
+        if self.group.begin_step().is_none() {
+            habits::begin(habit, self.subject, self.group, random);
+        }
+    }
+
+    /// Waits for the election that `step` may cause, and then for `time`.
+    fn let_pass(&self, step: Option<&Step>, time: Duration) {
+        let Some(step) = step else { return };
+        let hits_leader = matches!(step.target, Target::Leader | Target::Actor)
+            || matches!(step.fault, Fault::RestartAll | Fault::Succeed);
+        let spares_leader = matches!(step.fault, Fault::Stall | Fault::Hold);
+        if hits_leader && !spares_leader {
+            let limit = OCCASION_LIMIT + 4 * round_trip(self.group);
+            self.group.wait_for_occasion(Occasion::NewLeader, None, limit);
+        } else {
+            thread::sleep(Duration::from_millis(100));
+        }
+        thread::sleep(time);
+    }
+
+    fn repair(&mut self) {
+        if self.group.begin_step().is_none() {
+            self.group.describe_step(&self.group.with_label("all servers are up and connected"));
+            self.nemesis.repair();
+            self.group.network().set_duplicates(None);
+            self.subject.keep_scene();
+        }
+    }
+
+    /// Nothing disturbs the group for a long time, but its move may stay open. A log can only shrink
+    /// when its leader commits an entry of its own, so its limit holds only if it has grown meanwhile.
+    fn lull(&mut self, habit: Habit, random: &mut Random) {
+        let group = self.group;
+        let largest = || group.all().map(|server| group.raft_state_bytes(server)).max();
+        say(group, "a quiet time begins");
+        habits::begin(habit, self.subject, group, random);
+        let before = largest().unwrap_or_default();
+        dwell(group, LULL);
+        if before + GROWTH_BYTES_MIN < largest().unwrap_or_default() {
+            self.subject.check_logs(group, &group.everyone());
+        }
+    }
+}

@@ -1,0 +1,209 @@
+//! Draws the scenes of a trial. A scene is a few beats, and a beat combines one value of each factor:
+//! a strain, a fault with its moment, its sequel, and the habits of the clients.
+//!
+//! A storm draws its faults one by one, and leaves the clients and the moves to chance. A beat brings
+//! them together within a second or two, so a rare combination costs as little as a common one.
+
+use std::time::Duration;
+
+use lab_rules::Occasion;
+use rand::RngExt;
+
+use super::habits::{HABITS, Habit};
+use crate::conditions::Conditions;
+use crate::draw::{Random, millis_up_to, pick};
+use crate::plan::Fault::{self, *};
+use crate::plan::Target::{self, *};
+use crate::plan::{Features, OCCASION_LIMIT, Step};
+
+const BEATS: usize = 4;
+/// Clients cause most occasions at once, or not at all.
+const SHORT_PATIENCE: Duration = Duration::from_millis(250);
+
+pub(super) struct Scene {
+    pub(super) conditions: Conditions,
+    pub(super) beats: Vec<Beat>,
+    /// The habit during a long quiet time at the end, if there is one.
+    pub(super) lull: Option<Habit>,
+    /// Decides the group, and its moves.
+    pub(super) seed: u64,
+}
+
+pub(super) struct Beat {
+    /// A fault that leaves the leader in office.
+    pub(super) strain: Option<Step>,
+    /// The clients that begin before the fault, and those that begin after it.
+    pub(super) habits: [Habit; 2],
+    pub(super) fault: Step,
+    /// A second fault, mostly at the moment when the group has found a new leader.
+    pub(super) sequel: Option<Sequel>,
+    /// The time from the last fault, or from the election after it, to the end of all faults.
+    pub(super) rest: Duration,
+    /// Whether all servers must then catch up. The next leader would set a stuck follower free.
+    pub(super) is_checked: bool,
+    pub(super) seed: u64,
+}
+
+pub(super) struct Sequel {
+    /// The time from the fault, or from the election after it.
+    pub(super) pause: Duration,
+    /// Whether the earlier faults end first.
+    pub(super) heals: bool,
+    pub(super) step: Step,
+}
+
+const STRAINS: &[(Fault, Target)] = &[
+    (Slow, Any),
+    (Slow, Any),
+    (Duplicate, Any),
+    (Duplicate, Any),
+    (Lose, Any),
+    (Stall, Leader),
+    (Stall, Follower),
+    (Hold, Leader),
+    (Hold, Follower),
+    (Crash, Follower),
+    (Work, Any),
+];
+
+const FAULTS: &[(Fault, Target)] = &[
+    (Isolate, Leader),
+    (Isolate, Follower),
+    (Isolate, Follower),
+    (IsolateWithPeer, Leader),
+    (IsolateWithLateReplies, Leader),
+    (IsolateWithLateReplies, Actor),
+    (CutLink, Leader),
+    (CutLink, Leader),
+    (CutLinks, Leader),
+    (CutLinks, Follower),
+    (Crash, Actor),
+    (CrashAtStep, Actor),
+    (Restart, Leader),
+    (Restart, Actor),
+    (RestartAll, Any),
+    (Release, Any),
+];
+
+const SEQUELS: &[(Fault, Target)] = &[
+    (Isolate, Leader),
+    (IsolateWithLateReplies, Leader),
+    (Succeed, Same),
+    (Succeed, Same),
+    (Restart, Actor),
+    (Restart, Same),
+    (CrashAtStep, Same),
+    (CrashAtSnapshot, Same),
+    (RestartAll, Any),
+    (Stall, Same),
+    (Stall, Leader),
+    (Hold, Same),
+];
+
+/// The occasions, faults and sequels of a scene whose leader stays in office.
+const FOLLOWER_OCCASIONS: &[Occasion] =
+    &[Occasion::Acknowledgement, Occasion::Snapshot, Occasion::SnapshotArrives];
+
+const FOLLOWER_FAULTS: &[(Fault, Target)] =
+    &[(Isolate, Follower), (Crash, Follower), (CutLinks, Follower), (CutLinks, Follower)];
+
+const FOLLOWER_SEQUELS: &[(Fault, Target)] = &[
+    (Restart, Same),
+    (Restart, Same),
+    (CrashAtStep, Same),
+    (CrashAtSnapshot, Same),
+    (Stall, Same),
+    (Hold, Same),
+    (Work, Same),
+];
+
+impl Scene {
+    pub(super) fn draw(random: &mut Random, features: Features) -> Self {
+        let has_clients = !features.clients || random.random_bool(0.8);
+        let habits = if has_clients { HABITS } else { &[Habit::Nobody] };
+        let has_lull = features.clients && features.snapshots && random.random_bool(0.25);
+        // A client of a service does not see whether a follower keeps up.
+        let spares_leader = !features.clients && random.random_bool(0.35);
+        Self {
+            conditions: Conditions::draw(random),
+            beats: (0..BEATS)
+                .map(|_| Beat::draw(random, features, habits, spares_leader))
+                .collect(),
+            lull: has_lull.then(|| pick(random, &[Habit::Nobody, Habit::Poller])),
+            seed: random.random(),
+        }
+    }
+}
+
+impl Beat {
+    fn draw(
+        random: &mut Random,
+        features: Features,
+        habits: &[Habit],
+        spares_leader: bool,
+    ) -> Self {
+        let (faults, sequels) =
+            if spares_leader { (FOLLOWER_FAULTS, FOLLOWER_SEQUELS) } else { (FAULTS, SEQUELS) };
+        let mut occasions = features.occasions();
+        occasions.retain(|it| !spares_leader || FOLLOWER_OCCASIONS.contains(it));
+        let draw_step = |random: &mut Random, faults, waits| {
+            let occasion = random.random_bool(waits).then(|| pick(random, &occasions));
+            draw_step(random, features, faults, occasion)
+        };
+        // One kind of client can hide the effect of another, so many beats have only one.
+        let [first, second] = [(); 2].map(|()| pick(random, habits));
+        let habits = pick(
+            random,
+            &[
+                [first, Habit::Nobody],
+                [first, Habit::Nobody],
+                [Habit::Nobody, second],
+                [first, second],
+            ],
+        );
+        let strain = draw_step(random, STRAINS, 0.0);
+        let sequel = Sequel {
+            pause: millis_up_to(random, 400),
+            heals: random.random_bool(0.6),
+            step: draw_step(random, sequels, 0.6),
+        };
+        Self {
+            strain: random.random_bool(0.6).then_some(strain),
+            habits,
+            fault: draw_step(random, faults, if spares_leader { 0.0 } else { 0.6 }),
+            sequel: random.random_bool(0.6).then_some(sequel),
+            rest: millis_up_to(random, 400),
+            is_checked: spares_leader || (!features.clients && random.random_bool(0.2)),
+            seed: random.random(),
+        }
+    }
+}
+
+fn is_of_election(occasion: Occasion) -> bool {
+    matches!(occasion, Occasion::Candidacy | Occasion::Vote | Occasion::NewLeader)
+}
+
+/// One of these `faults`.
+fn draw_step(
+    random: &mut Random,
+    features: Features,
+    faults: &[(Fault, Target)],
+    occasion: Option<Occasion>,
+) -> Step {
+    let (fault, target) = pick(random, faults);
+    let reaction_ms = if occasion.is_some() { pick(random, &[0, 0, 4, 30]) } else { 60 };
+    Step {
+        occasion,
+        patience: if occasion.is_some_and(is_of_election) {
+            OCCASION_LIMIT
+        } else {
+            SHORT_PATIENCE
+        },
+        delay: millis_up_to(random, reaction_ms),
+        heals: false,
+        fault,
+        target,
+        features,
+        seed: random.random(),
+    }
+}

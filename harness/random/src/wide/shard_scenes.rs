@@ -1,0 +1,130 @@
+//! The moves of a scene: which side of a move its group is on, and what keeps that move open.
+
+use std::time::Duration;
+
+use lab_cluster::{KEYS, ShardGroup};
+use labapi::GroupId;
+use labrt::thread;
+use rand::RngExt;
+
+use super::lasting::heal;
+use super::limits::round_trip;
+use super::shards::{MoveScene, Obstacle, Shards};
+use super::steps::say;
+use crate::draw::{Random, pick};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Side {
+    Gives,
+    Receives,
+    /// The group gives the shard away first, and then receives it.
+    GetsBack,
+}
+
+const OBSTACLES: &[Option<Obstacle>] = &[
+    None,
+    None,
+    Some(Obstacle::Cut),
+    Some(Obstacle::Deaf),
+    Some(Obstacle::Mute),
+    Some(Obstacle::PartnerDown),
+];
+
+/// Chooses the group of a scene. If an obstacle will keep a move of that group open, begins the move.
+pub(super) fn open(shards: &mut Shards, random: &mut Random) -> ShardGroup {
+    let (cluster, key) = (shards.cluster.clone(), pick(random, &shards.clients.shared_keys()));
+    let side =
+        pick(random, &[Side::Gives, Side::Gives, Side::Receives, Side::GetsBack, Side::GetsBack]);
+    let (obstacle, has_further) = (pick(random, OBSTACLES), random.random_bool(0.5));
+    let owner = shards.owner_of(key);
+    let other = shards.other_than(owner, random);
+    let (id, partner) = if side == Side::Receives { (other, owner) } else { (owner, other) };
+    shards.clients.focus_on(key);
+    shards.scene = Some(MoveScene { key, id, partner, obstacle: None });
+
+    if side == Side::GetsBack && cluster.begin_step().is_none() {
+        shards.move_key(key, partner);
+        let client = shards.clients.take();
+        let append = shards.clients.start_append(client, key);
+        shards.clients.finish(vec![append], shards.patience());
+    }
+    if let Some(obstacle) = obstacle
+        && cluster.begin_step().is_none()
+    {
+        // The groups may still have to tell each other that the last move has ended.
+        thread::sleep(Duration::from_millis(random.random_range(0..200)));
+        shards.scene = Some(MoveScene { key, id, partner, obstacle: Some(obstacle) });
+        obstruct(shards, obstacle, id, partner);
+        move_on(shards, key, id, partner);
+    }
+    if obstacle.is_some() && has_further && cluster.begin_step().is_none() {
+        let keys = [key, pick(random, &KEYS), pick(random, &shards.clients.shared_keys())];
+        let key = pick(random, &keys);
+        shards.move_key(key, shards.other_than(shards.owner_of(key), random));
+    }
+    cluster.group(id).clone()
+}
+
+fn obstruct(shards: &Shards, obstacle: Obstacle, id: GroupId, partner: GroupId) {
+    let words = match obstacle {
+        Obstacle::Cut => format!("group {id} is cut off from group {partner}"),
+        Obstacle::Deaf => format!("group {id} hears nothing of group {partner}"),
+        Obstacle::Mute => format!("group {id} does not reach group {partner}"),
+        Obstacle::PartnerDown => format!("all servers of group {partner} crash"),
+    };
+    shards.cluster.describe_phase(&format!("{words}, until further notice"));
+    keep(shards);
+}
+
+/// Moves the shard of `key` from the group to its partner, or to the group from wherever it is.
+fn move_on(shards: &Shards, key: &str, id: GroupId, partner: GroupId) {
+    shards.move_key(key, if shards.owner_of(key) == id { partner } else { id });
+}
+
+/// Sets the obstacle up again, because the end of other faults also ends all cuts.
+pub(super) fn keep(shards: &Shards) {
+    let Some(MoveScene { id, partner, obstacle: Some(obstacle), .. }) = shards.scene else {
+        return;
+    };
+    if matches!(obstacle, Obstacle::Cut | Obstacle::Deaf) {
+        shards.cluster.cut(partner, id);
+    }
+    if matches!(obstacle, Obstacle::Cut | Obstacle::Mute) {
+        shards.cluster.cut(id, partner);
+    }
+    if obstacle == Obstacle::PartnerDown {
+        let partner = shards.cluster.group(partner);
+        partner.all().for_each(|server| partner.crash(server));
+    }
+}
+
+/// Sometimes the obstacle goes, so that the move and the fault of the beat meet. Without an obstacle,
+/// most beats have a move of their own.
+pub(super) fn begin_beat(shards: &mut Shards, random: &mut Random) {
+    let is_taken = shards.cluster.begin_step().is_none();
+    let Some(MoveScene { key, id, partner, obstacle }) = shards.scene.filter(|_| is_taken) else {
+        return;
+    };
+    if !random.random_bool(if obstacle.is_some() { 0.15 } else { 0.7 }) {
+        return;
+    }
+    if obstacle.is_some() {
+        clear(shards);
+    } else {
+        move_on(shards, key, id, partner);
+    }
+    if random.random_bool(0.6) {
+        let limit = Duration::from_millis(300) + 4 * round_trip(&shards.cluster);
+        shards.cluster.wait_for_transfer(limit);
+    }
+}
+
+/// Removes the obstacle.
+pub(super) fn clear(shards: &mut Shards) {
+    let Some(scene) = &mut shards.scene else { return };
+    if scene.obstacle.take().is_some() {
+        let partner = shards.cluster.group(scene.partner);
+        say(partner, "all servers are up, and no link is cut");
+        heal(partner);
+    }
+}

@@ -1,0 +1,47 @@
+//! The two kinds of trials in the wide world.
+
+use lab_cluster::{Dimension, Lab};
+use labrt_host::{Clock, clock};
+
+use super::dimensions::{GROUPS, SERVERS};
+use super::subject::Subject;
+use super::{episodes, scenes};
+
+/// Episodes cost several times as much, so both kinds get about the same CPU time.
+const SCENES_OF_1000: u32 = 780;
+
+#[derive(Clone, Copy)]
+pub(super) enum Trial {
+    /// Few faults, with all sizes, rates and durations.
+    Episodes,
+    /// Many short combinations of faults, clients and moves.
+    Scenes,
+}
+
+impl Trial {
+    /// Under the real clock a trial has no scenes, because their moments would not repeat.
+    pub(super) fn draw(lab: &Lab) -> Self {
+        if clock() == Some(Clock::Virtual) && lab.chance(SCENES_OF_1000) {
+            Self::Scenes
+        } else {
+            Self::Episodes
+        }
+    }
+
+    /// The value of a dimension that multiplies the cost of every message. Scenes keep it low.
+    pub(super) fn size(self, lab: &Lab, dimension: &'static Dimension) -> u64 {
+        let level_max = match self {
+            Self::Episodes => usize::MAX,
+            Self::Scenes if [SERVERS.name, GROUPS.name].contains(&dimension.name) => 1,
+            Self::Scenes => 0,
+        };
+        lab.draw_up_to(dimension, level_max)
+    }
+
+    pub(super) fn play<S: Subject>(self, lab: &Lab, subject: &mut S) {
+        match self {
+            Self::Episodes => episodes::play(lab, subject),
+            Self::Scenes => scenes::play(lab, subject),
+        }
+    }
+}
