@@ -40,8 +40,8 @@ pub(crate) const fn random<const TRIALS: u32>(test: Test) -> Test {
 }
 
 /// A random test with scripted peers. Its trials are short.
-pub(crate) const fn random_script(test: Test) -> Test {
-    random::<30>(test).needing_figure2()
+pub(crate) const fn random_script<const TRIALS: u32>(test: Test) -> Test {
+    random::<TRIALS>(test).needing_figure2()
 }
 
 macro_rules! crates {
