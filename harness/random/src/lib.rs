@@ -19,6 +19,7 @@ mod delays;
 mod draw;
 mod fit;
 mod history;
+mod logs;
 mod model;
 mod moves;
 mod nemesis;

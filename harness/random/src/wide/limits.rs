@@ -9,6 +9,7 @@ use labrt::thread;
 use labrt_host::{Clock, clock, now};
 
 use super::dimensions::{JITTER, ROUND_TRIP, SIZE, SNAPSHOT_LIMIT};
+use crate::logs::check_logs;
 
 /// A trial that has used this much cuts its long waits short. So a solution that sends much does not
 /// run into the limit of CPU time.
@@ -76,24 +77,5 @@ pub(super) fn check_service_logs<K: GroupKind>(group: &Group<K>, servers: &[usiz
         let why = format!("with snapshots above {}", counted(above, "byte", "bytes"));
         let time = Duration::from_secs(3) + 250 * round_trip(group);
         check_logs(group, servers, 8 * above.max(1000), time, Breach::LOG_NOT_TRIMMED, &why);
-    }
-}
-
-/// Within `time`, none of these servers may have more than `most` bytes of saved Raft state.
-pub(super) fn check_logs<K: GroupKind>(
-    group: &Group<K>,
-    servers: &[usize],
-    most: usize,
-    time: Duration,
-    breach: Breach,
-    why: &str,
-) {
-    let too_large = || servers.iter().find(|server| most < group.raft_state_bytes(**server));
-    if !group.wait_until(time, 20, || too_large().is_none())
-        && let Some(&server) = too_large()
-    {
-        group.referee().note(|notes| notes.has_snapshots = true);
-        let seen = format!("server {server} has saved {} bytes", group.raft_state_bytes(server));
-        group.fail_after(time, breach, format!("at most {most} bytes of log, {why}"), seen);
     }
 }

@@ -18,6 +18,7 @@ use super::subject::{Clerk, Request, Subject, Work};
 use super::trial::Trial;
 use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
+use crate::logs::check_logs;
 
 /// A stream of commands ends after this many, even if the first one is not applied yet.
 const STREAM_MAX: u64 = 3000;
@@ -256,14 +257,7 @@ impl Subject for RaftSubject {
             let most = 2000 + kept_count * (100 + 2 * cluster.draw(&SIZE) as usize);
             let why =
                 format!("with a snapshot after every {}", counted(entries, "entry", "entries"));
-            limits::check_logs(
-                cluster,
-                &connected,
-                most,
-                self.patience(),
-                Breach::LOG_TOO_LARGE,
-                &why,
-            );
+            check_logs(cluster, &connected, most, self.patience(), Breach::LOG_TOO_LARGE, &why);
         }
     }
 
