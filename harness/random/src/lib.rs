@@ -32,6 +32,7 @@ mod workload;
 
 pub use conditions::Conditions;
 pub use draw::{Random, millis_up_to, pick};
+pub use logs::{LogLoad, check_raft_logs, check_service_logs};
 pub use moves::{MoveStep, ShardNemesis};
 pub use nemesis::Nemesis;
 pub use plan::{Features, Plan, Step};

@@ -1,12 +1,47 @@
-//! The limits of a log at a quiet moment.
+//! The limits of a log at a quiet moment: the servers are connected, and their leader has committed an
+//! entry of its own. Before that, a log may keep any number of entries that were never committed.
 
 use std::time::Duration;
 
-use lab_cluster::{Group, GroupKind};
-use lab_rules::Breach;
+use lab_cluster::{Cluster, Group, GroupKind, Interval};
+use lab_rules::{Breach, counted};
+
+/// The commands and snapshots of the services of a cluster of Rafts.
+#[derive(Clone, Copy)]
+pub struct LogLoad {
+    /// How often a service makes a snapshot.
+    pub interval: Interval,
+    /// How many entries a snapshot lags behind.
+    pub lag: u64,
+    /// The size of a command.
+    pub command_bytes: usize,
+}
+
+/// Within `time`, those of these `servers` whose services make snapshots must have small logs.
+pub fn check_raft_logs(cluster: &Cluster, servers: &[usize], load: LogLoad, time: Duration) {
+    let Interval { entries, only } = load.interval;
+    let mut servers = servers.to_vec();
+    servers.retain(|server| only.is_none_or(|only| only == *server));
+    // After a restart, the service forgets the snapshots that it has not handed over.
+    let kept_count = 2 * (entries + load.lag) as usize;
+    let most = 2000 + kept_count * (100 + 2 * load.command_bytes);
+    let why = format!("with a snapshot after every {}", counted(entries, "entry", "entries"));
+    check_logs(cluster, &servers, most, time, Breach::LOG_TOO_LARGE, &why);
+}
+
+/// The same for `servers` of a service that must make a snapshot `above` this many bytes.
+pub fn check_service_logs<K: GroupKind>(
+    group: &Group<K>,
+    servers: &[usize],
+    above: usize,
+    time: Duration,
+) {
+    let why = format!("with snapshots above {}", counted(above, "byte", "bytes"));
+    check_logs(group, servers, 8 * above.max(1000), time, Breach::LOG_NOT_TRIMMED, &why);
+}
 
 /// Within `time`, none of these servers may have more than `most` bytes of saved Raft state.
-pub(crate) fn check_logs<K: GroupKind>(
+fn check_logs<K: GroupKind>(
     group: &Group<K>,
     servers: &[usize],
     most: usize,

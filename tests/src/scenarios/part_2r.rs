@@ -1,6 +1,8 @@
 //! Part 2R: random runs of Raft. The seed draws the cluster, the work and the faults.
 
-use lab_harness::random::{Features, Nemesis, Plan, Random, millis_up_to, pick, play_history};
+use lab_harness::random::{
+    Features, LogLoad, Nemesis, Plan, Random, check_raft_logs, millis_up_to, pick, play_history,
+};
 use rand::{RngExt, SeedableRng};
 
 use super::*;
@@ -10,6 +12,8 @@ const STEPS: usize = 30;
 const FAULTS_END: Duration = Duration::from_secs(15);
 /// The time for an agreement after all faults have ended. A call that began before may take 7 s.
 const AFTER_HEALING: Duration = Duration::from_secs(20);
+
+const COMMAND_BYTES_MAX: usize = 20;
 
 /// The time in which a single server elects itself.
 const ALONE: Duration = Duration::from_secs(5);
@@ -84,7 +88,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     for (round, steps) in rounds.enumerate().take_while(|_| now() < faults_end) {
         if 0 < round && cluster.begin_step().is_none() {
             cluster.describe_step("all faults end, and the cluster must agree");
-            heal_and_agree(&cluster, &mut nemesis);
+            heal_and_agree(&cluster, &mut nemesis, snapshots);
         }
         // The clients have the same seed, so they call `start` at the same moments.
         let (stop, seed) = (Flag::default(), random.random());
@@ -98,16 +102,20 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
         nemesis.recover(&plan.conditions);
         stop.set();
     }
-    heal_and_agree(&cluster, &mut nemesis);
+    heal_and_agree(&cluster, &mut nemesis, snapshots);
     if 3 <= servers && random.random_bool(0.2) {
         agree_without_minority(&cluster, random);
     }
 }
 
-fn heal_and_agree(cluster: &Cluster, nemesis: &mut Nemesis<Rafts>) {
+fn heal_and_agree(cluster: &Cluster, nemesis: &mut Nemesis<Rafts>, snapshots: Option<Interval>) {
     nemesis.heal();
     cluster.check_catches_up_in_silence(AFTER_HEALING);
     cluster.agree_within(AFTER_HEALING, cluster.len());
+    if let Some(interval) = snapshots {
+        let load = LogLoad { interval, lag: 0, command_bytes: COMMAND_BYTES_MAX };
+        check_raft_logs(cluster, &cluster.everyone(), load, AFTER_HEALING);
+    }
 }
 
 /// As many servers as possible crash for good.

@@ -1,7 +1,7 @@
 //! Part 3R: random runs of the key/value service. The seed draws the cluster, the clients and the
 //! faults. The history of each run must be linearizable.
 
-use lab_harness::random::{Features, Nemesis, Plan, Random, Workload, pick};
+use lab_harness::random::{Features, Nemesis, Plan, Random, Workload, check_service_logs, pick};
 use lab_harness::rules::seconds;
 use rand::{RngExt, SeedableRng};
 
@@ -101,6 +101,13 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     let read_all = move |client: &mut Client| keys.iter().for_each(|key| drop(client.get(key)));
     Background::start(cluster.client(&everyone), "the last reads", read_all)
         .check_ends(AFTER_HEALING);
+    if let Some(above) = snapshot_above {
+        // A read need not go through the log, so only a write replaces the entries of former leaders.
+        Background::start(cluster.client(&everyone), "the last put", |it| it.put("last", ""))
+            .check_ends(AFTER_HEALING);
+        let running: Vec<_> = cluster.all().filter(|it| cluster.is_running(*it)).collect();
+        check_service_logs(&cluster, &running, above, AFTER_HEALING);
+    }
 }
 
 /// The leader is cut off for a long time, while the clients reach all servers.

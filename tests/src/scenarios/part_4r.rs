@@ -2,7 +2,7 @@
 //! the clients, the configurations and the faults. Each history must be linearizable.
 
 use lab_harness::random::{
-    Features, MoveStep, Nemesis, Plan, Random, ShardNemesis, Workload, pick,
+    Features, MoveStep, Nemesis, Plan, Random, ShardNemesis, Workload, check_service_logs, pick,
 };
 use labapi::{GroupId, SHARD_COUNT};
 use rand::{RngExt, SeedableRng};
@@ -153,6 +153,14 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
         cluster.describe_step("all faults have ended; then every shard moves to the next group");
         cluster.configure(cluster.config().shards.map(next));
         read_keys(&cluster, &workload);
+        snapshot_above.into_iter().for_each(|above| check_logs(&cluster, above));
+    }
+}
+
+/// The logs must become small. A new configuration has just given each leader an entry of its own.
+fn check_logs(cluster: &ShardedCluster, above: usize) {
+    for group in cluster.groups() {
+        check_service_logs(group, &group.everyone(), above, AFTER_HEALING);
     }
 }
 
@@ -167,7 +175,8 @@ fn read_keys(cluster: &ShardedCluster, workload: &Workload) {
 /// This is the only test that needs both crates.
 pub(crate) fn whole_system(lab: &Lab) {
     let random = &mut new_random(lab);
-    let setup = ShardedSetup::THREE.with_snapshots(1000);
+    const SNAPSHOT_ABOVE: usize = 1000;
+    let setup = ShardedSetup::THREE.with_snapshots(SNAPSHOT_ABOVE);
     let workload = draw_workload(lab, random, setup);
     let mut steps = MoveStep::draw(random, Features { snapshots: true, clients: true }, STEPS);
     steps.retain(|step| !step.needs_played_controller());
@@ -194,6 +203,14 @@ pub(crate) fn whole_system(lab: &Lab) {
     ctrler.check_configs();
     clients.iter().for_each(|client| client.check_ends(AFTER_HEALING));
     read_keys(&cluster, &workload);
+    if cluster.begin_step().is_none() {
+        cluster.describe_step("all faults have ended; then a new configuration moves no shard");
+        let mut admin = ctrler.admin();
+        let owner = admin.query(None).shards[0];
+        admin.move_shard(0, owner);
+        cluster.note_config(&admin.query(None));
+        check_logs(&cluster, SNAPSHOT_ABOVE);
+    }
 }
 
 /// Lets groups join and leave, and moves shards, until `stop` is set. One group always remains.

@@ -3,13 +3,11 @@
 use std::time::Duration;
 
 use lab_cluster::{Dimension, Group, GroupKind, World};
-use lab_rules::{Breach, counted};
 use labrpc_host::Delay;
 use labrt::thread;
 use labrt_host::{Clock, clock, now};
 
 use super::dimensions::{JITTER, ROUND_TRIP, SIZE, SNAPSHOT_LIMIT};
-use crate::logs::check_logs;
 
 /// A trial that has used this much cuts its long waits short. So a solution that sends much does not
 /// run into the limit of CPU time.
@@ -74,8 +72,7 @@ pub(super) fn snapshot_above(world: &World) -> Option<usize> {
 pub(super) fn check_service_logs<K: GroupKind>(group: &Group<K>, servers: &[usize]) {
     let Some(above) = snapshot_above(group) else { return group.check_no_snapshot() };
     if !has_large_requests(group) {
-        let why = format!("with snapshots above {}", counted(above, "byte", "bytes"));
         let time = Duration::from_secs(3) + 250 * round_trip(group);
-        check_logs(group, servers, 8 * above.max(1000), time, Breach::LOG_NOT_TRIMMED, &why);
+        crate::check_service_logs(group, servers, above, time);
     }
 }

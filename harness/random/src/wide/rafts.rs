@@ -18,7 +18,7 @@ use super::subject::{Clerk, Request, Subject, Work};
 use super::trial::Trial;
 use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
-use crate::logs::check_logs;
+use crate::logs::{LogLoad, check_raft_logs};
 
 /// A stream of commands ends after this many, even if the first one is not applied yet.
 const STREAM_MAX: u64 = 3000;
@@ -248,16 +248,12 @@ impl Subject for RaftSubject {
     }
 
     fn check_logs(&self, cluster: &Cluster, connected: &[usize]) {
-        let Some(Interval { entries, only }) = self.snapshots else { return };
-        let mut connected = connected.to_vec();
-        connected.retain(|server| only.is_none_or(|only| only == *server));
-        if !has_large_requests(cluster) {
-            // After a restart, the service forgets the snapshots that it has not handed over.
-            let kept_count = 2 * (entries + self.lag.snapshot_entries) as usize;
-            let most = 2000 + kept_count * (100 + 2 * cluster.draw(&SIZE) as usize);
-            let why =
-                format!("with a snapshot after every {}", counted(entries, "entry", "entries"));
-            check_logs(cluster, &connected, most, self.patience(), Breach::LOG_TOO_LARGE, &why);
+        if let Some(interval) = self.snapshots
+            && !has_large_requests(cluster)
+        {
+            let (lag, command_bytes) = (self.lag.snapshot_entries, cluster.draw(&SIZE) as usize);
+            let load = LogLoad { interval, lag, command_bytes };
+            check_raft_logs(cluster, connected, load, self.patience());
         }
     }
 
