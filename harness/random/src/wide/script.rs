@@ -121,7 +121,7 @@ impl Scene {
     pub(super) fn draw(random: &mut Random, features: Features) -> Self {
         let has_clients = !features.clients || random.random_bool(0.8);
         let habits = if has_clients { HABITS } else { &[Habit::Nobody] };
-        let has_lull = features.clients && features.snapshots && random.random_bool(0.25);
+        let has_lull = random.random_bool(0.25) && features.clients && features.snapshots;
         // A client of a service does not see whether a follower keeps up.
         let spares_leader = !features.clients && random.random_bool(0.35);
         Self {
@@ -144,10 +144,9 @@ impl Beat {
     ) -> Self {
         let (faults, sequels) =
             if spares_leader { (FOLLOWER_FAULTS, FOLLOWER_SEQUELS) } else { (FAULTS, SEQUELS) };
-        let mut occasions = features.occasions();
-        occasions.retain(|it| !spares_leader || FOLLOWER_OCCASIONS.contains(it));
         let draw_step = |random: &mut Random, faults, waits| {
-            let occasion = random.random_bool(waits).then(|| pick(random, &occasions));
+            let occasion =
+                random.random_bool(waits).then(|| draw_occasion(random, features, spares_leader));
             draw_step(random, features, faults, occasion)
         };
         // One kind of client can hide the effect of another, so many beats have only one.
@@ -177,6 +176,16 @@ impl Beat {
             seed: random.random(),
         }
     }
+}
+
+/// Without snapshots, only their occasions change. So a failure that does not need them stays.
+fn draw_occasion(random: &mut Random, features: Features, spares_leader: bool) -> Occasion {
+    let [with, without] = [true, false].map(|snapshots| {
+        let mut occasions = Features { snapshots, ..features }.occasions();
+        occasions.retain(|it| !spares_leader || FOLLOWER_OCCASIONS.contains(it));
+        pick(random, &occasions)
+    });
+    if features.occasions().contains(&with) { with } else { without }
 }
 
 fn is_of_election(occasion: Occasion) -> bool {
