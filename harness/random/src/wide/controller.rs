@@ -22,7 +22,11 @@ const REQUESTS_MAX: u64 = 1200;
 
 /// One trial of a controller.
 pub fn run_controller(lab: &Lab) {
-    let trial = Trial::draw(lab);
+    run_controller_as(lab, Trial::draw(lab));
+}
+
+/// The same with a chosen kind of trial.
+pub fn run_controller_as(lab: &Lab, trial: Trial) {
     let cluster = lab.ctrler_cluster(trial.size(lab, &SERVERS) as usize, Net::Reliable);
     set_latency(lab);
     trial.size(lab, &MEMBERS);

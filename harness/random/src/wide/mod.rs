@@ -1,8 +1,9 @@
 //! The wide world: random runs in which the seed also draws sizes, rates and durations.
 //!
-//! A trial is a few *episodes*, such as a lasting fault, a fault that repeats, or an idle time. One
-//! generator draws them for every lab (`episodes`). A lab only says how its servers get work, and how
-//! they show progress (`subject`). [`dimensions`] lists the numbers that the seed draws.
+//! A trial is a few *episodes*, such as a lasting fault or an idle time (`episodes`), or a few *scenes*,
+//! in which faults, clients and moves meet (`script`, `scenes`). The same generators serve every lab. A
+//! lab only says how its servers get work, and how they show progress (`subject`). [`dimensions`] lists
+//! the numbers that the seed draws.
 
 mod clients;
 mod controller;
@@ -23,7 +24,8 @@ mod steps;
 mod subject;
 mod trial;
 
-pub use controller::run_controller;
-pub use rafts::run_rafts;
-pub use service::run_service;
-pub use shard_trial::run_shards;
+pub use controller::{run_controller, run_controller_as};
+pub use rafts::{run_rafts, run_rafts_as};
+pub use service::{run_service, run_service_as};
+pub use shard_trial::{run_shards, run_shards_as};
+pub use trial::Trial;

@@ -28,7 +28,11 @@ const LARGE_COMMANDS_MAX: u32 = 1;
 
 /// One trial of a cluster of Rafts.
 pub fn run_rafts(lab: &Lab) {
-    let trial = Trial::draw(lab);
+    run_rafts_as(lab, Trial::draw(lab));
+}
+
+/// The same with a chosen kind of trial.
+pub fn run_rafts_as(lab: &Lab, trial: Trial) {
     let entries = lab.draw(&SNAPSHOT_INTERVAL);
     let snapshots = (0 < entries)
         .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });

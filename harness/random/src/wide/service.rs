@@ -22,7 +22,11 @@ use crate::draw::{Random, pick};
 
 /// One trial of a key/value service.
 pub fn run_service(lab: &Lab) {
-    let trial = Trial::draw(lab);
+    run_service_as(lab, Trial::draw(lab));
+}
+
+/// The same with a chosen kind of trial.
+pub fn run_service_as(lab: &Lab, trial: Trial) {
     trial.size(lab, &SIZE);
     let (servers, snapshot_above) = (trial.size(lab, &SERVERS) as usize, snapshot_above(lab));
     let cluster = lab.kv_cluster(KvSetup { servers, snapshot_above, ..KvSetup::BASIC });

@@ -21,7 +21,11 @@ use crate::{Conditions, Features, MoveStep, ShardNemesis};
 
 /// One trial of a sharded service.
 pub fn run_shards(lab: &Lab) {
-    let trial = Trial::draw(lab);
+    run_shards_as(lab, Trial::draw(lab));
+}
+
+/// The same with a chosen kind of trial.
+pub fn run_shards_as(lab: &Lab, trial: Trial) {
     trial.size(lab, &SIZE);
     let [groups, servers, more] =
         [&GROUPS, &GROUP_SIZE, &UNEVEN_GROUPS].map(|it| trial.size(lab, it) as usize);

@@ -10,8 +10,9 @@ use super::{episodes, scenes};
 /// Episodes cost several times as much, so both kinds get about the same CPU time.
 const SCENES_OF_1000: u32 = 780;
 
-#[derive(Clone, Copy)]
-pub(super) enum Trial {
+/// A kind of trial.
+#[derive(Clone, Copy, Debug)]
+pub enum Trial {
     /// Few faults, with all sizes, rates and durations.
     Episodes,
     /// Many short combinations of faults, clients and moves.
