@@ -121,6 +121,8 @@ impl CommittedLog {
                 None => committed.term = Some(entry.term),
                 Some(first) if first == entry.term && entry.index <= known => break,
                 Some(first) if first == entry.term => {}
+                // A later leader was elected without this entry, so no majority has held it.
+                Some(_) if self.announced < entry.index && term < committed.leader_term => break,
                 Some(_) if self.announced < entry.index => {
                     *committed = CommittedEntry { term: Some(entry.term), leader_term: term, at };
                 }

@@ -158,6 +158,26 @@ fn an_entry_that_no_leader_called_committed_may_be_lost() {
     a_later_leader(false).is_accepted();
 }
 
+/// Any message with a large number may be an acknowledgement, such as a request that is passed on.
+#[test]
+fn a_message_during_a_former_leaders_request_does_not_replace_a_committed_entry() {
+    #[derive(serde::Serialize)]
+    struct Forwarded {
+        client: u64,
+    }
+    let mut h = History::of(3);
+    h.elect(2, 1, (0, 0), &[1]);
+    h.replicate(2, 1, (0, 0), &[1], 0, &[0, 1]);
+    let late = h.append(2, 1, (1, 1), &[1], 1);
+    h.elect(0, 2, (1, 1), &[1]);
+    h.replicate(0, 2, (1, 1), &[2], 1, &[2]);
+    h.arrive(late, 1);
+    h.send(1, "forwarded", 0, &Forwarded { client: 99 });
+    h.append(0, 2, (2, 2), &[], 2);
+    h.append(0, 2, (2, 2), &[], 2);
+    h.is_accepted();
+}
+
 #[test]
 fn entries_of_an_old_leader_may_leave_after_they_were_replaced() {
     let mut h = figure_8();
