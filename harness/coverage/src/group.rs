@@ -115,18 +115,20 @@ impl Group {
         rpc.term().is_some_and(|term| term < self.servers[number].shown.term)
     }
 
-    pub(crate) fn circumstances_of(&self, number: usize) -> Combination {
+    pub(crate) fn circumstances_of(&self, number: usize, event: Circumstance) -> Combination {
+        let moment = Combination::default().with(event);
         if !self.members.has_raft {
-            return Combination::default();
+            return moment;
         }
         let server = &self.servers[number];
         let change = server.change.filter(|(_, at)| now() < *at + RECENT);
-        Combination::default()
+        let moment = moment
             .with(self.role_of(server))
             .with(change.map_or(Circumstance::Unchanged, |(change, _)| change))
             .with(self.log_of(server))
-            .with(server.snapshot.unwrap_or(Circumstance::NoSnapshot))
-            .with(self.links_of(number))
+            .with(server.snapshot.unwrap_or(Circumstance::NoSnapshot));
+        // A scenario disconnects a server just before it crashes it, so its links say nothing then.
+        if event == Circumstance::Crash { moment } else { moment.with(self.links_of(number)) }
     }
 
     fn role_of(&self, server: &Server) -> Circumstance {

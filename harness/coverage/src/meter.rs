@@ -152,7 +152,7 @@ impl Trial {
     }
 
     fn note(&mut self, server: ServerId, event: Circumstance) {
-        let mut moment = self.groups[server.group.0].circumstances_of(server.number).with(event);
+        let mut moment = self.groups[server.group.0].circumstances_of(server.number, event);
         if let Some(waiting) = &self.waiting {
             let waits = |is_read| waiting.values().any(|reads| *reads == is_read);
             moment = moment.with(match (waits(true), waits(false)) {
