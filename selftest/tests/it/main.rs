@@ -19,6 +19,7 @@ mod kv_failures;
 mod kvsrv;
 mod laptop;
 mod linearizability;
+mod log_limits;
 #[cfg(unix)]
 mod mutants;
 mod picture;
@@ -27,6 +28,7 @@ mod reference;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod safety_net;
 mod sharding;
+mod situations;
 mod stakes;
 mod table;
 mod tidy;

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Dimension, Lab};
-use lab_harness::random::wide::{self, dimensions};
+use lab_harness::random::wide::{self, Trial::Episodes, dimensions};
 use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
 use labrt_host::{RunConfig, now};
 
@@ -25,15 +25,15 @@ fn test_named(name: &str) -> Test {
 /// A trial draws a dimension only at the place where it uses the value.
 #[test]
 fn the_trials_use_both_ends_of_each_dimension() {
-    let tests = [
-        ("2R::wide_world", 80),
-        ("3R::wide_world", 40),
-        ("4R::wide_world", 40),
-        ("4R::wide_controller", 25),
+    let tests: [(_, fn(&Lab), _); 4] = [
+        ("2R::wide_world", |lab| wide::run_rafts_as(lab, Episodes), 80),
+        ("3R::wide_world", |lab| wide::run_service_as(lab, Episodes), 40),
+        ("4R::wide_world", |lab| wide::run_shards_as(lab, Episodes), 40),
+        ("4R::wide_controller", |lab| wide::run_controller_as(lab, Episodes), 25),
     ];
     let mut used = BTreeSet::new();
-    for (name, trials) in tests {
-        let run = run(test_named(name), trials);
+    for (name, scenario, trials) in tests {
+        let run = run(Test { scenario, ..test_named(name) }, trials);
         assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
         used.extend(run.levels);
     }
@@ -54,7 +54,7 @@ fn the_largest_values_show_in_the_network() {
         lab.network().tap(|event| {
             REQUEST_BYTES.fetch_max(event.message.bytes().len(), Relaxed);
         });
-        wide::run_rafts(lab);
+        wide::run_rafts_as(lab, Episodes);
         SECONDS.fetch_max(now().as_secs() as usize, Relaxed);
     }
     let run = run(Test { scenario: measured, ..test_named("2R::wide_world") }, 80);

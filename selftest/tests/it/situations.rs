@@ -1,0 +1,116 @@
+//! The meter reports only the situations that a run has, and scenes reach the rare ones.
+
+use lab_harness::Approach;
+use lab_harness::cluster::{Lab, Net};
+use lab_harness::coverage::Circumstance::{self, *};
+use lab_harness::coverage::{Combination, Coverage};
+use lab_harness::random::wide::{self, Trial};
+use lab_tests::{Submission, TESTS, Test, TestRun, Verdict, run_test};
+use labrt_host::RunConfig;
+
+fn run(scenario: fn(&Lab), trials: u32, measures_coverage: bool) -> TestRun {
+    let reference = Submission::of::<raft::Raft>()
+        .with_kv::<kvraft::KvServer, kvraft::Clerk>()
+        .with_shardkv::<shardkv::ShardKvServer, shardkv::Clerk>();
+    let wide =
+        TESTS.iter().find(|test| test.name == "4R::wide_world").expect("a test of the table");
+    let test = Test { scenario, measures_coverage, crates: &[], ..*wide };
+    let test = test.with_approach(Approach::Random { trials });
+    let run = run_test(&test, reference, &RunConfig::virtual_time(1));
+    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    run
+}
+
+fn measure(scenario: fn(&Lab), trials: u32) -> Coverage {
+    run(scenario, trials, true).coverage.expect("the test measures its situations")
+}
+
+fn count(coverage: &Coverage, situation: &[Circumstance]) -> u64 {
+    let situation = Combination::from_iter(situation.iter().copied());
+    coverage.reached.get(&situation).copied().unwrap_or_default()
+}
+
+fn has(coverage: &Coverage, circumstance: Circumstance) -> bool {
+    coverage.reached.keys().any(|it| it.circumstances().any(|it| it == circumstance))
+}
+
+fn calm(lab: &Lab) {
+    lab.cluster(3, Net::Reliable).agree_times(2, 3);
+}
+
+fn one_cut_and_a_restart(lab: &Lab) {
+    let cluster = lab.cluster(3, Net::Reliable);
+    cluster.agree(3);
+    let leader = cluster.check_one_leader();
+    let [cut_off, other] = cluster.next_servers(leader);
+    cluster.cut(leader, cut_off);
+    cluster.cut(cut_off, leader);
+    cluster.agree(2);
+    cluster.network().mend_all();
+    cluster.restart(other);
+    cluster.agree(3);
+}
+
+#[test]
+fn a_calm_run_has_no_fault_among_its_situations() {
+    let coverage = measure(calm, 3);
+    assert_eq!((coverage.trial_count, count(&coverage, &[Entries, Follows, Connected])), (3, 3));
+    for fault in [Crash, Restarted, PartlyCut, OthersCut, PeerDown, Isolated, Snapshot, NoClient] {
+        assert!(!has(&coverage, fault), "a calm run says that {}", fault.words());
+    }
+}
+
+#[test]
+fn each_server_has_its_own_view_of_a_fault() {
+    let coverage = measure(one_cut_and_a_restart, 1);
+    assert_eq!(count(&coverage, &[Reply, Leads, PartlyCut]), 1);
+    assert_eq!(count(&coverage, &[Entries, Follows, OthersCut]), 1);
+    assert_eq!(count(&coverage, &[Follows, Restarted, Connected]), 1);
+    assert!(!has(&coverage, Isolated));
+    let missed = coverage.missed_pairs();
+    assert!(missed.contains(&Combination::from_iter([Restarted, PartlyCut])));
+    assert!(!missed.contains(&Combination::from_iter([Leads, PartlyCut])));
+}
+
+#[test]
+fn the_meter_changes_no_step() {
+    let [plain, measured] = [false, true].map(|measures| run(wide::run_service, 3, measures));
+    assert!(plain.coverage.is_none() && measured.coverage.is_some());
+    assert_eq!(plain.event_hash, measured.event_hash);
+}
+
+/// Each situation must occur in at least that many of `trials`.
+#[track_caller]
+fn assert_reaches(scenario: fn(&Lab), trials: u32, floors: &[(&[Circumstance], u64)]) {
+    let coverage = measure(scenario, trials);
+    for (situation, floor) in floors {
+        let count = count(&coverage, situation);
+        assert!(*floor <= count, "{count} of {trials} trials reach {situation:?}");
+    }
+}
+
+#[test]
+fn scenes_bring_clients_to_former_leaders() {
+    assert_reaches(
+        |lab| wide::run_service_as(lab, Trial::Scenes),
+        60,
+        &[
+            (&[ClientRequest, LeadsInVain, PartlyCut], 8),
+            (&[RepeatedRequest, Leads, Uncommitted], 20),
+            (&[ClientRequest, LeadsWithoutCommit, Installed], 2),
+        ],
+    );
+}
+
+#[test]
+fn scenes_bring_faults_to_open_moves() {
+    assert_reaches(
+        |lab| wide::run_shards_as(lab, Trial::Scenes),
+        30,
+        &[
+            (&[ClientRequest, LeadsWithoutCommit, GetsBack], 4),
+            (&[Restarted, SnapshotBeforeConfig, GetsBack], 7),
+            (&[NoClient, Gives, FurtherConfig], 9),
+        ],
+    );
+}
