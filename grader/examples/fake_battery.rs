@@ -9,6 +9,8 @@ use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
+use lab_record::coverage::Circumstance::{Crash, Follows, Heartbeat};
+use lab_record::coverage::{Combination, Coverage};
 use lab_record::{
     Clock, Fact, FactKind, Failure, Figures, Finding, Note, Order, Ordered, Outcome, Overload,
     Record, RuleInWords,
@@ -50,6 +52,13 @@ fn act(asked: Ordered) {
             );
             let picture = asked.order().picture.then_some(picture);
             complete(asked, Finding { picture, ..pass() });
+        }
+        "reaches_little" => {
+            // Only the third seed has a second situation.
+            let event = if asked.order().seed == 3 { Crash } else { Heartbeat };
+            let reached = [(Combination::from_iter([event, Follows]), 2)].into();
+            let coverage = asked.order().coverage.then_some(Coverage { trial_count: 4, reached });
+            complete(asked, Finding { coverage, ..pass() });
         }
         "remembers_earlier_runs" => {
             static EARLIER: AtomicU32 = AtomicU32::new(0);

@@ -61,6 +61,33 @@ fn passed_runs_are_counted_and_not_kept() {
 }
 
 #[test]
+fn a_note_says_when_further_seeds_reach_nothing_new() {
+    let fixture = Fixture::new(&["reaches_little", "passes"]);
+    let note = "further seeds have stopped reaching new situations in 2A::reaches_little\n";
+    let too_early = stress(&fixture, &["--runs", "102", "--jobs", "1"]);
+    assert!(!too_early.out.contains("further seeds"), "{}", too_early.out);
+    let said = stress(&fixture, &["--runs", "103", "--jobs", "1"]);
+    assert!(said.out.contains(note), "{}", said.out);
+    let row = said.row("2A::reaches_little 412 ");
+    assert!(row.ends_with(" 2 100"), "{row}");
+
+    let without_random_tests = stress(&fixture, &["2A::passes", "--runs", "103"]);
+    assert!(!without_random_tests.out.contains("situations"), "{}", without_random_tests.out);
+}
+
+#[test]
+fn the_rarest_situation_is_listed_first() {
+    let fixture = Fixture::new(&["reaches_little"]);
+    let said = stress(&fixture, &["--runs", "10", "--situations"]);
+    let head = said.row("part 2A: 40 trials in ");
+    assert!(head.ends_with("reached 2 pairs and 0 triples, and missed 0 pairs"), "{head}");
+    let rows: Vec<_> = said.out.lines().filter(|line| line.ends_with("; it follows")).collect();
+    let [rare, common] = rows[..] else { panic!("{}", said.out) };
+    assert!(rare.trim().starts_with("2 ") && rare.contains("the server crashes"), "{rare}");
+    assert!(common.trim().starts_with("18 ") && common.contains("a heartbeat arrives"), "{common}");
+}
+
+#[test]
 fn failed_runs_are_kept_with_seed_and_text() {
     let fixture = Fixture::new(&["fails_on_odd_seeds"]);
     let said = stress(&fixture, &["--runs", "20", "--jobs", "1", "--out", "all", "--keep", "2"]);
