@@ -86,17 +86,26 @@ impl<S: Subject> Stage<'_, S> {
         let mut last = self.take(&beat.fault).then_some(&beat.fault);
         self.begin_habit(beat.habits[1], after);
         if let Some(sequel) = &beat.sequel {
-            self.let_pass(last, sequel.pause);
+            if let Some(step) = last {
+                self.await_effect(step);
+                thread::sleep(sequel.pause);
+            }
             if sequel.heals {
                 self.repair();
             }
             last = self.take(&sequel.step).then_some(&sequel.step);
         }
-        if copies.random_bool(0.15) && self.group.begin_step().is_none() {
+        if let Some(step) = last {
+            self.await_effect(step);
+        }
+        // Old requests do most harm at a new leader, whose service may still be in an old state.
+        if copies.random_bool(0.35) && self.group.begin_step().is_none() {
             self.subject.repeat_old_transfers();
             repeat_old_requests(self.group, copies);
         }
-        self.let_pass(last, beat.rest);
+        if last.is_some() {
+            thread::sleep(beat.rest);
+        }
         self.repair();
     }
 
@@ -114,9 +123,8 @@ impl<S: Subject> Stage<'_, S> {
         }
     }
 
-    /// Waits for the election that `step` may cause, and then for `time`.
-    fn let_pass(&self, step: Option<&Step>, time: Duration) {
-        let Some(step) = step else { return };
+    /// Waits for the election that `step` may cause, or else for a moment.
+    fn await_effect(&self, step: &Step) {
         let hits_leader = matches!(step.target, Target::Leader | Target::Actor)
             || matches!(step.fault, Fault::RestartAll | Fault::Succeed);
         let spares_leader = matches!(step.fault, Fault::Stall | Fault::Hold);
@@ -126,7 +134,6 @@ impl<S: Subject> Stage<'_, S> {
         } else {
             thread::sleep(Duration::from_millis(100));
         }
-        thread::sleep(time);
     }
 
     fn repair(&mut self) {
