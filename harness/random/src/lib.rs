@@ -19,6 +19,7 @@ mod delays;
 mod draw;
 mod fit;
 mod history;
+mod history_generator;
 mod logs;
 mod model;
 mod moves;
