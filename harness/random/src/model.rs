@@ -17,6 +17,8 @@ pub(crate) struct Model {
     /// The highest term that it has shown, and the highest one that it has been sent.
     term: u64,
     term_sent: u64,
+    /// The highest term that it has been sent since its last restart.
+    term_heard: u64,
     /// The highest term in which it has voted, or has acknowledged an entry of that term.
     term_promised: u64,
     votes: BTreeMap<u64, usize>,
@@ -42,6 +44,7 @@ impl Model {
             server,
             term,
             term_sent: term,
+            term_heard: term,
             term_promised: term,
             votes: BTreeMap::new(),
             winners: BTreeMap::new(),
@@ -56,8 +59,13 @@ impl Model {
 
     pub(crate) fn restart(&mut self) {
         self.term = self.term_promised; // No other server depends on a later one.
-        self.commit_min = 0;
+        (self.term_heard, self.commit_min) = (0, 0);
         self.has_restarted = true;
+    }
+
+    fn note_sent(&mut self, term: u64) {
+        self.term_sent = self.term_sent.max(term);
+        self.term_heard = self.term_heard.max(term);
     }
 
     /// The first breach before a restart, and the second after one.
@@ -72,6 +80,9 @@ impl Model {
     /// The server asks for votes in `term`, with a log that ends at `last`.
     pub(crate) fn stands(&mut self, term: u64, last: EntryId) -> Check {
         self.term = self.term.max(term);
+        if term <= self.term_heard {
+            return Ok(()); // A late thread may ask in the term of a request. That is no vote.
+        }
         self.votes_for(term, self.server)?;
         if term <= self.term_sent {
             return Ok(()); // A request may have changed its log since it stood.
@@ -122,7 +133,7 @@ impl Model {
         // A reply with term 0, or with the term of its request, may only hide the true one.
         let is_lower = answer.told_term < known && ![0, term].contains(&answer.told_term);
         self.term = known.max(if answer.yes { term } else { 0 }).max(answer.told_term);
-        self.term_sent = self.term_sent.max(term);
+        self.note_sent(term);
         if answer.yes && term < known {
             return Err(Violation::new(
                 self.either(Breach::STALE_TERM_ACCEPTED, Breach::TERM_FORGOTTEN),
@@ -144,7 +155,7 @@ impl Model {
 
     /// The server may have voted in `term`, without an answer.
     pub(crate) fn may_vote(&mut self, term: u64) {
-        self.term_sent = self.term_sent.max(term);
+        self.note_sent(term);
     }
 
     /// The server has answered a `candidate` of `term`, whose log ends at `last`.
@@ -208,7 +219,7 @@ impl Model {
 
     /// The server may have taken the entries of `leader` after `prev` up to `last`, without an answer.
     pub(crate) fn may_take(&mut self, leader: &Leader, prev: usize, last: usize, commit: usize) {
-        self.term_sent = self.term_sent.max(leader.term);
+        self.note_sent(leader.term);
         let taken = self.logs_after(leader, prev, last);
         if self.term <= leader.term && !taken.is_empty() {
             self.possible.extend(taken);
@@ -373,6 +384,19 @@ mod tests {
     #[test]
     fn a_candidacy_before_the_last_request_may_name_an_older_log() {
         assert_eq!(breach(follower().stands(2, EntryId { index: 1, term: 1 })), None);
+    }
+
+    #[test]
+    fn a_request_in_the_term_of_its_vote_is_a_second_vote_only_after_a_restart() {
+        let stands_after_vote = |restarts| {
+            let (mut model, last) = (follower(), EntryId { index: 3, term: 2 });
+            assert_eq!(model.answers_candidate(5, 1, last, answer(5, true)), Ok(()));
+            if restarts {
+                model.restart();
+            }
+            breach(model.stands(5, last))
+        };
+        assert_eq!([false, true].map(stands_after_vote), [None, Some(Breach::VOTE_FORGOTTEN)]);
     }
 
     #[test]
