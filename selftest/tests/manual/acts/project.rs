@@ -19,6 +19,7 @@ fn the_commands_for_a_checkout_work() {
     let act = Act::begin(NAME);
     let course = course::checkout(&act);
     follow_the_readme(&act, &course);
+    list_situations(&act, &course);
     share_a_stress_run(&act, &course);
     test_a_library(&act, &course);
     pack_autograders(&act, &course);
@@ -56,6 +57,11 @@ fn follow_the_readme(act: &Act, course: &Shell) {
     let total = crate::class::score(course, "results", "ann", "total");
     assert_eq!(total, points_of("1A 1B 1X 1R").to_string(), "she has written only lab 1");
     course.run("rm -r results").succeeds();
+}
+
+fn list_situations(act: &Act, course: &Shell) {
+    let list = act.quote(STRESS, "./grade.sh stress 2R").with("10", "1");
+    course.run(&*list).succeeds_cleanly().says("part 2R: ").says("a snapshot arrives; it follows");
 }
 
 fn share_a_stress_run(act: &Act, course: &Shell) {
