@@ -9,7 +9,8 @@ use std::panic::Location;
 /// A value needs `Debug`. Its name is the expression without its first `variable.`, so
 /// `self.next_index` and `state.next_index` are the same row. You can also give a name yourself.
 ///
-/// The values are formatted only while a picture is made, and that does not change the run.
+/// The values are formatted only while a picture is made, and that does not change the run. The page
+/// of `./grade.sh cluster` shows them too.
 ///
 /// ```
 /// struct State {

@@ -1,12 +1,21 @@
 //! Lets the host watch the threads of a run.
 
 use std::fmt;
+use std::sync::OnceLock;
 
 use crate::Place;
-use crate::dispatch;
+use crate::dispatch::{self, Current};
 pub use crate::journal::{Action, Journal, JournalEntry, Position};
 
 pub use crate::thread_report::{ThreadReport, WaitReport};
+
+/// Stands for the rest of a value that cannot describe itself.
+const UNFINISHED: &str = "<it waits or panics here>";
+
+/// Gets the name and the text of each variable that lab code shows under the real clock.
+type Viewer = Box<dyn Fn(&'static str, String) + Send + Sync>;
+
+static VIEWER: OnceLock<(usize, Viewer)> = OnceLock::new();
 
 /// From now on, calls `hook` after each turn of a lab thread, with the name of the thread's
 /// machine. Only works under the virtual clock. Without a hook a turn costs no more than before.
@@ -43,7 +52,7 @@ pub fn format_aside(arguments: fmt::Arguments<'_>) -> String {
     let Some(engine) = dispatch::engine() else { return arguments.to_string() };
     let mut text = String::new();
     if !engine.undisturbed(|| fmt::write(&mut text, arguments).is_ok()) {
-        text += "<it waits or panics here>";
+        text += UNFINISHED;
     }
     text
 }
@@ -55,12 +64,45 @@ pub fn log(words: String, source: Option<String>) {
     }
 }
 
-/// Adds the value of a variable to the journal, if there is one.
+/// From now on, `viewer` gets each variable that lab code shows under the real clock, in any run of
+/// this process. A value ends with `...` after `chars_max` characters. Only the first call counts.
+pub fn view_variables(
+    chars_max: usize,
+    viewer: impl Fn(&'static str, String) + Send + Sync + 'static,
+) {
+    VIEWER.get_or_init(|| (chars_max, Box::new(viewer)));
+}
+
+/// Gives the value of a variable to the journal or to the viewer, if there is one.
 pub fn variable(name: &'static str, value: &dyn fmt::Debug, place: Place) {
-    if let Some(engine) = dispatch::engine()
-        && has_journal()
-    {
-        let action = Action::Watches(name, format_aside(format_args!("{value:?}")));
-        engine.with(|s| s.write(s.position().map(|it| Position { place, ..it }), action));
+    match (dispatch::current(), VIEWER.get()) {
+        (Current::Virtual(engine), _) if has_journal() => {
+            let action = Action::Watches(name, format_aside(format_args!("{value:?}")));
+            engine.with(|s| s.write(s.position().map(|it| Position { place, ..it }), action));
+        }
+        (Current::Real(thread), Some((chars_max, viewer))) => {
+            let mut start = Beginning { text: String::new(), chars_left: *chars_max };
+            if !thread.undisturbed(|| fmt::write(&mut start, format_args!("{value:?}")).is_ok()) {
+                start.text += if start.chars_left == 0 { "..." } else { UNFINISHED };
+            }
+            viewer(name, start.text);
+        }
+        _ => {}
+    }
+}
+
+/// Refuses all text after its beginning, so a long value costs no more time than a short one.
+struct Beginning {
+    text: String,
+    chars_left: usize,
+}
+
+impl fmt::Write for Beginning {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        for char in text.chars() {
+            self.chars_left = self.chars_left.checked_sub(1).ok_or(fmt::Error)?;
+            self.text.push(char);
+        }
+        Ok(())
     }
 }

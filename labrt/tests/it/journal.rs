@@ -6,7 +6,7 @@ use labrt::channel::bounded;
 use labrt::sync::{Arc, Mutex};
 use labrt::thread;
 use labrt::time::Duration;
-use labrt_host::watch::{Action, Journal, keep_journal};
+use labrt_host::watch::{Action, Journal, keep_journal, view_variables};
 use labrt_host::{Operation, RunConfig, run};
 
 /// Takes a lock to describe itself.
@@ -53,6 +53,27 @@ fn a_journal_changes_no_run_even_if_a_watched_value_takes_a_lock() {
         });
         assert_eq!(last, Some(("counter", "15".to_owned())), "seed {seed}");
     }
+}
+
+#[test]
+fn a_viewer_gets_values_under_the_real_clock_even_if_they_are_long_wait_or_panic() {
+    struct Panics;
+    impl fmt::Debug for Panics {
+        fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
+            panic!("it cannot describe itself")
+        }
+    }
+    let (sender, values) = std::sync::mpsc::channel();
+    view_variables(5, move |_, value| drop(sender.send(value)));
+    let outcome = run(&RunConfig::real_time(1), || {
+        let counter = Counter(Mutex::new(12_345));
+        labrt::watch!(counter, [1, 2, 3]);
+        let _held = counter.0.lock();
+        labrt::watch!(counter, Panics);
+    });
+    outcome.unwrap();
+    let unfinished = "<it waits or panics here>";
+    assert_eq!(Vec::from_iter(values.try_iter()), ["12345", "[1, 2...", unfinished, unfinished]);
 }
 
 #[test]

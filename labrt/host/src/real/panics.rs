@@ -11,6 +11,9 @@ use crate::panics;
 impl RealThread {
     /// Handles a panic of this thread; `before` is the previous panic hook.
     pub(crate) fn on_panic(&self, info: &PanicHookInfo<'_>, before: &dyn Fn(&PanicHookInfo<'_>)) {
+        if self.is_undisturbed.get() {
+            return;
+        }
         if self.domain.is_crashed() {
             // The crash took away things that this thread shared with others, and the thread was
             // about to die, so the panic does not count. But a panic in a destructor may end the

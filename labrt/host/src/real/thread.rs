@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::cell::{Cell, RefCell};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
@@ -33,6 +34,8 @@ pub struct RealThread {
     pub(super) panics: RefCell<Vec<PanicRecord>>,
     /// It was unwound by a kill, at least once.
     pub(super) dying: Cell<bool>,
+    /// It runs [`undisturbed`](Self::undisturbed).
+    pub(super) is_undisturbed: Cell<bool>,
 }
 
 impl RealThread {
@@ -60,6 +63,7 @@ impl RealThread {
             rng: RefCell::new(None),
             panics: RefCell::default(),
             dying: Cell::new(false),
+            is_undisturbed: Cell::new(false),
         }
     }
 
@@ -107,8 +111,20 @@ impl RealThread {
         }))
     }
 
+    /// Runs lab code that the program itself has not asked for. If that code would wait, or if it
+    /// panics, it ends there with the answer `false`, and the run goes on.
+    pub(crate) fn undisturbed(&self, f: impl FnOnce() -> bool) -> bool {
+        let before = self.is_undisturbed.replace(true);
+        let answer = catch_unwind(AssertUnwindSafe(f));
+        self.is_undisturbed.set(before);
+        answer.unwrap_or(false)
+    }
+
     /// Reports show that the thread waits here, until the returned guard is dropped.
     pub fn show_wait(&self, operation: Operation, place: Place) -> impl Sized {
+        if self.is_undisturbed.get() && !std::thread::panicking() {
+            resume_unwind(Box::new(()));
+        }
         let since = self.run.now();
         let wait = WaitReport { operation, place, since, needs: None, needs_threads: Vec::new() };
         self.report.lock().waits = Some(wait);
