@@ -51,6 +51,9 @@ impl Log for Logger {
             return;
         }
         let (level, text) = (record.level(), watch::format_aside(*record.args()));
+        if self.filter.as_ref().is_some_and(|filter| !has_wanted_text(filter, record, &text)) {
+            return;
+        }
         if is_recorded {
             let source = record.file().zip(record.line());
             let source = source.map(|(file, line)| format!("{}:{line}", file.replace('\\', "/")));
@@ -63,4 +66,11 @@ impl Log for Logger {
     }
 
     fn flush(&self) {}
+}
+
+/// Applies the part of `RUST_LOG` after its `/`. The filter gets the finished text, because
+/// formatting the arguments again could change the run.
+fn has_wanted_text(filter: &Filter, record: &Record<'_>, text: &str) -> bool {
+    let metadata = record.metadata().clone();
+    filter.matches(&Record::builder().metadata(metadata).args(format_args!("{text}")).build())
 }

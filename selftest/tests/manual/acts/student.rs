@@ -69,6 +69,8 @@ fn read_the_log(act: &Act, lab: &Shell) {
     let trace = act.quote(FAILURES, "RUST_LOG=info");
     lab.run(&*trace).succeeds_cleanly().says(line);
     lab.run(&*trace.with("=info", "=warn")).succeeds_cleanly().does_not_say(line);
+    lab.run(&*trace.with("=info", "=info/state")).succeeds_cleanly().says(line);
+    lab.run(&*trace.with("=info", "=info/votes")).succeeds_cleanly().does_not_say(line);
 }
 
 fn replay(act: &Act, lab: &Shell) {
