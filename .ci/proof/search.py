@@ -8,7 +8,7 @@ import sys
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
-from statistics import geometric_mean
+from statistics import geometric_mean, mean
 
 from solutions import ROOT
 
@@ -20,7 +20,8 @@ RARE = {
     "4R": ["M5a2", "M8b2", "M8e", "M9b", "M9c"],
 }
 GRADING_RUNS = 10
-COST_RUNS = 20
+# The speed of the machine drifts, so the trees take turns in this many rounds.
+COST_ROUNDS = 3
 # Each mutant is searched this many times, each time with seeds of its own and until the first catch.
 SEARCHES, SEEDS_MAX = 3, 8
 
@@ -67,9 +68,15 @@ def grading_cpu_s(tree: Path, part: str, runs: int) -> float:
 
 
 def seed_cpu_s(tree: Path, part: str) -> float:
-    """The CPU time of one run of each test. The first grading warms the build up, and the difference leaves it out."""
-    _, one, many = (grading_cpu_s(tree, part, runs) for runs in [1, 1, 1 + COST_RUNS])
-    return (many - one) / COST_RUNS
+    """The CPU time of one run of each test. The difference leaves out the start of a grading."""
+    return (grading_cpu_s(tree, part, 1 + GRADING_RUNS) - grading_cpu_s(tree, part, 1)) / GRADING_RUNS
+
+
+def mean_seed_cpu_s(trees: list[Path], part: str) -> list[float]:
+    for tree in trees:
+        grading_cpu_s(tree, part, 1)  # It builds the battery.
+    rounds = [[seed_cpu_s(tree, part) for tree in trees] for _ in range(COST_ROUNDS)]
+    return [mean(column) for column in zip(*rounds)]
 
 
 def search(tree: Path, part: str) -> dict[str, Yield]:
@@ -95,7 +102,7 @@ def main() -> int:
     print(f"{'CPU seconds of a grading':<28} {args.release[:8]:>8} {'now':>8} {'ratio':>6}", flush=True)
     costs = {}
     for part in PARTS:
-        old, new = costs[part] = [seed_cpu_s(tree, part) for tree in trees]
+        old, new = costs[part] = mean_seed_cpu_s(trees, part)
         print_row(part, f"{GRADING_RUNS * old:.1f}", f"{GRADING_RUNS * new:.1f}", new / old)
     old_sum, new_sum = (GRADING_RUNS * sum(column) for column in zip(*costs.values()))
     print_row("all R parts", f"{old_sum:.1f}", f"{new_sum:.1f}", new_sum / old_sum)
