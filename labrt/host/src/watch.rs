@@ -106,3 +106,30 @@ impl fmt::Write for Beginning {
         Ok(())
     }
 }
+
+/// A watched expression without its first `variable.`, unless only a call of a method would be left.
+pub fn name_of_row(expression: &str) -> &str {
+    let is_name = |text: &str| text.chars().all(|it| it.is_alphanumeric() || it == '_');
+    match expression.split_once('.') {
+        Some((first, rest))
+            if is_name(first) && rest.split(['.', '[']).next().is_some_and(is_name) =>
+        {
+            rest
+        }
+        _ => expression,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_row_has_the_same_name_in_every_function() {
+        let expressions = ["self.term", "state.log.len()", "log.len()", "self.next[peer]", "term"];
+        assert_eq!(
+            expressions.map(name_of_row),
+            ["term", "log.len()", "log.len()", "next[peer]", "term"]
+        );
+    }
+}
