@@ -24,7 +24,8 @@ def check() -> None:
     files = [folder / "reports" / f"{case['name']}.json" for case in cases]
     for tests in sorted({case["tests"] for case in cases}):
         sources = {case["name"]: changed(reference, case["change"]) for case in cases if case["tests"] == tests}
-        if run_mutants(sources, folder, ["--tests", tests, "--seeds", "2", "--audit"]) != 0:
+        seeds = max(case.get("seeds", 2) for case in cases if case["tests"] == tests)
+        if run_mutants(sources, folder, ["--tests", tests, "--seeds", str(seeds), "--audit"]) != 0:
             raise SystemExit(f"a case passes, or does not compile; see {folder / 'output.txt'}")
     facts = audit(files)
     print(facts.summary())
