@@ -40,6 +40,10 @@ pub(crate) struct ServeArgs {
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) http: Option<Address>,
 
+    /// A further name of this machine that clients may use, such as a.example.org
+    #[arg(long = "name", value_name = "HOST")]
+    pub(crate) names: Vec<String>,
+
     /// Where to listen for the other servers [default: this server's address in --peers]
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) listen: Option<Address>,
@@ -82,6 +86,10 @@ pub(crate) struct ClusterArgs {
     /// Where to serve the page
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:8000")]
     pub(crate) http: Address,
+
+    /// A further name of this machine that clients may use, such as a.example.org
+    #[arg(long = "name", value_name = "HOST", conflicts_with = "check")]
+    pub(crate) names: Vec<String>,
 
     /// Keep the servers' data and output in this folder [default: a temporary one]
     #[arg(long, value_name = "DIR")]

@@ -18,8 +18,12 @@ const FILES: [(&str, &str, &str); 3] = [
     ("/page.mjs", "text/javascript; charset=utf-8", include_str!("../../page/page.mjs")),
 ];
 
-/// Serves the page forever. `name` is the host in `--http`.
-pub(super) async fn serve(cluster: Arc<Cluster>, listener: TcpListener, name: String) -> Error {
+/// Serves the page forever. `names` are the names of this machine that the user gave.
+pub(super) async fn serve(
+    cluster: Arc<Cluster>,
+    listener: TcpListener,
+    names: Vec<String>,
+) -> Error {
     for (server, port) in cluster.ports.iter().enumerate() {
         say(format_args!("server  {server}: http://127.0.0.1:{port}/kv/KEY and /status"));
     }
@@ -31,7 +35,7 @@ pub(super) async fn serve(cluster: Arc<Cluster>, listener: TcpListener, name: St
     }
     tokio::spawn(report_ends(Arc::clone(&cluster)));
     let handle = move |request| handle(Arc::clone(&cluster), request);
-    let Err(error) = http::answer_requests(listener, vec![name], handle).await;
+    let Err(error) = http::answer_requests(listener, names, handle).await;
     Error::system("serve the page")(error)
 }
 

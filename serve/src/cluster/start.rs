@@ -30,7 +30,10 @@ pub(crate) fn run(args: ClusterArgs) -> Result<(), Error> {
     let result = until_interrupted(async move {
         its_cluster.start_all().await?;
         match page {
-            Some(listener) => Err(page::serve(its_cluster, listener, args.http.host).await),
+            Some(listener) => {
+                let names = [args.names, vec![args.http.host]].concat();
+                Err(page::serve(its_cluster, listener, names).await)
+            }
             None => check::run(its_cluster, &args).await,
         }
     });

@@ -1,7 +1,8 @@
 //! Refuses the requests that a browser sends for another web site.
 //!
 //! A browser names the site in `Origin`, with every request that can change something. A site can
-//! also point its own name at this machine (DNS rebinding). Then `Host` has that name.
+//! also point its own name at this machine (DNS rebinding). Then `Host` has that name, and a read
+//! has no `Origin`.
 
 use std::net::IpAddr;
 
@@ -14,7 +15,7 @@ use super::messages::Refusal;
 pub(super) struct Guard {
     /// The names of this machine that the user gave on the command line.
     pub(super) names: Vec<String>,
-    /// On other addresses, programs such as curl may use any name of the machine.
+    /// On other addresses, clients may also use a name that only the local network has.
     pub(super) is_loopback: bool,
 }
 
@@ -26,8 +27,9 @@ impl Guard {
             let why = "requests from other web sites are refused";
             return Err(Refusal::new(StatusCode::FORBIDDEN, why));
         }
-        if (self.is_loopback || origin.is_some()) && host.is_some_and(|it| !self.is_own(it)) {
-            let why = "this server does not know the name in `Host`; use its IP address";
+        if host.is_some_and(|host| !self.is_own(host)) {
+            let why = "this server does not know the name in `Host`; use its IP address, or start \
+                       it with that name in --name";
             return Err(Refusal::new(StatusCode::FORBIDDEN, why));
         }
         Ok(())
@@ -38,8 +40,14 @@ impl Guard {
         let name = authority.host().to_ascii_lowercase();
         name == "localhost"
             || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
-            || self.names.contains(&name)
+            || self.names.iter().any(|own| own.eq_ignore_ascii_case(&name))
+            || !self.is_loopback && is_local_name(&name)
     }
+}
+
+/// No web site can register such a name.
+fn is_local_name(name: &str) -> bool {
+    !name.contains('.') || name.ends_with(".local")
 }
 
 #[cfg(test)]
@@ -59,7 +67,9 @@ mod tests {
             assert!(accepts(true, host, None), "{host}");
             assert!(accepts(true, host, Some(&format!("http://{host}"))), "{host}");
         }
-        assert!(accepts(false, "alias:8000", None), "curl on another machine");
+        for host in ["alias:8000", "laptop.local:8000", "10.0.0.7:8000"] {
+            assert!(accepts(false, host, None), "curl on another machine: {host}");
+        }
     }
 
     #[test]
@@ -70,7 +80,7 @@ mod tests {
             }
             let rebound = Some("http://site.invalid:8000");
             assert!(!accepts(is_loopback, "site.invalid:8000", rebound), "a write after rebinding");
+            assert!(!accepts(is_loopback, "site.invalid:8000", None), "a read after rebinding");
         }
-        assert!(!accepts(true, "site.invalid:8000", None), "a read after rebinding");
     }
 }

@@ -96,7 +96,7 @@ fn serve(args: &ServeArgs, surroundings: Surroundings) -> Result<(), Error> {
 
     let service = Service::new(server, ends, Duration::from_secs(args.service.timeout));
     let api = Arc::new(Api { me: args.me, service: Arc::new(service), saves });
-    let names = vec![args.http().host, args.peers[me].host.clone()];
+    let names = [&args.names[..], &[args.http().host, args.peers[me].host.clone()]].concat();
     let handle = move |request| Arc::clone(&api).handle(request);
     let Err(error) = http::runtime()?.block_on(http::answer_requests(for_clients, names, handle));
     Err(Error::system("listen for clients")(error))

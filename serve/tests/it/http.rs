@@ -51,6 +51,14 @@ fn each_limit_is_reached_and_each_refusal_has_its_reason() {
 }
 
 #[test]
+fn a_name_of_the_web_needs_the_flag() {
+    let single = Single::new();
+    let server = Running::start(single.command().args(["--name", "Mine.invalid"]));
+    let status_for = |host| server.ask_with("GET /status", &format!("Host: {host}\r\n"), b"").0;
+    assert_eq!(["mine.invalid:80", "site.invalid:80"].map(status_for), [200, 403]);
+}
+
+#[test]
 fn a_connection_above_the_limit_is_refused_until_another_ends() {
     let single = Single::new();
     let server = single.start();
