@@ -15,6 +15,7 @@ use tokio::sync::Semaphore;
 
 use super::guard::Guard;
 use super::messages::{Refusal, Request, Response};
+use super::unsupported;
 use crate::error::Error;
 use crate::limits::{HEAD_BYTES_MAX, HTTP_CONNECTIONS_MAX, HTTP_READ_TIMEOUT};
 use crate::output::warn;
@@ -47,7 +48,9 @@ where
         if let Ok(permit) = Arc::clone(&connections).try_acquire_owned() {
             let (guard, handle) = (Arc::clone(&guard), handle.clone());
             let service = service_fn(move |request: Request| {
-                let handled = guard.check(request.headers()).map(|()| handle(request));
+                let headers = request.headers();
+                let checked = guard.check(headers).and_then(|()| unsupported::check(headers));
+                let handled = checked.map(|()| handle(request));
                 async {
                     let result = async { handled?.await }.await;
                     Ok::<_, Infallible>(result.unwrap_or_else(Refusal::into_response))

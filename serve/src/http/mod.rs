@@ -1,6 +1,7 @@
 //! HTTP for the servers, the page and the check, on hyper.
 //!
 //! * `listener` accepts connections, and `guard` refuses requests from other web sites
+//! * `unsupported` refuses headers such as `If-Match`
 //! * `messages` reads bodies and makes responses
 //! * `client` calls a server of the cluster
 
@@ -8,6 +9,7 @@ mod client;
 mod guard;
 mod listener;
 mod messages;
+mod unsupported;
 
 pub(crate) use client::Client;
 pub(crate) use listener::{answer_requests, runtime};

@@ -45,6 +45,16 @@ fn each_limit_is_reached_and_each_refusal_has_its_reason() {
         let answer = server.ask(line, body);
         assert!(answer.0 == status && answer.1.contains(reason), "{reason}: {answer:?}");
     }
+    for (header, status) in [
+        ("If-None-Match: *", 412),
+        ("If-Match: \"1\"", 412),
+        ("If-Unmodified-Since: Sat, 29 Oct 1994 19:43:31 GMT", 412),
+        ("Content-Range: bytes 0-0/9", 400),
+        ("Content-Encoding: gzip", 415),
+    ] {
+        let answer = server.ask_with(&put, &format!("Host: localhost\r\n{header}\r\n"), b"w");
+        assert!(answer.0 == status && answer.1.contains("is not supported"), "{answer:?}");
+    }
     let foreign = "Host: localhost\r\nOrigin: http://site.invalid\r\n";
     assert_eq!(server.ask_with(&put, foreign, b"w").0, 403, "a request of another web site");
     assert!(server.ask(&format!("GET /kv/{key}"), "").1 == value, "a refusal changes nothing");
