@@ -103,7 +103,7 @@ fn not_found(cluster: &Cluster) -> Refusal {
 async fn forward(port: u16, request: Request) -> Result<Response, Refusal> {
     let (head, body) = request.into_parts();
     let path = format!("/kv/{}", head.uri.query().unwrap_or_default());
-    let value = http::read_text(body).await?;
+    let value = http::read_text(&head.headers, body).await?;
     let failed = |why| Refusal::new(StatusCode::BAD_GATEWAY, why);
     let client = Client::connect(port).await;
     let mut client = client.map_err(|_| failed("no effect: this server is down"))?;

@@ -1,12 +1,15 @@
 //! Reads the body of a request, and makes responses.
 
 use http_body_util::{BodyExt, Full};
-use hyper::StatusCode;
-use hyper::body::{Bytes, Incoming};
+use hyper::body::{Body, Bytes, Incoming};
 use hyper::header::{self, HeaderValue};
+use hyper::{HeaderMap, StatusCode};
 use serde::Serialize;
 
 use crate::limits::{HTTP_READ_TIMEOUT, VALUE_BYTES_MAX};
+
+/// A body that announces more than this is refused without reading it.
+const DISCARDED_BYTES_MAX: usize = 16 << 20;
 
 pub(crate) type Request = hyper::Request<Incoming>;
 pub(crate) type Response = hyper::Response<Full<Bytes>>;
@@ -65,7 +68,13 @@ pub(crate) fn json(value: &impl Serialize) -> Response {
 }
 
 /// The body of a request, which must be a value: UTF-8, and not too long.
-pub(crate) async fn read_text(mut body: Incoming) -> Result<String, Refusal> {
+pub(crate) async fn read_text(headers: &HeaderMap, mut body: Incoming) -> Result<String, Refusal> {
+    // A sender with `Expect` waits for this answer before it sends the body.
+    let waits = headers.contains_key(header::EXPECT);
+    let bytes_max = if waits { VALUE_BYTES_MAX } else { DISCARDED_BYTES_MAX };
+    if (bytes_max as u64) < body.size_hint().lower() {
+        return Err(too_long());
+    }
     let (mut bytes, mut byte_count) = (Vec::new(), 0);
     // A long body is read to its end too. Otherwise its sender may get a reset, and not the refusal.
     let read = async {
@@ -80,10 +89,7 @@ pub(crate) async fn read_text(mut body: Incoming) -> Result<String, Refusal> {
     };
     let read = tokio::time::timeout(HTTP_READ_TIMEOUT, read).await;
     let (status, why) = match read {
-        _ if VALUE_BYTES_MAX < byte_count => (
-            StatusCode::PAYLOAD_TOO_LARGE,
-            format!("the value is longer than the limit of {VALUE_BYTES_MAX} bytes"),
-        ),
+        _ if VALUE_BYTES_MAX < byte_count => return Err(too_long()),
         Err(_) => (
             StatusCode::REQUEST_TIMEOUT,
             format!("the value did not arrive within {HTTP_READ_TIMEOUT:?}"),
@@ -95,4 +101,9 @@ pub(crate) async fn read_text(mut body: Incoming) -> Result<String, Refusal> {
         },
     };
     Err(Refusal::new(status, why))
+}
+
+fn too_long() -> Refusal {
+    let why = format!("the value is longer than the limit of {VALUE_BYTES_MAX} bytes");
+    Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, why)
 }

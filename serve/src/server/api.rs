@@ -47,8 +47,8 @@ impl Api {
         let key = key_of(&head.uri)?;
         let operation = match head.method {
             Method::GET | Method::HEAD => Operation::Get,
-            Method::PUT => Operation::Put(http::read_text(body).await?),
-            Method::POST => Operation::Append(http::read_text(body).await?),
+            Method::PUT => Operation::Put(http::read_text(&head.headers, body).await?),
+            Method::POST => Operation::Append(http::read_text(&head.headers, body).await?),
             _ => return Err(Refusal::other_method("GET, HEAD, PUT, POST")),
         };
         match self.service.operate(key, operation).await {

@@ -61,6 +61,20 @@ fn each_limit_is_reached_and_each_refusal_has_its_reason() {
 }
 
 #[test]
+fn only_a_value_that_fits_is_asked_for() {
+    let single = Single::new();
+    let server = single.start();
+    for (bytes, status) in [(65_536, "100"), (65_537, "413"), (1 << 30, "413")] {
+        let head = format!(
+            "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n\
+             Content-Length: {bytes}\r\n\r\n"
+        );
+        let answer = exchange(server.port, head.as_bytes());
+        assert_eq!(answer.split(' ').nth(1), Some(status), "{bytes} bytes: {answer}");
+    }
+}
+
+#[test]
 fn a_name_of_the_web_needs_the_flag() {
     let single = Single::new();
     let server = Running::start(single.command().args(["--name", "Mine.invalid"]));
