@@ -1,12 +1,13 @@
 //! The real disk under a server's persister.
 //!
 //! * `folder` locks a data folder, and reads it. It changes no data
-//! * `writer` makes each save durable
+//! * `writer` makes each save durable, and `sync` waits for the disk
 //! * `format` turns saves into blocks with checksums, and back
 
 mod error;
 mod folder;
 mod format;
+mod sync;
 #[cfg(test)]
 mod tests;
 mod writer;

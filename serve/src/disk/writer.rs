@@ -2,7 +2,6 @@
 
 use std::fs::{self, File};
 use std::io::{self, Seek, SeekFrom, Write};
-use std::path::Path;
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
@@ -10,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::error::DiskError;
 use super::folder::{DATA_FILE, Folder};
 use super::format::{self, BLOCK_BYTES, Save};
+use super::sync::{sync_file, sync_folder};
 
 /// The next data file has this name until it is complete.
 pub(super) const NEW_FILE: &str = "raftlab.data.new";
@@ -85,7 +85,7 @@ impl Disk {
         }
         let began = Instant::now();
         self.file.file.write_all(&blocks)?;
-        self.file.file.sync_data()?;
+        sync_file(&self.file.file)?;
         self.file.used_blocks = used_blocks;
         self.file.last_save += 1;
         Ok(began.elapsed())
@@ -102,18 +102,13 @@ impl DataFile {
         let mut builder = tempfile::Builder::new();
         let new = builder.prefix(NEW_FILE).rand_bytes(0).tempfile_in(&folder.path)?;
         new.as_file().write_all(&bytes)?;
-        new.as_file().sync_all()?;
+        sync_file(new.as_file())?;
         let mut file = new.persist(folder.path.join(DATA_FILE))?;
         sync_folder(&folder.path)?;
         file.seek(SeekFrom::Start((used_blocks * BLOCK_BYTES) as u64))?;
         let block_count = bytes.len() / BLOCK_BYTES;
         Ok((Self { file, block_count, used_blocks, last_save: 1 }, began.elapsed()))
     }
-}
-
-/// Makes the names in a folder durable. Windows cannot open a folder for that.
-fn sync_folder(path: &Path) -> io::Result<()> {
-    if cfg!(unix) { File::open(path)?.sync_all() } else { Ok(()) }
 }
 
 fn not_written(folder: &Folder, source: io::Error) -> DiskError {
