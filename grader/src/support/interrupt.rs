@@ -10,7 +10,7 @@ pub(crate) fn interrupted() -> bool {
 }
 
 /// From now on SIGINT, SIGTERM and SIGHUP only set [`interrupted`]. Children start with the default
-/// action again.
+/// action again. Under `nohup`, SIGHUP stays ignored.
 pub(crate) fn watch() {
     extern "C" fn note(_signal: libc::c_int) {
         INTERRUPTED.store(true, Ordering::Relaxed);
@@ -19,6 +19,10 @@ pub(crate) fn watch() {
     for signal in [libc::SIGINT, libc::SIGTERM, libc::SIGHUP] {
         // SAFETY: the handler only stores to an atomic, which is async-signal-safe, and has the
         // signature that `signal` asks for.
-        unsafe { libc::signal(signal, handler as libc::sighandler_t) };
+        let before = unsafe { libc::signal(signal, handler as libc::sighandler_t) };
+        if signal == libc::SIGHUP && before == libc::SIG_IGN {
+            // SAFETY: `SIG_IGN` runs no code.
+            unsafe { libc::signal(signal, libc::SIG_IGN) };
+        }
     }
 }

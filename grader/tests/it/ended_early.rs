@@ -52,6 +52,21 @@ fn a_submission_that_was_not_built_before_ctrl_c_is_not_graded() {
 }
 
 #[test]
+fn a_grading_under_nohup_outlives_its_terminal() {
+    let lab = Lab::new();
+    lab.submit("ann", GOOD);
+    let command = lab.command("submissions", "results", &[]);
+    let mut nohup = Command::new("nohup");
+    nohup.arg(command.get_program()).args(command.get_args()).current_dir(lab.folder.path());
+    nohup.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    let grader = nohup.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("a grader");
+    wait_until("folder of results", &grader, || lab.folder.path().join("results").exists());
+    signal(&grader, "-HUP");
+    assert_eq!(grader.wait_with_output().expect("it ends").status.code(), Some(1));
+    lab.assert_found("ann", "graded", "");
+}
+
+#[test]
 fn the_next_grading_removes_what_a_killed_one_left() {
     let lab = Lab::new();
     lab.submit("ann", ENDLESS);

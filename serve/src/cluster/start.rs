@@ -76,7 +76,8 @@ fn until_interrupted(
 fn abort_at_signal(work: &AbortHandle) -> io::Result<()> {
     use tokio::signal::unix::{SignalKind, signal};
 
-    for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
+    let hangup = (!is_hangup_ignored()).then(SignalKind::hangup);
+    for kind in [SignalKind::interrupt(), SignalKind::terminate()].into_iter().chain(hangup) {
         let (mut signal, work) = (signal(kind)?, work.clone());
         tokio::spawn(async move {
             signal.recv().await;
@@ -84,6 +85,13 @@ fn abort_at_signal(work: &AbortHandle) -> io::Result<()> {
         });
     }
     Ok(())
+}
+
+/// As under `nohup`. Only unsafe code can ask the system, but a child inherits the answer.
+#[cfg(unix)]
+fn is_hangup_ignored() -> bool {
+    let child = std::process::Command::new("/bin/sh").args(["-c", "kill -HUP $$"]).output();
+    child.is_ok_and(|child| child.status.success())
 }
 
 #[cfg(windows)]

@@ -54,7 +54,7 @@ fn only_a_post_of_the_own_page_kills_a_server() {
 
 #[test]
 fn no_server_outlives_its_cluster() {
-    for signal in [Signal::INT, Signal::KILL] {
+    for signal in [Signal::INT, Signal::TERM, Signal::KILL] {
         let (mut cluster, temporary) = start();
         let port_of = |server: &Value| server["port"].as_u64().expect("a port") as u16;
         let ports: Vec<u16> = servers(&cluster).iter().map(port_of).collect();
@@ -62,9 +62,19 @@ fn no_server_outlives_its_cluster() {
         let code = cluster.child.wait().expect("its end").code();
         let is_free = |port: &u16| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok();
         eventually("all ports are free", || ports.iter().all(is_free));
-        if signal == Signal::INT {
+        if signal != Signal::KILL {
             assert_eq!(code, Some(130));
             assert_eq!(fs::read_dir(&temporary).expect("a folder").count(), 0, "no data is left");
         }
     }
+}
+
+#[test]
+fn a_cluster_under_nohup_outlives_its_terminal() {
+    let temporary = tempfile::tempdir().expect("a folder");
+    let mut nohup = Command::new("nohup");
+    nohup.args([PROGRAM, "cluster", "1", "--http", "0", "--timeout", "60"]);
+    let cluster = Running::start(nohup.env("TMPDIR", temporary.path()));
+    kill_process(Pid::from_child(&cluster.child), Signal::HUP).expect("a signal");
+    assert_eq!(cluster.ask("PUT /servers/0/kv?a", "1").0, 204);
 }
