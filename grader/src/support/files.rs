@@ -5,6 +5,7 @@ use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use super::sync::sync;
 use crate::error::GradeError;
 
 /// Every file in a folder and its subfolders, except for `target` folders.
@@ -48,7 +49,8 @@ pub(crate) fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     fs::set_permissions(path, fs::Permissions::from_mode(mode))
 }
 
-/// Writes a file. A reader sees the old content or the new one, and never a part.
+/// Writes a file. A reader sees the old content or the new one, and never a part. That also holds
+/// after a loss of power.
 pub(crate) fn write_bytes(bytes: &[u8], path: &Path) -> Result<(), GradeError> {
     // A pipe or a terminal cannot be replaced.
     if fs::metadata(path).is_ok_and(|about| !about.is_file()) {
@@ -57,7 +59,8 @@ pub(crate) fn write_bytes(bytes: &[u8], path: &Path) -> Result<(), GradeError> {
     // If the process is killed here, the next one writes the same file again.
     let new =
         path.with_file_name(format!(".{}.new", path.file_name().unwrap_or_default().display()));
-    let written = fs::write(&new, bytes).and_then(|()| fs::rename(&new, path));
+    let written =
+        fs::write(&new, bytes).and_then(|()| sync(&new)).and_then(|()| fs::rename(&new, path));
     if written.is_err() {
         let _ = fs::remove_file(new); // it may not exist
     }

@@ -6,4 +6,5 @@ pub(crate) mod files;
 pub(crate) mod interrupt;
 pub(crate) mod print;
 pub(crate) mod scratch;
+pub(crate) mod sync;
 pub(crate) mod text;

@@ -129,6 +129,19 @@ fn other_tests_are_refused_and_undo_takes_back_the_last_command() {
 }
 
 #[test]
+fn a_journal_that_a_loss_of_power_has_emptied_blocks_no_command() {
+    let class = Class::graded();
+    class.grade(BO);
+    for (journal, words) in [("", "history results"), ("\0\0\0", "undo results")] {
+        class.lab.write("results/.journal.json", journal);
+        let said = class.run(words);
+        assert_says(&said, &["the machine lost power"]);
+        assert!(said.code < 2, "{words}: {}", said.err);
+    }
+    assert_eq!(class.finals("results"), ["10", "0", "8", "0"]);
+}
+
+#[test]
 fn two_gradings_at_once_take_turns() {
     let class = Class::graded();
     let lock = fs::File::create(class.path("results/.lock")).expect("a file");

@@ -2,17 +2,21 @@
 //!
 //! The list of the moves is written first. From then on the commit counts: if the process is killed,
 //! the next command does the missing moves. No move needs room on the disk for content.
+//!
+//! For a loss of power, three things reach the disk in this order: the new files, the list, the moves.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use super::{history, stored};
+use super::{NEW, history, stored};
 use crate::error::GradeError;
 use crate::support::files::write_bytes;
 use crate::support::print::remark;
+use crate::support::sync::{sync, walk};
 
 const FILE: &str = ".journal.json";
 
@@ -30,11 +34,15 @@ pub(super) fn is_open(folder: &Path) -> bool {
 
 /// Does the moves that a killed command has left, and prints what that command could not print.
 pub(super) fn complete(folder: &Path) -> Result<(), GradeError> {
+    if fs::read(folder.join(FILE)).is_ok_and(|bytes| bytes.iter().all(|byte| *byte == 0)) {
+        return give_up(folder);
+    }
     let Some(journal) = stored::read::<Journal>(&folder.join(FILE))? else { return Ok(()) };
     journal
         .moves
         .iter()
         .try_for_each(|it| step(folder, it))
+        .and_then(|()| journal.sync_folders(folder, &mut sync))
         .map_err(|source| half_done(folder, source))?;
     close(folder)?;
     let record = history::record(folder, journal.number)?;
@@ -47,10 +55,36 @@ pub(super) fn complete(folder: &Path) -> Result<(), GradeError> {
     Ok(())
 }
 
+/// Release 0.6.0 does not wait for the disk, so a loss of power can leave it an empty list.
+fn give_up(folder: &Path) -> Result<(), GradeError> {
+    close(folder)?;
+    remark!(
+        "warning the machine lost power while a command wrote `{}`, and that command may be half \
+         done\nrun     that command again. `{}/.previous` has each file that it has replaced",
+        folder.display(),
+        folder.display()
+    );
+    Ok(())
+}
+
 impl Journal {
     /// Does all moves, or none.
     pub(super) fn commit(&self, folder: &Path) -> Result<(), GradeError> {
+        self.commit_with(folder, &mut sync)
+    }
+
+    fn commit_with(
+        &self,
+        folder: &Path,
+        sync: &mut impl FnMut(&Path) -> io::Result<()>,
+    ) -> Result<(), GradeError> {
+        let mut staged = self.moves.iter().filter(|(from, _)| Path::new(from).starts_with(NEW));
+        staged
+            .try_for_each(|(from, _)| walk(&folder.join(from), sync))
+            .and_then(|()| self.sync_folders(folder, sync))
+            .map_err(GradeError::not_written(folder))?;
         write_bytes(&stored::bytes(self), &folder.join(FILE))?;
+        sync(folder).map_err(|source| half_done(folder, source))?;
         for (done_count, next) in self.moves.iter().enumerate() {
             let Err(error) = step(folder, next) else { continue };
             for (from, to) in self.moves[..done_count].iter().rev() {
@@ -60,7 +94,20 @@ impl Journal {
             close(folder)?;
             return Err(GradeError::not_written(folder.join(&next.1))(error));
         }
+        self.sync_folders(folder, sync).map_err(|source| half_done(folder, source))?;
         close(folder)
+    }
+
+    /// Waits for the names in each folder on the way to a source or a target.
+    fn sync_folders(
+        &self,
+        folder: &Path,
+        sync: &mut impl FnMut(&Path) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let ends = self.moves.iter().flat_map(|(from, to)| [from, to]);
+        let above = BTreeSet::from_iter(ends.flat_map(|end| Path::new(end).ancestors().skip(1)));
+        let paths = above.into_iter().map(|name| folder.join(name));
+        paths.filter(|path| path.is_dir()).try_for_each(|path| sync(&path))
     }
 }
 
@@ -90,11 +137,11 @@ mod tests {
     /// A folder in which `a` is replaced, `b` leaves, and `c` is new.
     fn prepared() -> (tempfile::TempDir, Journal) {
         let folder = tempfile::tempdir().expect("a folder");
-        fs::create_dir(folder.path().join("new")).expect("a folder");
-        for (name, text) in [("a", "old"), ("b", "old"), ("new/a", "new"), ("new/c", "new")] {
+        fs::create_dir(folder.path().join(NEW)).expect("a folder");
+        for (name, text) in [("a", "old"), ("b", "old"), (".new/a", "new"), (".new/c", "new")] {
             fs::write(folder.path().join(name), text).expect("a file");
         }
-        let moves = [("a", "old/a"), ("b", "old/b"), ("new/a", "a"), ("new/c", "c")];
+        let moves = [("a", "old/a"), ("b", "old/b"), (".new/a", "a"), (".new/c", "c")];
         let moves = moves.map(|(from, to)| (from.to_owned(), to.to_owned())).into();
         (folder, Journal { number: 1, moves })
     }
@@ -114,6 +161,29 @@ mod tests {
             complete(folder).expect("the rest");
             assert_eq!(texts(folder), ["new", "", "new", "old"], "after {done_count} moves");
             assert!(!is_open(folder));
+        }
+    }
+
+    #[test]
+    fn the_new_files_reach_the_disk_before_the_list_and_the_list_before_the_moves() {
+        let (folder, journal) = prepared();
+        let folder = folder.path();
+        // Each path that is synced, whether the list exists then, and whether the moves are done.
+        let mut synced = Vec::new();
+        let mut note = |path: &Path| {
+            synced.push((path.to_owned(), is_open(folder), folder.join("c").exists()));
+            Ok(())
+        };
+        journal.commit_with(folder, &mut note).expect("a commit");
+        let before_list = [".new/a", ".new/c", ".new"].map(|name| (name, false, false));
+        let after_moves = ["", "old", ".new"].map(|name| (name, true, true));
+        for (name, is_listed, is_moved) in
+            [&before_list[..], &[("", true, false)], &after_moves].concat()
+        {
+            assert!(
+                synced.contains(&(folder.join(name), is_listed, is_moved)),
+                "{name}: {synced:?}"
+            );
         }
     }
 

@@ -1,0 +1,31 @@
+//! Waits until files are on the disk, so that they outlast a loss of power.
+
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+use rustix::io::Errno;
+
+/// Waits for the content of a file, or for the names in a folder. Some shared folders and network
+/// folders cannot do that, and there is nothing more to ask of them.
+pub(crate) fn sync(path: &Path) -> io::Result<()> {
+    let is_missing = |error: &io::Error| {
+        matches!(Errno::from_io_error(error), Some(Errno::INVAL | Errno::NOTSUP | Errno::NOTTY))
+    };
+    let file = File::open(path)?;
+    // On macOS, std asks for `F_FULLFSYNC`. Network folders lack it, but have the plain `fsync`.
+    let synced = match file.sync_all() {
+        Err(error) if is_missing(&error) => rustix::fs::fsync(&file).map_err(io::Error::from),
+        other => other,
+    };
+    synced.or_else(|error| if is_missing(&error) { Ok(()) } else { Err(error) })
+}
+
+/// Calls `visit` for a file, or for a folder and all files and folders in it.
+pub(crate) fn walk(path: &Path, visit: &mut impl FnMut(&Path) -> io::Result<()>) -> io::Result<()> {
+    let kind = path.symlink_metadata()?.file_type();
+    if kind.is_dir() {
+        fs::read_dir(path)?.try_for_each(|entry| walk(&entry?.path(), visit))?;
+    }
+    if kind.is_dir() || kind.is_file() { visit(path) } else { Ok(()) }
+}
