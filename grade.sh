@@ -47,6 +47,18 @@ build() {
     [ -x "$program" ]
 }
 
+# The user's settings may name another target than this machine. $2 names the package $1 for the user.
+build_for_this_machine() {
+    CARGO_BUILD_TARGET=$(cd "$root" && rustc --print host-tuple) && export CARGO_BUILD_TARGET || return 1
+    echo "build   $2 again, for $CARGO_BUILD_TARGET" >&2
+    build "$1"
+}
+
+# The framework compiles for cargo's target, and the students' crates do not.
+is_service_broken() {
+    (cd "$root" && cargo build -p labapi && ! cargo build -p kvraft) >/dev/null 2>&1
+}
+
 # `serve` and `cluster` are a program of their own, which contains the working tree's service.
 # With `--out`, the first word is a folder of submissions, whatever its name.
 is_serve=
@@ -58,7 +70,7 @@ if [ -n "$is_serve" ]; then
         echo "build   the program for real servers, once: a minute or two" >&2
         quiet=
     fi
-    if ! build lab-serve; then
+    if ! build lab-serve && { is_service_broken || ! build_for_this_machine lab-serve "the server"; }; then
         if ! (cd "$root" && cargo tree --offline -p lab-serve -e no-dev >/dev/null 2>&1); then
             cat >&2 <<'END'
 error[toolchain]: cargo cannot get the crates for real servers; see its messages above
@@ -85,13 +97,7 @@ if [ ! -e "$root/target/.grader-built" ]; then
     quiet=
 fi
 
-# The user's settings may name another target than this machine.
-build_for_this_machine() {
-    CARGO_BUILD_TARGET=$(cd "$root" && rustc --print host-tuple) && export CARGO_BUILD_TARGET || return 1
-    echo "build   the grader again, for $CARGO_BUILD_TARGET" >&2
-    build grader
-}
-if ! build grader && ! build_for_this_machine; then
+if ! build grader && ! build_for_this_machine grader "the grader"; then
     cat >&2 <<'END'
 error[grader]: the grader itself does not build; see cargo's messages above
 run     cargo build -p grader

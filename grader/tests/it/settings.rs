@@ -100,3 +100,16 @@ fn grade_sh_finds_the_grader_wherever_cargo_puts_it() {
     let said = grade_sh(&lab, "grade.sh");
     assert!(said.code == 0 && said.out.contains("lab"), "{}", said.err);
 }
+
+#[test]
+fn grade_sh_builds_a_server_for_this_machine_whatever_target_is_set() {
+    let folder = with_grade_sh("lab");
+    let lab = folder.path().join("lab");
+    let manifest = "[package]\nname = \"lab-serve\"\nedition = \"2024\"\n";
+    fs::write(lab.join("Cargo.toml"), manifest).expect("a file");
+    let mut shell = Command::new("sh");
+    shell.args(["grade.sh", "cluster"]).current_dir(&lab).env_remove("CARGO_TARGET_DIR");
+    shell.env("CARGO_BUILD_TARGET", "wasm32-wasip1");
+    let said = run(shell);
+    assert!(said.code == 0 && said.out.contains("lab"), "{}", said.err);
+}
