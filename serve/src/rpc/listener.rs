@@ -5,10 +5,10 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::Arc;
 use std::time::Duration;
 
-use labrpc::{DispatchError, Service};
 use tokio::sync::Semaphore;
 
 use super::frame::{self, FrameError};
+use super::handler::{Handler, Unanswered};
 use super::message::{self, Greeting, Request};
 use super::network::Network;
 use super::peer::set_timeouts;
@@ -28,17 +28,19 @@ enum Refusal {
         .greeting.to, .greeting.server_count
     )]
     OtherServer { greeting: Greeting, me: u8, server_count: u8 },
-    #[error("a request names no service of this server")]
-    NoService,
     #[error(transparent)]
-    Dispatch(#[from] DispatchError),
+    Request(#[from] Unanswered),
     #[error(transparent)]
     Frame(#[from] FrameError),
 }
 
-/// Answers calls forever. Each connection has a lab thread, which runs its handlers.
-pub(crate) fn answer_calls(listener: &TcpListener, services: Vec<Service>, network: &Arc<Network>) {
-    let services: Arc<[Service]> = services.into();
+/// Answers calls forever. Each connection has a thread, and stays with the handler that is `current`
+/// when it begins.
+pub(crate) fn answer_calls<H: Handler>(
+    listener: &TcpListener,
+    network: &Arc<Network>,
+    current: impl Fn() -> Arc<H>,
+) {
     let connections = Arc::new(Semaphore::new(RPC_CONNECTIONS_MAX));
     loop {
         let (stream, from) = match listener.accept() {
@@ -53,10 +55,9 @@ pub(crate) fn answer_calls(listener: &TcpListener, services: Vec<Service>, netwo
             refuse(&stream, from, &Refusal::TooManyConnections);
             continue;
         };
-        let (services, network) = (Arc::clone(&services), Arc::clone(network));
-        // In a run, `spawn` returns no error: a refused thread ends the run.
-        let _ = labrt::thread::Builder::new().name("handler".to_owned()).spawn(move || {
-            match answer_connection(&stream, &services, &network) {
+        let (handler, network) = (current(), Arc::clone(network));
+        Arc::clone(&handler).spawn(move || {
+            match answer_connection(&stream, &*handler, &network) {
                 Ok(()) | Err(Refusal::Frame(FrameError::Io(_))) => {}
                 Err(refusal) => refuse(&stream, from, &refusal),
             }
@@ -74,7 +75,7 @@ fn refuse(stream: &TcpStream, from: SocketAddr, refusal: &Refusal) {
 /// Returns `Ok` if this server is cut off from the caller.
 fn answer_connection(
     stream: &TcpStream,
-    services: &[Service],
+    handler: &impl Handler,
     network: &Network,
 ) -> Result<(), Refusal> {
     let mut reader = BufReader::new(stream);
@@ -87,9 +88,8 @@ fn answer_connection(
         if !network.reaches(caller) {
             return Ok(());
         }
-        let request = Request::decode(&body).ok_or(Refusal::NoService)?;
-        let service = services.iter().find(|service| service.name() == request.service);
-        let reply = service.ok_or(Refusal::NoService)?.dispatch(request.method, request.args)?;
+        let request = Request::decode(&body).ok_or(Unanswered::NoService)?;
+        let reply = handler.answer(caller, &request)?;
         if !network.reaches(caller) {
             return Ok(());
         }

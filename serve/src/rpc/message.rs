@@ -35,10 +35,10 @@ impl Greeting {
 
 /// `Service.method`, a newline, and the arguments.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Request<'a> {
-    pub(super) service: &'a str,
-    pub(super) method: &'a str,
-    pub(super) args: &'a [u8],
+pub(crate) struct Request<'a> {
+    pub(crate) service: &'a str,
+    pub(crate) method: &'a str,
+    pub(crate) args: &'a [u8],
 }
 
 impl<'a> Request<'a> {

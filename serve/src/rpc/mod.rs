@@ -3,10 +3,11 @@
 //! A connection carries one call at a time, and is used again afterwards. So a slow handler delays
 //! no other call, and calls have no order, as in the simulated network.
 //!
-//! * `peer` is the caller's side, and `listener` the handler's
+//! * `peer` is the caller's side, and `listener` passes requests to a `handler`
 //! * `message` says what they send, and `frame` how
 
 mod frame;
+mod handler;
 mod listener;
 mod message;
 mod network;
@@ -14,6 +15,8 @@ mod peer;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use handler::{Handler, Unanswered, dispatch};
 pub(crate) use listener::answer_calls;
+pub(crate) use message::Request;
 pub(crate) use network::Network;
 pub(crate) use peer::Peer;

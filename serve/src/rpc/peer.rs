@@ -160,7 +160,7 @@ mod tests {
     use std::net::TcpListener;
 
     use super::*;
-    use crate::rpc::answer_calls;
+    use crate::rpc::tests::serve_echo;
 
     #[test]
     fn only_one_call_waits_for_a_silent_peer_until_it_answers_again() {
@@ -169,7 +169,7 @@ mod tests {
         let peer = Peer::new(1, address, Arc::new(Network::new(0, 2)));
         assert!(peer.connect().is_err(), "nobody answers the greeting");
 
-        std::thread::spawn(move || answer_calls(&listener, vec![], &Arc::new(Network::new(1, 2))));
+        serve_echo(listener, Arc::new(Network::new(1, 2)));
         let other_call = peer.probe.try_acquire();
         assert!(peer.connect().is_err(), "it does not even try, while another call does");
         drop(other_call);

@@ -4,14 +4,14 @@ use std::io::Write;
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
 
-use labrpc::{ClientEnd, MethodName};
+use labrpc::{ClientEnd, MethodName, Service};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
 
 use super::frame::{self, FrameError};
 use super::message::{self, Greeting, Request};
-use super::{Network, Peer, answer_calls};
+use super::{Handler, Network, Peer, Unanswered, answer_calls, dispatch};
 use crate::address::Address;
 use crate::limits::FRAME_BYTES_MAX;
 
@@ -71,14 +71,28 @@ impl Echo for () {
     }
 }
 
+impl Handler for Vec<Service> {
+    fn spawn(&self, body: impl FnOnce() + Send + 'static) {
+        std::thread::spawn(body);
+    }
+
+    fn answer(&self, _: u8, request: &Request<'_>) -> Result<Vec<u8>, Unanswered> {
+        dispatch(self, request)
+    }
+}
+
+/// Answers calls with the service `Echo`, on a thread.
+pub(super) fn serve_echo(listener: TcpListener, network: Arc<Network>) {
+    let services = Arc::new(vec![Arc::new(()).into_service()]);
+    std::thread::spawn(move || answer_calls(&listener, &network, || Arc::clone(&services)));
+}
+
 /// Starts server 1 of 3, and returns its port and its network.
 fn echo_server() -> (u16, Arc<Network>) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let port = listener.local_addr().expect("an address").port();
     let network = Arc::new(Network::new(1, 3));
-    let its_network = Arc::clone(&network);
-    let services = vec![Arc::new(()).into_service()];
-    std::thread::spawn(move || answer_calls(&listener, services, &its_network));
+    serve_echo(listener, Arc::clone(&network));
     (port, network)
 }
 

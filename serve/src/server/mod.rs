@@ -4,17 +4,20 @@
 //! new: its ends lead to [`crate::rpc`], and [`crate::disk`] observes its persister.
 //!
 //! * `start` puts these together
-//! * `api` turns HTTP requests into calls of `service`, which runs the students' code
+//! * `incarnation` is the students' server, and `surroundings` carries its messages
+//! * `api` turns HTTP requests into calls of `service`, which runs the students' clerks
 //! * `saves` connects the persister with the disk
 //! * `orders` lets `cluster` cut the server off
 //! * `logger` prints the students' log lines
 
 mod api;
+mod incarnation;
 mod logger;
 mod orders;
 mod saves;
 mod service;
 mod start;
+mod surroundings;
 
 pub(crate) use api::{Role, Status};
 pub(crate) use orders::{CUT_OFF, RECONNECT};

@@ -3,14 +3,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use kvraft::{Clerk, KvServer};
-use labapi::{KvClerk as _, KvServer as _, State};
-use labrpc::ClientEnd;
+use kvraft::Clerk;
+use labapi::{KvClerk as _, State};
 use labrt::rand::SliceRandom;
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{Instant, timeout_at};
 
+use super::incarnation::Incarnation;
+use super::surroundings::Surroundings;
 use crate::limits::CLERKS_MAX;
 
 /// How many threads may wait in `state`. They pile up if the Raft is in a deadlock.
@@ -35,8 +36,8 @@ pub(super) enum Unanswered {
 }
 
 pub(super) struct Service {
-    server: KvServer,
-    ends: Vec<ClientEnd>,
+    server: Arc<Incarnation>,
+    surroundings: Arc<Surroundings>,
     pub(super) timeout: Duration,
     /// Clerks are used again, because the servers remember each clerk forever (rule K6).
     idle_clerks: Mutex<Vec<Clerk>>,
@@ -45,10 +46,14 @@ pub(super) struct Service {
 }
 
 impl Service {
-    pub(super) fn new(server: KvServer, ends: Vec<ClientEnd>, timeout: Duration) -> Self {
+    pub(super) fn new(
+        server: Arc<Incarnation>,
+        surroundings: Arc<Surroundings>,
+        timeout: Duration,
+    ) -> Self {
         Self {
             server,
-            ends,
+            surroundings,
             timeout,
             idle_clerks: Mutex::default(),
             operations: Arc::new(Semaphore::new(CLERKS_MAX)),
@@ -58,7 +63,8 @@ impl Service {
 
     pub(super) async fn state(self: &Arc<Self>) -> Result<State, Unanswered> {
         let service = Arc::clone(self);
-        self.on_lab_thread("status", &self.state_calls, move || service.server.state()).await
+        let ask = move || Arc::clone(&service.server).state();
+        self.on_lab_thread("status", &self.state_calls, ask).await?.ok_or(Unanswered::NotBegun)
     }
 
     /// Does an operation with a clerk. Returns the value that a get has read.
@@ -85,7 +91,7 @@ impl Service {
     fn take_clerk(&self) -> Clerk {
         let idle = self.idle_clerks.lock().pop();
         idle.unwrap_or_else(|| {
-            let mut ends = self.ends.clone();
+            let mut ends = self.surroundings.ends();
             ends.shuffle(&mut labrt::rand::rng()); // as `KvClerk::make` says
             Clerk::make(ends)
         })

@@ -4,13 +4,15 @@ use std::net::TcpListener;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labapi::{KvServer as _, Persister};
-use labrpc::ClientEnd;
+use labapi::Persister;
+use labrpc::Transport;
 use labrt_host::RunConfig;
 
 use super::api::Api;
+use super::incarnation::Incarnation;
 use super::saves::Saves;
 use super::service::Service;
+use super::surroundings::Surroundings;
 use super::{logger, orders};
 use crate::address;
 use crate::args::ServeArgs;
@@ -21,22 +23,22 @@ use crate::output::say;
 use crate::rpc::{self, Network, Peer};
 
 /// Everything that a server needs from the system.
-struct Surroundings {
+struct Resources {
     network: Arc<Network>,
     for_peers: TcpListener,
     for_clients: TcpListener,
-    persister: Arc<Persister>,
+    persister: Persister,
     saves: Arc<Saves>,
 }
 
 /// Returns only if the server cannot go on. It needs no orderly end, because each save is durable.
 pub(crate) fn run(args: ServeArgs) -> Result<(), Error> {
     logger::install();
-    let surroundings = prepare(&args)?;
+    let resources = prepare(&args)?;
     // Clerks draw their IDs from this seed, so each start of each server needs another one.
     let mut config = RunConfig::real_time(rand::random());
     config.limits.wall = Duration::MAX;
-    match labrt_host::run(&config, move || serve(&args, surroundings)).result {
+    match labrt_host::run(&config, move || serve(&args, resources)).result {
         Ok(result) => result,
         Err(failure) => Err(Error::StudentCode(without_own_frames(&failure.to_string()))),
     }
@@ -49,7 +51,7 @@ fn without_own_frames(report: &str) -> String {
 }
 
 /// Writes the data file last, so that a wrong command changes nothing.
-fn prepare(args: &ServeArgs) -> Result<Surroundings, Error> {
+fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
     let server_count = args.server_count()?;
     let network = Arc::new(Network::new(args.me, server_count));
     if args.cut_off {
@@ -75,26 +77,26 @@ fn prepare(args: &ServeArgs) -> Result<Surroundings, Error> {
     log::info!("starts with {state} bytes of Raft state, and {snapshot} bytes of snapshot");
     let persister = Persister::with(&folder.contents.raft_state, &folder.contents.snapshot);
     let saves = Arc::new(Saves::new(Disk::new(folder)?));
-    let persister = Arc::new(persister.observed_by(saves.clone()));
-    Ok(Surroundings { network, for_peers, for_clients, persister, saves })
+    Ok(Resources { network, for_peers, for_clients, persister, saves })
 }
 
 /// The main function of the run. HTTP stays on this lab thread, so that it can start others.
-fn serve(args: &ServeArgs, surroundings: Surroundings) -> Result<(), Error> {
-    let Surroundings { network, for_peers, for_clients, persister, saves } = surroundings;
+fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
+    let Resources { network, for_peers, for_clients, persister, saves } = resources;
     let peers = (0..).zip(&args.peers).map(|(number, address)| {
-        ClientEnd::new(Arc::new(Peer::new(number, address.clone(), Arc::clone(&network))))
+        Box::new(Peer::new(number, address.clone(), Arc::clone(&network))) as Box<dyn Transport>
     });
-    let ends: Vec<ClientEnd> = peers.collect();
+    let surroundings =
+        Arc::new(Surroundings { me: args.me, peers: peers.collect(), saves: Arc::clone(&saves) });
     let me = usize::from(args.me);
     let snapshot_above = Some(args.service.snapshot_above).filter(|bytes| 0 < *bytes);
-    let server = kvraft::KvServer::make(ends.clone(), me, persister, snapshot_above);
+    let server = Arc::new(Incarnation::start(&surroundings, persister, snapshot_above));
 
     announce(args, &for_peers, &for_clients).map_err(Error::system("read a socket's address"))?;
-    let services = server.services();
-    labrt::thread::spawn(move || rpc::answer_calls(&for_peers, services, &network));
+    let handler = Arc::clone(&server);
+    labrt::thread::spawn(move || rpc::answer_calls(&for_peers, &network, || Arc::clone(&handler)));
 
-    let service = Service::new(server, ends, Duration::from_secs(args.service.timeout));
+    let service = Service::new(server, surroundings, Duration::from_secs(args.service.timeout));
     let api = Arc::new(Api { me: args.me, service: Arc::new(service), saves });
     let names = [&args.names[..], &[args.http().host, args.peers[me].host.clone()]].concat();
     let handle = move |request| Arc::clone(&api).handle(request);

@@ -1,0 +1,45 @@
+//! The network and the disk around the students' code. Each of its messages passes through here.
+
+use std::sync::Arc;
+
+use labrpc::{ClientEnd, MethodName, Place, Transport};
+
+use super::saves::Saves;
+use crate::rpc::{Request, Unanswered};
+
+pub(super) struct Surroundings {
+    pub(super) me: u8,
+    /// The way to each server, this one included.
+    pub(super) peers: Vec<Box<dyn Transport>>,
+    pub(super) saves: Arc<Saves>,
+}
+
+/// The transport under a `ClientEnd` that leads to server `to`.
+struct End {
+    surroundings: Arc<Surroundings>,
+    to: u8,
+}
+
+impl Surroundings {
+    /// An end for each server.
+    pub(super) fn ends(self: &Arc<Self>) -> Vec<ClientEnd> {
+        let end = |to| ClientEnd::new(Arc::new(End { surroundings: Arc::clone(self), to }));
+        (0..).take(self.peers.len()).map(end).collect()
+    }
+
+    /// Lets `handle` answer a request of server `caller`.
+    pub(super) fn answer(
+        &self,
+        _caller: u8,
+        _request: &Request<'_>,
+        handle: impl FnOnce() -> Result<Vec<u8>, Unanswered>,
+    ) -> Result<Vec<u8>, Unanswered> {
+        handle()
+    }
+}
+
+impl Transport for End {
+    fn call(&self, method: MethodName, args: Vec<u8>, place: Place) -> Option<Vec<u8>> {
+        self.surroundings.peers[usize::from(self.to)].call(method, args, place)
+    }
+}
