@@ -83,6 +83,12 @@ impl<'a> Save<'a> {
         ])
     }
 
+    /// A save that keeps the snapshot. It does not read it, because a snapshot may be large.
+    pub(super) fn of_raft_state(old: &Contents, raft_state: &'a [u8]) -> Self {
+        let same = Change { kept: old.snapshot.len(), added: &[] };
+        Self([Change::between(&old.raft_state, raft_state), same])
+    }
+
     pub(super) fn changes(&self, old: &Contents) -> bool {
         let mut pairs = self.0.iter().zip([&old.raft_state, &old.snapshot]);
         pairs.any(|(change, old)| change.kept != old.len() || !change.added.is_empty())

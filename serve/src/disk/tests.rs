@@ -141,7 +141,7 @@ fn each_save_is_in_the_file_when_it_returns() {
     let snapshots = [vec![], large(1), large(2), large(3), large(3), vec![]];
     for (number, snapshot) in snapshots.iter().enumerate() {
         let state = format!("state {number}");
-        disk.save(state.as_bytes(), snapshot).expect("a save");
+        disk.save(state.as_bytes(), Some(snapshot)).expect("a save");
         assert!(on_disk(folder.path()) == contents(state.as_bytes(), snapshot), "save {number}");
     }
     drop(disk);
@@ -149,12 +149,21 @@ fn each_save_is_in_the_file_when_it_returns() {
 }
 
 #[test]
+fn a_save_without_a_snapshot_keeps_the_one_before() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut disk = Disk::new(open(folder.path()).expect("a new folder")).expect("a disk");
+    disk.save(b"first", Some(b"snapshot")).expect("a save");
+    disk.save(b"second", None).expect("a save");
+    assert_eq!(on_disk(folder.path()), contents(b"second", b"snapshot"));
+}
+
+#[test]
 fn a_save_that_fails_keeps_the_one_before() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut disk = Disk::new(open(folder.path()).expect("a new folder")).expect("a disk");
-    disk.save(b"old", b"").expect("a save");
+    disk.save(b"old", None).expect("a save");
     fs::create_dir(folder.path().join(NEW_FILE)).expect("an obstacle");
-    let failed = disk.save(b"new", &vec![1; 2 * SPARE_BLOCKS * BLOCK_BYTES]);
+    let failed = disk.save(b"new", Some(&vec![1; 2 * SPARE_BLOCKS * BLOCK_BYTES]));
     assert!(matches!(failed, Err(DiskError::Write { .. })), "{failed:?}");
     assert_eq!(on_disk(folder.path()), contents(b"old", b""));
 }

@@ -58,11 +58,19 @@ impl Disk {
         Ok(Self { folder, file, statistics: DiskStatistics::default() })
     }
 
-    /// Replaces both values at once, and returns when they are on the disk. After an error the file
-    /// has the old values or the new ones, and the caller must not save again.
-    pub(crate) fn save(&mut self, raft_state: &[u8], snapshot: &[u8]) -> Result<(), DiskError> {
+    /// Replaces both values at once, and returns when they are on the disk. `None` keeps the
+    /// snapshot. After an error the file has the old values or the new ones, and the caller must not
+    /// save again.
+    pub(crate) fn save(
+        &mut self,
+        raft_state: &[u8],
+        snapshot: Option<&[u8]>,
+    ) -> Result<(), DiskError> {
         let began = Instant::now();
-        let save = Save::between(&self.folder.contents, raft_state, snapshot);
+        let save = match snapshot {
+            Some(snapshot) => Save::between(&self.folder.contents, raft_state, snapshot),
+            None => Save::of_raft_state(&self.folder.contents, raft_state),
+        };
         if !save.changes(&self.folder.contents) {
             return Ok(());
         }
@@ -127,10 +135,10 @@ mod tests {
         let owner = Owner { me: 0, server_count: 1, peers_checksum: 0 };
         let opened = Folder::open(folder.path(), owner, Addresses::Same).expect("a new folder");
         let mut disk = Disk::new(opened).expect("a disk");
-        disk.save(b"first", b"").expect("a real disk confirms it");
+        disk.save(b"first", None).expect("a real disk confirms it");
         // Linux accepts each write to this file, and refuses `fdatasync`.
         disk.file.file = File::options().write(true).open("/dev/null").expect("the null device");
-        let saved = disk.save(b"second", b"");
+        let saved = disk.save(b"second", None);
         assert!(matches!(saved, Err(DiskError::Write { .. })), "{saved:?}");
     }
 }

@@ -28,7 +28,7 @@ impl SaveObserver for Saves {
     /// makes the save slow.
     fn saved(&self, raft_state: &[u8], snapshot: &[u8]) {
         let mut disk = self.disk.lock();
-        if let Err(error) = disk.save(raft_state, snapshot) {
+        if let Err(error) = disk.save(raft_state, Some(snapshot)) {
             // `save` cannot fail. If it returned, Raft would promise something that is not saved.
             std::process::exit(Error::Disk(error).report().into());
         }
