@@ -30,7 +30,7 @@ pub(crate) enum Error {
     #[error(
         "error[server]: {0}\n\
          run     ./grade.sh 2A 2B 2C 2D 3A 3B        a failure there can be replayed\n\
-         means   the server has stopped; its folder has its last save"
+         means   the server has stopped; its folder has each save that anybody has learned of"
     )]
     StudentCode(String),
 

@@ -41,7 +41,7 @@ pub(crate) enum DiskError {
     #[error(
         "cannot save to {path}: {source}\n\
          run     the same command again, when the disk has room and can be written\n\
-         means   the server has stopped; each save that returned is still in the file"
+         means   the server has stopped; the file has each save that anybody has learned of"
     )]
     Write { path: PathBuf, source: io::Error },
 }

@@ -19,9 +19,9 @@ pub(super) const SPARE_BLOCKS: usize = 2048;
 /// The work of a disk since its server started.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct DiskStatistics {
-    /// The saves that changed something.
-    saves: u64,
-    /// The time of these saves.
+    /// How often it has written a save, and waited for the disk.
+    syncs: u64,
+    /// The time of these writes.
     save_micros: u64,
     /// The part of that time in which the system wrote, and waited for the disk.
     write_micros: u64,
@@ -76,7 +76,7 @@ impl Disk {
         }
         save.apply(&mut self.folder.contents);
         let writing = self.write(&save).map_err(|source| not_written(&self.folder, source))?;
-        self.statistics.saves += 1;
+        self.statistics.syncs += 1;
         self.statistics.save_micros += began.elapsed().as_micros() as u64;
         self.statistics.write_micros += writing.as_micros() as u64;
         Ok(())

@@ -6,9 +6,8 @@ use hyper::{Method, StatusCode};
 use percent_encoding::percent_decode_str;
 use serde::{Deserialize, Serialize};
 
-use super::saves::Saves;
+use super::saves::{Saves, Statistics};
 use super::service::{Operation, Service, Unanswered};
-use crate::disk::DiskStatistics;
 use crate::http::{self, Refusal, Request, Response};
 use crate::limits::{CLERKS_MAX, KEY_BYTES_MAX};
 
@@ -18,7 +17,7 @@ pub(crate) struct Status {
     me: u8,
     pub(crate) term: u64,
     pub(crate) role: Role,
-    disk: DiskStatistics,
+    disk: Statistics,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -21,10 +21,9 @@ impl Incarnation {
     /// Starts the students' server with the values in `persister`.
     pub(super) fn start(
         surroundings: &Arc<Surroundings>,
-        persister: Persister,
+        persister: Arc<Persister>,
         snapshot_above: Option<usize>,
     ) -> Self {
-        let persister = Arc::new(persister.observed_by(surroundings.saves.clone()));
         let (me, ends) = (usize::from(surroundings.me), surroundings.ends());
         let machine = Machine::new(format!("server {me}"));
         let made = machine.call("make", move || {

@@ -6,7 +6,7 @@
 //! * `start` puts these together
 //! * `incarnation` is the students' server, and `surroundings` carries its messages
 //! * `api` turns HTTP requests into calls of `service`, which runs the students' clerks
-//! * `saves` connects the persister with the disk
+//! * `saves` takes the persister's saves to the disk, many at a time
 //! * `orders` lets `cluster` cut the server off
 //! * `logger` prints the students' log lines
 

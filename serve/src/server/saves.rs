@@ -1,37 +1,142 @@
-//! Writes each save of the persister to the disk, before the save returns.
+//! Group commit: a save returns at once, and many saves then share one wait for the disk.
+//!
+//! A save must only be durable before anybody can learn of it. So each request, reply and HTTP answer
+//! calls [`Saves::wait_for_disk`] before it leaves the process. To the others, a crash before that
+//! looks like a crash just before the save.
 
-use labapi::SaveObserver;
-use parking_lot::Mutex;
+use labapi::{SaveChange, SaveObserver};
+use parking_lot::{Condvar, Mutex, MutexGuard};
+use serde::{Deserialize, Serialize};
 
 use crate::disk::{Disk, DiskStatistics};
 use crate::error::Error;
 
-#[derive(Debug)]
+/// Where saves become durable.
+pub(super) trait Storage: Send {
+    /// Returns when the disk has both values, or never. `None` keeps the snapshot.
+    fn store(&mut self, raft_state: &[u8], snapshot: Option<&[u8]>) -> DiskStatistics;
+}
+
+impl Storage for Disk {
+    fn store(&mut self, raft_state: &[u8], snapshot: Option<&[u8]>) -> DiskStatistics {
+        if let Err(error) = self.save(raft_state, snapshot) {
+            // If this returned, the server would promise something that is not saved.
+            std::process::exit(Error::Disk(error).report().into());
+        }
+        self.statistics
+    }
+}
+
+/// The saves since the server started.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub(super) struct Statistics {
+    /// Those that changed something.
+    saves: u64,
+    #[serde(flatten)]
+    disk: DiskStatistics,
+}
+
 pub(super) struct Saves {
-    disk: Mutex<Disk>,
-    /// A copy, so that `/status` does not wait for a save.
-    statistics: Mutex<DiskStatistics>,
+    state: Mutex<State>,
+    stored: Condvar,
+}
+
+struct State {
+    /// `None` while a thread writes to it.
+    storage: Option<Box<dyn Storage>>,
+    /// What the persister has announced about the save that it is making.
+    change: Option<SaveChange>,
+    /// The values of the latest save, until a thread takes them to the disk.
+    raft_state: Vec<u8>,
+    new_snapshot: Option<Vec<u8>>,
+    /// The saves are numbered from 1. The disk has those up to this one.
+    durable: u64,
+    statistics: Statistics,
 }
 
 impl Saves {
-    pub(super) fn new(disk: Disk) -> Self {
-        Self { disk: Mutex::new(disk), statistics: Mutex::default() }
+    pub(super) fn new(storage: impl Storage + 'static) -> Self {
+        let state = State {
+            storage: Some(Box::new(storage)),
+            change: None,
+            raft_state: Vec::new(),
+            new_snapshot: None,
+            durable: 0,
+            statistics: Statistics::default(),
+        };
+        Self { state: Mutex::new(state), stored: Condvar::new() }
     }
 
-    pub(super) fn statistics(&self) -> DiskStatistics {
-        *self.statistics.lock()
+    /// Returns when all earlier saves are on the disk. The first thread that waits writes them
+    /// itself, so a single client pays for no switch between threads.
+    pub(super) fn wait_for_disk(&self) {
+        let mut state = self.state.lock();
+        let needed = state.statistics.saves;
+        while state.durable < needed {
+            let Some(mut storage) = state.storage.take() else {
+                self.stored.wait(&mut state);
+                continue;
+            };
+            let latest = state.statistics.saves;
+            let raft_state = std::mem::take(&mut state.raft_state);
+            let snapshot = state.new_snapshot.take();
+            let store = || storage.store(&raft_state, snapshot.as_deref());
+            state.statistics.disk = MutexGuard::unlocked(&mut state, store);
+            state.durable = latest;
+            state.storage = Some(storage);
+            self.stored.notify_all();
+        }
+    }
+
+    pub(super) fn statistics(&self) -> Statistics {
+        self.state.lock().statistics
     }
 }
 
 impl SaveObserver for Saves {
-    /// This waits for the disk. An observer must not wait under the virtual clock, but here it only
-    /// makes the save slow.
+    fn changed(&self, change: SaveChange) {
+        self.state.lock().change = Some(change);
+    }
+
     fn saved(&self, raft_state: &[u8], snapshot: &[u8]) {
-        let mut disk = self.disk.lock();
-        if let Err(error) = disk.save(raft_state, Some(snapshot)) {
-            // `save` cannot fail. If it returned, Raft would promise something that is not saved.
-            std::process::exit(Error::Disk(error).report().into());
+        let mut state = self.state.lock();
+        let Some(change) = state.change.take() else { return };
+        raft_state.clone_into(&mut state.raft_state);
+        if change == SaveChange::Snapshot {
+            state.new_snapshot = Some(snapshot.to_vec());
         }
-        *self.statistics.lock() = disk.statistics;
+        state.statistics.saves += 1;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::{Arc, mpsc};
+
+    use labapi::Persister;
+
+    use super::*;
+
+    impl Storage for mpsc::Sender<(Vec<u8>, Option<Vec<u8>>)> {
+        fn store(&mut self, raft_state: &[u8], snapshot: Option<&[u8]>) -> DiskStatistics {
+            self.send((raft_state.to_vec(), snapshot.map(<[u8]>::to_vec))).expect("a receiver");
+            DiskStatistics::default()
+        }
+    }
+
+    #[test]
+    fn many_saves_share_one_write_which_has_the_snapshot_only_if_it_is_new() {
+        let (storage, writes) = mpsc::channel();
+        let saves = Arc::new(Saves::new(storage));
+        let persister = Persister::default().observed_by(saves.clone());
+        let writes_for = |states: &[&[u8]]| {
+            states.iter().for_each(|state| persister.save(state, b"snapshot"));
+            assert!(writes.try_recv().is_err(), "a save itself writes nothing");
+            saves.wait_for_disk();
+            Vec::from_iter(writes.try_iter())
+        };
+        assert_eq!(writes_for(&[b"1", b"2"]), [(b"2".to_vec(), Some(b"snapshot".to_vec()))]);
+        assert_eq!(writes_for(&[b"3", b"4"]), [(b"4".to_vec(), None)]);
+        assert_eq!(writes_for(&[b"4"]), []);
     }
 }

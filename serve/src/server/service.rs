@@ -97,7 +97,8 @@ impl Service {
         })
     }
 
-    /// Runs `call` on a lab thread, which has one of the `permits` until `call` returns.
+    /// Runs `call` on a lab thread, which has one of the `permits` until `call` returns. The result
+    /// waits for the disk, because it goes to a client.
     async fn on_lab_thread<T: Send + 'static>(
         &self,
         name: &str,
@@ -109,8 +110,11 @@ impl Service {
             return Err(Unanswered::NotBegun);
         };
         let (sender, result) = oneshot::channel();
+        let saves = Arc::clone(&self.surroundings.saves);
         let thread = labrt::thread::Builder::new().name(name.to_owned()).spawn(move || {
-            let _ = sender.send(call());
+            let result = call();
+            saves.wait_for_disk();
+            let _ = sender.send(result);
             drop(permit);
         });
         thread.map_err(|_| Unanswered::NotBegun)?;

@@ -27,11 +27,12 @@ struct Resources {
     network: Arc<Network>,
     for_peers: TcpListener,
     for_clients: TcpListener,
-    persister: Persister,
+    persister: Arc<Persister>,
     saves: Arc<Saves>,
 }
 
-/// Returns only if the server cannot go on. It needs no orderly end, because each save is durable.
+/// Returns only if the server cannot go on. It needs no orderly end, because nobody has learned of
+/// a save that is not durable.
 pub(crate) fn run(args: ServeArgs) -> Result<(), Error> {
     logger::install();
     let resources = prepare(&args)?;
@@ -77,6 +78,7 @@ fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
     log::info!("starts with {state} bytes of Raft state, and {snapshot} bytes of snapshot");
     let persister = Persister::with(&folder.contents.raft_state, &folder.contents.snapshot);
     let saves = Arc::new(Saves::new(Disk::new(folder)?));
+    let persister = Arc::new(persister.observed_by(saves.clone()));
     Ok(Resources { network, for_peers, for_clients, persister, saves })
 }
 

@@ -30,16 +30,27 @@ impl Surroundings {
     /// Lets `handle` answer a request of server `caller`.
     pub(super) fn answer(
         &self,
-        _caller: u8,
+        caller: u8,
         _request: &Request<'_>,
         handle: impl FnOnce() -> Result<Vec<u8>, Unanswered>,
     ) -> Result<Vec<u8>, Unanswered> {
-        handle()
+        let reply = handle()?;
+        self.hold_back(caller);
+        Ok(reply)
+    }
+
+    /// Waits until a message may leave for server `to`. One to this server itself tells nobody
+    /// anything: its clerk's answer waits in its turn.
+    fn hold_back(&self, to: u8) {
+        if to != self.me {
+            self.saves.wait_for_disk();
+        }
     }
 }
 
 impl Transport for End {
     fn call(&self, method: MethodName, args: Vec<u8>, place: Place) -> Option<Vec<u8>> {
+        self.surroundings.hold_back(self.to);
         self.surroundings.peers[usize::from(self.to)].call(method, args, place)
     }
 }
