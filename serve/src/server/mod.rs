@@ -14,6 +14,8 @@ mod api;
 mod incarnation;
 mod logger;
 mod orders;
+#[cfg(test)]
+mod power_tests;
 mod saves;
 mod service;
 mod start;
