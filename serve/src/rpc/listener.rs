@@ -1,17 +1,16 @@
 //! The handler's side: accepts connections, and passes their requests to the server's services.
 
-use std::io::BufReader;
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::Semaphore;
 
-use super::frame::{self, FrameError};
+use super::connection::Connection;
+use super::frame::FrameError;
 use super::handler::{Handler, Unanswered};
 use super::message::{self, Greeting, Request};
 use super::network::Network;
-use super::peer::set_timeouts;
 use crate::limits::{CALL_TIMEOUT, FRAME_BYTES_MAX, RPC_CONNECTIONS_MAX, RPC_IDLE_TIMEOUT};
 use crate::output::warn;
 
@@ -51,40 +50,39 @@ pub(crate) fn answer_calls<H: Handler>(
                 continue;
             }
         };
+        let Ok(mut connection) = Connection::new(stream, CALL_TIMEOUT) else { continue };
         let Ok(permit) = Arc::clone(&connections).try_acquire_owned() else {
-            refuse(&stream, from, &Refusal::TooManyConnections);
+            refuse(&mut connection, from, &Refusal::TooManyConnections);
             continue;
         };
         let (handler, network) = (current(), Arc::clone(network));
         Arc::clone(&handler).spawn(move || {
-            match answer_connection(&stream, &*handler, &network) {
+            match answer_connection(&mut connection, &*handler, &network) {
                 Ok(()) | Err(Refusal::Frame(FrameError::Io(_))) => {}
-                Err(refusal) => refuse(&stream, from, &refusal),
+                Err(refusal) => refuse(&mut connection, from, &refusal),
             }
             drop(permit);
         });
     }
 }
 
-fn refuse(stream: &TcpStream, from: SocketAddr, refusal: &Refusal) {
+fn refuse(connection: &mut Connection, from: SocketAddr, refusal: &Refusal) {
     let why = refusal.to_string();
     warn(format_args!("refused {from}: {}", why.replace(char::is_control, " ")));
-    let _ = message::write_refusal(stream, &why);
+    let _ = connection.send(|to| message::write_refusal(to, &why));
 }
 
 /// Returns `Ok` if this server is cut off from the caller.
 fn answer_connection(
-    stream: &TcpStream,
+    connection: &mut Connection,
     handler: &impl Handler,
     network: &Network,
 ) -> Result<(), Refusal> {
-    let mut reader = BufReader::new(stream);
-    set_timeouts(stream, CALL_TIMEOUT).map_err(FrameError::Io)?;
-    let caller = read_greeting(&mut reader, network)?;
-    message::write_reply(stream, &[])?;
-    set_timeouts(stream, RPC_IDLE_TIMEOUT).map_err(FrameError::Io)?;
+    let caller = read_greeting(connection, network)?;
+    connection.send(|to| message::write_reply(to, &[]))?;
+    connection.set_read_timeout(RPC_IDLE_TIMEOUT).map_err(FrameError::Io)?;
     loop {
-        let body = frame::read(&mut reader, FRAME_BYTES_MAX)?;
+        let body = connection.receive(FRAME_BYTES_MAX)?;
         if !network.reaches(caller) {
             return Ok(());
         }
@@ -93,13 +91,13 @@ fn answer_connection(
         if !network.reaches(caller) {
             return Ok(());
         }
-        message::write_reply(stream, &reply)?;
+        connection.send(|to| message::write_reply(to, &reply))?;
     }
 }
 
 /// Returns the number of the caller.
-fn read_greeting(reader: &mut BufReader<&TcpStream>, network: &Network) -> Result<u8, Refusal> {
-    let greeting = match frame::read(reader, Greeting::BYTES) {
+fn read_greeting(connection: &mut Connection, network: &Network) -> Result<u8, Refusal> {
+    let greeting = match connection.receive(Greeting::BYTES) {
         Ok(body) => Greeting::decode(&body).ok_or(Refusal::NoPeer)?,
         Err(error @ FrameError::Io(_)) => return Err(error.into()),
         Err(_) => return Err(Refusal::NoPeer),

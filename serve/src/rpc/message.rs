@@ -7,7 +7,7 @@ use labrpc::MethodName;
 use super::frame::{self, FrameError};
 
 /// The number in it is the version of the protocol.
-const GREETING: &[u8] = b"raftlab rpc 1\n";
+const GREETING: &[u8] = b"raftlab rpc 2\n";
 /// The last byte of an answer says whether the rest is a reply, or the reason for a refusal.
 const REPLY: u8 = 0;
 const REFUSAL: u8 = 1;

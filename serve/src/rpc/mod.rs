@@ -4,8 +4,9 @@
 //! no other call, and calls have no order, as in the simulated network.
 //!
 //! * `peer` is the caller's side, and `listener` passes requests to a `handler`
-//! * `message` says what they send, and `frame` how
+//! * `message` says what they send, and `frame` and `connection` how
 
+mod connection;
 mod frame;
 mod handler;
 mod listener;

@@ -1,6 +1,6 @@
 //! The caller's side: the transport under a `ClientEnd`.
 
-use std::io::{self, BufReader};
+use std::io;
 use std::net::{TcpStream, ToSocketAddrs};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -10,7 +10,8 @@ use labrpc::{MethodName, Place, Transport};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
-use super::frame::{self, FrameError};
+use super::connection::Connection;
+use super::frame::FrameError;
 use super::message::{self, Greeting, Request};
 use super::network::Network;
 use crate::address::Address;
@@ -20,8 +21,6 @@ use crate::output::warn;
 /// A failed call takes at least this long. Failures take time in the simulated network too, so
 /// correct code may try again without a pause, and would use up a core here.
 const FAILURE_PAUSE: Duration = Duration::from_millis(20);
-
-type Connection = BufReader<TcpStream>;
 
 /// The way to one server.
 #[derive(Debug)]
@@ -95,7 +94,7 @@ impl Peer {
             Some(connection) => connection,
             None => self.connect()?,
         };
-        let sent = Request::write(connection.get_ref(), method, args).map_err(CallError::from);
+        let sent = connection.send(|to| Request::write(to, method, args)).map_err(CallError::from);
         let reply = sent.and_then(|()| read_reply(&mut connection));
         match reply {
             Ok(_) => self.idle.lock().push((connection, Instant::now())),
@@ -134,25 +133,17 @@ impl Peer {
             self.address.to_string().to_socket_addrs().map_err(CallError::UnknownHost)?;
         let stream = addresses.find_map(|it| TcpStream::connect_timeout(&it, CONNECT_TIMEOUT).ok());
         let stream = stream.ok_or(CallError::Lost)?;
-        set_timeouts(&stream, CONNECT_TIMEOUT).map_err(FrameError::Io)?;
+        let mut connection = Connection::new(stream, CONNECT_TIMEOUT).map_err(FrameError::Io)?;
         let Network { me, server_count, .. } = *self.network;
-        Greeting { from: me, to: self.number, server_count }.write(&stream)?;
-        let mut connection = BufReader::new(stream);
+        connection.send(|to| Greeting { from: me, to: self.number, server_count }.write(to))?;
         read_reply(&mut connection)?;
-        set_timeouts(connection.get_ref(), CALL_TIMEOUT).map_err(FrameError::Io)?;
+        connection.set_read_timeout(CALL_TIMEOUT).map_err(FrameError::Io)?;
         Ok(connection)
     }
 }
 
 fn read_reply(connection: &mut Connection) -> Result<Vec<u8>, CallError> {
-    message::decode_answer(frame::read(connection, FRAME_BYTES_MAX)?).map_err(CallError::Refused)
-}
-
-/// Makes the stream send at once, and wait at most `read_timeout` for its next bytes.
-pub(super) fn set_timeouts(stream: &TcpStream, read_timeout: Duration) -> io::Result<()> {
-    stream.set_nodelay(true)?;
-    stream.set_write_timeout(Some(CALL_TIMEOUT))?;
-    stream.set_read_timeout(Some(read_timeout))
+    message::decode_answer(connection.receive(FRAME_BYTES_MAX)?).map_err(CallError::Refused)
 }
 
 #[cfg(test)]
