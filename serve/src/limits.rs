@@ -21,6 +21,12 @@ pub(crate) const FRAME_BYTES_MAX: usize = 64 << 20;
 pub(crate) const RPC_CONNECTIONS_MAX: usize = 1024;
 /// The calls under way to one peer. Each has a connection of its own.
 pub(crate) const CALLS_MAX: usize = 256;
+/// The requests of one method that are under way to one peer. A single request may be larger.
+pub(crate) const LANE_BYTES_MAX: usize = 1 << 20;
+/// A request of at most this size does not count there, so heartbeats and votes always pass.
+pub(crate) const SMALL_REQUEST_BYTES: usize = 4 << 10;
+/// A request waits for room until this long after the last one entered or left.
+pub(crate) const LANE_PATIENCE: Duration = Duration::from_millis(250);
 /// The time for a connection, and again for the answer to its greeting.
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// A call fails if its peer is silent for this long. A clerk can then try two dead servers of five

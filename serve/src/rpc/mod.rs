@@ -4,11 +4,13 @@
 //! no other call, and calls have no order, as in the simulated network.
 //!
 //! * `peer` is the caller's side, and `listener` passes requests to a `handler`
+//! * `lanes` bounds the bytes under way
 //! * `message` says what they send, and `frame` and `connection` how
 
 mod connection;
 mod frame;
 mod handler;
+mod lanes;
 mod listener;
 mod message;
 mod network;

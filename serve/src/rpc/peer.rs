@@ -12,6 +12,7 @@ use tokio::sync::Semaphore;
 
 use super::connection::Connection;
 use super::frame::FrameError;
+use super::lanes::Lanes;
 use super::message::{self, Greeting, Request};
 use super::network::Network;
 use crate::address::Address;
@@ -31,6 +32,7 @@ pub(crate) struct Peer {
     /// The connections without a call, each with the end of its last one. The newest is last.
     idle: Mutex<Vec<(Connection, Instant)>>,
     calls: Semaphore,
+    lanes: Lanes,
     /// The last attempt to connect got no answer in time, as from a machine without power.
     is_silent: AtomicBool,
     /// The one call that tries to connect to a silent peer has this. The others fail at once.
@@ -39,7 +41,7 @@ pub(crate) struct Peer {
 
 #[derive(Debug, thiserror::Error)]
 enum CallError {
-    /// The peer is down or cut off. Raft expects that, so nothing is printed.
+    /// The peer is down or cut off, or its link is full. Raft expects that, so nothing is printed.
     #[error("no reply")]
     Lost,
     #[error("its address cannot be found: {0}")]
@@ -82,6 +84,7 @@ impl Peer {
             network,
             idle: Mutex::default(),
             calls: Semaphore::new(CALLS_MAX),
+            lanes: Lanes::default(),
             is_silent: AtomicBool::new(false),
             probe: Semaphore::new(1),
         }
@@ -90,6 +93,7 @@ impl Peer {
     fn try_call(&self, method: MethodName, args: &[u8]) -> Result<Vec<u8>, CallError> {
         self.check_network()?;
         let _call = self.calls.try_acquire().map_err(|_| CallError::TooManyCalls)?;
+        let _room = self.lanes.enter(method, args.len()).ok_or(CallError::Lost)?;
         let mut connection = match self.take_idle() {
             Some(connection) => connection,
             None => self.connect()?,

@@ -6,4 +6,5 @@ mod common;
 mod folder;
 mod http;
 mod releases;
+mod slow_link;
 mod usage;
