@@ -16,13 +16,32 @@ pub(crate) fn complain(text: impl Display) {
     let _ = writeln!(io::stderr(), "{text}");
 }
 
+/// The latest warning, with its time.
+static LATEST: Mutex<Option<(String, Instant)>> = Mutex::new(None);
+static ALERTS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+
 /// Prints a warning, but at most one a second: other programs can cause any number of them.
 pub(crate) fn warn(text: impl Display) {
-    static LAST: Mutex<Option<Instant>> = Mutex::new(None);
-    let mut last = LAST.lock();
-    if last.is_none_or(|last| Duration::from_secs(1) < last.elapsed()) {
-        *last = Some(Instant::now());
-        drop(last);
+    let mut latest = LATEST.lock();
+    if latest.as_ref().is_none_or(|(_, at)| Duration::from_secs(1) < at.elapsed()) {
+        *latest = Some((text.to_string(), Instant::now()));
+        drop(latest);
         complain(format_args!("warning {text}"));
     }
+}
+
+/// Prints a warning that stays true, once.
+pub(crate) fn alert(text: String) {
+    let mut alerts = ALERTS.lock();
+    if !alerts.contains(&text) {
+        alerts.push(text.clone());
+        drop(alerts);
+        complain(format_args!("WARNING {text}"));
+    }
+}
+
+/// All alerts, and the warning of the last seconds.
+pub(crate) fn warnings() -> Vec<String> {
+    let latest = LATEST.lock().clone().filter(|(_, at)| at.elapsed() < Duration::from_secs(3));
+    ALERTS.lock().iter().cloned().chain(latest.map(|(text, _)| text)).collect()
 }

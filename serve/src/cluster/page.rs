@@ -34,6 +34,7 @@ pub(super) async fn serve(
         say(format_args!("page    http://{address}/        Ctrl-C ends all servers"));
     }
     tokio::spawn(report_ends(Arc::clone(&cluster)));
+    tokio::spawn(report_warnings(Arc::clone(&cluster)));
     let handle = move |request| handle(Arc::clone(&cluster), request);
     let Err(error) = http::answer_requests(listener, names, handle).await;
     Error::system("serve the page")(error)
@@ -51,6 +52,21 @@ async fn report_ends(cluster: Arc<Cluster>) {
             }
         }
         tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}
+
+/// Prints each warning of a server when it is new. Its log is a file that nobody may read.
+async fn report_warnings(cluster: Arc<Cluster>) {
+    let mut reported = vec![Vec::new(); cluster.servers().len()];
+    loop {
+        for (server, status) in cluster.statuses().await.into_iter().enumerate() {
+            let Some(status) = status else { continue };
+            for warning in status.warnings.iter().filter(|it| !reported[server].contains(*it)) {
+                complain(format_args!("WARNING server {server}: {warning}"));
+            }
+            reported[server] = status.warnings;
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
     }
 }
 

@@ -139,7 +139,7 @@ impl Cluster {
     }
 
     /// Asks all servers at once. `None` for a server that does not answer.
-    async fn statuses(&self) -> Vec<Option<Status>> {
+    pub(super) async fn statuses(&self) -> Vec<Option<Status>> {
         let ask = |port: &u16| tokio::spawn(timeout(STATUS_TIMEOUT, status_at(*port)));
         let mut statuses = Vec::new();
         for question in Vec::from_iter(self.ports.iter().map(ask)) {

@@ -10,14 +10,16 @@ use super::saves::{Saves, Statistics};
 use super::service::{Operation, Service, Unanswered};
 use crate::http::{self, Refusal, Request, Response};
 use crate::limits::{CLERKS_MAX, KEY_BYTES_MAX};
+use crate::output::warnings;
 
 /// The answer to `GET /status`.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Status {
     me: u8,
     pub(crate) term: u64,
     pub(crate) role: Role,
     disk: Statistics,
+    pub(crate) warnings: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,7 +66,7 @@ impl Api {
         };
         let role = if state.is_leader { Role::Leader } else { Role::Follower };
         let disk = self.saves.statistics();
-        Ok(http::json(&Status { me: self.me, term: state.term, role, disk }))
+        Ok(http::json(&Status { me: self.me, term: state.term, role, disk, warnings: warnings() }))
     }
 
     fn explain(&self, unanswered: Unanswered) -> Refusal {
