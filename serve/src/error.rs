@@ -57,6 +57,11 @@ impl Error {
         move |source| Self::System { what, source }
     }
 
+    /// Prints the error, and ends the process from any thread.
+    pub(crate) fn exit(&self) -> ! {
+        std::process::exit(self.report().into())
+    }
+
     /// Prints the error, and returns its exit code.
     pub(crate) fn report(&self) -> u8 {
         complain(self);

@@ -6,7 +6,8 @@
 //! |---|---|
 //! | [`server`] | one process: it gives the students' code a network, a disk and clients |
 //! | [`rpc`] | the calls between servers, over TCP |
-//! | [`disk`] | the data folder, and the format of its file |
+//! | [`members`] | the folders that belong to one cluster |
+//! | [`disk`] | the data folder, and the formats of its files |
 //! | [`http`] | what the servers and the page share: limits, and the guard against other web sites |
 //! | [`cluster`] | several such processes on this machine, and their page |
 //! | [`check`] | clients and faults for a cluster, and the verdict |
@@ -25,6 +26,7 @@ mod disk;
 mod error;
 mod http;
 mod limits;
+mod members;
 mod output;
 #[cfg(test)]
 mod properties;

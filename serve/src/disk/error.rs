@@ -39,6 +39,13 @@ pub(crate) enum DiskError {
     OtherCluster { path: PathBuf },
 
     #[error(
+        "{path} {why}\n\
+         run     the same command without that file: the server then learns its peers again\n\
+         means   the server did not start; no data was changed"
+    )]
+    Members { path: PathBuf, why: String },
+
+    #[error(
         "cannot save to {path}: {source}\n\
          run     the same command again, when the disk has room and can be written\n\
          means   the server has stopped; the file has each save that anybody has learned of"

@@ -8,6 +8,8 @@ use fs4::{FileExt, TryLockError};
 
 use super::error::DiskError;
 use super::format::{self, Contents, Owner};
+use super::members_file::MembersFile;
+use crate::members::Members;
 
 pub(super) const DATA_FILE: &str = "raftlab.data";
 /// The data file is replaced now and then, so the lock needs a file of its own.
@@ -27,6 +29,9 @@ pub(crate) struct Folder {
     pub(super) owner: Owner,
     /// The values of the last save.
     pub(crate) contents: Contents,
+    /// Whether it had no data file.
+    pub(crate) is_empty: bool,
+    pub(crate) members: Members,
     /// The system releases the lock when the process ends, in whatever way.
     _lock: File,
 }
@@ -37,14 +42,18 @@ impl Folder {
         let lock = lock(path)?;
         let file = path.join(DATA_FILE);
         let contents = match fs::read(&file) {
-            Ok(bytes) => contents_for(owner, addresses, &bytes, file)?,
+            Ok(bytes) => Some(contents_for(owner, addresses, &bytes, file)?),
             // A link to a missing file is no new folder: its disk may not be mounted.
-            Err(error) if error.kind() == io::ErrorKind::NotFound && !file.is_symlink() => {
-                Contents::default()
-            }
+            Err(error) if error.kind() == io::ErrorKind::NotFound && !file.is_symlink() => None,
             Err(source) => return Err(DiskError::Open { path: file, source }),
         };
-        Ok(Self { path: path.to_owned(), owner, contents, _lock: lock })
+        let is_empty = contents.is_none();
+        // Without its data it is another folder, whatever else is left in it.
+        let members = if is_empty { None } else { MembersFile::new(path).read(owner)? };
+        let new_members = || Members::new(owner.me as usize, owner.server_count as usize);
+        let (contents, members) =
+            (contents.unwrap_or_default(), members.unwrap_or_else(new_members));
+        Ok(Self { path: path.to_owned(), owner, contents, is_empty, members, _lock: lock })
     }
 }
 

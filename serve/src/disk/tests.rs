@@ -9,6 +9,7 @@ use proptest::sample::Index;
 
 use super::folder::DATA_FILE;
 use super::format::{self, BLOCK_BYTES, Contents, Flaw, Save};
+use super::members_file::MEMBERS_FILE;
 use super::writer::{NEW_FILE, SPARE_BLOCKS};
 use super::{Addresses, Disk, DiskError, Folder, Owner};
 
@@ -112,6 +113,28 @@ fn a_folder_of_format_1_opens() {
     // It has three saves, and the first block of a fourth.
     let state = [&b"entry ".repeat(100)[..], b"term 3"].concat();
     assert_eq!(open(folder.path()).expect("it opens").contents, contents(&state, b"snapshot 2"));
+}
+
+/// Never write this fixture again either.
+#[test]
+fn members_of_format_1_open_and_count_only_with_their_data() {
+    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::copy(fixtures.join("format-1.members"), folder.path().join(MEMBERS_FILE)).expect("a copy");
+    assert_ne!(open(folder.path()).expect("it opens").members.own, u64::MAX, "it has no data");
+    fs::copy(fixtures.join("format-1.data"), folder.path().join(DATA_FILE)).expect("a copy");
+    let members = open(folder.path()).expect("it opens").members;
+    assert!(members.own == u64::MAX && members.knows(0, 5) && members.knows(1, 7), "{members:?}");
+
+    for (text, reason) in [
+        ("", "is damaged"),
+        (r#"{"format":2,"members":0}"#, "has format 2"),
+        (r#"{"format":1,"members":{"own":1,"known":[[1],[],[]]}}"#, "does not belong to server 1"),
+    ] {
+        fs::write(folder.path().join(MEMBERS_FILE), text).expect("a file");
+        let error = open(folder.path()).expect_err(reason).to_string();
+        assert!(error.contains(reason), "{error}");
+    }
 }
 
 #[test]

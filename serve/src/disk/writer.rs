@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::error::DiskError;
 use super::folder::{DATA_FILE, Folder};
 use super::format::{self, BLOCK_BYTES, Save};
+use super::members_file::MembersFile;
 use super::sync::{sync_file, sync_folder};
 
 /// The next data file has this name until it is complete.
@@ -48,6 +49,8 @@ impl Disk {
     /// Writes a new file with the folder's contents. This removes the rest of an interrupted save.
     /// It also makes the last save durable: a killed process may have left it only in the cache.
     pub(crate) fn new(folder: Folder) -> Result<Self, DiskError> {
+        // The ID of a new folder comes first. An ID that is left must never get an empty data file.
+        MembersFile::new(&folder.path).write(&folder.members)?;
         let create = || {
             let (file, _) = DataFile::create(&folder)?;
             // The folder itself may be new. Its parent need not be readable, so this may fail.

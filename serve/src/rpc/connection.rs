@@ -5,11 +5,12 @@
 //! each piece of a frame with one byte, and the sender stays only a few pieces ahead.
 
 use std::io::{self, BufReader, Read, Write};
-use std::net::TcpStream;
+use std::net::{TcpStream, ToSocketAddrs};
 use std::time::Duration;
 
 use super::frame::{self, FrameError};
-use crate::limits::CALL_TIMEOUT;
+use crate::address::Address;
+use crate::limits::{CALL_TIMEOUT, CONNECT_TIMEOUT};
 
 const PIECE_BYTES: usize = 32 << 10;
 /// How many pieces may be without a receipt.
@@ -19,6 +20,13 @@ const WINDOW_PIECES: usize = 4;
 pub(super) struct Connection(BufReader<TcpStream>);
 
 impl Connection {
+    /// `None` if nobody accepts a connection there. An error if the address cannot be found.
+    pub(super) fn open(address: &Address) -> io::Result<Option<Self>> {
+        let mut addresses = address.to_string().to_socket_addrs()?;
+        let stream = addresses.find_map(|it| TcpStream::connect_timeout(&it, CONNECT_TIMEOUT).ok());
+        Ok(stream.and_then(|stream| Self::new(stream, CONNECT_TIMEOUT).ok()))
+    }
+
     /// It sends at once, and waits at most `read_timeout` for its next bytes.
     pub(super) fn new(stream: TcpStream, read_timeout: Duration) -> io::Result<Self> {
         stream.set_nodelay(true)?;

@@ -9,7 +9,8 @@ use tokio::sync::Semaphore;
 use super::connection::Connection;
 use super::frame::FrameError;
 use super::handler::{Handler, Unanswered};
-use super::message::{self, Greeting, Request};
+use super::membership::Stranger;
+use super::message::{self, Greeting, Opening, Request};
 use super::network::Network;
 use crate::limits::{CALL_TIMEOUT, FRAME_BYTES_MAX, RPC_CONNECTIONS_MAX, RPC_IDLE_TIMEOUT};
 use crate::output::warn;
@@ -21,12 +22,15 @@ enum Refusal {
     TooManyConnections,
     #[error("this port is for the servers of the cluster; clients use the address of --http")]
     NoPeer,
+    #[error("the two servers are of different releases; all must run the same code")]
+    OtherVersion,
     #[error(
-        "the call is for server {} of {}, and this is server {me} of {server_count}; \
-         --peers must have the same order everywhere",
-        .greeting.to, .greeting.server_count
+        "the call is for server {to} of {their_count}, and this is server {me} of {our_count}; \
+         --peers must have the same order everywhere"
     )]
-    OtherServer { greeting: Greeting, me: u8, server_count: u8 },
+    OtherServer { to: u8, their_count: usize, me: u8, our_count: usize },
+    #[error(transparent)]
+    Stranger(#[from] Stranger),
     #[error(transparent)]
     Request(#[from] Unanswered),
     #[error(transparent)]
@@ -68,18 +72,17 @@ pub(crate) fn answer_calls<H: Handler>(
 
 fn refuse(connection: &mut Connection, from: SocketAddr, refusal: &Refusal) {
     let why = refusal.to_string();
-    warn(format_args!("refused {from}: {}", why.replace(char::is_control, " ")));
+    warn(format_args!("refused a call from {}: {}", from.ip(), why.replace(char::is_control, " ")));
     let _ = connection.send(|to| message::write_refusal(to, &why));
 }
 
-/// Returns `Ok` if this server is cut off from the caller.
+/// Returns `Ok` if this server is cut off from the caller, or if that has no requests.
 fn answer_connection(
     connection: &mut Connection,
     handler: &impl Handler,
     network: &Network,
 ) -> Result<(), Refusal> {
-    let caller = read_greeting(connection, network)?;
-    connection.send(|to| message::write_reply(to, &[]))?;
+    let Some(caller) = answer_opening(connection, network)? else { return Ok(()) };
     connection.set_read_timeout(RPC_IDLE_TIMEOUT).map_err(FrameError::Io)?;
     loop {
         let body = connection.receive(FRAME_BYTES_MAX)?;
@@ -95,16 +98,30 @@ fn answer_connection(
     }
 }
 
-/// Returns the number of the caller.
-fn read_greeting(connection: &mut Connection, network: &Network) -> Result<u8, Refusal> {
-    let greeting = match connection.receive(Greeting::BYTES) {
-        Ok(body) => Greeting::decode(&body).ok_or(Refusal::NoPeer)?,
+/// Answers the first frame. Returns the number of the caller, if requests follow.
+fn answer_opening(connection: &mut Connection, network: &Network) -> Result<Option<u8>, Refusal> {
+    let opening = match connection.receive(Opening::BYTES_MAX) {
+        Ok(body) => Opening::decode(&body).ok_or(Refusal::NoPeer)?,
         Err(error @ FrameError::Io(_)) => return Err(error.into()),
         Err(_) => return Err(Refusal::NoPeer),
     };
-    let Network { me, server_count, .. } = *network;
-    if (greeting.to, greeting.server_count) != (me, server_count) {
-        return Err(Refusal::OtherServer { greeting, me, server_count });
+    let (caller, reply) = match opening {
+        Opening::Greeting(greeting) => {
+            admit(&greeting, network)?;
+            (Some(greeting.from), message::to_json(&network.membership.members()))
+        }
+        Opening::Question => (None, network.membership.members().own.to_le_bytes().to_vec()),
+        Opening::OtherVersion => return Err(Refusal::OtherVersion),
+    };
+    connection.send(|to| message::write_reply(to, &reply))?;
+    Ok(caller)
+}
+
+fn admit(greeting: &Greeting, network: &Network) -> Result<(), Refusal> {
+    let (to, their_count) = (greeting.to, greeting.members.server_count());
+    let (me, our_count) = (network.me, network.membership.addresses.len());
+    if (to, their_count) != (me, our_count) {
+        return Err(Refusal::OtherServer { to, their_count, me, our_count });
     }
-    Ok(greeting.from)
+    Ok(network.membership.admit(greeting.from, &greeting.members)?)
 }

@@ -3,34 +3,63 @@
 use std::io::Write;
 
 use labrpc::MethodName;
+use serde::{Deserialize, Serialize};
 
 use super::frame::{self, FrameError};
+use crate::members::Members;
 
-/// The number in it is the version of the protocol.
+/// The number in these is the version of the protocol.
 const GREETING: &[u8] = b"raftlab rpc 2\n";
+const QUESTION: &[u8] = b"raftlab rpc 2?";
+const ANY_VERSION: &[u8] = b"raftlab rpc ";
 /// The last byte of an answer says whether the rest is a reply, or the reason for a refusal.
 const REPLY: u8 = 0;
 const REFUSAL: u8 = 1;
 
+/// The first frame of a connection.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Opening {
+    /// Its reply has the members that the server knows. Requests follow.
+    Greeting(Greeting),
+    /// Asks only for the ID of the server's folder.
+    Question,
+    OtherVersion,
+}
+
 /// Says who calls whom. So a server notices a peer whose `--peers` has another order or length.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Greeting {
     pub(super) from: u8,
     pub(super) to: u8,
-    pub(super) server_count: u8,
+    pub(super) members: Members,
 }
 
-impl Greeting {
-    pub(super) const BYTES: usize = GREETING.len() + 3;
+impl Opening {
+    pub(super) const BYTES_MAX: usize = 1 << 20;
 
-    pub(super) fn write(self, stream: impl Write) -> Result<(), FrameError> {
-        frame::write(stream, &[GREETING, &[self.from, self.to, self.server_count]])
+    pub(super) fn write(&self, stream: impl Write) -> Result<(), FrameError> {
+        match self {
+            Self::Greeting(greeting) => frame::write(stream, &[GREETING, &to_json(greeting)]),
+            Self::Question => frame::write(stream, &[QUESTION]),
+            Self::OtherVersion => frame::write(stream, &[ANY_VERSION]),
+        }
     }
 
     pub(super) fn decode(body: &[u8]) -> Option<Self> {
-        let &[from, to, server_count] = body.strip_prefix(GREETING)? else { return None };
-        Some(Self { from, to, server_count })
+        if let Some(json) = body.strip_prefix(GREETING) {
+            let greeting: Greeting = serde_json::from_slice(json).ok()?;
+            let is_sound = greeting.members.knows(greeting.from.into(), greeting.members.own);
+            return is_sound.then_some(Self::Greeting(greeting));
+        }
+        match body {
+            QUESTION => Some(Self::Question),
+            _ => body.starts_with(ANY_VERSION).then_some(Self::OtherVersion),
+        }
     }
+}
+
+pub(super) fn to_json(value: &impl Serialize) -> Vec<u8> {
+    serde_json::to_vec(value).expect("numbers and lists are JSON")
 }
 
 /// `Service.method`, a newline, and the arguments.

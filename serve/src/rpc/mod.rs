@@ -4,6 +4,7 @@
 //! no other call, and calls have no order, as in the simulated network.
 //!
 //! * `peer` is the caller's side, and `listener` passes requests to a `handler`
+//! * `membership` keeps out the servers of other clusters
 //! * `lanes` bounds the bytes under way
 //! * `message` says what they send, and `frame` and `connection` how
 
@@ -12,6 +13,7 @@ mod frame;
 mod handler;
 mod lanes;
 mod listener;
+mod membership;
 mod message;
 mod network;
 mod peer;
@@ -20,6 +22,7 @@ mod tests;
 
 pub(crate) use handler::{Handler, Unanswered, dispatch};
 pub(crate) use listener::answer_calls;
+pub(crate) use membership::Membership;
 pub(crate) use message::Request;
 pub(crate) use network::Network;
 pub(crate) use peer::Peer;

@@ -2,16 +2,17 @@
 
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 
-#[derive(Debug)]
+use super::membership::Membership;
+
 pub(crate) struct Network {
     pub(super) me: u8,
-    pub(super) server_count: u8,
+    pub(super) membership: Membership,
     is_cut_off: AtomicBool,
 }
 
 impl Network {
-    pub(crate) fn new(me: u8, server_count: u8) -> Self {
-        Self { me, server_count, is_cut_off: AtomicBool::new(false) }
+    pub(crate) fn new(me: u8, membership: Membership) -> Self {
+        Self { me, membership, is_cut_off: AtomicBool::new(false) }
     }
 
     /// From now on, all requests and replies between this server and the others are lost.

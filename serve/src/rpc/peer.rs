@@ -1,7 +1,6 @@
 //! The caller's side: the transport under a `ClientEnd`.
 
 use std::io;
-use std::net::{TcpStream, ToSocketAddrs};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
@@ -13,7 +12,7 @@ use tokio::sync::Semaphore;
 use super::connection::Connection;
 use super::frame::FrameError;
 use super::lanes::Lanes;
-use super::message::{self, Greeting, Request};
+use super::message::{self, Greeting, Opening, Request};
 use super::network::Network;
 use crate::address::Address;
 use crate::limits::{CALL_TIMEOUT, CALLS_MAX, CONNECT_TIMEOUT, FRAME_BYTES_MAX, RPC_IDLE_TIMEOUT};
@@ -24,7 +23,6 @@ use crate::output::warn;
 const FAILURE_PAUSE: Duration = Duration::from_millis(20);
 
 /// The way to one server.
-#[derive(Debug)]
 pub(crate) struct Peer {
     number: u8,
     address: Address,
@@ -50,6 +48,8 @@ enum CallError {
     TooManyCalls,
     #[error("it refuses: {}", .0.escape_debug())]
     Refused(String),
+    #[error("its answer is not that of a server")]
+    NoServer,
     #[error("{0}")]
     Frame(FrameError),
 }
@@ -77,10 +77,10 @@ impl Transport for Peer {
 }
 
 impl Peer {
-    pub(crate) fn new(number: u8, address: Address, network: Arc<Network>) -> Self {
+    pub(crate) fn new(number: u8, network: Arc<Network>) -> Self {
         Self {
             number,
-            address,
+            address: network.membership.addresses[usize::from(number)].clone(),
             network,
             idle: Mutex::default(),
             calls: Semaphore::new(CALLS_MAX),
@@ -133,14 +133,13 @@ impl Peer {
     }
 
     fn connect_and_greet(&self) -> Result<Connection, CallError> {
-        let mut addresses =
-            self.address.to_string().to_socket_addrs().map_err(CallError::UnknownHost)?;
-        let stream = addresses.find_map(|it| TcpStream::connect_timeout(&it, CONNECT_TIMEOUT).ok());
-        let stream = stream.ok_or(CallError::Lost)?;
-        let mut connection = Connection::new(stream, CONNECT_TIMEOUT).map_err(FrameError::Io)?;
-        let Network { me, server_count, .. } = *self.network;
-        connection.send(|to| Greeting { from: me, to: self.number, server_count }.write(to))?;
-        read_reply(&mut connection)?;
+        let connection = Connection::open(&self.address).map_err(CallError::UnknownHost)?;
+        let mut connection = connection.ok_or(CallError::Lost)?;
+        let Network { me, membership, .. } = &*self.network;
+        let greeting = Greeting { from: *me, to: self.number, members: membership.members() };
+        connection.send(|to| Opening::Greeting(greeting).write(to))?;
+        let members = serde_json::from_slice(&read_reply(&mut connection)?);
+        membership.learn(&members.map_err(|_| CallError::NoServer)?);
         connection.set_read_timeout(CALL_TIMEOUT).map_err(FrameError::Io)?;
         Ok(connection)
     }
@@ -152,19 +151,16 @@ fn read_reply(connection: &mut Connection) -> Result<Vec<u8>, CallError> {
 
 #[cfg(test)]
 mod tests {
-    use std::net::TcpListener;
-
     use super::*;
-    use crate::rpc::tests::serve_echo;
+    use crate::rpc::tests::{listeners, network, serve_echo};
 
     #[test]
     fn only_one_call_waits_for_a_silent_peer_until_it_answers_again() {
-        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-        let address = Address::loopback(listener.local_addr().expect("an address").port());
-        let peer = Peer::new(1, address, Arc::new(Network::new(0, 2)));
+        let ([own, silent], addresses) = listeners();
+        let peer = Peer::new(1, serve_echo(own, network(0, &addresses)));
         assert!(peer.connect().is_err(), "nobody answers the greeting");
 
-        serve_echo(listener, Arc::new(Network::new(1, 2)));
+        serve_echo(silent, network(1, &addresses));
         let other_call = peer.probe.try_acquire();
         assert!(peer.connect().is_err(), "it does not even try, while another call does");
         drop(other_call);

@@ -10,10 +10,11 @@ use proptest::prelude::*;
 use proptest::sample::Index;
 
 use super::frame::{self, FrameError};
-use super::message::{self, Greeting, Request};
-use super::{Handler, Network, Peer, Unanswered, answer_calls, dispatch};
+use super::message::{self, Greeting, Opening, Request};
+use super::{Handler, Membership, Network, Peer, Unanswered, answer_calls, dispatch};
 use crate::address::Address;
 use crate::limits::FRAME_BYTES_MAX;
+use crate::members::Members;
 
 const ECHO: MethodName = MethodName { service: "Echo", method: "echo" };
 
@@ -53,7 +54,7 @@ proptest! {
     #[test]
     fn garbage_is_no_frame_and_no_greeting(garbage in vec(any::<u8>(), 0..100)) {
         prop_assert!(frame::read(&garbage[..], FRAME_BYTES_MAX).is_err());
-        prop_assert_eq!(Greeting::decode(&garbage), None);
+        prop_assert_eq!(Opening::decode(&garbage), None);
     }
 }
 
@@ -81,50 +82,83 @@ impl Handler for Vec<Service> {
     }
 }
 
+pub(super) fn listeners<const N: usize>() -> ([TcpListener; N], Vec<Address>) {
+    let listeners = [(); N].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
+    let address = |it: &TcpListener| Address::loopback(it.local_addr().expect("an address").port());
+    let addresses = listeners.iter().map(address).collect();
+    (listeners, addresses)
+}
+
+/// That of a server with a new folder.
+pub(super) fn network(me: u8, addresses: &[Address]) -> Arc<Network> {
+    let members = Members::new(me.into(), addresses.len());
+    Arc::new(Network::new(me, Membership::new(me, addresses.to_vec(), members, |_| {})))
+}
+
 /// Answers calls with the service `Echo`, on a thread.
-pub(super) fn serve_echo(listener: TcpListener, network: Arc<Network>) {
-    let services = Arc::new(vec![Arc::new(()).into_service()]);
-    std::thread::spawn(move || answer_calls(&listener, &network, || Arc::clone(&services)));
+pub(super) fn serve_echo(listener: TcpListener, network: Arc<Network>) -> Arc<Network> {
+    let (services, its) = (Arc::new(vec![Arc::new(()).into_service()]), Arc::clone(&network));
+    std::thread::spawn(move || answer_calls(&listener, &its, || Arc::clone(&services)));
+    network
 }
 
-/// Starts server 1 of 3, and returns its port and its network.
-fn echo_server() -> (u16, Arc<Network>) {
-    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let port = listener.local_addr().expect("an address").port();
-    let network = Arc::new(Network::new(1, 3));
-    serve_echo(listener, Arc::clone(&network));
-    (port, network)
+/// A cluster of two.
+fn echo_servers() -> [Arc<Network>; 2] {
+    let ([first, second], addresses) = listeners();
+    [(0, first), (1, second)].map(|(me, listener)| serve_echo(listener, network(me, &addresses)))
 }
 
-fn echoes(port: u16, to: u8, network: &Arc<Network>) -> bool {
-    let peer = Peer::new(to, Address::loopback(port), Arc::clone(network));
+fn echoes(to: u8, network: &Arc<Network>) -> bool {
+    let peer = Peer::new(to, Arc::clone(network));
     let reply = EchoClient::new(ClientEnd::new(Arc::new(peer))).echo(&"text".to_owned());
     reply.is_ok_and(|text| text == "text")
 }
 
 #[test]
 fn a_cut_at_either_end_loses_the_calls_of_others() {
-    let (port, server) = echo_server();
-    let caller = Arc::new(Network::new(0, 3));
+    let [caller, server] = echo_servers();
     for network in [&server, &caller] {
         network.cut_off();
-        assert!(!echoes(port, 1, &caller), "{network:?}");
-        assert!(echoes(port, 1, &server), "a server always reaches itself");
+        assert!(!echoes(1, &caller), "server {} is cut off", network.me);
+        assert!(echoes(1, &server), "a server always reaches itself");
         network.reconnect();
-        assert!(echoes(port, 1, &caller), "{network:?}");
+        assert!(echoes(1, &caller), "server {} is back", network.me);
     }
+}
+
+/// Sends an opening and then `bytes` to server 1. Returns the reason for their refusal.
+fn refusal(caller: &Network, opening: &Opening, bytes: &[u8]) -> String {
+    let address = caller.membership.addresses[1].to_string();
+    let mut stream = TcpStream::connect(address).expect("a connection");
+    opening.write(&stream).expect("an opening");
+    stream.write_all(bytes).expect("a request");
+    let answer = || message::decode_answer(frame::read(&stream, 1000).expect("an answer"));
+    answer().and_then(|_| answer()).expect_err("a refusal")
+}
+
+fn greeting(to: u8, members: Members) -> Opening {
+    Opening::Greeting(Greeting { from: 0, to, members })
 }
 
 #[test]
 fn a_caller_with_another_list_of_peers_is_refused() {
-    let (port, _) = echo_server();
-    assert!(!echoes(port, 2, &Arc::new(Network::new(0, 3))), "another order");
-    assert!(!echoes(port, 1, &Arc::new(Network::new(0, 5))), "another length");
+    let [caller, _] = echo_servers();
+    for (opening, reason) in [
+        (greeting(0, caller.membership.members()), "the call is for server 0 of 2"),
+        (greeting(1, Members::new(0, 5)), "the call is for server 1 of 5"),
+        (greeting(1, Members::new(0, 2)), "for server 0, and another server answers there"),
+        (greeting(1, Members::new(1, 2)), "this port is for the servers"),
+        (Opening::OtherVersion, "different releases"),
+    ] {
+        let refusal = refusal(&caller, &opening, b"");
+        assert!(refusal.contains(reason), "{refusal}");
+    }
+    assert!(echoes(1, &caller), "its real peer is accepted");
 }
 
 #[test]
 fn a_bad_request_gets_its_reason() {
-    let (port, network) = echo_server();
+    let [caller, _] = echo_servers();
     let too_large = [(FRAME_BYTES_MAX as u32 + 1).to_le_bytes(), [0; 4]].concat();
     for (bytes, reason) in [
         (too_large, "has 67108865 bytes, and the limit is 67108864"),
@@ -133,15 +167,10 @@ fn a_bad_request_gets_its_reason() {
         (framed(b"Echo.other\n"), "has no method `other`"),
         (framed(b"Echo.echo\n\xc1"), "cannot be read"),
     ] {
-        let mut stream = TcpStream::connect(("127.0.0.1", port)).expect("a connection");
-        Greeting { from: 0, to: 1, server_count: 3 }.write(&stream).expect("a greeting");
-        stream.write_all(&bytes).expect("a request");
-        let answer = || message::decode_answer(frame::read(&stream, 1000).expect("an answer"));
-        assert_eq!(answer(), Ok(Vec::new()), "the greeting is accepted");
-        let refusal = answer().expect_err(reason);
+        let refusal = refusal(&caller, &greeting(1, caller.membership.members()), &bytes);
         assert!(refusal.contains(reason), "{refusal}");
     }
-    assert!(echoes(port, 1, &network), "the server goes on");
+    assert!(echoes(1, &caller), "the server goes on");
 }
 
 #[test]

@@ -21,7 +21,7 @@ impl Storage for Disk {
     fn store(&mut self, raft_state: &[u8], snapshot: Option<&[u8]>) -> DiskStatistics {
         if let Err(error) = self.save(raft_state, snapshot) {
             // If this returned, the server would promise something that is not saved.
-            std::process::exit(Error::Disk(error).report().into());
+            Error::Disk(error).exit();
         }
         self.statistics
     }

@@ -16,11 +16,11 @@ use super::surroundings::Surroundings;
 use super::{logger, orders};
 use crate::address;
 use crate::args::ServeArgs;
-use crate::disk::{Addresses, Disk, Folder, Owner};
+use crate::disk::{Addresses, Disk, Folder, MembersFile, Owner};
 use crate::error::Error;
 use crate::http;
 use crate::output::say;
-use crate::rpc::{self, Network, Peer};
+use crate::rpc::{self, Membership, Network, Peer};
 
 /// Everything that a server needs from the system.
 struct Resources {
@@ -54,13 +54,6 @@ fn without_own_frames(report: &str) -> String {
 /// Writes the data file last, so that a wrong command changes nothing.
 fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
     let server_count = args.server_count()?;
-    let network = Arc::new(Network::new(args.me, server_count));
-    if args.cut_off {
-        network.cut_off();
-    }
-    if args.supervised {
-        orders::follow(Arc::clone(&network))?;
-    }
     let owner = Owner {
         me: args.me.into(),
         server_count: server_count.into(),
@@ -74,6 +67,11 @@ fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
     };
     let for_clients = args.http().listen("--http")?;
 
+    let network = join_network(args, &folder)?;
+    if folder.is_empty {
+        say("note    the folder is empty, so this server starts without data");
+    }
+
     let (state, snapshot) = (folder.contents.raft_state.len(), folder.contents.snapshot.len());
     log::info!("starts with {state} bytes of Raft state, and {snapshot} bytes of snapshot");
     let persister = Persister::with(&folder.contents.raft_state, &folder.contents.snapshot);
@@ -82,12 +80,27 @@ fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
     Ok(Resources { network, for_peers, for_clients, persister, saves })
 }
 
+fn join_network(args: &ServeArgs, folder: &Folder) -> Result<Arc<Network>, Error> {
+    let file = MembersFile::new(&args.data);
+    let keep =
+        move |members: &_| file.write(members).unwrap_or_else(|error| Error::Disk(error).exit());
+    let membership = Membership::new(args.me, args.peers.clone(), folder.members.clone(), keep);
+    let network = Arc::new(Network::new(args.me, membership));
+    if args.cut_off {
+        network.cut_off();
+    }
+    if args.supervised {
+        orders::follow(Arc::clone(&network))?;
+    }
+    Ok(network)
+}
+
 /// The main function of the run. HTTP stays on this lab thread, so that it can start others.
 fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
     let Resources { network, for_peers, for_clients, persister, saves } = resources;
-    let peers = (0..).zip(&args.peers).map(|(number, address)| {
-        Box::new(Peer::new(number, address.clone(), Arc::clone(&network))) as Box<dyn Transport>
-    });
+    let peers = (0..)
+        .take(args.peers.len())
+        .map(|number| Box::new(Peer::new(number, Arc::clone(&network))) as Box<dyn Transport>);
     let surroundings =
         Arc::new(Surroundings { me: args.me, peers: peers.collect(), saves: Arc::clone(&saves) });
     let me = usize::from(args.me);

@@ -5,6 +5,7 @@ mod cluster;
 mod common;
 mod folder;
 mod http;
+mod members;
 mod releases;
 mod slow_link;
 mod usage;

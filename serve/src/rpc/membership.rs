@@ -1,0 +1,109 @@
+//! Decides whether a caller belongs to this server's cluster, and remembers those that do.
+
+use parking_lot::Mutex;
+
+use super::connection::Connection;
+use super::message::{self, Opening};
+use crate::address::Address;
+use crate::members::{FolderId, Members};
+use crate::output::alert;
+
+pub(crate) struct Membership {
+    me: u8,
+    /// Those of `--peers`.
+    pub(super) addresses: Vec<Address>,
+    members: Mutex<Members>,
+    /// Returns when the disk has the members.
+    keep: Box<dyn Fn(&Members) + Send + Sync>,
+}
+
+/// Why a caller is no member. Both servers print the text, so it names them by their numbers.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Stranger {
+    #[error(
+        "server {caller} and server {me} belong to different clusters, as their folders show; \
+         check --peers and --data of both"
+    )]
+    OtherFolders { caller: u8, me: u8 },
+    #[error(
+        "server {caller} and server {me} belong to different clusters, or an address in --peers is \
+         wrong: server {me} has {address} for server {caller}, and another server answers there"
+    )]
+    OtherAddress { caller: u8, me: u8, address: Address },
+    #[error(
+        "server {caller} and server {me} may belong to different clusters: server {me} has \
+         {address} for server {caller}, and no server answers there; check --peers of both"
+    )]
+    Unconfirmed { caller: u8, me: u8, address: Address },
+}
+
+impl Membership {
+    pub(crate) fn new(
+        me: u8,
+        addresses: Vec<Address>,
+        members: Members,
+        keep: impl Fn(&Members) + Send + Sync + 'static,
+    ) -> Self {
+        Self { me, addresses, members: Mutex::new(members), keep: Box::new(keep) }
+    }
+
+    pub(super) fn members(&self) -> Members {
+        self.members.lock().clone()
+    }
+
+    /// Admits server `caller`, which knows `theirs`. An unknown folder must be the one that answers
+    /// at this server's own address for `caller`.
+    pub(super) fn admit(&self, caller: u8, theirs: &Members) -> Result<(), Stranger> {
+        let (me, ours) = (self.me, self.members());
+        if ours.are_strangers_to(theirs) {
+            return Err(Stranger::OtherFolders { caller, me });
+        }
+        if !ours.knows(caller.into(), theirs.own) {
+            let address = self.addresses[usize::from(caller)].clone();
+            match folder_at(&address) {
+                Some(folder) if folder == theirs.own => {}
+                Some(_) => return Err(Stranger::OtherAddress { caller, me, address }),
+                None => return Err(Stranger::Unconfirmed { caller, me, address }),
+            }
+        }
+        self.learn(theirs);
+        Ok(())
+    }
+
+    /// Adds the members that a peer knows, after one of the two has admitted the other.
+    pub(super) fn learn(&self, theirs: &Members) {
+        let mut members = self.members.lock();
+        let before = members.clone();
+        let replaced = members.learn(theirs);
+        if *members != before {
+            (self.keep)(&members);
+        }
+        drop(members);
+        for server in replaced {
+            alert(self.replaced_words(server));
+        }
+    }
+
+    fn replaced_words(&self, server: usize) -> String {
+        let what = if server == usize::from(self.me) {
+            format!(
+                "the other servers know server {server} with another folder. Either its data is \
+                 gone, or --peers names somebody else's cluster"
+            )
+        } else {
+            format!("server {server} has come back with another folder")
+        };
+        format!(
+            "{what}.\n        A server that forgets its votes and entries can make its cluster \
+             LOSE ACKNOWLEDGED WRITES. See docs/real-cluster.md"
+        )
+    }
+}
+
+/// The folder of the server that listens there.
+fn folder_at(address: &Address) -> Option<FolderId> {
+    let mut connection = Connection::open(address).ok()??;
+    connection.send(|to| Opening::Question.write(to)).ok()?;
+    let answer = message::decode_answer(connection.receive(Opening::BYTES_MAX).ok()?).ok()?;
+    Some(FolderId::from_le_bytes(answer.try_into().ok()?))
+}
