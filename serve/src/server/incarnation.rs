@@ -1,4 +1,4 @@
-//! The students' server on a machine of labrt, with its persister.
+//! The students' server on a machine of labrt. It can crash and restart while its process goes on.
 
 use std::sync::Arc;
 
@@ -6,37 +6,78 @@ use kvraft::KvServer;
 use labapi::{KvServer as _, Persister, State};
 use labrpc::Service;
 use labrt_host::Machine;
+use parking_lot::Mutex;
 
 use super::surroundings::Surroundings;
 use crate::rpc::{self, Handler, Request, Unanswered};
 
+/// The students' server, through its restarts.
+pub(super) struct Server(Mutex<Arc<Incarnation>>);
+
+/// The server from one start to the next.
 pub(super) struct Incarnation {
     machine: Machine,
-    server: KvServer,
-    services: Vec<Service>,
+    /// `None` only while this is dropped.
+    code: Option<(KvServer, Vec<Service>)>,
+    pub(super) persister: Arc<Persister>,
     surroundings: Arc<Surroundings>,
 }
 
-impl Incarnation {
+impl Server {
     /// Starts the students' server with the values in `persister`.
     pub(super) fn start(
         surroundings: &Arc<Surroundings>,
-        persister: Arc<Persister>,
+        persister: Persister,
         snapshot_above: Option<usize>,
     ) -> Self {
-        let (me, ends) = (usize::from(surroundings.me), surroundings.ends());
-        let machine = Machine::new(format!("server {me}"));
-        let made = machine.call("make", move || {
-            let server = KvServer::make(ends, me, persister, snapshot_above);
-            (server.services(), server)
-        });
-        let (services, server) = made.expect("nobody crashes a machine before it has started");
-        Self { machine, server, services, surroundings: Arc::clone(surroundings) }
+        Self(Mutex::new(Incarnation::start(surroundings, persister, snapshot_above)))
     }
 
-    /// Asks the server on one of its own threads. `None` if it has ended meanwhile.
-    pub(super) fn state(self: Arc<Self>) -> Option<State> {
-        self.machine.clone().call("status", move || self.server.state())
+    pub(super) fn current(&self) -> Arc<Incarnation> {
+        Arc::clone(&self.0.lock())
+    }
+
+    /// Crashes the server as the battery does, and starts it with its last save.
+    pub(super) fn restart(&self, snapshot_above: usize) {
+        let mut current = self.0.lock();
+        current.machine.crash();
+        let persister =
+            current.persister.hand_over().observed_by(current.surroundings.saves.clone());
+        *current = Incarnation::start(&current.surroundings, persister, Some(snapshot_above));
+    }
+
+    /// Asks the server on one of its own threads. After a restart meanwhile, it asks again.
+    pub(super) fn state(&self) -> State {
+        loop {
+            let current = self.current();
+            let machine = current.machine.clone();
+            if let Some(state) = machine.call("status", move || current.code().0.state()) {
+                return state;
+            }
+        }
+    }
+}
+
+impl Incarnation {
+    fn start(
+        surroundings: &Arc<Surroundings>,
+        persister: Persister,
+        snapshot_above: Option<usize>,
+    ) -> Arc<Self> {
+        let (me, ends) = (usize::from(surroundings.me), surroundings.ends());
+        let (machine, persister) = (Machine::new(format!("server {me}")), Arc::new(persister));
+        let its_persister = Arc::clone(&persister);
+        let code = machine.call("make", move || {
+            let server = KvServer::make(ends, me, its_persister, snapshot_above);
+            let services = server.services();
+            (server, services)
+        });
+        labrt_host::check(); // `code` is `None` only if the run is over.
+        Arc::new(Self { machine, code, persister, surroundings: Arc::clone(surroundings) })
+    }
+
+    fn code(&self) -> &(KvServer, Vec<Service>) {
+        self.code.as_ref().expect("an incarnation has its code until it is dropped")
     }
 }
 
@@ -46,6 +87,16 @@ impl Handler for Incarnation {
     }
 
     fn answer(&self, caller: u8, request: &Request<'_>) -> Result<Vec<u8>, Unanswered> {
-        self.surroundings.answer(caller, request, || rpc::dispatch(&self.services, request))
+        labrt_host::check(); // After a crash, this ends the thread and its connection.
+        self.surroundings.answer(caller, request, || rpc::dispatch(&self.code().1, request))
+    }
+}
+
+impl Drop for Incarnation {
+    fn drop(&mut self) {
+        // The students' destructors must not run on a living thread: they may wait for dead ones.
+        if self.machine.is_crashed() {
+            self.machine.discard(self.code.take());
+        }
     }
 }

@@ -17,7 +17,7 @@ use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
 use tokio::time::timeout;
 
-use super::incarnation::Incarnation;
+use super::incarnation::Server;
 use super::saves::{Saves, Storage};
 use super::service::{Operation, Service};
 use super::surroundings::Surroundings;
@@ -60,7 +60,7 @@ impl Storage for (Platter, Arc<Power>) {
 
 struct Wire {
     from: u8,
-    to: Arc<OnceLock<Arc<Incarnation>>>,
+    to: Arc<OnceLock<Arc<Server>>>,
     power: Arc<Power>,
 }
 
@@ -69,7 +69,7 @@ impl Transport for Wire {
         labrt::thread::sleep(Duration::from_millis(1));
         let to = self.to.get().filter(|_| self.power.lasts())?;
         let request = Request { service: method.service, method: method.method, args: &args };
-        to.answer(self.from, &request).ok().filter(|_| self.power.lasts())
+        to.current().answer(self.from, &request).ok().filter(|_| self.power.lasts())
     }
 }
 
@@ -103,7 +103,7 @@ struct Site {
 struct Life {
     site: Site,
     power: Arc<Power>,
-    servers: Vec<Arc<OnceLock<Arc<Incarnation>>>>,
+    servers: Vec<Arc<OnceLock<Arc<Server>>>>,
 }
 
 impl Site {
@@ -138,7 +138,7 @@ impl Life {
         }
         let peers = (0..self.servers.len()).map(|to| Box::new(self.wire(me, to)) as _).collect();
         let surroundings = Arc::new(Surroundings { me, peers, saves });
-        let server = Arc::new(Incarnation::start(&surroundings, Arc::new(persister), Some(500)));
+        let server = Arc::new(Server::start(&surroundings, persister, Some(500)));
         self.servers[usize::from(me)].get_or_init(|| Arc::clone(&server));
         Arc::new(Service::new(server, surroundings, PATIENCE))
     }

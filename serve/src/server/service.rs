@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{Instant, timeout_at};
 
-use super::incarnation::Incarnation;
+use super::incarnation::Server;
 use super::surroundings::Surroundings;
 use crate::limits::CLERKS_MAX;
 
@@ -36,7 +36,7 @@ pub(super) enum Unanswered {
 }
 
 pub(super) struct Service {
-    server: Arc<Incarnation>,
+    server: Arc<Server>,
     surroundings: Arc<Surroundings>,
     pub(super) timeout: Duration,
     /// Clerks are used again, because the servers remember each clerk forever (rule K6).
@@ -47,7 +47,7 @@ pub(super) struct Service {
 
 impl Service {
     pub(super) fn new(
-        server: Arc<Incarnation>,
+        server: Arc<Server>,
         surroundings: Arc<Surroundings>,
         timeout: Duration,
     ) -> Self {
@@ -63,8 +63,7 @@ impl Service {
 
     pub(super) async fn state(self: &Arc<Self>) -> Result<State, Unanswered> {
         let service = Arc::clone(self);
-        let ask = move || Arc::clone(&service.server).state();
-        self.on_lab_thread("status", &self.state_calls, ask).await?.ok_or(Unanswered::NotBegun)
+        self.on_lab_thread("status", &self.state_calls, move || service.server.state()).await
     }
 
     /// Does an operation with a clerk. Returns the value that a get has read.

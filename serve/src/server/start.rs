@@ -9,7 +9,7 @@ use labrpc::Transport;
 use labrt_host::RunConfig;
 
 use super::api::Api;
-use super::incarnation::Incarnation;
+use super::incarnation::Server;
 use super::saves::Saves;
 use super::service::Service;
 use super::surroundings::Surroundings;
@@ -27,7 +27,7 @@ struct Resources {
     network: Arc<Network>,
     for_peers: TcpListener,
     for_clients: TcpListener,
-    persister: Arc<Persister>,
+    persister: Persister,
     saves: Arc<Saves>,
 }
 
@@ -76,7 +76,7 @@ fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
     log::info!("starts with {state} bytes of Raft state, and {snapshot} bytes of snapshot");
     let persister = Persister::with(&folder.contents.raft_state, &folder.contents.snapshot);
     let saves = Arc::new(Saves::new(Disk::new(folder)?));
-    let persister = Arc::new(persister.observed_by(saves.clone()));
+    let persister = persister.observed_by(saves.clone());
     Ok(Resources { network, for_peers, for_clients, persister, saves })
 }
 
@@ -105,11 +105,11 @@ fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
         Arc::new(Surroundings { me: args.me, peers: peers.collect(), saves: Arc::clone(&saves) });
     let me = usize::from(args.me);
     let snapshot_above = Some(args.service.snapshot_above).filter(|bytes| 0 < *bytes);
-    let server = Arc::new(Incarnation::start(&surroundings, persister, snapshot_above));
+    let server = Arc::new(Server::start(&surroundings, persister, snapshot_above));
 
     announce(args, &for_peers, &for_clients).map_err(Error::system("read a socket's address"))?;
     let handler = Arc::clone(&server);
-    labrt::thread::spawn(move || rpc::answer_calls(&for_peers, &network, || Arc::clone(&handler)));
+    labrt::thread::spawn(move || rpc::answer_calls(&for_peers, &network, || handler.current()));
 
     let service = Service::new(server, surroundings, Duration::from_secs(args.service.timeout));
     let api = Arc::new(Api { me: args.me, service: Arc::new(service), saves });
