@@ -72,9 +72,10 @@ pub(crate) struct ServiceArgs {
     #[arg(value_parser = value_parser!(u64).range(1..=3600))]
     pub(crate) timeout: u64,
 
-    /// The size of the Raft state at which the service takes a snapshot; 0 means never
-    #[arg(long, value_name = "BYTES", default_value_t = 65536)]
-    pub(crate) snapshot_above: usize,
+    /// The size of the Raft state at which the service takes a snapshot; 0 means never [default:
+    /// 65536, and more as the data grows]
+    #[arg(long, value_name = "BYTES")]
+    pub(crate) snapshot_above: Option<usize>,
 }
 
 #[derive(Debug, Args)]

@@ -15,6 +15,9 @@ pub(crate) const HTTP_READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// A clerk does one operation at a time, so this is also the number of operations under way.
 pub(crate) const CLERKS_MAX: usize = 64;
 
+/// The size of the data up to which a cluster works well. `.ci/serve-speed` measures it.
+pub(crate) const DATA_BYTES_ADVISED: usize = 16 << 20;
+
 /// A request or a reply between servers. A snapshot must fit into one.
 pub(crate) const FRAME_BYTES_MAX: usize = 64 << 20;
 /// The connections that a server accepts from all its peers together.

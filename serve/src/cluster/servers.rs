@@ -51,14 +51,13 @@ impl Cluster {
         let processes = ports.iter().enumerate().map(|(me, port)| {
             // `--moved`, because the ports are new each time.
             let args = format!(
-                "serve --supervised --moved --me {me} --peers {} --http {port} --timeout {} \
-                 --snapshot-above {} --data",
+                "serve --supervised --moved --me {me} --peers {} --http {port} --timeout {} --data",
                 address::list(&peers),
                 service.timeout,
-                service.snapshot_above,
             );
             let mut args: Vec<OsString> = args.split(' ').map(OsString::from).collect();
             args.push(folder.join(format!("server-{me}")).into());
+            args.extend(service.snapshot_above.map(|it| format!("--snapshot-above={it}").into()));
             let log = folder.join(format!("server-{me}.log"));
             Mutex::new(Process::new(program.clone(), args, log))
         });

@@ -26,6 +26,7 @@ pub(crate) struct DiskStatistics {
     save_micros: u64,
     /// The part of that time in which the system wrote, and waited for the disk.
     write_micros: u64,
+    written_bytes: u64,
 }
 
 /// A data folder that takes saves.
@@ -91,6 +92,7 @@ impl Disk {
         let used_blocks = self.file.used_blocks + blocks.len() / BLOCK_BYTES;
         if self.file.block_count < used_blocks {
             let (file, writing) = DataFile::create(&self.folder)?;
+            self.statistics.written_bytes += (file.block_count * BLOCK_BYTES) as u64;
             self.file = file;
             return Ok(writing);
         }
@@ -99,6 +101,7 @@ impl Disk {
         sync_file(&self.file.file)?;
         self.file.used_blocks = used_blocks;
         self.file.last_save += 1;
+        self.statistics.written_bytes += blocks.len() as u64;
         Ok(began.elapsed())
     }
 }

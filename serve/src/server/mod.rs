@@ -7,10 +7,12 @@
 //! * `incarnation` is the students' server, and `surroundings` carries its messages
 //! * `api` turns HTTP requests into calls of `service`, which runs the students' clerks
 //! * `saves` takes the persister's saves to the disk, many at a time
+//! * `growth` follows the size of the data
 //! * `orders` lets `cluster` cut the server off
 //! * `logger` prints the students' log lines
 
 mod api;
+mod growth;
 mod incarnation;
 mod logger;
 mod orders;

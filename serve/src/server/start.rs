@@ -13,7 +13,7 @@ use super::incarnation::Server;
 use super::saves::Saves;
 use super::service::Service;
 use super::surroundings::Surroundings;
-use super::{logger, orders};
+use super::{growth, logger, orders};
 use crate::address;
 use crate::args::ServeArgs;
 use crate::disk::{Addresses, Disk, Folder, MembersFile, Owner};
@@ -104,10 +104,14 @@ fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
     let surroundings =
         Arc::new(Surroundings { me: args.me, peers: peers.collect(), saves: Arc::clone(&saves) });
     let me = usize::from(args.me);
-    let snapshot_above = Some(args.service.snapshot_above).filter(|bytes| 0 < *bytes);
+    let snapshot_above =
+        growth::first_limit(args.service.snapshot_above, persister.snapshot_bytes());
     let server = Arc::new(Server::start(&surroundings, persister, snapshot_above));
 
     announce(args, &for_peers, &for_clients).map_err(Error::system("read a socket's address"))?;
+    let (followed, growing_limit) =
+        (Arc::clone(&server), snapshot_above.filter(|_| args.service.snapshot_above.is_none()));
+    labrt::thread::spawn(move || growth::follow(&followed, growing_limit));
     let handler = Arc::clone(&server);
     labrt::thread::spawn(move || rpc::answer_calls(&for_peers, &network, || handler.current()));
 

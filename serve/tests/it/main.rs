@@ -4,6 +4,7 @@
 mod cluster;
 mod common;
 mod folder;
+mod growth;
 mod http;
 mod members;
 mod releases;

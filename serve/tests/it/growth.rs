@@ -1,0 +1,43 @@
+//! A server whose data grows.
+
+use crate::common::{Running, Single, eventually};
+
+fn status(server: &Running) -> serde_json::Value {
+    serde_json::from_str(&server.ask("GET /status", "").1).expect("JSON")
+}
+
+#[test]
+fn growing_data_is_written_only_a_few_times_and_gets_a_warning() {
+    let single = Single::new();
+    let server = single.start();
+    let value = "v".repeat(65_536);
+    let put = |keys: std::ops::Range<usize>| {
+        keys.for_each(|key| assert_eq!(server.ask(&format!("PUT /kv/{key}"), &value).0, 204));
+    };
+    let written_bytes = || status(&server)["disk"]["written_bytes"].as_u64().expect("a number");
+    put(0..80);
+    let before = written_bytes();
+    put(80..176);
+    // With a limit that stays at 64 KiB, each of these writes is followed by a whole snapshot.
+    let (added, written) = (96 * value.len() as u64, written_bytes() - before);
+    assert!(written < 40 * added, "{written} bytes were written for {added} new ones");
+    assert_eq!(status(&server)["warnings"], serde_json::json!([]), "11 MiB work well");
+
+    put(176..256);
+    eventually("a warning", || status(&server)["warnings"].to_string().contains("12 MiB"));
+    drop(server);
+    let server = single.start();
+    assert!((0..256).all(|key| server.ask(&format!("GET /kv/{key}"), "").1 == value));
+}
+
+#[test]
+fn a_chosen_limit_stays_and_causes_no_restart() {
+    let single = Single::new();
+    let server = Running::start(single.command().args(["--snapshot-above", "1000"]));
+    for key in 0..32 {
+        assert_eq!(server.ask(&format!("PUT /kv/{key}"), "v".repeat(65_536)).0, 204);
+    }
+    std::thread::sleep(std::time::Duration::from_millis(300)); // It looks at the size three times.
+    assert_eq!(server.ask("PUT /kv/a", "1").0, 204);
+    assert_eq!(status(&server)["term"], 1);
+}
