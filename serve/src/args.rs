@@ -62,6 +62,10 @@ pub(crate) struct ServeArgs {
     /// Begin without a network
     #[arg(long, hide = true, requires = "supervised")]
     pub(crate) cut_off: bool,
+
+    /// Begin without a link to this server
+    #[arg(long, hide = true, requires = "supervised")]
+    pub(crate) apart: Vec<u8>,
 }
 
 /// The options that `cluster` passes on to its servers.

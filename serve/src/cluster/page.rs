@@ -78,14 +78,19 @@ async fn handle(cluster: Arc<Cluster>, request: Request) -> Result<Response, Ref
     if path == "/servers" {
         return Ok(http::json(&cluster.views().await));
     }
+    if path == "/split" || path == "/heal" {
+        check_post(&request)?;
+        match path.as_str() {
+            "/split" => cluster.split(&side(request, &cluster).await?),
+            _ => cluster.heal(),
+        }
+        return Ok(http::text(StatusCode::NO_CONTENT, ""));
+    }
     let (server, action) = server_and_action(&path, &cluster).ok_or_else(|| not_found(&cluster))?;
     if action == "kv" {
         return forward(cluster.ports[server], request).await;
     }
-    // A link or an image on another site could send a GET, and the guard would not see that.
-    if request.method() != Method::POST {
-        return Err(Refusal::other_method("POST"));
-    }
+    check_post(&request)?;
     match action {
         "kill" => drop(cluster.kill(server)),
         "restart" => {
@@ -98,6 +103,23 @@ async fn handle(cluster: Arc<Cluster>, request: Request) -> Result<Response, Ref
         _ => return Err(not_found(&cluster)),
     }
     Ok(http::text(StatusCode::NO_CONTENT, ""))
+}
+
+/// A link or an image on another site could send a GET, and the guard would not see that.
+fn check_post(request: &Request) -> Result<(), Refusal> {
+    if request.method() == Method::POST { Ok(()) } else { Err(Refusal::other_method("POST")) }
+}
+
+/// The servers that the body of a request lists.
+async fn side(request: Request, cluster: &Cluster) -> Result<Vec<usize>, Refusal> {
+    let (head, body) = request.into_parts();
+    let text = http::read_text(&head.headers, body).await?;
+    let server = |word: &str| word.trim().parse().ok().filter(|it| cluster.servers().contains(it));
+    let side: Option<Vec<usize>> = text.split(',').map(server).collect();
+    side.filter(|side| cluster.servers().any(|server| !side.contains(&server))).ok_or_else(|| {
+        let why = "no effect: choose some servers but not all, such as 0,1";
+        Refusal::new(StatusCode::BAD_REQUEST, why)
+    })
 }
 
 /// The parts of `/servers/N/ACTION`.

@@ -5,7 +5,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
-use crate::server::{CUT_OFF, RECONNECT};
+use crate::server::{APART, CUT_OFF, RECONNECT};
 
 /// How much of the end of a server's output is searched for the reason of its end.
 const TAIL_BYTES: u64 = 16 << 10;
@@ -22,13 +22,24 @@ pub(super) struct Process {
     child: Option<Child>,
     /// A cut lasts through restarts, like an unplugged cable.
     pub(super) is_cut_off: bool,
+    /// The servers on the other sides of a split. That lasts too.
+    apart: Vec<usize>,
     /// How it ended, if nobody killed it.
     pub(super) last_words: Option<String>,
 }
 
 impl Process {
     pub(super) fn new(program: PathBuf, args: Vec<std::ffi::OsString>, log: PathBuf) -> Self {
-        Self { program, args, log, log_offset: 0, child: None, is_cut_off: false, last_words: None }
+        Self {
+            program,
+            args,
+            log,
+            log_offset: 0,
+            child: None,
+            is_cut_off: false,
+            apart: Vec::new(),
+            last_words: None,
+        }
     }
 
     /// The system's number of the process, if it runs.
@@ -45,6 +56,7 @@ impl Process {
         self.log_offset = log.metadata()?.len();
         let mut command = Command::new(&self.program);
         command.args(&self.args).args(self.is_cut_off.then_some("--cut-off"));
+        command.args(self.apart.iter().map(|server| format!("--apart={server}")));
         command.stdin(Stdio::piped()).stdout(log.try_clone()?).stderr(log);
         // Ctrl-C must reach only `cluster`, which would otherwise see its servers die.
         #[cfg(unix)]
@@ -73,6 +85,16 @@ impl Process {
     pub(super) fn reconnect(&mut self) {
         self.is_cut_off = false;
         self.order(RECONNECT);
+    }
+
+    pub(super) fn apart(&self) -> &[usize] {
+        &self.apart
+    }
+
+    pub(super) fn keep_apart(&mut self, servers: Vec<usize>) {
+        let numbers: String = servers.iter().map(|server| format!(" {server}")).collect();
+        self.order(&format!("{APART}{numbers}"));
+        self.apart = servers;
     }
 
     fn order(&mut self, order: &str) {

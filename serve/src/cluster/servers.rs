@@ -35,6 +35,8 @@ pub(super) struct View {
     port: u16,
     process: Option<u32>,
     is_cut_off: bool,
+    /// The servers on the other sides of a split.
+    apart: Vec<usize>,
     last_words: Option<String>,
     status: Option<Status>,
 }
@@ -86,6 +88,27 @@ impl Cluster {
         self.processes[server].lock().reconnect();
     }
 
+    /// Cuts each link between one of these servers and one of the rest. Earlier splits stay.
+    pub(super) fn split(&self, side: &[usize]) {
+        for server in self.servers() {
+            let mut process = self.processes[server].lock();
+            let is_apart = |other: &usize| {
+                side.contains(other) != side.contains(&server) || process.apart().contains(other)
+            };
+            let apart = self.servers().filter(is_apart).collect();
+            process.keep_apart(apart);
+        }
+    }
+
+    /// Ends all splits and cuts.
+    pub(super) fn heal(&self) {
+        for process in &self.processes {
+            let mut process = process.lock();
+            process.keep_apart(Vec::new());
+            process.reconnect();
+        }
+    }
+
     /// Why a server has ended, if nobody killed it.
     pub(super) fn last_words(&self, server: usize) -> Option<String> {
         let mut process = self.processes[server].lock();
@@ -132,7 +155,8 @@ impl Cluster {
             let last_words = self.last_words(server);
             let process = self.processes[server].lock();
             let (port, is_cut_off) = (self.ports[server], process.is_cut_off);
-            View { port, process: process.id(), is_cut_off, last_words, status }
+            let apart = process.apart().to_vec();
+            View { port, process: process.id(), is_cut_off, apart, last_words, status }
         });
         views.collect()
     }

@@ -1,6 +1,8 @@
-//! A server's place in the network, and the switch that cuts it off.
+//! A server's place in the network, and the switches that cut it off.
 
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
+
+use parking_lot::Mutex;
 
 use super::membership::Membership;
 
@@ -8,11 +10,13 @@ pub(crate) struct Network {
     pub(super) me: u8,
     pub(super) membership: Membership,
     is_cut_off: AtomicBool,
+    /// The servers on the other sides of a split.
+    apart: Mutex<Vec<u8>>,
 }
 
 impl Network {
     pub(crate) fn new(me: u8, membership: Membership) -> Self {
-        Self { me, membership, is_cut_off: AtomicBool::new(false) }
+        Self { me, membership, is_cut_off: AtomicBool::new(false), apart: Mutex::default() }
     }
 
     /// From now on, all requests and replies between this server and the others are lost.
@@ -24,8 +28,13 @@ impl Network {
         self.is_cut_off.store(false, SeqCst);
     }
 
+    /// From now on, all requests and replies between this server and exactly these are lost.
+    pub(crate) fn keep_apart(&self, servers: Vec<u8>) {
+        *self.apart.lock() = servers;
+    }
+
     /// A server that is cut off still hears its own clerks, like a client on its side of a partition.
     pub(super) fn reaches(&self, server: u8) -> bool {
-        server == self.me || !self.is_cut_off.load(SeqCst)
+        server == self.me || !self.is_cut_off.load(SeqCst) && !self.apart.lock().contains(&server)
     }
 }

@@ -8,7 +8,7 @@
 //! * `api` turns HTTP requests into calls of `service`, which runs the students' clerks
 //! * `saves` takes the persister's saves to the disk, many at a time
 //! * `growth` follows the size of the data
-//! * `orders` lets `cluster` cut the server off
+//! * `orders` lets `cluster` cut the server's links
 //! * `logger` prints the students' log lines
 
 mod api;
@@ -24,5 +24,5 @@ mod start;
 mod surroundings;
 
 pub(crate) use api::{Role, Status};
-pub(crate) use orders::{CUT_OFF, RECONNECT};
+pub(crate) use orders::{APART, CUT_OFF, RECONNECT};
 pub(crate) use start::run;

@@ -8,6 +8,8 @@ use crate::rpc::Network;
 
 pub(crate) const CUT_OFF: &str = "cut off";
 pub(crate) const RECONNECT: &str = "reconnect";
+/// The numbers of the servers on the other sides of a split follow, each after a space.
+pub(crate) const APART: &str = "apart";
 
 /// Follows the orders on a thread. The process ends with its stdin, so it cannot outlive `cluster`,
 /// even if that is killed.
@@ -17,7 +19,11 @@ pub(super) fn follow(network: Arc<Network>) -> Result<(), Error> {
             match order.as_str() {
                 CUT_OFF => network.cut_off(),
                 RECONNECT => network.reconnect(),
-                _ => {}
+                _ => {
+                    if let Some(servers) = order.strip_prefix(APART) {
+                        network.keep_apart(servers.split(' ').flat_map(str::parse).collect());
+                    }
+                }
             }
         }
         std::process::exit(0);

@@ -86,6 +86,7 @@ fn join_network(args: &ServeArgs, folder: &Folder) -> Result<Arc<Network>, Error
         move |members: &_| file.write(members).unwrap_or_else(|error| Error::Disk(error).exit());
     let membership = Membership::new(args.me, args.peers.clone(), folder.members.clone(), keep);
     let network = Arc::new(Network::new(args.me, membership));
+    network.keep_apart(args.apart.clone());
     if args.cut_off {
         network.cut_off();
     }

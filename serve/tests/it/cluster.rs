@@ -53,6 +53,25 @@ fn only_a_post_of_the_own_page_kills_a_server() {
 }
 
 #[test]
+fn a_split_of_two_against_three_lasts_through_restarts_until_it_is_healed() {
+    let temporary = tempfile::tempdir().expect("a folder");
+    let mut command = Command::new(PROGRAM);
+    command.args(["cluster", "5", "--http", "0", "--timeout", "2"]);
+    let cluster = Running::start(command.env("TMPDIR", temporary.path()));
+    for (side, status) in [("", 400), ("0,5", 400), ("0,1,2,3,4", 400), ("0,1", 204)] {
+        assert_eq!(cluster.ask("POST /split", side).0, status, "`{side}`");
+    }
+    assert_eq!(cluster.ask("GET /heal", "").0, 405);
+    for server in 0..5 {
+        cluster.ask(&format!("POST /servers/{server}/restart"), "");
+    }
+    eventually("the three write", || cluster.ask("PUT /servers/4/kv?k", "v").0 == 204);
+    eventually("the two get no answer", || cluster.ask("GET /servers/0/kv?k", "").0 == 504);
+    cluster.ask("POST /heal", "");
+    eventually("the two read", || cluster.ask("GET /servers/0/kv?k", "").1 == "v");
+}
+
+#[test]
 fn no_server_outlives_its_cluster() {
     for signal in [Signal::INT, Signal::TERM, Signal::KILL] {
         let (mut cluster, temporary) = start();
