@@ -88,7 +88,7 @@ pub(crate) struct ClusterArgs {
     #[arg(default_value_t = 3, value_parser = value_parser!(u8).range(1..=i64::from(SERVERS_MAX)))]
     pub(crate) servers: u8,
 
-    /// Where to serve the page
+    /// Where to serve the page. Server 0 answers there too, and server N at that port + N
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:8000")]
     pub(crate) http: Address,
 

@@ -31,6 +31,7 @@ pub(super) async fn serve(
         if !address.ip().is_loopback() {
             say("note    there is no authentication: everybody who reaches the page controls it");
         }
+        say(format_args!("note    the page's address passes /kv/KEY and /status on to server 0"));
         say(format_args!("page    http://{address}/        Ctrl-C ends all servers"));
     }
     tokio::spawn(report_ends(Arc::clone(&cluster)));
@@ -78,6 +79,10 @@ async fn handle(cluster: Arc<Cluster>, request: Request) -> Result<Response, Ref
     if path == "/servers" {
         return Ok(http::json(&cluster.views().await));
     }
+    if path == "/status" || path.starts_with("/kv/") {
+        let target = request.uri().path_and_query().map_or(path, ToString::to_string);
+        return forward(cluster.ports[0], &target, request).await;
+    }
     if path == "/split" || path == "/heal" {
         check_post(&request)?;
         match path.as_str() {
@@ -88,7 +93,9 @@ async fn handle(cluster: Arc<Cluster>, request: Request) -> Result<Response, Ref
     }
     let (server, action) = server_and_action(&path, &cluster).ok_or_else(|| not_found(&cluster))?;
     if action == "kv" {
-        return forward(cluster.ports[server], request).await;
+        // The key is the query, because in a path a browser would drop the key `..`.
+        let target = format!("/kv/{}", request.uri().query().unwrap_or_default());
+        return forward(cluster.ports[server], &target, request).await;
     }
     check_post(&request)?;
     match action {
@@ -137,16 +144,18 @@ fn not_found(cluster: &Cluster) -> Refusal {
     Refusal::new(StatusCode::NOT_FOUND, why)
 }
 
-/// Passes `/servers/N/kv?KEY` on to the server. In a path, a browser would drop the key `..`.
-async fn forward(port: u16, request: Request) -> Result<Response, Refusal> {
+/// Passes a request on to `path` at a server.
+async fn forward(port: u16, path: &str, request: Request) -> Result<Response, Refusal> {
     let (head, body) = request.into_parts();
-    let path = format!("/kv/{}", head.uri.query().unwrap_or_default());
     let value = http::read_text(&head.headers, body).await?;
     let failed = |why| Refusal::new(StatusCode::BAD_GATEWAY, why);
     let client = Client::connect(port).await;
     let mut client = client.map_err(|_| failed("no effect: this server is down"))?;
-    let answer = client.send(head.method, &path, value).await;
+    let answer = client.send(head.method, path, value).await;
     let (status, text) =
         answer.map_err(|_| failed("outcome unknown: the server did not answer"))?;
+    if path.starts_with("/status") && status.is_success() {
+        return Ok(http::response(status, "application/json", text));
+    }
     Ok(http::text(status, text))
 }

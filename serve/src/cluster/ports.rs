@@ -17,7 +17,7 @@ pub(super) struct Reservation {
 }
 
 impl Reservation {
-    fn new(port: u16) -> io::Result<Self> {
+    pub(super) fn new(port: u16) -> io::Result<Self> {
         let sign = UdpSocket::bind((Ipv4Addr::LOCALHOST, port))?;
         TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
         Ok(Self { port, _sign: sign })

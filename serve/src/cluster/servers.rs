@@ -16,6 +16,7 @@ use crate::address::{self, Address};
 use crate::args::ServiceArgs;
 use crate::error::Error;
 use crate::http::Client;
+use crate::output::complain;
 use crate::server::{Role, Status};
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
@@ -42,11 +43,26 @@ pub(super) struct View {
 }
 
 impl Cluster {
-    /// A cluster whose servers have not started. Each has a folder and a log in `folder`.
-    pub(super) fn new(count: u8, folder: &Path, service: ServiceArgs) -> Result<Self, Error> {
+    /// A cluster whose servers have not started. Each has a folder and a log in `folder`. Server N
+    /// from 1 on takes the port N above `page_port`, if that is free.
+    pub(super) fn new(
+        count: u8,
+        folder: &Path,
+        service: ServiceArgs,
+        page_port: Option<u16>,
+    ) -> Result<Self, Error> {
         let program = std::env::current_exe().map_err(Error::system("find this program"))?;
-        let reservations =
+        let mut reservations =
             ports::reserve(2 * usize::from(count)).map_err(Error::system("find ports"))?;
+        for server in 1..count {
+            let Some(port) = page_port.and_then(|it| it.checked_add(server.into())) else { break };
+            match Reservation::new(port) {
+                Ok(wanted) => reservations[usize::from(count + server)] = wanted,
+                Err(_) => complain(format_args!(
+                    "warning another program has port {port}, so server {server} takes another one"
+                )),
+            }
+        }
         let mut ports = Vec::from_iter(reservations.iter().map(|it| it.port));
         let peers: Vec<Address> =
             ports.drain(..usize::from(count)).map(Address::loopback).collect();

@@ -17,7 +17,8 @@ use crate::{check, http};
 pub(crate) fn run(args: ClusterArgs) -> Result<(), Error> {
     let page = if args.check { None } else { Some(args.http.listen("--http")?) };
     let (folder, mut temporary) = folder(&args).map_err(Error::system("make the data folder"))?;
-    let cluster = Arc::new(Cluster::new(args.servers, &folder, args.service)?);
+    let page_port = Some(args.http.port).filter(|port| !args.check && *port != 0);
+    let cluster = Arc::new(Cluster::new(args.servers, &folder, args.service, page_port)?);
     let fate = match (&temporary, args.check) {
         (None, _) => "",
         (Some(_), false) => "; it is removed at the end",

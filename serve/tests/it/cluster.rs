@@ -7,7 +7,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::common::{PROGRAM, Running, eventually, run};
+use crate::common::{PROGRAM, Running, eventually, free_port, run};
 
 /// A cluster of three, and the place of its temporary folder.
 fn start() -> (Running, TempDir) {
@@ -50,6 +50,23 @@ fn only_a_post_of_the_own_page_kills_a_server() {
     cluster.ask("POST /servers/0/restart", "");
     cluster.ask("POST /servers/1/cut-off", "");
     assert_eq!(cluster.ask("GET /servers/2/kv?..", ""), (200, "two are a majority".to_owned()));
+}
+
+#[test]
+fn server_n_answers_at_the_port_of_the_page_plus_n_unless_that_is_taken() {
+    let mut triples = std::iter::repeat_with(|| [(); 3].map(|()| free_port())).take(100);
+    let [page, second, third] = triples.find(|it| it[0] + 2 == it[2]).expect("ports");
+    let _taken = std::net::TcpListener::bind(("127.0.0.1", third)).expect("a port");
+    let temporary = tempfile::tempdir().expect("a folder");
+    let mut command = Command::new(PROGRAM);
+    command.args(["cluster", "--http", &page.to_string(), "--timeout", "60"]);
+    let mut cluster = Running::start(command.env("TMPDIR", temporary.path()));
+    assert_ne!(servers(&cluster)[2]["port"], third);
+    assert_eq!(cluster.ask("PUT /kv/k", "v").0, 204);
+    assert!(cluster.ask("GET /status", "").1.starts_with("{\"me\":0,"));
+    cluster.port = second;
+    assert_eq!(cluster.ask("GET /kv/k", "").1, "v");
+    assert!(cluster.ask("GET /status", "").1.starts_with("{\"me\":1,"));
 }
 
 #[test]
