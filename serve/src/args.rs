@@ -66,6 +66,10 @@ pub(crate) struct ServeArgs {
     /// Begin without a link to this server
     #[arg(long, hide = true, requires = "supervised")]
     pub(crate) apart: Vec<u8>,
+
+    /// A page shows this server. The value is the JSON of the log that its last process has shown
+    #[arg(long, hide = true, requires = "supervised")]
+    pub(crate) shown: Option<String>,
 }
 
 /// The options that `cluster` passes on to its servers.

@@ -9,6 +9,7 @@
 //! | [`members`] | the folders that belong to one cluster |
 //! | [`disk`] | the data folder, and the formats of its files |
 //! | [`http`] | what the servers and the page share: limits, and the guard against other web sites |
+//! | [`inside`] | a server's log, operations and variables, for the page |
 //! | [`cluster`] | several such processes on this machine, and their page |
 //! | [`check`] | clients and faults for a cluster, and the verdict |
 //!
@@ -25,6 +26,7 @@ mod cluster;
 mod disk;
 mod error;
 mod http;
+mod inside;
 mod limits;
 mod members;
 mod output;

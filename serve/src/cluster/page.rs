@@ -60,8 +60,8 @@ async fn report_ends(cluster: Arc<Cluster>) {
 async fn report_warnings(cluster: Arc<Cluster>) {
     let mut reported = vec![Vec::new(); cluster.servers().len()];
     loop {
-        for (server, status) in cluster.statuses().await.into_iter().enumerate() {
-            let Some(status) = status else { continue };
+        for (server, view) in cluster.views().await.into_iter().enumerate() {
+            let Some(status) = view.status else { continue };
             for warning in status.warnings.iter().filter(|it| !reported[server].contains(*it)) {
                 complain(format_args!("WARNING server {server}: {warning}"));
             }
@@ -98,6 +98,8 @@ async fn handle(cluster: Arc<Cluster>, request: Request) -> Result<Response, Ref
         return forward(cluster.ports[server], &target, request).await;
     }
     check_post(&request)?;
+    // The next process of a killed server continues the log that this one shows.
+    cluster.look_inside().await;
     match action {
         "kill" => drop(cluster.kill(server)),
         "restart" => {

@@ -5,6 +5,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
+use crate::inside::Inside;
 use crate::server::{APART, CUT_OFF, RECONNECT};
 
 /// How much of the end of a server's output is searched for the reason of its end.
@@ -24,6 +25,9 @@ pub(super) struct Process {
     pub(super) is_cut_off: bool,
     /// The servers on the other sides of a split. That lasts too.
     apart: Vec<usize>,
+    /// Whether a page shows it, and the latest answer for that page.
+    pub(super) is_shown: bool,
+    pub(super) inside: Option<Inside>,
     /// How it ended, if nobody killed it.
     pub(super) last_words: Option<String>,
 }
@@ -38,6 +42,8 @@ impl Process {
             child: None,
             is_cut_off: false,
             apart: Vec::new(),
+            is_shown: false,
+            inside: None,
             last_words: None,
         }
     }
@@ -57,6 +63,10 @@ impl Process {
         let mut command = Command::new(&self.program);
         command.args(&self.args).args(self.is_cut_off.then_some("--cut-off"));
         command.args(self.apart.iter().map(|server| format!("--apart={server}")));
+        if self.is_shown {
+            let log = self.inside.take().map(|inside| inside.log).unwrap_or_default();
+            command.arg("--shown").arg(serde_json::to_string(&log)?);
+        }
         command.stdin(Stdio::piped()).stdout(log.try_clone()?).stderr(log);
         // Ctrl-C must reach only `cluster`, which would otherwise see its servers die.
         #[cfg(unix)]
@@ -107,6 +117,7 @@ impl Process {
     pub(super) fn notice_end(&mut self) {
         let Some(Ok(Some(status))) = self.child.as_mut().map(Child::try_wait) else { return };
         self.child = None;
+        self.inside.iter_mut().for_each(|inside| inside.log.keep_only_committed());
         let output = self.output();
         let lines: Vec<&str> = output.lines().collect();
         let tail = lines[lines.len().saturating_sub(TAIL_LINES)..].join("\n");

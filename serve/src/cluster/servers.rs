@@ -8,6 +8,7 @@ use std::time::Duration;
 use hyper::Method;
 use parking_lot::Mutex;
 use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::ports::{self, Reservation};
@@ -16,6 +17,7 @@ use crate::address::{self, Address};
 use crate::args::ServiceArgs;
 use crate::error::Error;
 use crate::http::Client;
+use crate::inside::Inside;
 use crate::output::complain;
 use crate::server::{Role, Status};
 
@@ -39,7 +41,9 @@ pub(super) struct View {
     /// The servers on the other sides of a split.
     apart: Vec<usize>,
     last_words: Option<String>,
-    status: Option<Status>,
+    pub(super) status: Option<Status>,
+    /// For a server that is down, the last one.
+    inside: Option<Inside>,
 }
 
 impl Cluster {
@@ -84,6 +88,11 @@ impl Cluster {
 
     pub(crate) fn servers(&self) -> Range<usize> {
         0..self.processes.len()
+    }
+
+    /// From their next start, the servers keep what the page shows of their inside.
+    pub(super) fn show(&self) {
+        self.processes.iter().for_each(|process| process.lock().is_shown = true);
     }
 
     /// Starts a server, unless it runs.
@@ -166,30 +175,55 @@ impl Cluster {
     }
 
     pub(super) async fn views(&self) -> Vec<View> {
-        let statuses = self.statuses().await.into_iter().enumerate();
-        let views = statuses.map(|(server, status)| {
+        let statuses = self.statuses().await;
+        self.look_inside().await;
+        let views = statuses.into_iter().enumerate().map(|(server, status)| {
             let last_words = self.last_words(server);
             let process = self.processes[server].lock();
-            let (port, is_cut_off) = (self.ports[server], process.is_cut_off);
-            let apart = process.apart().to_vec();
-            View { port, process: process.id(), is_cut_off, apart, last_words, status }
+            View {
+                port: self.ports[server],
+                process: process.id(),
+                is_cut_off: process.is_cut_off,
+                apart: process.apart().to_vec(),
+                last_words,
+                status,
+                inside: process.inside.clone(),
+            }
         });
         views.collect()
     }
 
-    /// Asks all servers at once. `None` for a server that does not answer.
-    pub(super) async fn statuses(&self) -> Vec<Option<Status>> {
-        let ask = |port: &u16| tokio::spawn(timeout(STATUS_TIMEOUT, status_at(*port)));
-        let mut statuses = Vec::new();
-        for question in Vec::from_iter(self.ports.iter().map(ask)) {
-            statuses.push(question.await.ok().and_then(Result::ok).flatten());
+    /// Renews what the cluster remembers of the inside of each running server.
+    pub(super) async fn look_inside(&self) {
+        let asked = Vec::from_iter(self.processes.iter().map(|process| process.lock().id()));
+        for (server, inside) in self.ask_all("/inside").await.into_iter().enumerate() {
+            let mut process = self.processes[server].lock();
+            if inside.is_some() && process.id() == asked[server] {
+                process.inside = inside;
+            }
         }
-        statuses
+    }
+
+    async fn statuses(&self) -> Vec<Option<Status>> {
+        self.ask_all("/status").await
+    }
+
+    /// Asks all servers at once. `None` for a server that does not answer.
+    async fn ask_all<T: DeserializeOwned + Send + 'static>(
+        &self,
+        path: &'static str,
+    ) -> Vec<Option<T>> {
+        let ask = |port: &u16| tokio::spawn(timeout(STATUS_TIMEOUT, json_at(*port, path)));
+        let mut answers = Vec::new();
+        for question in Vec::from_iter(self.ports.iter().map(ask)) {
+            answers.push(question.await.ok().and_then(Result::ok).flatten());
+        }
+        answers
     }
 }
 
-async fn status_at(port: u16) -> Option<Status> {
+async fn json_at<T: DeserializeOwned>(port: u16, path: &str) -> Option<T> {
     let mut client = Client::connect(port).await.ok()?;
-    let (_, body) = client.send(Method::GET, "/status", String::new()).await.ok()?;
+    let (_, body) = client.send(Method::GET, path, String::new()).await.ok()?;
     serde_json::from_str(&body).ok()
 }

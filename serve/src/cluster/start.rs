@@ -19,6 +19,9 @@ pub(crate) fn run(args: ClusterArgs) -> Result<(), Error> {
     let (folder, mut temporary) = folder(&args).map_err(Error::system("make the data folder"))?;
     let page_port = Some(args.http.port).filter(|port| !args.check && *port != 0);
     let cluster = Arc::new(Cluster::new(args.servers, &folder, args.service, page_port)?);
+    if page.is_some() {
+        cluster.show();
+    }
     let fate = match (&temporary, args.check) {
         (None, _) => "",
         (Some(_), false) => "; it is removed at the end",

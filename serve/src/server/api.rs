@@ -1,4 +1,4 @@
-//! The paths that a server has for clients: `/kv/KEY` and `/status`.
+//! The paths that a server has for clients: `/kv/KEY` and `/status`. The page also gets `/inside`.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use hyper::{Method, StatusCode};
 use percent_encoding::percent_decode_str;
 use serde::{Deserialize, Serialize};
 
-use super::saves::{Saves, Statistics};
+use super::saves::Statistics;
 use super::service::{Operation, Service, Unanswered};
 use crate::http::{self, Refusal, Request, Response};
 use crate::limits::{CLERKS_MAX, KEY_BYTES_MAX};
@@ -33,7 +33,6 @@ pub(crate) enum Role {
 pub(super) struct Api {
     pub(super) me: u8,
     pub(super) service: Arc<Service>,
-    pub(super) saves: Arc<Saves>,
 }
 
 impl Api {
@@ -44,6 +43,10 @@ impl Api {
                 Method::GET | Method::HEAD => self.status().await,
                 _ => Err(Refusal::other_method("GET, HEAD")),
             };
+        }
+        if let ("/inside", Some(recorder)) = (head.uri.path(), &self.service.surroundings.recorder)
+        {
+            return Ok(http::json(&recorder.inside()));
         }
         let key = key_of(&head.uri)?;
         let operation = match head.method {
@@ -65,7 +68,7 @@ impl Api {
             return Err(Refusal::new(StatusCode::SERVICE_UNAVAILABLE, why));
         };
         let role = if state.is_leader { Role::Leader } else { Role::Follower };
-        let disk = self.saves.statistics();
+        let disk = self.service.surroundings.saves.statistics();
         Ok(http::json(&Status { me: self.me, term: state.term, role, disk, warnings: warnings() }))
     }
 

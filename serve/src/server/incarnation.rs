@@ -41,8 +41,7 @@ impl Server {
     pub(super) fn restart(&self, snapshot_above: usize) {
         let mut current = self.0.lock();
         current.machine.crash();
-        let persister =
-            current.persister.hand_over().observed_by(current.surroundings.saves.clone());
+        let persister = current.persister.hand_over().observed_by(current.surroundings.clone());
         *current = Incarnation::start(&current.surroundings, persister, Some(snapshot_above));
     }
 

@@ -137,7 +137,7 @@ impl Life {
             persister = Persister::with(&raft_state, &snapshot).observed_by(late);
         }
         let peers = (0..self.servers.len()).map(|to| Box::new(self.wire(me, to)) as _).collect();
-        let surroundings = Arc::new(Surroundings { me, peers, saves });
+        let surroundings = Arc::new(Surroundings { me, peers, saves, recorder: None });
         let server = Arc::new(Server::start(&surroundings, persister, Some(500)));
         self.servers[usize::from(me)].get_or_init(|| Arc::clone(&server));
         Arc::new(Service::new(server, surroundings, PATIENCE))
@@ -243,7 +243,8 @@ fn a_request_leaves_only_when_the_disk_has_the_saves_before_it() {
     let platter = Platter::default();
     let saves = Arc::new(Saves::new((Arc::clone(&platter), Power::until(u32::MAX))));
     Persister::default().observed_by(saves.clone()).save(b"term 1, and its own vote", b"");
-    let surroundings = Surroundings { me: 1, peers: vec![Box::new(Witness(platter))], saves };
+    let surroundings =
+        Surroundings { me: 1, peers: vec![Box::new(Witness(platter))], saves, recorder: None };
     let args = RequestVoteArgs { term: 1, candidate_id: 1, last_log_index: 0, last_log_term: 0 };
     let end = Arc::new(surroundings).ends().remove(0);
     assert!(RaftClient::new(end).request_vote(&args).is_err(), "the witness does not reply");

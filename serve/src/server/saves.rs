@@ -88,6 +88,11 @@ impl Saves {
         }
     }
 
+    /// Whether the save that the persister has announced changes the snapshot.
+    pub(super) fn has_new_snapshot(&self) -> bool {
+        self.state.lock().change == Some(SaveChange::Snapshot)
+    }
+
     pub(super) fn statistics(&self) -> Statistics {
         self.state.lock().statistics
     }

@@ -12,6 +12,7 @@ use tokio::time::{Instant, timeout_at};
 
 use super::incarnation::Server;
 use super::surroundings::Surroundings;
+use crate::inside::shortened;
 use crate::limits::CLERKS_MAX;
 
 /// How many threads may wait in `state`. They pile up if the Raft is in a deadlock.
@@ -22,6 +23,17 @@ pub(super) enum Operation {
     Get,
     Put(String),
     Append(String),
+}
+
+impl Operation {
+    fn words(&self, key: &str) -> String {
+        let key = shortened(key);
+        match self {
+            Self::Get => format!("get \"{key}\""),
+            Self::Put(value) => format!("put \"{key}\" \"{}\"", shortened(value)),
+            Self::Append(value) => format!("append \"{key}\" \"{}\"", shortened(value)),
+        }
+    }
 }
 
 /// Why a call of the students' code has no result.
@@ -37,7 +49,7 @@ pub(super) enum Unanswered {
 
 pub(super) struct Service {
     server: Arc<Server>,
-    surroundings: Arc<Surroundings>,
+    pub(super) surroundings: Arc<Surroundings>,
     pub(super) timeout: Duration,
     /// Clerks are used again, because the servers remember each clerk forever (rule K6).
     idle_clerks: Mutex<Vec<Clerk>>,
@@ -73,18 +85,25 @@ impl Service {
         operation: Operation,
     ) -> Result<Option<String>, Unanswered> {
         let service = Arc::clone(self);
-        let operate = move || {
-            let mut clerk = service.take_clerk();
-            let mut read = None;
-            match operation {
-                Operation::Get => read = Some(clerk.get(&key)),
-                Operation::Put(value) => clerk.put(&key, &value),
-                Operation::Append(value) => clerk.append(&key, &value),
+        let operate = move || match &service.surroundings.recorder {
+            Some(recorder) => {
+                recorder.operates(operation.words(&key), || service.with_clerk(&key, &operation))
             }
-            service.idle_clerks.lock().push(clerk);
-            read
+            None => service.with_clerk(&key, &operation),
         };
         self.on_lab_thread("clerk", &self.operations, operate).await
+    }
+
+    fn with_clerk(&self, key: &str, operation: &Operation) -> Option<String> {
+        let mut clerk = self.take_clerk();
+        let mut read = None;
+        match operation {
+            Operation::Get => read = Some(clerk.get(key)),
+            Operation::Put(value) => clerk.put(key, value),
+            Operation::Append(value) => clerk.append(key, value),
+        }
+        self.idle_clerks.lock().push(clerk);
+        read
     }
 
     fn take_clerk(&self) -> Clerk {

@@ -19,6 +19,7 @@ use crate::args::ServeArgs;
 use crate::disk::{Addresses, Disk, Folder, MembersFile, Owner};
 use crate::error::Error;
 use crate::http;
+use crate::inside::Recorder;
 use crate::output::say;
 use crate::rpc::{self, Membership, Network, Peer};
 
@@ -76,7 +77,6 @@ fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
     log::info!("starts with {state} bytes of Raft state, and {snapshot} bytes of snapshot");
     let persister = Persister::with(&folder.contents.raft_state, &folder.contents.snapshot);
     let saves = Arc::new(Saves::new(Disk::new(folder)?));
-    let persister = persister.observed_by(saves.clone());
     Ok(Resources { network, for_peers, for_clients, persister, saves })
 }
 
@@ -102,8 +102,10 @@ fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
     let peers = (0..)
         .take(args.peers.len())
         .map(|number| Box::new(Peer::new(number, Arc::clone(&network))) as Box<dyn Transport>);
+    let recorder = args.shown.as_deref().map(|json| recorder(json, &persister));
     let surroundings =
-        Arc::new(Surroundings { me: args.me, peers: peers.collect(), saves: Arc::clone(&saves) });
+        Arc::new(Surroundings { me: args.me, peers: peers.collect(), saves, recorder });
+    let persister = persister.observed_by(surroundings.clone());
     let me = usize::from(args.me);
     let snapshot_above =
         growth::first_limit(args.service.snapshot_above, persister.snapshot_bytes());
@@ -117,11 +119,17 @@ fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
     labrt::thread::spawn(move || rpc::answer_calls(&for_peers, &network, || handler.current()));
 
     let service = Service::new(server, surroundings, Duration::from_secs(args.service.timeout));
-    let api = Arc::new(Api { me: args.me, service: Arc::new(service), saves });
+    let api = Arc::new(Api { me: args.me, service: Arc::new(service) });
     let names = [&args.names[..], &[args.http().host, args.peers[me].host.clone()]].concat();
     let handle = move |request| Arc::clone(&api).handle(request);
     let Err(error) = http::runtime()?.block_on(http::answer_requests(for_clients, names, handle));
     Err(Error::system("listen for clients")(error))
+}
+
+fn recorder(last_log: &str, persister: &Persister) -> Arc<Recorder> {
+    // A Raft that has saved nothing starts without its log.
+    let last_log = serde_json::from_str(last_log).ok().filter(|_| 0 < persister.raft_state_bytes());
+    Recorder::start(last_log.unwrap_or_default(), persister.snapshot_bytes())
 }
 
 fn announce(args: &ServeArgs, peers: &TcpListener, clients: &TcpListener) -> std::io::Result<()> {

@@ -1,10 +1,12 @@
-//! The network and the disk around the students' code. Each of its messages passes through here.
+//! The network and the disk around the students' code. Each of its messages and saves passes through here.
 
 use std::sync::Arc;
 
+use labapi::{SaveChange, SaveObserver};
 use labrpc::{ClientEnd, MethodName, Place, Transport};
 
 use super::saves::Saves;
+use crate::inside::Recorder;
 use crate::rpc::{Request, Unanswered};
 
 pub(super) struct Surroundings {
@@ -12,6 +14,8 @@ pub(super) struct Surroundings {
     /// The way to each server, this one included.
     pub(super) peers: Vec<Box<dyn Transport>>,
     pub(super) saves: Arc<Saves>,
+    /// Only if a page shows this server.
+    pub(super) recorder: Option<Arc<Recorder>>,
 }
 
 /// The transport under a `ClientEnd` that leads to server `to`.
@@ -31,12 +35,14 @@ impl Surroundings {
     pub(super) fn answer(
         &self,
         caller: u8,
-        _request: &Request<'_>,
+        request: &Request<'_>,
         handle: impl FnOnce() -> Result<Vec<u8>, Unanswered>,
     ) -> Result<Vec<u8>, Unanswered> {
-        let reply = handle()?;
-        self.hold_back(caller);
-        Ok(reply)
+        let handle = || handle().inspect(|_| self.hold_back(caller));
+        match &self.recorder {
+            Some(recorder) => recorder.handles(request.method, request.args, handle),
+            None => handle(),
+        }
     }
 
     /// Waits until a message may leave for server `to`. One to this server itself tells nobody
@@ -51,6 +57,22 @@ impl Surroundings {
 impl Transport for End {
     fn call(&self, method: MethodName, args: Vec<u8>, place: Place) -> Option<Vec<u8>> {
         self.surroundings.hold_back(self.to);
+        if let Some(recorder) = &self.surroundings.recorder {
+            recorder.sends(method.method, &args);
+        }
         self.surroundings.peers[usize::from(self.to)].call(method, args, place)
+    }
+}
+
+impl SaveObserver for Surroundings {
+    fn changed(&self, change: SaveChange) {
+        self.saves.changed(change);
+    }
+
+    fn saved(&self, raft_state: &[u8], snapshot: &[u8]) {
+        if let Some(recorder) = self.recorder.as_ref().filter(|_| self.saves.has_new_snapshot()) {
+            recorder.saves_snapshot(snapshot.len());
+        }
+        self.saves.saved(raft_state, snapshot);
     }
 }

@@ -1,0 +1,162 @@
+//! The end of a server's log, as its messages show it.
+//!
+//! A leader has the entries that it sends, whether or not they arrive. A follower has those that it
+//! accepts, and has dropped those that conflict with them (Figure 2). Each message has a thread of its
+//! own, so they come here in any order.
+
+use std::collections::BTreeMap;
+
+use lab_messages::{AppendArgs, EntryId, Reply, Request};
+use serde::{Deserialize, Serialize};
+
+use super::command::describe;
+
+/// How many entries are kept from the end of the log, and as many around the commit index.
+const WINDOW: u64 = 16;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Log {
+    entries: BTreeMap<u64, Entry>,
+    /// The entries that a later leader has overwritten, by their index.
+    overwritten: BTreeMap<u64, Entry>,
+    /// `None` until a message shows it.
+    commit_index: Option<u64>,
+    snapshot: Option<Snapshot>,
+    /// The term for which the server has asked for votes, until it knows that term's leader.
+    candidate_term: Option<u64>,
+    /// The latest term in which it has sent or accepted entries.
+    leader_term: u64,
+    /// No message from it or to it has named a higher index.
+    index_max: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Entry {
+    term: u64,
+    /// `None` if messages have only named the entry.
+    command: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Snapshot {
+    bytes: usize,
+    /// A service tells only its Raft what a snapshot covers. It cannot be more than this.
+    index_max: Option<u64>,
+}
+
+impl Log {
+    /// The server sends this request.
+    pub(super) fn sends(&mut self, request: &Request<'_>) {
+        self.note_index(request);
+        match request {
+            Request::Vote { term, last } if self.leader_term < *term => {
+                self.candidate_term = self.candidate_term.max(Some(*term));
+                self.entries.retain(|index, _| *index <= last.index);
+                self.has(*last, || None);
+            }
+            Request::Append(args) => self.append(args, args.leader_commit),
+            _ => {}
+        }
+    }
+
+    /// The server is about to handle this request.
+    pub(super) fn receives(&mut self, request: &Request<'_>) {
+        self.note_index(request);
+        if let Request::Append(args) = request {
+            self.candidate_term.take_if(|term| *term <= args.term);
+        }
+    }
+
+    pub(super) fn answers(&mut self, request: &Request<'_>, reply: Reply) {
+        match request {
+            Request::Append(args) if reply.success == Some(true) => {
+                self.append(args, args.leader_commit.min(last_index(args)));
+            }
+            Request::Snapshot(args)
+                if reply.term == Some(args.term)
+                    && args.is_whole != Some(false)
+                    && self.commit_index < Some(args.last.index) =>
+            {
+                // Figure 13: the log stays only if it has the snapshot's last entry.
+                if self.entries.get(&args.last.index).is_none_or(|it| it.term != args.last.term) {
+                    self.entries.clear();
+                }
+                self.has(args.last, || None);
+                self.commit_index = Some(args.last.index);
+            }
+            _ => {}
+        }
+    }
+
+    /// The server has saved a new snapshot of this size.
+    pub(super) fn saves_snapshot(&mut self, bytes: usize) {
+        self.snapshot = (0 < bytes).then_some(Snapshot { bytes, index_max: self.index_max });
+    }
+
+    /// The server starts again, with a snapshot of this size.
+    pub(super) fn restarts(&mut self, snapshot_bytes: usize) {
+        (self.commit_index, self.candidate_term) = (None, None);
+        if self.snapshot.map_or(0, |snapshot| snapshot.bytes) != snapshot_bytes {
+            self.index_max = None;
+            self.saves_snapshot(snapshot_bytes);
+        }
+    }
+
+    /// This view may be a second old. Only committed entries cannot have changed since.
+    pub(crate) fn keep_only_committed(&mut self) {
+        self.entries.retain(|index, _| Some(*index) <= self.commit_index);
+    }
+
+    fn note_index(&mut self, request: &Request<'_>) {
+        self.index_max = self.index_max.max(match request {
+            Request::Append(args) => Some(last_index(args)),
+            Request::Snapshot(args) => Some(args.last.index),
+            _ => None,
+        });
+    }
+
+    fn append(&mut self, args: &AppendArgs<'_>, commit_index: u64) {
+        if args.term < self.leader_term {
+            return;
+        }
+        self.leader_term = args.term;
+        self.candidate_term.take_if(|term| *term <= args.term);
+        self.commit_index = self.commit_index.max(Some(commit_index));
+        self.has(args.prev, || None);
+        for (index, entry) in
+            (args.prev.index.saturating_add(1)..=last_index(args)).zip(&args.entries)
+        {
+            let Some(entry) = entry else { continue };
+            self.has(EntryId { index, term: entry.term }, || Some(describe(entry.command)));
+        }
+        self.trim();
+    }
+
+    fn has(&mut self, id: EntryId, command: impl FnOnce() -> Option<String>) {
+        if id.index == 0 {
+            return;
+        }
+        if self.entries.get(&id.index).is_some_and(|entry| entry.term != id.term) {
+            self.overwritten = self.entries.split_off(&id.index);
+        }
+        let entry = self.entries.entry(id.index).or_insert(Entry { term: id.term, command: None });
+        if entry.command.is_none() {
+            entry.command = command();
+        }
+    }
+
+    fn trim(&mut self) {
+        let last = self.entries.last_key_value().map_or(0, |(index, _)| *index);
+        let commit = self.commit_index.unwrap_or(last);
+        let is_near = |index: &u64| index.abs_diff(last).min(index.abs_diff(commit)) < WINDOW;
+        self.entries.retain(|index, _| is_near(index));
+        self.overwritten.retain(|index, _| is_near(index));
+    }
+}
+
+fn last_index(args: &AppendArgs<'_>) -> u64 {
+    args.prev.index.saturating_add(args.entries.len() as u64)
+}
+
+#[cfg(test)]
+mod tests;

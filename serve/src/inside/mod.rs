@@ -1,0 +1,14 @@
+//! What the page shows of the inside of one server. Only a cluster with a page keeps this.
+//!
+//! * `log` reads the server's log from its messages, as the battery does, so any Raft works
+//! * `command` finds words for an entry
+//! * `operations` follows the clerks
+//! * `recorder` collects these, and the values of `watch!`
+
+mod command;
+mod log;
+mod operations;
+mod recorder;
+
+pub(crate) use command::shortened;
+pub(crate) use recorder::{Inside, Recorder};
