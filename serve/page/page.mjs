@@ -1,6 +1,8 @@
-// The live page of a cluster. Keys, values and output enter it only as `textContent`.
+// The live page of a cluster.
 /* global document, fetch, setTimeout, HTMLButtonElement, HTMLElement, HTMLFormElement, HTMLInputElement,
    HTMLSelectElement, HTMLTemplateElement, Option */
+
+import { find, write } from "./dom.mjs";
 
 /**
  * One server, as `/servers` describes it.
@@ -15,36 +17,12 @@
 const REFRESH_MILLIS = 200;
 const LOG_LINES_MAX = 100;
 
-/**
- * @template {Element} T
- * @param {ParentNode} parent
- * @param {string} selector
- * @param {new () => T} type
- * @returns {T}
- */
-function find(parent, selector, type) {
-  const element = parent.querySelector(selector);
-  if (!(element instanceof type)) throw new Error(`the page has no ${selector}`);
-  return element;
-}
-
 const cards = find(document, "#servers", HTMLElement);
 const form = find(document, "#operation", HTMLFormElement);
 const chosenServer = find(form, "#server", HTMLSelectElement);
 const keyField = find(form, "#key", HTMLInputElement);
 const valueField = find(form, "#value", HTMLInputElement);
 const log = find(document, "#log", HTMLElement);
-
-/**
- * Changes only a text that differs, so that the reader can select it.
- * @param {ParentNode} parent
- * @param {string} selector
- * @param {string} text
- */
-function write(parent, selector, text) {
-  const element = find(parent, selector, HTMLElement);
-  if (element.textContent !== text) element.textContent = text;
-}
 
 /**
  * Sends a request, and gives it a line in the log.

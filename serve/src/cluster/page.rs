@@ -11,11 +11,13 @@ use crate::error::Error;
 use crate::http::{self, Client, Refusal, Request, Response};
 use crate::output::{complain, say};
 
+const SCRIPT: &str = "text/javascript; charset=utf-8";
 /// The path, type and text of each file.
-const FILES: [(&str, &str, &str); 3] = [
+const FILES: [(&str, &str, &str); 4] = [
     ("/", "text/html; charset=utf-8", include_str!("../../page/page.html")),
     ("/page.css", "text/css; charset=utf-8", include_str!("../../page/page.css")),
-    ("/page.mjs", "text/javascript; charset=utf-8", include_str!("../../page/page.mjs")),
+    ("/page.mjs", SCRIPT, include_str!("../../page/page.mjs")),
+    ("/dom.mjs", SCRIPT, include_str!("../../page/dom.mjs")),
 ];
 
 /// Serves the page forever. `names` are the names of this machine that the user gave.
