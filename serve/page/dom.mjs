@@ -1,5 +1,5 @@
 // Finds and fills elements. Keys, values and output enter the page only as `textContent`.
-/* global HTMLElement */
+/* global document, HTMLElement */
 
 /**
  * @template {Element} T
@@ -23,4 +23,31 @@ export function find(parent, selector, type) {
 export function write(parent, selector, text) {
   const element = find(parent, selector, HTMLElement);
   if (element.textContent !== text) element.textContent = text;
+}
+
+/**
+ * @param {string} tag
+ * @param {string} className
+ * @param {...(Node | string)} children
+ * @returns {HTMLElement}
+ */
+export function make(tag, className, ...children) {
+  const element = document.createElement(tag);
+  element.className = className;
+  element.append(...children);
+  return element;
+}
+
+/**
+ * Replaces only children that differ, for the same reason as `write`.
+ * @param {Element} parent
+ * @param {Element[]} children
+ */
+export function fill(parent, children) {
+  while (children.length < parent.children.length) parent.lastElementChild?.remove();
+  children.forEach((child, place) => {
+    const old = parent.children[place];
+    if (!old) parent.append(child);
+    else if (!old.isEqualNode(child)) old.replaceWith(child);
+  });
 }

@@ -2,17 +2,9 @@
 /* global document, fetch, setTimeout, HTMLButtonElement, HTMLElement, HTMLFormElement, HTMLInputElement,
    HTMLSelectElement, HTMLTemplateElement, Option */
 
-import { find, write } from "./dom.mjs";
-
-/**
- * One server, as `/servers` describes it.
- * @typedef {object} Server
- * @property {number} port
- * @property {number | null} process
- * @property {boolean} is_cut_off
- * @property {string | null} last_words
- * @property {{term: number, role: string} | null} status
- */
+import { fill, find, make, write } from "./dom.mjs";
+import { showLogs } from "./logs.mjs";
+import { showOperations } from "./operations.mjs";
 
 const REFRESH_MILLIS = 200;
 const LOG_LINES_MAX = 100;
@@ -72,23 +64,40 @@ function addCard(number) {
  */
 function roleOf(server) {
   if (server.process === null) return "down";
-  return server.status?.role ?? "no answer";
+  if (server.status?.role !== "follower") return server.status?.role ?? "no answer";
+  return server.inside?.log.candidate_term === server.status.term ? "candidate" : "follower";
+}
+
+/**
+ * The servers on the same side of all splits as `server`, which is one of them.
+ * @param {Server} server
+ * @param {Server[]} servers
+ * @returns {number[]}
+ */
+function sideOf(server, servers) {
+  return [...servers.keys()].filter(other => !server.apart.includes(other));
 }
 
 /**
  * @param {Server} server
  * @param {number} number
+ * @param {Server[]} servers
  */
-function show(server, number) {
+function show(server, number, servers) {
   const card = cards.children[number] ?? addCard(number);
   const role = roleOf(server);
   card.classList.toggle("leader", role === "leader");
   card.classList.toggle("down", role === "down");
+  card.classList.toggle("candidate", role === "candidate");
   card.classList.toggle("cut-off", server.is_cut_off);
+  card.classList.toggle("split", 0 < server.apart.length);
+  write(card, ".side", server.apart.length === 0 ? "" : `side of ${sideOf(server, servers).join(", ")}`);
   write(card, ".role", server.is_cut_off ? `${role}, cut off` : role);
   write(card, ".term", `term ${server.status?.term ?? "?"}`);
   write(card, ".place", `127.0.0.1:${server.port}` + (server.process === null ? "" : `, process ${server.process}`));
-  write(card, "pre", server.last_words ?? "");
+  write(card, "pre", server.last_words ?? server.status?.warnings.join("\n") ?? "");
+  const variables = Object.entries(server.inside?.variables ?? {});
+  fill(find(card, ".variables", HTMLElement), variables.map(([name, value]) => make("li", "", `${name} = ${value}`)));
   find(card, "[value=kill]", HTMLButtonElement).disabled = server.process === null;
   find(card, "[value=cut-off]", HTMLButtonElement).hidden = server.is_cut_off;
   find(card, "[value=reconnect]", HTMLButtonElement).hidden = !server.is_cut_off;
@@ -102,7 +111,8 @@ function show(server, number) {
 function summary(servers) {
   const claims = servers.flatMap((server, number) =>
     roleOf(server) === "leader" ? [`Server ${number} says that it leads term ${server.status?.term}.`] : []);
-  const connected = servers.filter(server => server.process !== null && !server.is_cut_off).length;
+  const isConnected = (/** @type {number} */ number) => servers[number].process !== null && !servers[number].is_cut_off;
+  const connected = Math.max(...servers.map(server => sideOf(server, servers).filter(isConnected).length));
   const hasMajority = servers.length === 1 ? servers[0].process !== null : servers.length < 2 * connected;
   return (claims.join(" ") || "No server leads.") + (hasMajority ? "" : " No majority is running and connected.");
 }
@@ -115,11 +125,13 @@ async function refresh() {
     while (servers.length < cards.children.length) cards.lastElementChild?.remove();
     chosenServer.length = cards.children.length;
     servers.forEach(show);
+    showLogs(find(document, "#logs tbody", HTMLElement), servers);
+    showOperations(find(document, "#operations tbody", HTMLElement), servers);
     write(document, "#summary", summary(servers));
-    cards.classList.remove("stale");
+    find(document, "main", HTMLElement).classList.remove("stale");
   } catch {
     write(document, "#summary", "The cluster does not answer. Has ./grade.sh cluster ended?");
-    cards.classList.add("stale");
+    find(document, "main", HTMLElement).classList.add("stale");
   }
   setTimeout(refresh, REFRESH_MILLIS);
 }
@@ -133,6 +145,15 @@ form.addEventListener("submit", event => {
   const words = `${button.textContent?.toLowerCase()} "${key}"${value === undefined ? "" : ` "${value}"`}`;
   send(`${words} at server ${server}`, button.value, `servers/${server}/kv?${encodeURIComponent(key)}`, value);
 });
+
+find(document, "#split", HTMLButtonElement).addEventListener("click", () => {
+  const boxes = [...cards.children].map(card => find(card, "input", HTMLInputElement));
+  const side = boxes.flatMap((box, number) => box.checked ? [number] : []).join(", ");
+  boxes.forEach(box => box.checked = false);
+  send(`split ${side || "no server"} from the rest`, "POST", "split", side);
+});
+
+find(document, "#heal", HTMLButtonElement).addEventListener("click", () => send("heal the network", "POST", "heal"));
 
 // Enter would press the first button, which ignores the value.
 valueField.addEventListener("keydown", event => {

@@ -1,5 +1,6 @@
 "use strict";
 // Uses the page of a cluster in Chromium, as a lecturer would. `.ci/serve page` runs this.
+// With SCREENSHOTS=FOLDER, it writes the pictures of docs/real-cluster.md.
 
 const assert = require("node:assert/strict");
 const { spawn } = require("node:child_process");
@@ -22,7 +23,7 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
   const address = await pageAddress(cluster);
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM });
   t.after(() => browser.close());
-  const page = await browser.newPage();
+  const page = await browser.newPage({ viewport: { width: 1280, height: 1000 } });
   const errors = [];
   page.on("pageerror", error => errors.push(error));
   await page.goto(address);
@@ -45,6 +46,32 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
   };
   const [key, value] = ["../<i>ké?y#</i>", "<img src=x onerror=\"throw 1\">"];
 
+  await t.test("an entry of a leader that is cut off stays uncommitted, and is overwritten", async () => {
+    const old = await leader();
+    const logOf = server => page.locator("#logs tr", { hasText: `Server ${server}` });
+    const clip = { x: 0, y: 60, width: 1280, height: 850 };
+    const screenshot = name => process.env.SCREENSHOTS && page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png`, clip });
+    assert.equal(await insist(old, "Put", "x", "1"), "done");
+    await press(old, "Cut off");
+    assert.match(await operate(old, "Put", "x", "old"), /^outcome unknown/);
+    await logOf(old).locator(".open", { hasText: "Put x old" }).first().waitFor();
+    const next = await leader();
+    assert.equal(await insist(next, "Put", "x", "new"), "done");
+    await logOf(next).locator(".committed", { hasText: "Put x new" }).first().waitFor();
+    assert.equal(await page.locator(".committed", { hasText: "Put x old" }).count(), 0);
+    const slowPut = page.locator("#operations tr", { hasText: 'put "x" "old"' });
+    assert.match(await slowPut.textContent(), /\d\.\d sunder way/, "the page has its 504, but the clerk goes on");
+    await screenshot("cut-off");
+
+    await press(old, "Reconnect");
+    const overwritten = logOf(old).locator("td", { has: page.locator(".overwritten", { hasText: "Put x old" }) });
+    await overwritten.locator(".committed", { hasText: "Put x new" }).waitFor();
+    await slowPut.getByText("done").waitFor();
+    await logOf(next).locator(".committed", { hasText: "Put x old" }).first().waitFor();
+    await screenshot("overwritten");
+    assert.equal(await insist(next, "Get", "x"), '"old"', "the clerk's new entry came last");
+  });
+
   await t.test("keys and values stay text", async () => {
     assert.equal(await insist("0", "Put", key, value), "done");
     assert.equal(await insist("1", "Get", key), `"${value}"`);
@@ -57,9 +84,27 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
     await shows(old, "cut off");
     assert.notEqual(await leader(), old);
     assert.match(await operate(old, "Get", key), /^outcome unknown.*\(504\)$/);
-    if (process.env.SCREENSHOT) await page.screenshot({ path: process.env.SCREENSHOT });
     await press(old, "Reconnect");
     await shows(old, /^follower$/);
+  });
+
+  await t.test("a card has the values of watch!, and only those", async () => {
+    if (process.env.WATCHED) await page.locator(".variables li", { hasText: process.env.WATCHED }).first().waitFor();
+    else assert.equal(await page.locator(".variables li").count(), 0);
+  });
+
+  await t.test("a minority of a split has candidates, and no split outlasts healing", async () => {
+    const follower = String((Number(await leader()) + 1) % 3);
+    await card(follower).getByLabel("Mark").check();
+    await page.getByRole("button", { name: "Split" }).click();
+    await card(follower).getByText(`side of ${follower}`).waitFor();
+    await shows(follower, "candidate");
+    await card((Number(follower) + 1) % 3).getByLabel("Mark").check();
+    await page.getByRole("button", { name: "Split" }).click();
+    await page.getByText("No majority is running and connected").waitFor();
+    await page.getByRole("button", { name: "Heal" }).click();
+    assert.equal(await insist(follower, "Get", "x"), '"old"');
+    assert.equal(await page.locator(".split").count(), 0);
   });
 
   await t.test("a value survives the death of all servers", async () => {
@@ -74,6 +119,14 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
       await shows(server, /follower|leader/);
     }
     assert.equal(await insist("2", "Get", key), `"${value}"`);
+    await page.locator("#logs tr", { hasText: "Server 2" }).locator(".committed", { hasText: "Get x" }).first().waitFor();
+  });
+
+  await t.test("a snapshot takes the place of the entries that it covers", async () => {
+    for (const key of ["a", "b"]) assert.equal(await insist("0", "Put", key, "v".repeat(40_000)), "done");
+    const log = page.locator("#logs tr", { hasText: "Server 0" });
+    await log.locator(".snapshot", { hasText: /index ≤ \d+, \d+ kB/ }).waitFor();
+    assert.equal(await log.locator(".entry", { hasText: "Get x" }).count(), 0);
   });
 
   await t.test("another site cannot press a button", async () => {

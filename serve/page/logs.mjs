@@ -1,0 +1,96 @@
+// The table of the logs: a row for each server, and a column for each index.
+
+import { fill, make } from "./dom.mjs";
+
+const COLUMNS = 9;
+/** The style sheet has this many colours. */
+const TERM_COLOURS = 6;
+
+/**
+ * The last index that the row leaves to its snapshot.
+ * @param {Log} log
+ * @returns {number}
+ */
+function foldedUpTo(log) {
+  const covered = log.snapshot?.index_max ?? 0;
+  return Math.min(covered, log.commit_index ?? covered);
+}
+
+/**
+ * Each log gets its end, its commit index and what follows that. The newest entries fill the rest.
+ * @param {Log[]} logs
+ * @returns {number[]}
+ */
+function chooseIndexes(logs) {
+  const [chosen, all] = [new Set(/** @type {number[]} */ ([])), /** @type {number[]} */ ([])];
+  for (const log of logs) {
+    const indexes = Object.keys(log.entries).map(Number).filter(index => foldedUpTo(log) < index);
+    const commit = log.commit_index ?? 0;
+    const wanted = [indexes.at(-1), commit, commit + 1, Number(Object.keys(log.overwritten)[0])];
+    indexes.filter(index => wanted.includes(index)).forEach(index => chosen.add(index));
+    all.push(...indexes);
+  }
+  for (const index of all.sort((one, other) => other - one)) {
+    if (chosen.size < COLUMNS) chosen.add(index);
+  }
+  return [...chosen].sort((one, other) => one - other);
+}
+
+/**
+ * @param {Entry} entry
+ * @param {string} className
+ * @param {string} state
+ * @returns {HTMLElement}
+ */
+function box(entry, className, state) {
+  const command = entry.command ?? "?";
+  const element = make("div", `${className} term-${entry.term % TERM_COLOURS}`,
+    make("b", "", `term ${entry.term}`), make("span", "", command));
+  element.title = `${command}, of term ${entry.term}: ${state}`;
+  return element;
+}
+
+/**
+ * @param {Log} log
+ * @param {number} index
+ * @returns {HTMLElement}
+ */
+function cell(log, index) {
+  const element = make("td", index === log.commit_index ? "commit" : "");
+  if (index <= foldedUpTo(log)) return element;
+  const [entry, old] = [log.entries[index], log.overwritten[index]];
+  const isCommitted = index <= (log.commit_index ?? 0);
+  if (entry && isCommitted) element.append(box(entry, "entry committed", "committed"));
+  else if (entry) element.append(box(entry, "entry open", "not known here to be committed"));
+  if (old) element.append(box(old, "overwritten", "overwritten"));
+  return element;
+}
+
+/**
+ * @param {Log} log
+ * @returns {HTMLElement}
+ */
+function snapshotCell({ snapshot }) {
+  if (!snapshot) return make("td", "");
+  const covers = snapshot.index_max === null ? "" : `index ≤ ${snapshot.index_max}, `;
+  const size = snapshot.bytes < 10_000 ? `${snapshot.bytes} B` : `${Math.round(snapshot.bytes / 1000)} kB`;
+  return make("td", "", make("div", "snapshot", make("b", "", "snapshot"), make("span", "", covers + size)));
+}
+
+/**
+ * @param {Element} table
+ * @param {Server[]} servers
+ */
+export function showLogs(table, servers) {
+  /** @type {Log} */
+  const unknown = { entries: {}, overwritten: {}, commit_index: null, snapshot: null, candidate_term: null };
+  const logs = servers.map(server => server.inside?.log ?? unknown);
+  const indexes = chooseIndexes(logs);
+  const headings = indexes.map((index, place) =>
+    make("th", "", (indexes[place - 1] ?? 0) + 1 === index ? `${index}` : `… ${index}`));
+  const rows = logs.map((log, number) => make("tr", servers[number].process === null ? "stale" : "",
+    make("th", "", `Server ${number}`, make("span", "", `commit index ${log.commit_index ?? "?"}`)),
+    snapshotCell(log),
+    ...indexes.map(index => cell(log, index))));
+  fill(table, [make("tr", "", make("th", "", "index"), make("th", ""), ...headings), ...rows]);
+}
