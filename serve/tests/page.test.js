@@ -49,7 +49,7 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
   await t.test("an entry of a leader that is cut off stays uncommitted, and is overwritten", async () => {
     const old = await leader();
     const logOf = server => page.locator("#logs tr", { hasText: `Server ${server}` });
-    const clip = { x: 0, y: 60, width: 1280, height: 850 };
+    const clip = { x: 0, y: 60, width: 1280, height: 705 };
     const screenshot = name => process.env.SCREENSHOTS && page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png`, clip });
     assert.equal(await insist(old, "Put", "x", "1"), "done");
     await press(old, "Cut off");

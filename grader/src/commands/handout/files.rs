@@ -36,6 +36,8 @@ const FRAMEWORK: &[&str] = &[
     "docs/from-go.md",
     "docs/your-own-raft.md",
     "docs/real-cluster.md",
+    "docs/example/cluster-cut-off.png",
+    "docs/example/cluster-overwritten.png",
     "docs/glossary.md",
     "docs/mistakes.md",
     "docs/battery.md",
