@@ -26,7 +26,7 @@ function chooseIndexes(logs) {
   for (const log of logs) {
     const indexes = Object.keys(log.entries).map(Number).filter(index => foldedUpTo(log) < index);
     const commit = log.commit_index ?? 0;
-    const wanted = [indexes.at(-1), commit, commit + 1, Number(Object.keys(log.overwritten)[0])];
+    const wanted = [indexes.at(-1), commit, commit + 1, log.overwritten?.index];
     indexes.filter(index => wanted.includes(index)).forEach(index => chosen.add(index));
     all.push(...indexes);
   }
@@ -51,6 +51,15 @@ function box(entry, className, state) {
 }
 
 /**
+ * @param {NonNullable<Log["overwritten"]>} overwritten
+ * @returns {HTMLElement[]}
+ */
+function crossedOut({ entry, later_count }) {
+  const later = later_count === 0 ? [] : [make("span", "", `and ${later_count} more`)];
+  return [box(entry, "overwritten", "overwritten"), ...later];
+}
+
+/**
  * @param {Log} log
  * @param {number} index
  * @returns {HTMLElement}
@@ -58,11 +67,11 @@ function box(entry, className, state) {
 function cell(log, index) {
   const element = make("td", index === log.commit_index ? "commit" : "");
   if (index <= foldedUpTo(log)) return element;
-  const [entry, old] = [log.entries[index], log.overwritten[index]];
+  const entry = log.entries[index];
   const isCommitted = index <= (log.commit_index ?? 0);
   if (entry && isCommitted) element.append(box(entry, "entry committed", "committed"));
   else if (entry) element.append(box(entry, "entry open", "not known here to be committed"));
-  if (old) element.append(box(old, "overwritten", "overwritten"));
+  if (log.overwritten?.index === index) element.append(...crossedOut(log.overwritten));
   return element;
 }
 
@@ -70,11 +79,14 @@ function cell(log, index) {
  * @param {Log} log
  * @returns {HTMLElement}
  */
-function snapshotCell({ snapshot }) {
+function snapshotCell(log) {
+  const { snapshot, overwritten } = log;
   if (!snapshot) return make("td", "");
-  const covers = snapshot.index_max === null ? "" : `index ≤ ${snapshot.index_max}, `;
+  const covers = snapshot.index_max === null ? "" : `index ≤ ${snapshot.index_max}`;
   const size = snapshot.bytes < 10_000 ? `${snapshot.bytes} B` : `${Math.round(snapshot.bytes / 1000)} kB`;
-  return make("td", "", make("div", "snapshot", make("b", "", "snapshot"), make("span", "", covers + size)));
+  const lines = [make("b", "", "snapshot"), make("span", "", covers), make("span", "", size)];
+  const old = overwritten && overwritten.index <= foldedUpTo(log) ? crossedOut(overwritten) : [];
+  return make("td", "", make("div", "snapshot", ...lines), ...old);
 }
 
 /**
@@ -83,7 +95,7 @@ function snapshotCell({ snapshot }) {
  */
 export function showLogs(table, servers) {
   /** @type {Log} */
-  const unknown = { entries: {}, overwritten: {}, commit_index: null, snapshot: null, candidate_term: null };
+  const unknown = { entries: {}, overwritten: null, commit_index: null, snapshot: null, candidate_term: null };
   const logs = servers.map(server => server.inside?.log ?? unknown);
   const indexes = chooseIndexes(logs);
   const headings = indexes.map((index, place) =>

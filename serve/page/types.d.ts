@@ -13,7 +13,7 @@ interface Server {
 
 interface Log {
   entries: Record<number, Entry | undefined>;
-  overwritten: Record<number, Entry | undefined>;
+  overwritten: { index: number; entry: Entry; later_count: number } | null;
   commit_index: number | null;
   snapshot: { bytes: number; index_max: number | null } | null;
   candidate_term: number | null;

@@ -125,7 +125,7 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
   await t.test("a snapshot takes the place of the entries that it covers", async () => {
     for (const key of ["a", "b"]) assert.equal(await insist("0", "Put", key, "v".repeat(40_000)), "done");
     const log = page.locator("#logs tr", { hasText: "Server 0" });
-    await log.locator(".snapshot", { hasText: /index ≤ \d+, \d+ kB/ }).waitFor();
+    await log.locator(".snapshot", { hasText: /index ≤ \d+ kB/ }).waitFor();
     assert.equal(await log.locator(".entry", { hasText: "Get x" }).count(), 0);
   });
 

@@ -17,8 +17,7 @@ const WINDOW: u64 = 16;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Log {
     entries: BTreeMap<u64, Entry>,
-    /// The entries that a later leader has overwritten, by their index.
-    overwritten: BTreeMap<u64, Entry>,
+    overwritten: Option<Overwritten>,
     /// `None` until a message shows it.
     commit_index: Option<u64>,
     snapshot: Option<Snapshot>,
@@ -26,8 +25,18 @@ pub(crate) struct Log {
     candidate_term: Option<u64>,
     /// The latest term in which it has sent or accepted entries.
     leader_term: u64,
-    /// No message from it or to it has named a higher index.
-    index_max: Option<u64>,
+    /// The last entry that it has sent as a leader, and still has. It may have committed that.
+    sent_index: Option<u64>,
+    /// The highest index that a leader has called committed in a request to it.
+    told_index: Option<u64>,
+}
+
+/// The first of the entries that the server has dropped last, because a later leader had others.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Overwritten {
+    index: u64,
+    entry: Entry,
+    later_count: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,29 +56,36 @@ struct Snapshot {
 impl Log {
     /// The server sends this request.
     pub(super) fn sends(&mut self, request: &Request<'_>) {
-        self.note_index(request);
         match request {
             Request::Vote { term, last } if self.leader_term < *term => {
                 self.candidate_term = self.candidate_term.max(Some(*term));
                 self.entries.retain(|index, _| *index <= last.index);
                 self.has(*last, || None);
             }
-            Request::Append(args) => self.append(args, args.leader_commit),
+            Request::Append(args) if self.leader_term <= args.term => {
+                self.append(args, args.leader_commit);
+                self.sent_index = self.sent_index.max(Some(last_index(args)));
+            }
             _ => {}
         }
     }
 
     /// The server is about to handle this request.
     pub(super) fn receives(&mut self, request: &Request<'_>) {
-        self.note_index(request);
-        if let Request::Append(args) = request {
-            self.candidate_term.take_if(|term| *term <= args.term);
-        }
+        let (term, committed) = match request {
+            Request::Append(args) => (args.term, args.leader_commit.min(last_index(args))),
+            Request::Snapshot(args) => (args.term, args.last.index),
+            _ => return,
+        };
+        self.candidate_term.take_if(|candidate_term| *candidate_term <= term);
+        self.told_index = self.told_index.max(Some(committed));
     }
 
     pub(super) fn answers(&mut self, request: &Request<'_>, reply: Reply) {
         match request {
-            Request::Append(args) if reply.success == Some(true) => {
+            Request::Append(args)
+                if reply.success == Some(true) && self.leader_term <= args.term =>
+            {
                 self.append(args, args.leader_commit.min(last_index(args)));
             }
             Request::Snapshot(args)
@@ -79,6 +95,7 @@ impl Log {
             {
                 // Figure 13: the log stays only if it has the snapshot's last entry.
                 if self.entries.get(&args.last.index).is_none_or(|it| it.term != args.last.term) {
+                    self.drop_from(args.last.index);
                     self.entries.clear();
                 }
                 self.has(args.last, || None);
@@ -90,14 +107,14 @@ impl Log {
 
     /// The server has saved a new snapshot of this size.
     pub(super) fn saves_snapshot(&mut self, bytes: usize) {
-        self.snapshot = (0 < bytes).then_some(Snapshot { bytes, index_max: self.index_max });
+        self.snapshot = (0 < bytes).then_some(Snapshot { bytes, index_max: self.applied_max() });
     }
 
     /// The server starts again, with a snapshot of this size.
     pub(super) fn restarts(&mut self, snapshot_bytes: usize) {
         (self.commit_index, self.candidate_term) = (None, None);
         if self.snapshot.map_or(0, |snapshot| snapshot.bytes) != snapshot_bytes {
-            self.index_max = None;
+            (self.sent_index, self.told_index) = (None, None);
             self.saves_snapshot(snapshot_bytes);
         }
     }
@@ -107,18 +124,26 @@ impl Log {
         self.entries.retain(|index, _| Some(*index) <= self.commit_index);
     }
 
-    fn note_index(&mut self, request: &Request<'_>) {
-        self.index_max = self.index_max.max(match request {
-            Request::Append(args) => Some(last_index(args)),
-            Request::Snapshot(args) => Some(args.last.index),
-            _ => None,
-        });
+    /// The server cannot have applied more than this.
+    fn applied_max(&self) -> Option<u64> {
+        self.sent_index.max(self.told_index)
+    }
+
+    /// The entries from `index` on are wrong. So they were never committed, and are in no snapshot.
+    fn drop_from(&mut self, index: u64) {
+        let mut dropped = self.entries.split_off(&index);
+        let last = dropped.last_key_value().map_or(index, |(last, _)| *last);
+        if let Some((index, entry)) = dropped.pop_first() {
+            self.overwritten = Some(Overwritten { index, entry, later_count: last - index });
+        }
+        self.sent_index = self.sent_index.min(index.checked_sub(1));
+        let applied_max = self.applied_max();
+        if let Some(snapshot) = &mut self.snapshot {
+            snapshot.index_max = snapshot.index_max.min(applied_max);
+        }
     }
 
     fn append(&mut self, args: &AppendArgs<'_>, commit_index: u64) {
-        if args.term < self.leader_term {
-            return;
-        }
         self.leader_term = args.term;
         self.candidate_term.take_if(|term| *term <= args.term);
         self.commit_index = self.commit_index.max(Some(commit_index));
@@ -137,7 +162,7 @@ impl Log {
             return;
         }
         if self.entries.get(&id.index).is_some_and(|entry| entry.term != id.term) {
-            self.overwritten = self.entries.split_off(&id.index);
+            self.drop_from(id.index);
         }
         let entry = self.entries.entry(id.index).or_insert(Entry { term: id.term, command: None });
         if entry.command.is_none() {
@@ -150,7 +175,7 @@ impl Log {
         let commit = self.commit_index.unwrap_or(last);
         let is_near = |index: &u64| index.abs_diff(last).min(index.abs_diff(commit)) < WINDOW;
         self.entries.retain(|index, _| is_near(index));
-        self.overwritten.retain(|index, _| is_near(index));
+        self.overwritten.take_if(|it| !is_near(&it.index));
     }
 }
 

@@ -38,7 +38,8 @@ fn only_an_accepted_conflict_overwrites_entries() {
     handle(&mut log, &append(2, (1, 1), &[2], 2), 2, true);
     log.sends(&append(1, (1, 1), &[1, 1], 1)); // Its thread is late.
     assert_eq!((terms(&log.entries), log.commit_index), (vec![(1, 1), (2, 2)], Some(2)));
-    assert_eq!(terms(&log.overwritten), [(2, 1), (3, 1)]);
+    let overwritten = log.overwritten.map(|it| (it.index, it.entry.term, it.later_count));
+    assert_eq!(overwritten, Some((2, 1, 1)));
 }
 
 #[test]
@@ -57,14 +58,20 @@ fn a_server_is_a_candidate_until_it_knows_the_leader() {
 
 #[test]
 fn a_snapshot_replaces_a_log_that_lacks_its_last_entry() {
-    for (last, expected) in [((2, 1), vec![(1, 1), (2, 1), (3, 1)]), ((9, 2), vec![(9, 2)])] {
+    for (last, expected, index_max) in [
+        ((2, 1), vec![(1, 1), (2, 1), (3, 1)], 3),
+        ((2, 2), vec![(2, 2)], 2),
+        ((9, 2), vec![(9, 2)], 9),
+    ] {
         let mut log = cut_off_leader();
         let last = EntryId { index: last.0, term: last.1 };
-        let args = SnapshotArgs { term: 2, last, data: None, is_whole: Some(true) };
-        handle(&mut log, &Request::Snapshot(args), 2, true);
+        let request =
+            Request::Snapshot(SnapshotArgs { term: 2, last, data: None, is_whole: Some(true) });
+        log.receives(&request);
         log.saves_snapshot(70);
+        log.answers(&request, Reply { term: Some(2), ..Reply::default() });
         assert_eq!((terms(&log.entries), log.commit_index), (expected, Some(last.index)));
-        assert_eq!(log.snapshot, Some(Snapshot { bytes: 70, index_max: Some(last.index.max(3)) }));
+        assert_eq!(log.snapshot, Some(Snapshot { bytes: 70, index_max: Some(index_max) }));
     }
 }
 
