@@ -51,3 +51,12 @@ export function fill(parent, children) {
     else if (!old.isEqualNode(child)) old.replaceWith(child);
   });
 }
+
+/**
+ * The class that gives a term or a side one of the style sheet's six colours.
+ * @param {number} number
+ * @returns {string}
+ */
+export function colour(number) {
+  return `colour-${number % 6}`;
+}

@@ -1,10 +1,8 @@
 // The table of the logs: a row for each server, and a column for each index.
 
-import { fill, make } from "./dom.mjs";
+import { colour, fill, make } from "./dom.mjs";
 
-const COLUMNS = 9;
-/** The style sheet has this many colours. */
-const TERM_COLOURS = 6;
+const COLUMNS = 8;
 
 /**
  * The last index that the row leaves to its snapshot.
@@ -44,7 +42,7 @@ function chooseIndexes(logs) {
  */
 function box(entry, className, state) {
   const command = entry.command ?? "?";
-  const element = make("div", `${className} term-${entry.term % TERM_COLOURS}`,
+  const element = make("div", `${className} ${colour(entry.term)}`,
     make("b", "", `term ${entry.term}`), make("span", "", command));
   element.title = `${command}, of term ${entry.term}: ${state}`;
   return element;
@@ -104,5 +102,7 @@ export function showLogs(table, servers) {
     make("th", "", `Server ${number}`, make("span", "", `commit index ${log.commit_index ?? "?"}`)),
     snapshotCell(log),
     ...indexes.map(index => cell(log, index))));
+  const width = table.scrollWidth;
   fill(table, [make("tr", "", make("th", "", "index"), make("th", ""), ...headings), ...rows]);
+  if (table.scrollWidth !== width) table.closest(".wide")?.scrollTo({ left: table.scrollWidth });
 }

@@ -2,7 +2,7 @@
 /* global document, fetch, setTimeout, HTMLButtonElement, HTMLElement, HTMLFormElement, HTMLInputElement,
    HTMLSelectElement, HTMLTemplateElement, Option */
 
-import { fill, find, make, write } from "./dom.mjs";
+import { colour, fill, find, make, write } from "./dom.mjs";
 import { showLogs } from "./logs.mjs";
 import { showOperations } from "./operations.mjs";
 
@@ -95,6 +95,7 @@ function show(server, number, servers) {
   write(card, ".role", server.is_cut_off ? `${role}, cut off` : role);
   write(card, ".term", `term ${server.status?.term ?? "?"}`);
   write(card, ".place", `127.0.0.1:${server.port}` + (server.process === null ? "" : `, process ${server.process}`));
+  find(card, ".side", HTMLElement).className = `side ${colour(sideOf(server, servers)[0])}`;
   write(card, "pre", server.last_words ?? server.status?.warnings.join("\n") ?? "");
   const variables = Object.entries(server.inside?.variables ?? {});
   fill(find(card, ".variables", HTMLElement), variables.map(([name, value]) => make("li", "", `${name} = ${value}`)));
