@@ -33,14 +33,17 @@ impl Members {
         self.known.get(server).is_some_and(|folders| folders.contains(&folder))
     }
 
+    pub(crate) fn has_met_others(&self) -> bool {
+        1 < self.known.iter().filter(|folders| !folders.is_empty()).count()
+    }
+
     /// Whether both have met others, and disagree about each server that both know. Two parts of a
     /// new cluster may know no server in common, and a new folder may replace a lost one.
     pub(crate) fn are_strangers_to(&self, other: &Self) -> bool {
-        let has_met_others = |it: &Self| 1 < it.known.iter().filter(|it| !it.is_empty()).count();
         let pairs = self.known.iter().zip(&other.known);
         let mut of_both = pairs.filter(|(ours, theirs)| !ours.is_empty() && !theirs.is_empty());
-        has_met_others(self)
-            && has_met_others(other)
+        self.has_met_others()
+            && other.has_met_others()
             && of_both.clone().next().is_some()
             && of_both.all(|(ours, theirs)| ours.is_disjoint(theirs))
     }

@@ -33,7 +33,8 @@ pub(crate) enum DiskError {
 
     #[error(
         "{path} was written with other addresses in --peers, so it may belong to another cluster\n\
-         run     the same command with --moved, if it is the same cluster at new addresses\n\
+         run     the same command with this server's own folder in --data; or with --moved, if it \
+         is the same cluster at new addresses\n\
          means   the server did not start; no data was changed"
     )]
     OtherCluster { path: PathBuf },

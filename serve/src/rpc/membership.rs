@@ -21,8 +21,9 @@ pub(crate) struct Membership {
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Stranger {
     #[error(
-        "server {caller} and server {me} belong to different clusters, as their folders show; \
-         check --peers and --data of both"
+        "server {caller} and server {me} belong to different clusters, as their folders show. \
+         Check --peers and --data of both. If folders were deleted, their servers have begun a new \
+         cluster WITHOUT THE OLD DATA"
     )]
     OtherFolders { caller: u8, me: u8 },
     #[error(
@@ -80,15 +81,19 @@ impl Membership {
         }
         drop(members);
         for server in replaced {
-            alert(self.replaced_words(server));
+            alert(self.replaced_words(server, &before));
         }
     }
 
-    fn replaced_words(&self, server: usize) -> String {
-        let what = if server == usize::from(self.me) {
+    fn replaced_words(&self, server: usize, before: &Members) -> String {
+        let what = if server == usize::from(self.me) && !before.has_met_others() {
             format!(
                 "the other servers know server {server} with another folder. Either its data is \
                  gone, or --peers names somebody else's cluster"
+            )
+        } else if server == usize::from(self.me) {
+            format!(
+                "server {server} has also run with another folder, and this one lacks its saves"
             )
         } else {
             format!("server {server} has come back with another folder")

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::incarnation::Server;
 use crate::limits::{DATA_BYTES_ADVISED, FRAME_BYTES_MAX};
-use crate::output::{alert, say};
+use crate::output::{alert, warn};
 
 const LIMIT_BYTES_MIN: usize = 64 << 10;
 /// The limit is the size of the snapshot divided by this. A longer log would make each save slow.
@@ -37,8 +37,8 @@ pub(super) fn follow(server: &Server, mut growing_limit: Option<usize>) {
         }
         let limit = fitting_limit(snapshot_bytes);
         if growing_limit.is_some_and(|old| STEP * old <= limit) {
-            say(format_args!(
-                "note    the snapshot has {snapshot_bytes} bytes, so the service restarts, and takes \
+            warn(format_args!(
+                "the snapshot has {snapshot_bytes} bytes, so the service restarts, and takes \
                  the next ones above {limit} bytes of Raft state"
             ));
             server.restart(limit);

@@ -82,10 +82,18 @@ fn only_a_server_that_has_lost_its_data_gets_the_loud_warning() {
         assert!([0, 1].into_iter().all(|me| !folders.said(me).contains("WARNING")));
     }
 
-    fs::remove_file(folders.data(1).join("raftlab.data")).expect("its data");
+    let kept = folders.data(1).with_extension("kept");
+    fs::rename(folders.data(1), &kept).expect("its folder");
     let second = folders.start(1, &spelled);
     assert!(second.said.contains("the folder is empty"), "{}", second.said);
     folders.says(1, "WARNING the other servers know server 1 with another folder");
     folders.says(0, "WARNING server 1 has come back with another folder");
     assert!(first.ask("GET /status", "").1.contains("LOSE ACKNOWLEDGED WRITES"));
+
+    drop(second);
+    fs::remove_dir_all(folders.data(1))
+        .and_then(|()| fs::rename(kept, folders.data(1)))
+        .expect("back");
+    let _second = folders.start(1, &spelled);
+    folders.says(1, "WARNING server 1 has also run with another folder");
 }
