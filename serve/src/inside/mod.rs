@@ -1,4 +1,4 @@
-//! What the page shows of the inside of one server. Only a cluster with a page keeps this.
+//! The inside of one server, as the page shows it. Only a cluster with a page keeps this.
 //!
 //! * `log` reads the server's log from its messages, as the battery does, so any Raft works
 //! * `command` finds words for an entry

@@ -1,4 +1,4 @@
-//! What the listener passes its requests to.
+//! The listener passes each request to a handler.
 
 use labrpc::{DispatchError, Service};
 

@@ -22,7 +22,7 @@ enum Refusal {
     TooManyConnections,
     #[error("this port is for the servers of the cluster; clients use the address of --http")]
     NoPeer,
-    #[error("the two servers are of different releases; all must run the same code")]
+    #[error("the two servers run different releases; all must run the same code")]
     OtherVersion,
     #[error(
         "the call is for server {to} of {their_count}, and this is server {me} of {our_count}; \

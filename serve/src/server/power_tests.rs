@@ -36,7 +36,7 @@ impl Power {
         Arc::new(Self(AtomicU32::new(points)))
     }
 
-    /// A crash point. Whatever happens after a `false` has no effect on a disk or on anybody else.
+    /// A crash point. After a `false`, no step has an effect on a disk or on anybody else.
     fn lasts(&self) -> bool {
         self.0.fetch_update(SeqCst, SeqCst, |left| left.checked_sub(1)).is_ok()
     }

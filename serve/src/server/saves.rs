@@ -44,7 +44,7 @@ pub(super) struct Saves {
 struct State {
     /// `None` while a thread writes to it.
     storage: Option<Box<dyn Storage>>,
-    /// What the persister has announced about the save that it is making.
+    /// The persister announces this just before each save that changes something.
     change: Option<SaveChange>,
     /// The values of the latest save, until a thread takes them to the disk.
     raft_state: Vec<u8>,

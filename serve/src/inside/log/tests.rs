@@ -1,4 +1,4 @@
-//! What the messages of one server show of its log.
+//! A server's log after the messages that it sends and answers.
 
 use lab_messages::{Command, SnapshotArgs};
 
