@@ -107,8 +107,8 @@ pub(crate) fn names_in(folder: &Path) -> Vec<String> {
     names
 }
 
-/// Compares two files or two folders. It is also true if neither exists. Of files with one of the
-/// names `by_length`, only the lengths count.
+/// Compares two files or two folders. It is also true if neither exists. If `by_length` has a
+/// file's name, only its length counts.
 pub(crate) fn have_same_content(one: &Path, other: &Path, by_length: &[&str]) -> bool {
     match (one.symlink_metadata(), other.symlink_metadata()) {
         (Ok(first), Ok(second)) if first.is_dir() && second.is_dir() => {
