@@ -79,16 +79,19 @@ impl Observations {
         ))
     }
 
-    /// Checks the letter of N7 when leader `server` sends a heartbeat after `prev`. Returns whether the
-    /// term of `prev` may be a stand-in: the leader has got an entry for this index, and nobody has sent
+    /// Checks the letter of N7 when leader `server` of `term` sends a heartbeat after `prev`. Returns whether
+    /// the term of `prev` may be a stand-in: the leader has got an entry for this index, and nobody has sent
     /// this one. No follower can match it, so the heartbeat shows nothing of the leader's log.
-    pub(crate) fn check_stand_in(&mut self, server: usize, prev: EntryId) -> bool {
+    pub(crate) fn check_stand_in(&mut self, server: usize, term: u64, prev: EntryId) -> bool {
         // The leader keeps the term of its snapshot's last entry, and needs it in elections.
         let is_kept = prev.index == self.servers[server].saved.snapshot_index;
         if is_kept || !self.entries.is_unsent(prev) || self.never_got(server, prev.index) {
             return false;
         }
-        if let Some(known) = self.committed.entry_at(prev.index).filter(|known| *known != prev) {
+        // A heartbeat may leave late, and its leader need not have had what later terms have committed.
+        if self.committed.missing(term + 1, prev).is_some()
+            && let Some(known) = self.committed.entry_at(prev.index)
+        {
             self.check_aside(Err(Violation::new(
                 Breach::STAND_IN_TERM,
                 format!("leader {server} to name {known} with that term"),

@@ -68,7 +68,7 @@ impl Observations {
         self.servers[server].announced = (term, commit);
         self.check_sender(server, term, "AppendEntries")?;
         self.check_leader(term, who, "it sent AppendEntries")?;
-        let has_stand_in = args.entries.is_empty() && self.check_stand_in(server, args.prev);
+        let has_stand_in = args.entries.is_empty() && self.check_stand_in(server, term, args.prev);
         if !has_stand_in {
             self.check_term_known(server, args.prev)?;
             self.sent_entries(server, args).map_err(|violation| {

@@ -60,6 +60,20 @@ fn a_wrong_term_is_a_stand_in_only_in_a_heartbeat_of_a_leader_that_has_the_entry
     }
 }
 
+/// The heartbeat's thread has stalled, and its server has meanwhile got the next leader's entry.
+#[test]
+fn a_late_heartbeat_may_name_an_entry_that_a_later_leader_has_replaced() {
+    let mut h = History::of(3);
+    h.elect(0, 1, (0, 0), &[1]);
+    h.elect(0, 2, (1, 1), &[1]);
+    h.append(0, 2, (1, 1), &[], 0);
+    h.elect(1, 3, (0, 0), &[2]);
+    h.replicate(1, 3, (0, 0), &[3], 0, &[0, 2]);
+    h.replicate(1, 3, (1, 3), &[], 1, &[0, 2]);
+    h.append(0, 2, (1, 1), &[], 0);
+    h.is_accepted();
+}
+
 #[test]
 fn only_a_follower_with_the_committed_entry_may_accept_a_stand_in() {
     let accepted_by = |follower| {
