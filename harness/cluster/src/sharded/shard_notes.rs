@@ -197,6 +197,7 @@ impl Entries {
             let words = match from {
                 _ if from == to => continue,
                 NO_GROUP => format!("configuration {number} gives it to group {to}"),
+                _ if to == NO_GROUP => format!("configuration {number} leaves it without an owner"),
                 _ => format!("configuration {number} moves it from group {from} to group {to}"),
             };
             steps.push(PathStep { at: *at, words });
