@@ -22,6 +22,7 @@ mod linearizability;
 mod log_limits;
 #[cfg(unix)]
 mod mutants;
+mod no_groups;
 mod picture;
 mod random;
 mod reference;

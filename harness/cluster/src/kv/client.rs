@@ -124,6 +124,12 @@ impl Client {
         self.operate(KvInput::get(key)).unwrap_or_default()
     }
 
+    /// Reads a value that the service may have lost. `None` if it is empty; the history then accepts
+    /// the read whatever was written.
+    pub fn get_unless_lost(&mut self, key: &str) -> Option<String> {
+        self.operate_and_record(KvInput::get(key), |read| !read.is_empty())
+    }
+
     /// Replaces the value of `key`.
     pub fn put(&mut self, key: &str, value: &str) {
         self.operate(KvInput::put(key, value));
@@ -135,6 +141,15 @@ impl Client {
     }
 
     fn operate(&mut self, asked: KvInput) -> Option<String> {
+        self.operate_and_record(asked, |_| true)
+    }
+
+    /// Records and returns a value that was read only if it `is_judged`.
+    fn operate_and_record(
+        &mut self,
+        asked: KvInput,
+        is_judged: fn(&str) -> bool,
+    ) -> Option<String> {
         let mut clerk = self.clerk.take().expect("a client does one operation at a time");
         self.world.referee().emit(|| Event::Calls(self.number, ClientRequest::Kv(asked.clone())));
         let number = self.world.history.lock().call(self.number, asked.clone(), now());
@@ -151,6 +166,7 @@ impl Client {
                 read.as_ref().map_or("done".to_owned(), |value| format!("got {}", end_of(value))),
             )
         });
+        let read = read.filter(|value| is_judged(value));
         self.world.history.lock().end(number, read.clone(), now());
         self.clerk = Some(clerk);
         read

@@ -198,7 +198,13 @@ pub(super) fn leave_and_return(shards: &mut Shards) {
     let waiting = Background::start(cluster.client(), "the operation", |client| {
         for key in KEYS.map(|key| format!("{key} again")) {
             client.append(&key, "x 0 0 y");
-            client.get(&key);
+            // A group that lags behind may take this write in an old configuration, and lose it with
+            // the old keys. That can happen only once to a shard.
+            if client.get_unless_lost(&key).is_none() {
+                let next_key = format!("{key} and again");
+                client.append(&next_key, "x 0 1 y");
+                client.get(&next_key);
+            }
         }
     });
     cluster.sleep_ms(cluster.random(0..1000));
