@@ -28,7 +28,7 @@ breaches! {
         hint "after a call without a reply, wait for the next heartbeat";
     TOO_MANY_RPCS: Limit, suggests ["R3", "E9"], follows Traffic,
         "agreement costs too many messages",
-        hint "send again only for new entries, after a refusal, or when a heartbeat is due";
+        hint "between heartbeats, send only for new entries, or if a refusal has lowered next index";
 }
 
 /// Checks R3: `count` requests have reached the `servers` while they agreed on this many `commands`.
