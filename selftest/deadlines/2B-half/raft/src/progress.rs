@@ -8,11 +8,18 @@ pub(crate) struct Progress {
     pub(crate) match_index: u64,
     /// The last entry that was sent. Between two heartbeats, only later ones are sent (R3).
     pub(crate) sent_index: u64,
+    /// The last entry that was sent a second time.
+    repeated_index: u64,
 }
 
 impl Progress {
     pub(crate) fn new(last_index: u64) -> Self {
-        Self { next_index: last_index + 1, match_index: 0, sent_index: last_index }
+        Self {
+            next_index: last_index + 1,
+            match_index: 0,
+            sent_index: last_index,
+            repeated_index: 0,
+        }
     }
 
     pub(crate) fn acknowledge(&mut self, index: u64) {
@@ -29,8 +36,9 @@ impl Progress {
         let lowest = self.match_index + 1;
         let next_index = guess.min(self.next_index).max(lowest);
         // Sending at once must either try a new place or be sure to succeed. Otherwise it could
-        // become a tight loop (R3).
-        if next_index < self.next_index || next_index == lowest {
+        // become a tight loop (R3). One repetition answers all refusals of the requests before it.
+        let is_repeated = prev_index < self.repeated_index;
+        if next_index < self.next_index || (next_index == lowest && !is_repeated) {
             self.next_index = next_index;
             self.send_again();
         }
@@ -38,6 +46,7 @@ impl Progress {
 
     /// Makes all entries from the next index on count as new.
     pub(crate) fn send_again(&mut self) {
+        self.repeated_index = self.repeated_index.max(self.sent_index);
         self.sent_index = self.next_index - 1;
     }
 }
