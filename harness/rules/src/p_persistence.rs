@@ -141,10 +141,11 @@ impl Observations {
             // After mere reads, the snapshot of a service may have the same bytes as its last one.
             SnapshotSource::Submission => before.count < saved.count,
         });
-        if is_saved || !self.coverage.is_whole() {
+        let last = call.confirmed_entry().unwrap_or_default();
+        // The entries may have arrived while the handler waited for its turn.
+        if is_saved || self.entries.has_reached(last, server) || !self.coverage.is_whole() {
             return Ok(());
         }
-        let last = call.confirmed_entry().unwrap_or_default();
         Err(Violation::new(
             Breach::UNSAVED_SNAPSHOT,
             format!("server {server} to save the snapshot up to {last} before it acknowledges it"),

@@ -260,6 +260,21 @@ fn the_snapshot_of_a_service_may_equal_its_last_one() {
 }
 
 #[test]
+fn a_snapshot_whose_entries_overtake_its_handler_need_not_be_saved() {
+    let overtaken_by = |entries: &[u64]| {
+        let mut h = with_three_entries(SnapshotSource::Battery);
+        h.make_snapshot(0, 3, b"three");
+        let snapshot = h.install(0, 1, (3, 1), b"three");
+        h.arrive(snapshot, 2);
+        h.replicate(0, 1, (0, 0), entries, 3, &[2]);
+        h.installed(snapshot, 2);
+        h
+    };
+    overtaken_by(&[1, 1, 1]).is_accepted();
+    overtaken_by(&[1, 1]).breaks(Breach::UNSAVED_SNAPSHOT);
+}
+
+#[test]
 fn a_snapshot_that_tells_nothing_new_need_not_be_saved() {
     let mut h = with_three_entries(SnapshotSource::Battery);
     h.make_snapshot(0, 3, b"three");
