@@ -1,11 +1,12 @@
 //! The parties of a run: servers in groups, clients, and the test itself.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
 use labapi::GroupId;
 use parking_lot::{Mutex, RwLock};
+use rustc_hash::FxHashMap;
 
 use crate::PreVotes;
 
@@ -84,7 +85,8 @@ impl Party {
 /// The party behind each name in the network. A machine has the name of its party.
 #[derive(Default)]
 pub struct Parties {
-    names: RwLock<HashMap<String, Party>>,
+    /// Each message is looked up here. Only the harness adds names, so a fast hash is safe.
+    names: RwLock<FxHashMap<String, Party>>,
     pre_votes: Mutex<BTreeMap<GroupIndex, Arc<PreVotes>>>,
 }
 
