@@ -36,10 +36,11 @@ impl Recording {
 
 #[derive(Clone, PartialEq)]
 struct RecordedRequest {
+    /// It is compared first, because most requests already differ in their length.
+    bytes: Vec<u8>,
     caller: String,
     called: String,
     method: MethodName,
-    bytes: Vec<u8>,
 }
 
 impl ShardedCluster {

@@ -64,7 +64,8 @@ impl Observations {
 
     /// Keeps the result of a check until the whole message is handled.
     pub(crate) fn check_aside(&mut self, check: Check) {
-        let findings = [self.side_finding.take(), check.err()].into_iter().flatten();
+        let Err(violation) = check else { return };
+        let findings = self.side_finding.take().into_iter().chain([violation]);
         // A breach of the letter must not hide a hazard in the same message.
         self.side_finding = findings.min_by_key(|it| it.breach.severity == Severity::Letter);
     }
