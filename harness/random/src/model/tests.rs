@@ -1,0 +1,109 @@
+//! The answers that the model accepts, and those that it names.
+
+use super::*;
+
+fn leader(term: u64, log: &[u64]) -> Leader {
+    Leader::with_log(term, log.to_vec())
+}
+
+fn answer(term: u64, yes: bool) -> Answer {
+    Answer { term, told_term: term, yes }
+}
+
+/// The server has acknowledged two entries of term 2.
+fn follower() -> Model {
+    let mut model = Model::new(0, 1, &vec![1]);
+    assert_eq!(model.answers_entries(&leader(2, &[1, 2, 2]), 1, 3, 1, answer(2, true)), Ok(()));
+    model
+}
+
+fn breach(check: Check) -> Option<Breach> {
+    check.err().map(|violation| violation.breach)
+}
+
+#[test]
+fn acknowledged_entries_stay_until_a_leader_lacks_them() {
+    let refuses_after_3 = |mut model: Model, leader: Leader| {
+        model.hears_from(&leader);
+        breach(model.answers_entries(&leader, 3, 3, 1, answer(leader.term, false)))
+    };
+    assert_eq!(refuses_after_3(follower(), leader(3, &[1, 2, 2])), Some(Breach::ENTRIES_LOST));
+    let mut cut = follower();
+    cut.hears_from(&leader(3, &[1, 2, 3]));
+    assert_eq!(refuses_after_3(cut, leader(4, &[1, 2, 2])), None);
+}
+
+#[test]
+fn a_refused_request_may_commit_the_entries_that_match() {
+    let (mut model, leader) = (follower(), leader(2, &[1, 2, 2, 2, 2]));
+    assert_eq!(model.answers_entries(&leader, 5, 5, 5, answer(2, false)), Ok(()));
+    assert_eq!((model.commit_min, model.commit_max), (1, 3));
+}
+
+#[test]
+fn entries_need_a_matching_one_before_them() {
+    let accepts_after = |prev| {
+        breach(follower().answers_entries(&leader(3, &[1, 2, 3]), prev, 3, 1, answer(3, true)))
+    };
+    assert_eq!(accepts_after(2), None);
+    assert_eq!(accepts_after(3), Some(Breach::ACCEPTS_WITHOUT_MATCH));
+}
+
+#[test]
+fn a_candidate_names_an_entry_that_it_may_have() {
+    let stands = |index, term| breach(follower().stands(3, EntryId { index, term }));
+    assert_eq!(stands(3, 2), None);
+    assert_eq!(stands(2, 2), Some(Breach::CANDIDACY_HIDES_ENTRIES));
+    assert_eq!([stands(4, 2), stands(3, 3)], [Some(Breach::CANDIDACY_CLAIMS_ENTRIES); 2]);
+}
+
+#[test]
+fn a_candidacy_before_the_last_request_may_name_an_older_log() {
+    assert_eq!(breach(follower().stands(2, EntryId { index: 1, term: 1 })), None);
+}
+
+#[test]
+fn a_request_in_the_term_of_its_vote_is_a_second_vote_only_after_a_restart() {
+    let stands_after_vote = |restarts| {
+        let (mut model, last) = (follower(), EntryId { index: 3, term: 2 });
+        assert_eq!(model.answers_candidate(5, 1, last, answer(5, true)), Ok(()));
+        if restarts {
+            model.restart();
+        }
+        breach(model.stands(5, last))
+    };
+    assert_eq!([false, true].map(stands_after_vote), [None, Some(Breach::VOTE_FORGOTTEN)]);
+}
+
+#[test]
+fn a_vote_goes_to_a_log_that_is_up_to_date() {
+    let votes = |index, yes| {
+        breach(follower().answers_candidate(50, 1, EntryId { index, term: 2 }, answer(50, yes)))
+    };
+    assert_eq!([votes(3, true), votes(2, false)], [None, None]);
+    assert_eq!(votes(2, true), Some(Breach::VOTE_FOR_STALE_LOG));
+    assert_eq!(votes(3, false), Some(Breach::VOTE_WITHHELD));
+}
+
+#[test]
+fn only_a_voter_of_a_loser_may_vote_again() {
+    let votes_again = |first| {
+        let (mut model, last) = (follower(), EntryId { index: 3, term: 2 });
+        assert_eq!(model.answers_candidate(5, first, last, answer(5, true)), Ok(()));
+        model.hears_from(&leader(5, &[1, 2, 2])); // This is server 1.
+        breach(model.answers_candidate(5, 3, last, answer(5, true)))
+    };
+    assert_eq!([votes_again(2), votes_again(1)], [None, Some(Breach::TWO_VOTES)]);
+}
+
+#[test]
+fn a_crash_may_lose_the_term_of_a_refusal_but_not_of_a_vote() {
+    let follows_old_leader = |index, has_voted| {
+        let (mut model, last) = (follower(), EntryId { index, term: 2 });
+        assert_eq!(model.answers_candidate(5, 1, last, answer(5, has_voted)), Ok(()));
+        model.restart();
+        breach(model.answers_entries(&leader(2, &[1, 2, 2]), 3, 3, 1, answer(2, true)))
+    };
+    assert_eq!(follows_old_leader(2, false), None);
+    assert_eq!(follows_old_leader(3, true), Some(Breach::TERM_FORGOTTEN));
+}
