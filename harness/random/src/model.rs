@@ -4,7 +4,7 @@
 //! before its commit index. So the model keeps bounds: the log that the server must have, and the
 //! logs that it may have.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lab_cluster::Answer;
 use lab_messages::EntryId;
@@ -34,7 +34,15 @@ pub(crate) struct Model {
     pub(crate) commit_max: usize,
     /// The highest commit index of a leader whose request it has accepted.
     told_commit: usize,
-    has_restarted: bool,
+    since_restart: Option<Answers>,
+}
+
+/// The answers of a server since its last restart. That restart cannot have made it forget these.
+#[derive(Default)]
+struct Answers {
+    term_max: u64,
+    /// The terms in which it has granted a vote.
+    votes: BTreeSet<u64>,
 }
 
 impl Model {
@@ -53,14 +61,14 @@ impl Model {
             commit_min: 0,
             commit_max: log.len(),
             told_commit: 0,
-            has_restarted: false,
+            since_restart: None,
         }
     }
 
     pub(crate) fn restart(&mut self) {
         self.term = self.term_promised; // No other server depends on a later one.
         (self.term_heard, self.commit_min) = (0, 0);
-        self.has_restarted = true;
+        self.since_restart = Some(Answers::default());
     }
 
     fn note_sent(&mut self, term: u64) {
@@ -68,9 +76,18 @@ impl Model {
         self.term_heard = self.term_heard.max(term);
     }
 
-    /// The first breach before a restart, and the second after one.
+    /// The first breach before a restart, and the second after one. No answer shows that a log has
+    /// come through a restart whole.
     fn either(&self, breach: Breach, after_restart: Breach) -> Breach {
-        if self.has_restarted { after_restart } else { breach }
+        if self.since_restart.is_some() { after_restart } else { breach }
+    }
+
+    /// The `breach` of a server that acts in the old `term`, unless a restart can explain that.
+    fn unless_forgotten(&self, breach: Breach, term: u64) -> Breach {
+        match &self.since_restart {
+            Some(answers) if answers.term_max <= term => Breach::TERM_FORGOTTEN,
+            _ => breach,
+        }
     }
 
     fn last_held(&self) -> EntryId {
@@ -117,8 +134,12 @@ impl Model {
         if first == candidate || (has_lost && candidate != self.server) {
             return Ok(());
         }
+        let breach = match &self.since_restart {
+            Some(answers) if !answers.votes.contains(&term) => Breach::VOTE_FORGOTTEN,
+            _ => Breach::TWO_VOTES,
+        };
         Err(Violation::new(
-            self.either(Breach::TWO_VOTES, Breach::VOTE_FORGOTTEN),
+            breach,
             format!(
                 "one vote of server {} in term {term}: it gave it to server {first}",
                 self.server
@@ -136,7 +157,7 @@ impl Model {
         self.note_sent(term);
         if answer.yes && term < known {
             return Err(Violation::new(
-                self.either(Breach::STALE_TERM_ACCEPTED, Breach::TERM_FORGOTTEN),
+                self.unless_forgotten(Breach::STALE_TERM_ACCEPTED, term),
                 format!(
                     "server {server}, which has shown term {known}, to refuse a request of term {term}"
                 ),
@@ -145,10 +166,16 @@ impl Model {
         }
         if is_lower {
             return Err(Violation::new(
-                self.either(Breach::TERM_FELL, Breach::TERM_FORGOTTEN),
+                self.unless_forgotten(Breach::TERM_FELL, answer.told_term),
                 format!("server {server} in term {known} or a later one"),
                 format!("it answered with term {}", answer.told_term),
             ));
+        }
+        // A refusal may only repeat the term of its request.
+        if let Some(answers) = &mut self.since_restart
+            && (answer.yes || answer.told_term != term)
+        {
+            answers.term_max = answers.term_max.max(answer.told_term);
         }
         Ok(())
     }
@@ -189,6 +216,9 @@ impl Model {
         let is_needless =
             [self.votes.get(&term), self.winners.get(&term)].contains(&Some(&candidate));
         self.votes_for(term, candidate)?;
+        if let Some(answers) = &mut self.since_restart {
+            answers.votes.insert(term);
+        }
         if !is_needless && last.is_behind(self.last_held()) {
             return Err(Violation::new(
                 self.either(Breach::VOTE_FOR_STALE_LOG, Breach::VOTE_AFTER_CRASH),

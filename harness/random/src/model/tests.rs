@@ -107,3 +107,23 @@ fn a_crash_may_lose_the_term_of_a_refusal_but_not_of_a_vote() {
     assert_eq!(follows_old_leader(2, false), None);
     assert_eq!(follows_old_leader(3, true), Some(Breach::TERM_FORGOTTEN));
 }
+
+#[test]
+fn a_restart_takes_the_blame_only_if_it_comes_after_the_promise() {
+    let last = EntryId { index: 3, term: 2 };
+    let breaches = |restarts_again| {
+        [(4, answer(4, true)), (3, answer(4, false)), (5, answer(5, true))].map(|(term, second)| {
+            let mut model = follower();
+            model.restart();
+            assert_eq!(model.answers_candidate(5, 1, last, answer(5, true)), Ok(()));
+            if restarts_again {
+                model.restart();
+            }
+            breach(model.answers_candidate(term, 2, last, second)).expect("a breach")
+        })
+    };
+    let unexplained = [Breach::STALE_TERM_ACCEPTED, Breach::TERM_FELL, Breach::TWO_VOTES];
+    assert_eq!(breaches(false), unexplained);
+    let forgotten = [Breach::TERM_FORGOTTEN, Breach::TERM_FORGOTTEN, Breach::VOTE_FORGOTTEN];
+    assert_eq!(breaches(true), forgotten);
+}
