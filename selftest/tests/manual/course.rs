@@ -6,7 +6,7 @@ use lab_mutants::Unfinished;
 use lab_tests::TESTS;
 use toml::{Table, Value};
 
-use crate::act::Act;
+use crate::act::{Act, Quote};
 use crate::pages::project;
 use crate::shell::Shell;
 
@@ -33,6 +33,12 @@ pub(crate) fn checkout(act: &Act) -> Shell {
     share_build(&course);
     course.write("tests/grading.toml", &with_few_runs(points_file()).to_string());
     course
+}
+
+/// The guide's commands that make a secret and grade with it. The secret decides the seeds, so a random
+/// one would make a failure of the play impossible to repeat.
+pub(crate) fn grading_with_secret(act: &Act) -> Quote {
+    act.script("docs/instructor-guide.md", "head -c 32").with("/dev/urandom", "grade.sh")
 }
 
 /// Saves the first build of the framework in `lab`.

@@ -35,7 +35,7 @@ fn finals(course: &Shell) -> [String; 2] {
 fn grade_and_send_reports(act: &Act, course: &Shell) {
     course.write("export.csv", &class::export(&["2A"], 0));
     class::download(course, &[(ANN, "slow.tar.gz"), (BOB, "good.tar.gz")]);
-    course.run(&*act.script(GUIDE, "head -c 32")).exits_with(1).says("sandbox: contained");
+    course.run(&*course::grading_with_secret(act)).exits_with(1).says("sandbox: contained");
     assert_eq!(finals(course), ["0", "15"]);
     course.has("results-2A/class.html");
 

@@ -171,14 +171,15 @@ impl Term {
                 INSTRUCTOR,
                 "./grade.sh download.zip 2A --roster export.csv --out results-2A",
             ),
-            _ => act.script(INSTRUCTOR, "head -c 32"),
+            _ => course::grading_with_secret(act),
         };
         let script = script.with("zip 2A", &format!("zip {parts}"));
         let said = course.run(&*script.with("-2A", &format!("-{deadline}")));
         said.exits_with(if deadline == "4B" { 1 } else { 0 }).does_not_say("\nwarning");
 
         let (results, points) = (format!("results-{deadline}"), points_of(parts));
-        assert_eq!(class::score(course, &results, ANN, "total"), points.to_string());
+        let report = course.read(&format!("{results}/{ANN}/report.md"));
+        assert_eq!(class::score(course, &results, ANN, "total"), points.to_string(), "{report}");
         let gradebook = course.read(&format!("{results}/gradebook.csv"));
         let has_grade =
             |line: &str| line.starts_with("Ann,") && line.ends_with(&format!(",{points}"));
