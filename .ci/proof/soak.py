@@ -1,0 +1,53 @@
+"""Grades the correct solutions as a class, and lists each run that blames one of them. See .ci/soak."""
+
+import json
+import shutil
+import subprocess
+import sys
+from typing import Any
+
+from solutions import OTHERS, ROOT, Sources, crate_of, solution, write
+
+FOLDER = ROOT / "target/soak"
+NAMES = ["reference", *OTHERS]
+
+
+def with_all_crates(name: str) -> Sources:
+    """The reference stands in for the crates that the solution lacks."""
+    own = solution(name)
+    crates = {crate_of(file) for file in own}
+    return own | {file: text for file, text in solution("reference").items() if crate_of(file) not in crates}
+
+
+def runs_of(grading: dict[str, Any]) -> list[dict[str, Any]]:
+    return [run for part in grading["parts"] for test in part["tests"] for run in test["runs"]]
+
+
+def complaints(run: dict[str, Any]) -> list[str]:
+    verdicts = [] if run["verdict"] == "pass" else [run["text"].partition("\n")[0] or run["verdict"]]
+    return verdicts + [f"warning: {note['symptom']}" for note in run["typed_notes"] if note["kind"] == "warning"]
+
+
+def main() -> int:
+    shutil.rmtree(FOLDER, ignore_errors=True)
+    for name in NAMES:
+        write(with_all_crates(name), FOLDER / "class" / f"solution-{name}")
+    flags = ["--clock", "virtual", "--profile", "release", "--out", str(FOLDER / "results")]
+    code = subprocess.run(["./grade.sh", str(FOLDER / "class"), *sys.argv[1:], *flags], cwd=ROOT).returncode
+    if code not in (0, 1, 2):  # The other codes are no verdicts.
+        return code
+
+    run_count = blamed_count = 0
+    for name in NAMES:
+        grading = json.loads((FOLDER / f"results/solution-{name}/grading.json").read_text(encoding="utf-8"))
+        for run in runs_of(grading):
+            run_count += 1
+            if found := complaints(run):
+                blamed_count += 1
+                print(f"{name}: {'; '.join(found)}\n    {run['replay']}")
+    print(f"soak: {len(NAMES)} solutions, {run_count:,} runs, {blamed_count:,} without a pass or with a warning")
+    return int(code != 0 or blamed_count != 0)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
