@@ -1,11 +1,13 @@
 //! The RPCs with openraft's own messages, and their handlers.
 
+use std::sync::Arc;
+
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
 };
 
 use crate::server::Server;
-use crate::types::{LogId, ServiceSnapshot, Types, Vote};
+use crate::types::{LogId, Node, ServiceSnapshot, Types, Vote};
 
 /// The leader's vote, the last entry in the snapshot, and the service's data.
 pub(crate) type InstallRequest = (Vote, LogId, Vec<u8>);
@@ -33,12 +35,43 @@ impl NativeRpc for Server {
     }
 
     fn append(&self, request: AppendEntriesRequest<Types>) -> Option<AppendEntriesResponse<Types>> {
-        self.call(|node| async move { node.append_entries(request).await.ok() })
+        let log_access = Arc::clone(&self.log_access);
+        self.call(|node| async move {
+            let _shared = log_access.read().await;
+            node.append_entries(request).await.ok()
+        })
     }
 
     fn install(&self, request: InstallRequest) -> Option<SnapshotResponse<Types>> {
         let (vote, last_included, data) = request;
         let snapshot = self.members.snapshot(ServiceSnapshot { last_included, data });
-        self.call(|node| async move { node.install_full_snapshot(vote, snapshot).await.ok() })
+        let (log_access, log_store) = (Arc::clone(&self.log_access), self.log_store.clone());
+        self.call(|node| async move {
+            let _alone = log_access.write().await;
+            let ends_inside_log = log_store.id_at(last_included.index) == Some(last_included);
+            if ends_inside_log && !cfg!(feature = "all-snapshots") {
+                commit_up_to(&node, vote, last_included).await
+            } else {
+                node.install_full_snapshot(vote, snapshot).await.ok()
+            }
+        })
+    }
+}
+
+/// A snapshot that ends inside the log only shows that its entries are committed, and a heartbeat can
+/// say the same. After the snapshot itself, this version of openraft would stop applying entries.
+async fn commit_up_to(node: &Node, vote: Vote, last: LogId) -> Option<SnapshotResponse<Types>> {
+    let heartbeat = AppendEntriesRequest {
+        vote,
+        prev_log_id: Some(last),
+        entries: Vec::new(),
+        leader_commit: Some(last),
+    };
+    match node.append_entries(heartbeat).await.ok()? {
+        AppendEntriesResponse::HigherVote(higher) => Some(SnapshotResponse::new(higher)),
+        response => {
+            assert!(response.is_success(), "openraft refuses {last}, which is in its log");
+            Some(SnapshotResponse::new(vote))
+        }
     }
 }

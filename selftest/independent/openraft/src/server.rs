@@ -8,6 +8,7 @@ use labrt::channel::Sender;
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use openraft::async_runtime::WatchReceiver;
 use openraft::{Config, SnapshotPolicy};
+use tokio::sync::RwLock;
 
 use crate::disk::Disk;
 use crate::executor::Executor;
@@ -23,6 +24,8 @@ pub(crate) struct Server {
     pub(crate) members: Members,
     pub(crate) log_store: LogStore,
     pub(crate) snapshots: Snapshots,
+    /// Requests with entries share it. A snapshot has it alone, so that the log stays as it has found it.
+    pub(crate) log_access: Arc<RwLock<()>>,
     executor: Executor,
     killed: AtomicBool,
 }
@@ -50,7 +53,15 @@ impl Server {
 
         drop(executor.spawn(panic_on_fatal_error(node.clone())));
         drop(executor.spawn(snapshots.clone().run_trigger(node.clone())));
-        Self { node, members, log_store, snapshots, executor, killed: AtomicBool::new(false) }
+        Self {
+            node,
+            members,
+            log_store,
+            snapshots,
+            log_access: Arc::default(),
+            executor,
+            killed: AtomicBool::new(false),
+        }
     }
 
     /// Runs a request to openraft as a task, and waits for it. Returns `None` after `kill`.
