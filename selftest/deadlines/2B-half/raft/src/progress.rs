@@ -1,4 +1,4 @@
-//! What a leader knows about the log of one peer. Rules E12, C5, C6, R3.
+//! A leader's knowledge of one peer's log. Rules E12, C5, C6, R3.
 
 #[derive(Clone, Debug)]
 pub(crate) struct Progress {
