@@ -15,7 +15,7 @@
 //! |---|---|
 //! | [`VersionedServer`], [`VersionedClerk`], [`VersionedStore`] | in lab 1: for a single server with versions, and its client |
 //! | [`NamedLock`] | in lab 1: make, acquire, release |
-//! | [`Raft`] | make, start, state, snapshot, kill |
+//! | [`Raft`] | make, start, state, snapshot, kill; in lab 5 also transfer_leadership, confirm_read |
 //! | [`KvServer`], [`KvClerk`] | for a replicated key/value service and its client |
 //! | [`CtrlerServer`], [`CtrlerClerk`] | for the shard controller and its client |
 //! | [`ShardKvServer`], [`ShardKvClerk`] | for one group of a sharded service, and its client |
@@ -34,6 +34,7 @@
 mod apply_msg;
 mod config;
 mod ctrler;
+pub mod extensions;
 mod kv;
 mod kvsrv;
 mod persister;

@@ -7,14 +7,15 @@ use labrt::channel::Sender;
 use labrt::thread;
 use labrt::time::Duration;
 
+use crate::extensions::Declined;
 use crate::{ApplyMsg, Persister};
 
 /// A Raft server, as the battery and the key/value service use it.
 ///
 /// The type is a handle: it usually holds an `Arc` of the state that its threads share. Any thread
 /// may call any method at any time. **No method may wait** for other servers, for the disk or for
-/// the apply channel; the docs of each method say why. The only exception is
-/// [`Raft::wait_while_leader`], which you need not write.
+/// the apply channel; the docs of each method say why. The only exceptions are
+/// [`Raft::wait_while_leader`], which you need not write, and [`Raft::confirm_read`] of lab 5.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a Raft that the battery can run: it does not implement `labapi::Raft`",
     label = "`labapi::Raft` is not implemented for `{Self}`",
@@ -53,7 +54,7 @@ pub trait Raft: Send + Sync + 'static {
     ///
     /// # Errors
     /// [`NotLeader`] if this server does not believe that it is the leader. Then nothing has
-    /// happened.
+    /// happened. In lab 5, a leader may also say so while it transfers its leadership.
     fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader>;
 
     /// The current term, and whether this server believes that it is the leader. Returns at once.
@@ -90,6 +91,30 @@ pub trait Raft: Send + Sync + 'static {
     /// refuse every request, with the server's term or with term 0. But a handler must not grant a
     /// vote, or acknowledge entries or a snapshot, unless it saves that first, as before.
     fn kill(&self);
+
+    /// Only for lab 5: asks this leader to make server `to` its successor (rules T1, T2).
+    ///
+    /// Returns at once. `Ok` promises nothing, because the transfer can fail later. `to` is any server
+    /// of the cluster: it may be down, or be this server itself.
+    ///
+    /// # Errors
+    /// If this server begins no transfer.
+    fn transfer_leadership(&self, to: usize) -> Result<(), Declined> {
+        let _ = to;
+        Err(Declined::Unsupported)
+    }
+
+    /// Only for lab 5: returns an index that covers every command that any server had delivered when
+    /// the call began. Empty commands do not count. A service may answer a read from its own state as
+    /// soon as it has applied that index (rules F1, F2, F3).
+    ///
+    /// It may wait for other servers, for up to ten seconds. Several threads may call it at once.
+    ///
+    /// # Errors
+    /// If this server cannot name such an index. A follower may always decline.
+    fn confirm_read(&self) -> Result<u64, Declined> {
+        Err(Declined::Unsupported)
+    }
 }
 
 /// How often the default [`Raft::wait_while_leader`] checks.
