@@ -1,0 +1,44 @@
+//! The reference of lab 5 as a crate, for the lints and for the tests of the battery itself.
+//!
+//! The files in `raft/src/` of this folder replace those of the project's `raft/src/`, or join them. Begin
+//! to read at their `lib.rs`. The grader does not use this file: it copies them into a submission.
+
+#[path = "raft/src/append_entries.rs"]
+mod append_entries;
+#[path = "../../raft/src/apply.rs"]
+mod apply;
+#[path = "../../raft/src/commit.rs"]
+mod commit;
+#[path = "raft/src/election.rs"]
+mod election;
+#[path = "raft/src/invariants.rs"]
+mod invariants;
+#[path = "../../raft/src/log.rs"]
+mod log;
+#[path = "../../raft/src/persist.rs"]
+mod persist;
+#[path = "../../raft/src/progress.rs"]
+mod progress;
+#[path = "raft/src/raft.rs"]
+mod raft;
+#[path = "raft/src/replication.rs"]
+mod replication;
+#[path = "raft/src/rpc.rs"]
+mod rpc;
+#[path = "raft/src/server.rs"]
+mod server;
+#[path = "../../raft/src/snapshot.rs"]
+mod snapshot;
+#[path = "raft/src/state.rs"]
+mod state;
+#[path = "raft/src/timing.rs"]
+mod timing;
+
+pub use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
+
+pub use crate::log::{Entry, EntryId};
+pub use crate::raft::Raft;
+pub use crate::rpc::{
+    AppendEntriesArgs, AppendEntriesReply, Conflict, InstallSnapshotArgs, InstallSnapshotReply,
+    RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply,
+};
