@@ -7,6 +7,8 @@
 mod append_entries;
 #[path = "../../raft/src/apply.rs"]
 mod apply;
+#[path = "raft/src/check_quorum.rs"]
+mod check_quorum;
 #[path = "../../raft/src/commit.rs"]
 mod commit;
 #[path = "raft/src/election.rs"]
@@ -17,6 +19,8 @@ mod invariants;
 mod log;
 #[path = "../../raft/src/persist.rs"]
 mod persist;
+#[path = "raft/src/pre_vote.rs"]
+mod pre_vote;
 #[path = "../../raft/src/progress.rs"]
 mod progress;
 #[path = "raft/src/raft.rs"]
@@ -40,5 +44,5 @@ pub use crate::log::{Entry, EntryId};
 pub use crate::raft::Raft;
 pub use crate::rpc::{
     AppendEntriesArgs, AppendEntriesReply, Conflict, InstallSnapshotArgs, InstallSnapshotReply,
-    RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply,
+    PreVoteArgs, RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply,
 };

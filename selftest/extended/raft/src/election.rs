@@ -1,6 +1,6 @@
-//! Elections: the ticker that starts them, and both sides of RequestVote (part 2A).
+//! Elections: the ticker that starts them, and both sides of RequestVote (parts 2A, 5A).
 //!
-//! Paper §5.1, §5.2, §5.4.1. Rules E1 to E8, E10, S1, S3, L4, L5.
+//! Paper §5.1, §5.2, §5.4.1. Rules E1 to E8, E10, S1, S3, L4, L5, Q1, Q2, Q4.
 
 use labrt::sync::Arc;
 use labrt::thread;
@@ -8,12 +8,13 @@ use labrt::time::Instant;
 
 use crate::log::EntryId;
 use crate::rpc::{RequestVoteArgs, RequestVoteReply, received};
-use crate::server::Server;
+use crate::server::{Server, StateGuard};
 use crate::state::{RaftState, Role};
 use crate::timing;
 
 impl Server {
-    /// The ticker: starts an election each time the deadline passes. Paper §5.2. Rules S1, E2.
+    /// The ticker: starts a pre-vote each time the deadline passes. A leader checks its quorum instead.
+    /// Paper §5.2. Rules S1, E2, Q1, Q4.
     pub(crate) fn run_ticker(self: Arc<Self>) {
         let mut state = self.lock();
         while !state.killed {
@@ -23,21 +24,22 @@ impl Server {
             if Instant::now() < deadline {
                 state.wait_until(&self.ticker, deadline);
             } else if state.role() == Role::Leader {
-                state.reset_election_deadline(); // A leader only checks again later.
+                state.check_quorum();
+                state.reset_election_deadline();
             } else {
-                let args = state.start_election();
-                self.count_votes(&mut state);
-                drop(state); // L4
-                self.request_votes(args);
+                self.start_pre_vote(state); // Q1: also after an election without a winner
                 state = self.lock();
             }
         }
     }
 
-    /// Asks each peer for its vote, in a thread of its own (S3). All peers get the same arguments,
-    /// built when the election began (L5).
-    fn request_votes(self: &Arc<Self>, args: RequestVoteArgs) {
-        for peer in (0..self.peers.len()).filter(|&peer| peer != args.candidate_id) {
+    /// Begins an election, and releases the lock. Then it asks each peer for its vote, in a thread of its
+    /// own (S3). All peers get the same arguments (L5).
+    pub(crate) fn stand(self: &Arc<Self>, mut state: StateGuard<'_>) {
+        let (args, peers) = (state.start_election(), state.peers());
+        self.count_votes(&mut state);
+        drop(state); // L4
+        for peer in peers {
             let (server, args) = (Arc::clone(self), args.clone());
             thread::spawn(move || server.send_request_vote(peer, &args));
         }
@@ -72,9 +74,12 @@ impl Server {
     }
 
     /// Handles RequestVote: votes for the first candidate of the term whose log is up to date.
-    /// Figure 2; paper §5.2, §5.4.1. Rules E1, E3, E5, E6, E10, P1.
+    /// Figure 2; paper §5.2, §5.4.1. Rules E1, E3, E5, E6, E10, P1, Q2.
     pub(crate) fn handle_request_vote(&self, args: RequestVoteArgs) -> RequestVoteReply {
         let mut state = self.lock();
+        if state.has_leader() {
+            return RequestVoteReply { term: state.current_term, vote_granted: false }; // Q2
+        }
         state.observe_term(args.term);
         let refusal = RequestVoteReply { term: state.current_term, vote_granted: false };
 
@@ -111,15 +116,15 @@ impl RaftState {
     }
 
     /// Restarts the election timer with a new random timeout (E4). Called only on the three
-    /// occasions of E1 (a message from the current leader, a granted vote, a new election), and
-    /// when a leader steps down, because its timer did not run.
+    /// occasions of E1 (a message from the current leader, a granted vote, a new election or
+    /// pre-vote), and by a leader, whose timer only says when it checks its quorum.
     pub(crate) fn reset_election_deadline(&mut self) {
         self.election_deadline = Instant::now() + timing::election_timeout();
     }
 
     /// Whether a log that ends with `last` is at least as up to date as ours. The later last term
     /// wins. If the terms are equal, the longer log wins. Paper §5.4.1. Rule E6.
-    fn is_up_to_date(&self, last: EntryId) -> bool {
+    pub(crate) fn is_up_to_date(&self, last: EntryId) -> bool {
         let ours = self.log.last();
         if last.term == ours.term { ours.index <= last.index } else { ours.term < last.term }
     }

@@ -41,7 +41,7 @@ impl Observed {
         check_indexes(state);
         check_duties(state);
         match state.role() {
-            Role::Follower => (),
+            Role::Follower | Role::PreCandidate => (),
             Role::Candidate => check_candidate(state),
             Role::Leader => check_leader(state),
         }
@@ -61,7 +61,6 @@ impl Observed {
                 assert_eq!(self.voted_for, state.voted_for, "E5: a second vote in one term");
             }
             if self.role == Role::Leader {
-                assert_eq!(state.role(), Role::Leader, "E11: a leader leads to its term's end");
                 assert!(self.last.index <= state.log.last_index(), "A2: a leader's log shrank");
             }
         }

@@ -79,6 +79,7 @@ impl Server {
         if state.role() != Role::Leader || state.current_term != args.term {
             return; // R1, L5: next and match index belong to another term
         }
+        state.last_reply[peer] = Instant::now(); // Q4: a refusal of the entries counts too
         if reply.success {
             state.acknowledge(peer, args.last_index()); // C6: only the entries of this request
             if state.advance_commit_index() {

@@ -1,4 +1,4 @@
-//! The messages between servers: Figure 2, and Figure 13 without chunks (parts 2A, 2B, 2D).
+//! The messages between servers: Figure 2, Figure 13 without chunks, and those of lab 5.
 //!
 //! Keep the field names of the paper: the tests read them in the messages on the wire.
 
@@ -10,6 +10,8 @@ use crate::log::Entry;
 labrpc::service! {
     /// The requests between Raft servers. Figure 2, Figure 13.
     pub trait RaftRpc {
+        /// A server asks whether it would get a vote. Thesis §9.6.
+        fn pre_vote(&self, args: PreVoteArgs) -> RequestVoteReply;
         /// A candidate asks for a vote. Paper §5.2.
         fn request_vote(&self, args: RequestVoteArgs) -> RequestVoteReply;
         /// A leader sends entries, or none as a heartbeat. Paper §5.3.
@@ -19,6 +21,17 @@ labrpc::service! {
     }
     /// Sends to one peer.
     pub client RaftClient;
+}
+
+/// Arguments of the PreVote RPC.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PreVoteArgs {
+    /// The term in which the sender would stand. It is not in that term yet (Q1).
+    pub term: u64,
+    /// Index of the sender's last log entry.
+    pub last_log_index: u64,
+    /// Term of that entry.
+    pub last_log_term: u64,
 }
 
 /// Arguments of the RequestVote RPC.
@@ -34,7 +47,7 @@ pub struct RequestVoteArgs {
     pub last_log_term: u64,
 }
 
-/// Reply of the RequestVote RPC.
+/// Reply of the RequestVote and PreVote RPCs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RequestVoteReply {
     /// The voter's current term, for the candidate to update itself (E3, E10).

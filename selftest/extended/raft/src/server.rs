@@ -8,8 +8,8 @@ use labrt::time::Instant;
 
 use crate::invariants::Observed;
 use crate::rpc::{
-    AppendEntriesArgs, AppendEntriesReply, InstallSnapshotArgs, InstallSnapshotReply, RaftClient,
-    RaftRpc, RequestVoteArgs, RequestVoteReply,
+    AppendEntriesArgs, AppendEntriesReply, InstallSnapshotArgs, InstallSnapshotReply, PreVoteArgs,
+    RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply,
 };
 use crate::state::RaftState;
 
@@ -65,6 +65,10 @@ impl Server {
 
 /// The RPC handlers, each in the file of its part.
 impl RaftRpc for Server {
+    fn pre_vote(&self, args: PreVoteArgs) -> RequestVoteReply {
+        self.handle_pre_vote(args)
+    }
+
     fn request_vote(&self, args: RequestVoteArgs) -> RequestVoteReply {
         self.handle_request_vote(args)
     }

@@ -1,5 +1,5 @@
-//! The state of a server as Figure 2 lists it, and the three transitions between roles
-//! (part 2A). Rules E3, E8, E12, L2.
+//! The state of a server as Figure 2 lists it, with the additions of lab 5, and the transitions
+//! between roles. Rules E3, E8, E12, L2, Q1.
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -19,6 +19,8 @@ use crate::timing;
 pub(crate) enum Role {
     /// Answers requests, and waits for messages from a leader.
     Follower,
+    /// Has lost its leader, and asks whether it could win an election (Q1).
+    PreCandidate,
     /// Collects votes to become leader.
     Candidate,
     /// Sends its log to the others.
@@ -51,16 +53,22 @@ pub(crate) struct RaftState {
     pub(crate) commit_index: u64,
     /// Entries up to and including this one were delivered. Only the applier changes it.
     pub(crate) last_applied: u64,
-    /// Only the three `become_...` methods change it.
+    /// Only the `become_...` methods change it.
     role: Role,
     /// When this server starts the next election, unless it is reset before (E1, E2).
     pub(crate) election_deadline: Instant,
     /// Set once, by `kill`. Every thread ends when it sees it (S5).
     pub(crate) killed: bool,
 
-    // Volatile on candidates.
-    /// The servers that voted for this one in the current term, itself included.
+    // Volatile on followers.
+    /// When the last request of this term's leader arrived (Q2).
+    pub(crate) leader_heard: Option<Instant>,
+
+    // Volatile on pre-candidates and candidates.
+    /// The servers that said yes in this pre-vote or election, this one included.
     pub(crate) votes: BTreeSet<usize>,
+    /// The number of its latest pre-vote. The term cannot tell two of them apart (Q1, L5).
+    pub(crate) pre_vote_round: u64,
 
     // Volatile on leaders: one element for each server, reset by every election (E12).
     /// Index of the next entry to send: a guess (C5), moved forward as soon as an entry is sent.
@@ -70,6 +78,8 @@ pub(crate) struct RaftState {
     pub(crate) match_index: Vec<u64>,
     /// Whether to send more at once, or to wait for an answer first.
     pub(crate) progress: Vec<Progress>,
+    /// When the last reply of this term arrived (Q4).
+    pub(crate) last_reply: Vec<Instant>,
 
     /// Each call of `wait_while_leader` holds the other end of one of these channels. It returns
     /// when this end is dropped (K2).
@@ -109,10 +119,13 @@ impl RaftState {
             role: Role::Follower,
             election_deadline: Instant::now() + timing::election_timeout(),
             killed: false,
+            leader_heard: None,
             votes: BTreeSet::new(),
+            pre_vote_round: 0,
             next_index: Vec::new(),
             match_index: Vec::new(),
             progress: Vec::new(),
+            last_reply: Vec::new(),
             leadership: Vec::new(),
             persister,
             encoded: EncodedState::default(),
@@ -147,9 +160,9 @@ impl RaftState {
         }
     }
 
-    /// Adopts the term of a message if it is higher than ours, and then follows. Every handler
-    /// calls this first, for requests and replies, so that it handles the message in the right
-    /// term. Paper §5.1; Figure 2, "Rules for Servers". Rule E3.
+    /// Adopts the term of a message if it is higher than ours, and then follows. Handlers call
+    /// this first, for requests and replies, so that they handle the message in the right term. Q1 and
+    /// Q2 are the only exceptions. Paper §5.1; Figure 2, "Rules for Servers". Rule E3.
     pub(crate) fn observe_term(&mut self, term: u64) {
         if self.current_term < term {
             self.become_follower(term);
@@ -168,8 +181,17 @@ impl RaftState {
         if self.current_term < term {
             self.current_term = term;
             self.voted_for = None; // E3: the vote belonged to the old term
+            self.leader_heard = None; // Q2: so did the leader
             self.persist(); // P1
         }
+    }
+
+    /// Begins a pre-vote. Term and vote stay, so there is nothing to save. Thesis §9.6. Rule Q1.
+    pub(crate) fn become_pre_candidate(&mut self) {
+        assert_ne!(self.role, Role::Leader, "E2: a leader does not stand for election");
+        self.role = Role::PreCandidate;
+        self.pre_vote_round += 1;
+        self.votes = BTreeSet::from([self.me]);
     }
 
     /// Becomes a candidate in a new term, and votes for itself. Paper §5.2. Rules E2, E8, L2.
@@ -177,6 +199,7 @@ impl RaftState {
         assert_ne!(self.role, Role::Leader, "E2: a leader does not stand for election");
         self.role = Role::Candidate;
         self.current_term += 1;
+        self.leader_heard = None; // Q2: the new term has no leader yet
         self.voted_for = Some(self.me);
         self.votes = BTreeSet::from([self.me]);
         self.persist(); // P1
@@ -193,5 +216,6 @@ impl RaftState {
         self.match_index = vec![0; self.server_count];
         self.match_index[self.me] = self.log.last_index();
         self.progress = vec![Progress::new(Instant::now()); self.server_count];
+        self.last_reply = vec![Instant::now(); self.server_count]; // Q4: the wait begins here
     }
 }

@@ -1,4 +1,4 @@
-//! Durations (part 2A). Rules E4, E9, R3.
+//! Durations (parts 2A, 5A). Rules E4, E9, R3, Q2, Q4.
 
 use std::ops::RangeInclusive;
 
@@ -13,6 +13,13 @@ pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 /// one or two may be lost. Far less than the five seconds that the tests allow for a new leader, so
 /// that one or two elections may fail (E4, E9).
 const ELECTION_TIMEOUT_MILLIS: RangeInclusive<u64> = 400..=800;
+
+/// How long a follower refuses candidates after it has heard its leader. With the shortest election
+/// timeout, the first server that misses the leader finds the others free (Q2).
+pub(crate) const LOYALTY: Duration = Duration::from_millis(*ELECTION_TIMEOUT_MILLIS.start());
+
+/// A leader steps down if no majority has replied for this long: several slow round trips (Q4).
+pub(crate) const QUORUM_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How long the applier waits for its service before it checks whether the server was killed (S5).
 pub(crate) const DELIVERY_PATIENCE: Duration = Duration::from_millis(100);

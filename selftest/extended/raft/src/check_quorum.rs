@@ -1,0 +1,17 @@
+//! Check-quorum: a leader without a majority steps down (part 5A).
+//!
+//! It can commit nothing, but its heartbeats would keep some followers loyal (Q2). The others may need
+//! their votes. Thesis §6.2. Rule Q4.
+
+use crate::state::RaftState;
+use crate::timing;
+
+impl RaftState {
+    /// Steps down unless a majority has replied lately. The term stays, and so does its vote (E5).
+    pub(crate) fn check_quorum(&mut self) {
+        let has_replied = |&peer: &usize| self.last_reply[peer].elapsed() < timing::QUORUM_TIMEOUT;
+        if !self.is_majority(1 + self.peers().filter(has_replied).count()) {
+            self.become_follower(self.current_term);
+        }
+    }
+}
