@@ -37,6 +37,8 @@ mod snapshot;
 mod state;
 #[path = "raft/src/timing.rs"]
 mod timing;
+#[path = "raft/src/transfer.rs"]
+mod transfer;
 
 pub use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 
@@ -44,5 +46,5 @@ pub use crate::log::{Entry, EntryId};
 pub use crate::raft::Raft;
 pub use crate::rpc::{
     AppendEntriesArgs, AppendEntriesReply, Conflict, InstallSnapshotArgs, InstallSnapshotReply,
-    PreVoteArgs, RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply,
+    PreVoteArgs, RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply, TimeoutNowArgs,
 };

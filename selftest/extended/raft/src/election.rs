@@ -1,6 +1,6 @@
-//! Elections: the ticker that starts them, and both sides of RequestVote (parts 2A, 5A).
+//! Elections: the ticker that starts them, and both sides of RequestVote (parts 2A, 5A, 5B).
 //!
-//! Paper §5.1, §5.2, §5.4.1. Rules E1 to E8, E10, S1, S3, L4, L5, Q1, Q2, Q4.
+//! Paper §5.1, §5.2, §5.4.1. Rules E1 to E8, E10, S1, S3, L4, L5, Q1, Q2, Q4, T1.
 
 use labrt::sync::Arc;
 use labrt::thread;
@@ -21,7 +21,10 @@ impl Server {
             // This thread is not notified when the deadline moves. Usually the new deadline is
             // later. If it is earlier, the thread wakes late, but within the longest timeout.
             let deadline = state.election_deadline;
-            if Instant::now() < deadline {
+            if state.is_successor() {
+                self.stand(state); // T1: no pre-vote, and no heartbeat can put it off
+                state = self.lock();
+            } else if Instant::now() < deadline {
                 state.wait_until(&self.ticker, deadline);
             } else if state.role() == Role::Leader {
                 state.check_quorum();
@@ -77,8 +80,8 @@ impl Server {
     /// Figure 2; paper §5.2, §5.4.1. Rules E1, E3, E5, E6, E10, P1, Q2.
     pub(crate) fn handle_request_vote(&self, args: RequestVoteArgs) -> RequestVoteReply {
         let mut state = self.lock();
-        if state.has_leader() {
-            return RequestVoteReply { term: state.current_term, vote_granted: false }; // Q2
+        if state.has_leader() && !args.is_transfer {
+            return RequestVoteReply { term: state.current_term, vote_granted: false }; // Q2, T1
         }
         state.observe_term(args.term);
         let refusal = RequestVoteReply { term: state.current_term, vote_granted: false };
@@ -104,6 +107,7 @@ impl RaftState {
     /// Begins an election: a new term, our own vote, a new timeout. Returns the request for the
     /// peers. Paper §5.2. Rules E1, E2, E8.
     fn start_election(&mut self) -> RequestVoteArgs {
+        let is_transfer = self.is_successor();
         self.become_candidate();
         self.reset_election_deadline(); // E1: an election started
         let EntryId { index: last_log_index, term: last_log_term } = self.log.last();
@@ -112,6 +116,7 @@ impl RaftState {
             candidate_id: self.me,
             last_log_index,
             last_log_term,
+            is_transfer,
         }
     }
 

@@ -8,6 +8,7 @@
 //! |---|---|---|
 //! | 5A | `pre_vote.rs` | both sides of the pre-vote, and loyalty to a leader |
 //! | 5A | `check_quorum.rs` | a leader without a majority steps down |
+//! | 5B | `transfer.rs` | a leader hands over to a successor |
 
 mod append_entries;
 mod apply;
@@ -26,6 +27,7 @@ mod server;
 mod snapshot;
 mod state;
 mod timing;
+mod transfer;
 
 pub use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 
@@ -33,5 +35,5 @@ pub use crate::log::{Entry, EntryId};
 pub use crate::raft::Raft;
 pub use crate::rpc::{
     AppendEntriesArgs, AppendEntriesReply, Conflict, InstallSnapshotArgs, InstallSnapshotReply,
-    PreVoteArgs, RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply,
+    PreVoteArgs, RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply, TimeoutNowArgs,
 };

@@ -1,9 +1,10 @@
-//! The handle through which the service uses a server (parts 2A to 2D).
+//! The handle through which the service uses a server (parts 2A to 2D, 5B).
 //!
 //! Only `wait_while_leader` waits. Rules C7, P1, P2, N9, S2, S5, K10.
 
 use std::fmt;
 
+use labapi::extensions::Declined;
 use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::{Sender, unbounded};
@@ -52,8 +53,8 @@ impl labapi::Raft for Raft {
     /// it at once. Figure 2, "Leaders". Rules C7, P1, K10.
     fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader> {
         let mut state = self.server.lock();
-        if state.killed || state.role() != Role::Leader {
-            return Err(NotLeader); // C7: nothing has changed
+        if state.killed || state.role() != Role::Leader || state.is_transferring() {
+            return Err(NotLeader); // C7, T1: nothing has changed
         }
         let term = state.current_term;
         let index = state.log.append(Entry { term, command });
@@ -99,6 +100,10 @@ impl labapi::Raft for Raft {
         self.server.ticker.notify_all();
         self.server.replicator.notify_all();
         self.server.applier.notify_all();
+    }
+
+    fn transfer_leadership(&self, to: usize) -> Result<(), Declined> {
+        self.server.begin_transfer(to)
     }
 }
 

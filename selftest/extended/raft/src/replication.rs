@@ -7,7 +7,9 @@ use labrt::thread;
 use labrt::time::Instant;
 
 use crate::progress::Pace;
-use crate::rpc::{AppendEntriesArgs, AppendEntriesReply, Conflict, InstallSnapshotArgs, received};
+use crate::rpc::{
+    AppendEntriesArgs, AppendEntriesReply, Conflict, InstallSnapshotArgs, TimeoutNowArgs, received,
+};
 use crate::server::Server;
 use crate::state::{RaftState, Role};
 use crate::timing;
@@ -24,6 +26,8 @@ pub(crate) enum Message {
     Append { args: AppendEntriesArgs, fall_back_count: u64 },
     /// A snapshot, for a peer that needs entries that are no longer in the log (N6).
     Snapshot { args: InstallSnapshotArgs },
+    /// The last step of a transfer (T1).
+    TimeoutNow { args: TimeoutNowArgs },
 }
 
 impl Server {
@@ -54,6 +58,7 @@ impl Server {
                 self.send_append_entries(peer, args, *fall_back_count);
             }
             Message::Snapshot { args } => self.send_install_snapshot(peer, args),
+            Message::TimeoutNow { args } => self.send_timeout_now(peer, args),
         }
     }
 
@@ -119,6 +124,9 @@ impl RaftState {
     /// The message to send to a peer now: a snapshot, entries, or a heartbeat if one is due. Next
     /// index moves at once, so the leader sends an entry twice only after a refusal (B4).
     fn next_message(&mut self, peer: usize, now: Instant) -> Option<Message> {
+        if self.is_ready_to_take_over(peer) {
+            return Some(Message::TimeoutNow { args: self.hand_over() }); // T1
+        }
         if !self.has_news_for(peer) && now < self.progress[peer].heartbeat_due {
             return None;
         }
@@ -159,7 +167,9 @@ impl RaftState {
 
     /// Whether the leader has a message for a peer before the next heartbeat.
     pub(crate) fn has_news_for(&self, peer: usize) -> bool {
-        self.needs_snapshot(peer) || 0 < self.sendable_count(peer)
+        self.needs_snapshot(peer)
+            || 0 < self.sendable_count(peer)
+            || self.is_ready_to_take_over(peer)
     }
 
     /// Whether a peer needs a dropped entry, and no snapshot is under way to it (N6).

@@ -18,6 +18,8 @@ labrpc::service! {
         fn append_entries(&self, args: AppendEntriesArgs) -> AppendEntriesReply;
         /// A leader sends a snapshot in place of entries that it has dropped. Paper §7.
         fn install_snapshot(&self, args: InstallSnapshotArgs) -> InstallSnapshotReply;
+        /// A leader tells its successor to stand for election at once. Thesis §3.10.
+        fn timeout_now(&self, args: TimeoutNowArgs) -> ();
     }
     /// Sends to one peer.
     pub client RaftClient;
@@ -45,6 +47,8 @@ pub struct RequestVoteArgs {
     pub last_log_index: u64,
     /// Term of that entry.
     pub last_log_term: u64,
+    /// Whether the leader itself wants this election. Then loyalty is no reason to refuse (T1).
+    pub is_transfer: bool,
 }
 
 /// Reply of the RequestVote and PreVote RPCs.
@@ -128,6 +132,13 @@ pub struct InstallSnapshotArgs {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InstallSnapshotReply {
     /// The follower's current term, for the leader to update itself (E3, E10).
+    pub term: u64,
+}
+
+/// Arguments of the TimeoutNow RPC.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TimeoutNowArgs {
+    /// The leader's term.
     pub term: u64,
 }
 

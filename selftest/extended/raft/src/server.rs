@@ -9,7 +9,7 @@ use labrt::time::Instant;
 use crate::invariants::Observed;
 use crate::rpc::{
     AppendEntriesArgs, AppendEntriesReply, InstallSnapshotArgs, InstallSnapshotReply, PreVoteArgs,
-    RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply,
+    RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply, TimeoutNowArgs,
 };
 use crate::state::RaftState;
 
@@ -20,7 +20,7 @@ pub(crate) struct Server {
     pub(crate) peers: Vec<RaftClient>,
     state: Mutex<RaftState>,
 
-    /// The ticker waits here for its deadline. Notified by `kill`.
+    /// The ticker waits here for its deadline. Notified by TimeoutNow (T1), and by `kill`.
     pub(crate) ticker: Condvar,
     /// The replicator waits here for its next heartbeat. Notified when it has to send earlier:
     /// after a new entry, a won election, or a reply that makes room. Also notified by `kill`.
@@ -79,6 +79,10 @@ impl RaftRpc for Server {
 
     fn install_snapshot(&self, args: InstallSnapshotArgs) -> InstallSnapshotReply {
         self.handle_install_snapshot(args)
+    }
+
+    fn timeout_now(&self, args: TimeoutNowArgs) {
+        self.handle_timeout_now(args);
     }
 }
 

@@ -13,6 +13,7 @@ use crate::log::{EntryId, Log};
 use crate::persist::EncodedState;
 use crate::progress::Progress;
 use crate::timing;
+use crate::transfer::Transfer;
 
 /// The role of a server. Paper §5.1, Figure 4.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,6 +64,8 @@ pub(crate) struct RaftState {
     // Volatile on followers.
     /// When the last request of this term's leader arrived (Q2).
     pub(crate) leader_heard: Option<Instant>,
+    /// The term whose leader has chosen this server as its successor (T1).
+    pub(crate) chosen_in: Option<u64>,
 
     // Volatile on pre-candidates and candidates.
     /// The servers that said yes in this pre-vote or election, this one included.
@@ -80,6 +83,9 @@ pub(crate) struct RaftState {
     pub(crate) progress: Vec<Progress>,
     /// When the last reply of this term arrived (Q4).
     pub(crate) last_reply: Vec<Instant>,
+
+    /// The last transfer of this leadership (T1).
+    pub(crate) transfer: Option<Transfer>,
 
     /// Each call of `wait_while_leader` holds the other end of one of these channels. It returns
     /// when this end is dropped (K2).
@@ -120,12 +126,14 @@ impl RaftState {
             election_deadline: Instant::now() + timing::election_timeout(),
             killed: false,
             leader_heard: None,
+            chosen_in: None,
             votes: BTreeSet::new(),
             pre_vote_round: 0,
             next_index: Vec::new(),
             match_index: Vec::new(),
             progress: Vec::new(),
             last_reply: Vec::new(),
+            transfer: None,
             leadership: Vec::new(),
             persister,
             encoded: EncodedState::default(),
@@ -176,6 +184,7 @@ impl RaftState {
         if self.role == Role::Leader {
             self.reset_election_deadline(); // a leader has no deadline, so the wait begins here
             self.leadership.clear(); // K2: `wait_while_leader` returns
+            self.transfer = None; // T2
         }
         self.role = Role::Follower;
         if self.current_term < term {

@@ -1,4 +1,4 @@
-//! Durations (parts 2A, 5A). Rules E4, E9, R3, Q2, Q4.
+//! Durations (parts 2A, 5A, 5B). Rules E4, E9, R3, Q2, Q4, T2.
 
 use std::ops::RangeInclusive;
 
@@ -20,6 +20,9 @@ pub(crate) const LOYALTY: Duration = Duration::from_millis(*ELECTION_TIMEOUT_MIL
 
 /// A leader steps down if no majority has replied for this long: several slow round trips (Q4).
 pub(crate) const QUORUM_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A leader takes commands again if its transfer has not succeeded after this time (T2).
+pub(crate) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How long the applier waits for its service before it checks whether the server was killed (S5).
 pub(crate) const DELIVERY_PATIENCE: Duration = Duration::from_millis(100);
