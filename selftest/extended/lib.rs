@@ -25,6 +25,8 @@ mod pre_vote;
 mod progress;
 #[path = "raft/src/raft.rs"]
 mod raft;
+#[path = "raft/src/read_index.rs"]
+mod read_index;
 #[path = "raft/src/replication.rs"]
 mod replication;
 #[path = "raft/src/rpc.rs"]

@@ -1,6 +1,6 @@
 //! Elections: the ticker that starts them, and both sides of RequestVote (parts 2A, 5A, 5B).
 //!
-//! Paper §5.1, §5.2, §5.4.1. Rules E1 to E8, E10, S1, S3, L4, L5, Q1, Q2, Q4, T1.
+//! Paper §5.1, §5.2, §5.4.1. Rules E1 to E8, E10, S1, S3, L4, L5, Q1, Q2, Q4, T1, F1.
 
 use labrt::sync::Arc;
 use labrt::thread;
@@ -67,12 +67,12 @@ impl Server {
         }
     }
 
-    /// With the votes of a majority, the candidate becomes leader and sends heartbeats at once
-    /// (E7).
+    /// With the votes of a majority, the candidate becomes leader and sends a blank entry at once
+    /// (E7, F1).
     fn count_votes(&self, state: &mut RaftState) {
         if state.is_majority(state.votes.len()) {
             state.become_leader();
-            self.wake_replicator();
+            self.propose(state, Vec::new());
         }
     }
 

@@ -9,6 +9,7 @@
 //! | 5A | `pre_vote.rs` | both sides of the pre-vote, and loyalty to a leader |
 //! | 5A | `check_quorum.rs` | a leader without a majority steps down |
 //! | 5B | `transfer.rs` | a leader hands over to a successor |
+//! | 5B | `read_index.rs` | a leader confirms reads without the log |
 
 mod append_entries;
 mod apply;
@@ -21,6 +22,7 @@ mod persist;
 mod pre_vote;
 mod progress;
 mod raft;
+mod read_index;
 mod replication;
 mod rpc;
 mod server;

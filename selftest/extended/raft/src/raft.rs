@@ -1,6 +1,6 @@
 //! The handle through which the service uses a server (parts 2A to 2D, 5B).
 //!
-//! Only `wait_while_leader` waits. Rules C7, P1, P2, N9, S2, S5, K10.
+//! Only `wait_while_leader` and `confirm_read` wait. Rules C7, P2, N9, S2, S5, T1.
 
 use std::fmt;
 
@@ -11,7 +11,7 @@ use labrt::channel::{Sender, unbounded};
 use labrt::sync::Arc;
 use labrt::thread;
 
-use crate::log::Entry;
+use crate::read_index::Reads;
 use crate::rpc::{RaftClient, RaftRpc};
 use crate::server::Server;
 use crate::state::{RaftState, Role};
@@ -49,23 +49,13 @@ impl labapi::Raft for Raft {
         vec![Arc::clone(&self.server).into_service()]
     }
 
-    /// Appends the command to the log if this server leads, and wakes the replicator, which sends
-    /// it at once. Figure 2, "Leaders". Rules C7, P1, K10.
+    /// Appends the command to the log if this server leads. Figure 2, "Leaders". Rules C7, T1.
     fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader> {
         let mut state = self.server.lock();
         if state.killed || state.role() != Role::Leader || state.is_transferring() {
             return Err(NotLeader); // C7, T1: nothing has changed
         }
-        let term = state.current_term;
-        let index = state.log.append(Entry { term, command });
-        state.persist(); // P1: before the leader counts itself
-        let me = state.me;
-        state.match_index[me] = index;
-        if state.advance_commit_index() {
-            self.server.wake_applier(&mut state); // A single server is a majority.
-        }
-        self.server.wake_replicator(); // K10
-        Ok(Started { index, term })
+        Ok(self.server.propose(&mut state, command))
     }
 
     fn state(&self) -> State {
@@ -96,6 +86,7 @@ impl labapi::Raft for Raft {
         let mut state = self.server.lock();
         state.killed = true;
         state.leadership.clear();
+        state.reads = Reads::default(); // F2: the waiting ones return
         drop(state);
         self.server.ticker.notify_all();
         self.server.replicator.notify_all();
@@ -104,6 +95,10 @@ impl labapi::Raft for Raft {
 
     fn transfer_leadership(&self, to: usize) -> Result<(), Declined> {
         self.server.begin_transfer(to)
+    }
+
+    fn confirm_read(&self) -> Result<u64, Declined> {
+        self.server.confirm_read()
     }
 }
 

@@ -1,11 +1,13 @@
-//! The leader: sends entries and heartbeats, and handles the replies (part 2B).
+//! The leader: sends entries and heartbeats, and handles the replies (parts 2B, 5A, 5B).
 //!
-//! Paper §5.3. Rules S1, S3, E9, R1, R2, R3, B3, B4, C5, C6, L4, L5.
+//! Paper §5.3. Rules S1, S3, E9, R1, R2, R3, B3, B4, C5, C6, L4, L5, Q4, T1, F2.
 
+use labapi::Started;
 use labrt::sync::Arc;
 use labrt::thread;
 use labrt::time::Instant;
 
+use crate::log::Entry;
 use crate::progress::Pace;
 use crate::rpc::{
     AppendEntriesArgs, AppendEntriesReply, Conflict, InstallSnapshotArgs, TimeoutNowArgs, received,
@@ -22,15 +24,38 @@ const UNDER_WAY_ENTRIES_MAX: u64 = 4 * MESSAGE_ENTRIES_MAX;
 
 /// A message to a peer.
 pub(crate) enum Message {
-    /// Entries or a heartbeat, and how often the peer's next index had fallen back before.
-    Append { args: AppendEntriesArgs, fall_back_count: u64 },
+    /// Entries or a heartbeat.
+    Append { args: AppendEntriesArgs, stamp: Stamp },
     /// A snapshot, for a peer that needs entries that are no longer in the log (N6).
     Snapshot { args: InstallSnapshotArgs },
     /// The last step of a transfer (T1).
     TimeoutNow { args: TimeoutNowArgs },
 }
 
+/// The leader's counts at the moment when it built a request. They tell how old the reply is.
+#[derive(Clone, Copy)]
+pub(crate) struct Stamp {
+    /// How often the peer's next index had fallen back.
+    fall_back_count: u64,
+    /// How many reads had begun (F2).
+    read_count: u64,
+}
+
 impl Server {
+    /// Appends an entry to the leader's log, and wakes the replicator, which sends it at once. Rules P1, K10.
+    pub(crate) fn propose(&self, state: &mut RaftState, command: Vec<u8>) -> Started {
+        let term = state.current_term;
+        let index = state.log.append(Entry { term, command });
+        state.persist(); // P1: before the leader counts itself
+        let me = state.me;
+        state.match_index[me] = index;
+        if state.advance_commit_index() {
+            self.wake_applier(state); // A single server is a majority.
+        }
+        self.wake_replicator(); // K10
+        Started { index, term }
+    }
+
     /// The replicator: while this server leads, sends new entries at once, and a heartbeat to each
     /// peer that got no message for a while. Rules S1, S3, E9, L4.
     pub(crate) fn run_replicator(self: Arc<Self>) {
@@ -54,9 +79,7 @@ impl Server {
 
     fn send(&self, peer: usize, message: &Message) {
         match message {
-            Message::Append { args, fall_back_count } => {
-                self.send_append_entries(peer, args, *fall_back_count);
-            }
+            Message::Append { args, stamp } => self.send_append_entries(peer, args, *stamp),
             Message::Snapshot { args } => self.send_install_snapshot(peer, args),
             Message::TimeoutNow { args } => self.send_timeout_now(peer, args),
         }
@@ -64,9 +87,9 @@ impl Server {
 
     /// Sends entries and handles the reply. A lost message needs no action here (R3): the next
     /// heartbeat builds on these entries, so the peer refuses it.
-    fn send_append_entries(&self, peer: usize, args: &AppendEntriesArgs, fall_back_count: u64) {
+    fn send_append_entries(&self, peer: usize, args: &AppendEntriesArgs, stamp: Stamp) {
         if let Some(reply) = received(self.peers[peer].append_entries(args)) {
-            self.on_append_entries_reply(peer, args, fall_back_count, &reply);
+            self.on_append_entries_reply(peer, args, stamp, &reply);
         }
     }
 
@@ -76,7 +99,7 @@ impl Server {
         &self,
         peer: usize,
         args: &AppendEntriesArgs,
-        fall_back_count: u64,
+        stamp: Stamp,
         reply: &AppendEntriesReply,
     ) {
         let mut state = self.lock();
@@ -91,10 +114,11 @@ impl Server {
                 self.wake_applier(&mut state);
             }
         } else if let Some(conflict) = reply.conflict
-            && state.progress[peer].fall_back_count == fall_back_count
+            && state.progress[peer].fall_back_count == stamp.fall_back_count
         {
             state.back_up(peer, args.prev_log_index, conflict);
         }
+        state.confirm_reads(peer, stamp.read_count); // F2
         if state.has_news_for(peer) {
             self.wake_replicator();
         }
@@ -145,7 +169,8 @@ impl RaftState {
             self.progress[peer].pace = Pace::Wait;
         }
         let fall_back_count = self.progress[peer].fall_back_count;
-        Some(Message::Append { args, fall_back_count })
+        let stamp = Stamp { fall_back_count, read_count: self.reads.count };
+        Some(Message::Append { args, stamp })
     }
 
     /// A message with the next `count` entries for a peer. Without entries it is a heartbeat. Its

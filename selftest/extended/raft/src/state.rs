@@ -12,6 +12,7 @@ use labrt::time::Instant;
 use crate::log::{EntryId, Log};
 use crate::persist::EncodedState;
 use crate::progress::Progress;
+use crate::read_index::Reads;
 use crate::timing;
 use crate::transfer::Transfer;
 
@@ -86,6 +87,8 @@ pub(crate) struct RaftState {
 
     /// The last transfer of this leadership (T1).
     pub(crate) transfer: Option<Transfer>,
+    /// The reads of this leadership (F2).
+    pub(crate) reads: Reads,
 
     /// Each call of `wait_while_leader` holds the other end of one of these channels. It returns
     /// when this end is dropped (K2).
@@ -134,6 +137,7 @@ impl RaftState {
             progress: Vec::new(),
             last_reply: Vec::new(),
             transfer: None,
+            reads: Reads::default(),
             leadership: Vec::new(),
             persister,
             encoded: EncodedState::default(),
@@ -185,6 +189,7 @@ impl RaftState {
             self.reset_election_deadline(); // a leader has no deadline, so the wait begins here
             self.leadership.clear(); // K2: `wait_while_leader` returns
             self.transfer = None; // T2
+            self.reads = Reads::default(); // F2: the waiting ones return
         }
         self.role = Role::Follower;
         if self.current_term < term {

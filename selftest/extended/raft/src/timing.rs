@@ -1,4 +1,4 @@
-//! Durations (parts 2A, 5A, 5B). Rules E4, E9, R3, Q2, Q4, T2.
+//! Durations (parts 2A, 5A, 5B). Rules E4, E9, R3, Q2, Q4, T2, F2.
 
 use std::ops::RangeInclusive;
 
@@ -23,6 +23,9 @@ pub(crate) const QUORUM_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A leader takes commands again if its transfer has not succeeded after this time (T2).
 pub(crate) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// How long a read waits for a majority (F2).
+pub(crate) const READ_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long the applier waits for its service before it checks whether the server was killed (S5).
 pub(crate) const DELIVERY_PATIENCE: Duration = Duration::from_millis(100);
