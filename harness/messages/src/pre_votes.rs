@@ -76,7 +76,10 @@ impl PreVotes {
         if !fields.has_extras() || fields.extras.iter().any(|(name, _)| is_pre_vote_name(name)) {
             return request;
         }
-        match &self.0.lock().marks {
+        let known = self.0.lock();
+        match &known.marks {
+            // Its pre-votes have a name, so the additional fields mean something else.
+            None if known.is_used => request,
             None => Request::PreVote { may_be_vote: Some((term, last)) },
             Some(marks) if extras(fields).iter().any(|extra| marks.contains(extra)) => {
                 Request::PreVote { may_be_vote: None }
