@@ -2,10 +2,12 @@
 
 use std::fmt;
 use std::sync::Arc;
+use std::time::Duration;
 
 use lab_history::{Action, KvInput, versions};
 use lab_messages::{Members, Parties, ServerId, Transit};
-use lab_rules::Violation;
+use lab_rules::{OpenRead, Violation};
+use labapi::extensions::Declined;
 use labapi::{Config, SaveChange, Started, State};
 
 /// Sees everything that happens in a run. It must not wait, and it changes no step of the run.
@@ -77,6 +79,14 @@ pub enum ServerEvent {
     Snapshots(u64),
     /// The test calls `snapshot` with an index for which there may be a snapshot already.
     SnapshotsAgain(u64),
+    /// The test asks it to make this peer its successor.
+    TransferBegins(usize),
+    /// It declines that.
+    TransferDeclined(Declined),
+    /// The test calls `confirm_read` at this time.
+    ReadBegins(Duration),
+    /// That call returns.
+    ReadEnds(OpenRead, Result<u64, Declined>),
 }
 
 /// An operation of a client.

@@ -18,6 +18,7 @@ use labrt_host::{Machine, Stalls, now};
 use parking_lot::Mutex;
 
 use crate::events::ServerEvent;
+use crate::extensions::CONFIRM_READ;
 use crate::referee::ServerStatus;
 use crate::server::{Incarnation, ServerParts, is_of_harness, keep};
 use crate::world::World;
@@ -345,10 +346,14 @@ impl<K: GroupKind> Group<K> {
             let longest =
                 incarnation.unanswered.lock().iter().min_by_key(|(_, asked)| *asked).copied();
             if let Some((call, asked)) = longest.filter(|(_, asked)| *asked + HANGS < now()) {
+                let (breach, when) = match call {
+                    CONFIRM_READ => (Breach::READ_HANGS, "within ten seconds"),
+                    _ => (Breach::CALL_HANGS, "at once"),
+                };
                 self.fail_after(
                     now() - asked,
-                    Breach::CALL_HANGS,
-                    format!("`{call}` of server {server} to return at once"),
+                    breach,
+                    format!("`{call}` of server {server} to return {when}"),
                     format!("it was called at {}, and has not returned", seconds(asked)),
                 );
             }

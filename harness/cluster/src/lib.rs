@@ -18,6 +18,7 @@ mod dimension;
 mod events;
 mod expect_log;
 mod expect_votes;
+mod extensions;
 mod flag;
 mod group;
 mod kv;

@@ -27,6 +27,9 @@ pub const LETTERS: &[Letter] = &[
     Letter { initial: 'K', lab: 3, title: "A service on top" },
     Letter { initial: 'G', lab: 4, title: "The shard controller" },
     Letter { initial: 'M', lab: 4, title: "Moving shards" },
+    Letter { initial: 'Q', lab: 5, title: "A stable leader" },
+    Letter { initial: 'T', lab: 5, title: "Transfer of the leadership" },
+    Letter { initial: 'F', lab: 5, title: "Reads without the log" },
 ];
 
 impl Letter {

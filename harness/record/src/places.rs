@@ -44,6 +44,7 @@ fn is_in_battery_of(this_file: &str, file: &str) -> bool {
 fn begins_in_battery(path: &[&str]) -> bool {
     match path {
         ["harness" | "tests", "src", ..] | ["harness", _, "src", ..] => true,
+        ["tests", "extensions", "src", ..] => true,
         [name, "src", ..] => name.starts_with("lab-") && name.ends_with(env!("CARGO_PKG_VERSION")),
         _ => false,
     }
@@ -58,6 +59,7 @@ mod tests {
         let packaged = |name| format!("/registry/{name}-{}/src/a.rs", env!("CARGO_PKG_VERSION"));
         for (own, file) in [
             (file!(), "harness/src/a.rs"),
+            (file!(), "tests/extensions/src/a.rs"),
             (file!(), "harness\\new\\src\\a.rs"),
             ("/git/harness/record/src/places.rs", "/git/tests/src/a.rs"),
             (&packaged("lab-record"), &packaged("lab-new")),

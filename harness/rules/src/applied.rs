@@ -199,6 +199,13 @@ impl AppliedLog {
         before.filter(|(command, _)| command.is_empty()).count() as u64
     }
 
+    /// The last applied index that is no blank entry, and the server that applied it first.
+    pub fn last_command(&self) -> Option<(u64, usize)> {
+        let records = self.0.lock();
+        let place = records.log.iter().rposition(|(command, _)| !command.is_empty())?;
+        Some((place as u64 + 1, records.log[place].1))
+    }
+
     /// The highest index that any server has applied.
     pub fn max_index(&self) -> u64 {
         self.0.lock().log.len() as u64

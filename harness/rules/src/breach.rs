@@ -81,6 +81,14 @@ pub enum Trail {
     Entry,
     /// The line that sends most.
     Traffic,
+    /// An election that no majority should have allowed.
+    Disruption,
+    /// The reason why a majority has no working leader.
+    Majority,
+    /// The last transfer of the leadership.
+    Transfer,
+    /// The last read at a server.
+    Read,
     /// No line of the submission has led to it.
     Nothing,
 }
@@ -164,6 +172,9 @@ breaches! {
     NOT_REACHED: Limit, suggests [], follows Nothing,
         "the test did not reach its situation",
         hint "a test earns its points only if it gets to its check; look at other failures first";
+    NOT_WRITTEN: Harm, suggests [], follows Nothing,
+        "a method of lab 5 is not written yet",
+        hint "add the method to your `impl labapi::Raft`, as docs/lab5.md says";
     SCRIPT_MISFIT: Limit + cost, suggests [], follows Nothing,
         "a server with additional fields in its messages does not take the entries of a scripted leader",
         hint "a script cannot compute a field such as a checksum; let the follower do without it";

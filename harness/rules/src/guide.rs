@@ -24,7 +24,10 @@ letters!(
     n_snapshots,
     k_service,
     g_controller,
-    m_moves
+    m_moves,
+    q_stable_leader,
+    t_transfer,
+    f_fresh_reads
 );
 
 /// All rules, in the order of the student guide.

@@ -324,6 +324,9 @@ impl<'a> Scene<'a> {
                     format!("told the test that it is in term {term}")
                 }
             }
+            Action::Transfers(to) => format!("was asked to hand over to server {to}"),
+            Action::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
+            Action::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
             Action::Restarts => "restarted".to_owned(),
         };
         let words = format!("at {}, {} {words}", seconds(deed.at), self.name(deed.by));

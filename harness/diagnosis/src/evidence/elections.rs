@@ -10,11 +10,11 @@ use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, span};
 
 /// Every sensible election timeout is between these two.
-const TIMEOUT_MIN: Duration = Duration::from_millis(150);
-const TIMEOUT_MAX: Duration = Duration::from_secs(2);
+pub(super) const TIMEOUT_MIN: Duration = Duration::from_millis(150);
+pub(super) const TIMEOUT_MAX: Duration = Duration::from_secs(2);
 
 impl<'a> Scene<'a> {
-    fn candidacies(
+    pub(super) fn candidacies(
         &self,
         group: GroupIndex,
     ) -> impl DoubleEndedIterator<Item = &'a Call> + use<'a> {
@@ -31,10 +31,16 @@ impl<'a> Scene<'a> {
         {
             return self.follow_votes(group, last);
         }
-        let servers = self.servers(group).into_iter().filter(|server| matters(*server));
+        let mut servers = self.servers(group);
+        servers.retain(|server| matters(*server));
+        if silent.is_none()
+            && (self.explain_endless_transfer(group) || self.follow_pre_votes(group))
+        {
+            return;
+        }
         let last_request =
             |server: &Party| self.calls().rfind(|it| it.from == *server).map(|it| it.sent);
-        if let Some(server) = servers.max_by_key(last_request) {
+        if let Some(server) = servers.into_iter().max_by_key(last_request) {
             self.explain_silence(server);
         }
     }

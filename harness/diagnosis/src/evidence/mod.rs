@@ -6,6 +6,7 @@
 //! * a wrong step: `acts`, `signs`, `roles` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
 //! * a wrong value: `writes` and `reads`
+//! * the subjects of lab 5: `pre_votes`, `transfers` and `read_index`
 //! * any of these: `threads`
 //!
 //! They write the *trail*, and note *clues*: facts of this run that point to a rule. `reasons` turns the
@@ -18,12 +19,15 @@ mod elections;
 mod findings;
 mod moves;
 mod operations;
+mod pre_votes;
+mod read_index;
 mod reads;
 mod replication;
 mod roles;
 mod scene;
 mod signs;
 mod threads;
+mod transfers;
 mod votes;
 mod words;
 mod writes;

@@ -116,6 +116,10 @@ impl<'a> Scene<'a> {
             Trail::Reply => self.explain_ignored_reply(),
             Trail::Entry => self.follow_entry(group),
             Trail::Traffic => self.explain_traffic(),
+            Trail::Disruption => self.explain_disruption(group, actor),
+            Trail::Majority => self.explain_stuck_majority(group),
+            Trail::Transfer => self.follow_transfer(),
+            Trail::Read => self.explain_read(group, actor, breach),
             Trail::Nothing => return,
         }
         self.tell_exceeded_timeouts();

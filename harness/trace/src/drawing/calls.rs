@@ -90,7 +90,8 @@ impl<'a> Trace<'a> {
         }
         // The first call to another group shows even if it never gets an answer.
         let is_first = between_groups && self.is_first_call(call);
-        let kind = if is_first || is_turning_point(&what) { Kind::Step } else { Kind::Quiet };
+        let matters = is_first || is_turning_point(&what) || self.hands_over(call);
+        let kind = if matters { Kind::Step } else { Kind::Quiet };
         let place = self.push(from, what, kind);
         self.meanings[place].is_request = true;
         self.lanes[from].round = Some(Round { place, to, count: 1, until: at });
@@ -161,7 +162,10 @@ impl<'a> Trace<'a> {
 fn is_turning_point(request: &Happening) -> bool {
     match request {
         Happening::Played { request, .. } => is_turning_point(request),
-        other => matches!(other, Happening::Stands { .. } | Happening::Leads { .. }),
+        other => matches!(
+            other,
+            Happening::AsksForPreVotes | Happening::Stands { .. } | Happening::Leads { .. }
+        ),
     }
 }
 

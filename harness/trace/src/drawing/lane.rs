@@ -1,6 +1,7 @@
 //! The state of one server, as its messages show it.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use lab_messages::EntryId;
 use lab_picture::{Change, Standing};
@@ -35,6 +36,10 @@ pub(super) struct Lane {
     pub(super) votes: (u64, Vec<usize>),
     /// The highest term in a reply that it received.
     pub(super) heard: u64,
+    /// The target of its last transfer, until it has called that server.
+    pub(super) successor: Option<usize>,
+    /// The event with which each read began, by the time of the call.
+    pub(super) reads: BTreeMap<Duration, usize>,
     /// Its last request.
     pub(super) round: Option<Round>,
     /// Its last event that is not quiet.

@@ -3,6 +3,7 @@
 mod calls;
 mod effects;
 mod events;
+mod extensions;
 mod groups;
 mod journal;
 mod lane;

@@ -106,6 +106,17 @@ impl Trace<'_> {
                 self.events[place].source = source;
                 return;
             }
+            ServerEvent::ReadBegins(called) => return self.read_begins(server, called),
+            ServerEvent::ReadEnds(read, answer) => {
+                return self.read_ends(server, read.called, answer, source);
+            }
+            ServerEvent::TransferBegins(to) => {
+                lane.successor = Some(to);
+                (format!("is asked to hand over to {to}"), Kind::Step)
+            }
+            ServerEvent::TransferDeclined(why) => {
+                (format!("declines the transfer: {why:?}"), Kind::Step)
+            }
             ServerEvent::Crashes => {
                 lane.standing = Standing::Crashed;
                 ("crashes".to_owned(), Kind::Fault)

@@ -115,6 +115,11 @@ impl Call {
         })
     }
 
+    /// The fields of the reply to a pre-vote.
+    pub fn pre_vote_reply(&self) -> Option<Reply> {
+        if self.rpc == Rpc::PreVote { self.answer } else { None }
+    }
+
     /// Whether both replies have the same contents. Their shortened words may hide a difference.
     pub fn has_reply_of(&self, other: &Self) -> bool {
         self.reply.as_ref().map(|(_, body)| body) == other.reply.as_ref().map(|(_, body)| body)

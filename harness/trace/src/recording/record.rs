@@ -8,6 +8,8 @@ use std::time::Duration;
 use lab_cluster::{ClientRequest, Event};
 use lab_history::KvInput;
 use lab_messages::{GroupIndex, Members, Parties, Party};
+use lab_rules::OpenRead;
+use labapi::extensions::Declined;
 use labapi::{Config, SaveChange, State};
 use labrpc_host::Stage;
 use labrt_host::Place;
@@ -94,6 +96,10 @@ pub enum Action {
     Accepts(u64),
     /// It returns its state to the test.
     Tells(State),
+    /// The test asks it to make this peer its successor.
+    Transfers(usize),
+    /// `confirm_read` has returned.
+    Reads(OpenRead, Result<u64, Declined>),
     /// It starts again.
     Restarts,
 }

@@ -110,6 +110,8 @@ impl RunRecord {
                 (Action::Delivers(index), delivering())
             }
             ServerEvent::DeliversSnapshot(index) => (Action::DeliversSnapshot(index), delivering()),
+            ServerEvent::TransferBegins(to) => (Action::Transfers(to), self.context()),
+            ServerEvent::ReadEnds(read, answer) => (Action::Reads(read, answer), self.context()),
             _ => return None,
         };
         self.add(server, action, context);

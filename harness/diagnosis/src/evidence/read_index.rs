@@ -1,0 +1,95 @@
+//! The trail of a read without the log that is stale, or that gets no index.
+
+use lab_messages::{GroupIndex, Party};
+use lab_record::places::line_of;
+use lab_rules::{Breach, OpenRead, counted, seconds};
+use lab_trace::{Action, Call};
+
+use super::scene::{Scene, Strength};
+
+impl Scene<'_> {
+    pub(super) fn explain_read(
+        &mut self,
+        group: GroupIndex,
+        server: Option<Party>,
+        breach: Breach,
+    ) {
+        if breach == Breach::READ_HANGS {
+            return self.tell_waiting_reads(group);
+        }
+        let Some(server) = server else { return };
+        let last = self.deeds(server).rev().find_map(|deed| match deed.action {
+            Action::Reads(read, _) => Some((deed, read)),
+            _ => None,
+        });
+        let Some((deed, read)) = last else { return };
+        if breach == Breach::STALE_READ_INDEX {
+            self.explain_stale_index(group, server, read);
+        } else if let Some((leader, term)) = self.leader(group)
+            && self.record.entries.keys().all(|(_, _, of)| *of != term)
+        {
+            let reason = format!("{} has sent no entry of its term {term}", self.name(leader));
+            self.clue(&["F1"], Strength::Strong, &reason);
+        }
+        if let Some(context) = deed.context {
+            self.tell_stimulus(server, context.stimulus);
+        }
+        self.tell_deed(deed);
+    }
+
+    /// The missed command is that of a later leader (F2), or else `server` could have known of it (F1).
+    fn explain_stale_index(&mut self, group: GroupIndex, server: Party, read: OpenRead) {
+        let Some((index, by)) = read.newest else { return };
+        let mut deeds = self.deeds(self.servers(group)[by]);
+        let Some(delivery) = deeds.find(|deed| deed.action == Action::Delivers(index)) else {
+            return;
+        };
+        let name = self.name(server);
+        let leading = self.calls().filter(|it| it.rpc.last().is_some());
+        let Some(newest) = leading.rev().max_by_key(|it| it.rpc.term()) else { return };
+        let (leader, term) = (self.name(newest.from), newest.rpc.term().unwrap_or_default());
+        let words = format!(
+            "at {}, {leader} first sent as the leader of term {term}",
+            seconds(newest.sent)
+        );
+        self.tell(newest.from, newest.sent, words, None);
+        let words = format!("index {index} was first delivered at {}", seconds(delivery.at));
+        self.tell(delivery.by, delivery.at, words, None);
+
+        let own_term = self.term_before(server, self.at);
+        if own_term < term && newest.sent <= delivery.at {
+            let is_later = |it: &Call| read.called <= it.sent && it.is_accepted();
+            let peers = counted(self.repliers(server, read.called, is_later), "peer", "peers");
+            let reason = format!(
+                "{name} has shown no later term than {own_term}; its requests since the call have brought a success from {peers}"
+            );
+            self.clue(&["F2"], Strength::Strong, &reason);
+            self.tell_timeless(server, reason, None);
+        } else if newest.from == server && delivery.at <= newest.sent {
+            let reason =
+                format!("index {index} was delivered before {name} began to lead term {term}");
+            self.clue(&["F1"], Strength::Strong, &reason);
+        } else if newest.from == server {
+            self.clue(
+                &["F1"],
+                Strength::Sign,
+                &format!("no server has led a later term than {name}"),
+            );
+        }
+    }
+
+    fn tell_waiting_reads(&mut self, group: GroupIndex) {
+        for server in self.servers(group) {
+            let reads =
+                self.waiting_threads(server).into_iter().filter(|it| it.name == "confirm_read");
+            if let Some(wait) = reads.filter_map(|it| it.waits.as_ref()).min_by_key(|it| it.since) {
+                let words = format!(
+                    "a read of {} has waited since {}",
+                    self.name(server),
+                    seconds(wait.since)
+                );
+                self.tell(server, wait.since, words, line_of(wait.place));
+            }
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! The trail of a transfer of the leadership that fails, or that does not end.
+
+use lab_messages::{GroupIndex, Rpc};
+use lab_rules::{counted, seconds};
+use lab_trace::{Action, Call, Deed, Stimulus};
+
+use super::elections::TIMEOUT_MAX;
+use super::scene::{Line, Scene, Strength};
+
+impl Scene<'_> {
+    /// Follows the last transfer to the step that did not happen.
+    pub(super) fn follow_transfer(&mut self) {
+        let with_target = |deed: &Deed| match deed.action {
+            Action::Transfers(to) => Some((*deed, *self.servers(deed.by.group()?).get(to)?)),
+            _ => None,
+        };
+        let Some((asked, target)) = self.record.deeds.iter().rev().find_map(with_target) else {
+            return;
+        };
+        self.tell_transfer(&asked);
+        let (leader, name) = (asked.by, self.name(target));
+        let accepted_count = self.accepted_since(&asked);
+        if 0 < accepted_count {
+            let commands = counted(accepted_count, "command", "commands");
+            self.tell_timeless(leader, format!("it has accepted {commands} since then"), None);
+        }
+        let mut later = self.calls().filter(|it| asked.at <= it.sent && it.from == target);
+        let Some(first) = later.clone().find(|it| it.rpc.is_vote() || it.rpc == Rpc::PreVote)
+        else {
+            let is_to_target =
+                |it: &&Call| it.from == leader && it.to == target && asked.at <= it.sent;
+            let last = self.calls().filter(is_to_target).max_by_key(|it| it.rpc == Rpc::Other);
+            if let Some(last) = last {
+                self.tell_exchange(
+                    &format!("{name} has sent no RequestVote; one request to it is"),
+                    last,
+                );
+            }
+            return;
+        };
+        if let Some(sender) = first.sender {
+            if let Stimulus::Request(order) = sender.stimulus {
+                self.tell_order(&self.record.calls[order]);
+            }
+            self.tell_stimulus(target, sender.stimulus);
+        }
+        if first.rpc == Rpc::PreVote {
+            let words = format!("at {}, {name} began with a pre-vote", seconds(first.sent));
+            self.clue(&["T1"], Strength::Strong, &words);
+            self.tell(target, first.sent, words, self.sending_line(first));
+        } else if let Some(refused) =
+            later.find(|it| it.rpc == first.rpc && it.reply.is_some() && !it.is_accepted())
+        {
+            self.tell_exchange(&format!("the first refused request of {name} is"), refused);
+        }
+    }
+
+    /// Tells if the leader has sent `order` before the target had acknowledged its last command.
+    fn tell_order(&mut self, order: &Call) {
+        let accepted = self.deeds(order.from).rev().find_map(|deed| match deed.action {
+            Action::Accepts(index) if deed.at <= order.sent => Some(index),
+            _ => None,
+        });
+        let is_acknowledged = |it: &&Call| {
+            (it.from, it.to) == (order.from, order.to)
+                && it.is_accepted()
+                && it.delivered.is_some_and(|at| at <= order.sent)
+        };
+        let held = self.calls().filter(is_acknowledged).filter_map(|it| it.rpc.last()).max();
+        if let (Some(accepted), Some(held)) = (accepted, held)
+            && held < accepted
+        {
+            let words = format!(
+                "{} had accepted index {accepted}, and sent {} when the replies of {} covered only index {held}",
+                self.name(order.from),
+                order.method,
+                self.name(order.to)
+            );
+            self.clue(&["T1"], Strength::Strong, &words);
+            self.tell(order.from, order.sent, words, self.sending_line(order));
+        }
+    }
+
+    /// Returns whether the leader still sends, and has accepted nothing since a transfer long ago.
+    pub(super) fn explain_endless_transfer(&mut self, group: GroupIndex) -> bool {
+        let Some((leader, _)) = self.leader(group) else { return false };
+        let asked = self.deeds(leader).rfind(|deed| matches!(deed.action, Action::Transfers(_)));
+        let still_sends = |it: &Call| {
+            it.from == leader && it.rpc.last().is_some() && self.at < it.sent + TIMEOUT_MAX
+        };
+        let Some(asked) =
+            asked.filter(|it| self.accepted_since(it) == 0 && self.calls().any(still_sends))
+        else {
+            return false;
+        };
+        self.tell_transfer(asked);
+        let reason = format!(
+            "{} still sends as a leader, and has accepted no command since that call",
+            self.name(leader)
+        );
+        self.clue(&["T2"], Strength::Strong, &reason);
+        self.tell_timeless(leader, reason, None);
+        true
+    }
+
+    fn tell_transfer(&mut self, asked: &Deed) {
+        let line = asked.context.and_then(|it| self.record.line_of_thread(it.thread));
+        let words = format!(
+            "at {}, the test called `transfer_leadership` of {}",
+            seconds(asked.at),
+            self.name(asked.by)
+        );
+        self.tell(asked.by, asked.at, words, Line::passed(line));
+    }
+
+    fn accepted_since(&self, asked: &Deed) -> usize {
+        let later = self.deeds(asked.by).filter(|deed| asked.at < deed.at);
+        later.filter(|deed| matches!(deed.action, Action::Accepts(_))).count()
+    }
+}

@@ -1,0 +1,95 @@
+//! Rules F1 to F3: reads that do not go through the log.
+
+use std::time::Duration;
+
+use crate::breach::{Rule, breaches, r};
+use crate::{Act, Breach, Check, Moment, Violation, seconds};
+
+#[rustfmt::skip]
+pub(crate) const RULES: &[Rule] = &[
+    r("F1", "a leader commits an entry of its term before it confirms a read",
+        "append a blank entry when you win, let reads wait until it is committed, and return the \
+         commit index"),
+    r("F2", "a majority confirms the leader after the read began",
+        "count each peer once, and only its replies in your term to requests that you built after \
+         the call; a lease counts from the request, and ends with a transfer"),
+    r("F3", "reads add at most one entry in each term",
+        "confirm a read with heartbeats, not with an entry"),
+];
+
+breaches! {
+    STALE_READ_INDEX: Harm, fits ["F2", "F1"], follows Read,
+        "a read misses a command that was delivered before it";
+    READ_NOT_CONFIRMED: Limit, fits ["F1", "F2"], follows Read,
+        "an undisturbed leader confirms no read";
+    READ_HANGS: Limit, suggests ["F2", "F1", "L4"], follows Read,
+        "a read does not return",
+        hint "decline the waiting reads when you stop leading, or after two seconds";
+    READ_INDEX_NOT_DELIVERED: Limit, suggests ["F1", "C4"], follows Read,
+        "a server does not deliver the index of its read";
+    READS_IN_LOG: Limit, suggests ["F3"], follows Traffic,
+        "the log grows, although there are only reads";
+}
+
+/// A call of `confirm_read` that has begun.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct OpenRead {
+    /// The called server.
+    pub server: usize,
+    /// The time of the call.
+    pub called: Duration,
+    /// The index of the last command that was delivered before it, and the server that did so first.
+    pub newest: Option<(u64, usize)>,
+}
+
+impl OpenRead {
+    /// Checks F1 and F2 when the call has returned `index`.
+    pub fn check(self, index: u64) -> Check {
+        let Self { server, called, newest } = self;
+        let Some((newest, by)) = newest.filter(|(newest, _)| index < *newest) else {
+            return Ok(());
+        };
+        Err(Violation::new(
+            Breach::STALE_READ_INDEX,
+            format!(
+                "index {newest} or more: server {by} had delivered it before the read began at {}",
+                seconds(called)
+            ),
+            format!("`confirm_read` of server {server} returned index {index}"),
+        )
+        .by(Act::Now(server))
+        .recalling([Moment::Server(server, called)]))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ServerIncarnation;
+    use crate::applied::AppliedLog;
+
+    /// The breach if server 0 returns `index`, after server 1 has delivered these commands.
+    fn breach(commands: &[&str], index: u64) -> Option<Breach> {
+        let (applied, who) = (AppliedLog::new(2), ServerIncarnation { server: 1, incarnation: 1 });
+        applied.begin_incarnation(who, &[]).expect("no snapshot");
+        for (index, command) in (1..).zip(commands) {
+            applied.record(who, index, command.as_bytes().to_vec()).expect("in order");
+        }
+        let read = OpenRead { server: 0, called: Duration::ZERO, newest: applied.last_command() };
+        read.check(index).err().map(|violation| violation.breach)
+    }
+
+    #[test]
+    fn a_read_must_cover_the_commands_of_other_servers() {
+        assert_eq!(breach(&["a", "b"], 1), Some(Breach::STALE_READ_INDEX));
+        assert_eq!(breach(&["a", "b"], 2), None);
+        assert_eq!(breach(&["a", "b"], 3), None, "it may name an entry that is under way");
+    }
+
+    #[test]
+    fn a_read_may_miss_blank_entries() {
+        assert_eq!(breach(&[""], 0), None);
+        assert_eq!(breach(&["", "a", ""], 2), None);
+        assert_eq!(breach(&["", "a", ""], 1), Some(Breach::STALE_READ_INDEX));
+    }
+}

@@ -1,0 +1,44 @@
+//! The events of lab 5: transfers of the leadership, and reads.
+
+use std::time::Duration;
+
+use lab_messages::Rpc;
+use lab_picture::{Kind, micros};
+use labapi::extensions::Declined;
+
+use super::events::Trace;
+use super::groups::number;
+use crate::recording::Call;
+
+impl Trace<'_> {
+    /// Most reads go to servers that decline them, so a read shows only with its index.
+    pub(super) fn read_begins(&mut self, server: usize, called: Duration) {
+        let place = self.say(server, "gets a read", Kind::Quiet);
+        self.lanes[server].reads.insert(called, place);
+    }
+
+    pub(super) fn read_ends(
+        &mut self,
+        server: usize,
+        called: Duration,
+        answer: Result<u64, Declined>,
+        source: String,
+    ) {
+        let millis = self.now.saturating_sub(micros(called)) / 1000;
+        let (words, kind) = match answer {
+            Ok(index) => (format!("confirms a read: index {index}, after {millis} ms"), Kind::Step),
+            Err(why) => (format!("declines a read: {why:?}"), Kind::Quiet),
+        };
+        let place = self.say(server, words, kind);
+        self.events[place].cause = self.lanes[server].reads.get(&called).copied();
+        self.events[place].source = source;
+    }
+
+    /// Whether `call` may tell a successor to stand: it is the first request to the target of a transfer
+    /// that the paper does not have.
+    pub(super) fn hands_over(&mut self, call: &Call) -> bool {
+        let from = self.lane_of(call.from);
+        let is_it = |target: &mut usize| call.rpc == Rpc::Other && *target == number(call.to);
+        self.lanes[from].successor.take_if(is_it).is_some()
+    }
+}
