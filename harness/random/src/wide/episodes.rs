@@ -12,6 +12,7 @@ use super::lasting::{lose_majority, lose_minority};
 use super::limits::{draw_count, dwell, has_budget, has_large_requests, round_trip};
 use super::steps::{hold_some_replies, leader_of, repeat_old_requests, say};
 use super::subject::Subject;
+use super::trial::{Boundary, Interlude};
 use crate::draw::{Random, millis_up_to, other_than, pick, some};
 
 const EPISODES: usize = 4;
@@ -54,7 +55,7 @@ const KINDS: &[Episode] = &[
 ];
 
 /// Plays the episodes of one trial.
-pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S) {
+pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     lab.lift_time_limits();
     lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
@@ -79,6 +80,7 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S) {
         }
         let group = subject.choose_group(random);
         lab.network().keep_copies(COPIES);
+        interlude(Boundary::Before, subject, random);
         play_one(episode, subject, &group, random);
         subject.end_work();
         if episode == Episode::Idle || random.random_bool(0.3) {
@@ -86,6 +88,7 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S) {
         }
         subject.check_progress(&group, &group.everyone(), random);
         subject.check_logs(&group, &group.everyone());
+        interlude(Boundary::After, subject, random);
     }
 
     if random.random_bool(0.5) && lab.begin_step().is_none() {

@@ -17,7 +17,8 @@ const BYTES_MAX: u64 = 40_000_000;
 /// A trial has only a few requests of this size or more, because each save copies them.
 const LARGE_BYTES: u64 = 10_000;
 
-pub(super) fn round_trip(world: &World) -> Duration {
+/// The longest time for a request and its reply.
+pub fn round_trip(world: &World) -> Duration {
     Duration::from_micros(world.draw(&ROUND_TRIP))
 }
 
@@ -39,7 +40,8 @@ pub(super) fn patience(world: &World) -> Duration {
     Duration::from_secs(20) + 250 * round_trip(world)
 }
 
-pub(super) fn has_budget(world: &World) -> bool {
+/// Whether the trial may still do something that it can leave out.
+pub fn has_budget(world: &World) -> bool {
     world.network().total_count() < CALLS_MAX && world.network().total_bytes() < BYTES_MAX
 }
 
@@ -55,7 +57,7 @@ pub(super) fn dwell(world: &World, time: Duration) {
 }
 
 /// A lab whose requests have a size draws it before the first episode.
-pub(super) fn has_large_requests(world: &World) -> bool {
+pub fn has_large_requests(world: &World) -> bool {
     world.drawn(&SIZE).is_some_and(|bytes| LARGE_BYTES <= bytes)
 }
 

@@ -25,7 +25,11 @@ mod subject;
 mod trial;
 
 pub use controller::{run_controller, run_controller_as};
-pub use rafts::{run_rafts, run_rafts_as};
+#[doc(hidden)]
+pub use limits::{has_budget, has_large_requests, round_trip};
+pub use rafts::{RaftSubject, run_rafts, run_rafts_as};
 pub use service::{run_service, run_service_as};
 pub use shard_trial::{run_shards, run_shards_as};
-pub use trial::Trial;
+#[doc(hidden)]
+pub use steps::repeat_old_requests;
+pub use trial::{Boundary, Trial};

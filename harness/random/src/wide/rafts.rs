@@ -15,7 +15,7 @@ use super::dimensions::{
 use super::limits::{self, draw_count, dwell, has_budget, has_large_requests, set_latency};
 use super::steps::{leader_of, say};
 use super::subject::{Clerk, Request, Subject, Work};
-use super::trial::Trial;
+use super::trial::{Interlude, Trial};
 use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
 use crate::logs::{LogLoad, check_raft_logs};
@@ -33,23 +33,12 @@ pub fn run_rafts(lab: &Lab) {
 
 /// The same with a chosen kind of trial.
 pub fn run_rafts_as(lab: &Lab, trial: Trial) {
-    let entries = lab.draw(&SNAPSHOT_INTERVAL);
-    let snapshots = (0 < entries)
-        .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });
-    let cluster = lab.cluster_with(trial.size(lab, &SERVERS) as usize, Net::Reliable, snapshots);
-    let lag = ServiceLag {
-        delivery_time: Duration::from_millis(lab.draw(&DELIVERY_TIME)),
-        snapshot_entries: snapshots.map_or(0, |_| lab.draw(&SNAPSHOT_LAG)),
-    };
-    cluster.set_service_lag(lag);
-    cluster.network().set_long_delays(lab.chance(300));
-    set_latency(lab);
-    trial.size(lab, &SIZE);
-    let (stop, large_count, given_count) = (Flag::default(), 0, 0);
-    trial.play(lab, &mut RaftSubject { cluster, snapshots, lag, stop, large_count, given_count });
+    RaftSubject::draw(lab, trial).play(lab, trial, &mut |_, _, _| {});
 }
 
-struct RaftSubject {
+/// A cluster with drawn sizes and rates. Lab 5 adds its own calls and episodes to it.
+#[doc(hidden)]
+pub struct RaftSubject {
     cluster: Cluster,
     snapshots: Option<Interval>,
     lag: ServiceLag,
@@ -61,8 +50,41 @@ struct RaftSubject {
 }
 
 impl RaftSubject {
+    pub fn draw(lab: &Lab, trial: Trial) -> Self {
+        let entries = lab.draw(&SNAPSHOT_INTERVAL);
+        let snapshots = (0 < entries)
+            .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });
+        let cluster =
+            lab.cluster_with(trial.size(lab, &SERVERS) as usize, Net::Reliable, snapshots);
+        let lag = ServiceLag {
+            delivery_time: Duration::from_millis(lab.draw(&DELIVERY_TIME)),
+            snapshot_entries: snapshots.map_or(0, |_| lab.draw(&SNAPSHOT_LAG)),
+        };
+        cluster.set_service_lag(lag);
+        cluster.network().set_long_delays(lab.chance(300));
+        set_latency(lab);
+        Self { cluster, snapshots, lag, stop: Flag::default(), large_count: 0, given_count: 0 }
+    }
+
+    pub fn play(&mut self, lab: &Lab, trial: Trial, interlude: Interlude<'_, Self>) {
+        trial.size(lab, &SIZE);
+        trial.play_with(lab, self, interlude);
+    }
+
+    pub fn cluster(&self) -> &Cluster {
+        &self.cluster
+    }
+
+    /// Takes `count` steps of the other random runs while commands come, and then ends all faults.
+    pub fn storm_with_work(&mut self, count: usize, random: &mut Random) {
+        self.begin_work(random);
+        self.storm(&self.cluster.clone(), count, random);
+        self.cluster.network().set_duplicates(None);
+        self.end_work();
+    }
+
     /// A slow service may have to take the whole log first.
-    fn patience(&self) -> Duration {
+    pub fn patience(&self) -> Duration {
         let entries = self.given_count + self.cluster.applied().max_index() as u32;
         limits::patience(&self.cluster) + self.lag.delivery_time * entries
     }

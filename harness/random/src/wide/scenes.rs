@@ -12,6 +12,7 @@ use super::limits::{dwell, has_budget, round_trip};
 use super::script::{Beat, Scene};
 use super::steps::{repeat_old_requests, say};
 use super::subject::Subject;
+use super::trial::{Boundary, Interlude};
 use crate::Nemesis;
 use crate::draw::Random;
 use crate::plan::{Fault, OCCASION_LIMIT, Step, Target};
@@ -23,7 +24,7 @@ const COPIES: usize = 6;
 const GROWTH_BYTES_MIN: usize = 200;
 
 /// Plays the scenes of one trial.
-pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S) {
+pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     lab.lift_time_limits();
     lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
@@ -34,11 +35,13 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S) {
         let random = &mut Random::seed_from_u64(scene.seed);
         lab.network().keep_copies(COPIES);
         let group = subject.open_scene(random);
+        interlude(Boundary::Before, subject, random);
         Stage { nemesis: Nemesis::new(&group), group: &group, subject }.play(scene, random);
         subject.close_scene();
         subject.end_work();
         subject.check_progress(&group, &group.everyone(), random);
         subject.check_logs(&group, &group.everyone());
+        interlude(Boundary::After, subject, random);
     }
     subject.check_all(random);
 }

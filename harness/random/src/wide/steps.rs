@@ -30,7 +30,7 @@ pub(super) fn hold_some_replies<K: GroupKind>(group: &Group<K>, server: usize) -
 }
 
 /// Lets the requests that the network has kept arrive again.
-pub(super) fn repeat_old_requests(world: &World, random: &mut Random) {
+pub fn repeat_old_requests(world: &World, random: &mut Random) {
     let spread = millis_up_to(random, 200);
     let count = world.network().repeat_copies(Delay::uniform(Duration::ZERO, spread));
     let requests = counted(count, "old request arrives", "old requests arrive");

@@ -6,6 +6,7 @@ use labrt_host::{Clock, clock};
 use super::dimensions::{GROUPS, SERVERS};
 use super::subject::Subject;
 use super::{episodes, scenes};
+use crate::draw::Random;
 
 /// Episodes cost several times as much, so both kinds get about the same CPU time.
 const SCENES_OF_1000: u32 = 780;
@@ -19,9 +20,20 @@ pub enum Trial {
     Scenes,
 }
 
+/// The beginning or the end of an episode or a scene. All servers are up and connected then.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub enum Boundary {
+    Before,
+    After,
+}
+
+/// It is called at each [`Boundary`], and ends the faults that it begins.
+pub(super) type Interlude<'a, S> = &'a mut dyn FnMut(Boundary, &S, &mut Random);
+
 impl Trial {
     /// Under the real clock a trial has no scenes, because their moments would not repeat.
-    pub(super) fn draw(lab: &Lab) -> Self {
+    pub fn draw(lab: &Lab) -> Self {
         if clock() == Some(Clock::Virtual) && lab.chance(SCENES_OF_1000) {
             Self::Scenes
         } else {
@@ -40,9 +52,18 @@ impl Trial {
     }
 
     pub(super) fn play<S: Subject>(self, lab: &Lab, subject: &mut S) {
+        self.play_with(lab, subject, &mut |_, _, _| {});
+    }
+
+    pub(super) fn play_with<S: Subject>(
+        self,
+        lab: &Lab,
+        subject: &mut S,
+        interlude: Interlude<'_, S>,
+    ) {
         match self {
-            Self::Episodes => episodes::play(lab, subject),
-            Self::Scenes => scenes::play(lab, subject),
+            Self::Episodes => episodes::play(lab, subject, interlude),
+            Self::Scenes => scenes::play(lab, subject, interlude),
         }
     }
 }
