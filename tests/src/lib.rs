@@ -24,6 +24,8 @@
 //! fails them. `docs/your-own-raft.md` explains this.
 //!
 //! # Not in this crate
+//! The tests of the optional lab 5: the feature `extensions` adds them to each battery binary.
+//!
 //! Points: they are in `grading.toml`. This crate reads no state of a submission, except through
 //! [`labapi::Raft`].
 

@@ -3,8 +3,16 @@
 use std::process::ExitCode;
 
 use lab_harness::{Battery, StudentCrate, Submission, Test};
+use toml::Table;
 
 use crate::{TESTS, points};
+
+/// The tests of lab 5, if they are built.
+#[cfg(feature = "extensions")]
+const OPTIONAL_TESTS: &[Test] = lab_extensions::TESTS;
+#[cfg(not(feature = "extensions"))]
+const OPTIONAL_TESTS: &[Test] = &[];
+const OPTIONAL_PARTS: [&str; 3] = ["5A", "5B", "5R"];
 
 /// The exit code of the battery for a mistake in its use.
 const USAGE: u8 = 2;
@@ -46,8 +54,8 @@ impl Lineup {
     /// The main function of the binary. Tests the submission with the arguments of the process.
     pub fn main(self) -> ExitCode {
         let (mut tests, withheld) = match self.points.map(points::parse) {
-            None => (TESTS.to_vec(), Vec::new()),
-            Some(Ok(file)) => TESTS.iter().partition(|it| points::line(&file, it.name).is_some()),
+            None => ([TESTS, OPTIONAL_TESTS].concat(), Vec::new()),
+            Some(Ok(file)) => out_and_withheld(&file),
             Some(Err(error)) => {
                 eprintln!(
                     "error[config]: `tests/grading.toml` is not a valid points file\n{error}"
@@ -61,10 +69,21 @@ impl Lineup {
     }
 }
 
+/// The tests that a hand-out with this points file has, and the others.
+fn out_and_withheld(file: &Table) -> (Vec<Test>, Vec<Test>) {
+    let has_points = |test: &&Test| points::line(file, test.name).is_some();
+    let (mut out, withheld): (Vec<Test>, _) = TESTS.iter().partition(has_points);
+    // If the file has none of them, only the feature on the command line has asked for them.
+    let are_chosen = OPTIONAL_TESTS.iter().any(|test| has_points(&test));
+    out.extend(OPTIONAL_TESTS.iter().filter(|test| !are_chosen || has_points(test)));
+    (out, withheld)
+}
+
 /// The crates that `scenario` declares, or else those of the lab that its first rule belongs to.
 fn crates_of(scenario: &Test) -> &'static [StudentCrate] {
     let letter = |test: &Test| test.rules.first()?.chars().next();
-    let of_same_lab = TESTS.iter().find(|test| letter(test) == letter(scenario));
+    let of_same_lab =
+        TESTS.iter().chain(OPTIONAL_TESTS).find(|test| letter(test) == letter(scenario));
     match of_same_lab {
         Some(test) if scenario.crates.is_empty() => test.crates,
         _ => scenario.crates,
@@ -76,7 +95,16 @@ fn note_withheld(tests: &[Test], withheld: &[Test]) {
     for word in std::env::args_os().skip(1).filter_map(|word| word.into_string().ok()) {
         let is_named =
             |test: &Test| test.name == word || test.name.split("::").any(|it| it == word);
-        if withheld.iter().any(is_named) && !tests.iter().any(is_named) {
+        if tests.iter().any(is_named) {
+            continue;
+        }
+        let part = word.split("::").next().unwrap_or_default();
+        let is_optional = OPTIONAL_PARTS.contains(&part) && tests.iter().all(|it| it.part != part);
+        if is_optional && points::optional_file(part).exists() {
+            eprintln!(
+                "note    part {part} is optional: `./grade.sh {part}` runs it, and so does cargo with `--features lab-tests/extensions`"
+            );
+        } else if is_optional || withheld.iter().any(is_named) {
             eprintln!(
                 "note    `{word}` is not in this hand-out; an update from your course may add it"
             );

@@ -2,7 +2,7 @@
 //! computes scores.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use toml::{Table, Value};
 
@@ -16,10 +16,19 @@ pub(crate) fn line<'a>(file: &'a Table, name: &str) -> Option<&'a Value> {
     file.get("part")?.get(part)?.get("tests")?.get(scenario)
 }
 
-/// `None` if `grading.toml` is missing, or has no points for the test. The file is read at run time,
+/// The points of an optional part. A hand-out has this file only if anybody may name the part.
+pub(crate) fn optional_file(part: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("extensions/points/{part}.toml"))
+}
+
+/// `None` if no file has points for the test. The files are read at run time,
 /// so that other points need no other library.
 pub(crate) fn of_test(name: &str) -> Option<f64> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("grading.toml");
+    let main = Path::new(env!("CARGO_MANIFEST_DIR")).join("grading.toml");
+    in_file(&main, name).or_else(|| in_file(&optional_file(name.split_once("::")?.0), name))
+}
+
+fn in_file(path: &Path, name: &str) -> Option<f64> {
     let file = parse(&fs::read_to_string(path).ok()?).ok()?;
     let line = line(&file, name)?;
     match line.get("points").unwrap_or(line) {

@@ -1,0 +1,106 @@
+//! Replaces a leader behind its back, while it gets reads.
+//!
+//! A leader soon notices that it is alone (Q4). Each of these ways makes that take longer, or lets the
+//! others elect sooner. Only the answers count, so a leader that steps down early has done nothing wrong.
+
+use std::time::Duration;
+
+use lab_harness::cluster::Cluster;
+use lab_harness::random::Random;
+use lab_harness::rules::{seconds, servers};
+use labrpc_host::Delay;
+use labrt::thread;
+use rand::RngExt;
+use rand::seq::SliceRandom;
+
+use crate::background::Repeating;
+use crate::links::{Cuts, heal};
+use crate::progress::check_majority_commits;
+use crate::reads::Readers;
+use crate::tenure::Tenure;
+
+const REPLY_DELAY_MAX: Duration = Duration::from_millis(1800);
+const READ_PAUSE: Duration = Duration::from_millis(30);
+
+/// The way in which the leader is replaced.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Way {
+    /// It is cut off while many replies are on their way.
+    LateReplies,
+    /// The same, and the largest possible minority stays with it.
+    LoyalMinority,
+    /// It is cut off during a transfer. Its requests to the target arrive after this time.
+    Transfer(Duration),
+    /// A follower has lost it before. The others restart, and so forget that they have heard it.
+    Restarts,
+}
+
+/// All servers must be up and connected, and there must be three or more. `limit` is the time for an agreement.
+pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random: &mut Random) {
+    let leader = Tenure::settle(cluster, limit).leader;
+    let mut others = cluster.all_but(leader);
+    others.shuffle(random);
+    let (target, mut side, mut late) = (others[0], vec![leader], None);
+    match way {
+        Way::LateReplies => delay_replies(cluster, leader, &others),
+        Way::LoyalMinority => {
+            side.extend(others.split_off(cluster.quorum().size()));
+            delay_replies(cluster, leader, &others);
+        }
+        Way::Transfer(delay) => {
+            let time = seconds(delay);
+            cluster.describe_phase(&format!(
+                "leader {leader} hands over; its requests to server {target} are held for {time}"
+            ));
+            late = Some(cluster.hold(move |it| {
+                it.is_request() && (it.caller(), it.called()) == (Some(leader), Some(target))
+            }));
+            cluster.transfer_leadership(leader, target);
+            thread::sleep(delay);
+        }
+        Way::Restarts => {
+            Cuts::make(cluster, |from, to| (from, to) == (leader, target));
+            cluster.sleep_ms(random.random_range(500..1500));
+            cluster.describe_phase(&format!("restart of {}", servers(&others[1..])));
+            cluster.restart_servers(&others[1..]);
+        }
+    }
+
+    let readers = Readers::start(cluster, side.clone(), READ_PAUSE, 150);
+    // The first reads still reach the others, so later ones find a round under way.
+    cluster.sleep_ms(10);
+    Cuts::around(cluster, &side);
+    drop(late);
+    let before = cluster.applied().last_command();
+    let commands = Repeating::commands(cluster, others);
+    cluster.wait_until(Duration::from_secs(3), 10, || before < cluster.applied().last_command());
+    drop(commands);
+    check_majority_commits(cluster, limit);
+    // Either the leader hears of the new term while reads wait, or they must end without that.
+    if matches!(way, Way::LateReplies | Way::LoyalMinority) {
+        cluster.wait_until(REPLY_DELAY_MAX, 50, || cluster.leader_now(&[leader]).is_none());
+        readers.finish(cluster);
+        heal(cluster);
+    } else {
+        heal(cluster);
+        cluster.sleep_ms(200);
+        readers.finish(cluster);
+    }
+}
+
+/// The delay grows slowly, so `leader` never misses its majority for long.
+fn delay_replies(cluster: &Cluster, leader: usize, peers: &[usize]) {
+    const STEPS: u32 = 30;
+    let (who, most) = (servers(peers), seconds(REPLY_DELAY_MAX));
+    cluster.describe_phase(&format!(
+        "the replies of {who} to leader {leader} take longer and longer, up to {most}"
+    ));
+    for step in 1..=STEPS {
+        let time = REPLY_DELAY_MAX * step / STEPS;
+        for peer in peers {
+            let (peer, leader) = (cluster.name(*peer), cluster.name(leader));
+            cluster.network().set_reply_delay(peer, leader, Delay::uniform(time, time));
+        }
+        cluster.sleep_ms(100);
+    }
+}

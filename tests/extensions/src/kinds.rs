@@ -1,0 +1,38 @@
+//! The kinds of tests, and the macro that turns the table in `battery.rs` into tests.
+
+use std::time::Duration;
+
+use lab_harness::{Approach, Test};
+
+/// The hazards of lab 2 have their own aimed tests, so they are only warnings here.
+pub(crate) const fn aimed(test: Test) -> Test {
+    test.failing_for(&[])
+}
+
+/// A random test in the wide world, whose trials can last for hours.
+pub(crate) const fn wide<const TRIALS: u32>(test: Test) -> Test {
+    test.with_approach(Approach::Random { trials: TRIALS })
+        .configured(|config| config.limits.virtual_time = Duration::from_secs(6 * 3600))
+}
+
+macro_rules! tests {
+    ($($part:literal $kind:path: [$krate:ident] {
+        $($file:ident::$scenario:ident $title:literal [$($rule:ident)+],)+
+    })+) => {
+        use lab_harness::{StudentCrate, Test};
+
+        use crate::kinds::*;
+
+        /// All tests of lab 5.
+        pub const TESTS: &[Test] = &[$($($kind(
+            Test::new(
+                concat!($part, "::", stringify!($scenario)),
+                $title,
+                &[$(stringify!($rule)),+],
+                crate::scenarios::$file::$scenario,
+            )
+            .running(&[StudentCrate::$krate])
+            .naming_costs()
+        ),)+)+];
+    };
+}

@@ -1,0 +1,105 @@
+//! Lasting cuts of single links, and the terms of the servers that they leave without a majority.
+
+use std::time::Duration;
+
+use lab_harness::cluster::{Cluster, drop_all};
+use lab_harness::messages::{Envelope, Kind};
+use lab_harness::rules::{Act, Breach, seconds, servers};
+use labrt::thread;
+
+use crate::background::Repeating;
+use crate::progress::term_max;
+
+/// Enough time for two election timeouts of any design that passes part 2A.
+pub(crate) const TWO_TIMEOUTS: Duration = Duration::from_secs(5);
+
+/// The links that are cut, each from one server to another.
+pub(crate) struct Cuts(Vec<(usize, usize)>);
+
+impl Cuts {
+    /// Cuts the links for which `is_cut` is true, and mends all others.
+    pub(crate) fn make(cluster: &Cluster, mut is_cut: impl FnMut(usize, usize) -> bool) -> Self {
+        cluster.network().mend_all();
+        let (mut cuts, mut words) = (Vec::new(), Vec::new());
+        for from in cluster.all() {
+            let mut peers = cluster.all_but(from);
+            peers.retain(|to| is_cut(from, *to));
+            if !peers.is_empty() {
+                words.push(format!("server {from} does not reach {}", servers(&peers)));
+            }
+            cuts.extend(peers.into_iter().map(|to| (from, to)));
+        }
+        cluster.describe_phase(&if cuts.is_empty() {
+            "all links work".to_owned()
+        } else {
+            words.join("; ")
+        });
+        Self::apply(cluster, cuts)
+    }
+
+    /// Cuts `side` off from the other servers. Earlier faults stay.
+    pub(crate) fn around(cluster: &Cluster, side: &[usize]) -> Self {
+        cluster.describe_phase(&format!("a partition cuts off {}", servers(side)));
+        let links = cluster.all().flat_map(|from| cluster.all().map(move |to| (from, to)));
+        Self::apply(
+            cluster,
+            links.filter(|(from, to)| side.contains(from) != side.contains(to)).collect(),
+        )
+    }
+
+    fn apply(cluster: &Cluster, cuts: Vec<(usize, usize)>) -> Self {
+        cuts.iter().for_each(|(from, to)| cluster.cut(*from, *to));
+        Self(cuts)
+    }
+
+    /// Checks Q1 for this `time`. A server that hears no majority may finish the pre-vote that it has begun,
+    /// and may adopt the term of another. It has no other way to a new term.
+    pub(crate) fn check_terms_stay(&self, cluster: &Cluster, time: Duration) {
+        let heard = |server: usize| -> Vec<usize> {
+            let is_heard =
+                |from: &usize| cluster.is_up(*from) && !self.0.contains(&(*from, server));
+            cluster.all().filter(is_heard).collect()
+        };
+        let (able, unable): (Vec<usize>, Vec<usize>) =
+            cluster.all().partition(|server| cluster.quorum().is_reached_by(heard(*server).len()));
+        let before = term_max(cluster, &cluster.everyone());
+        thread::sleep(time);
+        for server in unable {
+            let term = term_max(cluster, &[server]);
+            if term_max(cluster, &able).max(before + 1) < term {
+                cluster.fail_by(
+                    Act::Request(server),
+                    Breach::TERM_RAISED_ALONE,
+                    format!("server {server} to begin no election: it has heard no majority for {}", seconds(time)),
+                    format!("server {server} is in term {term}; no running server was beyond term {before} before"),
+                );
+            }
+        }
+    }
+}
+
+/// Starts the servers that are down, and ends all cuts and delays of links.
+pub(crate) fn heal(cluster: &Cluster) {
+    cluster.describe_phase("all servers are up and connected");
+    let down: Vec<usize> = cluster.all().filter(|server| !cluster.is_running(*server)).collect();
+    cluster.restart_servers(&down);
+    cluster.network().mend_all();
+}
+
+/// Loses the requests for which `is_lost` is true. Unlike a cut, this leaves the replies on their link.
+pub(crate) fn lose_requests(
+    cluster: &Cluster,
+    is_lost: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static,
+) -> Repeating {
+    let lost = cluster.hold(move |it| it.is_request() && is_lost(it));
+    Repeating::start(usize::MAX, move || {
+        thread::sleep(Duration::from_millis(20));
+        drop_all(&lost);
+    })
+}
+
+/// Pre-votes succeed, and their elections do not. So terms rise, and logs stay.
+pub(crate) fn lose_vote_requests(cluster: &Cluster) -> Repeating {
+    cluster.describe_phase("for a while, each RequestVote that is no pre-vote is lost");
+    lose_requests(cluster, |it| it.kind() == Some(Kind::RequestVote))
+}

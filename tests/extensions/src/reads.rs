@@ -1,0 +1,113 @@
+//! Reads in the background, and the checks that reads end. The cluster checks each index itself.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use lab_harness::cluster::Cluster;
+use lab_harness::rules::{Act, Breach, Occasion, Violation, seconds};
+use labapi::extensions::Declined;
+use labrt::thread;
+use labrt_host::now;
+use parking_lot::Mutex;
+
+use crate::background::Repeating;
+use crate::tenure::Tenure;
+
+/// The ten seconds of the contract, and a moment for a call that waits exactly as long.
+const READ_LIMIT: Duration = Duration::from_millis(10_500);
+
+/// Reads that keep coming. None waits for an earlier one, since that could hide a stale answer.
+pub(crate) struct Readers {
+    rounds: Repeating,
+    /// The server and the beginning of each call that has not returned, by its number.
+    open: Arc<Mutex<BTreeMap<usize, (usize, Duration)>>>,
+}
+
+impl Readers {
+    /// Each round reads at all these `servers`. The next one comes after `pause`, or with a new leader.
+    pub(crate) fn start(
+        cluster: &Cluster,
+        servers: Vec<usize>,
+        pause: Duration,
+        rounds_max: usize,
+    ) -> Self {
+        let open = Arc::new(Mutex::new(BTreeMap::new()));
+        let (cluster, calls, mut number) = (cluster.clone(), open.clone(), 0);
+        let rounds = Repeating::start(rounds_max, move || {
+            for &server in servers.iter().filter(|server| cluster.is_serving(**server)) {
+                number += 1;
+                calls.lock().insert(number, (server, now()));
+                let (cluster, calls) = (cluster.clone(), calls.clone());
+                thread::spawn(move || {
+                    cluster.confirm_read(server);
+                    calls.lock().remove(&number);
+                });
+            }
+            cluster.wait_for_occasion(Occasion::NewLeader, None, pause);
+        });
+        Self { rounds, open }
+    }
+
+    /// Begins no further read. Those that wait must return in time.
+    pub(crate) fn finish(self, cluster: &Cluster) {
+        drop(self.rounds);
+        let oldest = || self.open.lock().values().next().copied();
+        cluster.wait_until(READ_LIMIT, 50, || oldest().is_none());
+        if let Some((server, called)) = oldest() {
+            cluster.fail_after(
+                READ_LIMIT,
+                Breach::READ_HANGS,
+                format!("`confirm_read` of server {server} to return within ten seconds"),
+                format!("it was called at {}, and has not returned", seconds(called)),
+            );
+        }
+    }
+}
+
+/// Asks the leader until it confirms a read, and returns it with the index. Nothing may disturb the cluster.
+pub(crate) fn read_at_leader(cluster: &Cluster, limit: Duration) -> (usize, u64) {
+    let end = now() + limit;
+    loop {
+        let leader = cluster.leader_within(limit, &cluster.everyone());
+        match cluster.reached(cluster.confirm_read(leader), "a leader that stays up") {
+            Ok(index) => return (leader, index),
+            Err(Declined::Unsupported) if cluster.leader_now(&[leader]).is_some() => cluster.fail(
+                Breach::NOT_WRITTEN,
+                format!("leader {leader} to confirm a read"),
+                "its `confirm_read` returned `Unsupported`",
+            ),
+            Err(why) if end <= now() => {
+                let expected =
+                    format!("a confirmed read in under {}, without a new command", seconds(limit));
+                let seen = format!("`confirm_read` of leader {leader} still returned `{why:?}`");
+                let violation = Violation::new(Breach::READ_NOT_CONFIRMED, expected, seen);
+                cluster.fail_with(violation.within(limit).by(Act::Now(leader)));
+            }
+            Err(_) => cluster.sleep_ms(50),
+        }
+    }
+}
+
+/// A service could finish a read without another command: at the leader, and at each follower that answers.
+/// All running servers must be connected.
+pub(crate) fn check_reads_finish(cluster: &Cluster, limit: Duration) {
+    cluster.leader_within(limit, &cluster.everyone());
+    let tenure = Tenure::latest(cluster);
+    let (leader, index) = read_at_leader(cluster, limit);
+    let at_follower = |server| Some((server, cluster.confirm_read(server)?.ok()?));
+    let of_followers = cluster.all_but(leader).into_iter().filter_map(at_follower);
+    for (server, index) in [(leader, index)].into_iter().chain(of_followers) {
+        let applied = || cluster.applied().last_applied(server);
+        // The index may be that of an entry which is lost with its leader.
+        let is_excused = || !tenure.is_some_and(|it| it.holds(cluster));
+        if !cluster.wait_until(limit, 20, || index <= applied() || is_excused()) {
+            let expected = format!(
+                "server {server} to deliver index {index}, which its `confirm_read` returned"
+            );
+            let seen = format!("it has delivered only up to index {}", applied());
+            let violation = Violation::new(Breach::READ_INDEX_NOT_DELIVERED, expected, seen);
+            cluster.fail_with(violation.within(limit).by(Act::Nothing(server)));
+        }
+    }
+}

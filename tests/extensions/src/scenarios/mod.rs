@@ -1,0 +1,40 @@
+//! The scenarios of lab 5. Each passes if it reaches its end.
+
+pub(crate) mod part_5a;
+pub(crate) mod part_5b;
+pub(crate) mod part_5r_calls;
+pub(crate) mod part_5r_links;
+
+// All scenarios use these.
+use std::time::Duration;
+
+use lab_harness::cluster::{Cluster, Lab, Net};
+use lab_harness::random::Random;
+use labrt::thread;
+use rand::SeedableRng;
+
+use crate::links::{Cuts, TWO_TIMEOUTS, heal};
+use crate::progress::{AGREEMENT_LIMIT, check_majority_commits};
+use crate::tenure::Tenure;
+
+const SECOND: Duration = Duration::from_secs(1);
+
+/// Lab 2 tests the calls that take seconds to fail. Here they would only blur the limits.
+fn cluster(lab: &Lab, servers: usize) -> Cluster {
+    let cluster = lab.cluster(servers, Net::Reliable);
+    cluster.network().set_long_delays(false);
+    cluster
+}
+
+fn settle(cluster: &Cluster) -> Tenure {
+    Tenure::settle(cluster, AGREEMENT_LIMIT)
+}
+
+fn crash(cluster: &Cluster, server: usize) {
+    cluster.describe_phase(&format!("server {server} crashes"));
+    cluster.crash(server);
+}
+
+fn generator(lab: &Lab) -> Random {
+    Random::seed_from_u64(lab.random(0..u64::MAX))
+}

@@ -1,0 +1,126 @@
+//! Part 5A: a leader stays while it has a majority, and a majority always gets one.
+
+use super::*;
+use crate::links::{lose_requests, lose_vote_requests};
+use crate::progress::term_max;
+
+/// Goal: a server that is cut off keeps its term, so its return disturbs nobody. That holds for a
+/// follower, a server that restarts, a former leader, and a candidate.
+pub(crate) fn quiet_return(lab: &Lab) {
+    let cluster = &cluster(lab, 3);
+    let tenure = settle(cluster);
+    let [first, second] = cluster.next_servers(tenure.leader);
+    Cuts::around(cluster, &[first]);
+    tenure.check_lasts(cluster, 10 * SECOND);
+    check_quiet_healing(cluster, tenure);
+
+    Cuts::around(cluster, &[second]);
+    cluster.describe_phase(&format!("server {second} restarts"));
+    cluster.restart(second);
+    tenure.check_lasts(cluster, TWO_TIMEOUTS);
+    check_quiet_healing(cluster, tenure);
+
+    let lost = lose_vote_requests(cluster);
+    Cuts::around(cluster, &[tenure.leader]);
+    cluster.wait_until(TWO_TIMEOUTS, 10, || tenure.term < term_max(cluster, &[first, second]));
+    let alone = Cuts::make(cluster, |_, _| true);
+    drop(lost);
+    alone.check_terms_stay(cluster, TWO_TIMEOUTS);
+    heal(cluster);
+    cluster.agree(3);
+}
+
+/// Goal: a follower that has lost only its link to the leader gets no votes, although its log could win.
+pub(crate) fn chain(lab: &Lab) {
+    let cluster = &cluster(lab, 3);
+    let tenure = settle(cluster);
+    let (leader, follower) = (tenure.leader, cluster.after(tenure.leader, 1));
+    let check_leader_works = || {
+        tenure.check_lasts(cluster, TWO_TIMEOUTS);
+        check_majority_commits(cluster, AGREEMENT_LIMIT);
+    };
+    let (down, up) = ((leader, follower), (follower, leader));
+    for cut in [&[down, up][..], &[down], &[up]] {
+        Cuts::make(cluster, |from, to| cut.contains(&(from, to)));
+        check_leader_works();
+        check_quiet_healing(cluster, tenure);
+    }
+
+    // Now the follower also gets the answer of the leader itself.
+    cluster
+        .describe_phase(&format!("the requests of leader {leader} to server {follower} are lost"));
+    let lost = lose_requests(cluster, move |it| it.caller().zip(it.called()) == Some(down));
+    check_leader_works();
+    drop(lost);
+    check_quiet_healing(cluster, tenure);
+}
+
+/// Goal: a leader without a majority lets its last followers go, because the others need them.
+pub(crate) fn hub(lab: &Lab) {
+    let cluster = &cluster(lab, 5);
+    // Each server reaches only one follower.
+    let hub = cluster.after(settle(cluster).leader, 1);
+    Cuts::make(cluster, |from, to| from != hub && to != hub);
+    check_majority_commits(cluster, AGREEMENT_LIMIT);
+    heal(cluster);
+
+    // Three followers stay connected. The leader reaches one of them, and the fifth server nobody.
+    let leader = settle(cluster).leader;
+    let three = cluster.next_servers::<3>(leader);
+    let groups = [&three[..], &[leader, three[0]]];
+    let cuts = Cuts::make(cluster, |from, to| {
+        !groups.iter().any(|it| it.contains(&from) && it.contains(&to))
+    });
+    check_majority_commits(cluster, AGREEMENT_LIMIT);
+    cuts.check_terms_stay(cluster, 2 * TWO_TIMEOUTS);
+    heal(cluster);
+
+    // All hear the leader, and it hears nobody.
+    let leader = settle(cluster).leader;
+    Cuts::make(cluster, |_, to| to == leader);
+    check_majority_commits(cluster, AGREEMENT_LIMIT);
+    heal(cluster);
+    cluster.agree(5);
+}
+
+/// Goal: two servers whose terms are far apart elect the one with the newer log. First it has the later
+/// term, and then the earlier one.
+pub(crate) fn far_behind(lab: &Lab) {
+    let cluster = &cluster(lab, 3);
+    let absent = cluster.after(settle(cluster).leader, 1);
+    Cuts::around(cluster, &[absent]).check_terms_stay(cluster, TWO_TIMEOUTS);
+    cluster.describe_phase("the leader restarts, five times");
+    for _ in 0..5 {
+        cluster.restart(cluster.leader());
+        check_majority_commits(cluster, AGREEMENT_LIMIT);
+    }
+    replace_by_absent_server(cluster, cluster.leader());
+
+    let Tenure { leader, term } = settle(cluster);
+    let others = cluster.all_but(leader);
+    let lost = lose_vote_requests(cluster);
+    Cuts::around(cluster, &[leader]);
+    cluster.start_many(leader, 1);
+    cluster.wait_until(TWO_TIMEOUTS, 20, || term + 3 <= term_max(cluster, &others[..1]));
+    // Otherwise its heartbeats could tell it the term.
+    cluster.describe_phase(&format!("server {leader} restarts"));
+    cluster.restart(leader);
+    drop(lost);
+    replace_by_absent_server(cluster, others[1]);
+    cluster.agree(3);
+}
+
+/// `server` crashes at the moment when all links work again. The other two must go on.
+fn replace_by_absent_server(cluster: &Cluster, server: usize) {
+    crash(cluster, server);
+    Cuts::make(cluster, |_, _| false);
+    check_majority_commits(cluster, AGREEMENT_LIMIT);
+    heal(cluster);
+}
+
+fn check_quiet_healing(cluster: &Cluster, tenure: Tenure) {
+    heal(cluster);
+    tenure.check_lasts(cluster, SECOND);
+    cluster.agree(cluster.len());
+    tenure.check_lasts(cluster, Duration::ZERO);
+}

@@ -1,0 +1,167 @@
+//! Part 5B: transfers of the leadership, and reads without the log.
+
+use lab_harness::cluster::Wiretap;
+use lab_harness::rules::{Breach, check_at_most};
+use labrpc_host::Delay;
+
+use super::*;
+use crate::deposal::{Way, depose_reader};
+use crate::reads::{Readers, check_reads_finish, read_at_leader};
+use crate::transfers::{Load, check_hand_overs};
+
+/// The time of a message on slow links. A sweep moves its fault on by this time in each round.
+const HOP_MS: u64 = 25;
+
+/// A cluster with round trips of up to 50 ms, in which messages overtake each other.
+fn slow_cluster(lab: &Lab, servers: usize) -> Cluster {
+    let (cluster, hop) = (cluster(lab, servers), Duration::from_millis(HOP_MS));
+    cluster.network().set_latency(Delay::uniform(hop * 3 / 4, hop));
+    cluster
+}
+
+/// Goal: eight of ten transfers succeed within a second, under any load and with a bare majority.
+/// Afterwards the leader is as stable as before.
+pub(crate) fn hand_over(lab: &Lab) {
+    let (cluster, random) = (&slow_cluster(lab, 5), &mut generator(lab));
+    cluster.network().keep_copies(20);
+    for load in [Load::Idle, Load::Stream, Load::TargetBehind] {
+        check_hand_overs(cluster, 8, load, AGREEMENT_LIMIT, random);
+    }
+
+    let tenure = settle(cluster);
+    cluster.describe_phase("old requests arrive again");
+    cluster.network().repeat_copies(Delay::NONE);
+    tenure.check_lasts(cluster, SECOND);
+    let two = cluster.next_servers::<2>(tenure.leader);
+    Cuts::make(cluster, |from, to| from == tenure.leader && two.contains(&to));
+    tenure.check_lasts(cluster, TWO_TIMEOUTS);
+
+    two.iter().for_each(|server| crash(cluster, *server));
+    check_hand_overs(cluster, 8, Load::Idle, AGREEMENT_LIMIT, random);
+    heal(cluster);
+    cluster.agree(5);
+}
+
+/// Goal: the others go on if the target is cut off, before or at any moment of the transfer. They also go
+/// on after a call that makes no sense.
+pub(crate) fn lost_target(lab: &Lab) {
+    let (cluster, random) = (&slow_cluster(lab, 3), &mut generator(lab));
+    check_hand_overs(cluster, 1, Load::Idle, AGREEMENT_LIMIT, random);
+    for hops in 0..5 {
+        let leader = settle(cluster).leader;
+        let target = cluster.after(leader, 1);
+        let cuts = if hops == 0 {
+            let cuts = Cuts::around(cluster, &[target]);
+            cluster.start_many(leader, 1);
+            ask_for_transfer(cluster, leader, target);
+            cuts
+        } else {
+            ask_for_transfer(cluster, leader, target);
+            cluster.sleep_ms(hops * HOP_MS - HOP_MS / 2);
+            Cuts::around(cluster, &[target])
+        };
+        check_majority_commits(cluster, AGREEMENT_LIMIT);
+        cuts.check_terms_stay(cluster, 3 * SECOND);
+        heal(cluster);
+    }
+
+    let leader = settle(cluster).leader;
+    ask_for_transfer(cluster, leader, leader);
+    ask_for_transfer(cluster, cluster.after(leader, 1), leader);
+    check_majority_commits(cluster, AGREEMENT_LIMIT);
+    check_hand_overs(cluster, 1, Load::Idle, AGREEMENT_LIMIT, random);
+    cluster.agree(3);
+}
+
+fn ask_for_transfer(cluster: &Cluster, server: usize, target: usize) {
+    cluster.describe_phase(&format!("server {server} is asked to hand over to server {target}"));
+    cluster.transfer_leadership(server, target);
+}
+
+/// Goal: the first reads of a new leader cover what the last one has committed, and need no new command.
+pub(crate) fn first_read(lab: &Lab) {
+    let cluster = &slow_cluster(lab, 3);
+    check_reads_finish(cluster, AGREEMENT_LIMIT);
+    let start_reads =
+        || Readers::start(cluster, cluster.everyone(), Duration::from_millis(HOP_MS), 200);
+    let finish = |readers: Readers| {
+        check_reads_finish(cluster, AGREEMENT_LIMIT);
+        readers.finish(cluster);
+        heal(cluster);
+    };
+
+    // The leader crashes around a commit. In the later rounds, it has just delivered the command.
+    for hops in [1, 2, 3, 20, 20, 20] {
+        let leader = settle(cluster).leader;
+        let readers = start_reads();
+        if hops % 2 == 0 {
+            // The next leader must repair a log before it can commit, but gets replies at once.
+            Cuts::around(cluster, &[cluster.after(leader, 1)]);
+        }
+        if let Some(started) = cluster.start(leader, &cluster.random_command()) {
+            cluster.applies_within(leader, started.index, Duration::from_millis(hops * HOP_MS));
+        }
+        crash(cluster, leader);
+        Cuts::make(cluster, |_, _| false);
+        finish(readers);
+    }
+
+    let leader = settle(cluster).leader;
+    cluster.describe_phase(&format!("the service of leader {leader} is busy for a second"));
+    cluster.keep_service_busy(leader, SECOND);
+    let readers = start_reads();
+    cluster.start_many(leader, 5);
+    thread::sleep(SECOND);
+    finish(readers);
+
+    cluster.describe_phase("all servers restart");
+    cluster.crash_and_restart_all();
+    finish(start_reads());
+    cluster.agree(3);
+}
+
+/// Goal: a leader that was replaced confirms no stale read, whatever makes it believe that it still leads.
+pub(crate) fn deposed_reader(lab: &Lab) {
+    let (cluster, random) = (&cluster(lab, 5), &mut generator(lab));
+    check_reads_finish(cluster, AGREEMENT_LIMIT);
+    // The second transfer succeeds when its leader has given it up.
+    let [soon, late] = [SECOND / 8, 3 * SECOND].map(Way::Transfer);
+    for way in [Way::LateReplies, Way::LoyalMinority, soon, late, Way::Restarts, Way::Restarts] {
+        depose_reader(cluster, way, AGREEMENT_LIMIT, random);
+    }
+    cluster.agree(5);
+    check_reads_finish(cluster, AGREEMENT_LIMIT);
+}
+
+/// Goal: an undisturbed leader confirms a hundred reads, some of them at once, with at most one entry.
+pub(crate) fn cheap_reads(lab: &Lab) {
+    let cluster = &cluster(lab, 3);
+    let wiretap = Wiretap::on(cluster);
+    // A Raft may hide entries from its service, or from the wiretap.
+    let log_ends = || {
+        let requests = wiretap.requests(|_| true);
+        let sent = requests.iter().filter_map(|it| Some(it.entries().last()?.0.index)).max();
+        [cluster.applied().max_index(), sent.unwrap_or(0)]
+    };
+    let (tenure, before) = (settle(cluster), log_ends());
+    for at_once in [1, 1, 3, 15].repeat(5) {
+        let read = |_| {
+            let cluster = cluster.clone();
+            thread::spawn(move || read_at_leader(&cluster, AGREEMENT_LIMIT))
+        };
+        for reader in (0..at_once).map(read).collect::<Vec<_>>() {
+            reader.join().expect("a failure ends the run");
+        }
+    }
+    check_reads_finish(cluster, AGREEMENT_LIMIT);
+    tenure.check_lasts(cluster, Duration::ZERO);
+    for (before, after) in before.into_iter().zip(log_ends()) {
+        cluster.check(check_at_most(
+            1,
+            after - before,
+            Breach::READS_IN_LOG,
+            "new entry for a hundred reads",
+        ));
+    }
+    cluster.agree(3);
+}

@@ -1,0 +1,100 @@
+//! Part 5R: transfers and reads during all faults of the wide world.
+
+use lab_harness::random::wide::{
+    Boundary, RaftSubject, Trial, has_budget, has_large_requests, round_trip,
+};
+use lab_harness::random::{millis_up_to, pick};
+use lab_harness::rules::Occasion;
+use rand::RngExt;
+
+use super::part_5r_links::{AFTERMATH, ORDINARY_ROUND_TRIP_MAX};
+use super::*;
+use crate::background::Repeating;
+use crate::deposal::{Way, depose_reader};
+use crate::reads::{Readers, check_reads_finish};
+use crate::transfers::{Load, check_hand_overs};
+
+/// Goal: no read is stale, and no transfer stops the cluster. Both work again after any fault.
+pub(crate) fn transfers_and_reads(lab: &Lab) {
+    let trial = Trial::draw(lab);
+    let mut world = RaftSubject::draw(lab, trial);
+    lab.network().set_long_delays(false);
+    check_reads_finish(world.cluster(), world.patience());
+    let (mut readers, mut transfers) = (None, None);
+    world.play(lab, trial, &mut |boundary, world, random| {
+        let cluster = world.cluster();
+        // Each step has its own random numbers, so it keeps its choices when others are left out.
+        let mut step = || {
+            let own = Random::seed_from_u64(random.random());
+            lab.begin_step().is_none().then_some(own)
+        };
+        match boundary {
+            Boundary::Before => {
+                readers = step().map(|random| start_reads(cluster, random));
+                transfers = step().map(|random| start_transfers(cluster, random));
+            }
+            Boundary::After => {
+                drop(transfers.take());
+                if let Some(readers) = readers.take() {
+                    readers.finish(cluster);
+                }
+                check_reads_finish(cluster, world.patience());
+                if let Some(random) = &mut step()
+                    && has_budget(lab)
+                    && !has_large_requests(lab)
+                {
+                    own_episode(world, random);
+                }
+            }
+        }
+    });
+}
+
+fn start_reads(cluster: &Cluster, mut random: Random) -> Readers {
+    let pause = Duration::from_millis(pick(&mut random, &[40, 150, 500]));
+    cluster.describe_phase(&format!("for a while, all servers get a read every {pause:?}"));
+    Readers::start(cluster, cluster.everyone(), pause, 50)
+}
+
+/// Each failed transfer stops the commands for a while, so there are only a few.
+fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeating {
+    const OCCASIONS: &[Occasion] = &[Occasion::NewLeader, Occasion::NewEntry, Occasion::Commit];
+    cluster.describe_phase("a few transfers to any server begin");
+    let (cluster, mut has_waited) = (cluster.clone(), false);
+    // A step ends with its wait, so no call comes after the episode.
+    Repeating::start(5, move || {
+        let [any, target] = [(); 2].map(|()| random.random_range(cluster.all()));
+        let leader = cluster.leader_now(&cluster.everyone()).unwrap_or(any);
+        let server = pick(&mut random, &[leader, leader, leader, any]);
+        if has_waited && cluster.is_serving(server) {
+            cluster.transfer_leadership(server, target);
+        }
+        thread::sleep(millis_up_to(&mut random, 4000));
+        cluster.wait_for_occasion(pick(&mut random, OCCASIONS), None, SECOND);
+        has_waited = true;
+    })
+}
+
+/// Faults alone seldom leave two leaders at once, and they excuse each failed transfer.
+fn own_episode(world: &RaftSubject, random: &mut Random) {
+    let cluster = world.cluster();
+    match random.random_range(0..4) {
+        0 | 1 if 3 <= cluster.len() => {
+            let transfer = Way::Transfer(millis_up_to(random, 4000));
+            let way =
+                pick(random, &[Way::LateReplies, Way::LoyalMinority, transfer, Way::Restarts]);
+            depose_reader(cluster, way, world.patience(), random);
+        }
+        2 if round_trip(cluster) <= ORDINARY_ROUND_TRIP_MAX => {
+            thread::sleep(AFTERMATH);
+            let leader = Tenure::settle(cluster, world.patience()).leader;
+            let down_count = pick(random, &[0, cluster.len() - cluster.quorum().size()]);
+            (1..=down_count).for_each(|steps| crash(cluster, cluster.after(leader, steps)));
+            let load = pick(random, &[Load::Idle, Load::Stream, Load::TargetBehind]);
+            check_hand_overs(cluster, 4, load, world.patience(), random);
+            heal(cluster);
+        }
+        _ => return,
+    }
+    cluster.agree_within(world.patience(), cluster.len());
+}

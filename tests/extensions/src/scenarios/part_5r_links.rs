@@ -1,0 +1,162 @@
+//! Part 5R: lasting cuts of single links, in the wide world.
+
+use lab_harness::messages::Kind;
+use lab_harness::random::wide::{RaftSubject, Trial, has_budget, repeat_old_requests, round_trip};
+use lab_harness::random::{millis_up_to, pick};
+use labrt::channel::{Sender, bounded};
+use labrt_host::{Clock, clock, now};
+use rand::RngExt;
+use rand::seq::SliceRandom;
+
+use super::*;
+use crate::links::{lose_requests, lose_vote_requests};
+
+/// On slower links, a design with short timeouts may lose its leader now and then.
+pub(super) const ORDINARY_ROUND_TRIP_MAX: Duration = Duration::from_millis(50);
+/// The stalls and the late replies of a storm are over after this time.
+pub(super) const AFTERMATH: Duration = Duration::from_millis(2500);
+
+/// Goal: a majority whose links work commits, whatever the other links do. A leader in that majority
+/// stays, and old messages do not disturb it.
+pub(crate) fn links(lab: &Lab) {
+    let mut world = RaftSubject::draw(lab, Trial::Episodes);
+    let cluster = &world.cluster().clone();
+    lab.lift_time_limits();
+    lab.network().set_long_delays(false);
+    lab.network().set_crashed_traffic_arrives(lab.chance(500));
+    // Each step has its own random numbers, so it keeps its choices when others are left out.
+    let mut seeds = generator(lab);
+    let mut step = |odds: f64| {
+        let mut random = Random::seed_from_u64(seeds.random());
+        (random.random_bool(odds) && lab.begin_step().is_none()).then_some(random)
+    };
+
+    let episode_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
+    for _ in (0..episode_count).take_while(|_| has_budget(lab)) {
+        lab.network().keep_copies(10);
+        if let Some(random) = &mut step(0.5) {
+            world.storm_with_work(4, random);
+        }
+        for _ in 0..3 {
+            if let Some(random) = &mut step(0.4) {
+                spend_terms(cluster, random);
+            }
+            if let Some(random) = &mut step(0.8) {
+                leave_any_majority(&world, random);
+            }
+        }
+        heal(cluster);
+        cluster.agree_within(world.patience(), cluster.len());
+        if let Some(random) = &mut step(0.7)
+            && round_trip(lab) <= ORDINARY_ROUND_TRIP_MAX
+        {
+            leave_leader_a_majority(&world, random);
+        }
+    }
+    cluster.agree_within(world.patience(), cluster.len());
+}
+
+/// The leader restarts, and the next elections fail. So the terms and the logs of the servers drift apart.
+fn spend_terms(cluster: &Cluster, random: &mut Random) {
+    let _lost = lose_vote_requests(cluster);
+    if let Some(Tenure { leader, .. }) = Tenure::latest(cluster) {
+        if random.random_bool(0.5) {
+            Cuts::around(cluster, &[leader]);
+        }
+        cluster.start_many(leader, 1);
+        cluster.describe_phase(&format!("server {leader} restarts"));
+        cluster.restart(leader);
+    }
+    cluster.sleep_ms(random.random_range(300..3000));
+}
+
+/// The next cuts follow at once, so the new majority may need the servers that were left out before.
+fn leave_any_majority(world: &RaftSubject, random: &mut Random) {
+    let cluster = world.cluster();
+    heal(cluster);
+    let mut order = cluster.everyone();
+    order.shuffle(random);
+    if random.random_bool(0.7) {
+        let leader = cluster.leader_now(&order);
+        order.sort_by_key(|server| Some(*server) == leader);
+    }
+    let (majority, others) = order.split_at(cluster.quorum().size());
+    let cuts = cut_outside_of(cluster, majority, random);
+    if random.random_bool(0.2) {
+        others.iter().for_each(|server| crash(cluster, *server));
+    }
+    // Until the first command, the others may have logs that could win.
+    thread::sleep(millis_up_to(random, 2000));
+    check_majority_commits(cluster, world.patience());
+    if random.random_bool(0.25) {
+        cuts.check_terms_stay(cluster, 3 * SECOND);
+    }
+}
+
+/// All servers follow one leader. It must stay when old messages arrive, and when it loses a minority.
+fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
+    let cluster = world.cluster();
+    let late_replies = random.random_bool(0.5).then(|| interrupt_election(cluster, random));
+    thread::sleep(AFTERMATH);
+    let tenure = Tenure::settle(cluster, world.patience());
+    if let Some(replies) = late_replies {
+        cluster.describe_phase("the held replies arrive");
+        drop(replies);
+    }
+    repeat_old_requests(cluster, random);
+    tenure.check_lasts(cluster, SECOND / 2);
+
+    let mut order = cluster.all_but(tenure.leader);
+    order.shuffle(random);
+    order.insert(0, tenure.leader);
+    let others = order.split_off(cluster.quorum().size());
+    let mut lost = None;
+    if random.random_bool(0.7) || others.is_empty() {
+        cut_outside_of(cluster, &order, random);
+    } else {
+        let who = lab_harness::rules::servers(&others);
+        cluster.describe_phase(&format!("all requests to {who} are lost"));
+        lost = Some(lose_requests(cluster, move |it| {
+            it.called().is_some_and(|to| others.contains(&to))
+        }));
+    }
+    tenure.check_lasts(cluster, 3 * SECOND);
+    drop(lost);
+    heal(cluster);
+    tenure.check_lasts(cluster, SECOND / 2);
+}
+
+/// The followers miss their leader for a moment, and the replies to their vote requests and pre-votes are
+/// held. These arrive when the result is dropped.
+fn interrupt_election(cluster: &Cluster, random: &mut Random) -> Sender<()> {
+    /// A solution may rely on each call to return.
+    const HOLD_MAX: Duration = Duration::from_secs(10);
+    let time = Duration::from_millis(random.random_range(400..1400));
+    let until = now() + time;
+    Cuts::around(cluster, cluster.leader_now(&cluster.everyone()).as_slice());
+    cluster.describe_phase("the next replies to vote requests and pre-votes are held");
+    let hold = cluster.hold(move |it| {
+        now() < until
+            && !it.is_request()
+            && matches!(it.kind(), Some(Kind::PreVote | Kind::RequestVote))
+    });
+    let (keep, released) = bounded(0);
+    thread::spawn(move || {
+        let _ = released.recv_timeout(HOLD_MAX); // It returns when `keep` is dropped.
+        drop(hold);
+    });
+    thread::sleep(time);
+    heal(cluster);
+    keep
+}
+
+/// Cuts any links but those within `majority`.
+fn cut_outside_of(cluster: &Cluster, majority: &[usize], random: &mut Random) -> Cuts {
+    let (odds, is_mutual) = (pick(random, &[0.3, 0.6, 0.8, 1.0]), random.random_bool(0.4));
+    let count = cluster.len();
+    let drawn: Vec<bool> = (0..count * count).map(|_| random.random_bool(odds)).collect();
+    Cuts::make(cluster, |from, to| {
+        let (from, to) = if is_mutual { (from.min(to), from.max(to)) } else { (from, to) };
+        drawn[from * count + to] && !(majority.contains(&from) && majority.contains(&to))
+    })
+}

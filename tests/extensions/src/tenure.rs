@@ -1,0 +1,58 @@
+//! A leader that all servers follow, and the check that it stays.
+
+use std::time::Duration;
+
+use lab_harness::cluster::Cluster;
+use lab_harness::rules::{Act, Breach};
+use labapi::State;
+
+use crate::progress::states;
+
+/// A leader with its term.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Tenure {
+    pub(crate) leader: usize,
+    pub(crate) term: u64,
+}
+
+impl Tenure {
+    /// The server with the highest term that claims to lead.
+    pub(crate) fn latest(cluster: &Cluster) -> Option<Self> {
+        let of = |leader| {
+            let state = cluster.state(leader)?;
+            state.is_leader.then_some(Self { leader, term: state.term })
+        };
+        cluster.all().filter_map(of).max_by_key(|tenure| tenure.term)
+    }
+
+    /// Waits until all running servers have applied a new command of one leader. They must be connected.
+    pub(crate) fn settle(cluster: &Cluster, limit: Duration) -> Self {
+        const TRIES: usize = 5;
+        let running_count = cluster.all().filter(|server| cluster.is_up(*server)).count();
+        for _ in 0..TRIES {
+            let before = Self::latest(cluster);
+            cluster.agree_within(limit, running_count);
+            if let Some(tenure) = before.filter(|it| it.holds(cluster)) {
+                return tenure;
+            }
+        }
+        cluster.not_reached("a leader that keeps its term during one agreement")
+    }
+
+    pub(crate) fn holds(self, cluster: &Cluster) -> bool {
+        cluster.state(self.leader) == Some(State { term: self.term, is_leader: true })
+    }
+
+    /// The leader must lead now, and for this much more `time`. It has reached a majority since it settled.
+    pub(crate) fn check_lasts(self, cluster: &Cluster, time: Duration) {
+        if cluster.wait_until(time, 50, || !self.holds(cluster)) {
+            let Self { leader, term } = self;
+            cluster.fail_by(
+                Act::Nothing(leader),
+                Breach::LEADER_DISTURBED,
+                format!("leader {leader} to keep term {term}: its links to a majority have worked all the time"),
+                states(cluster),
+            );
+        }
+    }
+}
