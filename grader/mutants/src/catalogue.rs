@@ -7,7 +7,7 @@ use std::{fs, io};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::Change;
+use crate::{BaseSolution, Change};
 
 /// All known ways to break a rule, and all correct designs that differ from the reference.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -52,7 +52,10 @@ pub struct Mutant {
     /// Whether the mistake is a panic, which needs no check.
     #[serde(default)]
     pub panics: bool,
-    /// The changes to the reference.
+    /// The solution that it changes.
+    #[serde(default)]
+    pub base: BaseSolution,
+    /// The changes to it.
     #[serde(rename = "change")]
     pub changes: Vec<Change>,
 }
@@ -70,8 +73,11 @@ pub struct Variant {
     /// The tests that may fail it, each with the documented limit that this design exceeds.
     #[serde(default)]
     pub exempt: BTreeMap<String, String>,
-    /// The changes to the reference.
-    #[serde(rename = "change")]
+    /// The solution that it changes.
+    #[serde(default)]
+    pub base: BaseSolution,
+    /// The changes to it.
+    #[serde(default, rename = "change")]
     pub changes: Vec<Change>,
 }
 

@@ -78,7 +78,7 @@ impl Unfinished {
     }
 }
 
-fn add_sources(
+pub(crate) fn add_sources(
     folder: &Path,
     prefix: &str,
     files: &mut BTreeMap<String, String>,

@@ -3,6 +3,7 @@
 //! * `selftest/mutants/*.toml`, one file for each group of rules. For each way to break a rule, it has the
 //!   [`Mutant`]s with this mistake, or the reason why there is none.
 //! * `selftest/variants/*.toml`: correct Rafts that work in another way than the reference.
+//! * `selftest/extended/`: the [`BaseSolution`] for the mutants and variants of lab 5.
 //! * `selftest/deadlines/`: correct solutions that are [`Unfinished`].
 //! * `selftest/witnesses.toml`: a [`Witness`] for each hazard.
 //! * `selftest/harmless.toml`: those of the [`Generated`] mutants that may pass all tests.
@@ -13,6 +14,7 @@
 //! This crate does not build or run mutants (`grader` does), and it only knows the names of the
 //! battery's tests.
 
+mod base;
 mod catalogue;
 mod change;
 mod deadlines;
@@ -21,6 +23,7 @@ mod guide;
 mod probes;
 mod witnesses;
 
+pub use base::{BaseSolution, EXTENDED_FOLDER};
 pub use catalogue::{Break, Catalogue, CatalogueError, Mutant, Variant, rule_of};
 pub use change::{Change, apply, without_assertions};
 pub use deadlines::Unfinished;

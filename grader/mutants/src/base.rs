@@ -1,0 +1,45 @@
+//! The solution that a mutant or a variant changes.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use serde::Deserialize;
+
+use crate::Change;
+use crate::catalogue::{CatalogueError, unreadable};
+use crate::change::apply_after;
+use crate::deadlines::add_sources;
+
+/// The folder whose `raft/src` extends the reference for lab 5. A hand-out does not have it.
+pub const EXTENDED_FOLDER: &str = "selftest/extended";
+
+/// The value of the key `base`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum BaseSolution {
+    /// The reference of labs 1 to 4.
+    #[default]
+    Plain,
+    /// The same with the files in [`EXTENDED_FOLDER`].
+    Extended,
+}
+
+impl BaseSolution {
+    /// Makes `changes` in this solution. Returns each file that differs from the workspace at `root`.
+    ///
+    /// # Errors
+    /// If a file cannot be read, or if a change does not match.
+    pub fn with(
+        self,
+        changes: &[Change],
+        root: &Path,
+    ) -> Result<BTreeMap<String, String>, CatalogueError> {
+        let mut files = BTreeMap::new();
+        if self == Self::Extended {
+            let folder = root.join(EXTENDED_FOLDER).join("raft");
+            add_sources(&folder, "raft/", &mut files)
+                .map_err(|error| unreadable(&folder, &error))?;
+        }
+        apply_after(files, changes, root)
+    }
+}
