@@ -1,6 +1,7 @@
 //! Cargo's arguments for a battery.
 
 use super::base::Base;
+use crate::lab::optional::Features;
 use crate::lab::student_crates;
 use crate::students::intake::Sources;
 
@@ -24,10 +25,10 @@ const AS_GRADED: [&str; 5] = [
     "debug=\"line-tables-only\"",
 ];
 
-fn battery(command: &str, base: Base) -> Vec<String> {
+fn battery(command: &str, base: Base, features: Features) -> Vec<String> {
     let target = ["--package=lab-tests", "--test=battery", "--message-format=json"];
     let words = [command, "--locked", "--profile", base.profile()].into_iter().chain(target);
-    words.map(str::to_owned).collect()
+    words.chain(features.iter().copied()).map(str::to_owned).collect()
 }
 
 fn setting(base: Base, krate: &str, setting: &str) -> String {
@@ -35,8 +36,11 @@ fn setting(base: Base, krate: &str, setting: &str) -> String {
 }
 
 /// For the optimised framework. Its own battery only lists the tests, so `crates` are not optimised.
-pub(super) fn of_framework<'a>(crates: impl Iterator<Item = &'a str>) -> Vec<String> {
-    let mut args = battery("build", Base::Optimised);
+pub(super) fn of_framework<'a>(
+    crates: impl Iterator<Item = &'a str>,
+    features: Features,
+) -> Vec<String> {
+    let mut args = battery("build", Base::Optimised, features);
     args.extend(crates.map(|krate| setting(Base::Optimised, krate, "opt-level=0")));
     args
 }
@@ -45,11 +49,12 @@ pub(super) fn of_framework<'a>(crates: impl Iterator<Item = &'a str>) -> Vec<Str
 pub(super) fn of_submission(
     sources: &Sources,
     base: Base,
+    features: Features,
     optimisation: Optimisation,
     host: &str,
 ) -> Vec<String> {
     let level = format!("opt-level={}", optimisation as u8);
-    let mut args = battery("rustc", base);
+    let mut args = battery("rustc", base, features);
     for krate in student_crates::names().filter(|krate| sources.has_crate(krate)) {
         args.push(setting(base, krate, &level));
         if base == Base::WorkingTree {
@@ -66,11 +71,16 @@ pub(super) fn of_submission(
 }
 
 /// For the battery of a mutant, whose build reuses what is unchanged since the last one.
-pub(super) fn of_mutant(sources: &Sources, optimisation: Optimisation, host: &str) -> Vec<String> {
+pub(super) fn of_mutant(
+    sources: &Sources,
+    features: Features,
+    optimisation: Optimisation,
+    host: &str,
+) -> Vec<String> {
     let level = format!("opt-level={}", optimisation as u8);
     // A change compiles its whole codegen unit again, so the units are small.
     let settings = [level.as_str(), "incremental=true", "codegen-units=256"];
-    let mut args = battery("rustc", Base::Optimised);
+    let mut args = battery("rustc", Base::Optimised, features);
     for krate in student_crates::names().filter(|krate| sources.has_crate(krate)) {
         args.extend(settings.map(|it| setting(Base::Optimised, krate, it)));
     }

@@ -6,6 +6,7 @@ mod bans;
 pub(crate) mod base;
 pub(crate) mod binding;
 pub(crate) mod compile;
+pub(crate) mod extended;
 mod foreign;
 mod hidden;
 pub(crate) mod log_crate;
@@ -24,6 +25,8 @@ pub(crate) mod workspace;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use lab_mutants::EXTENDED_FOLDER;
+
 use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::lab::student_crates;
@@ -41,13 +44,21 @@ pub(crate) fn open(
     workspace: &Path,
     named: Option<&Path>,
     grading: &Grading,
+    tests: &[String],
     is_optimised: bool,
 ) -> Result<PathBuf, GradeError> {
+    let is_extended = named.is_none() && extended::is_needed(workspace, tests);
+    if is_extended {
+        remark!(
+            "note    this tests the extended reference: `raft/` with the files of `{EXTENDED_FOLDER}/raft/`"
+        );
+    }
     let path = match (named, &grading.hidden) {
         (Some(path), _) => path.to_owned(),
-        (None, Some(hidden)) => with_hidden_tests(workspace, hidden, grading)?,
+        (None, Some(hidden)) => with_hidden_tests(workspace, hidden, grading, tests)?,
+        (None, None) if is_extended => extended::build(workspace, grading, tests, is_optimised)?,
         (None, None) => {
-            let path = compile::build(workspace, is_optimised, None)?;
+            let path = compile::build(workspace, grading.features(), is_optimised, None)?;
             warn(&lab_bans::warnings(workspace));
             path
         }
@@ -66,13 +77,14 @@ fn with_hidden_tests(
     workspace: &Path,
     hidden: &Path,
     grading: &Grading,
+    tests: &[String],
 ) -> Result<PathBuf, GradeError> {
-    let mut framework = Framework::prepare(workspace, grading.file.build, Base::Optimised)?;
+    let mut framework = Framework::prepare(workspace, grading, Base::Optimised)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let home = grading_folder(&framework.root).join("hidden");
     remove_folder(&home)?; // a binary that another command runs cannot be overwritten
     let task = BuildTask { home: &home, runner: &runner, optimisation: Optimisation::Full };
-    framework.add_hidden_tests(hidden, &framework.reference()?, task)?;
+    framework.add_hidden_tests(hidden, &extended::sources_for(workspace, tests)?, task)?;
     Ok(framework.battery)
 }
 
@@ -85,7 +97,7 @@ pub(crate) fn for_submissions(
     base: Base,
     runner: &Runner,
 ) -> Result<Framework, GradeError> {
-    let mut framework = Framework::prepare(workspace, grading.file.build, base)?;
+    let mut framework = Framework::prepare(workspace, grading, base)?;
     framework.needed.retain(|krate| tests.iter().any(|test| grading.can_run(test, krate)));
     warn(&lab_bans::manifest_warnings(workspace));
     framework.check_reach(runner)?;

@@ -46,10 +46,10 @@ impl<'a> ReusedCopies<'a> {
         sources: &Sources,
         runner: &Runner,
     ) -> Result<DetachedBattery, NotBuilt> {
-        let Framework { toolchain, copies, .. } = self.framework;
+        let Framework { toolchain, copies, features, .. } = self.framework;
         let reused = self.copy_with(sources)?;
         let folder = reused.folder.path();
-        let args = arguments::of_mutant(sources, self.optimisation, &toolchain.host);
+        let args = arguments::of_mutant(sources, features, self.optimisation, &toolchain.host);
         let mut job = toolchain.job(folder, &target_of(folder), args, self.framework.limits())?;
         job.env.retain(|(name, _)| name != "CARGO_INCREMENTAL"); // it would overrule the arguments
         let built = self.framework.compile(&job, runner)?.path;

@@ -72,9 +72,7 @@ impl Framework {
                 self.battery = battery;
                 return Ok(());
             }
-            Err(NotBuilt::DoesNotCompile(why)) => why.full,
-            Err(NotBuilt::Refused(why) | NotBuilt::ByMachine(why)) => why,
-            Err(NotBuilt::Interrupted) => "interrupted".to_owned(),
+            Err(why) => why.into_text(),
         };
         let why = why.replace("tests/tests/hidden", &folder.to_string_lossy());
         Err(hidden::wrong(folder, why, "mend them"))
@@ -128,7 +126,11 @@ impl Framework {
     }
 
     /// Builds `sources`, checks the compiled code, and returns the path of the binary.
-    fn build_whole(&self, sources: &Sources, task: BuildTask<'_>) -> Result<PathBuf, NotBuilt> {
+    pub(super) fn build_whole(
+        &self,
+        sources: &Sources,
+        task: BuildTask<'_>,
+    ) -> Result<PathBuf, NotBuilt> {
         match self.build_fairly(sources, task) {
             // The optimiser removes statics and calls that have no effect, and those are allowed.
             Err(NotBuilt::Refused(_)) if task.optimisation != Optimisation::Full => {

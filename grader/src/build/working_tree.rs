@@ -7,6 +7,7 @@ use super::shared::SharedBuild;
 use super::toolchain::Toolchain;
 use super::{compile, manifests};
 use crate::error::GradeError;
+use crate::lab::optional::Features;
 use crate::support::files::remove_folder;
 
 /// Brings the build of the working tree up to date, and returns its battery and its framework. `None` if
@@ -14,11 +15,12 @@ use crate::support::files::remove_folder;
 pub(super) fn build(
     workspace: &Path,
     toolchain: &Toolchain,
+    features: Features,
 ) -> Result<Option<(PathBuf, SharedBuild)>, GradeError> {
     if toolchain.settings.change_builds || manifests::has_changes(workspace) {
         return Ok(None);
     }
-    let (battery, built) = compile::build_and_report(workspace, false, None)?;
+    let (battery, built) = compile::build_and_report(workspace, features, false, None)?;
     let shared = SharedBuild::of_working_tree(&battery, &built.of_framework);
     Ok(shared.map(|shared| (battery, shared)))
 }
@@ -27,7 +29,7 @@ pub(super) fn build(
 /// of `workspace` then compiles only the students' crates.
 pub(crate) fn share_with_hand_out(workspace: &Path, target: &Path) -> Result<(), GradeError> {
     if has_battery(workspace)
-        && let Some((_, shared)) = build(workspace, &Toolchain::find(workspace)?)?
+        && let Some((_, shared)) = build(workspace, &Toolchain::find(workspace)?, &[])?
     {
         remove_folder(target)?;
         shared.copy_to(target).map_err(GradeError::not_written(target))?;

@@ -23,7 +23,8 @@ use super::toolchain::Toolchain;
 use super::{bans, compile, working_tree};
 use crate::build::compile::{CargoReport, Diagnosis, Library};
 use crate::error::{GradeError, Indented};
-use crate::lab::points::{self, BuildLimits};
+use crate::lab::optional::{self, Features};
+use crate::lab::points::{self, Grading};
 use crate::lab::{own_scenarios, student_crates};
 use crate::run::runner::Runner;
 use crate::run::supervise::{EndedRun, Limit, RunEnd};
@@ -41,6 +42,7 @@ pub(crate) struct Framework {
     pub(super) needed: BTreeSet<&'static str>,
     /// On a slow machine, they grow.
     pub(super) limits: Mutex<Limits>,
+    pub(super) features: Features,
     pieces: BTreeSet<PathBuf>,
     pub(super) toolchain: Toolchain,
     shared: SharedBuild,
@@ -77,6 +79,16 @@ pub(crate) enum NotBuilt {
     Interrupted,
 }
 
+impl NotBuilt {
+    pub(super) fn into_text(self) -> String {
+        match self {
+            NotBuilt::DoesNotCompile(why) => why.full,
+            NotBuilt::Refused(why) | NotBuilt::ByMachine(why) => why,
+            NotBuilt::Interrupted => "interrupted".to_owned(),
+        }
+    }
+}
+
 impl From<io::Error> for NotBuilt {
     fn from(error: io::Error) -> Self {
         NotBuilt::ByMachine(error.to_string())
@@ -99,18 +111,19 @@ pub(crate) fn sources_in(workspace: &Path) -> io::Result<Sources> {
 }
 
 impl Framework {
-    /// Finds the toolchain, and builds the shared parts, on `base` if that is possible. The limits are
-    /// those of each later build.
+    /// Finds the toolchain, and builds the shared parts, on `base` if that is possible. `grading` has the
+    /// tests and the limits of each later build.
     pub(crate) fn prepare(
         workspace: &Path,
-        limits: BuildLimits,
+        grading: &Grading,
         base: Base,
     ) -> Result<Self, GradeError> {
         let root = fs::canonicalize(workspace).map_err(no_files)?;
+        let features = grading.features();
         let mut toolchain = Toolchain::find(&root)?;
         let pieces = pieces(&root).map_err(no_files)?;
         let of_working_tree = match base {
-            Base::WorkingTree => working_tree::build(&root, &toolchain)?,
+            Base::WorkingTree => working_tree::build(&root, &toolchain, features)?,
             Base::Optimised => None,
         };
         let (battery, shared) = match of_working_tree {
@@ -118,14 +131,15 @@ impl Framework {
                 toolchain.base = Base::WorkingTree;
                 built
             }
-            None => build_optimised(&root, &toolchain)?,
+            None => build_optimised(&root, &toolchain, features)?,
         };
         fs::create_dir_all(grading_folder(&root)).map_err(no_files)?;
         Ok(Framework {
             needed: student_crates::names().collect(),
             hidden: None,
             originals: None,
-            limits: Mutex::new(limits.limits()),
+            limits: Mutex::new(grading.file.build.limits()),
+            features,
             pieces,
             toolchain,
             shared,
@@ -156,6 +170,7 @@ impl Framework {
         // Without `--locked`: cargo also takes the student's crates out of `Cargo.lock`.
         let mut cargo = self.toolchain.command(&folder, &optimised_target(&self.root));
         cargo.args(["build", "--package=lab-tests", "--lib", "--profile", self.base().profile()]);
+        cargo.args(self.features);
         compile::run_quietly(cargo, "the framework with the lab's own manifests")?;
         self.originals = Some(folder);
         Ok(())
@@ -194,6 +209,7 @@ impl Framework {
             });
             files.retain(|file| *file != self.root.join(own_scenarios::FILE));
             // No run depends on the points, so a change of the points needs no new runs.
+            files.retain(|file| !file.starts_with(self.root.join(optional::POINTS_FOLDER)));
             for file in files.into_iter().filter(|file| *file != self.root.join(points::FILE)) {
                 let name = file.strip_prefix(&self.root).unwrap_or(&file);
                 all.push((name.to_string_lossy().into_owned(), fs::read(&file)?));
@@ -240,8 +256,13 @@ impl Framework {
         optimisation: Optimisation,
         limits: Limits,
     ) -> Result<Battery, NotBuilt> {
-        let args =
-            arguments::of_submission(sources, self.base(), optimisation, &self.toolchain.host);
+        let args = arguments::of_submission(
+            sources,
+            self.base(),
+            self.features,
+            optimisation,
+            &self.toolchain.host,
+        );
         self.compile(&self.toolchain.job(folder, &target_of(folder), args, limits)?, runner)
     }
 
@@ -272,12 +293,13 @@ impl Framework {
 fn build_optimised(
     root: &Path,
     toolchain: &Toolchain,
+    features: Features,
 ) -> Result<(PathBuf, SharedBuild), GradeError> {
     let target = optimised_target(root);
     let what = if target.exists() { "the framework" } else { "the framework, once: some minutes" };
     let crates = student_crates::names().filter(|krate| root.join(krate).is_dir());
     let mut cargo = toolchain.command(root, &target);
-    cargo.args(arguments::of_framework(crates));
+    cargo.args(arguments::of_framework(crates, features));
     let (battery, built) = compile::run(cargo, what)?;
     Ok((battery, SharedBuild::new(target, &built.with_student_code)))
 }

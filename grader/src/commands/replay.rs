@@ -10,7 +10,7 @@ use crate::build;
 use crate::build::arguments::Optimisation;
 use crate::build::base::Base;
 use crate::build::submission::BuildTask;
-use crate::build::workspace::{NotBuilt, sources_in};
+use crate::build::workspace::NotBuilt;
 use crate::commands::cli::ReplayArgs;
 use crate::error::{GradeError, Indented};
 use crate::exit_code;
@@ -86,6 +86,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let submission = args.submission();
     let results = submission.filter(|path| path.join(results::FILE).exists());
     let run = choose_run(args, &grading, results)?;
+    let tests = std::slice::from_ref(&run.test);
     args.edition.note();
     let of_flag = Expected { hash: args.expect.map(hash_text), verdict: None };
     let expected = match (&args.results, results) {
@@ -106,7 +107,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
             (runner, battery, Some(sources))
         }
         None => {
-            let battery = args.battery.open(&grading, false)?;
+            let battery = args.battery.open(&grading, tests, false)?;
             (Runner::at_home(grading.file.limits)?, battery, None)
         }
     };
@@ -114,9 +115,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let Some(mut finished) = repeat(&mut runner, &battery, &run, &expected) else {
         return Ok(exit_code::INTERRUPTED);
     };
-    let of_working_tree = || sources_in(&args.battery.place.workspace).ok();
-    let quoted =
-        sources.clone().or_else(|| args.battery.battery.is_none().then(of_working_tree)?);
+    let quoted = sources.clone().or_else(|| args.battery.sources(tests));
     let read = |file: &str| quoted.as_ref()?.files.get(file).cloned();
     finished.report.quote(read);
     let (mut description, code) = describe(&finished.report, &expected, &head.version());

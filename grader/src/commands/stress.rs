@@ -32,13 +32,13 @@ const LONG_DURATION: Duration = Duration::from_secs(600);
 /// Runs the tests that the flags name, and prints a table of all results.
 pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     args.edition.note();
-    let grading = args.battery.grading()?;
+    let grading = args.battery.grading(&args.selection)?;
     let tests = args.battery.select(&args.selection, &grading)?;
     let (shard, source) = shard::find(args.shard, args.shards, |name| std::env::var(name).ok())?;
     let has_other_end = args.until_fail || args.max_failures.is_some() || args.duration.is_some();
     let seed_count = args.runs.map(u64::from).or((!has_other_end).then_some(SEEDS));
     let run_count = seed_count.map(|count| count.saturating_mul(tests.len() as u64));
-    let (battery, head) = open_battery(args, &grading, run_count)?;
+    let (battery, head) = open_battery(args, &grading, &tests, run_count)?;
     let mut runner = Runner::at_home(grading.file.limits)?;
     runner.trials_max = args.trials;
     runner.measures_coverage = true;
@@ -116,6 +116,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
 fn open_battery(
     args: &StressArgs,
     grading: &Grading,
+    tests: &[String],
     run_count: Option<u64>,
 ) -> Result<(PathBuf, Head), GradeError> {
     let earlier = match &args.out {
@@ -131,7 +132,7 @@ fn open_battery(
     if is_optimised && is_built_here {
         remark!("note    this run gets an optimised build; with `--profile dev` it starts at once");
     }
-    let battery = args.battery.open(grading, is_optimised)?;
+    let battery = args.battery.open(grading, tests, is_optimised)?;
     let mut head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
     head.is_optimised = is_built_here.then_some(is_optimised);
     head.trials_max = args.trials.map(u32::from);

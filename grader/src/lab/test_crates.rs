@@ -27,6 +27,9 @@ macro_rules! tests {
 #[path = "../../../tests/src/battery.rs"]
 mod table;
 
+#[path = "../../../tests/extensions/src/battery.rs"]
+mod optional_table;
+
 impl Block {
     /// Whether its tests start servers of the crate `name`, or of one that needs it.
     fn runs(&self, name: &str) -> bool {
@@ -34,9 +37,16 @@ impl Block {
     }
 }
 
-/// The block of `test`. If the table lacks the test, all blocks of its part.
+/// The tests of lab 5.
+pub(super) fn optional_tests() -> impl Iterator<Item = &'static str> {
+    optional_table::BLOCKS.iter().flat_map(|block| block.tests).copied()
+}
+
+/// The block of `test`. If the tables lack the test, all blocks of its part in the main one: an instructor's
+/// own part may have the name of an optional one.
 fn blocks_of(test: &str) -> Vec<&'static Block> {
-    if let Some(own) = table::BLOCKS.iter().find(|block| block.tests.contains(&test)) {
+    let mut all = table::BLOCKS.iter().chain(optional_table::BLOCKS);
+    if let Some(own) = all.find(|block| block.tests.contains(&test)) {
         return vec![own];
     }
     table::BLOCKS.iter().filter(|block| part_of(block.tests[0]) == part_of(test)).collect()
@@ -77,6 +87,7 @@ mod tests {
             ("3R::faults", &["raft", "kvraft"]),
             ("4X::admin_pauses", &["raft", "shardctrler"]),
             ("4R::wide_controller", &["raft", "shardctrler"]),
+            ("5A::chain", &["raft"]),
             ("4B::join_leave", &["raft", "shardkv"]),
             ("4R::whole_system", &["raft", "shardctrler", "shardkv"]),
         ] {
@@ -89,6 +100,7 @@ mod tests {
     fn an_unknown_test_loses_no_crate_that_it_may_run() {
         assert_eq!(crates("4X::unknown", needs), ["raft"]);
         assert_eq!(crates("4X::unknown", can_run), ["raft", "shardctrler", "shardkv"]);
+        assert_eq!(crates("5A::hidden", can_run), Vec::from_iter(student_crates::names()));
         assert_eq!(crates("2H::hidden", needs), ["raft"]);
         assert_eq!(crates("2H::hidden", can_run), Vec::from_iter(student_crates::names()));
     }

@@ -1,6 +1,9 @@
 //! Finds the tests that the words on a command line name.
 
+use std::path::Path;
+
 use crate::error::{GradeError, Indented};
+use crate::lab::optional;
 use crate::lab::points::{Grading, part_of};
 
 /// The tests that the words select: parts, full names, or names without their part.
@@ -15,10 +18,6 @@ pub(crate) fn select_among(
     further: Vec<String>,
 ) -> Result<Vec<String>, GradeError> {
     let all: Vec<String> = grading.test_names().chain(further).collect();
-    let means = |word: &String, name: &String| {
-        let bare = name.split_once("::").map(|(_, bare)| bare);
-        part_of(name) == word || name == word || bare == Some(word)
-    };
     for word in words {
         let is_part = grading.parts().any(|(part, _)| part == word);
         if !is_part && !all.iter().any(|name| means(word, name)) {
@@ -38,6 +37,24 @@ pub(crate) fn select_among(
         why,
         instead: "./grade.sh        without a part, to grade all parts",
     })
+}
+
+/// Adds the optional parts that the words name. A word that already means a test adds nothing.
+pub(crate) fn with_named_parts(
+    grading: Grading,
+    workspace: &Path,
+    words: &[String],
+) -> Result<Grading, GradeError> {
+    let is_new = |word: &&String| !grading.test_names().any(|name| means(word, &name));
+    // A misspelt test still names its part, whose tests the error then lists.
+    let parts =
+        optional::parts(|test| words.iter().filter(is_new).any(|word| means(part_of(word), test)));
+    grading.with_optional(workspace, &parts)
+}
+
+fn means(word: &str, test: &str) -> bool {
+    let bare = test.split_once("::").map(|(_, bare)| bare);
+    part_of(test) == word || test == word || bare == Some(word)
 }
 
 fn known(grading: &Grading, word: &str) -> Indented {

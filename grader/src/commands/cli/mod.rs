@@ -11,13 +11,14 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
 
-use crate::build;
+use crate::build::{self, extended};
 use crate::error::GradeError;
 use crate::lab::installed;
 use crate::lab::own_scenarios;
 use crate::lab::points::Grading;
 use crate::lab::version;
 use crate::run::selection;
+use crate::students::intake::Sources;
 use crate::support::print::remark;
 
 pub(crate) use grade::GradeArgs;
@@ -134,7 +135,7 @@ pub(crate) struct HandoutArgs {
     #[arg(value_name = "DIR", required_unless_present = "check")]
     pub(crate) folder: Option<PathBuf>,
 
-    /// The parts that `cargo test` and `./grade.sh` run in it [default: all]
+    /// The parts that `cargo test` and `./grade.sh` run in it [default: all of labs 1 to 4]
     #[arg(value_name = "PART")]
     pub(crate) parts: Vec<String>,
 
@@ -185,22 +186,32 @@ impl BatteryArgs {
         self.place.find_framework()
     }
 
-    /// The points file in the flags, or the project's own.
-    pub(crate) fn grading(&self) -> Result<Grading, GradeError> {
+    /// The points file in the flags, or the project's own, with the optional parts that `words` name.
+    pub(crate) fn grading(&self, words: &[String]) -> Result<Grading, GradeError> {
         let grading = match &self.grading {
             Some(file) => Grading::read(file, file)?,
             None => Grading::of_project(&self.place.workspace)?,
         };
-        grading.with_hidden(self.hidden.as_deref())
+        let grading = grading.with_hidden(self.hidden.as_deref())?;
+        selection::with_named_parts(grading, &self.place.workspace, words)
     }
 
     /// The battery in the flags, or else that of the working tree.
     pub(crate) fn open(
         &self,
         grading: &Grading,
+        tests: &[String],
         is_optimised: bool,
     ) -> Result<PathBuf, GradeError> {
-        build::open(&self.place.workspace, self.battery.as_deref(), grading, is_optimised)
+        build::open(&self.place.workspace, self.battery.as_deref(), grading, tests, is_optimised)
+    }
+
+    /// The sources of the battery that [`BatteryArgs::open`] builds for `tests`.
+    pub(crate) fn sources(&self, tests: &[String]) -> Option<Sources> {
+        match self.battery {
+            Some(_) => None,
+            None => extended::sources_for(&self.place.workspace, tests).ok(),
+        }
     }
 
     /// The tests that the words select, among those with points and the user's own scenarios.
@@ -212,7 +223,7 @@ impl BatteryArgs {
         if !words.iter().any(|word| own_scenarios::may_be_named_by(word, &self.place.workspace)) {
             return selection::select(words, grading);
         }
-        let mut own = build::tests(&self.open(grading, false)?)?;
+        let mut own = build::tests(&self.open(grading, &[], false)?)?;
         own.retain(|name| own_scenarios::has(name));
         selection::select_among(words, grading, own)
     }

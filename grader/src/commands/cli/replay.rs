@@ -104,7 +104,7 @@ impl ReplayArgs {
 
     /// The points and the hidden tests. A student's results have those that their folder remembers.
     pub(crate) fn grading(&self) -> Result<Grading, GradeError> {
-        let Some(results) = self.submission() else { return self.battery.grading() };
+        let Some(results) = self.submission() else { return self.battery.grading(&self.tests()) };
         let (folder, name) = (results.join(".."), results.file_name().unwrap_or_default());
         if !results.join(FILE).exists()
             && results.join("report.md").exists()
@@ -118,10 +118,12 @@ impl ReplayArgs {
             return Err(GradeError::usage(why, &format!("./grade.sh replay {}", own.display())));
         }
         if !results.join(FILE).exists() {
-            return self.battery.grading();
+            return self.battery.grading(&self.tests());
         }
         let settings = Settings::read(&folder.join(SETTINGS))?;
-        Ok(recall::grading(&self.battery, settings.as_ref(), &mut Vec::new())?.0)
+        let mut words = self.tests();
+        words.extend(settings.iter().flat_map(|it| it.parts.clone()));
+        Ok(recall::grading(&self.battery, settings.as_ref(), &words, &mut Vec::new())?.0)
     }
 
     /// The flag, or else the one that the folder of these results remembers.

@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 use lab_record::Clock;
 
-use crate::build::workspace::sources_in;
+use crate::build::extended;
 use crate::commands::cli::{GradeArgs, Profile};
 use crate::commands::grade::course::{Course, Request, Work};
 use crate::commands::merge::deadlines::Term;
@@ -56,17 +56,19 @@ pub(crate) fn grade(args: &GradeArgs) -> Result<u8, GradeError> {
 }
 
 fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
-    let grading = args.battery.grading()?;
+    let grading = args.battery.grading(&args.selection)?;
     let tests = select(&args.selection, &grading)?;
     let clocks = args.clock.unwrap_or(ClockChoice::Both);
     let plan = args.plan(grading, tests, Seeds::Counted(args.seed), clocks, args.runs);
     let (sandbox, _) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
-    let battery = args.battery.open(&plan.grading, args.profile == Some(Profile::Release))?;
+    let battery =
+        args.battery.open(&plan.grading, &plan.tests, args.profile == Some(Profile::Release))?;
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
-    let mut submission = Submission::new("working tree", Some(battery), &plan, sandbox);
-    if args.battery.battery.is_none() {
-        submission.sources = sources_in(&args.battery.place.workspace).ok().map(Arc::new);
-    }
+    let is_extended = args.battery.battery.is_none()
+        && extended::is_needed(&args.battery.place.workspace, &plan.tests);
+    let name = if is_extended { "extended reference" } else { "working tree" };
+    let mut submission = Submission::new(name, Some(battery), &plan, sandbox);
+    submission.sources = args.battery.sources(&plan.tests).map(Arc::new);
     submission.pictures = Some(args.battery.place.workspace.join("target/failures"));
     submission.keep_in(results::latest(&args.battery.place.workspace, "grade/working tree"));
     let mut submissions = [submission];

@@ -13,7 +13,7 @@ use crate::results::Report;
 use crate::results::ledger::{Flags, PointsFile, Secret, Settings};
 use crate::run::plan::{ClockChoice, Plan};
 use crate::run::seeds::Seeds;
-use crate::run::selection::select;
+use crate::run::selection::{select, with_named_parts};
 use crate::sandbox::Required;
 use crate::students::lms::Lms;
 use crate::support::digest::digest;
@@ -41,13 +41,13 @@ impl Folder<'_> {
     ) -> Result<(Plan, Settings), GradeError> {
         let old = self.settings;
         let mut recalled = Vec::new();
-        let (grading, points, hidden) = grading(&args.battery, old, &mut recalled)?;
         let earlier_words = old.map(|old| old.selection.clone()).or_else(|| self.parts_of_lines());
         let mut selection = words.to_vec();
         if let (Some(earlier), []) = (&earlier_words, words) {
             selection.clone_from(earlier);
-            recalled.splice(..0, earlier.iter().cloned());
+            recalled.clone_from(earlier);
         }
+        let (grading, points, hidden) = grading(&args.battery, old, &selection, &mut recalled)?;
         if old.is_none() {
             self.check_old_release(args, &grading)?;
         }
@@ -216,10 +216,11 @@ pub(super) fn flags(args: &GradeArgs, old: Option<&Settings>) -> Flags {
 }
 
 /// The points and the hidden tests in the flags, or else those in `old`. Also returns what to remember
-/// of both. `recalled` gets the flags that were left out.
+/// of both. `recalled` gets the flags that were left out. `words` may name optional parts.
 pub(crate) fn grading(
     args: &BatteryArgs,
     old: Option<&Settings>,
+    words: &[String],
     recalled: &mut Vec<String>,
 ) -> Result<(Grading, PointsFile, Option<String>), GradeError> {
     let of_lab = args.place.workspace.join(points::FILE);
@@ -256,6 +257,7 @@ pub(crate) fn grading(
     let text = main.text.clone();
     let grading =
         main.with_hidden(args.hidden.clone().or(hidden.clone().map(PathBuf::from)).as_deref())?;
+    let grading = with_named_parts(grading, &args.place.workspace, words)?;
     let hash = digest([("points", grading.text.as_bytes())]);
     let late_policy = grading.late_policy().map(<[u32]>::to_vec);
     Ok((grading, PointsFile { path, text, hash, late_policy }, hidden))

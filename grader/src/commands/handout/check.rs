@@ -4,10 +4,12 @@
 
 use std::path::Path;
 
+use super::deadlines;
 use super::runs::{Runs, report_wrong_runs, run_tests};
-use super::{deadlines, files};
+use crate::build::extended;
 use crate::error::GradeError;
 use crate::exit_code;
+use crate::lab::points::Grading;
 use crate::run::plan::ClockChoice;
 use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
@@ -28,7 +30,9 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, 
 
     if !interrupt::interrupted() {
         say!("check   with the reference in its place, every test passes");
-        files::replace_sources(project, folder)?;
+        let tests = Vec::from_iter(Grading::of_project(folder)?.test_names());
+        let reference = extended::sources_for(project, &tests)?;
+        reference.write(folder).map_err(GradeError::not_written(folder))?;
         let written = run_tests("reference", folder, target, Runs::all(ClockChoice::Virtual))?;
         mistakes += report_wrong_runs(&written, |result| result.verdict != Verdict::Pass);
     }

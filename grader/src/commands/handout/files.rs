@@ -8,13 +8,13 @@ use std::path::Path;
 use lab_bans::ROOT_ORIGINAL;
 use lab_record::LETTERS;
 
-use super::stage;
+use super::stage::{self, Stage};
 use crate::build::manifests;
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
-use crate::lab::{STAGE_FILE, student_crates};
-use crate::support::files::copy;
+use crate::lab::{STAGE_FILE, optional, student_crates};
+use crate::support::files::{copy, files_below};
 
 pub(super) const SKELETONS: &str = "handout";
 
@@ -63,6 +63,7 @@ const FRAMEWORK: &[&str] = &[
     "serve/tests/fixtures",
     "tests/Cargo.toml",
     "tests/crates",
+    "tests/extensions",
     "tests/grading.toml",
     "tests/my_scenarios.rs",
     "grader/mutants/Cargo.toml",
@@ -102,21 +103,17 @@ pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError
     Ok(())
 }
 
-/// Writes the hand-out of `project` to `folder`, which must be empty. Without `parts`, it has all of
-/// them. Returns the number of files.
-pub(super) fn write(
-    project: &Path,
-    folder: &Path,
-    parts: &BTreeSet<String>,
-) -> Result<usize, GradeError> {
+/// Writes the hand-out of `project` to `folder`, which must be empty. Returns the number of files.
+pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usize, GradeError> {
     if !is_project(project) {
         let why = format!("`{}` is not in this project", project.join(SKELETONS).display());
         let instead = "the same command in the project itself; a hand-out has no hand-outs";
         return Err(GradeError::usage(why, instead));
     }
     let public = stage::public_parts(project)?;
-    if let Some(unknown) = parts.difference(&public).next() {
-        let public = Vec::from_iter(public.iter().cloned()).join(", ");
+    let offered = &public | &optional::parts(|_| true);
+    if let Some(unknown) = stage.parts.difference(&offered).next() {
+        let public = Vec::from_iter(offered.iter().cloned()).join(", ");
         let why = format!("there is no public part `{unknown}`\n  there are the parts {public}");
         return Err(GradeError::usage(why, "./grade.sh handout --help"));
     }
@@ -129,10 +126,10 @@ pub(super) fn write(
         let instead = "the same command with another DIR, or with --update if it is a hand-out";
         return Err(GradeError::usage(why, instead));
     }
-    let mut file_count = replace_sources(&project.join(SKELETONS), folder)?;
+    replace_sources(&project.join(SKELETONS), folder)?;
     for path in &copied() {
         let to = folder.join(path.trim_start_matches("handout/"));
-        file_count += copy(&project.join(path), &to).map_err(GradeError::not_written(to))?;
+        copy(&project.join(path), &to).map_err(GradeError::not_written(to))?;
     }
     // Only the members of the workspace differ from the project's.
     let write_manifest = || {
@@ -142,16 +139,15 @@ pub(super) fn write(
         fs::write(folder.join("Cargo.toml"), head + shared)?;
         copy(&folder.join("Cargo.toml"), &folder.join(ROOT_ORIGINAL))
     };
-    file_count += write_manifest().map_err(GradeError::not_written(folder.join("Cargo.toml")))?;
-    if parts.is_empty() {
-        stage::limit_points(folder, &public)?;
-    } else {
-        stage::limit_points(folder, parts)?;
+    write_manifest().map_err(GradeError::not_written(folder.join("Cargo.toml")))?;
+    stage::write_points(folder, stage, &public)?;
+    stage::limit_optional_parts(folder, stage)?;
+    if !stage.is_whole {
         stage::limit_crates(folder)?;
-        stage::write_parts(folder, parts)?;
+        stage::write_parts(folder, &stage.parts)?;
     }
     stage::limit_tests(folder)?;
-    Ok(file_count + 1)
+    Ok(files_below(folder).map_err(GradeError::not_written(folder))?.len())
 }
 
 /// Students must get the manifests that their submissions are built with.
@@ -176,9 +172,9 @@ fn check_hidden_tests(project: &Path) -> Result<(), GradeError> {
     Ok(())
 }
 
-/// Gives the students' crates in `folder` the sources of those in `from`, and returns the number of
-/// files. It writes new files: with the times of the originals, cargo would keep its last build.
-pub(super) fn replace_sources(from: &Path, folder: &Path) -> Result<usize, GradeError> {
-    let written = sources_in(from).and_then(|it| it.write(folder).map(|()| it.files.len()));
+/// Gives the students' crates in `folder` the sources of those in `from`. It writes new files:
+/// with the times of the originals, cargo would keep its last build.
+fn replace_sources(from: &Path, folder: &Path) -> Result<(), GradeError> {
+    let written = sources_in(from).and_then(|it| it.write(folder));
     written.map_err(GradeError::not_written(folder))
 }

@@ -18,6 +18,7 @@ use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::points;
 use crate::support::print::remark;
+use stage::Stage;
 
 pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
     let project = std::path::absolute(&args.place.workspace)
@@ -26,7 +27,7 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
     match &args.folder {
         Some(folder) if args.update => update_from(&project, folder, &parts)?,
         Some(folder) => {
-            let file_count = files::write(&project, folder, &parts)?;
+            let file_count = files::write(&project, folder, &Stage::of(parts))?;
             remark!("handout {file_count} files in {}", folder.display());
         }
         None => {}
@@ -43,7 +44,7 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
     files::write(
         &project,
         &copy,
-        &args.folder.as_deref().map(stage::parts_in).unwrap_or_default(),
+        &args.folder.as_deref().map_or(Stage::of(BTreeSet::new()), Stage::of_hand_out),
     )?;
     let target = place.join("target");
     share_with_hand_out(&project, &target)?;
@@ -60,10 +61,8 @@ fn update_from(source: &Path, folder: &Path, parts: &BTreeSet<String>) -> Result
     }
     let new = tempfile::tempdir().map_err(GradeError::not_written(std::env::temp_dir()))?;
     if files::is_project(source) || !parts.is_empty() {
-        let mut stage = stage::parts_in(folder);
-        if !stage.is_empty() {
-            stage.extend(parts.iter().cloned());
-        }
+        let mut stage = Stage::of_hand_out(folder);
+        stage.parts.extend(parts.iter().cloned());
         files::write(source, new.path(), &stage)?;
     } else {
         files::copy_hand_out(source, new.path())?;

@@ -55,7 +55,7 @@ pub(super) fn run_tests(
     target: &Path,
     Runs { tests, clocks }: Runs,
 ) -> Result<Report, GradeError> {
-    let battery = build(folder, false, Some(target))?;
+    let battery = build(folder, &[], false, Some(target))?;
     let mut grading = Grading::of_project(folder)?;
     grading.file.real_only_if_virtual_passes = false;
     let plan = Plan {

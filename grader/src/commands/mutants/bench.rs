@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use lab_mutants::{apply, with_probes, without_assertions};
+use lab_mutants::{with_probes, without_assertions};
 
 use super::candidate::Candidate;
 use super::hunt::Hunt;
@@ -42,13 +42,12 @@ pub(super) struct Bench<'a> {
 impl Bench<'_> {
     /// The reference with the changes of `candidate`, and without its assertions.
     pub(super) fn sources(&self, candidate: &Candidate<'_>) -> Result<Sources, GradeError> {
-        let changed = apply(candidate.changes, &self.options.place.workspace);
         let mut sources = self.framework.reference()?;
         if let Some(own) = candidate.sources {
             sources = sources.only(|krate| !own.has_crate(krate));
             sources.files.extend(own.files.clone());
         }
-        sources.files.extend(changed.map_err(|source| candidate.does_not_fit(source))?);
+        sources.files.extend(candidate.changed_files(&self.options.place.workspace)?);
         if self.options.audit {
             let probed = with_probes(sources.files, &self.options.place.workspace);
             sources.files = probed.map_err(|source| candidate.does_not_fit(source))?;

@@ -1,10 +1,15 @@
 //! The mutants, or the variants, that the words on the command line select.
 
-use lab_mutants::{Catalogue, CatalogueError, Change, Generated, WITNESSES_FILE, Witness, rule_of};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use lab_mutants::{
+    BaseSolution, Catalogue, CatalogueError, Change, Generated, WITNESSES_FILE, Witness, rule_of,
+};
 
 use crate::commands::cli::MutantsArgs;
 use crate::error::GradeError;
-use crate::lab::test_crates;
+use crate::lab::{optional, student_crates, test_crates};
 use crate::run::report::RunReport;
 use crate::students::intake::Sources;
 
@@ -24,6 +29,7 @@ pub(crate) struct Candidate<'a> {
     pub(crate) panics: bool,
     /// The reason why a generated mutant may pass all tests.
     pub(crate) harmless: Option<&'a str>,
+    pub(crate) base: BaseSolution,
     pub(crate) changes: &'a [Change],
     /// The crates that replace those of the reference, with `--sources`.
     pub(crate) sources: Option<&'a Sources>,
@@ -37,8 +43,23 @@ impl Candidate<'_> {
         GradeError::DoesNotFit { name: self.name.to_owned(), source }
     }
 
-    /// Whether `test` runs any of the changed code.
+    /// The files in which it differs from the reference in `workspace`.
+    pub(crate) fn changed_files(
+        &self,
+        workspace: &Path,
+    ) -> Result<BTreeMap<String, String>, GradeError> {
+        self.base.with(self.changes, workspace).map_err(|source| self.does_not_fit(source))
+    }
+
+    /// Whether `test` runs any of the changed code. Lab 5 would fail each Raft that is made from the plain one.
     pub(crate) fn concerns(&self, test: &str) -> bool {
+        match self.base {
+            BaseSolution::Extended if test_crates::can_run(test, student_crates::BASE) => {
+                return true;
+            }
+            BaseSolution::Plain if optional::has(test) && self.sources.is_none() => return false,
+            _ => {}
+        }
         let replaced = self.sources.iter().flat_map(|sources| sources.files.keys());
         let files = self.changes.iter().map(|change| &change.file).chain(replaced);
         let mut crates = files.filter_map(|file| file.split('/').next());
@@ -112,6 +133,7 @@ fn mutants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         exempt: Vec::new(),
         panics: mutant.panics,
         harmless: None,
+        base: mutant.base,
         changes: &mutant.changes,
         sources: None,
         witness: None,
@@ -124,6 +146,7 @@ fn variants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         name: &variant.name,
         what: &variant.differs,
         exempt: variant.exempt.keys().map(String::as_str).collect(),
+        base: variant.base,
         changes: &variant.changes,
         ..Candidate::default()
     });

@@ -15,7 +15,7 @@ mod report;
 mod resume;
 mod witnesses;
 
-use lab_mutants::{Catalogue, Generated, Witness, apply};
+use lab_mutants::{BaseSolution, Catalogue, Generated, Witness};
 
 use crate::build;
 use crate::build::base::Base;
@@ -24,12 +24,13 @@ use crate::build::workspace::Framework;
 use crate::commands::cli::MutantsArgs;
 use crate::error::GradeError;
 use crate::exit_code;
-use crate::lab::own_scenarios;
 use crate::lab::points::Grading;
+use crate::lab::{optional, own_scenarios};
 use crate::reports::files;
 use crate::run::plan::default_widths;
 use crate::run::pool::in_parallel;
 use crate::run::runner::Runner;
+use crate::run::selection::with_named_parts;
 use crate::sandbox::Sandbox;
 use crate::support::interrupt::interrupted;
 use crate::support::print::say;
@@ -39,7 +40,6 @@ use matrix::Matrix;
 
 pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let workspace = &options.place.workspace;
-    let grading = Grading::of_project(workspace)?;
     let catalogue = Catalogue::read(workspace)?;
     let generated = options.generated.as_ref().map(|list| Generated::read_all(list, workspace));
     let generated = generated.transpose()?;
@@ -47,7 +47,11 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     let folders = options.sources.as_deref().map_or(Ok(Vec::new()), folders::read_all)?;
     let candidates = options.select(&catalogue, generated.as_deref(), &witnesses, &folders)?;
     for candidate in &candidates {
-        apply(candidate.changes, workspace).map_err(|source| candidate.does_not_fit(source))?;
+        candidate.changed_files(workspace)?;
+    }
+    let mut grading = with_named_parts(Grading::of_project(workspace)?, workspace, &options.tests)?;
+    if candidates.iter().any(|it| it.base == BaseSolution::Extended) {
+        grading = grading.with_optional(workspace, &optional::parts(|_| true))?;
     }
     let is_unknown = |part: &&String| !grading.test_names().any(|test| test.contains(*part));
     if let Some(part) = options.tests.iter().find(is_unknown) {
@@ -59,7 +63,7 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         return Ok(exit_code::ALL_PASSED);
     }
 
-    let framework = Framework::prepare(workspace, grading.file.build, Base::Optimised)?;
+    let framework = Framework::prepare(workspace, &grading, Base::Optimised)?;
     let mut tests = build::tests(&framework.battery)?;
     // A mutant is built like a submission, so it lacks the user's own scenarios.
     tests.retain(|test| !own_scenarios::has(test));

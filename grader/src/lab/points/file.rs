@@ -12,8 +12,7 @@ use toml::Spanned;
 use super::late::LatePolicy;
 use super::mistakes::{fraction_in, nearest, place, wrong_at};
 use crate::error::{GradeError, Indented};
-use crate::lab::own_scenarios;
-use crate::lab::{student_crates, test_crates};
+use crate::lab::{optional, own_scenarios, student_crates, test_crates};
 use crate::sandbox::Limits;
 
 /// The checked contents of the file: the points add up, and so do the weights.
@@ -25,8 +24,8 @@ pub(crate) struct Grading {
     pub(crate) file: File,
     /// The folder with the instructor's own tests.
     pub(crate) hidden: Option<PathBuf>,
-    /// Their points file, and the offset at which it follows the main one in `text`.
-    appended: Option<(PathBuf, usize)>,
+    /// The files that follow the main one in `text`, each with its offset.
+    appended: Vec<(PathBuf, usize)>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -194,7 +193,7 @@ impl Grading {
 
     /// Checks the text that the file at `path` has, or once had.
     pub(crate) fn of_text(path: &Path, shown: &Path, text: String) -> Result<Self, GradeError> {
-        let mut grading = Grading::parse(shown, text, None)?;
+        let mut grading = Grading::parse(shown, text, Vec::new())?;
         let folder = path.parent().unwrap_or(Path::new(""));
         grading.hidden = grading.file.hidden.as_ref().map(|hidden| folder.join(hidden));
         Ok(grading)
@@ -210,26 +209,31 @@ impl Grading {
         let Some(path) = path.filter(|path| path.exists() && is_other(path)) else {
             return Ok(Grading { hidden, ..self });
         };
+        Grading { hidden, ..self }.followed_by(path)
+    }
+
+    /// Adds the parts in the file at `path`.
+    pub(in crate::lab) fn followed_by(mut self, path: PathBuf) -> Result<Self, GradeError> {
         let more = std::fs::read_to_string(&path)
             .map_err(|error| GradeError::NotRead { path: path.clone(), why: error.to_string() })?;
-        let appended = Some((path, self.text.len() + 1));
+        self.appended.push((path, self.text.len() + 1));
         Ok(Grading {
-            hidden,
-            ..Grading::parse(&self.path, format!("{}\n{more}", self.text), appended)?
+            hidden: self.hidden,
+            ..Grading::parse(&self.path, format!("{}\n{more}", self.text), self.appended)?
         })
     }
 
     fn parse(
         path: &Path,
         text: String,
-        appended: Option<(PathBuf, usize)>,
+        appended: Vec<(PathBuf, usize)>,
     ) -> Result<Self, GradeError> {
         let file: File = toml::from_str(&text).map_err(|error| {
             let span = error.span().unwrap_or_default();
             let fact = fraction_in(&text[span.clone()]).map_or(error.message().to_owned(), |it| {
                 format!("`{it}` is not a whole number; for half points, double all points")
             });
-            let (path, line) = place(path, &text, appended.as_ref(), span.start);
+            let (path, line) = place(path, &text, &appended, span.start);
             wrong_at(path, line, format!("`{}` is not a valid points file", path.display()), &fact)
         })?;
         let grading = Grading { path: path.to_owned(), text, file, hidden: None, appended };
@@ -240,7 +244,7 @@ impl Grading {
     }
 
     fn wrong(&self, what: String, offset: usize, fact: &str) -> GradeError {
-        let (path, line) = place(&self.path, &self.text, self.appended.as_ref(), offset);
+        let (path, line) = place(&self.path, &self.text, &self.appended, offset);
         wrong_at(path, line, what, fact)
     }
 
@@ -326,6 +330,7 @@ impl Grading {
         let tests: Vec<&String> = listed
             .iter()
             .filter(|name| self.test(name).is_none() && !own_scenarios::has(name))
+            .filter(|name| !optional::has(name) || self.file.part.contains_key(part_of(name)))
             .collect();
         let mut names = Vec::new();
         for test in &tests {

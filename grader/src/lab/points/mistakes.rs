@@ -11,17 +11,17 @@ pub(super) fn fraction_in(value: &str) -> Option<&str> {
     if value.contains('\n') { None } else { fraction }
 }
 
-/// The file and the line at this offset of `text`. From the offset in `appended`, the text is that of
-/// a second file.
+/// The file and the line at this offset of `text`. From each offset in `appended`, the text is that of
+/// a further file.
 pub(super) fn place<'a>(
     path: &'a Path,
     text: &str,
-    appended: Option<&'a (PathBuf, usize)>,
+    appended: &'a [(PathBuf, usize)],
     offset: usize,
 ) -> (&'a Path, usize) {
-    let (path, start) = match appended {
-        Some((second, start)) if *start <= offset => (second.as_path(), *start),
-        _ => (path, 0),
+    let (path, start) = match appended.iter().rfind(|(_, start)| *start <= offset) {
+        Some((further, start)) => (further.as_path(), *start),
+        None => (path, 0),
     };
     (path, text.bytes().take(offset).skip(start).filter(|byte| *byte == b'\n').count() + 1)
 }

@@ -6,5 +6,5 @@ mod late;
 mod mistakes;
 
 pub(crate) use edit::with_parts;
-pub(crate) use file::{BuildLimits, Curve, FILE, Grading, PerClock, RunLimits, part_of};
+pub(crate) use file::{Curve, FILE, Grading, PerClock, RunLimits, part_of};
 pub(crate) use late::{LatePenalty, LatePolicy};
