@@ -27,7 +27,7 @@ breaches! {
         hint "decline the waiting reads when you stop leading, or after two seconds";
     READ_INDEX_NOT_DELIVERED: Limit, suggests ["F1", "C4"], follows Read,
         "a server does not deliver the index of its read";
-    READS_IN_LOG: Limit, suggests ["F3"], follows Traffic,
+    READS_IN_LOG: Limit, suggests ["F3"], follows Read,
         "the log grows, although there are only reads";
 }
 

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use lab_messages::{Field, Fields, GroupIndex, Party, Rpc};
 use lab_rules::{counted, seconds};
-use lab_trace::{Call, Stimulus};
+use lab_trace::{Action, Call, Deed, Stimulus};
+use labapi::State;
 
 use super::elections::{TIMEOUT_MAX, TIMEOUT_MIN};
 use super::scene::{Scene, Strength};
@@ -17,11 +18,11 @@ impl<'a> Scene<'a> {
         let Some(server) = server else { return };
         let last_own = self.calls().rfind(|it| it.from == server && it.rpc.term().is_some());
         let Some(last_own) = last_own else { return };
-        let is_cause = |call: &&Call| match last_own.rpc {
-            Rpc::Vote { .. } => call.from == server,
-            _ => last_own.rpc.term() < call.rpc.term(),
+        let cause = match last_own.rpc {
+            Rpc::Vote { .. } => Some(last_own),
+            own => self.candidacies(group).find(|it| own.term() < it.rpc.term()),
         };
-        match self.candidacies(group).rfind(is_cause) {
+        match cause {
             Some(stood) => self.explain_permission(group, stood),
             None => self.explain_resignation(last_own),
         }
@@ -54,30 +55,34 @@ impl<'a> Scene<'a> {
             self.clue(&["T1"], Strength::Strong, &reason);
             self.advise("T1", "ignore the order to stand if its term is over");
         } else if self.calls().all(|it| it.rpc != Rpc::PreVote) {
-            self.clue(&["Q1"], Strength::Strong, "no request of this run is a pre-vote");
+            self.clue(&["Q1"], Strength::Strong, "no request of this run is named as a pre-vote");
         } else if let Some(grant) =
             last_grant.filter(|it| Some(stood.sent.saturating_sub(TIMEOUT_MIN)) < it.delivered)
         {
-            self.explain_grant(grant);
-        } else {
-            let reason = format!("no pre-vote had just brought {name} `vote_granted`");
+            self.explain_answer_to_pre_vote(grant);
+        } else if self.calls().any(is_granted) {
+            let reason = format!("{name} had got no granted pre-vote just before");
             self.clue(&["Q1"], Strength::Sign, &reason);
         }
     }
 
-    /// The granted pre-vote came from a server with a leader, or reached one.
-    fn explain_grant(&mut self, grant: &Call) {
-        self.tell_exchange("its last granted pre-vote is", grant);
+    /// The pre-vote has changed its voter, or one of the two servers had a leader.
+    fn explain_answer_to_pre_vote(&mut self, call: &Call) {
+        self.tell_exchange(&format!("before that, {} had asked with", self.name(call.from)), call);
         let had_leader = |server, at: Option<Duration>| {
             self.time_without_leader(server, at?).filter(|time| *time < TIMEOUT_MIN)
         };
-        if let Some(time) = had_leader(grant.to, grant.arrived) {
-            let (voter, time) = (self.name(grant.to), span(time));
+        if self.has_changed_voter(call) {
+            let reason =
+                format!("{} saved a new state while it handled a pre-vote", self.name(call.to));
+            self.clue(&["Q1"], Strength::Strong, &reason);
+        } else if let Some(time) = had_leader(call.to, call.arrived) {
+            let (voter, time) = (self.name(call.to), span(time));
             let reason =
                 format!("{voter} granted it {time} after it had sent or taken AppendEntries");
             self.clue(&["Q2"], Strength::Strong, &reason);
-        } else if let Some(time) = had_leader(grant.from, grant.delivered) {
-            let (name, time) = (self.name(grant.from), span(time));
+        } else if let Some(time) = had_leader(call.from, call.delivered) {
+            let (name, time) = (self.name(call.from), span(time));
             let reason =
                 format!("{name} got that reply {time} after it had sent or taken AppendEntries");
             self.clue(&["Q2"], Strength::Strong, &reason);
@@ -87,21 +92,25 @@ impl<'a> Scene<'a> {
 
     /// The sender of `last` has lost its office, and nobody has stood for a later term.
     fn explain_resignation(&mut self, last: &Call) {
-        let name = self.name(last.from);
-        let is_asked = |it: &Call| {
-            it.rpc == Rpc::PreVote && Some(self.at.saturating_sub(TIMEOUT_MIN)) < it.arrived
-        };
-        let rule = match self.record.calls.iter().rposition(is_asked) {
-            Some(place) => {
-                self.tell_stimulus(self.record.calls[place].to, Stimulus::Request(place));
-                "Q1"
-            }
-            None => {
-                self.tell_exchange(&format!("the last request of {name} with a term is"), last);
-                "Q4"
-            }
-        };
-        self.clue(&[rule], Strength::Sign, "no server has asked for votes in a later term");
+        let (name, term) = (self.name(last.from), last.rpc.term().unwrap_or_default());
+        let told = self.deeds(last.from).rfind(|deed| matches!(deed.action, Action::Tells(_)));
+        if told.is_some_and(|deed| deed.action == Action::Tells(State { term, is_leader: false })) {
+            self.tell_exchange(&format!("the last request of {name} as a leader is"), last);
+            let reason = format!("{name} has stopped leading, and is still in term {term}");
+            self.clue(&["Q4"], Strength::Strong, &reason);
+        } else if let Some(pre_vote) = self.calls().rfind(|it| self.has_changed_voter(it)) {
+            self.explain_answer_to_pre_vote(pre_vote);
+        }
+    }
+
+    /// Whether `call` is a pre-vote whose handler has saved something new.
+    fn has_changed_voter(&self, call: &Call) -> bool {
+        let is_of_handler =
+            |deed: &Deed| deed.context.is_some_and(|it| Some(it.thread) == call.handler);
+        call.rpc == Rpc::PreVote
+            && self
+                .deeds(call.to)
+                .any(|deed| matches!(deed.action, Action::Saves(_)) && is_of_handler(deed))
     }
 
     /// A majority is connected, and has applied nothing new.
@@ -152,7 +161,7 @@ impl<'a> Scene<'a> {
         let mut own = answered.filter(|it| it.from == server);
         let Some(shown) = own.rfind(|it| is_granted(it) == has_won) else { return false };
         self.tell_exchange(
-            &format!("{name} has lately asked for no real vote; one of its pre-votes is"),
+            &format!("{name} has lately asked for no real vote; its pre-votes include"),
             shown,
         );
         let Some(reply) = shown.pre_vote_reply().filter(|it| it.vote_granted.is_some()) else {

@@ -25,6 +25,13 @@ impl Scene<'_> {
         let Some((deed, read)) = last else { return };
         if breach == Breach::STALE_READ_INDEX {
             self.explain_stale_index(group, server, read);
+        } else if breach == Breach::READ_NOT_CONFIRMED && self.servers(group).len() == 1 {
+            let reason = format!(
+                "{} has no peers, so it gets no reply that it could count",
+                self.name(server)
+            );
+            self.clue(&["F2"], Strength::Strong, &reason);
+            self.advise("F2", "a single server is a majority: it commits its blank entry and confirms a read at once");
         } else if let Some((leader, term)) = self.leader(group)
             && self.record.entries.keys().all(|(_, _, of)| *of != term)
         {
@@ -74,6 +81,16 @@ impl Scene<'_> {
                 &["F1"],
                 Strength::Sign,
                 &format!("no server has led a later term than {name}"),
+            );
+        } else {
+            self.clue(
+                &["F2"],
+                Strength::Strong,
+                &format!("{name} answered, and {leader} is the latest leader"),
+            );
+            self.advise(
+                "F2",
+                "a follower declines a read, or asks its leader for a confirmed index",
             );
         }
     }

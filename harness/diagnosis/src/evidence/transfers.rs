@@ -24,6 +24,9 @@ impl Scene<'_> {
             let commands = counted(accepted_count, "command", "commands");
             self.tell_timeless(leader, format!("it has accepted {commands} since then"), None);
         }
+        if self.calls().all(|it| !it.rpc.is_vote()) {
+            return; // Its messages cannot be read.
+        }
         let mut later = self.calls().filter(|it| asked.at <= it.sent && it.from == target);
         let Some(first) = later.clone().find(|it| it.rpc.is_vote() || it.rpc == Rpc::PreVote)
         else {
@@ -32,7 +35,7 @@ impl Scene<'_> {
             let last = self.calls().filter(is_to_target).max_by_key(|it| it.rpc == Rpc::Other);
             if let Some(last) = last {
                 self.tell_exchange(
-                    &format!("{name} has sent no RequestVote; one request to it is"),
+                    &format!("{name} has asked for no vote since; one request to it is"),
                     last,
                 );
             }
