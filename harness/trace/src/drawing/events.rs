@@ -230,7 +230,8 @@ impl<'a> Trace<'a> {
         let shown = &mut self.lanes[server].shown;
         let before = *shown;
         shown.tell(state);
-        if before != *shown {
+        // A scenario may ask after every heartbeat.
+        if (before.role, before.term) != (shown.role, shown.term) {
             let leads = if state.is_leader { "leads" } else { "is in" };
             self.say(server, format!("says: {leads} term {}", state.term), Kind::Step);
         }
