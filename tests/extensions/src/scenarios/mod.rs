@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use lab_harness::cluster::{Cluster, Lab, Net};
 use lab_harness::random::Random;
+use labrpc_host::Delay;
 use labrt::thread;
 use rand::SeedableRng;
 
@@ -18,6 +19,16 @@ use crate::progress::{AGREEMENT_LIMIT, check_majority_commits};
 use crate::tenure::Tenure;
 
 const SECOND: Duration = Duration::from_secs(1);
+/// The stalls and the late replies of a storm are over after this time.
+const AFTERMATH: Duration = Duration::from_millis(2500);
+/// The longest time of a message on a slow link. A sweep moves its fault on by this time in each round.
+const HOP_MS: u64 = 25;
+
+/// Round trips take up to 50 ms, and messages overtake each other.
+fn slow_link() -> Delay {
+    let hop = Duration::from_millis(HOP_MS);
+    Delay::uniform(hop * 3 / 4, hop)
+}
 
 /// Lab 2 tests the calls that take seconds to fail. Here they would only blur the limits.
 fn cluster(lab: &Lab, servers: usize) -> Cluster {

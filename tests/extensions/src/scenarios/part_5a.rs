@@ -97,16 +97,17 @@ pub(crate) fn far_behind(lab: &Lab) {
     replace_by_absent_server(cluster, cluster.leader());
 
     let Tenure { leader, term } = settle(cluster);
-    let others = cluster.all_but(leader);
+    let mut others = cluster.all_but(leader);
     let lost = lose_vote_requests(cluster);
     Cuts::around(cluster, &[leader]);
     cluster.start_many(leader, 1);
-    cluster.wait_until(TWO_TIMEOUTS, 20, || term + 3 <= term_max(cluster, &others[..1]));
+    cluster.wait_until(TWO_TIMEOUTS, 20, || term + 3 <= term_max(cluster, &others));
     // Otherwise its heartbeats could tell it the term.
     cluster.describe_phase(&format!("server {leader} restarts"));
     cluster.restart(leader);
     drop(lost);
-    replace_by_absent_server(cluster, others[1]);
+    others.sort_by_cached_key(|server| term_max(cluster, &[*server]));
+    replace_by_absent_server(cluster, others[0]);
     cluster.agree(3);
 }
 

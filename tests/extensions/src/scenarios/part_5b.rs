@@ -1,21 +1,16 @@
 //! Part 5B: transfers of the leadership, and reads without the log.
 
 use lab_harness::cluster::Wiretap;
-use lab_harness::rules::{Breach, check_at_most};
-use labrpc_host::Delay;
+use lab_harness::rules::{Act, Breach, check_at_most};
 
 use super::*;
 use crate::deposal::{Way, depose_reader};
 use crate::reads::{Readers, check_reads_finish, read_at_leader};
 use crate::transfers::{Load, check_hand_overs};
 
-/// The time of a message on slow links. A sweep moves its fault on by this time in each round.
-const HOP_MS: u64 = 25;
-
-/// A cluster with round trips of up to 50 ms, in which messages overtake each other.
 fn slow_cluster(lab: &Lab, servers: usize) -> Cluster {
-    let (cluster, hop) = (cluster(lab, servers), Duration::from_millis(HOP_MS));
-    cluster.network().set_latency(Delay::uniform(hop * 3 / 4, hop));
+    let cluster = cluster(lab, servers);
+    cluster.network().set_latency(slow_link());
     cluster
 }
 
@@ -134,6 +129,7 @@ pub(crate) fn deposed_reader(lab: &Lab) {
 }
 
 /// Goal: an undisturbed leader confirms a hundred reads, some of them at once, with at most one entry.
+/// A cluster of one server confirms them without any reply.
 pub(crate) fn cheap_reads(lab: &Lab) {
     let cluster = &cluster(lab, 3);
     let wiretap = Wiretap::on(cluster);
@@ -155,13 +151,18 @@ pub(crate) fn cheap_reads(lab: &Lab) {
     }
     check_reads_finish(cluster, AGREEMENT_LIMIT);
     tenure.check_lasts(cluster, Duration::ZERO);
-    for (before, after) in before.into_iter().zip(log_ends()) {
-        cluster.check(check_at_most(
-            1,
-            after - before,
-            Breach::READS_IN_LOG,
-            "new entry for a hundred reads",
-        ));
-    }
+    let after = log_ends();
+    let growth = (after[0] - before[0]).max(after[1] - before[1]);
+    let check = check_at_most(1, growth, Breach::READS_IN_LOG, "new entry for a hundred reads");
+    cluster.check(check.map_err(|violation| violation.by(Act::Nothing(tenure.leader))));
     cluster.agree(3);
+
+    // A Raft that cannot commit alone has already lost `2R::single_server`.
+    let single = &lab.cluster(1, Net::Reliable);
+    let started = single.wait_for(TWO_TIMEOUTS, 50, || single.start(0, &single.random_command()));
+    if started.is_some_and(|it| single.applies_within(0, it.index, SECOND)) {
+        check_reads_finish(single, AGREEMENT_LIMIT);
+        single.restart(0);
+        check_reads_finish(single, AGREEMENT_LIMIT);
+    }
 }

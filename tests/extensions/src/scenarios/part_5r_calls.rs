@@ -1,13 +1,10 @@
 //! Part 5R: transfers and reads during all faults of the wide world.
 
-use lab_harness::random::wide::{
-    Boundary, RaftSubject, Trial, has_budget, has_large_requests, round_trip,
-};
+use lab_harness::random::wide::{Boundary, RaftSubject, Trial, has_budget, has_large_requests};
 use lab_harness::random::{millis_up_to, pick};
 use lab_harness::rules::Occasion;
 use rand::RngExt;
 
-use super::part_5r_links::{AFTERMATH, ORDINARY_ROUND_TRIP_MAX};
 use super::*;
 use crate::background::Repeating;
 use crate::deposal::{Way, depose_reader};
@@ -85,7 +82,13 @@ fn own_episode(world: &RaftSubject, random: &mut Random) {
                 pick(random, &[Way::LateReplies, Way::LoyalMinority, transfer, Way::Restarts]);
             depose_reader(cluster, way, world.patience(), random);
         }
-        2 if round_trip(cluster) <= ORDINARY_ROUND_TRIP_MAX => {
+        2 => {
+            cluster.describe_phase("for a while, round trips take up to 50 ms");
+            for one in cluster.all() {
+                for other in 0..one {
+                    cluster.set_latency(cluster.name(one), cluster.name(other), slow_link());
+                }
+            }
             thread::sleep(AFTERMATH);
             let leader = Tenure::settle(cluster, world.patience()).leader;
             let down_count = pick(random, &[0, cluster.len() - cluster.quorum().size()]);

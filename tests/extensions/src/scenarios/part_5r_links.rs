@@ -3,6 +3,7 @@
 use lab_harness::messages::Kind;
 use lab_harness::random::wide::{RaftSubject, Trial, has_budget, repeat_old_requests, round_trip};
 use lab_harness::random::{millis_up_to, pick};
+use lab_harness::rules::servers;
 use labrt::channel::{Sender, bounded};
 use labrt_host::{Clock, clock, now};
 use rand::RngExt;
@@ -12,9 +13,7 @@ use super::*;
 use crate::links::{lose_requests, lose_vote_requests};
 
 /// On slower links, a design with short timeouts may lose its leader now and then.
-pub(super) const ORDINARY_ROUND_TRIP_MAX: Duration = Duration::from_millis(50);
-/// The stalls and the late replies of a storm are over after this time.
-pub(super) const AFTERMATH: Duration = Duration::from_millis(2500);
+const ORDINARY_ROUND_TRIP_MAX: Duration = Duration::from_millis(50);
 
 /// Goal: a majority whose links work commits, whatever the other links do. A leader in that majority
 /// stays, and old messages do not disturb it.
@@ -114,7 +113,7 @@ fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
     if random.random_bool(0.7) || others.is_empty() {
         cut_outside_of(cluster, &order, random);
     } else {
-        let who = lab_harness::rules::servers(&others);
+        let who = servers(&others);
         cluster.describe_phase(&format!("all requests to {who} are lost"));
         lost = Some(lose_requests(cluster, move |it| {
             it.called().is_some_and(|to| others.contains(&to))
