@@ -93,10 +93,11 @@ def read_mistakes(file: Path) -> list[Mistake]:
 
 
 def catalogue() -> list[Mistake]:
-    """The mutants of the reference."""
+    """The mutants of the reference of labs 1 to 4."""
     return [
         Mistake(mutant["name"], "reference", [way["id"][:-1], *mutant.get("beside", [])], mutant["change"])
         for file in sorted((ROOT / "selftest/mutants").glob("*.toml"))
         for way in read_toml(file)["break"]
         for mutant in way.get("mutant", [])
+        if "base" not in mutant
     ]

@@ -5,14 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lab_harness::rules::{Breach, Severity};
-use lab_mutants::{Catalogue, Change, Witness, apply, guide};
+use lab_mutants::{Catalogue, Witness, apply, guide};
 use lab_tests::{RULES, TESTS};
 
 /// Rules without mutants: nobody can break L1 in safe Rust, and the mutants of other rules break
 /// S4.
 const WITHOUT_LETTERS: [&str; 2] = ["L1", "S4"];
 /// The number of ways to break the rules.
-const MISTAKE_COUNT: usize = 279;
+const MISTAKE_COUNT: usize = 311;
 
 fn root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
@@ -25,12 +25,14 @@ fn catalogue() -> Catalogue {
 #[test]
 fn every_change_fits_the_reference() {
     let catalogue = catalogue();
-    let mutants = catalogue.mutants().map(|(_, mutant)| (&mutant.name, &mutant.changes));
-    let variants = catalogue.variants.iter().map(|variant| (&variant.name, &variant.changes));
+    let mutants =
+        catalogue.mutants().map(|(_, mutant)| (&mutant.name, mutant.base, &mutant.changes));
+    let variants =
+        catalogue.variants.iter().map(|variant| (&variant.name, variant.base, &variant.changes));
     let wrong: Vec<String> = mutants
         .chain(variants)
-        .filter_map(|(name, changes): (&String, &Vec<Change>)| {
-            apply(changes, root()).err().map(|error| format!("{name}: {error}"))
+        .filter_map(|(name, base, changes)| {
+            base.with(changes, root()).err().map(|error| format!("{name}: {error}"))
         })
         .collect();
     assert!(wrong.is_empty(), "changes that do not fit\n{}", wrong.join("\n"));
@@ -74,7 +76,8 @@ fn every_letter_of_every_rule_has_a_mutant_or_a_reason() {
 
 #[test]
 fn mutants_name_known_rules_and_tests() {
-    let tests: BTreeSet<&str> = TESTS.iter().map(|test| test.name).collect();
+    let tests: BTreeSet<&str> =
+        TESTS.iter().chain(lab_extensions::TESTS).map(|test| test.name).collect();
     let catalogue = catalogue();
     for (of, mutant) in catalogue.mutants() {
         for rule in &mutant.beside {

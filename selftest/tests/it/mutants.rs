@@ -125,3 +125,38 @@ fn a_hazard_alone_is_no_harm() {
         "this script ends at the second vote: {out}"
     );
 }
+
+#[test]
+fn each_real_bug_of_lab_5_is_caught_and_its_trail_shows_it() {
+    let bugs = [
+        ("Q2a", "refused, and had sent or taken no AppendEntries"),
+        ("Q3a", "has got `vote_granted` from enough servers"),
+        ("Q4a", "has got replies from 1 peer"),
+        ("T1a", "began with a pre-vote"),
+        ("T1b", "the first refused request"),
+        ("T1c", "covered only index"),
+        ("F1a", "began to lead term"),
+        ("F2a", "a success from 0 peers"),
+    ];
+    let _turn = TURN.lock();
+    let flags = ["mutants", "--tests", "5A,5B", "--gradings", "1", "--seeds", "10"];
+    grade(&[&flags[..], &bugs.map(|(name, _)| name)].concat());
+    for (name, fact) in bugs {
+        let log = root().join(format!("target/results/mutants/{name}/runs.jsonl"));
+        let log = fs::read_to_string(log).expect("a log");
+        assert!(
+            log.contains(fact) && log.contains(&format!("look at {}", &name[..2])),
+            "{name}: {log}"
+        );
+    }
+}
+
+#[test]
+fn the_extended_reference_passes_labs_2_to_5() {
+    let _turn = TURN.lock();
+    grade(&["mutants", "--variants", "extended", "--trials", "3"]);
+    let out = grade(&["merge", "target/results/mutants/extended"]);
+    for test in ["2X::up_to_date", "3A::speed", "4B::join_leave", "5R::links"] {
+        assert!(out.contains(test), "{test} has not run: {out}");
+    }
+}
