@@ -398,14 +398,22 @@ fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
             link(Path::new(&entry.file_name()));
         }
     }
-    ["tests/src", "tests/tests", "tests/crates", "tests/Cargo.toml", "tests/my_scenarios.rs"]
-        .map(Path::new)
-        .into_iter()
-        .for_each(link);
+    [
+        "tests/src",
+        "tests/tests",
+        "tests/crates",
+        "tests/extensions",
+        "tests/Cargo.toml",
+        "tests/my_scenarios.rs",
+    ]
+    .map(Path::new)
+    .into_iter()
+    .for_each(link);
     let public = fs::read_to_string(project().join("tests/grading.toml")).expect("the points");
     let own =
         "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { trick = 5 }\n";
-    let points = format!("hidden = \"../../own\"\n{public}{own}");
+    // A hidden part may have the name of an optional one.
+    let points = format!("hidden = \"../../own\"\n{public}{own}{}", own.replace("2H", "5A"));
     fs::write(workspace.path().join("tests/grading.toml"), points).expect("the points");
     let said = handout(workspace.path(), folder.path());
     assert_eq!(

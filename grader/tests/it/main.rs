@@ -25,6 +25,7 @@ mod ledger;
 mod ledger_model;
 mod modules;
 mod mutants;
+mod optional;
 mod pictures;
 mod recipes;
 mod releases;

@@ -175,3 +175,14 @@ fn an_additional_method_reaches_the_log_only_with_a_term_and_bytes() {
     assert_eq!(reach(encoded(&Extra { term: 1, payload: 7 })), Reach::Numbers);
     assert_eq!(reach(encoded(&Extra { term: 1, payload: vec![7_u8] })), Reach::Log);
 }
+
+#[test]
+fn after_a_named_pre_vote_the_first_election_is_no_guess() {
+    let (known, request) = (PreVotes::default(), marked(1, 7));
+    assert!(matches!(
+        known.read("request_vote", &request),
+        Request::PreVote { may_be_vote: Some(_) }
+    ));
+    known.read_sent(0, 1, "pre_vote", &request);
+    assert!(matches!(known.read("request_vote", &request), Request::Vote { .. }));
+}

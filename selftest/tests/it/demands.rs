@@ -26,7 +26,8 @@ struct Checks {
 impl Checks {
     fn of_battery() -> Self {
         let breaches = Breach::all().filter_map(|it| Some((*it.rules.first()?, it.name())));
-        let aimed = TESTS.iter().filter(|test| test.part.ends_with('X'));
+        let aimed =
+            TESTS.iter().filter(|test| test.part.ends_with('X')).chain(lab_extensions::TESTS);
         let others = aimed.map(|test| test.rules[0]).chain(LOCK_RULES);
         Checks { breaches: breaches.collect(), others: others.collect() }
     }

@@ -89,7 +89,7 @@ fn every_rule_has_its_place() {
 fn no_source_names_a_rule_that_the_guide_does_not_have() {
     let explained: BTreeSet<String> = explained().into_iter().collect();
     let solution = lab_bans::STUDENT_CRATES;
-    let framework = ["handout", "labapi/src", "harness", "tests/src"];
+    let framework = ["handout", "labapi/src", "harness", "tests", "selftest/extended"];
     for folder in solution.into_iter().chain(framework) {
         for (path, text) in sources(folder) {
             let named = rules_named(&text);
@@ -119,4 +119,11 @@ fn the_pages_for_labs_1_to_3_stay_short() {
     ];
     let words: usize = pages.iter().map(|page| page.split_whitespace().count()).sum();
     assert!(words <= WORDS_MAX, "{words} words; shorten the pages to {WORDS_MAX}");
+}
+
+#[test]
+fn the_page_of_lab_5_is_no_longer_than_that_of_lab_3() {
+    let pages = [include_str!("../../../docs/lab5.md"), include_str!("../../../docs/lab3.md")];
+    let [own, most] = pages.map(|page| page.split_whitespace().count());
+    assert!(own <= most, "{own} words; shorten the page to {most}");
 }

@@ -10,6 +10,7 @@ mod catalogue;
 mod crates;
 mod demands;
 mod evidence;
+mod extensions;
 mod failures;
 mod features;
 mod guide;

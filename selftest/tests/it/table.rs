@@ -54,7 +54,7 @@ fn parts_are_in_order() {
 
 #[test]
 fn every_test_has_a_title_and_known_rules() {
-    for test in TESTS {
+    for test in TESTS.iter().chain(lab_extensions::TESTS) {
         assert!(!test.title.is_empty(), "{} has no title", test.name);
         assert!(!test.rules.is_empty(), "{} has no rule", test.name);
         for id in test.rules {

@@ -22,7 +22,8 @@ fn seed_count(usual: u64) -> u64 {
 /// Runs the tests of these parts, and draws the picture of some failures.
 fn assert_no_panic(parts: &[&str], submission: Submission, usual_seeds: u64) {
     let (mut failure_count, mut panics) = (0, Vec::new());
-    for (number, test) in (0..).zip(TESTS).filter(|(_, test)| parts.contains(&test.part)) {
+    let all = TESTS.iter().chain(lab_extensions::TESTS);
+    for (number, test) in (0..).zip(all).filter(|(_, test)| parts.contains(&test.part)) {
         let test = match test.approach {
             Approach::Random { .. } => test.with_approach(Approach::Random { trials: 1 }),
             _ => *test,
@@ -50,7 +51,7 @@ fn no_raft_makes_the_classic_tests_panic() {
 
 #[test]
 fn no_raft_makes_the_aimed_and_random_tests_panic() {
-    assert_no_panic(&["2X", "2R"], submission::<WildRaft>(), 4);
+    assert_no_panic(&["2X", "2R", "5A", "5R"], submission::<WildRaft>(), 4);
 }
 
 #[test]
