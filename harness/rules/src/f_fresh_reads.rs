@@ -22,6 +22,9 @@ breaches! {
         "a read misses a command that was delivered before it";
     READ_NOT_CONFIRMED: Limit, fits ["F1", "F2"], follows Read,
         "an undisturbed leader confirms no read";
+    READS_DECLINED: Limit, suggests ["F1", "F2"], follows Read,
+        "a leader with a majority declines many reads",
+        hint "let each read wait for its own majority, whatever other reads and other peers do";
     READ_HANGS: Limit, suggests ["F2", "F1", "L4"], follows Read,
         "a read does not return",
         hint "decline the waiting reads when you stop leading, or after two seconds";

@@ -22,6 +22,9 @@ pub(crate) const RULES: &[Rule] = &[
 breaches! {
     TERM_RAISED_ALONE: Limit, suggests ["Q1", "T1"], follows Disruption,
         "a server without a majority raises its term, which would depose the leader at its return";
+    HOPELESS_CANDIDATE: Limit, suggests ["Q1", "E6"], follows Disruption,
+        "the terms rise, although no server can win an election",
+        hint "grant a pre-vote only for a log that would get your vote";
     LEADER_DISTURBED: Limit, fits ["Q2", "Q1", "Q4", "T1"], follows Disruption,
         "a leader loses its office, although it reaches a majority";
     MAJORITY_STUCK: Limit, fits ["Q4", "Q2", "Q3", "Q1", "T2"], follows Majority,

@@ -14,10 +14,10 @@ tests! {
         part_5b::deposed_reader "reads at a leader that was replaced" [F2 F1],
         part_5b::cheap_reads "a hundred reads without the log" [F3 F1],
     }
-    "5R" wide::<10>: [Raft] {
+    "5R" wide::<20>: [Raft] {
         part_5r_links::links "random lasting cuts of single links" [Q1 Q2 Q3 Q4],
     }
-    "5R" wide::<10>: [Raft] {
+    "5R" wide::<12>: [Raft] {
         part_5r_calls::transfers_and_reads "random faults, transfers and reads" [F1 F2 T1 T2],
     }
 }

@@ -15,6 +15,7 @@ use rand::seq::SliceRandom;
 
 use crate::background::Repeating;
 use crate::links::{Cuts, heal};
+use crate::messages::{Late, hold_next};
 use crate::progress::check_majority_commits;
 use crate::reads::Readers;
 use crate::tenure::Tenure;
@@ -29,6 +30,8 @@ pub(crate) enum Way {
     LateReplies,
     /// The same, and the largest possible minority stays with it.
     LoyalMinority,
+    /// It leads for the second time, and gets replies from the first.
+    Comeback,
     /// It is cut off during a transfer. Its requests to the target arrive after this time.
     Transfer(Duration),
     /// A follower has lost it before. The others restart, and so forget that they have heard it.
@@ -40,13 +43,15 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
     let leader = Tenure::settle(cluster, limit).leader;
     let mut others = cluster.all_but(leader);
     others.shuffle(random);
-    let (target, mut side, mut late) = (others[0], vec![leader], None);
+    let (target, mut side) = (others[0], vec![leader]);
+    let (mut late, mut old_replies) = (None, None);
     match way {
         Way::LateReplies => delay_replies(cluster, leader, &others),
         Way::LoyalMinority => {
             side.extend(others.split_off(cluster.quorum().size()));
             delay_replies(cluster, leader, &others);
         }
+        Way::Comeback => old_replies = Some(lead_again(cluster, leader, target)),
         Way::Transfer(delay) => {
             let time = seconds(delay);
             cluster.describe_phase(&format!(
@@ -75,6 +80,10 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
     let commands = Repeating::commands(cluster, others);
     cluster.wait_until(Duration::from_secs(3), 10, || before < cluster.applied().last_command());
     drop(commands);
+    if let Some(replies) = old_replies {
+        thread::sleep(2 * READ_PAUSE);
+        replies.release();
+    }
     check_majority_commits(cluster, limit);
     // Either the leader hears of the new term while reads wait, or they must end without that.
     if matches!(way, Way::LateReplies | Way::LoyalMinority) {
@@ -103,4 +112,20 @@ fn delay_replies(cluster: &Cluster, leader: usize, peers: &[usize]) {
         }
         cluster.sleep_ms(100);
     }
+}
+
+/// `leader` gets many reads, hands over to `target`, and gets the leadership back. Returns its last replies
+/// from before.
+fn lead_again(cluster: &Cluster, leader: usize, target: usize) -> Late {
+    cluster.describe_phase(&format!("leader {leader} gets reads, and some replies to it are held; it hands over to server {target}, which hands back"));
+    let readers = Readers::start(cluster, vec![leader], READ_PAUSE / 3, 70);
+    cluster.sleep_ms(600);
+    let late = hold_next(cluster, 120, move |it| !it.is_request() && it.caller() == Some(leader));
+    cluster.sleep_ms(120);
+    drop(readers);
+    for (from, to) in [(leader, target), (target, leader)] {
+        cluster.transfer_leadership(from, to);
+        cluster.sleep_ms(500);
+    }
+    late
 }

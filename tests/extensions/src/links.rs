@@ -2,12 +2,10 @@
 
 use std::time::Duration;
 
-use lab_harness::cluster::{Cluster, drop_all};
-use lab_harness::messages::{Envelope, Kind};
+use lab_harness::cluster::Cluster;
 use lab_harness::rules::{Act, Breach, seconds, servers};
 use labrt::thread;
 
-use crate::background::Repeating;
 use crate::progress::term_max;
 
 /// Enough time for two election timeouts of any design that passes part 2A.
@@ -84,22 +82,4 @@ pub(crate) fn heal(cluster: &Cluster) {
     let down: Vec<usize> = cluster.all().filter(|server| !cluster.is_running(*server)).collect();
     cluster.restart_servers(&down);
     cluster.network().mend_all();
-}
-
-/// Loses the requests for which `is_lost` is true. Unlike a cut, this leaves the replies on their link.
-pub(crate) fn lose_requests(
-    cluster: &Cluster,
-    is_lost: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static,
-) -> Repeating {
-    let lost = cluster.hold(move |it| it.is_request() && is_lost(it));
-    Repeating::start(usize::MAX, move || {
-        thread::sleep(Duration::from_millis(20));
-        drop_all(&lost);
-    })
-}
-
-/// Pre-votes succeed, and their elections do not. So terms rise, and logs stay.
-pub(crate) fn lose_vote_requests(cluster: &Cluster) -> Repeating {
-    cluster.describe_phase("for a while, each RequestVote that is no pre-vote is lost");
-    lose_requests(cluster, |it| it.kind() == Some(Kind::RequestVote))
 }

@@ -111,3 +111,35 @@ pub(crate) fn check_reads_finish(cluster: &Cluster, limit: Duration) {
         }
     }
 }
+
+/// The leader must confirm nine of ten reads that overlap, each with its only call. It must reach a majority
+/// with round trips of up to 50 ms.
+pub(crate) fn check_steady_reads(cluster: &Cluster, tenure: Tenure, limit: Duration) {
+    /// It is shorter than a round trip, so the leader never gets a rest.
+    const PAUSE_MS: u64 = 35;
+    const DECLINED_MAX: usize = 10;
+    let leader = tenure.leader;
+    // The first read of a term may have to append an entry.
+    read_at_leader(cluster, limit);
+    cluster.describe_phase(&format!(
+        "leader {leader} gets a hundred reads, every {PAUSE_MS} ms or at once"
+    ));
+    let mut readers = Vec::new();
+    for at_once in [10, 10].into_iter().chain([1; 80]) {
+        for cluster in vec![cluster.clone(); at_once] {
+            readers.push(thread::spawn(move || cluster.confirm_read(leader)));
+        }
+        cluster.sleep_ms(PAUSE_MS);
+    }
+    let answers = readers.into_iter().filter_map(|it| it.join().expect("a failure ends the run"));
+    let declined: Vec<Declined> = answers.filter_map(Result::err).collect();
+    tenure.check_lasts(cluster, Duration::ZERO);
+    if DECLINED_MAX < declined.len() {
+        cluster.fail_by(
+            Act::Nothing(leader),
+            Breach::READS_DECLINED,
+            format!("leader {leader} to decline at most {DECLINED_MAX} of 100 reads"),
+            format!("it declined {}, the first one with `{:?}`", declined.len(), declined[0]),
+        );
+    }
+}

@@ -9,8 +9,9 @@ use labapi::extensions::Declined;
 use rand::RngExt;
 
 use crate::background::Repeating;
-use crate::links::lose_requests;
-use crate::progress::states;
+use crate::links::{Cuts, heal};
+use crate::messages::{hold_next, lose_requests};
+use crate::progress::{check_majority_commits, states};
 use crate::tenure::Tenure;
 
 const TRANSFER_LIMIT: Duration = Duration::from_secs(1);
@@ -98,4 +99,24 @@ fn hand_over(
         (_, Some(Err(why))) => Err(format!("the call returned `{why:?}`")),
         _ => Err(states(cluster)),
     }
+}
+
+/// The first requests of a transfer arrive when the others have committed more. The target must not win then.
+/// All servers must be up and connected, and there must be three or more.
+pub(crate) fn outdate_transfer(cluster: &Cluster, limit: Duration) {
+    const WINDOW_MS: u64 = 150;
+    let leader = Tenure::settle(cluster, limit).leader;
+    let target = cluster.after(leader, 1);
+    cluster.describe_phase(&format!(
+        "leader {leader} hands over; the next requests to server {target} are held"
+    ));
+    let late =
+        hold_next(cluster, WINDOW_MS, move |it| it.is_request() && it.called() == Some(target));
+    cluster.transfer_leadership(leader, target);
+    cluster.sleep_ms(WINDOW_MS);
+    Cuts::around(cluster, &[target]);
+    check_majority_commits(cluster, limit);
+    heal(cluster);
+    late.release();
+    cluster.agree_within(limit, cluster.len());
 }

@@ -47,7 +47,24 @@ impl<'a> Scene<'a> {
         let words = format!("at {}, {name} asked for votes in term {term}", seconds(stood.sent));
         self.tell(server, stood.sent, words, self.sending_line(stood));
 
-        if let Some(Stimulus::Request(order)) = stimulus
+        let is_obeyed_late = |it: &&Call| {
+            (it.from, it.rpc) == (server, stood.rpc)
+                && Some(it.sent + TIMEOUT_MIN) < it.arrived
+                && it.raft_reply().is_some_and(|reply| reply.term == Some(term))
+                && self.had_leader(it.to, it.arrived).is_some()
+        };
+        if let Some(late) = self.calls().find(is_obeyed_late) {
+            self.tell_exchange("one that arrived late is", late);
+            let reason = format!(
+                "{} had just sent or taken AppendEntries, and answered with the candidate's term",
+                self.name(late.to)
+            );
+            self.clue(&["Q2"], Strength::Strong, &reason);
+            self.advise(
+                "Q2",
+                "while you have a leader, refuse a real vote too, before you look at its term",
+            );
+        } else if let Some(Stimulus::Request(order)) = stimulus
             && self.record.calls[order].is_copy()
         {
             let reason =
@@ -69,19 +86,16 @@ impl<'a> Scene<'a> {
     /// The pre-vote has changed its voter, or one of the two servers had a leader.
     fn explain_answer_to_pre_vote(&mut self, call: &Call) {
         self.tell_exchange(&format!("before that, {} had asked with", self.name(call.from)), call);
-        let had_leader = |server, at: Option<Duration>| {
-            self.time_without_leader(server, at?).filter(|time| *time < TIMEOUT_MIN)
-        };
         if self.has_changed_voter(call) {
             let reason =
                 format!("{} saved a new state while it handled a pre-vote", self.name(call.to));
             self.clue(&["Q1"], Strength::Strong, &reason);
-        } else if let Some(time) = had_leader(call.to, call.arrived) {
+        } else if let Some(time) = self.had_leader(call.to, call.arrived) {
             let (voter, time) = (self.name(call.to), span(time));
             let reason =
                 format!("{voter} granted it {time} after it had sent or taken AppendEntries");
             self.clue(&["Q2"], Strength::Strong, &reason);
-        } else if let Some(time) = had_leader(call.from, call.delivered) {
+        } else if let Some(time) = self.had_leader(call.from, call.delivered) {
             let (name, time) = (self.name(call.from), span(time));
             let reason =
                 format!("{name} got that reply {time} after it had sent or taken AppendEntries");
@@ -203,6 +217,11 @@ impl<'a> Scene<'a> {
     ) -> usize {
         let calls = self.calls().filter(|it| it.from == server && Some(since) <= it.delivered);
         calls.filter(|it| wanted(it)).map(|it| it.to).collect::<BTreeSet<_>>().len()
+    }
+
+    /// The time since `server` had a leader, if no sensible timeout can have run out by `at`.
+    fn had_leader(&self, server: Party, at: Option<Duration>) -> Option<Duration> {
+        self.time_without_leader(server, at?).filter(|time| *time < TIMEOUT_MIN)
     }
 
     /// The time before `at` in which `server` has neither sent nor accepted an AppendEntries.

@@ -19,6 +19,7 @@ impl Scene<'_> {
         }
         let Some(server) = server else { return };
         let last = self.deeds(server).rev().find_map(|deed| match deed.action {
+            Action::Reads(_, Ok(_)) if breach == Breach::READS_DECLINED => None,
             Action::Reads(read, _) => Some((deed, read)),
             _ => None,
         });

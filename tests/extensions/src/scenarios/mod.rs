@@ -14,6 +14,7 @@ use labrpc_host::Delay;
 use labrt::thread;
 use rand::SeedableRng;
 
+use crate::background::Repeating;
 use crate::links::{Cuts, TWO_TIMEOUTS, heal};
 use crate::progress::{AGREEMENT_LIMIT, check_majority_commits};
 use crate::tenure::Tenure;

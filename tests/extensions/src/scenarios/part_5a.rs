@@ -1,8 +1,11 @@
 //! Part 5A: a leader stays while it has a majority, and a majority always gets one.
 
+use lab_harness::messages::Kind;
+use lab_harness::rules::{Act, Breach};
+
 use super::*;
-use crate::links::{lose_requests, lose_vote_requests};
-use crate::progress::term_max;
+use crate::messages::{hold_next, lose_requests, lose_vote_requests};
+use crate::progress::{states, term_max};
 
 /// Goal: a server that is cut off keeps its term, so its return disturbs nobody. That holds for a
 /// follower, a server that restarts, a former leader, and a candidate.
@@ -17,7 +20,9 @@ pub(crate) fn quiet_return(lab: &Lab) {
     Cuts::around(cluster, &[second]);
     cluster.describe_phase(&format!("server {second} restarts"));
     cluster.restart(second);
+    let commands = Repeating::commands(cluster, vec![tenure.leader]);
     tenure.check_lasts(cluster, TWO_TIMEOUTS);
+    drop(commands);
     check_quiet_healing(cluster, tenure);
 
     let lost = lose_vote_requests(cluster);
@@ -53,6 +58,30 @@ pub(crate) fn chain(lab: &Lab) {
     check_leader_works();
     drop(lost);
     check_quiet_healing(cluster, tenure);
+
+    late_vote_requests(cluster, leader);
+    cluster.agree(3);
+}
+
+/// A follower wins a pre-vote while the other one restarts, and crashes. Its vote requests arrive when that
+/// one has a leader again.
+fn late_vote_requests(cluster: &Cluster, leader: usize) {
+    let [candidate, voter] = cluster.next_servers(leader);
+    Cuts::make(cluster, |from, to| ![from, to].contains(&voter));
+    let pre_votes = cluster.hold(move |it| it.is_request() && it.caller() == Some(candidate));
+    pre_votes.wait(1, TWO_TIMEOUTS);
+    cluster
+        .describe_phase(&format!("server {voter} restarts, and the next vote requests are held"));
+    let votes =
+        hold_next(cluster, 200, |it| it.is_request() && it.kind() == Some(Kind::RequestVote));
+    cluster.restart(voter);
+    drop(pre_votes);
+    cluster.sleep_ms(200);
+    crash(cluster, candidate);
+    let tenure = settle(cluster);
+    votes.release();
+    tenure.check_lasts(cluster, SECOND);
+    heal(cluster);
 }
 
 /// Goal: a leader without a majority lets its last followers go, because the others need them.
@@ -84,7 +113,7 @@ pub(crate) fn hub(lab: &Lab) {
 }
 
 /// Goal: two servers whose terms are far apart elect the one with the newer log. First it has the later
-/// term, and then the earlier one.
+/// term, and then the earlier one. The one with the older log begins no election.
 pub(crate) fn far_behind(lab: &Lab) {
     let cluster = &cluster(lab, 3);
     let absent = cluster.after(settle(cluster).leader, 1);
@@ -95,6 +124,7 @@ pub(crate) fn far_behind(lab: &Lab) {
         check_majority_commits(cluster, AGREEMENT_LIMIT);
     }
     replace_by_absent_server(cluster, cluster.leader());
+    old_log_asks_alone(cluster);
 
     let Tenure { leader, term } = settle(cluster);
     let mut others = cluster.all_but(leader);
@@ -109,6 +139,33 @@ pub(crate) fn far_behind(lab: &Lab) {
     others.sort_by_cached_key(|server| term_max(cluster, &[*server]));
     replace_by_absent_server(cluster, others[0]);
     cluster.agree(3);
+}
+
+/// Two servers have no leader, and only the requests of the one with the older log arrive.
+fn old_log_asks_alone(cluster: &Cluster) {
+    let leader = settle(cluster).leader;
+    let [behind, ahead] = cluster.next_servers(leader);
+    Cuts::around(cluster, &[behind]);
+    check_majority_commits(cluster, AGREEMENT_LIMIT);
+    let term = term_max(cluster, &cluster.everyone());
+    crash(cluster, leader);
+    let _lost = lose_requests(cluster, move |it| it.caller() == Some(ahead));
+    cluster.describe_phase(&format!(
+        "the partition ends, but the requests of server {ahead} are lost"
+    ));
+    cluster.network().mend_all();
+    if cluster.wait_until(TWO_TIMEOUTS, 50, || term + 1 < term_max(cluster, &[behind])) {
+        let expected = format!(
+            "no elections after term {term}: server {behind} lacks an entry that server {ahead} has applied"
+        );
+        cluster.fail_by(
+            Act::Request(behind),
+            Breach::HOPELESS_CANDIDATE,
+            expected,
+            states(cluster),
+        );
+    }
+    heal(cluster);
 }
 
 /// `server` crashes at the moment when all links work again. The other two must go on.

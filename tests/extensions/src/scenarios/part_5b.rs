@@ -5,8 +5,8 @@ use lab_harness::rules::{Act, Breach, check_at_most};
 
 use super::*;
 use crate::deposal::{Way, depose_reader};
-use crate::reads::{Readers, check_reads_finish, read_at_leader};
-use crate::transfers::{Load, check_hand_overs};
+use crate::reads::{Readers, check_reads_finish, check_steady_reads};
+use crate::transfers::{Load, check_hand_overs, outdate_transfer};
 
 fn slow_cluster(lab: &Lab, servers: usize) -> Cluster {
     let cluster = cluster(lab, servers);
@@ -38,7 +38,7 @@ pub(crate) fn hand_over(lab: &Lab) {
 }
 
 /// Goal: the others go on if the target is cut off, before or at any moment of the transfer. They also go
-/// on after a call that makes no sense.
+/// on if the target hears of it much later, and after a call that makes no sense.
 pub(crate) fn lost_target(lab: &Lab) {
     let (cluster, random) = (&slow_cluster(lab, 3), &mut generator(lab));
     check_hand_overs(cluster, 1, Load::Idle, AGREEMENT_LIMIT, random);
@@ -59,6 +59,8 @@ pub(crate) fn lost_target(lab: &Lab) {
         cuts.check_terms_stay(cluster, 3 * SECOND);
         heal(cluster);
     }
+
+    outdate_transfer(cluster, AGREEMENT_LIMIT);
 
     let leader = settle(cluster).leader;
     ask_for_transfer(cluster, leader, leader);
@@ -121,7 +123,15 @@ pub(crate) fn deposed_reader(lab: &Lab) {
     check_reads_finish(cluster, AGREEMENT_LIMIT);
     // The second transfer succeeds when its leader has given it up.
     let [soon, late] = [SECOND / 8, 3 * SECOND].map(Way::Transfer);
-    for way in [Way::LateReplies, Way::LoyalMinority, soon, late, Way::Restarts, Way::Restarts] {
+    for way in [
+        Way::LateReplies,
+        Way::LoyalMinority,
+        Way::Comeback,
+        soon,
+        late,
+        Way::Restarts,
+        Way::Restarts,
+    ] {
         depose_reader(cluster, way, AGREEMENT_LIMIT, random);
     }
     cluster.agree(5);
@@ -129,9 +139,9 @@ pub(crate) fn deposed_reader(lab: &Lab) {
 }
 
 /// Goal: an undisturbed leader confirms a hundred reads, some of them at once, with at most one entry.
-/// A cluster of one server confirms them without any reply.
+/// It also does so with a bare majority while commands come, and so does a cluster of one server.
 pub(crate) fn cheap_reads(lab: &Lab) {
-    let cluster = &cluster(lab, 3);
+    let cluster = &slow_cluster(lab, 3);
     let wiretap = Wiretap::on(cluster);
     // A Raft may hide entries from its service, or from the wiretap.
     let log_ends = || {
@@ -140,21 +150,18 @@ pub(crate) fn cheap_reads(lab: &Lab) {
         [cluster.applied().max_index(), sent.unwrap_or(0)]
     };
     let (tenure, before) = (settle(cluster), log_ends());
-    for at_once in [1, 1, 3, 15].repeat(5) {
-        let read = |_| {
-            let cluster = cluster.clone();
-            thread::spawn(move || read_at_leader(&cluster, AGREEMENT_LIMIT))
-        };
-        for reader in (0..at_once).map(read).collect::<Vec<_>>() {
-            reader.join().expect("a failure ends the run");
-        }
-    }
+    check_steady_reads(cluster, tenure, AGREEMENT_LIMIT);
     check_reads_finish(cluster, AGREEMENT_LIMIT);
-    tenure.check_lasts(cluster, Duration::ZERO);
     let after = log_ends();
     let growth = (after[0] - before[0]).max(after[1] - before[1]);
     let check = check_at_most(1, growth, Breach::READS_IN_LOG, "new entry for a hundred reads");
     cluster.check(check.map_err(|violation| violation.by(Act::Nothing(tenure.leader))));
+
+    crash(cluster, cluster.after(tenure.leader, 1));
+    let commands = Repeating::commands(cluster, vec![tenure.leader]);
+    check_steady_reads(cluster, tenure, AGREEMENT_LIMIT);
+    drop(commands);
+    heal(cluster);
     cluster.agree(3);
 
     // A Raft that cannot commit alone has already lost `2R::single_server`.

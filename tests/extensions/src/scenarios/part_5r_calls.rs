@@ -6,10 +6,9 @@ use lab_harness::rules::Occasion;
 use rand::RngExt;
 
 use super::*;
-use crate::background::Repeating;
 use crate::deposal::{Way, depose_reader};
 use crate::reads::{Readers, check_reads_finish};
-use crate::transfers::{Load, check_hand_overs};
+use crate::transfers::{Load, check_hand_overs, outdate_transfer};
 
 /// Goal: no read is stale, and no transfer stops the cluster. Both work again after any fault.
 pub(crate) fn transfers_and_reads(lab: &Lab) {
@@ -75,14 +74,17 @@ fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeating {
 /// Faults alone seldom leave two leaders at once, and they excuse each failed transfer.
 fn own_episode(world: &RaftSubject, random: &mut Random) {
     let cluster = world.cluster();
-    match random.random_range(0..4) {
-        0 | 1 if 3 <= cluster.len() => {
+    match random.random_range(0..8) {
+        0..4 if 3 <= cluster.len() => {
             let transfer = Way::Transfer(millis_up_to(random, 4000));
-            let way =
-                pick(random, &[Way::LateReplies, Way::LoyalMinority, transfer, Way::Restarts]);
+            let way = pick(
+                random,
+                &[Way::LateReplies, Way::LoyalMinority, Way::Comeback, transfer, Way::Restarts],
+            );
             depose_reader(cluster, way, world.patience(), random);
         }
-        2 => {
+        4 if 3 <= cluster.len() => outdate_transfer(cluster, world.patience()),
+        5 | 6 => {
             cluster.describe_phase("for a while, round trips take up to 50 ms");
             for one in cluster.all() {
                 for other in 0..one {

@@ -4,13 +4,12 @@ use lab_harness::messages::Kind;
 use lab_harness::random::wide::{RaftSubject, Trial, has_budget, repeat_old_requests, round_trip};
 use lab_harness::random::{millis_up_to, pick};
 use lab_harness::rules::servers;
-use labrt::channel::{Sender, bounded};
-use labrt_host::{Clock, clock, now};
+use labrt_host::{Clock, clock};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 
 use super::*;
-use crate::links::{lose_requests, lose_vote_requests};
+use crate::messages::{Late, hold_next, lose_requests, lose_vote_requests};
 
 /// On slower links, a design with short timeouts may lose its leader now and then.
 const ORDINARY_ROUND_TRIP_MAX: Duration = Duration::from_millis(50);
@@ -57,7 +56,11 @@ pub(crate) fn links(lab: &Lab) {
 
 /// The leader restarts, and the next elections fail. So the terms and the logs of the servers drift apart.
 fn spend_terms(cluster: &Cluster, random: &mut Random) {
-    let _lost = lose_vote_requests(cluster);
+    let millis = random.random_range(300..3000);
+    let _lost = random.random_bool(0.5).then(|| lose_vote_requests(cluster));
+    cluster.describe_phase("for a while, the replies to RequestVote are held");
+    let late =
+        hold_next(cluster, millis, |it| !it.is_request() && it.kind() == Some(Kind::RequestVote));
     if let Some(Tenure { leader, .. }) = Tenure::latest(cluster) {
         if random.random_bool(0.5) {
             Cuts::around(cluster, &[leader]);
@@ -66,7 +69,11 @@ fn spend_terms(cluster: &Cluster, random: &mut Random) {
         cluster.describe_phase(&format!("server {leader} restarts"));
         cluster.restart(leader);
     }
-    cluster.sleep_ms(random.random_range(300..3000));
+    cluster.sleep_ms(millis);
+    if random.random_bool(0.5) {
+        repeat_old_requests(cluster, random);
+    }
+    late.release();
 }
 
 /// The next cuts follow at once, so the new majority may need the servers that were left out before.
@@ -99,8 +106,7 @@ fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
     thread::sleep(AFTERMATH);
     let tenure = Tenure::settle(cluster, world.patience());
     if let Some(replies) = late_replies {
-        cluster.describe_phase("the held replies arrive");
-        drop(replies);
+        replies.release();
     }
     repeat_old_requests(cluster, random);
     tenure.check_lasts(cluster, SECOND / 2);
@@ -119,34 +125,25 @@ fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
             it.called().is_some_and(|to| others.contains(&to))
         }));
     }
+    let commands =
+        random.random_bool(0.25).then(|| Repeating::commands(cluster, vec![tenure.leader]));
     tenure.check_lasts(cluster, 3 * SECOND);
-    drop(lost);
+    drop((lost, commands));
     heal(cluster);
     tenure.check_lasts(cluster, SECOND / 2);
 }
 
-/// The followers miss their leader for a moment, and the replies to their vote requests and pre-votes are
-/// held. These arrive when the result is dropped.
-fn interrupt_election(cluster: &Cluster, random: &mut Random) -> Sender<()> {
-    /// A solution may rely on each call to return.
-    const HOLD_MAX: Duration = Duration::from_secs(10);
-    let time = Duration::from_millis(random.random_range(400..1400));
-    let until = now() + time;
+/// The followers miss their leader for a moment, and the replies to their vote requests and pre-votes are held.
+fn interrupt_election(cluster: &Cluster, random: &mut Random) -> Late {
+    let millis = random.random_range(400..1400);
     Cuts::around(cluster, cluster.leader_now(&cluster.everyone()).as_slice());
     cluster.describe_phase("the next replies to vote requests and pre-votes are held");
-    let hold = cluster.hold(move |it| {
-        now() < until
-            && !it.is_request()
-            && matches!(it.kind(), Some(Kind::PreVote | Kind::RequestVote))
+    let late = hold_next(cluster, millis, |it| {
+        !it.is_request() && matches!(it.kind(), Some(Kind::PreVote | Kind::RequestVote))
     });
-    let (keep, released) = bounded(0);
-    thread::spawn(move || {
-        let _ = released.recv_timeout(HOLD_MAX); // It returns when `keep` is dropped.
-        drop(hold);
-    });
-    thread::sleep(time);
+    cluster.sleep_ms(millis);
     heal(cluster);
-    keep
+    late
 }
 
 /// Cuts any links but those within `majority`.
