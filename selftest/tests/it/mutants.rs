@@ -127,7 +127,7 @@ fn a_hazard_alone_is_no_harm() {
 }
 
 #[test]
-fn each_real_bug_of_lab_5_is_caught_and_its_trail_shows_it() {
+fn mistakes_of_lab_5_are_caught_and_their_trails_show_them() {
     let bugs = [
         ("Q2a", "refused, and had sent or taken no AppendEntries"),
         ("Q3a", "has got `vote_granted` from enough servers"),
@@ -135,6 +135,7 @@ fn each_real_bug_of_lab_5_is_caught_and_its_trail_shows_it() {
         ("T1a", "began with a pre-vote"),
         ("T1b", "the first refused request"),
         ("T1c", "covered only index"),
+        ("T1e", "after an old request had arrived again"),
         ("F1a", "began to lead term"),
         ("F2a", "a success from 0 peers"),
     ];

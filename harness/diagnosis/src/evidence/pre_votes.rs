@@ -16,7 +16,8 @@ impl<'a> Scene<'a> {
     /// `server` has raised its term without a majority, or has lost its office to a server that has.
     pub(super) fn explain_disruption(&mut self, group: GroupIndex, server: Option<Party>) {
         let Some(server) = server else { return };
-        let last_own = self.calls().rfind(|it| it.from == server && it.rpc.term().is_some());
+        let last_own =
+            self.calls().rfind(|it| it.from == server && it.rpc.term().is_some() && !it.is_copy());
         let Some(last_own) = last_own else { return };
         let cause = match last_own.rpc {
             Rpc::Vote { .. } => Some(last_own),
@@ -32,7 +33,8 @@ impl<'a> Scene<'a> {
     fn explain_permission(&mut self, group: GroupIndex, stood: &Call) {
         let (server, name) = (stood.from, self.name(stood.from));
         let is_earlier = |it: &&Call| it.from == server && it.rpc.term() < stood.rpc.term();
-        let since = self.candidacies(group).rfind(is_earlier).map(|it| it.sent).unwrap_or_default();
+        let since =
+            self.candidacies(group).filter(is_earlier).map(|it| it.sent).max().unwrap_or_default();
         let is_grant = |it: &&Call| {
             it.from == server
                 && it.delivered.is_some_and(|at| since < at && at <= stood.sent)
