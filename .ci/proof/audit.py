@@ -33,7 +33,7 @@ class Audit:
             for pattern, check in CLAIMS:
                 for match in pattern.finditer(text):
                     name = f"server {match['server']}"
-                    server = servers.get(name) or servers.get(f"{name} of {group}")
+                    server = servers.get(f"{name} of {group}") or servers.get(name)
                     if server is None or is_played(name, run["failure"]):
                         continue
                     is_true = check(server, match)
