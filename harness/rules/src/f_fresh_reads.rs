@@ -7,7 +7,7 @@ use crate::{Act, Breach, Check, Moment, Violation, seconds};
 
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
-    r("F1", "a leader commits an entry of its term before it confirms a read",
+    r("F1", "a leader with a majority confirms reads, once it has committed an entry of its term",
         "append a blank entry when you win, let reads wait until it is committed, and return the \
          commit index"),
     r("F2", "a majority confirms the leader after the read began",
