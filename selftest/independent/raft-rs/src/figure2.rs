@@ -5,8 +5,8 @@ use tikv_raft::eraftpb::{ConfState, Entry, Message, MessageType, Snapshot};
 
 use crate::raft::Server;
 use crate::rpc::{
-    AppendEntriesArgs, AppendEntriesReply, InstallSnapshotArgs, InstallSnapshotReply, RaftRpc,
-    RequestVoteArgs, RequestVoteReply, WireEntry,
+    AnswerReadArgs, AppendEntriesArgs, AppendEntriesReply, AskReadArgs, InstallSnapshotArgs,
+    InstallSnapshotReply, RaftRpc, RequestVoteArgs, RequestVoteReply, TimeoutNowArgs, WireEntry,
 };
 
 fn message(kind: MessageType, from: usize, to: usize, term: u64) -> Message {
@@ -29,6 +29,7 @@ impl Server {
                     candidate_id: me,
                     last_log_index: request.index,
                     last_log_term: request.log_term,
+                    context: request.context.to_vec(),
                 };
                 let (reply, answer) = if kind == MessageType::MsgRequestVote {
                     (client.request_vote(&args), MessageType::MsgRequestVoteResponse)
@@ -62,7 +63,11 @@ impl Server {
                     return true;
                 }
                 if kind == MessageType::MsgHeartbeat && reply.success {
-                    message(MessageType::MsgHeartbeatResponse, peer, me, reply.term)
+                    let mut answer =
+                        message(MessageType::MsgHeartbeatResponse, peer, me, reply.term);
+                    // It names the reads that this reply confirms.
+                    answer.context = request.context;
+                    answer
                 } else {
                     let mut answer = message(MessageType::MsgAppendResponse, peer, me, reply.term);
                     answer.reject = !reply.success;
@@ -88,6 +93,19 @@ impl Server {
                 let mut answer = message(MessageType::MsgAppendResponse, peer, me, reply.term);
                 answer.index = reply.index;
                 answer
+            }
+            MessageType::MsgTimeoutNow => {
+                return client.timeout_now(&TimeoutNowArgs { term, leader_id: me }).is_ok();
+            }
+            MessageType::MsgReadIndex => {
+                let context = request.entries[0].data.to_vec();
+                let args = AskReadArgs { reader_id: request.from as usize - 1, context };
+                return client.ask_read(&args).is_ok();
+            }
+            MessageType::MsgReadIndexResp => {
+                let context = request.entries[0].data.to_vec();
+                let args = AnswerReadArgs { term, leader_id: me, context, index: request.index };
+                return client.answer_read(&args).is_ok();
             }
             other => panic!("Figure 2 has no message like {other:?}"),
         };
@@ -122,6 +140,7 @@ impl Server {
         let mut request = message(kind, args.candidate_id, self.me, args.term);
         request.index = args.last_log_index;
         request.log_term = args.last_log_term;
+        request.context = args.context.into();
         let (term, answer) = self.answer(request);
         let Some(answer) = answer else {
             return RequestVoteReply { term, ..RequestVoteReply::default() };
@@ -190,5 +209,23 @@ impl RaftRpc for Server {
                 InstallSnapshotReply { term: answer.term, answered: true, index: answer.index }
             }
         }
+    }
+
+    fn timeout_now(&self, args: TimeoutNowArgs) {
+        self.answer(message(MessageType::MsgTimeoutNow, args.leader_id, self.me, args.term));
+    }
+
+    fn ask_read(&self, args: AskReadArgs) {
+        // The library's request has no term, because any leader may answer it.
+        let mut request = message(MessageType::MsgReadIndex, args.reader_id, self.me, 0);
+        request.entries.push(Entry { data: args.context.into(), ..Entry::default() });
+        self.answer(request);
+    }
+
+    fn answer_read(&self, args: AnswerReadArgs) {
+        let mut result = message(MessageType::MsgReadIndexResp, args.leader_id, self.me, args.term);
+        result.entries.push(Entry { data: args.context.into(), ..Entry::default() });
+        result.index = args.index;
+        self.answer(result);
     }
 }

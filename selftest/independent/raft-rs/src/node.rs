@@ -1,11 +1,13 @@
 //! The state under the lock: the `RawNode`, and the work for each `Ready`.
 
+use labapi::extensions::Declined;
 use labapi::{ApplyMsg, Persister, State};
-use labrt::channel::Sender;
+use labrt::channel::{Receiver, Sender};
 use labrt::sync::Arc;
 use tikv_raft::eraftpb::{Entry, Message, MessageType, Snapshot};
-use tikv_raft::{Config, ProgressState, RawNode, SnapshotStatus, StateRole};
+use tikv_raft::{Config, INVALID_ID, ProgressState, RawNode, SnapshotStatus, StateRole};
 
+use crate::reads::{Context, Reads};
 use crate::storage::Store;
 
 /// Whether the messages have the form of Figure 2. Then heartbeats say up to where the logs agree.
@@ -25,6 +27,7 @@ pub(crate) struct Node {
     raw: RawNode<Store>,
     /// Leads to the applier; `None` when the server is killed.
     deliveries: Option<Sender<ApplyMsg>>,
+    pub(crate) reads: Reads,
     snapshot_ticks: Vec<u32>,
     /// Messages that a handler has left for the driver.
     postponed: Vec<Message>,
@@ -63,6 +66,7 @@ impl Node {
         let mut node = Self {
             raw,
             deliveries: Some(deliveries),
+            reads: Reads::default(),
             snapshot_ticks: vec![0; servers],
             postponed: Vec::new(),
             timeout: draw_timeout(),
@@ -78,6 +82,7 @@ impl Node {
 
     pub(crate) fn kill(&mut self) {
         self.deliveries = None;
+        self.reads = Reads::default();
     }
 
     pub(crate) fn state(&self) -> State {
@@ -93,6 +98,25 @@ impl Node {
         }
         self.raw.propose(Vec::new(), command).ok()?;
         Some(self.raw.raft.raft_log.last_index())
+    }
+
+    /// Begins to make server `to` the leader. `settle` sends the messages.
+    pub(crate) fn transfer(&mut self, to: usize) -> Result<(), Declined> {
+        if !self.state().is_leader {
+            return Err(Declined::NotLeader);
+        }
+        self.raw.transfer_leader(to as u64 + 1);
+        Ok(())
+    }
+
+    /// Asks the library for the index of a read. A follower passes the question to its leader.
+    pub(crate) fn begin_read(&mut self) -> Result<(Context, Receiver<u64>), Declined> {
+        if self.is_killed() || self.raw.raft.leader_id == INVALID_ID {
+            return Err(Declined::NotLeader);
+        }
+        let (context, index) = self.reads.add();
+        self.raw.read_index(context.clone());
+        Ok((context, index))
     }
 
     pub(crate) fn snapshot(&mut self, index: u64, data: Vec<u8>) {
@@ -190,6 +214,7 @@ impl Node {
                 self.install(ready.snapshot());
             }
             self.deliver(ready.take_committed_entries());
+            ready.take_read_states().into_iter().for_each(|read| self.reads.answer(read));
             let must_save = ready.must_sync();
             let hard = ready.hs().cloned();
             let store = self.raw.mut_store();

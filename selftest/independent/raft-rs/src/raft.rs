@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use labapi::extensions::Declined;
 use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::{Receiver, SendTimeoutError, Sender, unbounded};
@@ -9,7 +10,7 @@ use labrt::sync::{Arc, Condvar, Mutex};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 use protobuf::Message as _;
-use tikv_raft::eraftpb::Message;
+use tikv_raft::eraftpb::{Message, MessageType};
 
 use crate::node::{FIGURE2, Node};
 use crate::rpc::{RaftClient, RaftRpc};
@@ -26,6 +27,8 @@ labrpc::service! {
 
 const TICK: Duration = Duration::from_millis(20);
 const DELIVERY_PATIENCE: Duration = Duration::from_millis(100);
+/// The library drops a read without a word: before the first commit of a term, or with its leader.
+const READ_PATIENCE: Duration = Duration::from_secs(1);
 
 /// A server of TiKV's Raft.
 #[derive(Clone)]
@@ -91,10 +94,25 @@ impl labapi::Raft for Raft {
         self.server.node.lock().kill();
         self.server.driver.notify_all();
     }
+
+    fn transfer_leadership(&self, to: usize) -> Result<(), Declined> {
+        self.server.node.lock().transfer(to)?;
+        self.server.driver.notify_one();
+        Ok(())
+    }
+
+    fn confirm_read(&self) -> Result<u64, Declined> {
+        let (context, index) = self.server.node.lock().begin_read()?;
+        self.server.driver.notify_one();
+        index.recv_timeout(READ_PATIENCE).map_err(|_| {
+            self.server.node.lock().reads.forget(&context);
+            Declined::Busy
+        })
+    }
 }
 
 impl Server {
-    /// The driver: calls `tick` regularly, and finishes the work that `start` begins.
+    /// The driver: calls `tick` regularly, and finishes the work that the handle begins.
     fn drive(self: Arc<Self>) {
         let mut next_tick = Instant::now() + TICK;
         let mut node = self.node.lock();
@@ -189,7 +207,10 @@ impl StepRpc for Server {
         }
         for message in &messages {
             let message = decode(message);
-            from = message.from;
+            // A read names the server where it began, which need not be the caller.
+            if message.get_msg_type() != MessageType::MsgReadIndex {
+                from = message.from;
+            }
             node.step(message);
         }
         let (answers, others): (Vec<_>, Vec<_>) =

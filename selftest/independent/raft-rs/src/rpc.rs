@@ -13,6 +13,12 @@ labrpc::service! {
         fn append_entries(&self, args: AppendEntriesArgs) -> AppendEntriesReply;
         /// A leader sends a snapshot.
         fn install_snapshot(&self, args: InstallSnapshotArgs) -> InstallSnapshotReply;
+        /// A leader tells its successor to stand at once.
+        fn timeout_now(&self, args: TimeoutNowArgs) -> ();
+        /// A follower asks its leader for the index of a read.
+        fn ask_read(&self, args: AskReadArgs) -> ();
+        /// The leader tells that index, once a quorum has confirmed it.
+        fn answer_read(&self, args: AnswerReadArgs) -> ();
     }
     /// Sends to one peer.
     pub client RaftClient;
@@ -29,6 +35,8 @@ pub struct RequestVoteArgs {
     pub last_log_index: u64,
     /// Figure 2.
     pub last_log_term: u64,
+    /// For `raft-rs`: it says whether the leader has told the candidate to stand.
+    pub context: Vec<u8>,
 }
 
 /// The reply to RequestVote.
@@ -112,5 +120,36 @@ pub struct InstallSnapshotReply {
     /// Whether the library answered at all.
     pub answered: bool,
     /// For `raft-rs`: the index up to which the logs agree.
+    pub index: u64,
+}
+
+/// TimeoutNow.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct TimeoutNowArgs {
+    /// The leader's term.
+    pub term: u64,
+    /// The leader.
+    pub leader_id: usize,
+}
+
+/// A follower's read.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct AskReadArgs {
+    /// The server where the read began. A former leader passes the request on.
+    pub reader_id: usize,
+    /// The name of the read.
+    pub context: Vec<u8>,
+}
+
+/// The result of a follower's read.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct AnswerReadArgs {
+    /// The leader's term.
+    pub term: u64,
+    /// The leader.
+    pub leader_id: usize,
+    /// The name of the read.
+    pub context: Vec<u8>,
+    /// The leader's commit index when the read arrived.
     pub index: u64,
 }
