@@ -2,7 +2,8 @@
 
 use labrpc::ClientEnd;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 
 use crate::native::{InstallRequest, NativeRpc};
@@ -18,17 +19,14 @@ pub(crate) fn send_request_vote(
     end: ClientEnd,
     request: &VoteRequest<Types>,
 ) -> Outcome<VoteResponse<Types>> {
-    let (last_log_term, last_log_index) = request.last_log_id.map_or((0, 0), position_of);
-    let args = RequestVoteArgs {
-        term: request.vote.leader_id.term,
-        candidate_id: request.vote.leader_id.voted_for,
-        last_log_index,
-        last_log_term,
-    };
-    let reply = RaftClient::new(end).request_vote(&args)?;
-    let Some((choice, last)) = reply.voter else { return Ok(None) };
-    let last_log_id = last.map(|(term, index)| LogId::new_term_index(term, index));
-    Ok(Some(VoteResponse::new(vote_of(reply.term, choice), last_log_id, reply.vote_granted)))
+    RaftClient::new(end).request_vote(&vote_args_of(request)).map(vote_response_of)
+}
+
+pub(crate) fn send_request_pre_vote(
+    end: ClientEnd,
+    request: &VoteRequest<Types>,
+) -> Outcome<VoteResponse<Types>> {
+    RaftClient::new(end).request_pre_vote(&vote_args_of(request)).map(vote_response_of)
 }
 
 pub(crate) fn send_append_entries(
@@ -75,16 +73,11 @@ pub(crate) fn send_install_snapshot(
 
 impl RaftRpc for Server {
     fn request_vote(&self, args: RequestVoteArgs) -> RequestVoteReply {
-        let vote = Vote::new(args.term, args.candidate_id);
-        let last = LogId::new_term_index(args.last_log_term, args.last_log_index);
-        let Some(response) = self.vote(VoteRequest::new(vote, Some(last))) else {
-            return RequestVoteReply { term: 0, vote_granted: false, voter: None };
-        };
-        RequestVoteReply {
-            term: response.vote.leader_id.term,
-            vote_granted: response.vote_granted,
-            voter: Some((choice_of(response.vote), response.last_log_id.map(position_of))),
-        }
+        vote_reply_of(self.vote(vote_request_of(args)))
+    }
+
+    fn request_pre_vote(&self, args: RequestVoteArgs) -> RequestVoteReply {
+        vote_reply_of(self.pre_vote(vote_request_of(args)))
     }
 
     fn append_entries(&self, args: AppendEntriesArgs) -> AppendEntriesReply {
@@ -124,6 +117,13 @@ impl RaftRpc for Server {
             choice: Some(choice_of(response.vote)),
         }
     }
+
+    fn transfer_leader(
+        &self,
+        request: TransferLeaderRequest<Types>,
+    ) -> Option<TransferLeaderResponse<Types>> {
+        self.transfer(request)
+    }
 }
 
 impl Server {
@@ -138,6 +138,42 @@ impl Server {
         let log = self.log_store.log();
         if log.id_at(previous.index) == Some(previous) { log.id_at(commit_index) } else { None }
     }
+}
+
+fn vote_args_of(request: &VoteRequest<Types>) -> RequestVoteArgs {
+    let (last_log_term, last_log_index) = request.last_log_id.map_or((0, 0), position_of);
+    RequestVoteArgs {
+        term: request.vote.leader_id.term,
+        candidate_id: request.vote.leader_id.voted_for,
+        last_log_index,
+        last_log_term,
+        leadership_transfer: request.leadership_transfer,
+    }
+}
+
+fn vote_request_of(args: RequestVoteArgs) -> VoteRequest<Types> {
+    VoteRequest {
+        vote: Vote::new(args.term, args.candidate_id),
+        last_log_id: Some(LogId::new_term_index(args.last_log_term, args.last_log_index)),
+        leadership_transfer: args.leadership_transfer,
+    }
+}
+
+fn vote_reply_of(response: Option<VoteResponse<Types>>) -> RequestVoteReply {
+    let Some(response) = response else {
+        return RequestVoteReply { term: 0, vote_granted: false, voter: None };
+    };
+    RequestVoteReply {
+        term: response.vote.leader_id.term,
+        vote_granted: response.vote_granted,
+        voter: Some((choice_of(response.vote), response.last_log_id.map(position_of))),
+    }
+}
+
+fn vote_response_of(reply: RequestVoteReply) -> Option<VoteResponse<Types>> {
+    let (choice, last) = reply.voter?;
+    let last_log_id = last.map(|(term, index)| LogId::new_term_index(term, index));
+    Some(VoteResponse::new(vote_of(reply.term, choice), last_log_id, reply.vote_granted))
 }
 
 fn wire_entry_of(entry: Entry) -> WireEntry {

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 
 use crate::server::Server;
@@ -17,6 +18,8 @@ labrpc::service! {
     pub(crate) trait NativeRpc {
         /// A candidate asks for a vote.
         fn vote(&self, request: VoteRequest<Types>) -> Option<VoteResponse<Types>>;
+        /// A server asks whether it would get a vote.
+        fn pre_vote(&self, request: VoteRequest<Types>) -> Option<VoteResponse<Types>>;
         /// A leader sends entries, or none as a heartbeat.
         fn append(
             &self,
@@ -24,6 +27,11 @@ labrpc::service! {
         ) -> Option<AppendEntriesResponse<Types>>;
         /// A leader sends a snapshot.
         fn install(&self, request: InstallRequest) -> Option<SnapshotResponse<Types>>;
+        /// A leader names its successor to every peer.
+        fn transfer(
+            &self,
+            request: TransferLeaderRequest<Types>,
+        ) -> Option<TransferLeaderResponse<Types>>;
     }
     /// Sends to one peer.
     pub(crate) client NativeClient;
@@ -32,6 +40,10 @@ labrpc::service! {
 impl NativeRpc for Server {
     fn vote(&self, request: VoteRequest<Types>) -> Option<VoteResponse<Types>> {
         self.call(|node| async move { node.vote(request).await.ok() })
+    }
+
+    fn pre_vote(&self, request: VoteRequest<Types>) -> Option<VoteResponse<Types>> {
+        self.call(|node| async move { node.pre_vote(request).await.ok() })
     }
 
     fn append(&self, request: AppendEntriesRequest<Types>) -> Option<AppendEntriesResponse<Types>> {
@@ -55,6 +67,13 @@ impl NativeRpc for Server {
                 node.install_full_snapshot(vote, snapshot).await.ok()
             }
         })
+    }
+
+    fn transfer(
+        &self,
+        request: TransferLeaderRequest<Types>,
+    ) -> Option<TransferLeaderResponse<Types>> {
+        self.call(|node| async move { node.handle_transfer_leader(request).await.ok() })
     }
 }
 

@@ -5,11 +5,13 @@ use labrt::time::Duration;
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::RPCOption;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{RaftNetworkFactory, RaftNetworkV2};
 
 use crate::native::NativeClient;
+use crate::rpc::RaftClient;
 use crate::types::{Snapshot, Types, Vote};
 use crate::{executor, figure2};
 
@@ -54,6 +56,23 @@ impl RaftNetworkV2<Types> for Peer {
         call(option.hard_ttl(), send).await
     }
 
+    /// Without this method, openraft counts every pre-vote as granted.
+    async fn pre_vote(
+        &mut self,
+        request: VoteRequest<Types>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<Types>, RPCError<Types>> {
+        let end = self.end.clone();
+        let send = move || {
+            if FIGURE2 {
+                figure2::send_request_pre_vote(end, &request)
+            } else {
+                NativeClient::new(end).pre_vote(&request)
+            }
+        };
+        call(option.hard_ttl(), send).await
+    }
+
     async fn append_entries(
         &mut self,
         request: AppendEntriesRequest<Types>,
@@ -91,6 +110,22 @@ impl RaftNetworkV2<Types> for Peer {
             RPCError::Unreachable(error) => StreamingError::Unreachable(error),
             other => StreamingError::Network(NetworkError::from_string(other)),
         })
+    }
+
+    async fn transfer_leader(
+        &mut self,
+        request: TransferLeaderRequest<Types>,
+        option: RPCOption,
+    ) -> Result<TransferLeaderResponse<Types>, RPCError<Types>> {
+        let end = self.end.clone();
+        let send = move || {
+            if FIGURE2 {
+                RaftClient::new(end).transfer_leader(&request)
+            } else {
+                NativeClient::new(end).transfer(&request)
+            }
+        };
+        call(option.hard_ttl(), send).await
     }
 }
 

@@ -3,11 +3,13 @@
 use std::fmt;
 use std::sync::Arc;
 
+use labapi::extensions::Declined;
 use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::{Receiver, SendTimeoutError, Sender, unbounded};
 use labrt::thread;
 use labrt::time::Duration;
+use openraft::ReadPolicy;
 use openraft::async_runtime::WatchReceiver;
 use tokio::sync::mpsc;
 
@@ -84,6 +86,28 @@ impl labapi::Raft for Raft {
 
     fn kill(&self) {
         self.server.kill();
+    }
+
+    fn transfer_leadership(&self, to: usize) -> Result<(), Declined> {
+        if !self.state().is_leader {
+            return Err(Declined::NotLeader);
+        }
+        let begun = self
+            .server
+            .call(|node| async move { node.trigger().transfer_leader(to as u64).await.ok() });
+        begun.ok_or(Declined::NotLeader)
+    }
+
+    /// Only a leader answers: openraft has no message for a follower's read.
+    fn confirm_read(&self) -> Result<u64, Declined> {
+        let outcome = self.server.call(|node| async move {
+            Some(node.get_read_linearizer(ReadPolicy::ReadIndex).await)
+        });
+        match outcome {
+            Some(Ok(linearizer)) => Ok(linearizer.read_log_id().index()),
+            Some(Err(error)) if error.forward_to_leader().is_none() => Err(Declined::Busy),
+            _ => Err(Declined::NotLeader),
+        }
     }
 }
 

@@ -2,17 +2,27 @@
 //!
 //! Fields without a comment have the meaning that they have in the paper.
 
+use openraft::raft::{TransferLeaderRequest, TransferLeaderResponse};
 use serde::{Deserialize, Serialize};
+
+use crate::types::Types;
 
 labrpc::service! {
     /// The requests between Raft servers.
     pub(crate) trait RaftRpc {
         /// A candidate asks for a vote.
         fn request_vote(&self, args: RequestVoteArgs) -> RequestVoteReply;
+        /// A server asks whether it would get a vote.
+        fn request_pre_vote(&self, args: RequestVoteArgs) -> RequestVoteReply;
         /// A leader sends entries, or none as a heartbeat.
         fn append_entries(&self, args: AppendEntriesArgs) -> AppendEntriesReply;
         /// A leader sends a snapshot.
         fn install_snapshot(&self, args: InstallSnapshotArgs) -> InstallSnapshotReply;
+        /// A leader names its successor. Figure 2 has no such message, so this is openraft's own.
+        fn transfer_leader(
+            &self,
+            request: TransferLeaderRequest<Types>,
+        ) -> Option<TransferLeaderResponse<Types>>;
     }
     /// Sends to one peer.
     pub(crate) client RaftClient;
@@ -29,6 +39,8 @@ pub(crate) struct RequestVoteArgs {
     pub(crate) candidate_id: u64,
     pub(crate) last_log_index: u64,
     pub(crate) last_log_term: u64,
+    /// Whether the leader has told the candidate to stand.
+    pub(crate) leadership_transfer: bool,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -94,7 +94,9 @@ fn config() -> Arc<Config> {
         // The service decides when the log is too long, and expects it to shrink then.
         snapshot_policy: SnapshotPolicy::Never,
         max_in_snapshot_log_to_keep: 0,
-        enable_pre_vote: Some(false),
+        enable_pre_vote: Some(cfg!(feature = "extensions")),
+        // A leader without a quorum pauses its heartbeats for this long, so that others can be elected.
+        quorum_loss_probe_interval: cfg!(feature = "extensions").then_some(1400),
         enable_leader_restore: Some(cfg!(feature = "leader-restore")),
         ..Config::default()
     };
