@@ -1,5 +1,8 @@
 //! openraft's network on `labrpc`.
 
+use std::pin::pin;
+
+use futures_util::future::{Either, select};
 use labrpc::{ClientEnd, RpcError};
 use labrt::time::Duration;
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
@@ -93,7 +96,7 @@ impl RaftNetworkV2<Types> for Peer {
         &mut self,
         vote: Vote,
         snapshot: Snapshot,
-        _cancel: impl Future<Output = ReplicationClosed> + Send + 'static,
+        cancel: impl Future<Output = ReplicationClosed> + Send + 'static,
         option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
         let end = self.end.clone();
@@ -106,7 +109,13 @@ impl RaftNetworkV2<Types> for Peer {
                 NativeClient::new(end).install(&request)
             }
         };
-        call(option.hard_ttl(), send).await.map_err(|error| match error {
+        // `cancel` comes first. Otherwise a former leader could send a new snapshot with its old vote,
+        // and the receiver would panic.
+        let outcome = match select(pin!(cancel), pin!(call(option.hard_ttl(), send))).await {
+            Either::Left((closed, _)) => return Err(StreamingError::Closed(closed)),
+            Either::Right((outcome, _)) => outcome,
+        };
+        outcome.map_err(|error| match error {
             RPCError::Unreachable(error) => StreamingError::Unreachable(error),
             other => StreamingError::Network(NetworkError::from_string(other)),
         })
