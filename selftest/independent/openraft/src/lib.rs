@@ -9,6 +9,7 @@
 //! | `types.rs`, `members.rs` | the types that openraft asks for, and the fixed membership |
 //! | `network.rs`, `native.rs` | the calls to peers, with openraft's own messages |
 //! | `rpc.rs`, `figure2.rs` | the messages in the form of Figure 2, with the feature `figure2` |
+//! | `silence.rs` | pauses the requests of a leader without a quorum, with the feature `extensions` |
 //! | `log.rs`, `log_store.rs` | the log in memory, and the task that writes it |
 //! | `state_machine.rs`, `snapshots.rs` | deliveries to the service, and its snapshots |
 //! | `disk.rs` | the `Persister` as a disk, which takes time with the feature `slow-disk` |
@@ -27,6 +28,7 @@ mod raft;
 mod rpc;
 mod runtime;
 mod server;
+mod silence;
 mod snapshots;
 mod state_machine;
 mod types;

@@ -15,6 +15,7 @@ use openraft::{RaftNetworkFactory, RaftNetworkV2};
 
 use crate::native::NativeClient;
 use crate::rpc::RaftClient;
+use crate::silence::Silence;
 use crate::types::{Snapshot, Types, Vote};
 use crate::{executor, figure2};
 
@@ -26,18 +27,20 @@ pub(crate) type Outcome<Reply> = Result<Option<Reply>, RpcError>;
 
 pub(crate) struct Network {
     pub(crate) peers: Vec<ClientEnd>,
+    pub(crate) silence: Silence,
 }
 
 impl RaftNetworkFactory<Types> for Network {
     type Network = Peer;
 
     async fn new_client(&mut self, target: u64, _: &()) -> Peer {
-        Peer { end: self.peers[target as usize].clone() }
+        Peer { end: self.peers[target as usize].clone(), silence: self.silence.clone() }
     }
 }
 
 pub(crate) struct Peer {
     end: ClientEnd,
+    silence: Silence,
 }
 
 impl RaftNetworkV2<Types> for Peer {
@@ -81,6 +84,7 @@ impl RaftNetworkV2<Types> for Peer {
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
+        self.silence.check_may_send()?;
         let end = self.end.clone();
         let send = move || {
             if FIGURE2 {
@@ -99,6 +103,7 @@ impl RaftNetworkV2<Types> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + Send + 'static,
         option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        self.silence.check_may_send()?;
         let end = self.end.clone();
         let last_included = snapshot.meta.last_log_id.expect("the store has no empty snapshot");
         let request = (vote, last_included, snapshot.snapshot);

@@ -15,6 +15,7 @@ use crate::executor::Executor;
 use crate::log_store::LogStore;
 use crate::members::Members;
 use crate::network::Network;
+use crate::silence::Silence;
 use crate::snapshots::Snapshots;
 use crate::state_machine::StateMachine;
 use crate::types::Node;
@@ -46,13 +47,17 @@ impl Server {
         let snapshots = Snapshots::new(Arc::clone(&disk), members);
         let state_machine = StateMachine::new(deliveries, snapshots.clone(), disk, members);
 
-        let network = Network { peers };
+        let silence = Silence::default();
+        let network = Network { peers, silence: silence.clone() };
         let starting = Node::new(me as u64, config(), network, log_store.clone(), state_machine);
         let started = executor.call(starting).expect("nothing has stopped the executor");
         let node = started.unwrap_or_else(|fatal| panic!("openraft does not start: {fatal}"));
 
         drop(executor.spawn(panic_on_fatal_error(node.clone())));
         drop(executor.spawn(snapshots.clone().run_trigger(node.clone())));
+        if cfg!(feature = "extensions") && !cfg!(feature = "endless-replication") {
+            drop(executor.spawn(silence.follow_lease(node.clone(), config())));
+        }
         Self {
             node,
             members,
@@ -96,7 +101,8 @@ fn config() -> Arc<Config> {
         max_in_snapshot_log_to_keep: 0,
         enable_pre_vote: Some(cfg!(feature = "extensions")),
         // A leader without a quorum pauses its heartbeats for this long, so that others can be elected.
-        quorum_loss_probe_interval: cfg!(feature = "extensions").then_some(1400),
+        // A follower that has seen a longer log waits up to 2800 ms before it stands.
+        quorum_loss_probe_interval: cfg!(feature = "extensions").then_some(3000),
         enable_leader_restore: Some(cfg!(feature = "leader-restore")),
         ..Config::default()
     };
