@@ -28,6 +28,10 @@ impl Observations {
         call.index_max = call.index_max.max(reply.index_max);
         let check = self.check_reply(who, number, &call, &reply);
         call.answered_in = self.servers[who.server].terms.shown;
+        // A granted pre-vote may only repeat the term of its request.
+        if matches!(call.content, Content::PreVote) && reply.vote_granted == Some(false) {
+            call.answered_in = call.answered_in.max(reply.term.unwrap_or_default());
+        }
         if 0 < call.running || !call.is_over {
             self.calls.insert(number, call);
         }

@@ -161,3 +161,22 @@ fn a_vote_in_a_known_term_needs_a_save_unless_it_repeats_the_last_one() {
     votes_for(0).is_accepted();
     votes_for(2).breaks(Breach::UNSAVED_VOTE);
 }
+
+#[test]
+fn a_refused_pre_vote_may_name_the_candidate_whose_vote_is_then_saved() {
+    let after_answer = |vote_granted| {
+        let mut h = History::of(3);
+        h.save(0);
+        let pre_vote = h.send(1, "pre_vote", 1, &super::TermReply { term: 1 });
+        h.arrive(pre_vote, 0);
+        h.vote(pre_vote, 0, vote_granted);
+        h.deliver(pre_vote);
+        h.save(1);
+        let asked = h.ask(0, 1, (0, 0));
+        h.arrive(asked, 1);
+        h.vote(asked, 1, true);
+        h
+    };
+    after_answer(false).is_accepted();
+    after_answer(true).breaks(Breach::UNSAVED_VOTE);
+}
