@@ -28,7 +28,7 @@ const READ_PAUSE: Duration = Duration::from_millis(30);
 pub(crate) enum Way {
     /// It is cut off while many replies are on their way.
     LateReplies,
-    /// The same, and the largest possible minority stays with it.
+    /// The same, and the largest possible minority stays with it. Old requests of that minority arrive again.
     LoyalMinority,
     /// It leads for the second time, and gets replies from the first.
     Comeback,
@@ -50,6 +50,10 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
         Way::LoyalMinority => {
             side.extend(others.split_off(cluster.quorum().size()));
             delay_replies(cluster, leader, &others);
+            // A follower may pass its read on, and the leader then asks the others in its name.
+            cluster.network().keep_copies(4);
+            let _first_reads = Readers::start(cluster, side[1..].to_vec(), READ_PAUSE, 1);
+            thread::sleep(REPLY_DELAY_MAX);
         }
         Way::Comeback => old_replies = Some(lead_again(cluster, leader, target)),
         Way::Transfer(delay) => {
@@ -80,9 +84,13 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
     let commands = Repeating::commands(cluster, others);
     cluster.wait_until(Duration::from_secs(3), 10, || before < cluster.applied().last_command());
     drop(commands);
+    // Now some waiting reads need the new commands.
+    thread::sleep(2 * READ_PAUSE);
     if let Some(replies) = old_replies {
-        thread::sleep(2 * READ_PAUSE);
         replies.release();
+    } else if let Way::LoyalMinority = way {
+        cluster.describe_phase("old requests arrive again");
+        cluster.network().repeat_copies(Delay::NONE);
     }
     check_majority_commits(cluster, limit);
     // Either the leader hears of the new term while reads wait, or they must end without that.
