@@ -124,6 +124,9 @@ impl Node {
     }
 
     pub(crate) fn step(&mut self, message: Message) {
+        if !cfg!(feature = "repeated-reads") && self.reads.is_repeated(&message) {
+            return;
+        }
         let raft = &self.raw.raft;
         let waits = (message.get_msg_type() == MessageType::MsgRequestVote
             && raft.state != StateRole::Leader)
