@@ -1,10 +1,11 @@
 //! Checks how a server with scripted peers handles votes, terms and its election timer.
 
-use lab_messages::EntryId;
+use lab_messages::{EntryId, Kind};
 use lab_rules::{Act, Breach, Violation, seconds};
 use labrt::time::{Duration, Instant};
 
 use crate::scripted_peers::{Overtaken, PlayResult, ScriptedPeers};
+use crate::wiretap::RecordedMessage;
 
 /// A server may take this many times as long as its longest wait while others send messages to it.
 const PATIENCE: u32 = 8;
@@ -145,25 +146,31 @@ impl ScriptedPeers {
         self.play(|term| {
             let base = self.base();
             self.must_match(term, base, &[], base.index)?;
-            let (begin, heard) = (Instant::now(), seconds(labrt_host::now()));
-            while self.wiretap.last_candidacy(self.subject).is_none_or(|stood| stood <= term) {
-                if limit < begin.elapsed() {
-let late = Violation::new(
-                        Breach::ELECTION_TIMER_RESTARTED,
-                        format!(
-                            "server {} to start an election in under {}: it last heard from its leader \
-                             at {heard}",
-                            self.subject,
-                            seconds(limit)
-                        ),
-                        format!("it has asked for no vote; it only got {others}"),
-);
-self.fail_with(late.within(limit).by(Act::Nothing(self.subject)));
+            let heard = labrt_host::now();
+            while !self.has_timed_out(term, heard) {
+                if heard + limit < labrt_host::now() {
+                    let (subject, time, heard) = (self.subject, seconds(limit), seconds(heard));
+                    let expected = format!(
+                        "server {subject} to start an election in under {time}: it last heard \
+                         from its leader at {heard}"
+                    );
+                    let seen = format!("it has asked for no vote; it only got {others}");
+                    let late = Violation::new(Breach::ELECTION_TIMER_RESTARTED, expected, seen);
+                    self.fail_with(late.within(limit).by(Act::Nothing(subject)));
                 }
                 speak(term);
                 self.sleep_ms(PAUSE_MS);
             }
             Ok(())
         });
+    }
+
+    /// Whether the subject's timer has run out since it `heard` the leader of `term`. A pre-vote shows that
+    /// too, because the next request of the script may rightly end it.
+    fn has_timed_out(&self, term: u64, heard: Duration) -> bool {
+        let is_own =
+            |it: &RecordedMessage| it.kind == Kind::PreVote && it.from == Some(self.subject);
+        self.wiretap.last_candidacy(self.subject).is_some_and(|stood| term < stood)
+            || self.uses_pre_votes() && self.wiretap.requests_after(heard).iter().any(is_own)
     }
 }

@@ -161,3 +161,16 @@ fn the_extended_reference_passes_labs_2_to_5() {
         assert!(out.contains(test), "{test} has not run: {out}");
     }
 }
+
+/// The next candidate of the test ends each of this variant's pre-votes, so it never stands.
+#[test]
+fn a_pre_vote_shows_that_the_election_timer_has_run_out() {
+    let out = grade(&[
+        "mutants",
+        "--variants",
+        "patient-extensions",
+        "--tests",
+        "2X::refused_candidates",
+    ]);
+    assert!(out.contains("no test failed: 1 of 1"), "{out}");
+}
