@@ -17,14 +17,15 @@ mod shell;
 mod acts {
     mod cluster;
     mod deadline;
+    mod extensions;
     mod project;
     mod samples;
     mod student;
     mod term;
 
     /// The acts that a mark can name.
-    pub(crate) const NAMES: [&str; 5] =
-        [deadline::NAME, project::NAME, samples::NAME, student::NAME, term::NAME];
+    pub(crate) const NAMES: [&str; 6] =
+        [deadline::NAME, extensions::NAME, project::NAME, samples::NAME, student::NAME, term::NAME];
 
     /// Tests start in the order of their names. This one is as long as all others, so it must be the first.
     #[test]

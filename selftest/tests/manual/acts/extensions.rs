@@ -1,0 +1,56 @@
+//! A course adds lab 5. Ann solves it, and Bob hands in his Raft of lab 2.
+
+use crate::act::Act;
+use crate::shell::Shell;
+use crate::{class, course};
+
+pub(super) const NAME: &str = "extensions";
+
+const PAGE: &str = "docs/instructor-guide.md";
+const VIRTUAL: &str = "--clock virtual";
+
+fn tests_of(part: &str) -> impl Iterator<Item = &'static str> {
+    lab_extensions::TESTS.iter().filter(move |test| test.part == part).map(|test| test.name)
+}
+
+#[test]
+fn a_course_gives_out_lab_5_and_grades_it() {
+    let act = Act::begin(NAME);
+    let course = course::checkout(&act);
+    let reference = course.run(&*act.quote(PAGE, "./grade.sh 5A").and(VIRTUAL));
+    reference.succeeds().says("this tests the extended reference").gives(15);
+
+    // Before the course gives it out, only a command that names the lab builds it.
+    let lab = Shell::at(act.folder.join("lab-2026"));
+    course.run("./grade.sh handout ../lab-2026").succeeds_cleanly();
+    course::share_build(&lab);
+    course::solve(&lab, "2D");
+    lab.run("cargo tree --offline").succeeds().does_not_say("lab-extensions");
+    lab.run("cargo test 5A").succeeds().says("part 5A is optional").has_run([""; 0]);
+    lab.run(format!("./grade.sh 5B {VIRTUAL}")).exits_with(1).says("not written yet");
+    hand_in(&lab, "bob");
+
+    let give_out = act.quote(PAGE, "./grade.sh handout ../lab-2026 5A");
+    course.run(&*give_out).succeeds_cleanly().says("adds    part 5A, with 15 points");
+    course::solve(&lab, "5A");
+    lab.run("cargo test 5A").succeeds_cleanly().has_run(tests_of("5A"));
+    lab.run("cargo test 5B").succeeds().says("`5B` is not in this hand-out");
+    hand_in(&lab, "ann");
+
+    let grade = act.quote(PAGE, "./grade.sh submissions/ 5A");
+    course.run(&*grade.and(VIRTUAL)).exits_with(1);
+    course.run(&*grade.with(" 5A ", " ")).exits_with(1).says("as before: 5A");
+    let totals = ["ann", "bob"].map(|name| class::score(&course, "results-5A", name, "total"));
+    assert_eq!(totals, ["15", "0"]);
+    course.run("./grade.sh replay results-5A/bob").exits_with(1).says("hint Q1");
+
+    course.run(&*give_out.with("5A", "5B 5R")).succeeds_cleanly();
+    course::solve(&lab, "5B");
+    lab.run(format!("./grade.sh 5A 5B 5R {VIRTUAL}")).succeeds_cleanly().gives(45);
+    act.end();
+}
+
+fn hand_in(lab: &Shell, name: &str) {
+    let folder = "../course/submissions";
+    lab.run(format!("mkdir -p {folder} && tar cf {folder}/{name}.tar raft/src")).succeeds();
+}
