@@ -9,7 +9,14 @@ from typing import Any
 from solutions import OTHERS, ROOT, Sources, crate_of, solution, write
 
 FOLDER = ROOT / "target/soak"
-NAMES = ["reference", *OTHERS]
+
+
+def names_for(words: list[str]) -> list[str]:
+    """The solutions that have all parts in these arguments."""
+    parts = {word.partition("::")[0] for word in words}
+    if parts & {"5B", "5R"}:
+        return ["extended", "5B"]
+    return ["extended", "5A", "5B"] if "5A" in parts else ["reference", *OTHERS]
 
 
 def with_all_crates(name: str) -> Sources:
@@ -29,8 +36,9 @@ def complaints(run: dict[str, Any]) -> list[str]:
 
 
 def main() -> int:
+    names = names_for(sys.argv[1:])
     shutil.rmtree(FOLDER, ignore_errors=True)
-    for name in NAMES:
+    for name in names:
         write(with_all_crates(name), FOLDER / "class" / f"solution-{name}")
     flags = ["--clock", "virtual", "--profile", "release", "--out", str(FOLDER / "results")]
     code = subprocess.run(["./grade.sh", str(FOLDER / "class"), *sys.argv[1:], *flags], cwd=ROOT).returncode
@@ -38,14 +46,14 @@ def main() -> int:
         return code
 
     run_count = blamed_count = 0
-    for name in NAMES:
+    for name in names:
         grading = json.loads((FOLDER / f"results/solution-{name}/grading.json").read_text(encoding="utf-8"))
         for run in runs_of(grading):
             run_count += 1
             if found := complaints(run):
                 blamed_count += 1
                 print(f"{name}: {'; '.join(found)}\n    {run['replay']}")
-    print(f"soak: {len(NAMES)} solutions, {run_count:,} runs, {blamed_count:,} without a pass or with a warning")
+    print(f"soak: {len(names)} solutions, {run_count:,} runs, {blamed_count:,} without a pass or with a warning")
     return int(code != 0 or blamed_count != 0)
 
 

@@ -61,11 +61,11 @@ def changed(sources: Sources, changes: list[Change]) -> Sources:
     return sources
 
 
-def after_all_deadlines() -> Sources:
+def after_deadlines(*names: str) -> Sources:
     folder = ROOT / "selftest/deadlines"
     overlays = {it["name"]: it.get("overlays") for it in read_toml(folder / "solutions.toml")["solution"]}
     sources = read_crates(ROOT / "handout")
-    for overlay in overlays["1B"] + overlays["4B"]:
+    for overlay in [overlay for name in names for overlay in overlays[name]]:
         sources |= read_crates(folder / overlay)
         if (edits := folder / overlay / "changes.toml").exists():
             sources = changed(sources, read_toml(edits)["change"])
@@ -73,11 +73,15 @@ def after_all_deadlines() -> Sources:
 
 
 def solution(name: str) -> Sources:
-    """`reference`, or one of OTHERS. It has only the crates that are its own."""
+    """`reference`, one of OTHERS, or one of lab 5. It has only the crates that are its own."""
     if name == "reference":
         return read_crates(ROOT)
     if name == "deadlines":
-        return after_all_deadlines()
+        return after_deadlines("1B", "4B")
+    if name == "extended":
+        return read_crates(ROOT) | read_crates(ROOT / "selftest/extended")
+    if name in ["5A", "5B"]:
+        return {file: text for file, text in after_deadlines(name).items() if crate_of(file) == "raft"}
     folder = ROOT / "selftest/independent" / name
     return read_crate("raft", folder) | read_crates(folder)
 
