@@ -31,7 +31,7 @@ impl Lineup {
         Self { submission, points: None, further: Vec::new() }
     }
 
-    /// Of the table, keeps only the tests that this text of a points file names. `None` keeps all.
+    /// Keeps only those tests of the table that this text of a points file names. `None` keeps all.
     pub fn limited_to(self, points: Option<&'static str>) -> Self {
         Self { points, ..self }
     }

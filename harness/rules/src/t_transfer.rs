@@ -4,7 +4,7 @@ use crate::breach::{Rule, breaches, r};
 
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
-    r("T1", "the target of a transfer catches up, stands at once, and gets the votes",
+    r("T1", "the target of a transfer catches up, starts an election, and gets the votes",
         "take no commands, wait until the target has your whole log, and tell it to stand once \
          without a pre-vote; mark its vote requests, so that no server refuses them for Q2"),
     r("T2", "a failed transfer ends",

@@ -1,7 +1,7 @@
 //! Keeps a leader without a quorum from sending entries and snapshots (rule Q4).
 //!
 //! openraft pauses only the heartbeats of such a leader. If it hears no replies, it repeats its last
-//! entries for ever, and no follower stands. So the network pauses too, at the same times.
+//! entries forever, and no follower starts an election. So the network pauses too, at the same times.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 

@@ -13,7 +13,7 @@ labrpc::service! {
         fn append_entries(&self, args: AppendEntriesArgs) -> AppendEntriesReply;
         /// A leader sends a snapshot.
         fn install_snapshot(&self, args: InstallSnapshotArgs) -> InstallSnapshotReply;
-        /// A leader tells its successor to stand at once.
+        /// A leader tells its successor to start an election now.
         fn timeout_now(&self, args: TimeoutNowArgs) -> ();
         /// A follower asks its leader for the index of a read.
         fn ask_read(&self, args: AskReadArgs) -> ();

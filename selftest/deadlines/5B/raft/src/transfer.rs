@@ -55,7 +55,7 @@ impl Server {
         }
     }
 
-    /// The target's side. It stands at its next tick.
+    /// The target's side. Its next tick starts an election.
     pub(crate) fn handle_timeout_now(&self, args: TimeoutNowArgs) -> TimeoutNowReply {
         let mut state = self.state.lock();
         if state.accept_leader(args.term) {
