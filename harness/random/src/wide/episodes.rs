@@ -8,11 +8,11 @@ use labrt::thread;
 use rand::{RngExt, SeedableRng};
 
 use super::dimensions::{IDLE_TIME, REPEATS};
+use super::interlude::{Boundary, Interlude};
 use super::lasting::{lose_majority, lose_minority};
 use super::limits::{draw_count, dwell, has_budget, has_large_requests, round_trip};
 use super::steps::{hold_some_replies, leader_of, repeat_old_requests, say};
 use super::subject::Subject;
-use super::trial::{Boundary, Interlude};
 use crate::draw::{Random, millis_up_to, other_than, pick, some};
 
 const EPISODES: usize = 4;

@@ -10,6 +10,7 @@ mod controller;
 pub mod dimensions;
 mod episodes;
 mod habits;
+mod interlude;
 mod lasting;
 mod limits;
 mod rafts;
@@ -25,6 +26,7 @@ mod subject;
 mod trial;
 
 pub use controller::{run_controller, run_controller_as};
+pub use interlude::Boundary;
 #[doc(hidden)]
 pub use limits::{has_budget, has_large_requests, round_trip};
 pub use rafts::{RaftSubject, run_rafts, run_rafts_as};
@@ -32,4 +34,4 @@ pub use service::{run_service, run_service_as};
 pub use shard_trial::{run_shards, run_shards_as};
 #[doc(hidden)]
 pub use steps::repeat_old_requests;
-pub use trial::{Boundary, Trial};
+pub use trial::Trial;

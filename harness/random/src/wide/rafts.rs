@@ -12,10 +12,11 @@ use super::dimensions::{
     BATCH, BUSY_TIME, COMMAND_GAP, DELIVERY_TIME, SERVERS, SIZE, SLOW_REPLY, SNAPSHOT_INTERVAL,
     SNAPSHOT_LAG, TEXT, UNEVEN_SNAPSHOTS,
 };
+use super::interlude::Interlude;
 use super::limits::{self, draw_count, dwell, has_budget, has_large_requests, set_latency};
 use super::steps::{leader_of, say};
 use super::subject::{Clerk, Request, Subject, Work};
-use super::trial::{Interlude, Trial};
+use super::trial::Trial;
 use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
 use crate::logs::{LogLoad, check_raft_logs};

@@ -8,11 +8,11 @@ use labrt::thread;
 use rand::{RngExt, SeedableRng};
 
 use super::habits::{self, Habit, LULL};
+use super::interlude::{Boundary, Interlude};
 use super::limits::{dwell, has_budget, round_trip};
 use super::script::{Beat, Scene};
 use super::steps::{repeat_old_requests, say};
 use super::subject::Subject;
-use super::trial::{Boundary, Interlude};
 use crate::Nemesis;
 use crate::draw::Random;
 use crate::plan::{Fault, OCCASION_LIMIT, Step, Target};

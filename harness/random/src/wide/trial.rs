@@ -4,9 +4,9 @@ use lab_cluster::{Dimension, Lab};
 use labrt_host::{Clock, clock};
 
 use super::dimensions::{GROUPS, SERVERS};
+use super::interlude::Interlude;
 use super::subject::Subject;
 use super::{episodes, scenes};
-use crate::draw::Random;
 
 /// Episodes cost several times as much, so both kinds get about the same CPU time.
 const SCENES_OF_1000: u32 = 780;
@@ -19,17 +19,6 @@ pub enum Trial {
     /// Many short combinations of faults, clients and moves.
     Scenes,
 }
-
-/// The beginning or the end of an episode or a scene. All servers are up and connected then.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug)]
-pub enum Boundary {
-    Before,
-    After,
-}
-
-/// It is called at each [`Boundary`], and ends the faults that it begins.
-pub(super) type Interlude<'a, S> = &'a mut dyn FnMut(Boundary, &S, &mut Random);
 
 impl Trial {
     /// Under the real clock a trial has no scenes, because their moments would not repeat.

@@ -1,0 +1,14 @@
+//! What a test adds between the episodes or the scenes of a trial.
+
+use crate::draw::Random;
+
+/// The beginning or the end of an episode or a scene. All servers are up and connected then.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub enum Boundary {
+    Before,
+    After,
+}
+
+/// It is called at each [`Boundary`], and ends the faults that it begins.
+pub(super) type Interlude<'a, S> = &'a mut dyn FnMut(Boundary, &S, &mut Random);
