@@ -5,10 +5,8 @@ use labapi::extensions::Declined;
 use labrt_host::now;
 
 use crate::events::ServerEvent;
+use crate::group::CONFIRM_READ;
 use crate::rafts::Cluster;
-
-/// The name of the only call that may wait.
-pub(crate) const CONFIRM_READ: &str = "confirm_read";
 
 impl Cluster {
     /// Asks `server` to make `to` its successor. `None` if the server is down.

@@ -18,10 +18,12 @@ use labrt_host::{Machine, Stalls, now};
 use parking_lot::Mutex;
 
 use crate::events::ServerEvent;
-use crate::extensions::CONFIRM_READ;
 use crate::referee::ServerStatus;
 use crate::server::{Incarnation, ServerParts, is_of_harness, keep};
 use crate::world::World;
+
+/// The name of the only call that may wait.
+pub(crate) const CONFIRM_READ: &str = "confirm_read";
 
 /// The kind of servers in a group, with the data that only this kind needs.
 pub trait GroupKind: Sized + Send + Sync + 'static {
