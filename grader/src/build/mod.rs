@@ -11,6 +11,7 @@ mod foreign;
 mod hidden;
 pub(crate) mod log_crate;
 pub(crate) mod manifests;
+pub(crate) mod own_methods;
 pub(crate) mod own_names;
 mod reach;
 pub(crate) mod reused;

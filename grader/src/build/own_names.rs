@@ -132,7 +132,7 @@ fn has_star(words: &[&str]) -> bool {
 }
 
 /// The tokens of `text` with their places, without spaces and comments.
-fn tokens(text: &str) -> Vec<(Range<usize>, &str)> {
+pub(super) fn tokens(text: &str) -> Vec<(Range<usize>, &str)> {
     let (mut tokens, mut start) = (Vec::new(), 0);
     for token in rustc_lexer::tokenize(text) {
         let place = start..start + token.len;

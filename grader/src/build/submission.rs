@@ -9,7 +9,7 @@ use super::arguments::Optimisation;
 use super::hidden::{self, HiddenTests};
 use super::own_names::OwnNames;
 use super::shared::LINE_TABLES;
-use super::{foreign, statics};
+use super::{foreign, own_methods, statics};
 use crate::build::compile::Diagnosis;
 use crate::build::log_crate;
 use crate::build::workspace::{Battery, Framework, NotBuilt, sources_in, target_of};
@@ -98,7 +98,8 @@ impl Framework {
         sources: &Sources,
         task: BuildTask<'_>,
     ) -> Result<Built, NotBuilt> {
-        let build = |sources: &Sources| self.build_whole(sources, task);
+        let build =
+            |sources: &Sources| own_methods::build(sources, |it| self.build_whole(it, task));
         let (mut kept, mut left_out) = (self.only_needed(sources), Vec::new());
         loop {
             match build(&kept) {

@@ -34,7 +34,7 @@ fn the_least_and_the_most_optimised_build_have_the_same_runs() {
 }
 
 /// Grades 2A of some copies of the reference, each with more code in its `lib.rs`. Each has its name,
-/// that code, and the status and the points that it must get.
+/// that code, and the status and the points that it must get. `services` calls its `probe`, if it has one.
 fn assert_grades(folder: &str, class: &[(&str, &str, &str)]) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(folder);
@@ -43,7 +43,10 @@ fn assert_grades(folder: &str, class: &[(&str, &str, &str)]) {
         let sources = folder.join("class").join(name).join("raft/src");
         fs::create_dir_all(&sources).expect("a folder");
         for file in fs::read_dir(root.join("raft/src")).expect("the reference").flatten() {
-            let text = fs::read_to_string(file.path()).unwrap_or_default();
+            let mut text = fs::read_to_string(file.path()).unwrap_or_default();
+            if code.contains("fn probe") {
+                text = text.replace("-> Vec<Service> {", "-> Vec<Service> { crate::probe(self);");
+            }
             let added = if file.file_name() == "lib.rs" { code } else { "" };
             fs::write(sources.join(file.file_name()), text + added).expect("a file");
         }
@@ -98,6 +101,27 @@ fn a_new_name_of_the_lab_takes_no_name_away_from_a_glob() {
             ("type_and_log", type_and_log, "graded,15"),
             ("only_the_labs", only_the_labs, "graded,15"),
             ("two_own", two_own, "does not compile,0"),
+        ],
+    );
+}
+
+/// Release 0.6.0 had neither `confirm_read` nor `transfer_leadership`.
+#[test]
+fn a_new_method_of_the_trait_takes_no_call_away() {
+    let probe =
+        "fn probe(raft: &Raft) { use labapi::Raft as _; assert!(raft.confirm_read().is_ok()); }";
+    let method = "fn confirm_read(&self) -> Result<u64, ()> { Ok(7) }";
+    let in_trait = format!("trait Reads {{ {method} }} impl Reads for Raft {{}} {probe}");
+    let behind_deref = format!(
+        "pub struct Inner; impl Inner {{ {method} }} {probe}
+        impl std::ops::Deref for Raft {{ type Target = Inner; fn deref(&self) -> &Inner {{ &Inner }} }}"
+    );
+    assert_grades(
+        "builds-methods",
+        &[
+            ("in_trait", &in_trait, "graded,15"),
+            ("behind_deref", &behind_deref, "graded,15"),
+            ("only_the_labs", probe, "graded,0"),
         ],
     );
 }
