@@ -333,7 +333,7 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
     let said = handout_with(project(), old, &["--update"]);
     assert_eq!(said.err.lines().count(), 1, "nothing has changed\n{}", said.err);
 
-    // It now looks like an edited hand-out of a release without lab 1 and without `watch!`.
+    // It now looks like an edited hand-out of a release without lab 1, `watch!` and `confirm_read`.
     let path = old.join("tests/grading.toml");
     let mut points: toml::Table = fs::read_to_string(&path).expect("points").parse().expect("TOML");
     points["part"].as_table_mut().expect("parts").retain(|name, _| !name.starts_with('1'));
@@ -342,7 +342,9 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
     fs::write(&path, points.to_string()).expect("a file");
     fs::remove_dir_all(old.join("kvsrv")).expect("a crate");
     fs::remove_file(old.join("labrt/src/watch.rs")).expect("a source");
+    fs::write(old.join("labapi/src/raft.rs"), "fn transfer_leadership();").expect("a source");
     for (file, text) in [
+        ("methods.rs", "fn confirm_read() {}\nfn transfer_leadership() {}\n"),
         ("macros.rs", "use labrt::*;\nmacro_rules! watch { () => {}; }\n"),
         ("globs.rs", "use labrt::*;\nfn f() { watch!() }\n"),
         ("by_name.rs", "use labrt::thread;\nfn f() { watch!() }\n"),
@@ -359,10 +361,11 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
         "runs.virtual from 3 to 10\n",
         &format!("is replaced; if it had edits, they are now only in `{}`", kept.display()),
         "labrt now has a `watch` too, and raft/src/globs.rs imports `labrt::*`",
+        "now has a `confirm_read` too; rename the one in raft/src/methods.rs",
     ] {
         assert!(said.err.contains(words), "`{words}` is not in\n{}", said.err);
     }
-    assert_eq!(said.err.matches("now has a `").count(), 1, "{}", said.err);
+    assert_eq!(said.err.matches("now has a `").count(), 2, "{}", said.err);
     assert_eq!(fs::read_to_string(kept).ok(), Some(points.to_string()));
 }
 

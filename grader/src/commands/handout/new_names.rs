@@ -1,7 +1,7 @@
 //! Finds the names of a student that an update makes ambiguous.
 //!
-//! A grading resolves them in its own copy (`build/own_names.rs`). At home, only the student may change
-//! the sources, so the update says which file needs a change.
+//! A grading resolves them in its own copy (`build/own_names.rs`, `build/own_methods.rs`). At home, only
+//! the student may change the sources, so the update says which file needs a change.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -9,15 +9,17 @@ use std::path::Path;
 
 use regex_lite::Regex;
 
+use crate::build::own_methods::{ADDED_METHODS, defines};
 use crate::build::own_names::{LAB_CRATES, globbed_crates};
 use crate::build::workspace::sources_in;
+use crate::students::intake::Sources;
 use crate::support::files::files_below;
 
 /// A note for each file in the hand-out `folder` that may not compile with the framework of `new`.
 pub(super) fn clashes(new: &Path, folder: &Path) -> Vec<String> {
     let sources = sources_in(folder).unwrap_or_default();
     let own: BTreeSet<String> = sources.files.values().flat_map(|text| defined_in(text)).collect();
-    let mut notes = Vec::new();
+    let mut notes = method_clashes(&sources, folder);
     for lab_crate in LAB_CRATES {
         let [before, after] = [folder, new].map(|root| defined_below(&root.join(lab_crate)));
         let globs = |text: &str| globbed_crates(text).iter().any(|it| it == lab_crate);
@@ -30,6 +32,20 @@ pub(super) fn clashes(new: &Path, folder: &Path) -> Vec<String> {
                      cargo calls the name ambiguous, import by name there. A grading takes your own"
                 ));
             }
+        }
+    }
+    notes
+}
+
+fn method_clashes(sources: &Sources, folder: &Path) -> Vec<String> {
+    let before = fs::read_to_string(folder.join("labapi/src/raft.rs")).unwrap_or_default();
+    let mut notes = Vec::new();
+    for name in ADDED_METHODS.into_iter().filter(|name| !defines(&before, name)) {
+        for (file, _) in sources.files.iter().filter(|(_, text)| defines(text, name)) {
+            notes.push(format!(
+                "note    `labapi::Raft` now has a `{name}` too; rename the one in {file}, or cargo may \
+                 call the wrong one. A grading takes your own"
+            ));
         }
     }
     notes
