@@ -54,7 +54,7 @@ impl Node {
             max_size_per_msg: 1024 * 1024,
             check_quorum: true,
             pre_vote: true,
-            batch_append: cfg!(feature = "batch-append"),
+            batch_append: !cfg!(feature = "extensions") || cfg!(feature = "batch-append"),
             ..Config::default()
         };
         if let Some((base, data)) = store.restored_snapshot() {
