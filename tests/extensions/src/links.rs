@@ -45,6 +45,11 @@ impl Cuts {
         )
     }
 
+    /// Cuts `side` off from the other servers, and mends all other links.
+    pub(crate) fn only_around(cluster: &Cluster, side: &[usize]) -> Self {
+        Self::make(cluster, |from, to| side.contains(&from) != side.contains(&to))
+    }
+
     fn apply(cluster: &Cluster, cuts: Vec<(usize, usize)>) -> Self {
         cuts.iter().for_each(|(from, to)| cluster.cut(*from, *to));
         Self(cuts)

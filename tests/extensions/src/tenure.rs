@@ -6,6 +6,7 @@ use lab_harness::cluster::Cluster;
 use lab_harness::rules::{Act, Breach};
 use labapi::State;
 
+use crate::links::{Cuts, TWO_TIMEOUTS, heal};
 use crate::progress::states;
 
 /// A leader with its term.
@@ -54,5 +55,20 @@ impl Tenure {
                 states(cluster),
             );
         }
+    }
+
+    /// A follower is cut off with one partner after another. Only the pre-votes of all those times together
+    /// would be a majority. There must be five or more servers, all up and connected.
+    pub(crate) fn check_outlasts_minorities(self, cluster: &Cluster) {
+        let absent = cluster.after(self.leader, 1);
+        for steps in 1..cluster.quorum().size() {
+            // The time alone ends its pre-vote, and lets the partner find the leader again.
+            for side in [&[absent, cluster.after(absent, steps)][..], &[absent]] {
+                Cuts::only_around(cluster, side);
+                self.check_lasts(cluster, TWO_TIMEOUTS);
+            }
+        }
+        heal(cluster);
+        self.check_lasts(cluster, Duration::from_secs(1));
     }
 }

@@ -85,6 +85,7 @@ fn late_vote_requests(cluster: &Cluster, leader: usize) {
 }
 
 /// Goal: a leader without a majority lets its last followers go, because the others need them.
+/// A follower that reaches a majority only one by one deposes nobody.
 pub(crate) fn hub(lab: &Lab) {
     let cluster = &cluster(lab, 5);
     // Each server reaches only one follower.
@@ -109,6 +110,9 @@ pub(crate) fn hub(lab: &Lab) {
     Cuts::make(cluster, |_, to| to == leader);
     check_majority_commits(cluster, AGREEMENT_LIMIT);
     heal(cluster);
+
+    thread::sleep(AFTERMATH);
+    settle(cluster).check_outlasts_minorities(cluster);
     cluster.agree(5);
 }
 

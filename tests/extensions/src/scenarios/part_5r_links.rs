@@ -131,6 +131,9 @@ fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
     drop((lost, commands));
     heal(cluster);
     tenure.check_lasts(cluster, SECOND / 2);
+    if 5 <= cluster.len() && random.random_bool(0.25) {
+        Tenure::settle(cluster, world.patience()).check_outlasts_minorities(cluster);
+    }
 }
 
 /// The followers miss their leader for a moment, and the replies to their vote requests and pre-votes are held.
