@@ -129,6 +129,8 @@ fn a_hazard_alone_is_no_harm() {
 #[test]
 fn mistakes_of_lab_5_are_caught_and_their_trails_show_them() {
     let bugs = [
+        ("Q1f", "only 1 peer had granted"),
+        ("Q1g", "has shown an entry of term"),
         ("Q2a", "refused, and had sent or taken no AppendEntries"),
         ("Q3a", "has got `vote_granted` from enough servers"),
         ("Q4a", "has got replies from 1 peer"),
@@ -140,7 +142,7 @@ fn mistakes_of_lab_5_are_caught_and_their_trails_show_them() {
         ("F2a", "a success from 0 peers"),
     ];
     let _turn = TURN.lock();
-    let flags = ["mutants", "--tests", "5A,5B", "--gradings", "1", "--seeds", "10"];
+    let flags = ["mutants", "--tests", "5A,5B,5R::links", "--gradings", "1", "--seeds", "10"];
     grade(&[&flags[..], &bugs.map(|(name, _)| name)].concat());
     for (name, fact) in bugs {
         let log = root().join(format!("target/results/mutants/{name}/runs.jsonl"));

@@ -79,6 +79,15 @@ impl<'a> Scene<'a> {
             last_grant.filter(|it| Some(stood.sent.saturating_sub(TIMEOUT_MIN)) < it.delivered)
         {
             self.explain_answer_to_pre_vote(grant);
+            let count = self.repliers(server, stood.sent.saturating_sub(TIMEOUT_MAX), |it| {
+                is_granted(it) && it.delivered <= Some(stood.sent)
+            });
+            if !self.quorum(group).is_reached_by(1 + count) {
+                let (peers, time) = (counted(count, "peer", "peers"), span(TIMEOUT_MAX));
+                let reason =
+                    format!("only {peers} had granted {name} a pre-vote in the {time} before");
+                self.clue(&["Q1"], Strength::Sign, &reason);
+            }
         } else if self.calls().any(is_granted) {
             let reason = format!("{name} had got no granted pre-vote just before");
             self.clue(&["Q1"], Strength::Sign, &reason);
@@ -174,7 +183,7 @@ impl<'a> Scene<'a> {
         let Some(best) = best else { return false };
         let (server, name) = (best.from, self.name(best.from));
         let has_won = quorum.is_reached_by(1 + self.repliers(server, since, is_granted));
-        let mut own = answered.filter(|it| it.from == server);
+        let mut own = answered.clone().filter(|it| it.from == server);
         let Some(shown) = own.rfind(|it| is_granted(it) == has_won) else { return false };
         self.tell_exchange(
             &format!("{name} has lately asked for no real vote; its pre-votes include"),
@@ -188,6 +197,7 @@ impl<'a> Scene<'a> {
         let [own_term, its_term] = [server, shown.to].map(|it| self.term_before(it, self.at));
         let asked_term = Fields::of(&shown.request).number(Field::Term);
         let silence = self.time_without_leader(shown.to, shown.sent).unwrap_or(shown.sent);
+        let last_of = |sender| answered.clone().rfind(|it| it.from == sender);
         if has_won {
             let reason =
                 format!("{name} has got `vote_granted` from enough servers for a majority");
@@ -200,6 +210,19 @@ impl<'a> Scene<'a> {
             if reply.term == Some(its_term) {
                 self.tell_timeless(server, reason, self.resuming_line(shown));
             }
+        } else if let Some((pre_vote, held)) = [server, shown.to]
+            .into_iter()
+            .filter_map(last_of)
+            .find_map(|it| Some((it, self.understated_term(it)?)))
+        {
+            let (sender, request) = (self.name(pre_vote.from), pre_vote.request_in_words());
+            let reason =
+                format!("{sender} has shown an entry of term {held}, and later sent {request}");
+            self.clue(&["Q1"], Strength::Strong, &reason);
+            self.advise(
+                "Q1",
+                "a pre-vote names the last entry like a vote, also if a snapshot covers it",
+            );
         } else if TIMEOUT_MAX < silence {
             let reason = format!(
                 "{voter} refused, and had sent or taken no AppendEntries for {}",
@@ -208,6 +231,23 @@ impl<'a> Scene<'a> {
             self.clue(&["Q2"], Strength::Strong, &reason);
         }
         true
+    }
+
+    /// The term of an entry that the sender of `pre_vote` had under its last leader, if it names an earlier one.
+    fn understated_term(&self, pre_vote: &Call) -> Option<u64> {
+        let server = pre_vote.from;
+        let shown = |it: &Call| {
+            let is_held = it.from == server || it.to == server && it.is_accepted();
+            let field = match it.rpc {
+                _ if !is_held || pre_vote.sent <= it.arrived.unwrap_or(it.sent) => return None,
+                Rpc::Append { .. } => Field::PrevLogTerm,
+                Rpc::Snapshot { .. } => Field::LastIncludedTerm,
+                _ => return None,
+            };
+            Some((it.rpc.term(), Fields::of(&it.request).number(field)?))
+        };
+        let (_, held) = self.calls().filter_map(shown).max()?;
+        (Fields::of(&pre_vote.request).number(Field::LastLogTerm)? < held).then_some(held)
     }
 
     /// The number of servers whose replies to `wanted` calls have reached `server` after `since`.
