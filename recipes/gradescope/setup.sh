@@ -16,7 +16,12 @@ fi
 (umask 077 && head -c 32 /dev/urandom >secret)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-tar cf "$work/reference.tar" -- */src
+mkdir "$work/reference"
+tar cf - -- */src | tar xf - -C "$work/reference"
+case " $PARTS" in
+*" 5"*) cp -R selftest/extended/raft "$work/reference" ;; # Lab 5 has its own reference.
+esac
+tar cf "$work/reference.tar" -C "$work/reference" .
 status=0
 # shellcheck disable=SC2086 # PARTS is a list
 sh ./grade.sh "$work/reference.tar" $PARTS --clock virtual --runs 1 --out "$work/graded" \

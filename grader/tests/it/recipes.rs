@@ -90,6 +90,18 @@ fn gradescope_shows_the_total_and_the_reason() {
 }
 
 #[test]
+fn gradescope_tries_lab_5_with_the_extended_reference() {
+    let Some(lab) = gradescope() else { return };
+    lab.write("source/selftest/extended/raft/src/lib.rs", "// extended");
+    lab.write("source/grade.sh", "tar xOf \"$1\"\n");
+    for (parts, is_extended) in [("2A", false), ("2A 5B", true)] {
+        lab.write("source/settings.sh", recipe("gradescope/settings.sh").replace("2A", parts));
+        let said = shell(&lab, ".", SET_UP, &[]);
+        assert_eq!((said.code, said.out.contains("// extended")), (0, is_extended), "{}", said.err);
+    }
+}
+
+#[test]
 fn gradescope_gets_results_whatever_goes_wrong() {
     let Some(lab) = gradescope() else { return };
     let said = shell(&lab, ".", SET_UP, &[NO_SANDBOX]);
