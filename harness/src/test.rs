@@ -35,6 +35,8 @@ pub struct Test {
     pub breaches: Option<&'static [Breach]>,
     /// Whether a mere cost fails it only if `breaches` names that cost. Otherwise each cost does.
     pub names_costs: bool,
+    /// The feature that cargo needs to build this test.
+    pub feature: Option<&'static str>,
     /// The steps of the test.
     pub scenario: fn(&Lab),
     /// How it looks for mistakes.
@@ -92,6 +94,7 @@ impl Test {
             rules,
             breaches: None,
             names_costs: false,
+            feature: None,
             scenario,
             approach: Approach::Aimed,
             crates: &[],
@@ -117,6 +120,11 @@ impl Test {
     /// The same test, which only warns of the costs that [`Test::failing_for`] does not name.
     pub const fn naming_costs(self) -> Self {
         Self { names_costs: true, ..self }
+    }
+
+    /// The same test, whose replay command asks cargo for `feature`.
+    pub const fn built_with(self, feature: &'static str) -> Self {
+        Self { feature: Some(feature), ..self }
     }
 
     /// The same test, which starts servers or clerks of these crates, and of no other.

@@ -33,8 +33,9 @@ impl Replay {
         // A build with other optimisations uses the same random numbers, but only the same binary
         // is guaranteed to take the same steps.
         let release = if env!("LAB_PROFILE") == "release" { "--release " } else { "" };
+        let feature = test.feature.map(|it| format!("--features {it} ")).unwrap_or_default();
         format!(
-            "cargo test {release}--test battery -- --exact {} --clock {} --seed {}",
+            "cargo test {release}{feature}--test battery -- --exact {} --clock {} --seed {}",
             test.name, self.clock, self.seed
         )
     }

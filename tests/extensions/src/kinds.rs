@@ -33,6 +33,7 @@ macro_rules! tests {
             )
             .running(&[StudentCrate::$krate])
             .naming_costs()
+            .built_with("lab-tests/extensions")
         ),)+)+];
     };
 }

@@ -28,6 +28,8 @@ fn a_course_gives_out_lab_5_and_grades_it() {
     lab.run("cargo tree --offline").succeeds().does_not_say("lab-extensions");
     lab.run("cargo test 5A").succeeds().says("part 5A is optional").has_run([""; 0]);
     lab.run(format!("./grade.sh 5B {VIRTUAL}")).exits_with(1).says("not written yet");
+    let replay = "cargo test --features lab-tests/extensions --test battery -- --exact 5A::chain --clock virtual --seed 1";
+    lab.run(replay).exits_with(101).says(replay);
     hand_in(&lab, "bob");
 
     let give_out = act.quote(PAGE, "./grade.sh handout ../lab-2026 5A");
