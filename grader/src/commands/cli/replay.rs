@@ -10,7 +10,7 @@ use crate::commands::grade::recall;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::results::ledger::{DEADLINES, SETTINGS, Settings};
-use crate::results::{FILE, SOURCES};
+use crate::results::{FILE, Report, SOURCES, report};
 use crate::sandbox::Required;
 use crate::support::files::names_in;
 
@@ -123,6 +123,8 @@ impl ReplayArgs {
         let settings = Settings::read(&folder.join(SETTINGS))?;
         let mut words = self.tests();
         words.extend(settings.iter().flat_map(|it| it.parts.clone()));
+        // A student's copy has no settings around it.
+        words.extend(report(results).iter().flat_map(Report::runs).map(|run| run.test.clone()));
         Ok(recall::grading(&self.battery, settings.as_ref(), &words, &mut Vec::new())?.0)
     }
 

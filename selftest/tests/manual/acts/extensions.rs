@@ -44,7 +44,10 @@ fn a_course_gives_out_lab_5_and_grades_it() {
     course.run(&*grade.with(" 5A ", " ")).exits_with(1).says("as before: 5A");
     let totals = ["ann", "bob"].map(|name| class::score(&course, "results-5A", name, "total"));
     assert_eq!(totals, ["15", "0"]);
-    course.run("./grade.sh replay results-5A/bob").exits_with(1).says("hint Q1");
+    course
+        .run("cp -R results-5A/bob ../bob && ./grade.sh replay ../bob")
+        .exits_with(1)
+        .says("hint Q1");
 
     course.run(&*give_out.with("5A", "5B 5R")).succeeds_cleanly();
     course::solve(&lab, "5B");
