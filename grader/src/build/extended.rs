@@ -16,16 +16,17 @@ use crate::run::runner::Runner;
 use crate::sandbox::Sandbox;
 use crate::students::intake::Sources;
 use crate::support::digest::digest;
+use crate::support::print::remark;
 
 /// Whether `tests` run on the extended reference. In a hand-out, they run on the student's Raft.
 pub(crate) fn is_needed(workspace: &Path, tests: &[String]) -> bool {
     tests.iter().any(|test| optional::has(test)) && workspace.join(EXTENDED_FOLDER).is_dir()
 }
 
-/// The sources of `workspace` on which `tests` run.
-pub(crate) fn sources_for(workspace: &Path, tests: &[String]) -> Result<Sources, GradeError> {
+/// The sources of `workspace`, with or without the files of the extended reference.
+pub(crate) fn sources(workspace: &Path, is_extended: bool) -> Result<Sources, GradeError> {
     let mut sources = sources_in(workspace).map_err(no_files)?;
-    if is_needed(workspace, tests) {
+    if is_extended {
         sources.files.extend(BaseSolution::Extended.with(&[], workspace)?);
     }
     Ok(sources)
@@ -41,7 +42,7 @@ pub(super) fn build(
 ) -> Result<PathBuf, GradeError> {
     let base = if is_optimised { Base::Optimised } else { Base::WorkingTree };
     let framework = Framework::prepare(workspace, grading, base)?;
-    let sources = sources_for(workspace, tests)?
+    let sources = sources(workspace, true)?
         .only(|krate| tests.iter().any(|test| grading.can_run(test, krate)));
     let inputs = [
         ("framework", framework.digest().map_err(no_files)?),
@@ -65,5 +66,7 @@ pub(super) fn build(
             return Err(GradeError::not_written(&kept)(error));
         }
     }
-    Ok(kept.join("battery"))
+    let battery = kept.join("battery");
+    remark!("battery {}", battery.display());
+    Ok(battery)
 }

@@ -40,25 +40,40 @@ use base::{Base, grading_folder};
 use submission::BuildTask;
 use workspace::Framework;
 
-/// The `named` battery, or the one of the working tree, which is built first.
+/// The code that a command tests, if it has no submissions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Subject<'a> {
+    /// A battery that is already built.
+    Named(&'a Path),
+    WorkingTree,
+    ExtendedReference,
+}
+
+/// The battery of `subject`, which is built first if necessary.
 pub(crate) fn open(
     workspace: &Path,
-    named: Option<&Path>,
+    subject: Subject<'_>,
     grading: &Grading,
     tests: &[String],
     is_optimised: bool,
 ) -> Result<PathBuf, GradeError> {
-    let is_extended = named.is_none() && extended::is_needed(workspace, tests);
+    let is_extended = subject == Subject::ExtendedReference;
     if is_extended {
+        if !workspace.join(EXTENDED_FOLDER).is_dir() {
+            let why = "only the project has the reference of lab 5";
+            return Err(GradeError::usage(why, "the same command without --extended"));
+        }
         remark!(
             "note    this tests the extended reference: `raft/` with the files of `{EXTENDED_FOLDER}/raft/`"
         );
     }
-    let path = match (named, &grading.hidden) {
-        (Some(path), _) => path.to_owned(),
-        (None, Some(hidden)) => with_hidden_tests(workspace, hidden, grading, tests)?,
-        (None, None) if is_extended => extended::build(workspace, grading, tests, is_optimised)?,
-        (None, None) => {
+    let path = match (subject, &grading.hidden) {
+        (Subject::Named(path), _) => path.to_owned(),
+        (_, Some(hidden)) => with_hidden_tests(workspace, hidden, grading, is_extended)?,
+        (Subject::ExtendedReference, None) => {
+            extended::build(workspace, grading, tests, is_optimised)?
+        }
+        (Subject::WorkingTree, None) => {
             let path = compile::build(workspace, grading.features(), is_optimised, None)?;
             warn(&lab_bans::warnings(workspace));
             path
@@ -78,14 +93,14 @@ fn with_hidden_tests(
     workspace: &Path,
     hidden: &Path,
     grading: &Grading,
-    tests: &[String],
+    is_extended: bool,
 ) -> Result<PathBuf, GradeError> {
     let mut framework = Framework::prepare(workspace, grading, Base::Optimised)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let home = grading_folder(&framework.root).join("hidden");
     remove_folder(&home)?; // a binary that another command runs cannot be overwritten
     let task = BuildTask { home: &home, runner: &runner, optimisation: Optimisation::Full };
-    framework.add_hidden_tests(hidden, &extended::sources_for(workspace, tests)?, task)?;
+    framework.add_hidden_tests(hidden, &extended::sources(workspace, is_extended)?, task)?;
     Ok(framework.battery)
 }
 

@@ -108,7 +108,9 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
         }
         None => {
             let battery = args.battery.open(&grading, tests, false)?;
-            (Runner::at_home(grading.file.limits)?, battery, None)
+            let mut runner = Runner::at_home(grading.file.limits)?;
+            runner.is_extended = args.battery.is_extended(tests);
+            (runner, battery, None)
         }
     };
     let head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
@@ -214,6 +216,7 @@ fn build_in_sandbox(
     sources: &Sources,
     run: &Run,
 ) -> Result<(Runner, PathBuf), GradeError> {
+    args.battery.refuse_extended()?;
     if args.battery.battery.is_some() {
         let why = "a submission needs a battery of its own";
         return Err(GradeError::usage(why, "the same command without --battery"));

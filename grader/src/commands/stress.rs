@@ -42,6 +42,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let mut runner = Runner::at_home(grading.file.limits)?;
     runner.trials_max = args.trials;
     runner.measures_coverage = true;
+    runner.is_extended = args.battery.is_extended(&tests);
     let mut head = head.of_share(Some(shard));
     let mut results = Results::open(args, &mut head)?;
 

@@ -151,6 +151,15 @@ impl RunReport {
         }
     }
 
+    pub(crate) fn add_replay_flag(&mut self, flag: &str) {
+        let command = format!("{} {flag}", self.replay);
+        self.text = self.text.replace(&self.replay, &command);
+        if let Some(failure) = &mut self.failure {
+            failure.replay.clone_from(&command);
+        }
+        self.replay = command;
+    }
+
     /// Why the run did not pass.
     pub(crate) fn failure(&self) -> Cow<'_, Failure> {
         match &self.failure {

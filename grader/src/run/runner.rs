@@ -37,6 +37,8 @@ pub(crate) struct Runner {
     pub(crate) trials_max: Option<NonZeroU32>,
     /// Whether the runs of random tests report their situations.
     pub(crate) measures_coverage: bool,
+    /// Whether the runs test the extended reference, which their replay commands must then say.
+    pub(crate) is_extended: bool,
     /// The environment of each run. A grading has none, so that no score depends on a variable.
     pub(crate) variables: Vec<(String, String)>,
     watch: Watch,
@@ -79,6 +81,7 @@ impl Runner {
             sandbox,
             trials_max: None,
             measures_coverage: false,
+            is_extended: false,
             variables: Vec::new(),
             watch: Watch::start(),
             scratch,
@@ -128,7 +131,7 @@ impl Runner {
         }
         let order = self.order(run, purpose);
         match self.run(battery, &order) {
-            Ok(ended) => finished(run, &order, ended),
+            Ok(ended) => finished(run, &order, ended).map(|it| self.with_replay_flag(it)),
             Err(error) => {
                 let ended = EndedRun::default();
                 let report = RunReport::new(run, not_started(run, &error), &ended);
@@ -148,7 +151,14 @@ impl Runner {
         let ended = series.run(&order)?;
         *self.cpu.lock().entry(Some(order.clock)).or_default() += ended.used.cpu;
         self.idle.lock().push(series);
-        finished(run, &order, ended)
+        finished(run, &order, ended).map(|it| self.with_replay_flag(it))
+    }
+
+    fn with_replay_flag(&self, mut finished: FinishedRun) -> FinishedRun {
+        if self.is_extended {
+            finished.report.add_replay_flag("--extended");
+        }
+        finished
     }
 
     fn order(&self, run: &Run, purpose: Purpose) -> Order {

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
 
-use crate::build::{self, extended};
+use crate::build::{self, Subject, extended};
 use crate::error::GradeError;
 use crate::lab::installed;
 use crate::lab::own_scenarios;
@@ -168,6 +168,10 @@ pub(crate) struct BatteryArgs {
     #[arg(long, value_name = "FILE")]
     pub(crate) battery: Option<PathBuf>,
 
+    /// In the project, test the reference of lab 5 [default: if a test of lab 5 is selected]
+    #[arg(long, conflicts_with = "battery")]
+    pub(crate) extended: bool,
+
     #[command(flatten)]
     pub(crate) place: PlaceArgs,
 }
@@ -196,6 +200,30 @@ impl BatteryArgs {
         selection::with_named_parts(grading, &self.place.workspace, words)
     }
 
+    /// The code on which `tests` run.
+    pub(crate) fn subject(&self, tests: &[String]) -> Subject<'_> {
+        match &self.battery {
+            Some(path) => Subject::Named(path),
+            None if self.extended || extended::is_needed(&self.place.workspace, tests) => {
+                Subject::ExtendedReference
+            }
+            None => Subject::WorkingTree,
+        }
+    }
+
+    pub(crate) fn is_extended(&self, tests: &[String]) -> bool {
+        self.subject(tests) == Subject::ExtendedReference
+    }
+
+    /// A command for submissions tests their code, and no reference.
+    pub(crate) fn refuse_extended(&self) -> Result<(), GradeError> {
+        if self.extended {
+            let why = "--extended tests a reference, and no submission";
+            return Err(GradeError::usage(why, "the same command without --extended"));
+        }
+        Ok(())
+    }
+
     /// The battery in the flags, or else that of the working tree.
     pub(crate) fn open(
         &self,
@@ -203,14 +231,14 @@ impl BatteryArgs {
         tests: &[String],
         is_optimised: bool,
     ) -> Result<PathBuf, GradeError> {
-        build::open(&self.place.workspace, self.battery.as_deref(), grading, tests, is_optimised)
+        build::open(&self.place.workspace, self.subject(tests), grading, tests, is_optimised)
     }
 
     /// The sources of the battery that [`BatteryArgs::open`] builds for `tests`.
     pub(crate) fn sources(&self, tests: &[String]) -> Option<Sources> {
         match self.battery {
             Some(_) => None,
-            None => extended::sources_for(&self.place.workspace, tests).ok(),
+            None => extended::sources(&self.place.workspace, self.is_extended(tests)).ok(),
         }
     }
 

@@ -21,7 +21,6 @@ use std::sync::Arc;
 
 use lab_record::Clock;
 
-use crate::build::extended;
 use crate::commands::cli::{GradeArgs, Profile};
 use crate::commands::grade::course::{Course, Request, Work};
 use crate::commands::merge::deadlines::Term;
@@ -63,10 +62,9 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
     let (sandbox, _) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
     let battery =
         args.battery.open(&plan.grading, &plan.tests, args.profile == Some(Profile::Release))?;
-    let runner = Runner::open(plan.grading.file.limits, sandbox)?;
-    let is_extended = args.battery.battery.is_none()
-        && extended::is_needed(&args.battery.place.workspace, &plan.tests);
-    let name = if is_extended { "extended reference" } else { "working tree" };
+    let mut runner = Runner::open(plan.grading.file.limits, sandbox)?;
+    runner.is_extended = args.battery.is_extended(&plan.tests);
+    let name = if runner.is_extended { "extended reference" } else { "working tree" };
     let mut submission = Submission::new(name, Some(battery), &plan, sandbox);
     submission.sources = args.battery.sources(&plan.tests).map(Arc::new);
     submission.pictures = Some(args.battery.place.workspace.join("target/failures"));
@@ -87,6 +85,7 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
 
 /// Grades the submissions that the first argument names, and commits the results.
 fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeError> {
+    args.battery.refuse_extended()?;
     let Some((folder, words)) = args.selection.split_first() else {
         let why = "--out is for submissions, and their folder is not named";
         return Err(GradeError::usage(why, "./grade.sh SUBMISSIONS --out DIR"));

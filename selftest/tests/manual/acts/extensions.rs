@@ -52,7 +52,24 @@ fn a_course_gives_out_lab_5_and_grades_it() {
     course.run(&*give_out.with("5A", "5B 5R")).succeeds_cleanly();
     course::solve(&lab, "5B");
     lab.run(format!("./grade.sh 5A 5B 5R {VIRTUAL}")).succeeds_cleanly().gives(45);
+
+    lab.run("./grade.sh 2A --extended").exits_with(3).says("only the project has");
+    course.run(&*grade.and("--extended")).exits_with(3).says("and no submission");
+    replay_mistake_of_reference(&course);
     act.end();
+}
+
+/// Only the extended reference has the mistake, and a test of lab 2 finds it.
+fn replay_mistake_of_reference(course: &Shell) {
+    let file = "selftest/extended/raft/src/pre_vote.rs";
+    course
+        .run(format!("sed -i.old 's/if reply.vote_granted/if false/' {file} && rm {file}.old"))
+        .succeeds();
+    course
+        .run(format!("./grade.sh 2A::initial_election 5A::chain --runs 1 {VIRTUAL} >../said"))
+        .exits_with(1);
+    let replay = course.run("$(grep -m 1 -o './grade.sh replay 2A.*' ../said)");
+    replay.exits_with(1).says("this tests the extended reference");
 }
 
 fn hand_in(lab: &Shell, name: &str) {
