@@ -102,6 +102,7 @@ impl Family {
     pub(crate) const NO_LEADER: Self = Self("no leader");
     pub(crate) const NOT_APPLIED: Self = Self("a committed entry is not applied");
     pub(crate) const HANG: Self = Self("an operation hangs");
+    pub(crate) const UNWRITTEN: Self = Self(lab_record::Failure::UNWRITTEN);
 }
 
 /// How bad a breach is. That decides which tests it fails.
@@ -173,7 +174,7 @@ breaches! {
         "the test did not reach its situation",
         hint "a test earns its points only if it gets to its check; look at other failures first";
     NOT_WRITTEN: Harm, suggests [], follows Nothing,
-        "a method of lab 5 is not written yet",
+        "a method of lab 5 is not written yet", family UNWRITTEN,
         hint "add the method to your `impl labapi::Raft`, as docs/lab5.md says";
     SCRIPT_MISFIT: Limit + cost, suggests [], follows Nothing,
         "a server with additional fields in its messages does not take the entries of a scripted leader",

@@ -54,6 +54,14 @@ fn a_raft_of_lab_2_has_not_written_5b_yet() {
     }
 }
 
+#[test]
+fn an_unwritten_method_follows_from_no_other_mistake() {
+    let runs: Vec<_> = tests_of("5A").chain(tests_of("5B")).map(run::<raft::Raft>).collect();
+    let failures: Vec<_> = runs.iter().filter_map(|run| run.failure.as_ref()).collect();
+    let causes = lab_record::causes(&failures, |_| ());
+    assert_eq!(Vec::from_iter(causes.iter().map(|cause| cause.members.len())), [4, 5]);
+}
+
 /// A Raft of part 5A that only pretends to have the methods of 5B. Each read returns `INDEX`.
 struct Pretender<const INDEX: u64>(extended_raft::Raft);
 

@@ -193,6 +193,9 @@ const LIST_MAX: usize = 40;
 const EARLIER_MAX: usize = 8;
 
 impl Failure {
+    /// The family of the failures that show missing code. No other mistake explains them.
+    pub const UNWRITTEN: &str = "a method is not written";
+
     /// A failure that has only its first line.
     pub fn new(test: impl Into<String>, outcome: Outcome, symptom: impl Into<String>) -> Self {
         Self { test: test.into(), outcome, symptom: symptom.into(), ..Self::default() }

@@ -132,7 +132,7 @@ impl<'a> Group<'a> {
         if self.names(clearer.likeliest()) || clearer.names(self.likeliest()) {
             return true;
         }
-        if self.clearest.broken.is_some() {
+        if self.clearest.broken.is_some() || symptom_of(self.clearest) == Failure::UNWRITTEN {
             return false;
         }
         let suspects = self.suspects();
