@@ -22,13 +22,15 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<usiz
     let grading = Grading::of_project(folder)?;
     let mut mistakes = 0;
     for solution in Unfinished::read_all(project)? {
-        let is_due =
-            |test: &String| solution.due.iter().any(|it| it == test || it == part_of(test));
+        let names = |word: &str, test: &str| word == test || word == part_of(test);
+        let is_due = |test: &String| solution.due.iter().any(|word| names(word, test));
         let tests: Vec<String> = grading.test_names().filter(is_due).collect();
         if tests.is_empty() || interrupted() {
             continue;
         }
-        say!("check   `{}` passes {} without a warning", solution.name, solution.due.join(" "));
+        let mut checked = solution.due.clone();
+        checked.retain(|word| tests.iter().any(|test| names(word, test)));
+        say!("check   `{}` passes {} without a warning", solution.name, checked.join(" "));
         write_changed(&sources(project, &solution)?, folder)
             .map_err(GradeError::not_written(folder))?;
         let runs = Runs { tests: Some(tests), clocks: ClockChoice::Virtual };

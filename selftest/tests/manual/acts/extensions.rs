@@ -53,6 +53,9 @@ fn a_course_gives_out_lab_5_and_grades_it() {
     course::solve(&lab, "5B");
     lab.run(format!("./grade.sh 5A 5B 5R {VIRTUAL}")).succeeds_cleanly().gives(45);
 
+    let check = course.run("./grade.sh handout ../checked 5A --check");
+    check.succeeds().says("`5B` passes 5A without a warning");
+
     lab.run("./grade.sh 2A --extended").exits_with(3).says("only the project has");
     course.run(&*grade.and("--extended")).exits_with(3).says("and no submission");
     replay_mistake_of_reference(&course);
