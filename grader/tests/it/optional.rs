@@ -44,6 +44,8 @@ fn a_part_counts_only_if_a_word_names_it() {
 fn the_points_of_the_course_come_first() {
     let lab = lab().changed("[part.2A]", &format!("{}[part.2A]", PART_5A.replace('7', "3")));
     assert_eq!([maximum(&lab, &[]), maximum(&lab, &["5A"])], [13, 3]);
+    let left_out = lab.run(&["5A::hub"]);
+    assert!(left_out.err.contains("part 5A has 5A::chain"), "{}", left_out.err);
 }
 
 /// Writes or updates a hand-out. Returns its parts among 2A and lab 5, whether `cargo test` builds lab 5,
