@@ -1,6 +1,8 @@
 //! The types of the optional lab 5. They have their own module, so `use labapi::*` does not import them.
 
-/// The reason why a server does not transfer its leadership, or does not confirm a read.
+use std::collections::BTreeSet;
+
+/// The reason why a server does not transfer its leadership, confirm a read, or change the voters.
 ///
 /// No test demands a particular reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
@@ -14,4 +16,27 @@ pub enum Declined {
     /// The server cannot do it now. A later call may succeed.
     #[error("this server cannot do that now")]
     Busy,
+}
+
+/// The servers that count in elections and commits. A *quorum* has a majority of each set.
+///
+/// ```
+/// use std::collections::BTreeSet;
+/// use labapi::extensions::Voters;
+///
+/// let (old, new) = (BTreeSet::from([0, 1, 2]), BTreeSet::from([2, 3, 4]));
+/// let before = Voters::from(old.clone());
+/// let joint = Voters { sets: BTreeSet::from([old, new]) };
+/// assert!(before.sets.is_subset(&joint.sets));
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Voters {
+    /// One set of servers, or two during a joint consensus. No set is empty.
+    pub sets: BTreeSet<BTreeSet<usize>>,
+}
+
+impl From<BTreeSet<usize>> for Voters {
+    fn from(servers: BTreeSet<usize>) -> Self {
+        Self { sets: BTreeSet::from([servers]) }
+    }
 }

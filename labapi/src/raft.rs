@@ -1,5 +1,6 @@
 //! The methods that a Raft must have.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use labrpc::{ClientEnd, Service};
@@ -7,7 +8,7 @@ use labrt::channel::Sender;
 use labrt::thread;
 use labrt::time::Duration;
 
-use crate::extensions::Declined;
+use crate::extensions::{Declined, Voters};
 use crate::{ApplyMsg, Persister};
 
 /// A Raft server, as the battery and the key/value service use it.
@@ -54,7 +55,7 @@ pub trait Raft: Send + Sync + 'static {
     ///
     /// # Errors
     /// [`NotLeader`] if this server does not believe that it is the leader. Then nothing has
-    /// happened. In lab 5, a leader may also say so while it transfers its leadership.
+    /// happened. In lab 5, a leader may also say so while it transfers its leadership, or removes itself.
     fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader>;
 
     /// The current term, and whether this server believes that it is the leader. Returns at once.
@@ -114,6 +115,51 @@ pub trait Raft: Send + Sync + 'static {
     /// If this server cannot name such an index. A follower may always decline.
     fn confirm_read(&self) -> Result<u64, Declined> {
         Err(Declined::Unsupported)
+    }
+
+    /// Only for part 5C: like [`Raft::make`], for a cluster whose voters can change. Always return `Some`.
+    ///
+    /// `founders` are the voters at index 0. Every start of every server gets the same set, so the
+    /// saved state overrides it (rules J3, J4). The other peers are *spares*. They run from the
+    /// beginning, and `me` may be one of them.
+    fn make_with_voters(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        founders: BTreeSet<usize>,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Option<Self>
+    where
+        Self: Sized,
+    {
+        let _ = (peers, me, founders, persister, apply);
+        None
+    }
+
+    /// Only for part 5C: asks this leader to make `goal` the voters (rules J1, J2, J5, J7). The goal is any
+    /// set of peers but the empty one. It may lack this server, or be the present voters.
+    ///
+    /// Returns at once. The leader may take one step or all, because the tests repeat the call. Each
+    /// entry that changes the voters is delivered as an empty command.
+    ///
+    /// `Ok` means that this goal has replaced all earlier ones. So a server forgets its goal when it
+    /// stops leading. An undisturbed leader must also accept a goal that it has reached.
+    ///
+    /// # Errors
+    /// If this server does not take the goal now.
+    fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
+        let _ = goal;
+        Err(Declined::Unsupported)
+    }
+
+    /// Only for part 5C: the voters after the entry at `index`, without servers that are still catching
+    /// up (rules J3, J4).
+    ///
+    /// The service asks for the command or the snapshot that it has just received, so this must not wait
+    /// for the apply channel. Return `None` only if a snapshot of a later index has replaced that entry.
+    fn voters_at(&self, index: u64) -> Option<Voters> {
+        let _ = index;
+        None
     }
 }
 

@@ -9,7 +9,8 @@ use crate::lab::student_crates::BASE;
 use crate::students::intake::Sources;
 
 /// The methods of `labapi::Raft` that the first release did not have.
-pub(crate) const ADDED_METHODS: [&str; 2] = ["transfer_leadership", "confirm_read"];
+pub(crate) const ADDED_METHODS: [&str; 5] =
+    ["transfer_leadership", "confirm_read", "make_with_voters", "change_voters", "voters_at"];
 
 /// Builds `sources`, or their renamed copy if the lab's methods are in the way. A solution of lab 5
 /// keeps its names, because its copy does not compile.
