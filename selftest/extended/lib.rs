@@ -9,15 +9,15 @@ mod append_entries;
 mod apply;
 #[path = "raft/src/check_quorum.rs"]
 mod check_quorum;
-#[path = "../../raft/src/commit.rs"]
+#[path = "raft/src/commit.rs"]
 mod commit;
 #[path = "raft/src/election.rs"]
 mod election;
 #[path = "raft/src/invariants.rs"]
 mod invariants;
-#[path = "../../raft/src/log.rs"]
+#[path = "raft/src/log.rs"]
 mod log;
-#[path = "../../raft/src/persist.rs"]
+#[path = "raft/src/persist.rs"]
 mod persist;
 #[path = "raft/src/pre_vote.rs"]
 mod pre_vote;
@@ -33,7 +33,7 @@ mod replication;
 mod rpc;
 #[path = "raft/src/server.rs"]
 mod server;
-#[path = "../../raft/src/snapshot.rs"]
+#[path = "raft/src/snapshot.rs"]
 mod snapshot;
 #[path = "raft/src/state.rs"]
 mod state;
