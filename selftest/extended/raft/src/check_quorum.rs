@@ -9,8 +9,8 @@ use crate::timing;
 impl RaftState {
     /// Steps down unless a majority has replied lately. The term stays, and so does its vote (E5).
     pub(crate) fn check_quorum(&mut self) {
-        let has_replied = |&peer: &usize| self.last_reply[peer].elapsed() < timing::QUORUM_TIMEOUT;
-        if !self.is_majority(1 + self.peers().filter(has_replied).count()) {
+        let has_replied = |peer: usize| self.last_reply[peer].elapsed() < timing::QUORUM_TIMEOUT;
+        if !self.has_quorum(|voter| voter == self.me || has_replied(voter)) {
             self.become_follower(self.current_term);
         }
     }

@@ -1,11 +1,11 @@
-//! The commit index: the leader counts replicas, and followers follow the leader (part 2B).
+//! The commit index: the leader counts replicas, and followers follow the leader (parts 2B, 5C).
 //!
-//! Paper §5.3, §5.4.2. Rules C1, C2, A5, A7.
+//! Paper §5.3, §5.4.2. Rules C1, C2, A5, A7, J7.
 
 use crate::state::{RaftState, Role};
 
 impl RaftState {
-    /// Commits up to the highest index that a majority of all servers holds, if the entry there
+    /// Commits up to the highest index that a majority of the voters holds, if the entry there
     /// belongs to the current term. Returns whether `commit_index` moved; the caller then wakes the
     /// applier (C4).
     ///
@@ -14,9 +14,9 @@ impl RaftState {
     /// A7.
     pub(crate) fn advance_commit_index(&mut self) -> bool {
         assert_eq!(self.role(), Role::Leader, "C2: only a leader counts replicas");
-        let mut held = self.match_index.clone(); // its own slot holds its last index
-        held.sort_unstable();
-        let majority_index = held[(held.len() - 1) / 2];
+        // Its own slot holds its last index, and counts only while it is a voter (J7).
+        let is_held = |&index: &u64| self.has_quorum(|voter| index <= self.match_index[voter]);
+        let majority_index = self.match_index.iter().copied().filter(is_held).max().unwrap_or(0);
 
         if majority_index <= self.commit_index {
             return false; // A7: it never falls

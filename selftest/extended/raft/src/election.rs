@@ -1,6 +1,6 @@
-//! Elections: the ticker that starts them, and both sides of RequestVote (parts 2A, 5A, 5B).
+//! Elections: the ticker that starts them, and both sides of RequestVote (parts 2A, 5A, 5B, 5C).
 //!
-//! Paper §5.1, §5.2, §5.4.1. Rules E1 to E8, E10, S1, S3, L4, L5, Q1, Q2, Q4, T1, F1.
+//! Paper §5.1, §5.2, §5.4.1. Rules E1 to E8, E10, S1, S3, L4, L5, Q1, Q2, Q4, T1, F1, J6, J7.
 
 use labrt::sync::Arc;
 use labrt::thread;
@@ -29,6 +29,8 @@ impl Server {
             } else if state.role() == Role::Leader {
                 state.check_quorum();
                 state.reset_election_deadline();
+            } else if !state.may_stand() {
+                state.reset_election_deadline(); // J7: a spare waits for a leader
             } else {
                 self.start_pre_vote(state); // Q1: also after an election without a winner
                 state = self.lock();
@@ -70,13 +72,14 @@ impl Server {
     /// With the votes of a majority, the candidate becomes leader and sends a blank entry at once
     /// (E7, F1).
     fn count_votes(&self, state: &mut RaftState) {
-        if state.is_majority(state.votes.len()) {
+        if state.has_won() {
             state.become_leader();
             self.propose(state, Vec::new());
         }
     }
 
     /// Handles RequestVote: votes for the first candidate of the term whose log is up to date.
+    /// Neither of the two has to be a voter in our log, which may be old (J6).
     /// Figure 2; paper §5.2, §5.4.1. Rules E1, E3, E5, E6, E10, P1, Q2.
     pub(crate) fn handle_request_vote(&self, args: RequestVoteArgs) -> RequestVoteReply {
         let mut state = self.lock();
@@ -122,7 +125,7 @@ impl RaftState {
 
     /// Restarts the election timer with a new random timeout (E4). Called only on the three
     /// occasions of E1 (a message from the current leader, a granted vote, a new election or
-    /// pre-vote), and by a leader, whose timer only says when it checks its quorum.
+    /// pre-vote), and by a leader, whose timer only says when it checks its quorum, or by a spare.
     pub(crate) fn reset_election_deadline(&mut self) {
         self.election_deadline = Instant::now() + timing::election_timeout();
     }

@@ -87,7 +87,7 @@ fn check_duties(state: &RaftState) {
 /// Paper §5.2.
 fn check_candidate(state: &RaftState) {
     assert_eq!(state.voted_for, Some(state.me), "E8: a candidate votes for itself");
-    assert!(!state.is_majority(state.votes.len()), "E7: elected, and still a candidate");
+    assert!(!state.has_won(), "E7: elected, and still a candidate");
 }
 
 /// Paper §5.3: the leader's view of its peers is consistent with its log.

@@ -10,6 +10,9 @@
 //! | 5A | `check_quorum.rs` | a leader without a majority steps down |
 //! | 5B | `transfer.rs` | a leader hands over to a successor |
 //! | 5B | `read_index.rs` | a leader confirms reads without the log |
+//! | 5C | `configuration.rs` | the voters, and their quorums |
+//! | 5C | `membership.rs` | a leader's goal, and its own removal |
+//! | 5C | `steps.rs` | the way to the goal, one server at a time |
 
 mod append_entries;
 mod apply;
@@ -18,6 +21,9 @@ mod commit;
 mod election;
 mod invariants;
 mod log;
+mod configuration;
+mod membership;
+mod steps;
 mod persist;
 mod pre_vote;
 mod progress;
@@ -33,6 +39,7 @@ mod transfer;
 
 pub use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 
+pub use crate::configuration::Configuration;
 pub use crate::log::{Entry, EntryId};
 pub use crate::raft::Raft;
 pub use crate::rpc::{

@@ -1,9 +1,14 @@
-//! The log: the entries after the last snapshot (parts 2B, 2D).
+//! The log: the entries after the last snapshot (parts 2B, 2D, 5C).
 //!
 //! Rules N1 (a snapshot replaces the entries that it covers, later entries stay) and N7 (the
-//! snapshot's index and term count as the entry before the log).
+//! snapshot's index and term count as the entry before the log). The log also knows the voters at each
+//! index, so they follow each of its changes (J3, J4).
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+
+use crate::configuration::Configuration;
 
 /// One entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -12,6 +17,8 @@ pub struct Entry {
     pub term: u64,
     /// The command that the service passed to `start`.
     pub command: Vec<u8>,
+    /// The new voters, if this entry is a step of a change. Its command is then empty (J3).
+    pub voters: Option<Configuration>,
 }
 
 /// Identifies an entry: two entries with the same index and term are the same entry.
@@ -34,16 +41,34 @@ pub struct EntryId {
 ///   ====+----+----+----+----+--+
 ///  snapshot    entries
 /// ```
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Log {
     base: EntryId,
     entries: Vec<Entry>,
+    /// The voters at the base and after each later step, by index. This saves a search through the entries.
+    configurations: BTreeMap<u64, Configuration>,
 }
 
 impl Log {
-    /// A log of the entries that follow `base`.
-    pub(crate) fn new(base: EntryId, entries: Vec<Entry>) -> Self {
-        Self { base, entries }
+    /// An empty log after `base`, at which these are the `voters`.
+    pub(crate) fn new(base: EntryId, voters: Configuration) -> Self {
+        Self { base, entries: Vec::new(), configurations: BTreeMap::from([(base.index, voters)]) }
+    }
+
+    /// The present voters. A step counts as soon as it is in the log, committed or not (J3).
+    pub(crate) fn voters(&self) -> &Configuration {
+        self.voters_at(self.last_index())
+    }
+
+    /// The voters after the entry at `index`, which must be the base or come after it.
+    pub(crate) fn voters_at(&self, index: u64) -> &Configuration {
+        let latest = self.configurations.range(..=index).next_back();
+        latest.expect("J4: the base has voters").1
+    }
+
+    /// The index of the last step, or of the base if no step follows it.
+    pub(crate) fn last_step_index(&self) -> u64 {
+        *self.configurations.keys().next_back().expect("J4: the base has voters")
     }
 
     /// The last entry that the snapshot covers; index 0 if there is no snapshot.
@@ -102,6 +127,9 @@ impl Log {
 
     /// Adds an entry at the end, and returns its index.
     pub(crate) fn append(&mut self, entry: Entry) -> u64 {
+        if let Some(voters) = &entry.voters {
+            self.configurations.insert(self.last_index() + 1, voters.clone()); // J3
+        }
         self.entries.push(entry);
         self.last_index()
     }
@@ -110,19 +138,23 @@ impl Log {
     pub(crate) fn truncate_from(&mut self, index: u64) {
         let offset = self.offset(index);
         self.entries.truncate(offset);
+        self.configurations.retain(|&step, _| step < index); // J3
     }
 
     /// Drops all entries up to and including `base`, because a snapshot covers them. If the log has
     /// exactly that entry, later entries stay. Otherwise the whole log belongs to another history
-    /// and is dropped. Paper §7. Rules N1, N5.
-    pub(crate) fn compact_to(&mut self, base: EntryId) {
+    /// and is dropped. `voters` are those at `base`. Paper §7. Rules N1, N5, J4.
+    pub(crate) fn compact_to(&mut self, base: EntryId, voters: Configuration) {
         assert!(self.base.index < base.index, "N9: the log is compacted to {base:?} already");
         if base.index <= self.last_index() && self.term_at(base.index) == base.term {
             self.entries.drain(..=self.offset(base.index));
+            self.configurations.retain(|&step, _| base.index < step);
         } else {
             self.entries.clear();
+            self.configurations.clear();
         }
         self.base = base;
+        self.configurations.insert(base.index, voters);
     }
 
     /// The position in `entries` of the entry at `index`.

@@ -1,6 +1,6 @@
-//! The state that survives a crash (part 2C; with a snapshot, 2D).
+//! The state that survives a crash (part 2C; with a snapshot, 2D; with voters, 5C).
 //!
-//! Figure 2, "Persistent state"; paper §5.1, §7. Rules P1, P2, P3, N2, N3, N10.
+//! Figure 2, "Persistent state"; paper §5.1, §7. Rules P1, P2, P3, N2, N3, N10, J3, J4.
 
 use labgob::{DecodeError, Decoder, EncodeError, Encoder};
 
@@ -42,12 +42,13 @@ impl RaftState {
 
     /// Encodes the persistent part of the state: the entries of the log, then term, vote and base.
     /// The base has the index and term of the snapshot's last entry. It also shows the index of the
-    /// first entry (N2).
+    /// first entry (N2). Its voters come last (J4).
     fn encode(&mut self) -> Result<(), EncodeError> {
         let encoder = self.encoded.up_to_end_of(&self.log)?;
         encoder.encode(&self.current_term)?;
         encoder.encode(&self.voted_for)?;
-        encoder.encode(&self.log.base())
+        encoder.encode(&self.log.base())?;
+        encoder.encode(self.log.voters_at(self.log.base().index))
     }
 
     /// Reads back what [`encode`](Self::encode) wrote, in the same order (P3).
@@ -55,13 +56,16 @@ impl RaftState {
         let mut decoder = Decoder::new(state);
         let mut entries = Vec::new();
         // The log ends where a value of another type begins: the term.
-        while let Ok((term, command)) = decoder.decode() {
-            entries.push(Entry { term, command });
+        while let Ok((term, command, voters)) = decoder.decode() {
+            entries.push(Entry { term, command, voters });
         }
         self.current_term = decoder.decode()?;
         self.voted_for = decoder.decode()?;
         let base: EntryId = decoder.decode()?;
-        self.log = Log::new(base, entries);
+        self.log = Log::new(base, decoder.decode()?); // J4: not the founders
+        for entry in entries {
+            self.log.append(entry);
+        }
         decoder.finish()
     }
 }
@@ -93,8 +97,8 @@ impl EncodedState {
             self.terms.pop();
         }
         self.encoder.truncate(self.terms.len());
-        for Entry { term, command } in &log.entries()[self.terms.len()..] {
-            self.encoder.encode(&(term, command))?;
+        for Entry { term, command, voters } in &log.entries()[self.terms.len()..] {
+            self.encoder.encode(&(term, command, voters))?;
             self.terms.push(*term);
         }
         Ok(&mut self.encoder)

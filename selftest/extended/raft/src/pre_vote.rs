@@ -46,7 +46,7 @@ impl Server {
 
     /// Stands for election if a majority has said yes (Q1). Releases the lock in any case.
     fn count_pre_votes(self: &Arc<Self>, state: StateGuard<'_>) {
-        if !state.killed && state.is_majority(state.votes.len()) {
+        if !state.killed && state.has_won() {
             self.stand(state);
         }
     }

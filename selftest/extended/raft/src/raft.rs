@@ -1,10 +1,11 @@
-//! The handle through which the service uses a server (parts 2A to 2D, 5B).
+//! The handle through which the service uses a server (parts 2A to 2D, 5B, 5C).
 //!
-//! Only `wait_while_leader` and `confirm_read` wait. Rules C7, P2, N9, S2, S5, T1.
+//! Only `wait_while_leader` and `confirm_read` wait. Rules C7, P2, N9, S2, S5, T1, J4.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
-use labapi::extensions::Declined;
+use labapi::extensions::{Declined, Voters};
 use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::{Sender, unbounded};
@@ -25,15 +26,16 @@ pub struct Raft {
     server: Arc<Server>,
 }
 
-impl labapi::Raft for Raft {
+impl Raft {
     /// Restores the saved state and starts the server's three threads (P2, S1, S2).
-    fn make(
+    fn new(
         peers: Vec<ClientEnd>,
         me: usize,
+        founders: BTreeSet<usize>,
         persister: Arc<Persister>,
         apply: Sender<ApplyMsg>,
     ) -> Self {
-        let mut state = RaftState::new(me, peers.len(), persister);
+        let mut state = RaftState::new(me, peers.len(), founders, persister);
         state.restore();
         let peers = peers.into_iter().map(RaftClient::new).collect();
         let server = Arc::new(Server::new(peers, state));
@@ -43,6 +45,28 @@ impl labapi::Raft for Raft {
         spawn("replicator", move || replicator.run_replicator());
         spawn("applier", move || applier.run_applier(&apply));
         Self { server }
+    }
+}
+
+impl labapi::Raft for Raft {
+    fn make(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Self {
+        let everyone = (0..peers.len()).collect();
+        Self::new(peers, me, everyone, persister, apply)
+    }
+
+    fn make_with_voters(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        founders: BTreeSet<usize>,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Option<Self> {
+        Some(Self::new(peers, me, founders, persister, apply))
     }
 
     fn services(&self) -> Vec<Service> {
@@ -99,6 +123,18 @@ impl labapi::Raft for Raft {
 
     fn confirm_read(&self) -> Result<u64, Declined> {
         self.server.confirm_read()
+    }
+
+    fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
+        self.server.set_goal(goal)
+    }
+
+    fn voters_at(&self, index: u64) -> Option<Voters> {
+        let state = self.server.lock();
+        if index < state.log.base().index {
+            return None; // J4: a leader's snapshot has overtaken the service
+        }
+        Some(state.log.voters_at(index).to_voters())
     }
 }
 

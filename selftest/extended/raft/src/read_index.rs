@@ -73,7 +73,7 @@ impl RaftState {
             return; // F1: the last leader may have committed more than it told us
         }
         while let Some(read) = self.reads.waiting.front()
-            && self.is_majority(read.confirmed_by.len())
+            && self.has_quorum(|voter| read.confirmed_by.contains(&voter))
         {
             let _ = read.answer.try_send(self.commit_index); // Its caller may have given up.
             self.reads.waiting.pop_front();

@@ -1,6 +1,6 @@
-//! The leader: sends entries and heartbeats, and handles the replies (parts 2B, 5A, 5B).
+//! The leader: sends entries and heartbeats, and handles the replies (parts 2B, 5A, 5B, 5C).
 //!
-//! Paper §5.3. Rules S1, S3, E9, R1, R2, R3, B3, B4, C5, C6, L4, L5, Q4, T1, F2.
+//! Paper §5.3. Rules S1, S3, E9, R1, R2, R3, B3, B4, C5, C6, L4, L5, Q4, T1, F2, J1.
 
 use labapi::Started;
 use labrt::sync::Arc;
@@ -42,10 +42,15 @@ pub(crate) struct Stamp {
 }
 
 impl Server {
-    /// Appends an entry to the leader's log, and wakes the replicator, which sends it at once. Rules P1, K10.
+    /// Replicates a command, or a blank entry.
     pub(crate) fn propose(&self, state: &mut RaftState, command: Vec<u8>) -> Started {
-        let term = state.current_term;
-        let index = state.log.append(Entry { term, command });
+        self.replicate(state, Entry { term: state.current_term, command, voters: None })
+    }
+
+    /// Appends an entry to the leader's log, and wakes the replicator, which sends it at once. Rules P1, K10.
+    pub(crate) fn replicate(&self, state: &mut RaftState, entry: Entry) -> Started {
+        let term = entry.term;
+        let index = state.log.append(entry);
         state.persist(); // P1: before the leader counts itself
         let me = state.me;
         state.match_index[me] = index;
@@ -122,6 +127,7 @@ impl Server {
         if state.has_news_for(peer) {
             self.wake_replicator();
         }
+        self.advance_change(&mut state); // J1
     }
 }
 

@@ -5,6 +5,7 @@
 use labrpc::RpcError;
 use serde::{Deserialize, Serialize};
 
+use crate::configuration::Configuration;
 use crate::log::Entry;
 
 labrpc::service! {
@@ -126,6 +127,8 @@ pub struct InstallSnapshotArgs {
     pub last_included_term: u64,
     /// The snapshot, as the leader's service made it.
     pub data: Vec<u8>,
+    /// The voters after its last entry (J4).
+    pub voters: Configuration,
 }
 
 /// Reply of the InstallSnapshot RPC.

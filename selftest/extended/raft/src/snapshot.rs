@@ -1,6 +1,6 @@
-//! Snapshots: dropping the beginning of the log, and both sides of InstallSnapshot (part 2D).
+//! Snapshots: dropping the beginning of the log, and both sides of InstallSnapshot (parts 2D, 5C).
 //!
-//! Paper §7, Figure 13 without chunks. Rules N1, N2, N4, N5, N6, N7, N8, N9, N10.
+//! Paper §7, Figure 13 without chunks. Rules N1, N2, N4, N5, N6, N7, N8, N9, N10, J4.
 
 use crate::log::EntryId;
 use crate::rpc::{InstallSnapshotArgs, InstallSnapshotReply, received};
@@ -53,7 +53,7 @@ impl Server {
         }
 
         let base = EntryId { index: args.last_included_index, term: args.last_included_term };
-        state.log.compact_to(base); // N5: later entries stay if we have this one
+        state.log.compact_to(base, args.voters); // N5: later entries stay if we have this one
         state.snapshot = args.data;
         state.commit_index = base.index;
         state.persist(); // N2, P1: log and snapshot together, before the reply leaves
@@ -70,7 +70,8 @@ impl RaftState {
             return; // N9: a snapshot covers these entries already
         }
         assert!(index <= self.commit_index, "K8: a snapshot of {index}, which is not committed");
-        self.log.compact_to(EntryId { index, term: self.log.term_at(index) }); // N1
+        let voters = self.log.voters_at(index).clone(); // J4: a later step may still be undone
+        self.log.compact_to(EntryId { index, term: self.log.term_at(index) }, voters); // N1
         self.snapshot = data;
         self.persist(); // N2, N10
     }
@@ -84,6 +85,7 @@ impl RaftState {
             last_included_index,
             last_included_term,
             data: self.snapshot.clone(),
+            voters: self.log.voters_at(last_included_index).clone(), // J4
         }
     }
 }

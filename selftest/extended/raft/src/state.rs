@@ -9,7 +9,9 @@ use labrt::channel::Sender;
 use labrt::sync::Arc;
 use labrt::time::Instant;
 
+use crate::configuration::Configuration;
 use crate::log::{EntryId, Log};
+use crate::membership::Goal;
 use crate::persist::EncodedState;
 use crate::progress::Progress;
 use crate::read_index::Reads;
@@ -36,7 +38,7 @@ pub(crate) enum Role {
 pub(crate) struct RaftState {
     /// The number of this server, from 0.
     pub(crate) me: usize,
-    /// How many servers the cluster has, this one included.
+    /// How many servers the cluster has, with this one and the spares.
     pub(crate) server_count: usize,
 
     // Persistent on all servers. After a change, call `persist` before you release the lock (P1).
@@ -89,6 +91,8 @@ pub(crate) struct RaftState {
     pub(crate) transfer: Option<Transfer>,
     /// The reads of this leadership (F2).
     pub(crate) reads: Reads,
+    /// The last goal of this leadership (J1).
+    pub(crate) goal: Option<Goal>,
 
     /// Each call of `wait_while_leader` holds the other end of one of these channels. It returns
     /// when this end is dropped (K2).
@@ -115,13 +119,18 @@ pub(crate) struct Persistent {
 
 impl RaftState {
     /// The state of a server that has seen nothing yet: a follower of term 0 (P2).
-    pub(crate) fn new(me: usize, server_count: usize, persister: Arc<Persister>) -> Self {
+    pub(crate) fn new(
+        me: usize,
+        server_count: usize,
+        founders: BTreeSet<usize>,
+        persister: Arc<Persister>,
+    ) -> Self {
         Self {
             me,
             server_count,
             current_term: 0,
             voted_for: None,
-            log: Log::default(),
+            log: Log::new(EntryId::default(), Configuration::new(founders)),
             snapshot: Vec::new(),
             commit_index: 0,
             last_applied: 0,
@@ -138,6 +147,7 @@ impl RaftState {
             last_reply: Vec::new(),
             transfer: None,
             reads: Reads::default(),
+            goal: None,
             leadership: Vec::new(),
             persister,
             encoded: EncodedState::default(),
@@ -151,15 +161,23 @@ impl RaftState {
         self.role
     }
 
-    /// The numbers of the other servers.
+    /// The servers to which this one sends requests: the other voters, and a leader's newcomers (J5).
     pub(crate) fn peers(&self) -> impl Iterator<Item = usize> + use<> {
-        let me = self.me;
-        (0..self.server_count).filter(move |&server| server != me)
+        let voters = self.log.voters();
+        let is_in_goal = |server| self.goal.as_ref().is_some_and(|it| it.servers.contains(&server));
+        let mut peers = Vec::from_iter(0..self.server_count);
+        peers.retain(|&peer| peer != self.me && (voters.contains(peer) || is_in_goal(peer)));
+        peers.into_iter()
     }
 
-    /// Whether `count` servers are more than half of all servers, including unreachable ones (E7).
-    pub(crate) fn is_majority(&self, count: usize) -> bool {
-        self.server_count < 2 * count
+    /// Whether a quorum of the present voters agrees (J3).
+    pub(crate) fn has_quorum(&self, agrees: impl Fn(usize) -> bool) -> bool {
+        self.log.voters().has_quorum(agrees)
+    }
+
+    /// Whether a quorum has said yes in this pre-vote or election (E7).
+    pub(crate) fn has_won(&self) -> bool {
+        self.has_quorum(|voter| self.votes.contains(&voter))
     }
 
     /// A summary of the persistent part.
@@ -190,6 +208,7 @@ impl RaftState {
             self.leadership.clear(); // K2: `wait_while_leader` returns
             self.transfer = None; // T2
             self.reads = Reads::default(); // F2: the waiting ones return
+            self.goal = None; // J1: the next leader may get a newer one
         }
         self.role = Role::Follower;
         if self.current_term < term {
@@ -223,7 +242,7 @@ impl RaftState {
     /// §5.2, §5.3. Rules E7, E12.
     pub(crate) fn become_leader(&mut self) {
         assert_eq!(self.role, Role::Candidate, "L5: only a candidate wins an election");
-        assert!(self.is_majority(self.votes.len()), "E7: votes of {:?} only", self.votes);
+        assert!(self.has_won(), "E7: votes of {:?} only", self.votes);
         self.role = Role::Leader;
         // E12: every time, because the logs may have changed since our last leadership
         self.next_index = vec![self.log.last_index() + 1; self.server_count];

@@ -28,7 +28,7 @@ impl Server {
         if state.killed || state.role() != Role::Leader {
             return Err(Declined::NotLeader);
         }
-        if state.is_transferring() {
+        if state.is_transferring() || !state.log.voters().contains(target) {
             return Err(Declined::Busy);
         }
         if target != state.me {
