@@ -22,6 +22,8 @@ pub enum BaseSolution {
     Plain,
     /// The same with the files in [`EXTENDED_FOLDER`].
     Extended,
+    /// The extended reference with joint consensus.
+    Joint,
 }
 
 impl BaseSolution {
@@ -35,8 +37,13 @@ impl BaseSolution {
         root: &Path,
     ) -> Result<BTreeMap<String, String>, CatalogueError> {
         let mut files = BTreeMap::new();
-        if self == Self::Extended {
-            let folder = root.join(EXTENDED_FOLDER).join("raft");
+        let overlays: &[&str] = match self {
+            Self::Plain => &[],
+            Self::Extended => &["raft"],
+            Self::Joint => &["raft", "joint"],
+        };
+        for overlay in overlays {
+            let folder = root.join(EXTENDED_FOLDER).join(overlay);
             add_sources(&folder, "raft/", &mut files)
                 .map_err(|error| unreadable(&folder, &error))?;
         }

@@ -54,7 +54,9 @@ impl Candidate<'_> {
     /// Whether `test` runs any of the changed code. Lab 5 would fail each Raft that is made from the plain one.
     pub(crate) fn concerns(&self, test: &str) -> bool {
         match self.base {
-            BaseSolution::Extended if test_crates::can_run(test, student_crates::BASE) => {
+            BaseSolution::Extended | BaseSolution::Joint
+                if test_crates::can_run(test, student_crates::BASE) =>
+            {
                 return true;
             }
             BaseSolution::Plain if optional::has(test) && self.sources.is_none() => return false,

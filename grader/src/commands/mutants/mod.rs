@@ -50,7 +50,7 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         candidate.changed_files(workspace)?;
     }
     let mut grading = with_named_parts(Grading::of_project(workspace)?, workspace, &options.tests)?;
-    if candidates.iter().any(|it| it.base == BaseSolution::Extended) {
+    if candidates.iter().any(|it| it.base != BaseSolution::Plain) {
         grading = grading.with_optional(workspace, &optional::parts(|_| true))?;
     }
     let is_unknown = |part: &&String| !grading.test_names().any(|test| test.contains(*part));
