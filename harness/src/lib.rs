@@ -54,6 +54,6 @@ pub mod rules {
     pub use lab_rules::{
         Act, Breach, Check, Description, Moment, Occasion, RULES, Rule, Severity, Situation,
         Violation, b_backing_up, check_at_most, counted, k_service, r_replies, rule, s_structure,
-        seconds, servers, shown,
+        seconds, servers, shown, voters,
     };
 }

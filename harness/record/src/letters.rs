@@ -30,6 +30,7 @@ pub const LETTERS: &[Letter] = &[
     Letter { initial: 'Q', lab: 5, title: "A stable leader" },
     Letter { initial: 'T', lab: 5, title: "Transfer of the leadership" },
     Letter { initial: 'F', lab: 5, title: "Reads without the log" },
+    Letter { initial: 'J', lab: 5, title: "Changes of the voters" },
 ];
 
 impl Letter {

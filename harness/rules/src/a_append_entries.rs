@@ -138,12 +138,11 @@ impl Observations {
         let has_prev = prev.index <= self.servers[server].snapshot_sent_max()
             || self.entries.has_reached(prev, server);
         // Its committed entries match every leader's, so it need not look at a stand-in for their term.
-        let is_committed = self.is_after_unsent(call)
-            && self
-                .committed
-                .entry_at(prev.index)
-                .is_some_and(|it| self.entries.has_reached(it, server));
-        if has_prev || is_committed {
+        let may_be_committed = || {
+            let entry = self.committed.entry_at(prev.index);
+            !self.has_fixed_voters || entry.is_some_and(|it| self.entries.has_reached(it, server))
+        };
+        if has_prev || self.is_after_unsent(call) && may_be_committed() {
             return Ok(());
         }
         let has_other = self.entries.has_reached_index(prev.index, server);
@@ -195,9 +194,10 @@ impl Observations {
         // Some servers refuse messages that begin before their commit index, and reply where to
         // continue.
         let goes_on_later = prev.index < call.index_max.min(self.servers[server].commit.possible());
-        let mut covered = self.snapshots.index_max(self.committed.max);
+        let commit_max = if self.has_fixed_voters { self.committed.max } else { u64::MAX };
+        let mut covered = self.snapshots.index_max(commit_max);
         if self.coverage.may_hide_blank_entries() {
-            covered = self.committed.max;
+            covered = commit_max;
         }
         let is_covered = goes_on_later || prev.index <= covered || self.is_after_unsent(call);
         let Some(held) = held.filter(|held| !is_covered && prev.index <= held.entry.index) else {

@@ -89,6 +89,8 @@ pub enum Trail {
     Transfer,
     /// The last read at a server.
     Read,
+    /// The way on which a server came to its voters.
+    Voters,
     /// No line of the submission has led to it.
     Nothing,
 }

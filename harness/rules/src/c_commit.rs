@@ -5,7 +5,8 @@
 use lab_messages::EntryId;
 
 use crate::breach::{Rule, breaches, r};
-use crate::observations::Observations;
+use crate::observations::{Observations, Occasion};
+use crate::role::Role;
 use crate::{Breach, Check, ServerIncarnation, Violation, shown};
 
 #[rustfmt::skip]
@@ -91,7 +92,7 @@ impl Observations {
     ) -> Check {
         self.committed.announce(index);
         let max = self.committed.max;
-        if index <= max || self.servers.len() == 1 {
+        if index <= max || self.servers.len() == 1 || !self.has_fixed_voters {
             return Ok(());
         }
         let (breach, why) = self.why_uncommitted(server, term, index);
@@ -106,6 +107,13 @@ impl Observations {
     /// and must be able to know that it is committed.
     pub fn applied(&mut self, who: ServerIncarnation, index: u64, command: &[u8]) -> Check {
         self.coverage.delivers_blank_entries |= command.is_empty();
+        if !self.has_fixed_voters {
+            // A single voter commits entries that no message has shown.
+            if self.known_state(who.server).role == Some(Role::Leader) {
+                self.occasions.notice(Occasion::Commit, who.server);
+            }
+            return Ok(());
+        }
         if !self.can_judge(who) || self.servers.len() == 1 {
             return Ok(());
         }

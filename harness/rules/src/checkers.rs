@@ -101,6 +101,11 @@ impl Checkers {
         persister.observed_by(Arc::new(Saves { checkers: self.clone(), server, on_change }))
     }
 
+    /// The voters of this group can change. Turns off the checks that count a majority of all servers.
+    pub fn let_voters_change(&self) {
+        self.shared.cluster.lock().observations.has_fixed_voters = false;
+    }
+
     /// Ends the checks when the test is over.
     pub fn close(&self) {
         self.shared.cluster.lock().is_closed = true;

@@ -280,7 +280,9 @@ impl Observations {
         if self.elections.leader(term).is_none() {
             self.note_new_leader(who.server, term);
         }
-        let (at, has_all_votes) = (self.at, self.elections.has_all_votes(term));
+        // If the voters change, any number of votes can be enough, and a single voter asks for none.
+        let (at, has_all_votes) =
+            (self.at, self.has_fixed_voters && self.elections.has_all_votes(term));
         let election = self.elections.of(term);
         let first = *election.leader.get_or_insert(Leader { server: who.server, at, how });
         if first.server != who.server {

@@ -27,7 +27,8 @@ letters!(
     m_moves,
     q_stable_leader,
     t_transfer,
-    f_fresh_reads
+    f_fresh_reads,
+    j_membership
 );
 
 /// All rules, in the order of the student guide.

@@ -88,6 +88,7 @@ impl Standstill<'_> {
                 }
                 (None, ..) => {
                     let breach = match self.known.committed.holders(*leader, term, index).len() {
+                        _ if !self.known.has_fixed_voters => Breach::QUORUM_STUCK,
                         holders if self.known.quorum().is_reached_by(holders) => {
                             Breach::HELD_AND_NOT_COMMITTED
                         }

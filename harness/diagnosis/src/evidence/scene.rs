@@ -110,7 +110,7 @@ impl<'a> Scene<'a> {
             return;
         }
         match breach.trail {
-            Trail::Actor => self.follow_actor(group, actor, violation),
+            Trail::Actor | Trail::Voters => self.follow_actor(group, actor, violation),
             Trail::Election => self.follow_election(group, actor),
             Trail::Candidacy => self.explain_candidacy(group),
             Trail::Reply => self.explain_ignored_reply(),

@@ -28,7 +28,10 @@ pub struct Observations {
     pub(crate) servers: Vec<Server>,
     pub(crate) elections: Elections,
     pub(crate) entries: Entries,
+    /// It stays empty unless all servers vote.
     pub(crate) committed: CommittedLog,
+    /// Whether all servers vote, for the whole run. Only then do messages show a majority.
+    pub(crate) has_fixed_voters: bool,
     pub(crate) snapshots: Snapshots,
     /// The messages that could be read.
     pub coverage: Coverage,
@@ -52,6 +55,7 @@ impl Observations {
             elections: Elections::default(),
             entries: Entries::default(),
             committed: CommittedLog::new(servers),
+            has_fixed_voters: true,
             snapshots: Snapshots::new(snapshots),
             coverage: Coverage::default(),
             refuses_entries: [false; 2],

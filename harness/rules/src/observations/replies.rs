@@ -192,6 +192,9 @@ impl Observations {
     /// `server` has sent a reply that lets the leader count it as a holder of its log up to
     /// `index`.
     fn counted(&mut self, server: usize, call: &OpenCall, index: u64) -> Check {
+        if !self.has_fixed_voters {
+            return Ok(());
+        }
         let before = self.committed.max;
         self.committed.acknowledge(call, server, index, &self.entries, self.at)?;
         if before < self.committed.max {

@@ -1,0 +1,238 @@
+//! Rules J1 to J7: changes of the voters.
+//!
+//! Messages do not show which voters a server counts. So these checks use only the answers of `voters_at`,
+//! and the scenarios of part 5C probe the real quorums with partitions.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use labapi::extensions::Voters;
+
+use crate::breach::{Rule, breaches, r};
+use crate::voters::{ServerSet, disjoint_quorums, in_words, is_between};
+use crate::{Breach, Check, Violation, seconds};
+
+#[rustfmt::skip]
+pub(crate) const RULES: &[Rule] = &[
+    r("J1", "the voters move toward the goal in steps whose quorums intersect",
+        "add or remove one server, or use a joint state; take the next step when the last one is \
+         committed, and forget the goal when you stop leading"),
+    r("J2", "before a single-server step, a leader commits an entry of its term",
+        "until then, an earlier leader with another step can still be elected; so wait for your \
+         blank entry"),
+    r("J3", "the voters follow the log, through cuts, restarts and changes of leader",
+        "count the voters of the last step in your log, and nobody else; look again after each \
+         append, deletion and restart"),
+    r("J4", "a snapshot has the voters of its index",
+        "save and send the voters at the snapshot's last entry, not the newest ones or the founders"),
+    r("J5", "a newcomer catches up before it counts",
+        "send it the log first, add it when it has acknowledged that, and count it only from then on"),
+    r("J6", "a server answers requests, whoever it thinks the voters are",
+        "your log may lack the step that added you or the sender, so no handler looks at the voters"),
+    r("J7", "a removed server never counts itself; it leads and stands until its removal is committed",
+        "it may have the only log that can win, so let it stand without its own vote; step down once \
+         the step is committed"),
+];
+
+breaches! {
+    VOTERS_UNKNOWN: Harm, suggests ["J3", "J4"], follows Voters,
+        "a server names no possible voters for an entry that it delivers",
+        hint "return the voters of the last step up to that index, or else those of your snapshot, or \
+              else the founders";
+    VOTERS_DIFFER: Harm, fits ["J3", "J4", "J2", "J1"], follows Voters,
+        "one index has two different sets of voters";
+    STEP_WITH_COMMAND: Harm, suggests ["J3", "J4"], follows Voters,
+        "the voters change at an entry that has a command",
+        hint "deliver a step as an empty command, and let `voters_at` ignore the steps after its index";
+    UNSAFE_STEP: Harm, suggests ["J1", "J3", "J4"], follows Voters,
+        "the quorums before and after a step do not intersect";
+    STEP_WITHOUT_GOAL: Harm, suggests ["J1", "J3", "J4"], follows Voters,
+        "the voters change in a way that no current goal asks for";
+    NO_QUORUM_COMMITS: Harm, fits ["J1", "J3", "J5", "J7", "J4"], follows Voters,
+        "servers without a quorum commit a command";
+    NO_QUORUM_ELECTS: Harm, fits ["J3", "J7", "J4"], follows Voters,
+        "servers without a quorum elect a leader";
+    QUORUM_STUCK: Limit, fits ["J3", "J5", "J6", "J7", "J4"], follows Majority,
+        "a connected quorum does not apply new commands";
+    GOAL_NOT_SETTLED: Limit, fits ["J1", "J3", "J5", "J6", "J7", "J4"], follows Majority,
+        "a change of the voters does not finish";
+    REMOVED_LEADER_STAYS: Limit, suggests ["J7"], follows Nothing,
+        "a leader stays in office after its removal",
+        hint "become a follower when the step that removes you is committed";
+}
+
+/// A failure lists only this many of the last steps.
+const LINES_MAX: usize = 8;
+
+/// An answer of `voters_at`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct VotersAnswer {
+    /// The server that gave it.
+    pub server: usize,
+    /// The index that this server had just delivered.
+    pub index: u64,
+    /// The answer itself.
+    pub voters: Voters,
+    /// Its time.
+    pub at: Duration,
+}
+
+/// The voters at each delivered index of one cluster.
+#[derive(Clone, Debug)]
+pub struct VoterHistory {
+    server_count: usize,
+    founders: Voters,
+    /// The first answer for each index at which the voters change.
+    steps: Vec<VotersAnswer>,
+    /// The server that answered first for each index, from 1.
+    witnesses: Vec<usize>,
+    /// The last settled goal, and all that servers have got since.
+    goals: BTreeSet<ServerSet>,
+    /// The answer that has broken a rule.
+    wrong_answer: Option<VotersAnswer>,
+}
+
+impl VoterHistory {
+    /// A cluster that has delivered nothing yet.
+    pub fn new(server_count: usize, founders: ServerSet) -> Self {
+        let (steps, witnesses, goals, wrong_answer) = Default::default();
+        Self { server_count, founders: founders.into(), steps, witnesses, goals, wrong_answer }
+    }
+
+    /// The voters after the entry at `index`, as far as the deliveries show them.
+    pub fn at(&self, index: u64) -> &Voters {
+        let step = self.steps.iter().rfind(|step| step.index <= index);
+        step.map_or(&self.founders, |step| &step.voters)
+    }
+
+    /// The voters after the last entry that any server has delivered.
+    pub fn latest(&self) -> &Voters {
+        self.at(u64::MAX)
+    }
+
+    /// The first answer for each index at which the voters change.
+    pub fn steps(&self) -> &[VotersAnswer] {
+        &self.steps
+    }
+
+    /// The answer that has broken a rule.
+    pub fn wrong_answer(&self) -> Option<&VotersAnswer> {
+        self.wrong_answer.as_ref()
+    }
+
+    /// A server is about to get `goal`.
+    pub fn add_goal(&mut self, goal: &ServerSet) {
+        self.goals.insert(goal.clone());
+    }
+
+    /// `goal` has replaced all earlier ones for good.
+    pub fn settle(&mut self, goal: &ServerSet) {
+        self.goals = BTreeSet::from([goal.clone()]);
+    }
+
+    /// Checks J1, J3 and J4 with the answer for a delivery that is in order.
+    pub fn record(&mut self, answer: &VotersAnswer, has_command: bool) -> Check {
+        let is_new = (self.witnesses.len() as u64) < answer.index;
+        if answer.voters != *self.at(answer.index) {
+            let check = self.check_form(answer).and_then(|()| {
+                if is_new {
+                    self.check_step(answer, has_command)
+                } else {
+                    Err(self.conflict(answer))
+                }
+            });
+            if check.is_err() {
+                self.wrong_answer.get_or_insert_with(|| answer.clone());
+                return check;
+            }
+            self.steps.push(answer.clone());
+        }
+        if is_new {
+            self.witnesses.resize(answer.index as usize, answer.server);
+        }
+        Ok(())
+    }
+
+    fn check_form(&self, answer: &VotersAnswer) -> Check {
+        let is_possible = |set: &ServerSet| set.last().is_some_and(|it| *it < self.server_count);
+        if !answer.voters.sets.is_empty() && answer.voters.sets.iter().all(is_possible) {
+            return Ok(());
+        }
+        let expected = format!("sets of servers below {}, and no empty one", self.server_count);
+        Err(Violation::new(Breach::VOTERS_UNKNOWN, expected, answer.in_words()))
+    }
+
+    fn check_step(&self, answer: &VotersAnswer, has_command: bool) -> Check {
+        let (before, after) = (self.latest(), &answer.voters);
+        let is_wanted = |new: &ServerSet| {
+            before.sets.iter().any(|old| self.goals.iter().any(|goal| is_between(new, old, goal)))
+        };
+        let (old, mut seen) = (in_words(before), answer.in_words());
+        let split = split_in_words(before, after);
+        let (breach, expected) = if has_command {
+            let expected = format!("the voters to stay {old} at an entry with a command");
+            (Breach::STEP_WITH_COMMAND, expected)
+        } else if split.is_some() {
+            (
+                Breach::UNSAFE_STEP,
+                format!("each quorum of the next voters to meet each quorum of {old}"),
+            )
+        } else if after.sets.difference(&before.sets).all(is_wanted) {
+            return Ok(());
+        } else if self.goals.iter().all(|goal| Voters::from(goal.clone()) == *before) {
+            (Breach::STEP_WITHOUT_GOAL, format!("the voters to stay {old} until another goal"))
+        } else {
+            let goals: Vec<_> = self.goals.iter().map(|goal| format!("{goal:?}")).collect();
+            (Breach::STEP_WITHOUT_GOAL, format!("a step from {old} toward {}", goals.join(" or ")))
+        };
+        seen.extend(split.map(|words| format!("\n{words}")));
+        Err(Violation::new(breach, expected, seen))
+    }
+
+    /// `answer` contradicts an earlier one. If the logs have forked, the next step of the other branch shows how.
+    fn conflict(&self, answer: &VotersAnswer) -> Violation {
+        let (index, known) = (answer.index, self.at(answer.index));
+        let witness = index.checked_sub(1).map(|place| self.witnesses[place as usize]);
+        let source = witness.map_or("the test".to_owned(), |server| format!("server {server}"));
+        let expected =
+            format!("the voters {} at index {index}, as {source} named them", in_words(known));
+        let next = self.steps.iter().find(|step| index < step.index).map(|step| &step.voters);
+        let split =
+            [known].into_iter().chain(next).find_map(|it| split_in_words(it, &answer.voters));
+        let mut seen = answer.in_words();
+        seen.extend(split.map(|words| format!("\n{words}")));
+        Violation::new(Breach::VOTERS_DIFFER, expected, seen)
+    }
+
+    /// One line for the founders, and one for each of the last steps.
+    pub fn lines(&self) -> Vec<String> {
+        let mut lines = vec![format!("{} at the start", in_words(&self.founders))];
+        let left_out = self.steps.len().saturating_sub(LINES_MAX);
+        if 0 < left_out {
+            lines.push(format!("({left_out} more)"));
+        }
+        lines.extend(self.steps[left_out..].iter().map(
+            |VotersAnswer { server, index, voters, at }| {
+                let (voters, at) = (in_words(voters), seconds(*at));
+                format!("{voters} from index {index}, which server {server} delivered at {at}")
+            },
+        ));
+        lines
+    }
+}
+
+impl VotersAnswer {
+    /// The answer as a sentence.
+    pub fn in_words(&self) -> String {
+        let Self { server, index, voters, .. } = self;
+        format!("server {server} named the voters {} for index {index}", in_words(voters))
+    }
+}
+
+fn split_in_words(one: &Voters, other: &Voters) -> Option<String> {
+    let [first, second] = disjoint_quorums(one, other)?;
+    let [one, other] = [one, other].map(in_words);
+    Some(format!(
+        "the quorum {first:?} of {one} and the quorum {second:?} of {other} share no server"
+    ))
+}
