@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_history::{Action, KvInput, versions};
-use lab_messages::{Members, Parties, ServerId, Transit};
-use lab_rules::{OpenRead, Violation};
+use lab_messages::{GroupIndex, Members, Parties, ServerId, Transit};
+use lab_rules::voters::ServerSet;
+use lab_rules::{OpenRead, Violation, VotersAnswer};
 use labapi::extensions::Declined;
 use labapi::{Config, SaveChange, Started, State};
 
@@ -24,6 +25,8 @@ pub trait Observer: Send + Sync {
 pub enum Event {
     /// The scenario adds a group.
     Group(Arc<Members>),
+    /// The voters of this group can change, and these are the first.
+    Founders(GroupIndex, ServerSet),
     /// Something happens to one server.
     Server(ServerId, ServerEvent),
     /// Messages from the party with the first name no longer reach the second.
@@ -87,6 +90,26 @@ pub enum ServerEvent {
     ReadBegins(Duration),
     /// That call returns.
     ReadEnds(OpenRead, Result<u64, Declined>),
+    /// The test calls `change_voters` with this goal.
+    GetsGoal(ServerSet),
+    /// That call returns.
+    AnswersGoal(ServerSet, Result<(), Declined>),
+    /// Its `voters_at` answers.
+    NamesVoters(VotersAnswer, AskedFor),
+}
+
+/// The thing for which a service calls `voters_at`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AskedFor {
+    /// An entry that it has just received.
+    Entry {
+        /// Whether the command is not empty.
+        has_command: bool,
+    },
+    /// A snapshot that it has just received.
+    Snapshot,
+    /// A snapshot that it has just made.
+    OwnSnapshot,
 }
 
 /// An operation of a client.

@@ -116,7 +116,7 @@ impl<K: GroupKind> Group<K> {
         self.shared.members.len()
     }
 
-    /// Its majority.
+    /// The majority of all its servers. If the voters can change, use [`has_quorum`](Self::has_quorum).
     pub fn quorum(&self) -> Quorum {
         Quorum::of(self.len())
     }

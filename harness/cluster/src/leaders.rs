@@ -29,9 +29,12 @@ impl<K: GroupKind> Group<K> {
 
     /// The same for a test that holds the AppendEntries of the winner, which then need not claim to lead.
     pub fn winner_within(&self, limit: Duration, among: &[usize]) -> usize {
-        self.wait_for_leader(limit, among, || {
-            self.leader_now(among).or_else(|| self.held_winner(among))
-        })
+        self.wait_for_leader(limit, among, || self.winner_now(among))
+    }
+
+    /// That winner, if there is one already.
+    pub fn winner_now(&self, among: &[usize]) -> Option<usize> {
+        self.leader_now(among).or_else(|| self.held_winner(among))
     }
 
     fn wait_for_leader(

@@ -40,6 +40,7 @@ mod sharded;
 mod steps;
 mod stored;
 mod submission;
+mod voters;
 mod wiretap;
 mod world;
 
@@ -47,7 +48,7 @@ pub use aim::{discard, drop_all};
 pub use calls::command;
 pub use ctrler::{Admin, Ctrler, CtrlerCluster};
 pub use dimension::{Choice, Choices, Dimension, Threshold};
-pub use events::{ClientRequest, Event, Observer, ServerEvent};
+pub use events::{AskedFor, ClientRequest, Event, Observer, ServerEvent};
 pub use flag::Flag;
 pub use group::{Group, GroupKind};
 pub use kv::{Background, Client, Keys, Kv, KvCluster, KvSetup, join_all};

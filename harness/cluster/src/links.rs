@@ -51,7 +51,7 @@ impl<K: GroupKind> Group<K> {
         for (number, side) in sides.iter().enumerate() {
             sides[..number].iter().for_each(|other| self.link(side, other, false));
             self.link(side, side, true);
-            let majority = self.quorum().is_reached_by(side.len());
+            let majority = self.has_quorum(side);
             let standing = if majority { Standing::Connected } else { Standing::CutOff };
             for server in *side {
                 self.update(*server, |status| {

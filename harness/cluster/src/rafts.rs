@@ -2,10 +2,12 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use lab_messages::INDEX_LIMIT;
 use lab_picture::Standing;
 use lab_rules::applied::AppliedLog;
+use lab_rules::voters::ServerSet;
 use lab_rules::{Act, Breach, Check, ServerIncarnation, SnapshotSource, Violation, shown};
 use labapi::{ApplyMsg, Raft, State};
 use labrpc_host::Delay;
@@ -15,7 +17,7 @@ use labrt::time::Duration;
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use crate::events::ServerEvent;
+use crate::events::{AskedFor, ServerEvent};
 use crate::group::{Group, GroupKind};
 use crate::lab::{Lab, Net};
 use crate::submission::Submission;
@@ -34,6 +36,10 @@ pub struct Rafts {
     /// The interval of the service's snapshots. `None`: it makes none, and ignores those that are
     /// delivered.
     snapshots: Option<Interval>,
+    /// The voters at index 0. `None`: all servers vote, for the whole run.
+    pub(crate) founders: Option<ServerSet>,
+    /// The highest index up to which a service has made a snapshot.
+    pub(crate) snapshot_max: AtomicU64,
     applied: AppliedLog,
     /// Until when the service of each server takes no delivery after the next one.
     busy_until: Mutex<Vec<Duration>>,
@@ -59,7 +65,15 @@ impl GroupKind for Rafts {
             move |peers, persister| {
                 let (apply, deliveries) = bounded(0);
                 let make_raft = cluster.shared.kind.submission.make_raft();
-                let raft = make_raft(peers, server, persister, apply);
+                let founders = cluster.shared.kind.founders.clone();
+                let Some(raft) = make_raft(peers, server, founders, persister, apply) else {
+                    let expected = "a server whose voters can change";
+                    cluster.fail(
+                        Breach::NOT_WRITTEN,
+                        expected,
+                        "`make_with_voters` returned `None`",
+                    )
+                };
                 let services = raft.services();
                 let applier = Applier {
                     cluster,
@@ -99,17 +113,35 @@ impl Lab {
 
     /// A cluster whose services make these snapshots. All servers are connected.
     pub fn cluster_with(&self, servers: usize, net: Net, snapshots: Option<Interval>) -> Cluster {
-        Cluster::new(self, servers, net, snapshots)
+        Cluster::new(self, servers, net, snapshots, None)
+    }
+
+    /// A cluster of part 5C, in which only the `founders` vote at first. All servers are connected.
+    pub fn cluster_with_voters(
+        &self,
+        servers: usize,
+        founders: ServerSet,
+        snapshots: Option<Interval>,
+    ) -> Cluster {
+        Cluster::new(self, servers, Net::Reliable, snapshots, Some(founders))
     }
 }
 
 impl Cluster {
     /// Makes a cluster, starts all servers and connects them. Long delays are on: a call to a
     /// server that cannot be reached fails after up to 7 s.
-    pub(crate) fn new(lab: &Lab, servers: usize, net: Net, snapshots: Option<Interval>) -> Self {
+    pub(crate) fn new(
+        lab: &Lab,
+        servers: usize,
+        net: Net,
+        snapshots: Option<Interval>,
+        founders: Option<ServerSet>,
+    ) -> Self {
         let rafts = Rafts {
             submission: lab.submission,
             snapshots,
+            founders: founders.clone(),
+            snapshot_max: AtomicU64::new(0),
             applied: AppliedLog::new(servers),
             busy_until: Mutex::new(vec![Duration::ZERO; servers]),
             lag: Mutex::default(),
@@ -117,6 +149,9 @@ impl Cluster {
         lab.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
         lab.network().set_long_delays(true);
         let cluster = lab.add_group(rafts, None, servers, SnapshotSource::Battery);
+        if let Some(founders) = founders {
+            cluster.begin_history(founders);
+        }
         cluster.all().for_each(|server| cluster.start_server(server));
         cluster.all().for_each(|server| cluster.connect(server));
         cluster
@@ -246,7 +281,12 @@ impl Applier {
             let snapshot = cluster.applied().snapshot(index);
             cluster.emit(who.server, || ServerEvent::Snapshots(index));
             cluster.checkers().snapshot_made(who.server, index, &snapshot);
+            cluster.shared.kind.snapshot_max.fetch_max(index, Ordering::SeqCst);
             raft.snapshot(index, snapshot);
+            // Otherwise the voters in a snapshot show only if a crash comes before the next one.
+            if index == applied {
+                cluster.check(cluster.check_voters(&**raft, *who, index, AskedFor::OwnSnapshot));
+            }
         }
     }
 
@@ -270,11 +310,19 @@ impl Applier {
                 cluster.emit(server, || ServerEvent::DeliversSnapshot(index));
                 cluster.applied().install(*who, index, &data)?;
                 cluster.checkers().judge(server, |known| known.applied_snapshot(*who, index));
+                cluster.check_voters(&*self.raft, *who, index, AskedFor::Snapshot)?;
             }
             ApplyMsg::Command { index, command } => {
                 cluster.update(server, |status| status.applied = Some(index));
                 cluster.emit(server, || ServerEvent::Delivers(index, shown(&command)));
                 cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
+                // The voters come first, so they are known for each applied index, even after a crash.
+                cluster.check_voters(
+                    &*self.raft,
+                    *who,
+                    index,
+                    AskedFor::Entry { has_command: !command.is_empty() },
+                )?;
                 let recorded = cluster.applied().record(*who, index, command);
                 recorded.map_err(|violation| {
                     let last = cluster.applied().last_applied_in(*who).unwrap_or_default();

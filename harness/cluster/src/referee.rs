@@ -1,15 +1,15 @@
 //! Collects the results of a run: the first violation, the figures, and the last known state of
 //! each server. `runner/trial.rs` decides the verdict.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use lab_history::Evidence;
-use lab_messages::Members;
+use lab_messages::{GroupIndex, Members};
 use lab_picture::Standing;
 use lab_record::{Figures, Note, Overload};
-use lab_rules::{Breach, Checkers, ShownState, Situation, Violation};
+use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory};
 use labrt_host::{RunReport, now};
 use parking_lot::Mutex;
 
@@ -69,6 +69,8 @@ pub struct Notes {
     pub evidence: Option<Evidence>,
     /// The owners of the shards and their answers, if the service is sharded.
     pub shard_notes: Option<crate::ShardNotes>,
+    /// The history of each group whose voters can change.
+    pub voters: BTreeMap<GroupIndex, VoterHistory>,
 }
 
 /// A server at the end of a run.

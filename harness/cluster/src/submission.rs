@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use lab_rules::voters::ServerSet;
 use labapi::{
     ApplyMsg, Controller, CtrlerClerk, CtrlerServer, Directory, GroupId, KvClerk, KvServer,
     NamedLock, Persister, Raft, ShardKvClerk, ShardKvServer, VersionedClerk, VersionedServer,
@@ -90,16 +91,26 @@ type MakeShardKvServer = fn(
     Handles,
 ) -> Arc<dyn ShardKvServer>;
 type MakeLock = fn(Box<dyn VersionedStore>, &str) -> Box<dyn NamedLock>;
-pub(crate) type MakeRaft =
-    fn(Vec<ClientEnd>, usize, Arc<Persister>, Sender<ApplyMsg>) -> Arc<dyn Raft>;
+/// With founders, it calls `make_with_voters`, which may not be written.
+pub(crate) type MakeRaft = fn(
+    Vec<ClientEnd>,
+    usize,
+    Option<ServerSet>,
+    Arc<Persister>,
+    Sender<ApplyMsg>,
+) -> Option<Arc<dyn Raft>>;
 type MakeServer = fn(Vec<ClientEnd>, usize, Arc<Persister>, Option<usize>) -> Arc<dyn KvServer>;
 
 impl Submission {
     /// A submission with the Raft `R` and without a key/value service. It fails all tests of part
     /// 3.
     pub fn of<R: Raft>() -> Self {
-        let make_raft: MakeRaft =
-            |peers, me, persister, apply| Arc::new(R::make(peers, me, persister, apply));
+        let make_raft: MakeRaft = |peers, me, founders, persister, apply| {
+            Some(Arc::new(match founders {
+                Some(founders) => R::make_with_voters(peers, me, founders, persister, apply)?,
+                None => R::make(peers, me, persister, apply),
+            }))
+        };
         Self { make_raft: Some(make_raft), ..Self::without_raft() }
     }
 
@@ -185,7 +196,7 @@ impl Submission {
     }
 
     pub(crate) fn make_raft(&self) -> MakeRaft {
-        self.make_raft.unwrap_or(|_, _, _, _| {
+        self.make_raft.unwrap_or(|_, _, _, _, _| {
             labrt_host::fail(
                 "this battery was built without a Raft\n\
                  `Submission::of` in tests/tests/battery.rs binds one",

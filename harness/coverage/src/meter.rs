@@ -92,7 +92,11 @@ impl Trial {
                 self.moves.add(&config);
                 self.groups.iter_mut().for_each(Group::see_configuration);
             }
-            Event::Query { .. } | Event::Step(_) | Event::Warning(_) | Event::Failure(_) => {}
+            Event::Founders(..)
+            | Event::Query { .. }
+            | Event::Step(_)
+            | Event::Warning(_)
+            | Event::Failure(_) => {}
         }
     }
 

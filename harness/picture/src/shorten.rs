@@ -37,6 +37,7 @@ impl Picture {
         let turns = |event: &Event| {
             let Change { role, term, standing, .. } = &event.now;
             event.kind != Kind::Quiet && (role.is_some() || term.is_some() || standing.is_some())
+                || event.now.is_spare.is_some()
                 || event.kind == Kind::Fault
                 || event.between_groups && event.kind == Kind::Step
                 || !event.named_as.is_empty()
@@ -84,6 +85,8 @@ impl Change {
         self.commit = later.commit.or(self.commit);
         self.applied = later.applied.or(self.applied);
         self.snapshot = later.snapshot.or(self.snapshot);
+        self.voters = later.voters.or(self.voters.take());
+        self.is_spare = later.is_spare.or(self.is_spare);
         self.watched.extend(later.watched);
         self.until = later.until.or(self.until);
         self.log = match (self.log.take(), later.log) {

@@ -200,8 +200,9 @@ impl<K: GroupKind> Nemesis<K> {
     /// the majority would be lost.
     fn mark_down(&mut self, server: usize, random: &mut Random) {
         self.down.retain(|other| *other != server);
-        let stay_up = self.group.len() - self.down.len() - 1;
-        if !self.group.quorum().is_reached_by(stay_up)
+        let mut stay_up = self.group.all_but(server);
+        stay_up.retain(|other| !self.down.contains(other));
+        if !self.group.has_quorum(&stay_up)
             && random.random_bool(0.8)
             && let Some(oldest) = self.down.front().copied()
         {

@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
 use lab_record::places::line_of;
-use lab_rules::{Act, Breach, Violation, seconds};
+use lab_rules::voters::in_words;
+use lab_rules::{Act, Breach, Violation, VotersAnswer, seconds};
 use lab_trace::{Action, Call, Deed, Stimulus, Thread};
 use labapi::{SaveChange, State};
 
@@ -191,7 +192,7 @@ impl<'a> Scene<'a> {
         match act {
             // A scenario judges a scripted server some time after its last answer.
             Act::Now(_) => deeds
-                .rfind(|deed| deed.action != Action::Restarts)
+                .rfind(|deed| !matches!(deed.action, Action::Restarts | Action::NamesVoters(..)))
                 .filter(|deed| self.notes.is_scripted || self.at < deed.at + RECENTLY),
             Act::Request(_) => deeds.rfind(|deed| rpc(deed).is_some()),
             Act::Sent { index, .. } => deeds.rfind(|deed| match rpc(deed) {
@@ -327,6 +328,16 @@ impl<'a> Scene<'a> {
             Action::Transfers(to) => format!("was asked to hand over to server {to}"),
             Action::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
             Action::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
+            Action::AnswersGoal(goal, Ok(())) => {
+                format!("accepted the goal {:?}", self.record.goals[goal])
+            }
+            Action::AnswersGoal(goal, Err(why)) => {
+                format!("declined the goal {:?} with {why:?}", self.record.goals[goal])
+            }
+            Action::NamesVoters(answer, _) => {
+                let VotersAnswer { index, voters, .. } = &self.record.voters[answer];
+                format!("named the voters {} for index {index}", in_words(voters))
+            }
             Action::Restarts => "restarted".to_owned(),
         };
         let words = format!("at {}, {} {words}", seconds(deed.at), self.name(deed.by));

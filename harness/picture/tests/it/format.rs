@@ -21,6 +21,8 @@ fn whole() -> Picture {
         // Its names are those of a submission, so this one is a word that the page has.
         watched: [("term".to_owned(), "1".to_owned())].into(),
         until: Some(1),
+        voters: Some("{0}".to_owned()),
+        is_spare: Some(true),
     };
     let event = Event {
         kind: Kind::Print,

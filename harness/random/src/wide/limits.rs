@@ -46,7 +46,7 @@ pub fn has_budget(world: &World) -> bool {
 }
 
 /// Lets `time` pass, or less if the trial has no budget left.
-pub(super) fn dwell(world: &World, time: Duration) {
+pub fn dwell(world: &World, time: Duration) {
     let end = now() + time;
     loop {
         thread::sleep(end.saturating_sub(now()).min(Duration::from_secs(1)));

@@ -28,7 +28,7 @@ mod trial;
 pub use controller::{run_controller, run_controller_as};
 pub use interlude::Boundary;
 #[doc(hidden)]
-pub use limits::{has_budget, has_large_requests, round_trip};
+pub use limits::{dwell, has_budget, has_large_requests, round_trip};
 pub use rafts::{RaftSubject, run_rafts, run_rafts_as};
 pub use service::{run_service, run_service_as};
 pub use shard_trial::{run_shards, run_shards_as};

@@ -52,11 +52,21 @@ pub struct RaftSubject {
 
 impl RaftSubject {
     pub fn draw(lab: &Lab, trial: Trial) -> Self {
+        Self::draw_with(lab, trial, |servers, snapshots| {
+            lab.cluster_with(servers, Net::Reliable, snapshots)
+        })
+    }
+
+    /// `make` gets the drawn number of servers, and their snapshots.
+    pub fn draw_with(
+        lab: &Lab,
+        trial: Trial,
+        make: impl FnOnce(usize, Option<Interval>) -> Cluster,
+    ) -> Self {
         let entries = lab.draw(&SNAPSHOT_INTERVAL);
         let snapshots = (0 < entries)
             .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });
-        let cluster =
-            lab.cluster_with(trial.size(lab, &SERVERS) as usize, Net::Reliable, snapshots);
+        let cluster = make(trial.size(lab, &SERVERS) as usize, snapshots);
         let lag = ServiceLag {
             delivery_time: Duration::from_millis(lab.draw(&DELIVERY_TIME)),
             snapshot_entries: snapshots.map_or(0, |_| lab.draw(&SNAPSHOT_LAG)),
@@ -122,7 +132,7 @@ impl RaftSubject {
     }
 
     /// Gives the commands of a batch to these `leaders`, and waits for none.
-    fn give_batch(&mut self, leaders: &[usize], random: &mut Random) {
+    pub fn give_batch(&mut self, leaders: &[usize], random: &mut Random) {
         let (cluster, count) = (self.cluster.clone(), self.batch_count());
         let gap = Duration::from_micros(cluster.draw(&COMMAND_GAP));
         say(&cluster, format!("a batch of {} begins", counted(count, "command", "commands")));

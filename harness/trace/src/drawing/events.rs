@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lab_messages::{GroupIndex, Party, ServerId};
 use lab_picture::{Event, FORMAT, Kind, Picture, Standing, micros};
+use lab_rules::voters::ServerSet;
 use lab_rules::{Act, Role, Violation};
 use labapi::State;
 use labrt_host::{Failure, FailureKind};
@@ -44,6 +45,8 @@ pub(super) struct Trace<'a> {
     /// The requests between groups, each with the calling and the called group.
     pub(super) sent_between_groups: BTreeSet<([Option<GroupIndex>; 2], &'a Body)>,
     pub(super) cuts: Cuts,
+    /// The last delivered index of each group whose voters can change, and the servers that vote there.
+    pub(super) latest_voters: BTreeMap<GroupIndex, (u64, ServerSet)>,
 }
 
 pub(super) struct Meaning {
@@ -83,6 +86,7 @@ impl<'a> Trace<'a> {
             answers: BTreeMap::new(),
             sent_between_groups: BTreeSet::new(),
             cuts: Cuts::default(),
+            latest_voters: BTreeMap::new(),
         }
     }
 

@@ -6,6 +6,8 @@ use std::time::Duration;
 use lab_messages::EntryId;
 use lab_picture::{Change, Standing};
 use lab_rules::ShownState;
+use lab_rules::voters::ServerSet;
+use labapi::extensions::{Declined, Voters};
 
 /// The same request to several servers, perhaps several times.
 #[derive(Clone, Debug)]
@@ -40,6 +42,11 @@ pub(super) struct Lane {
     pub(super) successor: Option<usize>,
     /// The event with which each read began, by the time of the call.
     pub(super) reads: BTreeMap<Duration, usize>,
+    /// Its last answer to `voters_at`.
+    pub(super) voters: Option<Voters>,
+    /// The term in which it got its last goal, and that goal.
+    pub(super) goal: Option<(u64, ServerSet)>,
+    pub(super) goal_declined: Option<Declined>,
     /// Its last request.
     pub(super) round: Option<Round>,
     /// Its last event that is not quiet.
@@ -158,8 +165,8 @@ impl Lane {
             applied: update(&mut reported.applied, self.applied),
             snapshot: update(&mut reported.snapshot, base),
             log,
-            watched: BTreeMap::new(),
             until: Some(now),
+            ..Change::default()
         }
     }
 }

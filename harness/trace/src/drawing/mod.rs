@@ -12,6 +12,7 @@ mod links;
 mod tests;
 mod threads;
 mod timeline;
+mod voters;
 mod words;
 
 pub use timeline::draw;

@@ -43,6 +43,7 @@ impl Trace<'_> {
         if !matches!(
             event,
             Event::Group(_)
+                | Event::Founders(..)
                 | Event::Cut(..)
                 | Event::CutsEnd
                 | Event::Server(_, Starts(_) | Crashes | Link(..))
@@ -80,6 +81,7 @@ impl Trace<'_> {
             Event::Step(words) => {
                 self.say(others, words, Kind::Fault);
             }
+            Event::Founders(group, founders) => self.founded(*group, founders),
             Event::Warning(violation) => self.warns(violation),
             Event::Failure(violation) => self.broken(violation),
             Event::Group(_) | Event::CutsEnd | Event::Query { .. } => {}
@@ -109,6 +111,13 @@ impl Trace<'_> {
             ServerEvent::ReadBegins(called) => return self.read_begins(server, called),
             ServerEvent::ReadEnds(read, answer) => {
                 return self.read_ends(server, read.called, answer, source);
+            }
+            ServerEvent::GetsGoal(ref goal) => return self.gets_goal(server, goal),
+            ServerEvent::AnswersGoal(_, answer) => {
+                return self.answers_goal(server, answer, source);
+            }
+            ServerEvent::NamesVoters(ref answer, _) => {
+                return self.names_voters(id, answer, source);
             }
             ServerEvent::TransferBegins(to) => {
                 lane.successor = Some(to);

@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lab_cluster::{ClientRequest, Event};
+use lab_cluster::{AskedFor, ClientRequest, Event};
 use lab_history::KvInput;
 use lab_messages::{GroupIndex, Members, Parties, Party};
-use lab_rules::OpenRead;
+use lab_rules::voters::ServerSet;
+use lab_rules::{OpenRead, VotersAnswer};
 use labapi::extensions::Declined;
 use labapi::{Config, SaveChange, State};
 use labrpc_host::Stage;
@@ -46,6 +47,10 @@ pub struct RunRecord {
     pub queries: Vec<Query>,
     /// Each configuration, with the time at which it was made.
     pub configs: Vec<(Duration, Config)>,
+    /// The goal of each call of `change_voters`.
+    pub goals: Vec<ServerSet>,
+    /// The answers of `voters_at`.
+    pub voters: Vec<VotersAnswer>,
     /// The reason why each thread ran.
     pub threads: Threads,
     /// The timeouts of the same trial with an ordinary value of one dimension, if it passes then.
@@ -100,6 +105,10 @@ pub enum Action {
     Transfers(usize),
     /// `confirm_read` has returned.
     Reads(OpenRead, Result<u64, Declined>),
+    /// `change_voters` has returned, for the goal at this place in [`RunRecord::goals`].
+    AnswersGoal(usize, Result<(), Declined>),
+    /// It gives the answer at this place in [`RunRecord::voters`].
+    NamesVoters(usize, AskedFor),
     /// It starts again.
     Restarts,
 }

@@ -85,7 +85,11 @@ impl RunRecord {
                 self.queries.push(Query { at: now(), by: self.directory.party(by), asked, got });
             }
             Event::Failure(_) => self.is_over = true,
-            Event::Cut(..) | Event::CutsEnd | Event::Step(_) | Event::Warning(_) => {}
+            Event::Founders(..)
+            | Event::Cut(..)
+            | Event::CutsEnd
+            | Event::Step(_)
+            | Event::Warning(_) => {}
         }
         self.push(Entry::Cluster(Box::new(event), place));
     }
@@ -112,6 +116,14 @@ impl RunRecord {
             ServerEvent::DeliversSnapshot(index) => (Action::DeliversSnapshot(index), delivering()),
             ServerEvent::TransferBegins(to) => (Action::Transfers(to), self.context()),
             ServerEvent::ReadEnds(read, answer) => (Action::Reads(read, answer), self.context()),
+            ServerEvent::AnswersGoal(ref goal, answer) => {
+                self.goals.push(goal.clone());
+                (Action::AnswersGoal(self.goals.len() - 1, answer), self.context())
+            }
+            ServerEvent::NamesVoters(ref answer, asked_for) => {
+                self.voters.push(answer.clone());
+                (Action::NamesVoters(self.voters.len() - 1, asked_for), self.context())
+            }
             _ => return None,
         };
         self.add(server, action, context);

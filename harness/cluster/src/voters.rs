@@ -1,0 +1,98 @@
+//! The voters of a cluster of part 5C: gives goals to its servers, and collects their answers to `voters_at`.
+
+use std::sync::atomic::Ordering;
+
+use lab_rules::voters::{ServerSet, is_quorum};
+use lab_rules::{Act, Breach, Check, ServerIncarnation, Violation, VoterHistory, VotersAnswer};
+use labapi::Raft;
+use labapi::extensions::{Declined, Voters};
+use labrt_host::now;
+
+use crate::events::{AskedFor, Event, ServerEvent};
+use crate::group::{Group, GroupKind};
+use crate::rafts::Cluster;
+
+impl<K: GroupKind> Group<K> {
+    /// The voters after the entry at `index`, as far as the deliveries show them.
+    pub fn voters_at(&self, index: u64) -> Voters {
+        let known = self.with_history(|history| history.at(index).clone());
+        known.unwrap_or_else(|| ServerSet::from_iter(self.all()).into())
+    }
+
+    /// The voters after the last entry that any server has delivered.
+    pub fn voters(&self) -> Voters {
+        self.voters_at(u64::MAX)
+    }
+
+    /// Whether `servers` are a quorum of these voters.
+    pub fn has_quorum(&self, servers: &[usize]) -> bool {
+        is_quorum(&servers.iter().copied().collect(), &self.voters())
+    }
+
+    /// `None` if all servers vote, for the whole run.
+    fn with_history<T>(&self, work: impl FnOnce(&mut VoterHistory) -> T) -> Option<T> {
+        self.referee.note(|notes| notes.voters.get_mut(&self.id()).map(work))
+    }
+}
+
+impl Cluster {
+    pub(crate) fn begin_history(&self, founders: ServerSet) {
+        self.checkers().let_voters_change();
+        self.referee.emit(|| Event::Founders(self.id(), founders.clone()));
+        let history = VoterHistory::new(self.len(), founders);
+        self.referee.note(|notes| notes.voters.insert(self.id(), history));
+    }
+
+    /// Asks `server` to make `goal` the voters. `None` if the server is down.
+    pub fn change_voters(&self, server: usize, goal: &ServerSet) -> Option<Result<(), Declined>> {
+        self.with_history(|history| history.add_goal(goal));
+        let (cluster, goal) = (self.clone(), goal.clone());
+        self.incarnation(server)?.ask("change_voters", move |raft| {
+            cluster.emit(server, || ServerEvent::GetsGoal(goal.clone()));
+            let answer = raft.change_voters(goal.clone());
+            cluster.emit(server, || ServerEvent::AnswersGoal(goal, answer));
+            answer
+        })
+    }
+
+    /// The scenario has seen `goal` settle. Each further step fails the test, until a server gets another goal.
+    pub fn expect_voters_to_stay(&self, goal: &ServerSet) {
+        self.with_history(|history| history.settle(goal));
+    }
+
+    /// Calls `voters_at` on the thread of the service, and checks the answer. Does nothing outside part 5C.
+    pub(crate) fn check_voters(
+        &self,
+        raft: &dyn Raft,
+        who: ServerIncarnation,
+        index: u64,
+        asked_for: AskedFor,
+    ) -> Check {
+        if self.shared.kind.founders.is_none() {
+            return Ok(());
+        }
+        let (server, voters) = (who.server, raft.voters_at(index));
+        let due = if let AskedFor::Entry { .. } = asked_for { index - 1 } else { index };
+        if self.applied().last_applied_in(who) != Some(due) {
+            return Ok(()); // The server has crashed, or the check of the order will fail.
+        }
+        let Some(voters) = voters else { return self.check_may_not_know(server, index, asked_for) };
+        let answer = VotersAnswer { server, index, voters, at: now() };
+        self.emit(server, || ServerEvent::NamesVoters(answer.clone(), asked_for));
+        let has_command = asked_for == AskedFor::Entry { has_command: true };
+        let check = self.with_history(|history| history.record(&answer, has_command));
+        check.unwrap_or(Ok(())).map_err(|violation| violation.by(Act::Now(server)))
+    }
+
+    fn check_may_not_know(&self, server: usize, index: u64, asked_for: AskedFor) -> Check {
+        let may_be_replaced = index < self.shared.kind.snapshot_max.load(Ordering::SeqCst);
+        let is_killed = self.checkers().look_up(|known| known.is_killed(server));
+        if may_be_replaced || is_killed || asked_for == AskedFor::OwnSnapshot {
+            return Ok(());
+        }
+        let expected =
+            format!("the voters at index {index}, which server {server} has just delivered");
+        let seen = "its `voters_at` returned `None`, and no service has made a later snapshot";
+        Err(Violation::new(Breach::VOTERS_UNKNOWN, expected, seen).by(Act::Now(server)))
+    }
+}

@@ -1,0 +1,82 @@
+//! The events of part 5C: goals, and the voters that each server names.
+
+use lab_messages::{GroupIndex, Party, ServerId};
+use lab_picture::Kind;
+use lab_rules::VotersAnswer;
+use lab_rules::voters::{ServerSet, in_words, members};
+use labapi::extensions::{Declined, Voters};
+
+use super::events::Trace;
+
+impl Trace<'_> {
+    pub(super) fn founded(&mut self, group: GroupIndex, founders: &ServerSet) {
+        for number in 0..self.record.groups[group.0].len() {
+            let lane = self.lane_of(Party::Server(ServerId { group, number }));
+            let words = if founders.contains(&number) { "is a founder" } else { "is a spare" };
+            let place = self.say(lane, words, Kind::Step);
+            self.events[place].now.voters = Some(format!("{founders:?}"));
+            self.events[place].now.is_spare = Some(!founders.contains(&number));
+            self.lanes[lane].voters = Some(founders.clone().into());
+        }
+        self.latest_voters.insert(group, (0, founders.clone()));
+    }
+
+    /// A test repeats its call all the time, so only a new goal or a new term makes an event.
+    pub(super) fn gets_goal(&mut self, server: usize, goal: &ServerSet) {
+        let lane = &mut self.lanes[server];
+        let given = Some((lane.shown.term, goal.clone()));
+        if lane.goal != given {
+            (lane.goal, lane.goal_declined) = (given, None);
+            self.say(server, format!("gets the goal {goal:?}"), Kind::Step);
+        }
+    }
+
+    pub(super) fn answers_goal(
+        &mut self,
+        server: usize,
+        answer: Result<(), Declined>,
+        source: String,
+    ) {
+        if self.lanes[server].goal_declined == answer.err() {
+            return;
+        }
+        self.lanes[server].goal_declined = answer.err();
+        let words = match answer {
+            Ok(()) => "accepts the goal".to_owned(),
+            Err(why) => format!("declines the goal: {why:?}"),
+        };
+        let place = self.say(server, words, Kind::Step);
+        self.events[place].source = source;
+    }
+
+    pub(super) fn names_voters(&mut self, id: ServerId, answer: &VotersAnswer, source: String) {
+        let (lane, index) = (self.lane_of(Party::Server(id)), answer.index);
+        self.move_voters(id.group, index, &answer.voters);
+        if self.lanes[lane].voters.as_ref() == Some(&answer.voters) {
+            return;
+        }
+        self.lanes[lane].voters = Some(answer.voters.clone());
+        let voters = in_words(&answer.voters);
+        let place = self.say(lane, format!("voters at {index}: {voters}"), Kind::Step);
+        let event = &mut self.events[place];
+        (event.index, event.source, event.now.voters) =
+            (Some((index, index)), source, Some(voters));
+    }
+
+    /// The first delivery of a step changes the lanes, since a removed server may never hear of it.
+    fn move_voters(&mut self, group: GroupIndex, index: u64, voters: &Voters) {
+        let Some((_, before)) = self.latest_voters.get(&group).filter(|it| it.0 < index) else {
+            return;
+        };
+        let (after, count) = (members(voters), self.record.groups[group.0].len());
+        for number in (before ^ &after).into_iter().filter(|number| *number < count) {
+            let is_spare = !after.contains(&number);
+            let words =
+                format!("is {} by entry {index}", if is_spare { "removed" } else { "added" });
+            let lane = self.lane_of(Party::Server(ServerId { group, number }));
+            let place = self.say(lane, words, Kind::Step);
+            self.events[place].now.is_spare = Some(is_spare);
+        }
+        self.latest_voters.insert(group, (index, after));
+    }
+}
