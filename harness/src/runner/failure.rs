@@ -8,7 +8,7 @@ use lab_record::{
     Clock, EarlierBreach, Fact, FactKind, MissedLimit, Outcome as Verdict, Overload, RuleInWords,
     Step,
 };
-use lab_rules::{Breach, Violation, rule, seconds};
+use lab_rules::{Breach, Violation, VoterHistory, rule, seconds};
 use labrt_host::{Failure, FailureKind, Finding};
 
 use super::notes;
@@ -74,6 +74,7 @@ impl Report<'_> {
             steps_left_out,
             steps: steps.map(|it| Step { at_us: micros(it.at), words: it.words.clone() }).collect(),
             shard: path.map_or(Vec::new(), |path| path.lines()),
+            voters: notes.voters.values().flat_map(VoterHistory::lines).collect(),
             replay: self.replay.command(test),
             servers: servers(notes),
             locks,

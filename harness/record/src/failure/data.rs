@@ -36,6 +36,9 @@ pub struct Failure {
     pub steps: Vec<Step>,
     /// The way of the shard that the failure is about.
     pub shard: Vec<String>,
+    /// The history of the voters, if they can change.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub voters: Vec<String>,
     /// The command that repeats the run.
     pub replay: String,
     /// The state of each server.
@@ -222,8 +225,14 @@ impl Failure {
             rule.iter_mut().chain([words]).for_each(&mut change);
         }
         self.late.iter_mut().chain(&mut self.means).chain(&mut self.family).for_each(&mut change);
-        let lists =
-            [&mut self.servers, &mut self.locks, &mut self.remarks, shard, &mut self.output];
+        let lists = [
+            &mut self.servers,
+            &mut self.locks,
+            &mut self.remarks,
+            shard,
+            &mut self.voters,
+            &mut self.output,
+        ];
         lists.into_iter().flatten().for_each(&mut change);
         self.suspects.iter_mut().for_each(&mut change);
         for Excerpt { place, function, lines, .. } in &mut self.code {
@@ -248,7 +257,13 @@ impl Failure {
         self.earlier.iter_mut().for_each(|breach| breach.facts.truncate(EARLIER_MAX));
         self.steps.truncate(LIST_MAX);
         self.guesses.truncate(LIST_MAX);
-        for list in [&mut self.shard, &mut self.servers, &mut self.locks, &mut self.remarks] {
+        for list in [
+            &mut self.shard,
+            &mut self.voters,
+            &mut self.servers,
+            &mut self.locks,
+            &mut self.remarks,
+        ] {
             list.truncate(LIST_MAX);
         }
         self.output.truncate(LIST_MAX);

@@ -135,6 +135,7 @@ impl fmt::Display for Failure {
         lines.extend(labelled("code", self.code.iter().flat_map(Excerpt::in_lines)));
         lines.extend(labelled("steps", self.step_lines()));
         lines.extend(labelled("shard", &self.shard));
+        lines.extend(labelled("voters", &self.voters));
         lines.push(format!("replay  {}", self.replay));
         lines.extend(labelled("servers", &self.servers));
         lines.extend(labelled("locks", &self.locks));
