@@ -12,7 +12,7 @@ use crate::{TESTS, points};
 const OPTIONAL_TESTS: &[Test] = lab_extensions::TESTS;
 #[cfg(not(feature = "extensions"))]
 const OPTIONAL_TESTS: &[Test] = &[];
-const OPTIONAL_PARTS: [&str; 3] = ["5A", "5B", "5R"];
+const OPTIONAL_PARTS: [&str; 4] = ["5A", "5B", "5C", "5R"];
 
 /// The exit code of the battery for a mistake in its use.
 const USAGE: u8 = 2;

@@ -14,10 +14,24 @@ tests! {
         part_5b::deposed_reader "reads at a leader that was replaced" [F2 F1],
         part_5b::cheap_reads "a hundred reads without the log" [F3 F1],
     }
+    "5C" sweeping: [Raft] {
+        part_5c::grow_and_shrink "three voters become five, four, one and three" [J1 J3 J7],
+        part_5c::absent_newcomer "a newcomer that cannot be reached" [J5 J1],
+        part_5c::replace_all "three spares replace the founders" [J1 J7 J6],
+        part_5c::remove_leader "a leader removes itself, and restarts" [J7 J3],
+        part_5c::lonely_leader "goals for a leader without a quorum" [J1 J5 J7],
+        part_5c::two_changes "two leaders take different steps" [J2 J1],
+        part_5c::undone_change "a later leader overwrites a step" [J3 J1],
+        part_5c::interrupted_change "crashes at any moment of a change" [J3 J6],
+        part_5c::voters_in_snapshot "changes with a snapshot at every index" [J4 J3],
+    }
     "5R" wide::<20>: [Raft] {
         part_5r_links::links "random lasting cuts of single links" [Q1 Q2 Q3 Q4],
     }
     "5R" wide::<12>: [Raft] {
         part_5r_calls::transfers_and_reads "random faults, transfers and reads" [F1 F2 T1 T2],
+    }
+    "5R" wide::<8>: [Raft] {
+        part_5r_changes::changes "random faults and changes of the voters" [J1 J2 J3 J4 J5 J6 J7],
     }
 }

@@ -14,6 +14,7 @@ mod background;
 mod battery;
 mod deposal;
 mod links;
+mod membership;
 mod messages;
 mod progress;
 mod reads;

@@ -50,6 +50,14 @@ impl Cuts {
         Self::make(cluster, |from, to| side.contains(&from) != side.contains(&to))
     }
 
+    /// The same in fewer words, for large clusters.
+    pub(crate) fn split(cluster: &Cluster, side: &[usize]) -> Self {
+        let mut side = side.to_vec();
+        side.sort_unstable();
+        cluster.network().mend_all();
+        Self::around(cluster, &side)
+    }
+
     fn apply(cluster: &Cluster, cuts: Vec<(usize, usize)>) -> Self {
         cuts.iter().for_each(|(from, to)| cluster.cut(*from, *to));
         Self(cuts)

@@ -10,20 +10,25 @@ use crate::links::{Cuts, TWO_TIMEOUTS, heal};
 use crate::progress::states;
 
 /// A leader with its term.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Tenure {
     pub(crate) leader: usize,
     pub(crate) term: u64,
 }
 
 impl Tenure {
+    /// `None` unless that server claims to lead.
+    pub(crate) fn of(cluster: &Cluster, leader: usize) -> Option<Self> {
+        let state = cluster.state(leader)?;
+        state.is_leader.then_some(Self { leader, term: state.term })
+    }
+
     /// The server with the highest term that claims to lead.
     pub(crate) fn latest(cluster: &Cluster) -> Option<Self> {
-        let of = |leader| {
-            let state = cluster.state(leader)?;
-            state.is_leader.then_some(Self { leader, term: state.term })
-        };
-        cluster.all().filter_map(of).max_by_key(|tenure| tenure.term)
+        cluster
+            .all()
+            .filter_map(|server| Self::of(cluster, server))
+            .max_by_key(|tenure| tenure.term)
     }
 
     /// Waits until all running servers have applied a new command of one leader. They must be connected.

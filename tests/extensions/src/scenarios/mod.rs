@@ -2,7 +2,9 @@
 
 pub(crate) mod part_5a;
 pub(crate) mod part_5b;
+pub(crate) mod part_5c;
 pub(crate) mod part_5r_calls;
+pub(crate) mod part_5r_changes;
 pub(crate) mod part_5r_links;
 
 // All scenarios use these.

@@ -46,14 +46,14 @@ pub(crate) fn transfers_and_reads(lab: &Lab) {
     });
 }
 
-fn start_reads(cluster: &Cluster, mut random: Random) -> Readers {
+pub(super) fn start_reads(cluster: &Cluster, mut random: Random) -> Readers {
     let pause = Duration::from_millis(pick(&mut random, &[40, 150, 500]));
     cluster.describe_phase(&format!("for a while, all servers get a read every {pause:?}"));
     Readers::start(cluster, cluster.everyone(), pause, 50)
 }
 
 /// Each failed transfer stops the commands for a while, so there are only a few.
-fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeating {
+pub(super) fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeating {
     const OCCASIONS: &[Occasion] = &[Occasion::NewLeader, Occasion::NewEntry, Occasion::Commit];
     cluster.describe_phase("a few transfers to any server begin");
     let (cluster, mut has_waited) = (cluster.clone(), false);

@@ -1,0 +1,221 @@
+//! Gives goals to leaders while commands flow, and waits until a goal has settled.
+
+use std::time::Duration;
+
+use lab_harness::cluster::{Cluster, Command};
+use lab_harness::rules::voters::{ServerSet, in_words, members};
+use lab_harness::rules::{Act, Breach, Violation, seconds, servers};
+use labapi::extensions::{Declined, Voters};
+use labrt_host::now;
+
+use crate::progress::states;
+use crate::tenure::Tenure;
+
+/// A leader gets its goal again after this time, so it may take one step for each call.
+const CALL_GAP_MS: u64 = 20;
+const COMMAND_GAP: Duration = Duration::from_millis(100);
+const BURST_MAX: u32 = 10;
+
+/// Voters that must stay until the next goal. Each of them knows that, whenever a step takes effect in its design.
+pub(crate) struct Settled {
+    pub(crate) voters: ServerSet,
+    pub(crate) tenure: Tenure,
+}
+
+impl Settled {
+    pub(crate) fn followers(&self) -> Vec<usize> {
+        Vec::from_iter(self.without(self.tenure.leader))
+    }
+
+    pub(crate) fn spares(&self, cluster: &Cluster) -> Vec<usize> {
+        outside_of(cluster, &Vec::from_iter(self.voters.clone()))
+    }
+
+    pub(crate) fn with(&self, server: usize) -> ServerSet {
+        &self.voters | &ServerSet::from([server])
+    }
+
+    pub(crate) fn without(&self, server: usize) -> ServerSet {
+        &self.voters - &ServerSet::from([server])
+    }
+}
+
+pub(crate) fn outside_of(cluster: &Cluster, side: &[usize]) -> Vec<usize> {
+    cluster.all().filter(|server| !side.contains(server)).collect()
+}
+
+/// A command that a leader has accepted.
+pub(crate) struct Accepted {
+    pub(crate) by: Tenure,
+    pub(crate) index: u64,
+    pub(crate) at: Duration,
+    command: Command,
+}
+
+impl Accepted {
+    fn start(cluster: &Cluster, leader: usize) -> Option<Self> {
+        let command = cluster.random_command();
+        let started = cluster.start(leader, &command)?;
+        Some(Self {
+            by: Tenure { leader, term: started.term },
+            index: started.index,
+            at: now(),
+            command,
+        })
+    }
+
+    pub(crate) fn delivered_by(&self, cluster: &Cluster) -> ServerSet {
+        let committed = cluster.committed(self.index);
+        if committed.command.as_ref() == Some(&self.command) {
+            committed.servers.into_iter().collect()
+        } else {
+            ServerSet::new()
+        }
+    }
+}
+
+/// Gives commands, and perhaps a goal, to each of some servers that claims to lead.
+pub(crate) struct Operator<'a> {
+    cluster: &'a Cluster,
+    side: Vec<usize>,
+    goal: Option<ServerSet>,
+    /// The servers that claimed to lead at the last look, the latest term last.
+    pub(crate) leaders: Vec<Tenure>,
+    /// The last answer to the goal.
+    answer: Option<(Tenure, Result<(), Declined>)>,
+    pub(crate) commands: Vec<Accepted>,
+    /// Commands come in growing bursts. One design needs many for a new snapshot, and another needs a pause.
+    burst: u32,
+    burst_due: Duration,
+    look_due: Duration,
+}
+
+impl<'a> Operator<'a> {
+    pub(crate) fn new(cluster: &'a Cluster, side: &[usize], goal: Option<&ServerSet>) -> Self {
+        let (leaders, answer, commands, burst_due, look_due) = Default::default();
+        let (side, goal) = (side.to_vec(), goal.cloned());
+        Self { cluster, side, goal, leaders, answer, commands, burst: 1, burst_due, look_due }
+    }
+
+    /// Makes the calls that are due.
+    pub(crate) fn call(&mut self) {
+        let cluster = self.cluster;
+        if self.look_due <= now() {
+            self.look_due = now() + COMMAND_GAP;
+            self.leaders = self.side.iter().filter_map(|it| Tenure::of(cluster, *it)).collect();
+            self.leaders.sort_by_key(|tenure| tenure.term);
+        }
+        if let Some(goal) = &self.goal {
+            for tenure in &self.leaders {
+                self.answer = cluster.change_voters(tenure.leader, goal).map(|it| (*tenure, it));
+            }
+        }
+        if self.burst_due <= now() && !self.leaders.is_empty() {
+            for tenure in &self.leaders {
+                self.commands.extend(
+                    (0..self.burst).filter_map(|_| Accepted::start(cluster, tenure.leader)),
+                );
+            }
+            self.burst_due = now() + COMMAND_GAP * self.burst;
+            self.burst = BURST_MAX.min(self.burst + 1);
+        }
+    }
+
+    /// Calls until `is_done`, at most for `limit`. Returns whether it is done.
+    pub(crate) fn work_until(
+        &mut self,
+        limit: Duration,
+        mut is_done: impl FnMut(&mut Self) -> bool,
+    ) -> bool {
+        let end = now() + limit;
+        loop {
+            self.call();
+            self.cluster.sleep_ms(CALL_GAP_MS);
+            if is_done(self) {
+                return true;
+            }
+            if end <= now() {
+                return false;
+            }
+        }
+    }
+
+    pub(crate) fn work_for(&mut self, time: Duration) {
+        self.work_until(time, |_| false);
+    }
+}
+
+/// Gives `goal` to the leader until it has settled. `limit` is the time for an agreement, and each server that
+/// joins or leaves adds as much. No other thread may give goals.
+pub(crate) fn settle_goal(cluster: &Cluster, goal: &ServerSet, limit: Duration) -> Settled {
+    cluster.describe_phase(&format!("the goal {goal:?} must settle"));
+    let limit = limit * (1 + (&members(&cluster.voters()) ^ goal).len() as u32);
+    let alone = Voters::from(goal.clone());
+    // A step toward an earlier goal may still be in the log, but not behind this command.
+    let mut proof: Option<Accepted> = None;
+    let mut operator = Operator::new(cluster, &cluster.everyone(), Some(goal));
+    let is_settled = operator.work_until(limit, |operator| {
+        let Some((tenure, answer)) = operator.answer else { return false };
+        check_written(cluster, tenure, answer);
+        let is_reached = cluster.voters() == alone && goal.contains(&tenure.leader);
+        proof.take_if(|it| !is_reached || it.by != tenure || cluster.voters_at(it.index) != alone);
+        if proof.is_none() && is_reached && answer.is_ok() {
+            proof = Accepted::start(cluster, tenure.leader).filter(|it| it.by == tenure);
+        }
+        proof.as_ref().is_some_and(|it| {
+            it.delivered_by(cluster).is_superset(goal)
+                && cluster.voters_at(it.index) == alone
+                && tenure.holds(cluster)
+        })
+    });
+    match proof {
+        Some(proof) if is_settled => {
+            cluster.expect_voters_to_stay(goal);
+            Settled { voters: goal.clone(), tenure: proof.by }
+        }
+        _ => cluster.fail_with(not_settled(&operator, goal, proof, limit).within(limit)),
+    }
+}
+
+fn check_written(cluster: &Cluster, tenure: Tenure, answer: Result<(), Declined>) {
+    if answer == Err(Declined::Unsupported) && tenure.holds(cluster) {
+        let expected = format!("leader {} to change the voters", tenure.leader);
+        cluster.fail(Breach::NOT_WRITTEN, expected, "its `change_voters` returned `Unsupported`");
+    }
+}
+
+fn not_settled(
+    operator: &Operator<'_>,
+    goal: &ServerSet,
+    proof: Option<Accepted>,
+    limit: Duration,
+) -> Violation {
+    let (cluster, voters) = (operator.cluster, operator.cluster.voters());
+    let expected = format!("the goal {goal:?} to settle in under {}", seconds(limit));
+    let reached = format!("the voters are {}", in_words(&voters));
+    let Some((Tenure { leader, term }, answer)) = operator.answer.filter(|it| it.0.holds(cluster))
+    else {
+        return Violation::new(
+            Breach::GOAL_NOT_SETTLED,
+            expected,
+            format!("{reached}; {}", states(cluster)),
+        );
+    };
+    let (breach, fact) = match proof {
+        _ if !members(&voters).contains(&leader) => {
+            (Breach::REMOVED_LEADER_STAYS, format!("server {leader} leads term {term}"))
+        }
+        Some(proof) => {
+            let late = servers(&Vec::from_iter(goal - &proof.delivered_by(cluster)));
+            (
+                Breach::GOAL_NOT_SETTLED,
+                format!("{late} did not deliver the command at index {}", proof.index),
+            )
+        }
+        None => (
+            Breach::GOAL_NOT_SETTLED,
+            format!("`change_voters` of leader {leader} last returned `{answer:?}`"),
+        ),
+    };
+    Violation::new(breach, expected, format!("{reached}, and {fact}")).by(Act::Nothing(leader))
+}

@@ -1,0 +1,98 @@
+//! Finds out with partitions whether the servers count the voters that they name.
+
+use std::time::Duration;
+
+use lab_harness::Quorum;
+use lab_harness::cluster::Cluster;
+use lab_harness::random::Random;
+use lab_harness::rules::voters::{ServerSet, in_words};
+use lab_harness::rules::{Act, Breach, counted, seconds};
+use rand::RngExt;
+use rand::seq::SliceRandom;
+
+use super::goals::{Operator, Settled, outside_of};
+use crate::links::{Cuts, heal};
+use crate::progress::{states, term_max};
+use crate::tenure::Tenure;
+
+/// Servers that believe in their quorum have mostly elected a leader after this time. No test demands that.
+pub(crate) const ELECTION_TIME: Duration = Duration::from_secs(2);
+
+/// Separates a bare majority of the voters from everybody else. It must commit, and the rest must not.
+/// All servers must be up and connected.
+pub(crate) fn probe(cluster: &Cluster, settled: &Settled, limit: Duration, random: &mut Random) {
+    let mut majority = Vec::from_iter(settled.voters.clone());
+    majority.shuffle(random);
+    majority.truncate(Quorum::of(majority.len()).size());
+    let rest = outside_of(cluster, &majority);
+    if !rest.is_empty() {
+        Cuts::split(cluster, &rest);
+    }
+    if random.random_bool(0.4) {
+        restart_all(cluster);
+    }
+    check_no_quorum(cluster, &rest, None);
+    check_quorum_commits(cluster, &majority, None, limit);
+    heal(cluster);
+}
+
+pub(crate) fn restart_all(cluster: &Cluster) {
+    cluster.describe_phase("all servers restart");
+    cluster.restart_servers(&cluster.everyone());
+}
+
+/// All these `voters` must deliver a new command, while each leader gets `goal`.
+pub(crate) fn check_quorum_commits(
+    cluster: &Cluster,
+    voters: &[usize],
+    goal: Option<&ServerSet>,
+    limit: Duration,
+) {
+    let wanted = ServerSet::from_iter(voters.iter().copied());
+    let mut operator = Operator::new(cluster, &cluster.everyone(), goal);
+    let is_done = |it: &mut Operator<'_>| {
+        it.commands.iter().any(|command| command.delivered_by(cluster).is_superset(&wanted))
+    };
+    if !operator.work_until(limit, is_done) {
+        let commands = counted(operator.commands.len(), "command", "commands");
+        cluster.fail_after(
+            limit,
+            Breach::QUORUM_STUCK,
+            format!("all of {wanted:?} to apply a new command in under {}", seconds(limit)),
+            format!("`start` accepted {commands} in that time; {}", states(cluster)),
+        );
+    }
+}
+
+/// `side` has just been cut off, and no safe step toward `goal` makes it a quorum. So it must neither win a
+/// new election nor deliver a new command.
+pub(crate) fn check_no_quorum(cluster: &Cluster, side: &[usize], goal: Option<&ServerSet>) {
+    let (own, voters) = (ServerSet::from_iter(side.iter().copied()), in_words(&cluster.voters()));
+    let reason = format!("that side is cut off, and is no quorum of {voters}");
+    let others = outside_of(cluster, side);
+    let rival = if cluster.has_quorum(&others) {
+        format!(
+            "\nso {own:?} has acted as a quorum, and shares no server with the quorum {:?} of {voters}",
+            ServerSet::from_iter(others)
+        )
+    } else {
+        String::new()
+    };
+    let before = term_max(cluster, &cluster.everyone());
+    Operator::new(cluster, side, goal).work_until(ELECTION_TIME, |operator| {
+        if let Some(Tenure { leader, term }) = operator.leaders.iter().find(|it| before < it.term) {
+            let expected = format!("no election among {own:?}: {reason}");
+            let seen = format!("server {leader} leads term {term}, which began after the cut{rival}");
+            cluster.fail_by(Act::Election(*leader), Breach::NO_QUORUM_ELECTS, expected, seen);
+        }
+        for command in &operator.commands {
+            if let Some(&server) = command.delivered_by(cluster).first() {
+                let (index, at) = (command.index, seconds(command.at));
+                let expected = format!("no commit among {own:?}: {reason}");
+                let seen = format!("server {server} delivered index {index}, whose command came at {at}, after the cut{rival}");
+                cluster.fail_by(Act::Applied { server, index }, Breach::NO_QUORUM_COMMITS, expected, seen);
+            }
+        }
+        false
+    });
+}

@@ -1,0 +1,161 @@
+//! Faults around one change. Each story begins with settled voters, and with all servers up and connected.
+
+use std::time::Duration;
+
+use lab_harness::Quorum;
+use lab_harness::cluster::{Cluster, discard};
+use lab_harness::rules::servers;
+use lab_harness::rules::voters::{ServerSet, can_commit_alone};
+use labrpc_host::Hold;
+use labrt_host::now;
+
+use super::goals::{Operator, Settled, settle_goal};
+use super::probe::{ELECTION_TIME, check_no_quorum, check_quorum_commits};
+use crate::links::{Cuts, TWO_TIMEOUTS, heal};
+
+/// A step on ordinary links takes less time, and a leader hardly misses its quorum in it.
+const STEP_TIME: Duration = Duration::from_millis(400);
+
+pub(crate) fn crash_all(cluster: &Cluster, which: &[usize]) {
+    if !which.is_empty() {
+        cluster.describe_phase(&format!("crash of {}", servers(which)));
+    }
+    which.iter().for_each(|server| cluster.crash(*server));
+}
+
+/// `side` is cut off, and its leader gets `goal`. If no design could commit there, this one must not.
+pub(crate) fn isolate_with_goal(
+    cluster: &Cluster,
+    settled: &Settled,
+    side: &[usize],
+    goal: &ServerSet,
+) {
+    Cuts::split(cluster, side);
+    if can_commit_alone(&side.iter().copied().collect(), &settled.voters, goal) {
+        give_goal(cluster, side, goal, ELECTION_TIME);
+    } else {
+        describe_goal(cluster, side, goal);
+        check_no_quorum(cluster, side, Some(goal));
+    }
+}
+
+/// Only a bare majority stays up, and the goal adds `spare`, which is cut off. Commands must still commit.
+/// Returns that majority.
+pub(crate) fn add_absent_spare(
+    cluster: &Cluster,
+    settled: &Settled,
+    spare: usize,
+    limit: Duration,
+) -> Vec<usize> {
+    let (leader, goal) = (settled.tenure.leader, settled.with(spare));
+    let mut majority = [vec![leader], settled.followers()].concat();
+    let down = majority.split_off(Quorum::of(majority.len()).size());
+    Cuts::split(cluster, &[spare]);
+    // A design may keep its spares up to date. The next leader has never heard this one.
+    cluster.describe_phase(&format!("server {leader} restarts"));
+    cluster.restart(leader);
+    crash_all(cluster, &down);
+    check_quorum_commits(cluster, &majority, None, limit);
+    give_goal(cluster, &majority, &goal, TWO_TIMEOUTS);
+    check_quorum_commits(cluster, &majority, Some(&goal), limit);
+    majority
+}
+
+/// The leader is cut off, and removes a follower. The others overwrite that step, so the former leader must
+/// forget both the step and its goal. There must be three or more voters.
+pub(crate) fn undo_step(cluster: &Cluster, settled: &Settled, limit: Duration) {
+    let (leader, followers) = (settled.tenure.leader, settled.followers());
+    isolate_with_goal(cluster, settled, &[leader], &settled.without(followers[0]));
+    check_quorum_commits(cluster, &followers, None, limit);
+    heal(cluster);
+    check_quorum_commits(cluster, &[leader], None, limit);
+    settle_goal(cluster, &settled.voters, limit);
+
+    let half = [&[leader], &followers[1..settled.voters.len() / 2]].concat();
+    Cuts::split(cluster, &half);
+    check_no_quorum(cluster, &half, None);
+    heal(cluster);
+    check_quorum_commits(cluster, &Vec::from_iter(settled.voters.clone()), None, limit);
+
+    // Now it is likely to lead again.
+    cluster.describe_phase(&format!("only the links of server {leader} work"));
+    for from in cluster.all_but(leader) {
+        cluster
+            .all()
+            .filter(|to| ![from, leader].contains(to))
+            .for_each(|to| cluster.cut(from, to));
+    }
+    cluster.wait_until(TWO_TIMEOUTS, 100, || cluster.leader_now(&[leader]).is_some());
+    Operator::new(cluster, &[leader], None).work_for(STEP_TIME);
+}
+
+/// Two leaders of four voters each take a step that the other does not hear of. They add one of the `spares`
+/// each, or else remove a voter. The second leader gets `head_start` messages before it is cut off.
+///
+/// Only safety counts: the cluster compares the deliveries.
+pub(crate) fn fork_steps(
+    cluster: &Cluster,
+    settled: &Settled,
+    spares: Option<[usize; 2]>,
+    head_start: usize,
+) {
+    let (first, mut others) = (settled.tenure.leader, settled.followers());
+    let goal = spares.map_or_else(|| settled.without(others[0]), |it| settled.with(it[0]));
+    let mut first_side: Vec<usize> = [first].into_iter().chain(spares.map(|it| it[0])).collect();
+    let election = hold_among(cluster, others.clone());
+    Cuts::split(cluster, &first_side);
+    give_goal(cluster, &first_side, &goal, STEP_TIME);
+    crash_all(cluster, &[first]);
+
+    let Some(second) = step_through(cluster, &election, &others, head_start) else {
+        return discard(election);
+    };
+    others.retain(|server| *server != second);
+    let goal = spares.map_or_else(|| settled.without(first), |it| settled.with(it[1]));
+    let side: Vec<usize> = [second, others[0]].into_iter().chain(spares.map(|it| it[1])).collect();
+    Cuts::split(cluster, &side);
+    discard(election);
+    give_goal(cluster, &side, &goal, 2 * STEP_TIME);
+    crash_all(cluster, &[second]);
+
+    first_side.push(others[1]);
+    cluster.describe_phase(&format!("server {first} restarts"));
+    cluster.restart(first);
+    Operator::new(cluster, &first_side, None).work_until(TWO_TIMEOUTS, |operator| {
+        operator.commands.iter().any(|it| !it.delivered_by(cluster).is_empty())
+    });
+}
+
+fn hold_among(cluster: &Cluster, servers: Vec<usize>) -> Hold {
+    cluster.hold(move |it| {
+        [it.caller(), it.called()].iter().all(|end| end.is_some_and(|end| servers.contains(&end)))
+    })
+}
+
+/// Releases one message after the other until a server has won, and then `more`. Returns the winner.
+fn step_through(cluster: &Cluster, election: &Hold, among: &[usize], more: usize) -> Option<usize> {
+    cluster.describe_phase("the messages of the next election arrive one by one");
+    let end = now() + TWO_TIMEOUTS;
+    let release_one = || {
+        election.release(election.wait(1, end.checked_sub(now())?)?.first()?.call());
+        cluster.sleep_ms(2);
+        Some(())
+    };
+    loop {
+        release_one()?;
+        if let Some(winner) = cluster.winner_now(among) {
+            (0..more).try_for_each(|_| release_one())?;
+            return Some(winner);
+        }
+    }
+}
+
+fn give_goal(cluster: &Cluster, side: &[usize], goal: &ServerSet, time: Duration) {
+    describe_goal(cluster, side, goal);
+    Operator::new(cluster, side, Some(goal)).work_for(time);
+}
+
+pub(crate) fn describe_goal(cluster: &Cluster, side: &[usize], goal: &ServerSet) {
+    let side = ServerSet::from_iter(side.iter().copied());
+    cluster.describe_phase(&format!("each leader among {side:?} gets the goal {goal:?}"));
+}

@@ -1,0 +1,67 @@
+//! Stops a change after any number of its messages, so that a fault can hit that moment in any design.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use lab_harness::cluster::{Cluster, discard};
+use lab_harness::messages::Envelope;
+use lab_harness::rules::counted;
+use lab_harness::rules::voters::ServerSet;
+use labrpc_host::Hold;
+use labrt_host::{Clock, clock};
+
+use super::goals::Operator;
+
+/// The fault comes after this time at the latest.
+const WAIT_MAX: Duration = Duration::from_secs(3);
+
+/// A change whose further messages are held.
+#[must_use = "dropping it lets the held messages cross all cuts"]
+pub(crate) struct Stopped {
+    hold: Hold,
+    passed_count: usize,
+}
+
+impl Stopped {
+    /// Gives `goal` to the leader, and lets the first `count` of the `chosen` messages pass. Returns when the
+    /// next one is held, or when a server has delivered the last step.
+    pub(crate) fn after(
+        cluster: &Cluster,
+        goal: &ServerSet,
+        count: usize,
+        chosen: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        cluster.describe_phase(&format!("each leader gets the goal {goal:?}"));
+        let sent = Arc::new(AtomicUsize::new(0));
+        let counter = sent.clone();
+        let hold =
+            cluster.hold(move |it| chosen(it) && count <= counter.fetch_add(1, Ordering::SeqCst));
+        let (is_held, alone) = (|| count < sent.load(Ordering::SeqCst), goal.clone().into());
+        let mut operator = Operator::new(cluster, &cluster.everyone(), Some(goal));
+        operator.work_until(WAIT_MAX, |_| is_held() || cluster.voters() == alone);
+        if is_held() {
+            let messages = counted(count, "message", "messages");
+            cluster.describe_phase(&format!("the test stops that change after {messages}"));
+        }
+        Self { hold, passed_count: sent.load(Ordering::SeqCst).min(count) }
+    }
+
+    /// Loses the held messages, and lets new ones pass. Returns how many had passed.
+    pub(crate) fn resume(self) -> usize {
+        discard(self.hold);
+        self.passed_count
+    }
+}
+
+/// Plays `story` with its fault after the whole change, before its first message, and at up to `between` moments
+/// that the seed spreads evenly. `story` gets the count for [`Stopped::after`], and returns that of [`Stopped::resume`].
+pub(crate) fn sweep(cluster: &Cluster, between: usize, mut story: impl FnMut(usize) -> usize) {
+    let length = story(usize::MAX);
+    story(0);
+    // Time is not free under the real clock.
+    let rounds = if clock() == Some(Clock::Virtual) { between } else { 1 }.min(length);
+    for round in 0..rounds {
+        story(1 + cluster.random(round * length / rounds..(round + 1) * length / rounds));
+    }
+}

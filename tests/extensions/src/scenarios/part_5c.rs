@@ -1,0 +1,175 @@
+//! Part 5C: changes of the voters. Each scenario ends with a probe.
+
+use lab_harness::cluster::Interval;
+use lab_harness::messages::Envelope;
+use lab_harness::rules::voters::ServerSet;
+
+use super::*;
+use crate::membership::goals::{Operator, Settled, settle_goal};
+use crate::membership::probe::{ELECTION_TIME, check_quorum_commits, probe, restart_all};
+use crate::membership::stories::{add_absent_spare, fork_steps, isolate_with_goal, undo_step};
+use crate::membership::sweep::{Stopped, sweep};
+
+/// The first `founders` of the `servers` vote.
+fn found(lab: &Lab, founders: usize, servers: usize, snapshots: Option<Interval>) -> Cluster {
+    lab.lift_time_limits();
+    let cluster = lab.cluster_with_voters(servers, (0..founders).collect(), snapshots);
+    cluster.network().set_long_delays(false);
+    cluster
+}
+
+fn reach(cluster: &Cluster, goal: impl IntoIterator<Item = usize>) -> Settled {
+    settle_goal(cluster, &goal.into_iter().collect(), AGREEMENT_LIMIT)
+}
+
+fn reach_and_probe(lab: &Lab, cluster: &Cluster, goal: impl IntoIterator<Item = usize>) {
+    probe(cluster, &reach(cluster, goal), AGREEMENT_LIMIT, &mut generator(lab));
+}
+
+fn involves(message: &Envelope<'_>, server: usize) -> bool {
+    [message.caller(), message.called()].contains(&Some(server))
+}
+
+/// Goal: the quorums follow the voters up and down, and removed servers can return.
+pub(crate) fn grow_and_shrink(lab: &Lab) {
+    let cluster = &found(lab, 3, 5, None);
+    for goal in [0..3, 0..5, 1..5, 4..5, 2..5] {
+        reach_and_probe(lab, cluster, goal);
+    }
+}
+
+/// Goal: a newcomer that never answers stops no command, and the next goal replaces the one that waits for it.
+pub(crate) fn absent_newcomer(lab: &Lab) {
+    let cluster = &found(lab, 3, 5, None);
+    let mut goal = add_absent_spare(cluster, &reach(cluster, 0..3), 3, AGREEMENT_LIMIT);
+    goal.push(4);
+    reach(cluster, goal.clone());
+    heal(cluster);
+    reach_and_probe(lab, cluster, goal);
+}
+
+/// Goal: removed servers disturb nobody. At no moment can both the old and the new voters go on alone.
+pub(crate) fn replace_all(lab: &Lab) {
+    let cluster = &found(lab, 3, 6, None);
+    reach(cluster, 0..3);
+    let mut settled = reach(cluster, 3..6);
+    settled.tenure.check_lasts(cluster, 10 * SECOND);
+
+    sweep(cluster, 4, |count| {
+        let spares = settled.spares(cluster);
+        let goal = ServerSet::from_iter(spares.clone());
+        let stopped = Stopped::after(cluster, &goal, count, |_| true);
+        Cuts::split(cluster, &spares);
+        let passed_count = stopped.resume();
+        Operator::new(cluster, &cluster.everyone(), Some(&goal)).work_for(ELECTION_TIME);
+        heal(cluster);
+        settled = reach(cluster, goal);
+        passed_count
+    });
+    reach_and_probe(lab, cluster, settled.voters);
+}
+
+/// Goal: the leader of three or of two voters gets out, at whichever moment it restarts.
+pub(crate) fn remove_leader(lab: &Lab) {
+    let cluster = &found(lab, 3, 3, None);
+    for size in [3, 2] {
+        sweep(cluster, 4, |count| {
+            let settled = reach(cluster, 0..size);
+            let leader = settled.tenure.leader;
+            let stopped = Stopped::after(cluster, &settled.without(leader), count, |_| true);
+            cluster.describe_phase(&format!("server {leader} restarts"));
+            cluster.restart(leader);
+            let passed_count = stopped.resume();
+            reach(cluster, settled.without(leader));
+            passed_count
+        });
+    }
+    reach_and_probe(lab, cluster, 1..3);
+}
+
+/// Goal: no goal gives a leader a quorum that it does not have. It cannot shed the voters that it has lost, count
+/// its newcomers, or count itself while it leaves.
+pub(crate) fn lonely_leader(lab: &Lab) {
+    let cluster = &found(lab, 5, 5, None);
+    for (size, follower_count) in [(5, 0), (5, 1), (3, 0)] {
+        let settled = reach(cluster, 0..size);
+        let (followers, spares) = (settled.followers(), settled.spares(cluster));
+        let side = [&[settled.tenure.leader], &followers[..follower_count], &spares].concat();
+        isolate_with_goal(cluster, &settled, &side, &side.iter().copied().collect());
+        heal(cluster);
+    }
+    let settled = reach(cluster, 0..4);
+    let side = [settled.tenure.leader, settled.followers()[0]];
+    isolate_with_goal(cluster, &settled, &side, &settled.without(side[0]));
+    heal(cluster);
+    reach_and_probe(lab, cluster, 0..3);
+}
+
+/// Goal: the steps of two leaders never both commit. The first version of the thesis allowed that.
+pub(crate) fn two_changes(lab: &Lab) {
+    let cluster = &found(lab, 4, 6, None);
+    for head_start in [0, lab.random(1..6)] {
+        for spares in [Some([4, 5]), None] {
+            fork_steps(cluster, &reach(cluster, 0..4), spares, head_start);
+            heal(cluster);
+        }
+    }
+    reach_and_probe(lab, cluster, 0..5);
+}
+
+/// Goal: a step ends with its entry, and a goal ends with its leadership.
+pub(crate) fn undone_change(lab: &Lab) {
+    let cluster = &found(lab, 4, 4, None);
+    undo_step(cluster, &reach(cluster, 0..4), AGREEMENT_LIMIT);
+    heal(cluster);
+    reach_and_probe(lab, cluster, 0..3);
+}
+
+/// Goal: a change survives a restart of all at any moment. If the leader crashes, the others go on, even if they
+/// need the vote of a newcomer that has not heard of its step.
+pub(crate) fn interrupted_change(lab: &Lab) {
+    const SPARE: usize = 3;
+    let (cluster, goal) = (&found(lab, 3, 4, None), &ServerSet::from_iter(0..4));
+    sweep(cluster, 6, |count| {
+        reach(cluster, 0..3);
+        let stopped = Stopped::after(cluster, goal, count, |_| true);
+        restart_all(cluster);
+        let passed_count = stopped.resume();
+        reach(cluster, 0..4);
+        passed_count
+    });
+    sweep(cluster, 6, |count| {
+        let settled = reach(cluster, 0..3);
+        let leader = settled.tenure.leader;
+        let stopped = Stopped::after(cluster, goal, count, |it| involves(it, SPARE));
+        Cuts::make(cluster, |from, to| [(leader, SPARE), (SPARE, leader)].contains(&(from, to)));
+        let passed_count = stopped.resume();
+        Operator::new(cluster, &[leader], Some(goal))
+            .work_for(Duration::from_millis(lab.random(0..250)));
+        crash(cluster, leader);
+        check_quorum_commits(cluster, &settled.followers(), None, AGREEMENT_LIMIT);
+        heal(cluster);
+        reach(cluster, 0..4);
+        passed_count
+    });
+    reach_and_probe(lab, cluster, 0..4);
+}
+
+/// Goal: a snapshot from any moment of a change brings its own voters, to a follower and through a restart.
+pub(crate) fn voters_in_snapshot(lab: &Lab) {
+    let cluster = &found(lab, 3, 5, Some(Interval { entries: 1, only: None }));
+    let goal = &ServerSet::from_iter(0..5);
+    sweep(cluster, 6, |count| {
+        let absent = reach(cluster, 0..3).followers()[0];
+        Cuts::split(cluster, &[absent]);
+        let stopped = Stopped::after(cluster, goal, count, move |it| !involves(it, absent));
+        cluster.describe_phase(&format!("the links of server {absent} work again"));
+        cluster.network().mend_all();
+        cluster.sleep_ms(300);
+        restart_all(cluster);
+        let passed_count = stopped.resume();
+        reach(cluster, 0..5);
+        passed_count
+    });
+    reach_and_probe(lab, cluster, 0..5);
+}

@@ -1,0 +1,218 @@
+//! Part 5R: changes of the voters, with the sizes, rates and faults of the wide world.
+//!
+//! The episodes of that world wait for a majority of all servers, so this test has its own.
+
+use lab_harness::Quorum;
+use lab_harness::cluster::Flag;
+use lab_harness::random::wide::dimensions::{BATCH, FAULT_TIME, SIZE, UNEVEN_SNAPSHOTS};
+use lab_harness::random::wide::{RaftSubject, Trial, dwell, has_budget, repeat_old_requests};
+use lab_harness::random::{millis_up_to, pick};
+use lab_harness::rules::voters::{ServerSet, members};
+use lab_harness::rules::{Occasion, servers};
+use labrt_host::{Clock, clock};
+use rand::RngExt;
+use rand::seq::{IndexedRandom, SliceRandom};
+
+use super::part_5r_calls::{start_reads, start_transfers};
+use super::*;
+use crate::membership::goals::{Operator, Settled, outside_of, settle_goal};
+use crate::membership::probe::{ELECTION_TIME, check_quorum_commits, probe};
+use crate::membership::stories::{
+    add_absent_spare, crash_all, describe_goal, fork_steps, isolate_with_goal, undo_step,
+};
+use crate::membership::sweep::Stopped;
+
+const PEERS_MAX: usize = 7;
+
+/// Goal: no fault at any moment of any change forks the log, or keeps the next goal from settling.
+pub(crate) fn changes(lab: &Lab) {
+    let mut seeds = generator(lab);
+    let mut world = draw_world(lab, &mut seeds);
+    let cluster = &world.cluster().clone();
+    // The first goal may reach a leader that has no entry yet.
+    let mut goal = draw_goal(cluster, &mut seeds);
+    let episode_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
+    for _ in (0..episode_count).take_while(|_| has_budget(lab)) {
+        // Each episode has its own random numbers, so it keeps its choices when others are left out.
+        let random = &mut Random::seed_from_u64(seeds.random());
+        let settled = settle_goal(cluster, &goal, world.patience());
+        lab.network().keep_copies(10);
+        let (has_reads, own) = (random.random_bool(0.25), Random::seed_from_u64(random.random()));
+        let readers = (has_reads && lab.begin_step().is_none()).then(|| start_reads(cluster, own));
+        play_episode(&mut world, &settled, random);
+        heal(cluster);
+        if random.random_bool(0.3) {
+            repeat_old_requests(lab, random);
+        }
+        // Further steps could repair the voters of a server before the probe sees them.
+        goal = if random.random_bool(0.5) {
+            members(&cluster.voters())
+        } else {
+            draw_goal(cluster, random)
+        };
+        probe(cluster, &settle_goal(cluster, &goal, world.patience()), world.patience(), random);
+        if let Some(readers) = readers {
+            readers.finish(cluster);
+        }
+    }
+}
+
+fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
+    lab.lift_time_limits();
+    // A leader may need a snapshot that lists its newcomer, so each service must make some.
+    lab.draw_up_to(&UNEVEN_SNAPSHOTS, 0);
+    let world = RaftSubject::draw_with(lab, Trial::Episodes, |servers, snapshots| {
+        let count = PEERS_MAX.min(servers + random.random_range(0..=2));
+        lab.cluster_with_voters(count, any_subset(count, random), snapshots)
+    });
+    lab.network().set_long_delays(false);
+    lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
+    world
+}
+
+fn play_episode(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
+    let (cluster, limit) = (&world.cluster().clone(), world.patience());
+    match random.random_range(0..10) {
+        0..4 => interrupt_changes(cluster, random),
+        4..6 => storm(world, random),
+        _ if cluster.begin_step().is_some() => {}
+        6 => lose_minority(world, settled, random),
+        7 => {
+            let leader = ServerSet::from([settled.tenure.leader]);
+            let side = Vec::from_iter(
+                &subset(cluster.len(), random.random_range(0..=cluster.len() / 2), random)
+                    | &leader,
+            );
+            isolate_with_goal(cluster, settled, &side, &draw_goal_for(cluster, &side, random));
+        }
+        8 if 4 <= cluster.len() => {
+            let settled = &settle_goal(cluster, &subset(cluster.len(), 4, random), limit);
+            if random.random_bool(0.5) {
+                undo_step(cluster, settled, limit);
+            } else {
+                fork_steps(
+                    cluster,
+                    settled,
+                    settled.spares(cluster).first_chunk().copied(),
+                    pick(random, &[0, 0, 1, 3]),
+                );
+            }
+        }
+        _ => match settled.spares(cluster).choose(random) {
+            Some(spare) => drop(add_absent_spare(cluster, settled, *spare, limit)),
+            None => interrupt_changes(cluster, random),
+        },
+    }
+}
+
+/// One change after the other is stopped by a fault. Then both sides of a partition may get their own goals.
+fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
+    for _ in 0..seeds.random_range(1..=4) {
+        let random = &mut Random::seed_from_u64(seeds.random());
+        if cluster.begin_step().is_some() {
+            continue;
+        }
+        if Tenure::latest(cluster).is_none() {
+            heal(cluster);
+            cluster.wait_for_occasion(Occasion::NewLeader, None, ELECTION_TIME);
+        }
+        let (goal, most) = (draw_goal(cluster, random), pick(random, &[1, 4, 12]) * cluster.len());
+        let stopped = Stopped::after(cluster, &goal, random.random_range(0..most), |_| true);
+        let leader = Vec::from_iter(cluster.leader_now(&cluster.everyone()));
+        let any = Vec::from_iter(any_subset(cluster.len(), random));
+        let restarted = pick(random, &[&[][..], &[], &leader, &any, &cluster.everyone()]).to_vec();
+        if !restarted.is_empty() {
+            cluster.describe_phase(&format!("restart of {}", servers(&restarted)));
+            cluster.restart_servers(&restarted);
+        }
+        let side = pick(random, &[&[][..], &leader, &any, &Vec::from_iter(goal)]).to_vec();
+        let is_split = (1..cluster.len()).contains(&side.len());
+        if is_split {
+            Cuts::split(cluster, &side);
+        }
+        stopped.resume();
+        if is_split {
+            let [mut one, mut other] = [outside_of(cluster, &side), side].map(|side| {
+                let goal = draw_goal_for(cluster, &side, random);
+                describe_goal(cluster, &side, &goal);
+                Operator::new(cluster, &side, Some(&goal))
+            });
+            one.work_until(ELECTION_TIME.mul_f64(random.random()), |_| {
+                other.call();
+                false
+            });
+        }
+    }
+}
+
+/// The faults of the other random runs, while goals and perhaps transfers come.
+fn storm(world: &mut RaftSubject, random: &mut Random) {
+    const GOALS_MAX: usize = 8;
+    let cluster = world.cluster().clone();
+    let [mut of_goals, of_transfers] = [(); 2].map(|()| Random::seed_from_u64(random.random()));
+    let _transfers = random.random_bool(0.4).then(|| start_transfers(&cluster, of_transfers));
+    let stop = Flag::default();
+    let stopped = stop.clone();
+    let goals = thread::spawn(move || {
+        for _ in (0..GOALS_MAX).take_while(|_| !stopped.is_set()) {
+            let goal = draw_goal(&cluster, &mut of_goals);
+            cluster.describe_phase(&format!("each leader gets the goal {goal:?}"));
+            let mut operator = Operator::new(&cluster, &cluster.everyone(), Some(&goal));
+            operator.work_until(millis_up_to(&mut of_goals, 2000), |_| stopped.is_set());
+            cluster.wait_for_occasion(Occasion::NewLeader, None, SECOND / 2);
+        }
+    });
+    world.storm_with_work(5, random);
+    stop.set();
+    goals.join().expect("a failure ends the run");
+}
+
+/// All but a bare majority are away for a long time, and miss a batch and a change.
+fn lose_minority(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
+    let cluster = &world.cluster().clone();
+    let mut majority = Vec::from_iter(settled.voters.clone());
+    majority.shuffle(random);
+    majority.truncate(Quorum::of(majority.len()).size());
+    if random.random_bool(0.5) {
+        crash_all(cluster, &outside_of(cluster, &majority));
+    } else {
+        Cuts::split(cluster, &majority);
+    }
+    check_quorum_commits(cluster, &majority, None, world.patience());
+    // Each newcomer and each restart copies the whole log, so the largest values would cost too much.
+    cluster.draw_up_to(&SIZE, 1);
+    cluster.draw_up_to(&BATCH, 2);
+    world.give_batch(cluster.leader_now(&majority).as_slice(), random);
+    dwell(cluster, Duration::from_millis(cluster.draw_up_to(&FAULT_TIME, 2)));
+    check_quorum_commits(cluster, &majority, None, world.patience());
+    let goal = draw_goal_for(cluster, &majority, random);
+    describe_goal(cluster, &majority, &goal);
+    Operator::new(cluster, &majority, Some(&goal)).work_for(SECOND);
+}
+
+fn subset(count: usize, size: usize, random: &mut Random) -> ServerSet {
+    Vec::from_iter(0..count).sample(random, size).copied().collect()
+}
+
+/// Each size is as likely as any other.
+fn any_subset(count: usize, random: &mut Random) -> ServerSet {
+    subset(count, random.random_range(1..=count), random)
+}
+
+/// Any servers, or the present voters with one server more or less. Often that is the leader.
+fn draw_goal(cluster: &Cluster, random: &mut Random) -> ServerSet {
+    let any = random.random_range(cluster.all());
+    let leader = cluster.leader_now(&cluster.everyone()).unwrap_or(any);
+    let near = &members(&cluster.voters()) ^ &ServerSet::from([pick(random, &[any, leader])]);
+    let far = any_subset(cluster.len(), random);
+    if random.random_bool(0.5) && !near.is_empty() { near } else { far }
+}
+
+/// The most dangerous goal for one side of a partition is that side itself.
+fn draw_goal_for(cluster: &Cluster, side: &[usize], random: &mut Random) -> ServerSet {
+    if random.random_bool(0.6) {
+        side.iter().copied().collect()
+    } else {
+        draw_goal(cluster, random)
+    }
+}
