@@ -136,7 +136,8 @@ impl Observations {
     /// Checks A1, A3 and A4 when `server` accepts entries after `prev`, or a heartbeat.
     pub(crate) fn check_success(&self, server: usize, call: &OpenCall, prev: EntryId) -> Check {
         let has_prev = prev.index <= self.servers[server].snapshot_sent_max()
-            || self.entries.has_reached(prev, server);
+            || self.entries.has_reached(prev, server)
+            || self.may_have_written_alone(server, prev);
         // Its committed entries match every leader's, so it need not look at a stand-in for their term.
         let may_be_committed = || {
             let entry = self.committed.entry_at(prev.index);

@@ -214,7 +214,7 @@ impl VoterHistory {
         lines.extend(self.steps[left_out..].iter().map(
             |VotersAnswer { server, index, voters, at }| {
                 let (voters, at) = (in_words(voters), seconds(*at));
-                format!("{voters} from index {index}, which server {server} delivered at {at}")
+                format!("{voters} from index {index}, as server {server} said at {at}")
             },
         ));
         lines

@@ -143,7 +143,9 @@ impl Observations {
         });
         let last = call.confirmed_entry().unwrap_or_default();
         // The entries may have arrived while the handler waited for its turn.
-        if is_saved || self.entries.has_reached(last, server) || !self.coverage.is_whole() {
+        let may_hold =
+            self.entries.has_reached(last, server) || self.may_have_written_alone(server, last);
+        if is_saved || may_hold || !self.coverage.is_whole() {
             return Ok(());
         }
         Err(Violation::new(

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use lab_messages::EntryId;
 use labapi::State;
 
 use super::calls::OpenCall;
@@ -96,6 +97,12 @@ impl Observations {
             || 0 < known.saved.snapshot_bytes
             || !known.own_snapshots.is_empty()
             || 0 < known.snapshot_sent_max()
+    }
+
+    /// Whether `server` may have `entry` although no message has shown that. A single voter can win a term,
+    /// commit entries and drop them, all without a message.
+    pub(crate) fn may_have_written_alone(&self, server: usize, entry: EntryId) -> bool {
+        !self.has_fixed_voters && self.elections.leader(entry.term).is_none_or(|it| it == server)
     }
 
     pub(crate) fn quorum(&self) -> Quorum {

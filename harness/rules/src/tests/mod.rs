@@ -10,6 +10,7 @@ mod harmless;
 mod held;
 mod snapshots;
 mod terms;
+mod voters;
 mod votes;
 
 use std::time::Duration;
