@@ -16,6 +16,8 @@ const GUESSES_MAX: usize = 3;
 /// Only a leader can break these rules.
 const OF_LEADERS: [&str; 12] =
     ["E7", "E12", "C1", "C2", "C5", "C6", "R1", "R2", "R3", "B3", "B4", "N6"];
+/// These rules count all servers. The rules of part 5C take their place if the voters can change.
+const OF_FIXED_VOTERS: [&str; 2] = ["E7", "C2"];
 
 /// The symptom of a failure, and its rules.
 #[derive(Default)]
@@ -62,6 +64,9 @@ impl Diagnosis {
                 reasons.add_fact("M9", "the facts above are about the snapshots of a group");
             }
         }
+        if !notes.voters.is_empty() {
+            diagnosis.replace_rules_of_fixed_voters();
+        }
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
         let evidence = record.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
@@ -86,6 +91,14 @@ impl Diagnosis {
         let likeliest = proven.or(guesses.first().map(|guess| guess.rule));
         let hint = hint(likeliest, shown.map(|it| it.breach), advice);
         Self { guesses, trail, hint, ..diagnosis }
+    }
+
+    fn replace_rules_of_fixed_voters(&mut self) {
+        self.proven.take_if(|rule| OF_FIXED_VOTERS.contains(rule));
+        if self.suspects.iter().any(|rule| OF_FIXED_VOTERS.contains(rule)) {
+            self.suspects.retain(|rule| !OF_FIXED_VOTERS.contains(rule));
+            self.suspects.splice(..0, ["J3", "J1", "J2", "J4", "J5", "J7"]);
+        }
     }
 
     fn of_violation(violation: &Violation, failure: &Failure, notes: &Notes, test: &Aim) -> Self {

@@ -145,6 +145,9 @@ impl<'a> Scene<'a> {
             self.tell_stimulus(party, message);
         }
         self.tell_stimulus(party, thread.stimulus);
+        if let Some(group) = party.group() {
+            self.note_early_steps(group);
+        }
     }
 
     /// Tells which line has sent most of the recent requests, and why it ran last.
@@ -183,7 +186,7 @@ impl<'a> Scene<'a> {
         self.tell_timeless(largest.from, words, self.sending_line(largest));
     }
 
-    fn deed_of(&self, server: Party, act: Act) -> Option<&'a Deed> {
+    pub(super) fn deed_of(&self, server: Party, act: Act) -> Option<&'a Deed> {
         let rpc = |deed: &Deed| match deed.action {
             Action::Sends(call) => Some(self.record.calls[call].rpc),
             _ => None,

@@ -6,7 +6,7 @@
 //! * a wrong step: `acts`, `signs`, `roles` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
 //! * a wrong value: `writes` and `reads`
-//! * the subjects of lab 5: `pre_votes`, `transfers` and `read_index`
+//! * the subjects of lab 5: `pre_votes`, `transfers`, `read_index`, `wrong_voters` and `stuck_voters`
 //! * any of these: `threads`
 //!
 //! They write the *trail*, and note *clues*: facts of this run that point to a rule. `reasons` turns the
@@ -26,10 +26,12 @@ mod replication;
 mod roles;
 mod scene;
 mod signs;
+mod stuck_voters;
 mod threads;
 mod transfers;
 mod votes;
 mod words;
 mod writes;
+mod wrong_voters;
 
 pub(crate) use scene::{Clue, Explanation, Strength};

@@ -82,7 +82,7 @@ impl<'a> Scene<'a> {
             let count = self.repliers(server, stood.sent.saturating_sub(TIMEOUT_MAX), |it| {
                 is_granted(it) && it.delivered <= Some(stood.sent)
             });
-            if !self.quorum(group).is_reached_by(1 + count) {
+            if self.has_fixed_voters(group) && !self.quorum(group).is_reached_by(1 + count) {
                 let (peers, time) = (counted(count, "peer", "peers"), span(TIMEOUT_MAX));
                 let reason =
                     format!("only {peers} had granted {name} a pre-vote in the {time} before");

@@ -88,8 +88,11 @@ impl Scene<'_> {
         let Some(restart) = self.last_restart(deed.by).filter(|at| *at <= deed.at) else { return };
         let stands =
             |call: &Call| call.from == deed.by && call.rpc.is_vote() && restart <= call.sent;
-        let has_peers = deed.by.group().is_some_and(|group| 1 < self.servers(group).len());
-        if has_peers && !self.calls().any(stands) {
+        let needs_votes = deed
+            .by
+            .group()
+            .is_some_and(|group| self.has_fixed_voters(group) && 1 < self.servers(group).len());
+        if needs_votes && !self.calls().any(stands) {
             let reason = format!(
                 "{} sent AppendEntries in term {term}, and has asked for no vote since its restart",
                 self.name(deed.by)
@@ -100,7 +103,7 @@ impl Scene<'_> {
 
     /// Notes a leader that delivers an entry which exactly half of the servers hold.
     fn note_half(&mut self, deed: &Deed, index: u64) {
-        let Some(group) = deed.by.group() else { return };
+        let Some(group) = deed.by.group().filter(|it| self.has_fixed_voters(*it)) else { return };
         let brings_it = |call: &Call| call.to == deed.by && Some(index) <= call.rpc.last();
         let (holders, all) =
             (self.holder_count(deed.by, index, deed.at), self.servers(group).len());

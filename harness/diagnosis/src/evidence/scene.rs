@@ -110,7 +110,12 @@ impl<'a> Scene<'a> {
             return;
         }
         match breach.trail {
-            Trail::Actor | Trail::Voters => self.follow_actor(group, actor, violation),
+            // The usual trails of a standstill count a majority of all servers.
+            Trail::Election | Trail::Entry | Trail::Majority if !self.has_fixed_voters(group) => {
+                self.explain_stuck_voters(group)
+            }
+            Trail::Voters => self.explain_wrong_voters(group, act),
+            Trail::Actor => self.follow_actor(group, actor, violation),
             Trail::Election => self.follow_election(group, actor),
             Trail::Candidacy => self.explain_candidacy(group),
             Trail::Reply => self.explain_ignored_reply(),
@@ -121,6 +126,9 @@ impl<'a> Scene<'a> {
             Trail::Transfer => self.follow_transfer(),
             Trail::Read => self.explain_read(group, actor, breach),
             Trail::Nothing => return,
+        }
+        if breach.is_safety() {
+            self.note_early_steps(group);
         }
         self.tell_exceeded_timeouts();
         if breach.severity == Severity::Limit && violation.proven_rule().is_none() {
@@ -196,6 +204,11 @@ impl<'a> Scene<'a> {
         numbers.map(|number| Party::Server(ServerId { group, number })).collect()
     }
 
+    pub(super) fn has_fixed_voters(&self, group: GroupIndex) -> bool {
+        !self.notes.voters.contains_key(&group)
+    }
+
+    /// Only for a group with fixed voters.
     pub(super) fn quorum(&self, group: GroupIndex) -> Quorum {
         Quorum::of(self.notes.groups[group.0].len())
     }

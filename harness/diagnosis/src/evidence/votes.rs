@@ -9,7 +9,7 @@ use super::scene::{Scene, Strength};
 
 impl<'a> Scene<'a> {
     /// The granted votes of this term that have reached `candidate`, one for each voter.
-    fn votes_for(&self, candidate: Party, term: u64) -> Vec<&'a Call> {
+    pub(super) fn votes_for(&self, candidate: Party, term: u64) -> Vec<&'a Call> {
         let is_vote = |call: &&Call| {
             (call.from, call.rpc) == (candidate, Rpc::Vote { term })
                 && call.is_accepted()
@@ -25,7 +25,9 @@ impl<'a> Scene<'a> {
     pub(super) fn explain_second_leader(&mut self, server: Party, term: u64) {
         let Some(group) = server.group().filter(|_| self.has_stood(server, term)) else { return };
         let (votes, all) = (self.votes_for(server, term), self.servers(group));
-        if !self.quorum(group).is_reached_by(votes.len() + 1) {
+        if !self.has_fixed_voters(group) {
+            self.explain_won_election(server, term);
+        } else if !self.quorum(group).is_reached_by(votes.len() + 1) {
             let count = counted(votes.len(), "vote", "votes");
             let words = format!(
                 "{} acts as the leader of term {term} with {count} besides its own, of {} servers",

@@ -27,9 +27,9 @@ pub struct Call {
     /// The meaning of the request for Raft.
     pub rpc: Rpc,
     /// The entry that the request names: the previous one, or the last one of a log or a snapshot.
-    pub(crate) entry: EntryId,
+    pub entry: EntryId,
     /// The terms of its entries, each with their number. A leader may repeat its whole log in each request.
-    pub(super) terms: SmallVec<[(u64, usize); 1]>,
+    pub terms: SmallVec<[(u64, usize); 1]>,
     /// The contents of the request.
     pub request: Body,
     /// The time at which the request left.

@@ -1,0 +1,177 @@
+//! The trail of a standstill in a group whose voters can change.
+//!
+//! A server may count the voters of a step that nobody has delivered. So no sentence here says who is a quorum
+//! for it. They only say who has asked, and who has answered.
+
+use lab_messages::{Field, Fields, GroupIndex, Party, Rpc};
+use lab_rules::voters::{in_words, is_quorum, members};
+use lab_rules::{VoterHistory, seconds};
+use lab_trace::{Action, Call};
+
+use super::elections::TIMEOUT_MAX;
+use super::scene::{Scene, Strength};
+use super::words::span;
+use super::wrong_voters::numbers;
+
+impl<'a> Scene<'a> {
+    pub(super) fn explain_stuck_voters(&mut self, group: GroupIndex) {
+        let Some(history) = self.notes.voters.get(&group) else { return };
+        let claim = |server: Party| {
+            let last = self.deeds(server).rev().find_map(|deed| match deed.action {
+                Action::Tells(state) => Some(state),
+                _ => None,
+            })?;
+            (last.is_leader && self.is_serving(server)).then_some((last.term, server))
+        };
+        match self.servers(group).into_iter().filter_map(claim).max() {
+            Some((_, leader)) => self.explain_stuck_leader(leader, history),
+            None => self.explain_lost_elections(group, history),
+        }
+    }
+
+    fn recent_calls(&self) -> impl DoubleEndedIterator<Item = &'a Call> + Clone + use<'a> {
+        let since = self.at.saturating_sub(TIMEOUT_MAX);
+        self.calls().filter(move |call| since <= call.sent)
+    }
+
+    fn explain_stuck_leader(&mut self, leader: Party, history: &VoterHistory) {
+        let own = self.recent_calls().filter(|it| it.from == leader && it.rpc.last().is_some());
+        let takes_none = |peer: Party| !own.clone().any(|it| it.to == peer && it.is_accepted());
+        if let Some(refused) = own.clone().rfind(|it| it.answered().is_some() && takes_none(it.to))
+        {
+            let opening = format!(
+                "{} has lately taken no request of {}; the last one is",
+                self.name(refused.to),
+                self.name(leader)
+            );
+            self.tell_exchange(&opening, refused);
+            self.note_stranger(refused, history);
+            return;
+        }
+        let answer =
+            self.deeds(leader).rfind(|deed| matches!(deed.action, Action::AnswersGoal(..)));
+        let Some(answer) = answer.filter(|deed| self.at < deed.at + TIMEOUT_MAX) else { return };
+        self.tell_deed(answer);
+        let name = self.name(leader);
+        if let Some(step) = history.steps().last().filter(|it| 1 < it.voters.sets.len()) {
+            let reason = format!("the voters have been joint since {}", seconds(step.at));
+            self.clue(&["J3"], Strength::Strong, &reason);
+            self.advise(
+                "J3",
+                "each leader that finds a committed joint state in its log appends the new set",
+            );
+        } else if let Action::AnswersGoal(_, Err(_)) = answer.action {
+            self.clue(&["J1"], Strength::Strong, &format!("{name} still declines the goal"));
+            self.advise(
+                "J1",
+                "accept a goal that you have reached, and one that replaces an unfinished goal",
+            );
+        } else if let Some((_, goal)) = self.last_goal(leader)
+            && own.clone().next().is_some()
+            && let Some(forgotten) =
+                goal.difference(&numbers(own.map(|it| it.to).chain([leader]))).next()
+        {
+            let reason = format!("{name} has lately sent no AppendEntries to server {forgotten}");
+            self.clue(&["J5"], Strength::Strong, &reason);
+        }
+    }
+
+    /// Follows the candidate with the best log, among those that get answers.
+    fn explain_lost_elections(&mut self, group: GroupIndex, history: &VoterHistory) {
+        let asked = self.recent_calls().filter(|it| {
+            it.from.group() == Some(group) && matches!(it.rpc, Rpc::Vote { .. } | Rpc::PreVote)
+        });
+        let Some(best) = asked.clone().max_by_key(|it| (is_granted(it).is_some(), log_end(it)))
+        else {
+            return;
+        };
+        let (name, own) = (self.name(best.from), asked.clone().filter(|it| it.from == best.from));
+        let peers = numbers(own.clone().map(|it| it.to));
+        let words = format!(
+            "in the last {}, {name} has asked {peers:?} for votes or pre-votes",
+            span(TIMEOUT_MAX)
+        );
+        self.tell_timeless(best.from, words, self.sending_line(best));
+
+        if let Some(refused) = own.clone().rfind(|it| is_granted(it) == Some(false)) {
+            self.tell_exchange("the last refused request is", refused);
+            if !self.has_shown_newer_log(refused) {
+                self.note_stranger(refused, history);
+            } else if asked.clone().all(|it| it.from != refused.to) {
+                let reason = format!(
+                    "{} has shown a newer log, and has lately asked for no vote",
+                    self.name(refused.to)
+                );
+                self.clue(&["J7"], Strength::Strong, &reason);
+            }
+            return;
+        }
+        let granted = own.filter(|it| is_granted(it) == Some(true));
+        let (friends, voters) =
+            (numbers(granted.clone().map(|it| it.to).chain([best.from])), history.latest());
+        let is_absent_newcomer = |peer: &&usize| {
+            !friends.contains(peer)
+                && !members(voters).contains(peer)
+                && self.record.goals.last().is_some_and(|goal| goal.contains(peer))
+        };
+        if let Some(newcomer) = peers.iter().find(is_absent_newcomer) {
+            let reason = format!(
+                "{name} asks server {newcomer} in vain, and the last delivered voters lack server {newcomer}"
+            );
+            self.clue(&["J5"], Strength::Sign, &reason);
+        } else if is_quorum(&friends, voters) {
+            let reason = format!(
+                "{name} and those that said yes are {friends:?}, a quorum of {}",
+                in_words(voters)
+            );
+            self.clue(&["J3"], Strength::Sign, &reason);
+            let line = granted.clone().next_back().map(|it| self.resuming_line(it));
+            self.tell_timeless(best.from, reason, line.unwrap_or_default());
+        }
+    }
+
+    /// Whether the receiver of `request` had more than the candidate's log under its last leader.
+    fn has_shown_newer_log(&self, request: &Call) -> bool {
+        let is_held = |it: &&Call| {
+            it.rpc.last().is_some()
+                && (it.from == request.to || it.to == request.to && it.is_accepted())
+        };
+        let end =
+            |it: &Call| [Some(it.terms.last().map_or(it.entry.term, |run| run.0)), it.rpc.last()];
+        let held = self.calls().filter(is_held).max_by_key(|it| (it.rpc.term(), it.rpc.last()));
+        held.is_some_and(|held| {
+            log_end(request).iter().all(Option::is_some) && log_end(request) < end(held)
+        })
+    }
+
+    /// Notes it if the receiver of the `refused` request may take itself or the sender for a spare.
+    fn note_stranger(&mut self, refused: &Call, history: &VoterHistory) {
+        let named = self.named_voters(refused.to).next_back().map(|(_, answer, _)| answer);
+        let voters = named.map_or(history.at(0), |it| &it.voters);
+        if let Some(stranger) =
+            numbers([refused.from, refused.to]).difference(&members(voters)).next()
+        {
+            let source = named.map_or(
+                format!("{} knows the founders {}", self.name(refused.to), in_words(voters)),
+                |it| it.in_words(),
+            );
+            self.clue(
+                &["J6"],
+                Strength::Strong,
+                &format!("{source}, and they lack server {stranger}"),
+            );
+        }
+    }
+}
+
+/// The answer to a vote or a pre-vote, if it has arrived.
+fn is_granted(call: &Call) -> Option<bool> {
+    call.delivered?;
+    call.pre_vote_reply().or(call.raft_reply())?.vote_granted
+}
+
+/// The term and the index of the last entry of a candidate.
+fn log_end(request: &Call) -> [Option<u64>; 2] {
+    [Field::LastLogTerm, Field::LastLogIndex]
+        .map(|field| Fields::of(&request.request).number(field))
+}

@@ -1,0 +1,220 @@
+//! The trail of a server that names or counts the wrong voters, and of a step that came too early.
+
+use lab_cluster::AskedFor;
+use lab_messages::{GroupIndex, Party, Rpc};
+use lab_rules::voters::{ServerSet, members};
+use lab_rules::{Act, VotersAnswer, seconds};
+use lab_trace::{Action, Call, Deed, Stimulus};
+use labapi::SaveChange;
+
+use super::scene::{Scene, Strength};
+
+impl<'a> Scene<'a> {
+    pub(super) fn explain_wrong_voters(&mut self, group: GroupIndex, act: Option<Act>) {
+        let Some((act, number)) = act.and_then(|act| Some((act, act.server()?))) else { return };
+        let server = self.servers(group)[number];
+        match (self.notes.voters.get(&group).and_then(|it| it.wrong_answer()), act) {
+            (Some(wrong), _) => self.explain_named_voters(group, server, wrong),
+            (None, Act::Election(_)) => {
+                self.explain_won_election(server, self.term_before(server, self.at))
+            }
+            (None, Act::Applied { index, .. }) => self.explain_lone_commit(group, index),
+            (None, _) => {
+                self.deed_of(server, act).into_iter().for_each(|deed| self.tell_deed(deed))
+            }
+        }
+    }
+
+    /// The answers of `server` to `voters_at`.
+    pub(super) fn named_voters(
+        &self,
+        server: Party,
+    ) -> impl DoubleEndedIterator<Item = (&'a Deed, &'a VotersAnswer, AskedFor)> + use<'a> {
+        let record = self.record;
+        self.deeds(server).filter_map(|deed| match deed.action {
+            Action::NamesVoters(place, asked_for) => Some((deed, &record.voters[place], asked_for)),
+            _ => None,
+        })
+    }
+
+    /// The last goal that `server` has accepted.
+    pub(super) fn last_goal(&self, server: Party) -> Option<(&'a Deed, &'a ServerSet)> {
+        self.deeds(server).rev().find_map(|deed| match deed.action {
+            Action::AnswersGoal(place, Ok(())) => Some((deed, &self.record.goals[place])),
+            _ => None,
+        })
+    }
+
+    /// Either of two answers can be the wrong one, so the trail tells where both have come from.
+    fn explain_named_voters(&mut self, group: GroupIndex, server: Party, wrong: &VotersAnswer) {
+        let Some((deed, _, asked_for)) = self.named_voters(server).next_back() else { return };
+        let all = self.servers(group).into_iter().flat_map(|it| self.named_voters(it));
+        let other = all
+            .filter(|(_, it, _)| it.index == wrong.index && it.voters != wrong.voters)
+            .min_by_key(|(deed, ..)| deed.at);
+        let name = self.name(server);
+        if let Some((first, ..)) = other {
+            self.tell_deed(first);
+        }
+        match asked_for {
+            AskedFor::OwnSnapshot => {
+                if let Some(save) =
+                    self.deeds(server).rfind(|it| it.action == Action::Saves(SaveChange::Snapshot))
+                {
+                    self.tell_deed(save);
+                }
+                let reason =
+                    format!("the answer of {name} changed when its service made a snapshot");
+                self.clue(&["J4"], Strength::Strong, &reason);
+            }
+            AskedFor::Snapshot => {
+                self.tell_last_reset(server);
+                self.clue(
+                    &["J4"],
+                    Strength::Strong,
+                    &format!("{name} named these voters for a snapshot"),
+                );
+            }
+            AskedFor::Entry { has_command } => {
+                self.tell_last_reset(server);
+                if has_command || other.is_some() {
+                    let reason = format!("{name} named these voters for an entry of its log");
+                    self.clue(&["J3"], Strength::Sign, &reason);
+                } else if let Some((goal, _)) = self.last_goal(server) {
+                    self.tell_deed(goal);
+                }
+            }
+        }
+        self.tell_deed(deed);
+    }
+
+    /// Tells the last event after which `server` had to find its voters again: a restart, a leader's snapshot,
+    /// or entries that replace some of its own.
+    fn tell_last_reset(&mut self, server: Party) {
+        let replaces_own_entry = |call: &Call| {
+            let Rpc::Append { term, prev, last, .. } = call.rpc else { return false };
+            let Some(group) = server.group().filter(|_| prev < last) else { return false };
+            let mut sent = self.record.entries.range((group, prev + 1, 0)..=(group, last, term));
+            sent.any(|(_, entry)| entry.by == server && entry.latest_term < term)
+        };
+        let is_reset = |deed: &&Deed| match (deed.action, deed.context.map(|it| it.stimulus)) {
+            (Action::Restarts, _) => true,
+            (Action::Saves(_), Some(Stimulus::Request(place))) => {
+                let call = &self.record.calls[place];
+                matches!(call.rpc, Rpc::Snapshot { .. }) || replaces_own_entry(call)
+            }
+            _ => false,
+        };
+        let Some(reset) = self.deeds(server).rfind(is_reset) else { return };
+        if let Some(context) = reset.context {
+            self.tell_stimulus(server, context.stimulus);
+        }
+        self.tell_deed(reset);
+    }
+
+    /// `server` should not have won `term`.
+    pub(super) fn explain_won_election(&mut self, server: Party, term: u64) {
+        let votes = self.votes_for(server, term);
+        let Some(last) = votes.iter().max_by_key(|it| it.delivered) else { return };
+        self.tell_last_reset(server);
+        let (name, peers) = (self.name(server), numbers(votes.iter().map(|it| it.to)));
+        let words = format!("{name} got votes in term {term} from {peers:?}");
+        let history = server.group().and_then(|it| self.notes.voters.get(&it));
+        if history.is_some_and(|it| members(it.latest()).is_disjoint(&numbers([server]))) {
+            self.clue(&["J7"], Strength::Sign, &format!("the last delivered voters lack {name}"));
+        }
+        self.clue(&["J3"], Strength::Sign, &words);
+        self.tell_timeless(server, words, self.resuming_line(last));
+    }
+
+    /// A leader without a quorum has committed the command at `index`.
+    fn explain_lone_commit(&mut self, group: GroupIndex, index: u64) {
+        let is_start =
+            |deed: &&Deed| deed.by.group() == Some(group) && deed.action == Action::Accepts(index);
+        let Some(start) = self.record.deeds.iter().rfind(is_start) else { return };
+        let Some(history) = self.notes.voters.get(&group) else { return };
+        let (leader, name) = (start.by, self.name(start.by));
+        if let Some((goal, _)) = self.last_goal(leader) {
+            self.tell_deed(goal);
+        }
+        let acknowledges = |it: &&Call| {
+            it.from == leader
+                && Some(start.at) <= it.delivered
+                && Some(index) <= it.rpc.last()
+                && it.is_accepted()
+        };
+        let Some(first) = self.calls().find(acknowledges) else { return };
+        let peers = numbers(self.calls().filter(acknowledges).map(|it| it.to));
+        let words = format!("{name} got acknowledgements of index {index} from {peers:?}");
+        self.tell_timeless(leader, words, self.resuming_line(first));
+        let voters = members(history.at(index));
+        if voters.is_disjoint(&numbers([leader])) {
+            self.clue(
+                &["J7"],
+                Strength::Strong,
+                &format!("the voters at index {index} lack {name}"),
+            );
+        } else if let Some(newcomer) = peers.difference(&voters).next() {
+            self.clue(
+                &["J5"],
+                Strength::Strong,
+                &format!("the voters at index {index} lack server {newcomer}"),
+            );
+        }
+    }
+
+    /// Looks for a recent step that its leader sent with too low a commit index.
+    pub(super) fn note_early_steps(&mut self, group: GroupIndex) {
+        const RECENT_COUNT: usize = 3;
+        let Some(history) = self.notes.voters.get(&group) else { return };
+        for (place, step) in history.steps().iter().enumerate().rev().take(RECENT_COUNT) {
+            let index = step.index;
+            let Some((call, term)) = self.first_request_with(group, step) else { continue };
+            let Rpc::Append { commit, .. } = call.rpc else { continue };
+            let is_committed_own =
+                |key: &(GroupIndex, u64, u64)| (key.0, key.2) == (group, term) && key.1 <= commit;
+            // A single voter commits entries without sending them.
+            let names_own_entry = call.entry.term == term
+                && !self.record.entries.contains_key(&(group, call.entry.index, term));
+            let is_joint = 1 < history.at(index - 1).sets.len().max(step.voters.sets.len());
+            let (rule, fact) = match history.steps()[..place].last() {
+                Some(last) if commit < last.index => {
+                    ("J1", format!("the step before it has index {}", last.index))
+                }
+                _ if is_joint
+                    || names_own_entry
+                    || self.record.entries.keys().any(is_committed_own) =>
+                {
+                    continue;
+                }
+                _ => ("J2", format!("it has sent no entry of its term {term} up to there")),
+            };
+            let (at, name) = (seconds(call.sent), self.name(call.from));
+            let words = format!(
+                "at {at}, {name} sent the step at index {index} with commit index {commit}; {fact}"
+            );
+            self.clue(&[rule], Strength::Strong, &words);
+            return self.tell(call.from, call.sent, words, None);
+        }
+    }
+
+    /// The request in which the author of `step` first sent it, and its term.
+    fn first_request_with(
+        &self,
+        group: GroupIndex,
+        step: &VotersAnswer,
+    ) -> Option<(&'a Call, u64)> {
+        // Only the server that delivered it first tells which of several entries for this index is the step.
+        let author = self.servers(group)[step.server];
+        let term = self.term_before(author, step.at);
+        self.record.entries.get(&(group, step.index, term))?;
+        let has_it = |call: &&Call| matches!(call.rpc, Rpc::Append { term: sent, prev, last, .. } if sent == term && prev < step.index && step.index <= last);
+        Some((self.calls().filter(|it| it.from == author).find(has_it)?, term))
+    }
+}
+
+/// The numbers of these servers in their group.
+pub(super) fn numbers(servers: impl IntoIterator<Item = Party>) -> ServerSet {
+    let number = |party| if let Party::Server(id) = party { Some(id.number) } else { None };
+    servers.into_iter().filter_map(number).collect()
+}
