@@ -206,12 +206,13 @@ function drawLanes(svg, drawn, bottom) {
     const piece = to => {
       const width = {leader: 9, candidate: 6, follower: 3}[state.role];
       if (state.standing === "crashed") draw("line", {x1: x, x2: x, y1: from, y2: to, class: "crashed"}, svg);
+      else if (state.is_spare) draw("rect", {x: x - width / 2 - 1, y: from, width: width + 2, height: Math.max(0, to - from), fill: "none", stroke: color(state.term), opacity: .6}, svg);
       else draw("rect", {x: x - width / 2, y: from, width, height: Math.max(0, to - from), fill: color(state.term), opacity: state.standing === "cut_off" ? .3 : 1}, svg);
     };
     const marks = [];
     for (const event of events.filter(event => event.lane === lane && event.kind !== "failure")) {
       const after = event.after, middle = event.y + ROW / 2 - 1;
-      if (["role", "term", "standing"].some(field => after[field] !== state[field])) {
+      if (["role", "term", "standing", "is_spare"].some(field => after[field] !== state[field])) {
         piece(middle);
         from = middle;
       }
@@ -277,7 +278,7 @@ function drawMoment() {
     if (cause.source) parts.push(drawSource(whole.code ?? [], cause.source, isFailure));
   }
   const text = make("details", {}, make("summary", {}, "the whole text of the failure"), make("pre", {}, picture.failure));
-  document.getElementById("moment").replaceChildren(whole.is_without_raft ? "" : state, drawWatched(whole, chosen.place), make("section", {}, ...parts, text));
+  document.getElementById("moment").replaceChildren(drawVoters(servers), whole.is_without_raft ? "" : state, drawWatched(whole, chosen.place), make("section", {}, ...parts, text));
 }
 
 /** The log index that an event is about. For the failure, it is that of the event that broke the rule. */

@@ -1,0 +1,27 @@
+// Shows who votes at the selected moment, if the voters can change.
+/* global make */
+
+/** @typedef {{voters?: string, is_spare?: boolean}} Voting */
+
+/**
+ * For each server: its name, whether it votes, and the voters that it has named last.
+ * @param {Voting[]} servers
+ * @returns {string[][]}
+ */
+function votingRows(servers) {
+  return servers.flatMap(({voters, is_spare}, number) => voters ? [[`server ${number}`, is_spare ? "spare" : "votes", voters]] : []);
+}
+
+/**
+ * @param {Voting[]} servers
+ * @returns {HTMLElement | string}
+ */
+function drawVoters(servers) {
+  const rows = votingRows(servers).map(([name, ...cells]) =>
+    make("tr", {}, make("th", {scope: "row"}, name), ...cells.map(cell => make("td", {}, cell))));
+  if (!rows.length) return "";
+  return make("section", {}, make("h2", {}, "Voters"), make("table", {class: "watched"}, ...rows),
+    make("p", {class: "legend"}, "The last step that any server has delivered decides who votes, and a spare has a hollow lane. Each set is that server's own last answer."));
+}
+
+if (typeof module !== "undefined") module.exports = {votingRows, drawVoters};
