@@ -6,7 +6,9 @@ use lab_harness::rules::voters::ServerSet;
 
 use super::*;
 use crate::membership::goals::{Operator, Settled, settle_goal};
-use crate::membership::probe::{ELECTION_TIME, check_quorum_commits, probe, restart_all};
+use crate::membership::probe::{
+    ELECTION_TIME, check_no_quorum, check_quorum_commits, probe, restart_all,
+};
 use crate::membership::stories::{add_absent_spare, fork_steps, isolate_with_goal, undo_step};
 use crate::membership::sweep::{Stopped, sweep};
 
@@ -171,5 +173,15 @@ pub(crate) fn voters_in_snapshot(lab: &Lab) {
         reach(cluster, 0..5);
         passed_count
     });
+
+    // A restart would hide it if the follower saves the voters of the snapshot, but still counts the founders.
+    let followers = reach(cluster, 0..3).followers();
+    Cuts::split(cluster, &followers[..1]);
+    Stopped::after(cluster, goal, usize::MAX, |_| true).resume();
+    heal(cluster);
+    reach(cluster, 0..5);
+    Cuts::split(cluster, &followers);
+    check_no_quorum(cluster, &followers, None);
+    heal(cluster);
     reach_and_probe(lab, cluster, 0..5);
 }
