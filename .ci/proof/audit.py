@@ -67,6 +67,7 @@ def passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
     for line in failure["servers"]:
         group, _, words = line.rpartition(": ")
         found.append((group, f"server {words}"))
+    found += [("", line) for line in failure.get("voters", [])]
     return found + [("", guess["reason"]) for guess in failure["guesses"]]
 
 

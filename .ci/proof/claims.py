@@ -17,6 +17,8 @@ TIME = r"(?P<at>\d+\.\d+) s"
 TERM = r"term (?P<term>\d+)"
 INDEX = r"index (?P<index>\d+)"
 VALUE = r'(?P<value>[{"\[].*?)'
+SET = r"\{[\d, ]*\}"
+VOTERS = rf"{SET}(?: \+ {SET})*"
 # The line of a failure's seen fact follows that of its expectation, and calls the server "it".
 THEN = r"[^\n]*\n[^\n]*?"
 
@@ -153,3 +155,60 @@ def has_got(server: Server, match: Match) -> bool:
 )
 def has_answered(server: Server, match: Match) -> bool:
     return server.has_message("reply", match["value"], time_us(match))
+
+
+def sets_in(text: str) -> list[set[int]]:
+    return [set(map(int, scalars(it))) for it in re.findall(SET, text)]
+
+
+def is_quorum(servers: str, voters: str) -> bool:
+    return all(len(it) < 2 * len(it & sets_in(servers)[0]) for it in sets_in(voters))
+
+
+@claim(
+    rf"(?:at {TIME}, )?{SERVER} named the voters (?P<voters>{VOTERS}) for {INDEX}",
+    rf"the voters (?P<voters>{VOTERS}) at {INDEX}, as {SERVER} named them",
+    rf"^(?P<voters>{VOTERS}) from {INDEX}, as {SERVER} said at {TIME}",
+)
+def has_named_voters(server: Server, match: Match) -> bool:
+    wanted = (match["index"], sets_in(match["voters"]))
+    return any((scalars(it)[0], sets_in(it)) == wanted for it in server.values("voters", time_us(match)))
+
+
+@claim(rf"{SERVER} (?:accepted|declined) the goal (?P<goal>{SET})(?: with (?P<error>\w+))?")
+def has_answered_goal(server: Server, match: Match) -> bool:
+    answer = f"Err({match['error']})" if match["error"] else "Ok(())"
+    return f"({match['goal']}, {answer})" in server.values("goal")
+
+
+@claim(rf"{SERVER} sent the step at {INDEX} with commit index (?P<commit>\d+)")
+def has_sent_step(server: Server, match: Match) -> bool:
+    commits = [it.commit for it in server.states if it.role == "Leader" and int(match["index"]) <= it.last]
+    return match["index"] in server.values("step") and int(match["commit"]) in commits
+
+
+@claim(
+    rf"{SERVER} got votes in {TERM} from (?P<peers>{SET})",
+    rf"{SERVER} got acknowledgements of {INDEX} from (?P<peers>{SET})",
+)
+def has_support(server: Server, match: Match) -> bool:
+    def supports(peer: int) -> bool:
+        exchanges = server.cluster[f"server {peer}"].exchanges
+        accepted = [it for it in exchanges if it.is_accepted and it.sender == int(match["server"])]
+        if (index := number(match, "index")) is None:
+            return any((it.method, it.term) == ("vote", int(match["term"])) for it in accepted)
+        return any(it.method == "append" and index <= it.last for it in accepted)
+
+    return all(map(supports, sets_in(match["peers"])[0]))
+
+
+OTHER_QUORUM = rf"the quorum (?P<other>{SET}) of (?P<others>{VOTERS})"
+
+
+@claim(
+    rf"^{SERVER}{THEN}the quorum (?P<one>{SET}) of (?P<ones>{VOTERS}) and {OTHER_QUORUM} share no server",
+    rf"^{SERVER}{THEN}so (?P<one>{SET}) has acted as a quorum(?P<ones>), and shares no server with {OTHER_QUORUM}",
+)
+def are_disjoint_quorums(_: Server, match: Match) -> bool:
+    one, other = sets_in(match["one"] + match["other"])
+    return not one & other and is_quorum(match["one"], match["ones"]) and is_quorum(match["other"], match["others"])

@@ -16,8 +16,8 @@ RUN = [
 ]
 
 
-def audit_of(words, is_cut=False):
-    changes = [{"at_us": at, "server": "server 0", "name": name, "value": value} for at, name, value in RUN]
+def audit_of(words, is_cut=False, run=RUN):
+    changes = [{"at_us": at, "server": "server 0", "name": name, "value": value} for at, name, value in run]
     failure = {"test": "2A::t", "facts": [{"words": words}], "earlier": [], "servers": [], "guesses": []}
     audit = Audit()
     audit.add("E1a", {"seed": 1, "failure": failure, "variables": {"is_cut": is_cut, "changes": changes}})
@@ -51,6 +51,29 @@ class Facts(unittest.TestCase):
                 self.assertLess(0, audit_of(true).fact_count)
                 self.assertEqual(audit_of(true).false_facts, [])
                 self.assertEqual(len(audit_of(false).false_facts), 1)
+
+    def test_each_number_and_set_in_a_sentence_about_voters_counts(self):
+        run = [
+            (1000, "goal", "({1, 2}, Ok(()))"),
+            (1000, "step", "5"),
+            (1000, "state", "(Leader, 2, Some(0), 3, 0, 5)"),
+            (2000, "exchange", '(("append", 2, 0, 4, 5, 3), 2, true)'),
+            (9000, "voters", "(5, {{0, 1}, {1, 2}})"),
+        ]
+        quorums = "server 0 erred\nthe quorum {0, 1} of {0, 1, 2} and the quorum {2, 3} of {1, 2, 3} share no server"
+        for true, part, false in [
+            ("server 0 named the voters {0, 1} + {1, 2} for index 5", " + {1, 2}", ""),
+            ("the voters {0, 1} + {1, 2} at index 5, as server 0 named them", "5", "4"),
+            ("{0, 1} + {1, 2} from index 5, as server 0 said at 0.009 s", "0.009", "0.002"),
+            ("server 0 accepted the goal {1, 2}", "accepted the goal {1, 2}", "declined the goal {1, 2} with Busy"),
+            ("server 0 sent the step at index 5 with commit index 3", "3", "4"),
+            ("server 0 got acknowledgements of index 5 from {0}", "{0}", "{0, 1}"),
+            (quorums, "quorum {0, 1}", "quorum {0}"),
+            (quorums, "quorum {2, 3}", "quorum {1, 3}"),
+        ]:
+            with self.subTest(true):
+                self.assertEqual(audit_of(true, run=run).false_facts, [])
+                self.assertEqual(len(audit_of(true.replace(part, false), run=run).false_facts), 1)
 
     def test_a_fact_without_its_truth_is_neither_true_nor_false(self):
         audit = audit_of("server 0 leads term 1", is_cut=True)

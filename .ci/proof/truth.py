@@ -71,19 +71,24 @@ class Server:
     def __init__(self) -> None:
         self.states: list[State] = []
         self.exchanges: list[Exchange] = []
-        # Each new value of `request` and of `reply`, with its time.
+        # Each new value of the other probes, such as `request` and `reply`, with its time.
         self.messages: dict[str, list[tuple[int, str]]] = defaultdict(list)
+        # All servers of its run, by their names.
+        self.cluster: dict[str, Server] = {}
 
     def had(self, role: str | None = None, term: int | None = None) -> bool:
         return any(role in (None, it.role) and term in (None, it.term) for it in self.states)
 
-    def has_message(self, name: str, printed: str, at_us: int | None = None) -> bool:
+    def values(self, name: str, at_us: int | None = None) -> list[str]:
         values = self.messages[name]
         if at_us is not None:
             # A repeated message is no change, so the last earlier one counts too.
             earlier = [it for it in values if it[0] < at_us - TOLERANCE_US]
             values = earlier[-1:] + [it for it in values if abs(it[0] - at_us) <= TOLERANCE_US]
-        return any(is_printed_as(value, printed) for _, value in reversed(values))
+        return [value for _, value in values]
+
+    def has_message(self, name: str, printed: str, at_us: int | None = None) -> bool:
+        return any(is_printed_as(value, printed) for value in reversed(self.values(name, at_us)))
 
 
 def read_servers(variables: dict[str, Any]) -> dict[str, Server]:
@@ -91,6 +96,7 @@ def read_servers(variables: dict[str, Any]) -> dict[str, Server]:
     servers: dict[str, Server] = defaultdict(Server)
     for change in variables["changes"]:
         server = servers[change["server"]]
+        server.cluster = servers
         if change["name"] == "state":
             server.states.append(parse_state(change["at_us"], change["value"]))
         elif change["name"] == "exchange":
