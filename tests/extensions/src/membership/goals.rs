@@ -97,6 +97,11 @@ impl<'a> Operator<'a> {
         Self { cluster, side, goal, leaders, answer, commands, burst: 1, burst_due, look_due }
     }
 
+    /// Gives the first command only after this `time`.
+    pub(crate) fn with_commands_after(self, time: Duration) -> Self {
+        Self { burst_due: now() + time, ..self }
+    }
+
     /// Makes the calls that are due.
     pub(crate) fn call(&mut self) {
         let cluster = self.cluster;

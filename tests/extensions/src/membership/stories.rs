@@ -104,7 +104,11 @@ pub(crate) fn fork_steps(
     let mut first_side: Vec<usize> = [first].into_iter().chain(spares.map(|it| it[0])).collect();
     let election = hold_among(cluster, others.clone());
     Cuts::split(cluster, &first_side);
-    give_goal(cluster, &first_side, &goal, STEP_TIME);
+    describe_goal(cluster, &first_side, &goal);
+    // If the logs fork at the step itself, a failure can name the quorums of both branches.
+    Operator::new(cluster, &first_side, Some(&goal))
+        .with_commands_after(STEP_TIME / 2)
+        .work_for(STEP_TIME);
     crash_all(cluster, &[first]);
 
     let Some(second) = step_through(cluster, &election, &others, head_start) else {
