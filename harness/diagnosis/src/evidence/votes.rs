@@ -23,11 +23,12 @@ impl<'a> Scene<'a> {
 
     /// `server` is the second leader of `term`.
     pub(super) fn explain_second_leader(&mut self, server: Party, term: u64) {
+        if server.group().is_some_and(|group| !self.has_fixed_voters(group)) {
+            self.explain_won_election(server, term);
+        }
         let Some(group) = server.group().filter(|_| self.has_stood(server, term)) else { return };
         let (votes, all) = (self.votes_for(server, term), self.servers(group));
-        if !self.has_fixed_voters(group) {
-            self.explain_won_election(server, term);
-        } else if !self.quorum(group).is_reached_by(votes.len() + 1) {
+        if self.has_fixed_voters(group) && !self.quorum(group).is_reached_by(votes.len() + 1) {
             let count = counted(votes.len(), "vote", "votes");
             let words = format!(
                 "{} acts as the leader of term {term} with {count} besides its own, of {} servers",

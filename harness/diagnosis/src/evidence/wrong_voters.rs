@@ -80,7 +80,9 @@ impl<'a> Scene<'a> {
                 if has_command || other.is_some() {
                     let reason = format!("{name} named these voters for an entry of its log");
                     self.clue(&["J3"], Strength::Sign, &reason);
-                } else if let Some((goal, _)) = self.last_goal(server) {
+                } else if let Some((goal, _)) = self.last_goal(server)
+                    && self.last_restart(server) < Some(goal.at)
+                {
                     self.tell_deed(goal);
                 }
             }
@@ -109,22 +111,33 @@ impl<'a> Scene<'a> {
         if let Some(context) = reset.context {
             self.tell_stimulus(server, context.stimulus);
         }
+        if reset.action == Action::Saves(SaveChange::Snapshot) {
+            let reason =
+                format!("{} installed a snapshot at {}", self.name(server), seconds(reset.at));
+            self.clue(&["J4"], Strength::Sign, &reason);
+        }
         self.tell_deed(reset);
     }
 
     /// `server` should not have won `term`.
     pub(super) fn explain_won_election(&mut self, server: Party, term: u64) {
-        let votes = self.votes_for(server, term);
-        let Some(last) = votes.iter().max_by_key(|it| it.delivered) else { return };
-        self.tell_last_reset(server);
-        let (name, peers) = (self.name(server), numbers(votes.iter().map(|it| it.to)));
-        let words = format!("{name} got votes in term {term} from {peers:?}");
+        let name = self.name(server);
         let history = server.group().and_then(|it| self.notes.voters.get(&it));
         if history.is_some_and(|it| members(it.latest()).is_disjoint(&numbers([server]))) {
-            self.clue(&["J7"], Strength::Sign, &format!("the last delivered voters lack {name}"));
+            self.clue(
+                &["J3", "J7"],
+                Strength::Strong,
+                &format!("the last delivered voters lack {name}"),
+            );
         }
-        self.clue(&["J3"], Strength::Sign, &words);
-        self.tell_timeless(server, words, self.resuming_line(last));
+        self.tell_last_reset(server);
+        let votes = self.votes_for(server, term);
+        if let Some(last) = votes.iter().max_by_key(|it| it.delivered) {
+            let peers = numbers(votes.iter().map(|it| it.to));
+            let words = format!("{name} got votes in term {term} from {peers:?}");
+            self.clue(&["J3"], Strength::Sign, &words);
+            self.tell_timeless(server, words, self.resuming_line(last));
+        }
     }
 
     /// A leader without a quorum has committed the command at `index`.
