@@ -93,6 +93,8 @@ impl Cluster {
         let expected =
             format!("the voters at index {index}, which server {server} has just delivered");
         let seen = "its `voters_at` returned `None`, and no service has made a later snapshot";
-        Err(Violation::new(Breach::VOTERS_UNKNOWN, expected, seen).by(Act::Now(server)))
+        let has_answered = self.with_history(|history| history.has_answers()) == Some(true);
+        let breach = if has_answered { Breach::VOTERS_UNKNOWN } else { Breach::NOT_WRITTEN };
+        Err(Violation::new(breach, expected, seen).by(Act::Now(server)))
     }
 }

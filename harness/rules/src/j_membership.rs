@@ -120,6 +120,11 @@ impl VoterHistory {
         self.wrong_answer.as_ref()
     }
 
+    /// Whether any server has named voters.
+    pub fn has_answers(&self) -> bool {
+        !self.witnesses.is_empty()
+    }
+
     /// A server is about to get `goal`.
     pub fn add_goal(&mut self, goal: &ServerSet) {
         self.goals.insert(goal.clone());
