@@ -212,7 +212,7 @@ impl<'a> Fields<'a> {
     }
 
     /// The highest number that the additional fields can contain. A list or a struct can contain any.
-    pub(crate) fn extra_number_max(&self) -> u64 {
+    pub fn extra_number_max(&self) -> u64 {
         let highest = |value: Value<'_>| match number(value) {
             Some(number) => number,
             None if value.as_bool().is_some() || is_negative(value) => 0,

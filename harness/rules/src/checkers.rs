@@ -235,7 +235,10 @@ impl WatchedCluster {
                     return known.sent(from, number, request);
                 }
             }
-            (Stage::RequestDispatched, Some(_), Some(to)) => known.dispatched(to.server, number),
+            (Stage::RequestDispatched, Some(_), Some(to)) => {
+                known.dispatched(to.server, number);
+                known.learn_from_candidate(to.server, number, message.bytes());
+            }
             (Stage::RequestDispatched, None, Some(to)) if transit.parties().0 == Party::Test => {
                 // A scenario may send a request in the name of a server, or repeat one.
                 let from = sender(message.bytes());
@@ -248,6 +251,7 @@ impl WatchedCluster {
             (Stage::DuplicateDispatched, Some(from), Some(to)) => {
                 if let Some(request) = transit.request() {
                     known.duplicate(to.server, from.server, number, request);
+                    known.learn_from_candidate(to.server, number, message.bytes());
                 }
             }
             (Stage::RequestDispatched | Stage::DuplicateDispatched, None, Some(to)) => {

@@ -1,6 +1,6 @@
 //! Requests: what each shows of its sender, and what its receiver learns from it.
 
-use lab_messages::{AppendArgs, EntryId, Reach, Request, Rpc, SnapshotArgs};
+use lab_messages::{AppendArgs, EntryId, Fields, Reach, Request, Rpc, SnapshotArgs};
 
 use super::calls::{Arrival, Content, OpenCall};
 use super::cluster::Observations;
@@ -219,6 +219,15 @@ impl Observations {
                     call.arrival.saves = Some(known.saved);
                 }
             }
+        }
+    }
+
+    /// A vote request may tell `server` a commit index in an additional field. A Raft whose steps take
+    /// effect when they are applied needs that to elect a leader.
+    pub(crate) fn learn_from_candidate(&mut self, server: usize, number: u64, request: &[u8]) {
+        let content = self.calls.get(&number).map(|call| &call.content);
+        if let Some(Content::Vote { .. } | Content::PreVote) = content {
+            self.learn_commit_index(server, Fields::of(request).extra_number_max());
         }
     }
 

@@ -253,3 +253,25 @@ fn a_leader_that_counts_a_late_reply_is_named() {
     let found = leads_again(true).breaks(Breach::LATE_REPLY_COUNTED);
     assert!(found.seen.contains("a late reply of server 1"), "{found}");
 }
+
+#[test]
+fn a_candidate_may_tell_its_commit_index() {
+    #[derive(Serialize)]
+    struct Extra {
+        commit: u64,
+    }
+    let play = |commit| {
+        let mut h = History::of(3);
+        h.elect(0, 1, (0, 0), &[1]);
+        h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
+        h.save(0);
+        let asked = h.ask(0, 2, (1, 1));
+        h.arrive(asked, 1);
+        let request = labgob::to_bytes(&Extra { commit }).expect("a number");
+        h.known.learn_from_candidate(1, asked.call, &request);
+        h.apply(1, 1, &command(1, 1));
+        h
+    };
+    play(1).is_accepted();
+    play(0).breaks(Breach::APPLIED_UNCOMMITTED);
+}
