@@ -19,9 +19,12 @@ impl RaftState {
             return has_caught_up.then(|| voters.with(newcomer));
         }
 
-        // The leader leaves last, because the goal ends with its leadership.
-        let mut in_order = self.peers().chain([self.me]);
-        let leaving = in_order.find(|server| !goal.servers.contains(server))?;
+        // Silent servers leave first, or the quorum could need them. The leader leaves last, because
+        // the goal ends with its leadership.
+        let mut in_order = Vec::from_iter(self.peers());
+        in_order.sort_by_key(|&peer| self.last_reply[peer]);
+        in_order.push(self.me);
+        let leaving = in_order.into_iter().find(|server| !goal.servers.contains(server))?;
         Some(voters.without(leaving))
     }
 }
