@@ -31,7 +31,7 @@ tests! {
     "5R" wide::<12>: [Raft] {
         part_5r_calls::transfers_and_reads "random faults, transfers and reads" [F1 F2 T1 T2],
     }
-    "5R" wide::<8>: [Raft] {
+    "5R" wide::<24>: [Raft] {
         part_5r_changes::changes "random faults and changes of the voters" [J1 J2 J3 J4 J5 J6 J7],
     }
 }

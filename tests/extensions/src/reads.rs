@@ -65,6 +65,29 @@ impl Readers {
     }
 }
 
+/// Whenever several servers claim to lead, the latest gets a command. The others get a read `commit_time` later,
+/// when a stale answer would show.
+pub(crate) fn read_at_rivals(cluster: &Cluster, commit_time: Duration) -> Repeating {
+    let cluster = cluster.clone();
+    let mut served = None;
+    Repeating::start(usize::MAX, move || {
+        cluster.wait_for_occasion(Occasion::NewLeader, None, Duration::from_millis(500));
+        let mut leaders = Vec::from_iter(cluster.all().filter_map(|it| Tenure::of(&cluster, it)));
+        leaders.sort_by_key(|tenure| tenure.term);
+        let Some(latest) = leaders.pop() else { return };
+        // A replaced leader may claim its office for a long time.
+        if leaders.is_empty() || served.replace(latest) == Some(latest) {
+            return;
+        }
+        cluster.start_many(latest.leader, 1);
+        thread::sleep(commit_time);
+        for Tenure { leader, .. } in leaders {
+            let cluster = cluster.clone();
+            thread::spawn(move || cluster.is_serving(leader).then(|| cluster.confirm_read(leader)));
+        }
+    })
+}
+
 /// Asks the leader until it confirms a read, and returns it with the index. Nothing may disturb the cluster.
 pub(crate) fn read_at_leader(cluster: &Cluster, limit: Duration) -> (usize, u64) {
     let end = now() + limit;

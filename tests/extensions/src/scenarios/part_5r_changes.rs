@@ -5,7 +5,9 @@
 use lab_harness::Quorum;
 use lab_harness::cluster::Flag;
 use lab_harness::random::wide::dimensions::{BATCH, FAULT_TIME, SIZE, UNEVEN_SNAPSHOTS};
-use lab_harness::random::wide::{RaftSubject, Trial, dwell, has_budget, repeat_old_requests};
+use lab_harness::random::wide::{
+    RaftSubject, Trial, dwell, has_budget, repeat_old_requests, round_trip,
+};
 use lab_harness::random::{millis_up_to, pick};
 use lab_harness::rules::voters::{ServerSet, members};
 use lab_harness::rules::{Occasion, servers};
@@ -21,6 +23,7 @@ use crate::membership::stories::{
     add_absent_spare, crash_all, describe_goal, fork_steps, isolate_with_goal, undo_step,
 };
 use crate::membership::sweep::Stopped;
+use crate::reads::read_at_rivals;
 
 const PEERS_MAX: usize = 7;
 
@@ -29,6 +32,7 @@ pub(crate) fn changes(lab: &Lab) {
     let mut seeds = generator(lab);
     let mut world = draw_world(lab, &mut seeds);
     let cluster = &world.cluster().clone();
+    let _reads = read_at_rivals(cluster, SECOND / 10 + 2 * round_trip(lab));
     // The first goal may reach a leader that has no entry yet.
     let mut goal = draw_goal(cluster, &mut seeds);
     let episode_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
@@ -72,20 +76,13 @@ fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
 
 fn play_episode(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     let (cluster, limit) = (&world.cluster().clone(), world.patience());
-    match random.random_range(0..10) {
+    match random.random_range(0..11) {
         0..4 => interrupt_changes(cluster, random),
         4..6 => storm(world, random),
         _ if cluster.begin_step().is_some() => {}
         6 => lose_minority(world, settled, random),
-        7 => {
-            let leader = ServerSet::from([settled.tenure.leader]);
-            let side = Vec::from_iter(
-                &subset(cluster.len(), random.random_range(0..=cluster.len() / 2), random)
-                    | &leader,
-            );
-            isolate_with_goal(cluster, settled, &side, &draw_goal_for(cluster, &side, random));
-        }
-        8 if 4 <= cluster.len() => {
+        7 | 8 => isolate_leader(cluster, settled, random),
+        9 if 4 <= cluster.len() => {
             let settled = &settle_goal(cluster, &subset(cluster.len(), 4, random), limit);
             if random.random_bool(0.5) {
                 undo_step(cluster, settled, limit);
@@ -105,9 +102,19 @@ fn play_episode(world: &mut RaftSubject, settled: &Settled, random: &mut Random)
     }
 }
 
+/// The leader keeps some spares and fewer than half of its followers, and gets a goal.
+fn isolate_leader(cluster: &Cluster, settled: &Settled, random: &mut Random) {
+    let followers = settled.followers();
+    let count = random.random_range(0..followers.len().div_ceil(2).max(1));
+    let mut side = vec![settled.tenure.leader];
+    side.extend(followers.sample(random, count));
+    side.extend(settled.spares(cluster).into_iter().filter(|_| random.random_bool(0.7)));
+    isolate_with_goal(cluster, settled, &side, &draw_goal_for(cluster, &side, random));
+}
+
 /// One change after the other is stopped by a fault. Then both sides of a partition may get their own goals.
 fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
-    for _ in 0..seeds.random_range(1..=4) {
+    for _ in 0..pick(seeds, &[1, 1, 2, 4]) {
         let random = &mut Random::seed_from_u64(seeds.random());
         if cluster.begin_step().is_some() {
             continue;
@@ -119,6 +126,16 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
         let (goal, most) = (draw_goal(cluster, random), pick(random, &[1, 4, 12]) * cluster.len());
         let stopped = Stopped::after(cluster, &goal, random.random_range(0..most), |_| true);
         let leader = Vec::from_iter(cluster.leader_now(&cluster.everyone()));
+        if let Some(&leader) = leader.first()
+            && random.random_bool(0.25)
+        {
+            let target = random.random_range(cluster.all());
+            cluster.describe_phase(&format!(
+                "server {leader} is asked to hand over to server {target}"
+            ));
+            cluster.transfer_leadership(leader, target);
+            thread::sleep(millis_up_to(random, 100));
+        }
         let any = Vec::from_iter(any_subset(cluster.len(), random));
         let restarted = pick(random, &[&[][..], &[], &leader, &any, &cluster.everyone()]).to_vec();
         if !restarted.is_empty() {
