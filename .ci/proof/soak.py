@@ -14,6 +14,8 @@ FOLDER = ROOT / "target/soak"
 def names_for(words: list[str]) -> list[str]:
     """The solutions that have all parts in these arguments."""
     parts = {word.partition("::")[0] for word in words}
+    if "5C" in parts or {"5R", "5R::changes"} & set(words):
+        return ["extended", "joint", "5C"]
     if parts & {"5B", "5R"}:
         return ["extended", "5B"]
     return ["extended", "5A", "5B"] if "5A" in parts else ["reference", *OTHERS]

@@ -80,7 +80,9 @@ def solution(name: str) -> Sources:
         return after_deadlines("1B", "4B")
     if name == "extended":
         return read_crates(ROOT) | read_crates(ROOT / "selftest/extended")
-    if name in ["5A", "5B"]:
+    if name == "joint":
+        return solution("extended") | read_crate("raft", ROOT / "selftest/extended/joint")
+    if name in ["5A", "5B", "5C"]:
         return {file: text for file, text in after_deadlines(name).items() if crate_of(file) == "raft"}
     folder = ROOT / "selftest/independent" / name
     return read_crate("raft", folder) | read_crates(folder)

@@ -1,0 +1,102 @@
+//! Changing the voters, one server at a time (part 5C). Thesis chapter 4. Rules J1, J2, J5, J7.
+
+use std::collections::BTreeSet;
+
+use labapi::extensions::Declined;
+
+use crate::log::Entry;
+use crate::server::Server;
+use crate::state::RaftState;
+
+/// The voters that a leader works toward.
+pub(crate) struct Goal {
+    voters: BTreeSet<usize>,
+    /// A newcomer must acknowledge this index before it counts (J5).
+    catch_up_index: u64,
+}
+
+impl RaftState {
+    pub(crate) fn is_voter(&self, server: usize) -> bool {
+        self.log.voters().contains(&server)
+    }
+
+    pub(crate) fn other_voters(&self) -> Vec<usize> {
+        self.log.voters().iter().copied().filter(|&peer| peer != self.me).collect()
+    }
+
+    /// On a leader: the peers that get its log. Newcomers need it before they count (J5).
+    pub(crate) fn recipients(&self) -> BTreeSet<usize> {
+        let mut peers = self.log.voters().clone();
+        if let Some(goal) = &self.goal {
+            peers.extend(&goal.voters);
+        }
+        peers.remove(&self.me);
+        peers
+    }
+
+    /// Whether this server may stand and lead. A removed server may until its removal is committed,
+    /// because it may be the only one with that step (J7).
+    pub(crate) fn may_lead(&self) -> bool {
+        let previous = self.uncommitted_step().and_then(|index| self.log.voters_at(index - 1));
+        self.is_voter(self.me) || previous.is_some_and(|voters| voters.contains(&self.me))
+    }
+
+    /// Replaces the goal. The ticker takes the steps.
+    pub(crate) fn set_goal(&mut self, voters: BTreeSet<usize>) -> Result<(), Declined> {
+        if !self.leads() {
+            return Err(Declined::NotLeader);
+        }
+        if voters.is_empty() || voters.iter().any(|&server| server >= self.cluster_size) {
+            return Err(Declined::Busy); // `Declined` has no reason for an impossible goal.
+        }
+        // A repeated call keeps the index. Otherwise a newcomer could chase it forever.
+        if self.goal.as_ref().is_none_or(|goal| goal.voters != voters) {
+            self.goal = Some(Goal { voters, catch_up_index: self.log.last_index() });
+        }
+        Ok(())
+    }
+
+    /// The index of the last step, unless this server knows that it is committed.
+    fn uncommitted_step(&self) -> Option<u64> {
+        self.log.last_step_index().filter(|&index| index > self.commit_index)
+    }
+
+    /// The voters after the next step. `None` if no step is left, or if no newcomer is ready.
+    fn next_voters(&self) -> Option<BTreeSet<usize>> {
+        let goal = self.goal.as_ref()?;
+        let mut voters = self.log.voters().clone();
+        if goal.voters.is_subset(&voters) {
+            // The leader leaves last (J1). Silent servers leave first, so the rest keep a majority.
+            let leaver = voters
+                .difference(&goal.voters)
+                .copied()
+                .min_by_key(|&server| (server == self.me, self.progress[server].replied_at))?;
+            voters.remove(&leaver);
+        } else {
+            let newcomer = goal.voters.difference(&voters).copied().find(|&server| {
+                let progress = &self.progress[server];
+                // The server may have died since it acknowledged the index.
+                progress.match_index >= goal.catch_up_index && progress.has_replied_lately()
+            })?;
+            voters.insert(newcomer);
+        }
+        Some(voters)
+    }
+}
+
+impl Server {
+    /// On a leader: takes the next step toward its goal, if that is safe (J1, J2).
+    pub(crate) fn advance_change(&self, state: &mut RaftState) {
+        if !state.has_committed_in_term() || state.uncommitted_step().is_some() {
+            return;
+        }
+        if state.transfer.is_some() {
+            return; // The target needs the whole log, so the log must not grow (T1).
+        }
+        if let Some(voters) = state.next_voters() {
+            let step =
+                Entry { term: state.current_term, command: Vec::new(), voters: Some(voters) };
+            self.append_entry(state, step);
+        }
+    }
+}
