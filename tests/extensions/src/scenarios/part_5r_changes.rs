@@ -135,6 +135,11 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
             ));
             cluster.transfer_leadership(leader, target);
             thread::sleep(millis_up_to(random, 100));
+            if random.random_bool(0.5) {
+                // The lost transfer is the only fault, so the same leader may have to go on.
+                stopped.resume();
+                continue;
+            }
         }
         let any = Vec::from_iter(any_subset(cluster.len(), random));
         let restarted = pick(random, &[&[][..], &[], &leader, &any, &cluster.everyone()]).to_vec();
