@@ -12,7 +12,7 @@ use lab_tests::{RULES, TESTS};
 /// S4.
 const WITHOUT_LETTERS: [&str; 2] = ["L1", "S4"];
 /// The number of ways to break the rules.
-const MISTAKE_COUNT: usize = 322;
+const MISTAKE_COUNT: usize = 353;
 
 fn root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))

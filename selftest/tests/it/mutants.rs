@@ -141,9 +141,29 @@ fn mistakes_of_lab_5_are_caught_and_their_trails_show_them() {
         ("F1a", "began to lead term"),
         ("F2a", "a success from 0 peers"),
     ];
+    assert_trails("5A,5B,5R::links", &bugs);
+}
+
+#[test]
+fn mistakes_of_membership_are_caught_and_their_trails_show_them() {
+    let bugs = [
+        ("J1a", "has acted as a quorum"),
+        ("J2a", "share no server"),
+        ("J3d", "have been joint since"),
+        ("J3e", "without a quorum elect a leader"),
+        ("J4b", "changed when its service made a snapshot"),
+        ("J5a", "asks server 3 in vain"),
+        ("J6a", "and they lack server"),
+        ("J7a", "has shown a newer log"),
+    ];
+    assert_trails("5C", &bugs);
+}
+
+/// A grading with `tests` catches each mutant, tells its fact, and points to its rule.
+fn assert_trails(tests: &str, bugs: &[(&str, &str)]) {
     let _turn = TURN.lock();
-    let flags = ["mutants", "--tests", "5A,5B,5R::links", "--gradings", "1", "--seeds", "10"];
-    grade(&[&flags[..], &bugs.map(|(name, _)| name)].concat());
+    let flags = ["mutants", "--tests", tests, "--gradings", "1", "--seeds", "10"];
+    grade(&[&flags[..], &Vec::from_iter(bugs.iter().map(|(name, _)| *name))].concat());
     for (name, fact) in bugs {
         let log = root().join(format!("target/results/mutants/{name}/runs.jsonl"));
         let log = fs::read_to_string(log).expect("a log");
@@ -152,6 +172,13 @@ fn mistakes_of_lab_5_are_caught_and_their_trails_show_them() {
             "{name}: {log}"
         );
     }
+}
+
+#[test]
+fn joint_consensus_passes_part_5c() {
+    let _turn = TURN.lock();
+    let out = grade(&["mutants", "--variants", "joint-consensus", "--tests", "5C,5R::changes"]);
+    assert!(out.contains("no test failed: 1 of 1"), "{out}");
 }
 
 #[test]
