@@ -22,6 +22,7 @@ mod laptop;
 mod linearizability;
 mod log_limits;
 #[cfg(unix)]
+mod membership;
 mod mutants;
 mod no_groups;
 mod picture;

@@ -1,0 +1,122 @@
+//! Part 5C gives nothing for work that is not done, and its failures show the voters. `mutants.rs` has its mistakes.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lab_extensions::TESTS;
+use lab_harness::{Battery, run_with_picture};
+use lab_tests::{Breach, Submission, Test, TestRun, run_test};
+use labapi::extensions::{Declined, Voters};
+use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
+use labrpc::{ClientEnd, Service};
+use labrt::channel::Sender;
+use labrt_host::RunConfig;
+
+fn tests() -> impl Iterator<Item = &'static Test> {
+    TESTS.iter().filter(|test| test.part == "5C" || test.name == "5R::changes")
+}
+
+fn run<R: Raft>(test: &Test) -> TestRun {
+    run_test(test, Submission::of::<R>(), &RunConfig::virtual_time(1))
+}
+
+#[track_caller]
+fn assert_each_test_finds<R: Raft>(breach: Breach) {
+    for run in tests().map(run::<R>) {
+        assert_eq!(run.violation.map(|it| it.breach), Some(breach), "{}", run.text);
+    }
+}
+
+/// The extended reference with one of these gaps.
+struct Unfinished<const GAP: u8>(extended_raft::Raft);
+
+const NO_CHANGE_VOTERS: u8 = 0;
+const IGNORES_GOALS: u8 = 1;
+const NO_VOTERS_AT: u8 = 2;
+const IMPOSSIBLE_VOTERS: u8 = 3;
+
+impl<const GAP: u8> Raft for Unfinished<GAP> {
+    fn make(_: Vec<ClientEnd>, _: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
+        panic!("part 5C gives each server its founders")
+    }
+
+    fn make_with_voters(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        founders: BTreeSet<usize>,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Option<Self> {
+        Raft::make_with_voters(peers, me, founders, persister, apply).map(Self)
+    }
+
+    fn services(&self) -> Vec<Service> {
+        self.0.services()
+    }
+
+    fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader> {
+        self.0.start(command)
+    }
+
+    fn state(&self) -> State {
+        self.0.state()
+    }
+
+    fn snapshot(&self, index: u64, data: Vec<u8>) {
+        self.0.snapshot(index, data);
+    }
+
+    fn kill(&self) {
+        self.0.kill();
+    }
+
+    fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
+        match GAP {
+            NO_CHANGE_VOTERS => Err(Declined::Unsupported),
+            IGNORES_GOALS => Ok(()),
+            _ => self.0.change_voters(goal),
+        }
+    }
+
+    fn voters_at(&self, index: u64) -> Option<Voters> {
+        match GAP {
+            NO_VOTERS_AT => None,
+            IMPOSSIBLE_VOTERS => Some(BTreeSet::from_iter((0..100).chain([usize::MAX])).into()),
+            _ => self.0.voters_at(index),
+        }
+    }
+}
+
+#[test]
+fn each_missing_method_is_not_written_yet() {
+    assert_each_test_finds::<raft::Raft>(Breach::NOT_WRITTEN);
+    assert_each_test_finds::<Unfinished<NO_CHANGE_VOTERS>>(Breach::NOT_WRITTEN);
+    assert_each_test_finds::<Unfinished<NO_VOTERS_AT>>(Breach::NOT_WRITTEN);
+}
+
+#[test]
+fn a_leader_that_only_says_yes_passes_no_test() {
+    assert_each_test_finds::<Unfinished<IGNORES_GOALS>>(Breach::GOAL_NOT_SETTLED);
+}
+
+#[test]
+fn servers_that_do_not_exist_get_a_failure_and_a_picture() {
+    let (test, config) = (tests().next().expect("a test"), RunConfig::virtual_time(1));
+    let submission = Submission::of::<Unfinished<IMPOSSIBLE_VOTERS>>();
+    let (run, picture) = run_with_picture(Battery::of(TESTS), test, submission, &config);
+    assert_eq!(run.violation.map(|it| it.breach), Some(Breach::VOTERS_UNKNOWN), "{}", run.text);
+    assert!(picture.failure.contains("\nvoters  {0, 1, 2} at the start"), "{}", picture.failure);
+}
+
+#[test]
+fn the_picture_shows_who_votes_at_each_moment() {
+    let test = tests().find(|test| test.name == "5C::grow_and_shrink").expect("a test");
+    let (test, config) = (Test { is_control: true, ..*test }, RunConfig::virtual_time(1));
+    let submission = Submission::of::<extended_raft::Raft>();
+    let (_, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
+    let of = |lane| picture.events.iter().filter(move |it| it.lane == lane).map(|it| &it.now);
+    let spare_times = |lane| Vec::from_iter(of(lane).filter_map(|now| now.is_spare));
+    assert_eq!(spare_times(0), [false, true], "a founder leaves");
+    assert_eq!(spare_times(3), [true, false, true, false], "a spare joins twice");
+    assert_eq!(of(4).filter_map(|now| now.voters.as_deref()).next_back(), Some("{2, 3, 4}"));
+}
