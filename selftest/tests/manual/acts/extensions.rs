@@ -49,9 +49,17 @@ fn a_course_gives_out_lab_5_and_grades_it() {
         .exits_with(1)
         .says("hint Q1");
 
+    // This course ends with 5B at first.
+    course.run("cp tests/grading.toml ../points.toml").succeeds();
+    course.run(&*act.quote(PAGE, "sed '/^changes/d")).succeeds_cleanly();
     course.run(&*give_out.with("5A", "5B 5R")).succeeds_cleanly();
     course::solve(&lab, "5B");
-    lab.run(format!("./grade.sh 5A 5B 5R {VIRTUAL}")).succeeds_cleanly().gives(45);
+    lab.run(format!("./grade.sh 5A 5B 5R --runs 2 {VIRTUAL}")).succeeds_cleanly().gives(45);
+
+    course.run("cp ../points.toml tests/grading.toml").succeeds();
+    course.run(&*give_out.with("5A", "5C")).succeeds().says("adds    part 5C, with 30 points");
+    course::solve(&lab, "5C");
+    lab.run(format!("./grade.sh 5C 5R --runs 1 {VIRTUAL}")).succeeds_cleanly().gives(45);
 
     let check = course.run("./grade.sh handout ../checked 5A --check");
     check.succeeds().says("`5B` passes 5A without a warning");
