@@ -18,8 +18,8 @@ pub(crate) const RULES: &[Rule] = &[
         "add or remove one server, or use a joint state; take the next step when the last one is \
          committed, and forget the goal when you stop leading"),
     r("J2", "before a single-server step, a leader commits an entry of its term",
-        "until then, an earlier leader with another step can still be elected; so wait for your \
-         blank entry"),
+        "take no step until your blank entry is committed; before that, an earlier leader with \
+         another step can still be elected"),
     r("J3", "the voters follow the log, through cuts, restarts and changes of leader",
         "count the voters of the last step in your log, and nobody else; look again after each \
          append, deletion and restart"),
@@ -27,7 +27,7 @@ pub(crate) const RULES: &[Rule] = &[
         "save and send the voters at the snapshot's last entry, not the newest ones or the founders"),
     r("J5", "a newcomer catches up before it counts",
         "send it the log first, add it when it has acknowledged that, and count it only from then on"),
-    r("J6", "a server answers requests, whoever it thinks the voters are",
+    r("J6", "a server answers requests, even if its voters lack it or the sender",
         "your log may lack the step that added you or the sender, so no handler looks at the voters"),
     r("J7", "a removed server never counts itself; it leads and stands until its removal is committed",
         "it may have the only log that can win, so let it stand without its own vote; step down once \

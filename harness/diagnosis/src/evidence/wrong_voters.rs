@@ -200,7 +200,7 @@ impl<'a> Scene<'a> {
                 {
                     continue;
                 }
-                _ => ("J2", format!("it has sent no entry of its term {term} up to there")),
+                _ => ("J2", format!("that commit index covers no sent entry of its term {term}")),
             };
             let (at, name) = (seconds(call.sent), self.name(call.from));
             let words = format!(
