@@ -220,7 +220,8 @@ impl<'a> Scene<'a> {
         // Only the server that delivered it first tells which of several entries for this index is the step.
         let author = self.servers(group)[step.server];
         let term = self.term_before(author, step.at);
-        self.record.entries.get(&(group, step.index, term))?;
+        // A Raft that hides blank entries has other indexes in its messages.
+        self.record.entries.get(&(group, step.index, term)).filter(|it| it.command.is_empty())?;
         let has_it = |call: &&Call| matches!(call.rpc, Rpc::Append { term: sent, prev, last, .. } if sent == term && prev < step.index && step.index <= last);
         Some((self.calls().filter(|it| it.from == author).find(has_it)?, term))
     }
