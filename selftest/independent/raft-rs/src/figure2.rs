@@ -1,8 +1,9 @@
 //! Translates messages between `raft-rs` and Figure 2.
 
 use labrt::sync::Arc;
-use tikv_raft::eraftpb::{ConfState, Entry, Message, MessageType, Snapshot};
+use tikv_raft::eraftpb::{Entry, EntryType, Message, MessageType, Snapshot};
 
+use crate::codec::{decode, encode};
 use crate::raft::Server;
 use crate::rpc::{
     AnswerReadArgs, AppendEntriesArgs, AppendEntriesReply, AskReadArgs, InstallSnapshotArgs,
@@ -14,6 +15,23 @@ fn message(kind: MessageType, from: usize, to: usize, term: u64) -> Message {
         Message { from: from as u64 + 1, to: to as u64 + 1, term, ..Message::default() };
     message.set_msg_type(kind);
     message
+}
+
+fn wire_entry_of(entry: Entry) -> WireEntry {
+    let (term, data) = (entry.term, entry.data.to_vec());
+    if entry.entry_type == EntryType::EntryConfChangeV2 {
+        WireEntry { term, command: Vec::new(), change: Some(data) }
+    } else {
+        WireEntry { term, command: data, change: None }
+    }
+}
+
+fn entry_of((index, entry): (u64, WireEntry)) -> Entry {
+    let (entry_type, data) = match entry.change {
+        Some(change) => (EntryType::EntryConfChangeV2, change),
+        None => (EntryType::EntryNormal, entry.command),
+    };
+    Entry { entry_type, index, term: entry.term, data: data.into(), ..Entry::default() }
 }
 
 impl Server {
@@ -47,9 +65,7 @@ impl Server {
                 answer
             }
             MessageType::MsgAppend | MessageType::MsgHeartbeat => {
-                let entries = request.take_entries().into_iter();
-                let entries =
-                    entries.map(|e| WireEntry { term: e.term, command: e.data.to_vec() }).collect();
+                let entries = request.take_entries().into_iter().map(wire_entry_of).collect();
                 let args = AppendEntriesArgs {
                     term,
                     leader_id: me,
@@ -85,6 +101,7 @@ impl Server {
                     last_included_index: meta.index,
                     last_included_term: meta.term,
                     data: request.get_snapshot().data.to_vec(),
+                    conf: encode(meta.get_conf_state()),
                 };
                 let Ok(reply) = client.install_snapshot(&args) else { return false };
                 if !reply.answered && reply.term <= term {
@@ -169,12 +186,7 @@ impl RaftRpc for Server {
         request.index = args.prev_log_index;
         request.log_term = args.prev_log_term;
         request.commit = args.leader_commit;
-        let entries = (args.prev_log_index + 1..).zip(args.entries).map(|(index, entry)| Entry {
-            index,
-            term: entry.term,
-            data: entry.command.into(),
-            ..Entry::default()
-        });
+        let entries = (args.prev_log_index + 1..).zip(args.entries).map(entry_of);
         request.set_entries(entries.collect::<Vec<_>>().into());
         let (term, answer) = self.answer(request);
         let Some(answer) = answer else {
@@ -198,8 +210,7 @@ impl RaftRpc for Server {
         let meta = snapshot.mut_metadata();
         meta.index = args.last_included_index;
         meta.term = args.last_included_term;
-        let voters = (1..=self.raft_peers.len() as u64).collect();
-        meta.set_conf_state(ConfState { voters, ..ConfState::default() });
+        meta.set_conf_state(decode(&args.conf));
         snapshot.data = args.data.into();
         request.set_snapshot(snapshot);
         let (term, answer) = self.answer(request);

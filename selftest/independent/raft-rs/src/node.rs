@@ -1,12 +1,18 @@
 //! The state under the lock: the `RawNode`, and the work for each `Ready`.
 
-use labapi::extensions::Declined;
+use std::collections::BTreeSet;
+
+use labapi::extensions::{Declined, Voters};
 use labapi::{ApplyMsg, Persister, State};
 use labrt::channel::{Receiver, Sender};
 use labrt::sync::Arc;
-use tikv_raft::eraftpb::{Entry, Message, MessageType, Snapshot};
+use tikv_raft::eraftpb::{
+    ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType, Snapshot,
+};
 use tikv_raft::{Config, INVALID_ID, ProgressState, RawNode, SnapshotStatus, StateRole};
 
+use crate::changes::{ids_of, next_step, voters_of};
+use crate::codec::decode;
 use crate::reads::{Context, Reads};
 use crate::storage::Store;
 
@@ -42,10 +48,11 @@ impl Node {
     pub(crate) fn new(
         me: usize,
         servers: usize,
+        founders: &BTreeSet<usize>,
         persister: Arc<Persister>,
         deliveries: Sender<ApplyMsg>,
     ) -> Self {
-        let store = Store::restore(persister, servers as u64);
+        let store = Store::restore(persister, ConfState::from((ids_of(founders), [])));
         let config = Config {
             id: me as u64 + 1,
             election_tick: ELECTION_TICKS,
@@ -117,6 +124,19 @@ impl Node {
         let (context, index) = self.reads.add();
         self.raw.read_index(context.clone());
         Ok((context, index))
+    }
+
+    /// Proposes the next step toward `goal`, if one is due. `settle` saves and sends it.
+    pub(crate) fn change_voters(&mut self, goal: &BTreeSet<usize>) -> Result<(), Declined> {
+        if !self.state().is_leader {
+            return Err(Declined::NotLeader);
+        }
+        let Some(step) = next_step(&self.raw.raft, &ids_of(goal)) else { return Ok(()) };
+        self.raw.propose_conf_change(Vec::new(), step).map_err(|_| Declined::Busy)
+    }
+
+    pub(crate) fn voters_at(&self, index: u64) -> Option<Voters> {
+        self.raw.store().conf_at(index).map(voters_of)
     }
 
     pub(crate) fn snapshot(&mut self, index: u64, data: Vec<u8>) {
@@ -253,10 +273,31 @@ impl Node {
         self.send(ApplyMsg::Snapshot { index: base.index, term: base.term, data });
     }
 
-    /// A leader's blank entry has no data, so the service gets it as an empty command.
+    /// The service gets a leader's blank entry, and each change, as an empty command.
     fn deliver(&mut self, entries: Vec<Entry>) {
         for entry in entries {
-            self.send(ApplyMsg::Command { index: entry.index, command: entry.data.to_vec() });
+            let command = if entry.entry_type == EntryType::EntryConfChangeV2 {
+                self.apply_change(entry.index, &decode(&entry.data));
+                Vec::new()
+            } else {
+                entry.data.to_vec()
+            };
+            self.send(ApplyMsg::Command { index: entry.index, command });
+        }
+    }
+
+    /// In this library, a change takes effect only when it is applied.
+    fn apply_change(&mut self, index: u64, change: &ConfChangeV2) {
+        let conf = self.raw.apply_conf_change(change).expect("J1: each step fits the one before");
+        self.raw.mut_store().record_conf(index, conf);
+        // J7: the library lets a removed leader go on, and its heartbeats prevent an election.
+        let raft = &mut self.raw.raft;
+        if raft.state == StateRole::Leader
+            && !raft.promotable()
+            && !cfg!(feature = "removed-leader")
+        {
+            raft.become_follower(raft.term, INVALID_ID);
+            self.set_timeout();
         }
     }
 

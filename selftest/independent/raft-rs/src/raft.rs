@@ -1,17 +1,18 @@
 //! The handle, and the threads of a server.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
-use labapi::extensions::Declined;
+use labapi::extensions::{Declined, Voters};
 use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::{Receiver, SendTimeoutError, Sender, unbounded};
 use labrt::sync::{Arc, Condvar, Mutex};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
-use protobuf::Message as _;
 use tikv_raft::eraftpb::{Message, MessageType};
 
+use crate::codec::{decode, encode};
 use crate::node::{FIGURE2, Node};
 use crate::rpc::{RaftClient, RaftRpc};
 
@@ -46,15 +47,16 @@ pub(crate) struct Server {
     pub(crate) driver: Condvar,
 }
 
-impl labapi::Raft for Raft {
-    fn make(
+impl Raft {
+    fn new(
         peers: Vec<ClientEnd>,
         me: usize,
+        founders: &BTreeSet<usize>,
         persister: Arc<Persister>,
         apply: Sender<ApplyMsg>,
     ) -> Self {
         let (deliveries, delivered) = unbounded();
-        let node = Node::new(me, peers.len(), persister, deliveries);
+        let node = Node::new(me, peers.len(), founders, persister, deliveries);
         let server = Arc::new(Server {
             me,
             raft_peers: peers.iter().cloned().map(RaftClient::new).collect(),
@@ -66,6 +68,28 @@ impl labapi::Raft for Raft {
         spawn("driver", move || driver.drive());
         spawn("applier", move || applier.apply(&delivered, &apply));
         Self { server }
+    }
+}
+
+impl labapi::Raft for Raft {
+    fn make(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Self {
+        let founders = (0..peers.len()).collect();
+        Self::new(peers, me, &founders, persister, apply)
+    }
+
+    fn make_with_voters(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        founders: BTreeSet<usize>,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Option<Self> {
+        Some(Self::new(peers, me, &founders, persister, apply))
     }
 
     fn services(&self) -> Vec<Service> {
@@ -108,6 +132,16 @@ impl labapi::Raft for Raft {
             self.server.node.lock().reads.forget(&context);
             Declined::Busy
         })
+    }
+
+    fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
+        self.server.node.lock().change_voters(&goal)?;
+        self.server.driver.notify_one();
+        Ok(())
+    }
+
+    fn voters_at(&self, index: u64) -> Option<Voters> {
+        self.server.node.lock().voters_at(index)
     }
 }
 
@@ -206,7 +240,7 @@ impl StepRpc for Server {
             return Vec::new();
         }
         for message in &messages {
-            let message = decode(message);
+            let message: Message = decode(message);
             // A read names the server where it began, which need not be the caller.
             if message.get_msg_type() != MessageType::MsgReadIndex {
                 from = message.from;
@@ -220,14 +254,6 @@ impl StepRpc for Server {
         self.driver.notify_one();
         answers.iter().map(encode).collect()
     }
-}
-
-fn encode(message: &Message) -> Vec<u8> {
-    message.write_to_bytes().expect("a message can be encoded")
-}
-
-fn decode(bytes: &Vec<u8>) -> Message {
-    Message::parse_from_bytes(bytes).expect("a message can be decoded")
 }
 
 /// Starts a thread with a name, which reports then show.

@@ -61,6 +61,8 @@ pub struct WireEntry {
     pub term: u64,
     /// Figure 2.
     pub command: Vec<u8>,
+    /// For `raft-rs`: a change of the voters or learners. The command is then empty.
+    pub change: Option<Vec<u8>>,
 }
 
 /// AppendEntries.
@@ -110,6 +112,8 @@ pub struct InstallSnapshotArgs {
     pub last_included_term: u64,
     /// Figure 13.
     pub data: Vec<u8>,
+    /// For `raft-rs`: the voters and learners at the last included entry.
+    pub conf: Vec<u8>,
 }
 
 /// The reply to InstallSnapshot.
