@@ -12,9 +12,12 @@ use labrt::time::Duration;
 
 use crate::executor;
 use crate::log::Log;
-use crate::types::{LogId, ServiceSnapshot};
+use crate::types::{LogId, Membership, ServiceSnapshot, StoredMembership};
 
 const LATENCY_MICROS_MAX: u64 = 100_000;
+
+/// The part of a snapshot that is saved in front of the log, apart from the service's bytes.
+type SnapshotHead = (LogId, StoredMembership);
 
 /// Only tasks write to the disk. They share one thread, so their saves cannot overtake each other.
 pub(crate) struct Disk {
@@ -29,9 +32,10 @@ struct Files {
 }
 
 impl Disk {
-    /// Returns the disk, and the log that is on it.
-    pub(crate) fn open(persister: Arc<Persister>) -> (Self, Log) {
-        let (log, snapshot) = read(&persister).expect("a server can read what it has saved");
+    /// Returns the disk, and the log that is on it. `founders` count only if the disk is empty.
+    pub(crate) fn open(persister: Arc<Persister>, founders: Membership) -> (Self, Log) {
+        let (log, snapshot) =
+            read(&persister, founders).expect("a server can read what it has saved");
         let files = Mutex::new(Files { log: log.to_bytes(), snapshot });
         (Self { persister, files }, log)
     }
@@ -62,10 +66,13 @@ impl Disk {
     }
 
     fn save(&self) {
-        let mut last_included = Encoder::new();
-        last_included.encode(&self.last_included()).expect("an ID can be encoded");
-        let state = [last_included.as_bytes(), self.files().log.as_slice()].concat();
-        let data = self.snapshot().map(|snapshot| snapshot.data).unwrap_or_default();
+        let (head, data): (Option<SnapshotHead>, _) = match self.snapshot() {
+            Some(snapshot) => (Some((snapshot.last_included, snapshot.membership)), snapshot.data),
+            None => (None, Vec::new()),
+        };
+        let mut encoder = Encoder::new();
+        encoder.encode(&head).expect("an ID and a membership can be encoded");
+        let state = [encoder.as_bytes(), self.files().log.as_slice()].concat();
         // This can switch threads, so the lock of std must be free.
         self.persister.save(&state, &data);
     }
@@ -75,15 +82,21 @@ impl Disk {
     }
 }
 
-fn read(persister: &Persister) -> Result<(Log, Option<ServiceSnapshot>), DecodeError> {
+fn read(
+    persister: &Persister,
+    founders: Membership,
+) -> Result<(Log, Option<ServiceSnapshot>), DecodeError> {
     let state = persister.raft_state();
     if state.is_empty() {
-        return Ok((Log::initial(), None));
+        return Ok((Log::initial(founders), None));
     }
     let mut decoder = Decoder::new(&state);
-    let last_included: Option<LogId> = decoder.decode()?;
-    let snapshot = last_included
-        .map(|last_included| ServiceSnapshot { last_included, data: persister.snapshot() });
+    let head: Option<SnapshotHead> = decoder.decode()?;
+    let snapshot = head.map(|(last_included, membership)| ServiceSnapshot {
+        last_included,
+        membership,
+        data: persister.snapshot(),
+    });
     Ok((Log::decode(&mut decoder)?, snapshot))
 }
 

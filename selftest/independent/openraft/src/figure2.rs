@@ -13,7 +13,9 @@ use crate::rpc::{
     Position, RaftClient, RaftRpc, RequestVoteArgs, RequestVoteReply, WireEntry,
 };
 use crate::server::Server;
-use crate::types::{Entry, LogId, Types, Vote, command_of};
+use crate::types::{
+    Entry, LogId, ServiceSnapshot, StoredMembership, Types, Vote, entry_of, record_of,
+};
 
 pub(crate) fn send_request_vote(
     end: ClientEnd,
@@ -59,13 +61,15 @@ pub(crate) fn send_install_snapshot(
     end: ClientEnd,
     request: InstallRequest,
 ) -> Outcome<SnapshotResponse<Types>> {
-    let (vote, last_included, data) = request;
+    let (vote, ServiceSnapshot { last_included, membership, data }) = request;
     let args = InstallSnapshotArgs {
         term: vote.leader_id.term,
         leader_id: vote.leader_id.voted_for,
         last_included_index: last_included.index,
         last_included_term: last_included.leader_id.term,
         data,
+        membership: membership.membership().clone(),
+        membership_entry: membership.log_id().map(position_of),
     };
     let reply = RaftClient::new(end).install_snapshot(&args)?;
     Ok(reply.choice.map(|choice| SnapshotResponse::new(vote_of(reply.term, choice))))
@@ -82,9 +86,9 @@ impl RaftRpc for Server {
 
     fn append_entries(&self, args: AppendEntriesArgs) -> AppendEntriesReply {
         let previous = LogId::new_term_index(args.prev_log_term, args.prev_log_index);
-        let entries = (previous.index + 1..).zip(args.entries).map(|(index, entry)| {
-            self.members.entry(LogId::new_term_index(entry.term, index), entry.command)
-        });
+        let entries = (previous.index + 1..)
+            .zip(args.entries)
+            .map(|(index, entry)| entry_of(index, (entry.term, entry.command, entry.membership)));
         let entries: Vec<Entry> = entries.collect();
         let request = AppendEntriesRequest::<Types> {
             vote: Vote::new_committed(args.term, args.leader_id),
@@ -108,8 +112,12 @@ impl RaftRpc for Server {
 
     fn install_snapshot(&self, args: InstallSnapshotArgs) -> InstallSnapshotReply {
         let vote = Vote::new_committed(args.term, args.leader_id);
-        let last = LogId::new_term_index(args.last_included_term, args.last_included_index);
-        let Some(response) = self.install((vote, last, args.data)) else {
+        let snapshot = ServiceSnapshot {
+            last_included: id_of((args.last_included_term, args.last_included_index)),
+            membership: StoredMembership::new(args.membership_entry.map(id_of), args.membership),
+            data: args.data,
+        };
+        let Some(response) = self.install((vote, snapshot)) else {
             return InstallSnapshotReply { term: 0, choice: None };
         };
         InstallSnapshotReply {
@@ -172,16 +180,21 @@ fn vote_reply_of(response: Option<VoteResponse<Types>>) -> RequestVoteReply {
 
 fn vote_response_of(reply: RequestVoteReply) -> Option<VoteResponse<Types>> {
     let (choice, last) = reply.voter?;
-    let last_log_id = last.map(|(term, index)| LogId::new_term_index(term, index));
+    let last_log_id = last.map(id_of);
     Some(VoteResponse::new(vote_of(reply.term, choice), last_log_id, reply.vote_granted))
 }
 
 fn wire_entry_of(entry: Entry) -> WireEntry {
-    WireEntry { term: entry.log_id.leader_id.term, command: command_of(entry) }
+    let (term, command, membership) = record_of(entry);
+    WireEntry { term, command, membership }
 }
 
 fn position_of(id: LogId) -> Position {
     (id.leader_id.term, id.index)
+}
+
+fn id_of((term, index): Position) -> LogId {
+    LogId::new_term_index(term, index)
 }
 
 fn choice_of(vote: Vote) -> Choice {

@@ -6,7 +6,8 @@
 //! | `server.rs` | starts openraft, and calls it from lab threads |
 //! | `executor/` | tasks and timers on `labrt`, for any async library |
 //! | `runtime.rs` | openraft's `AsyncRuntime` on that executor |
-//! | `types.rs`, `members.rs` | the types that openraft asks for, and the fixed membership |
+//! | `types.rs` | the types that openraft asks for |
+//! | `changes.rs`, `members.rs` | the steps toward a goal, and the membership at each index |
 //! | `network.rs`, `native.rs` | the calls to peers, with openraft's own messages |
 //! | `rpc.rs`, `figure2.rs` | the messages in the form of Figure 2, with the feature `figure2` |
 //! | `silence.rs` | pauses the requests of a leader without a quorum, with the feature `extensions` |
@@ -16,6 +17,7 @@
 
 #![forbid(unsafe_code)]
 
+mod changes;
 mod disk;
 mod executor;
 mod figure2;

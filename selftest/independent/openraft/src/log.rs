@@ -6,10 +6,7 @@ use std::ops::{Bound, RangeBounds};
 use labgob::{DecodeError, Decoder, Encoder};
 use serde::{Deserialize, Serialize};
 
-use crate::types::{LogId, Vote};
-
-/// The term and the command of an entry.
-type Record = (u64, Vec<u8>);
+use crate::types::{Entry, LogId, Membership, Record, Vote, entry_of, record_of};
 
 /// The values that come before the records on the disk.
 #[derive(Default, Serialize, Deserialize)]
@@ -29,11 +26,11 @@ pub(crate) struct Log {
 }
 
 impl Log {
-    /// The log at the first start, with only the membership. openraft's `initialize` would write
-    /// that entry too, but it would also begin an election.
-    pub(crate) fn initial() -> Self {
+    /// The log at the first start, with the founders at index 0. openraft's `initialize` would
+    /// write that entry too, but it would also begin an election.
+    pub(crate) fn initial(founders: Membership) -> Self {
         let mut log = Self::default();
-        log.push((0, Vec::new()));
+        log.push((0, Vec::new(), Some(founders)));
         log
     }
 
@@ -72,29 +69,29 @@ impl Log {
     /// The ID of the entry at `index`, if the log has that entry.
     pub(crate) fn id_at(&self, index: u64) -> Option<LogId> {
         let position = index.checked_sub(self.first_index())?;
-        let (term, _) = self.records.get(position as usize)?;
+        let (term, ..) = self.records.get(position as usize)?;
         Some(LogId::new_term_index(*term, index))
     }
 
-    /// The IDs and commands of those entries in `range` that the log has.
-    pub(crate) fn entries(&self, range: impl RangeBounds<u64>) -> Vec<(LogId, Vec<u8>)> {
+    /// Those entries in `range` that the log has.
+    pub(crate) fn entries(&self, range: impl RangeBounds<u64>) -> Vec<Entry> {
         let start = match range.start_bound() {
             Bound::Included(index) => *index,
             Bound::Excluded(index) => index + 1,
             Bound::Unbounded => 0,
         };
         let indices = start.max(self.first_index())..self.next_index();
-        let entries = indices.take_while(|index| range.contains(index)).map(|index| {
-            let (term, command) = &self.records[self.count_before(index)];
-            (LogId::new_term_index(*term, index), command.clone())
-        });
+        let entries = indices
+            .take_while(|index| range.contains(index))
+            .map(|index| entry_of(index, self.records[self.count_before(index)].clone()));
         entries.collect()
     }
 
-    pub(crate) fn append(&mut self, id: LogId, command: Vec<u8>) {
+    pub(crate) fn append(&mut self, entry: Entry) {
+        let id = entry.log_id;
         let next_index = self.next_index();
         assert_eq!(id.index, next_index, "openraft appends {id}, but index {next_index} is next");
-        self.push((id.leader_id.term, command));
+        self.push(record_of(entry));
     }
 
     /// Removes the entries after `last`, or all entries if it is `None`.

@@ -11,8 +11,7 @@ use tokio::sync::{mpsc, oneshot};
 use crate::disk::Disk;
 use crate::executor::Executor;
 use crate::log::Log;
-use crate::members::Members;
-use crate::types::{Command, Entry, LogId, Types, Vote, command_of};
+use crate::types::{Command, Entry, LogId, Types, Vote};
 
 /// Runs when the disk has all changes that were made before it was queued.
 type OnWritten = Box<dyn FnOnce() + Send>;
@@ -20,15 +19,14 @@ type OnWritten = Box<dyn FnOnce() + Send>;
 #[derive(Clone)]
 pub(crate) struct LogStore {
     log: Arc<Mutex<Log>>,
-    members: Members,
     writes: mpsc::UnboundedSender<OnWritten>,
 }
 
 impl LogStore {
     /// Creates the store, and starts the task that writes `log` to `disk`.
-    pub(crate) fn start(log: Log, members: Members, disk: Arc<Disk>, executor: &Executor) -> Self {
+    pub(crate) fn start(log: Log, disk: Arc<Disk>, executor: &Executor) -> Self {
         let (writes, queue) = mpsc::unbounded_channel();
-        let store = Self { log: Arc::new(Mutex::new(log)), members, writes };
+        let store = Self { log: Arc::new(Mutex::new(log)), writes };
         drop(executor.spawn(store.clone().run_writer(disk, queue)));
         store
     }
@@ -74,8 +72,7 @@ impl RaftLogReader<Types> for LogStore {
         &mut self,
         range: B,
     ) -> io::Result<Vec<Entry>> {
-        let entries = self.log().entries(range);
-        Ok(entries.into_iter().map(|(id, command)| self.members.entry(id, command)).collect())
+        Ok(self.log().entries(range))
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
@@ -107,12 +104,10 @@ impl RaftLogStorage<Types> for LogStore {
         callback: IOFlushed<Types>,
     ) -> io::Result<()> {
         for entry in entries {
-            let id = entry.log_id;
             if let EntryPayload::Normal(Command { on_append: Some(start), .. }) = &entry.payload {
-                let _ = start.send(id);
+                let _ = start.send(entry.log_id);
             }
-            let command = command_of(entry);
-            self.log().append(id, command);
+            self.log().append(entry);
         }
         self.write_then(move || callback.io_completed(Ok(())))
     }

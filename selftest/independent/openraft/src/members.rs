@@ -1,46 +1,52 @@
-//! The membership, which never changes in the lab.
+//! The membership after each applied entry.
 //!
-//! openraft keeps the membership in its log and its snapshots. Here it is always the entry with
-//! index 0 and term 0, so nothing needs to save it, and the lab's entries begin at index 1.
+//! openraft knows only its latest memberships. The service lags behind, and needs earlier ones for
+//! `voters_at` and for its snapshots (rule J4).
 
-use openraft::type_config::alias::{SnapshotMetaOf, StoredMembershipOf};
-use openraft::{EntryPayload, Membership, StoredMembership};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard};
 
-use crate::types::{Command, Entry, LogId, ServiceSnapshot, Snapshot, Types};
+use labapi::extensions::Voters;
 
-/// Adds the membership to the lab's entries and snapshots.
-#[derive(Clone, Copy)]
+use crate::types::StoredMembership;
+
+#[derive(Clone, Default)]
 pub(crate) struct Members {
-    pub(crate) server_count: u64,
+    /// Each membership, by the index from which it holds.
+    history: Arc<Mutex<BTreeMap<u64, StoredMembership>>>,
 }
 
 impl Members {
-    /// The entry at `log_id`. An empty command stands for a blank entry.
-    pub(crate) fn entry(self, log_id: LogId, command: Vec<u8>) -> Entry {
-        let payload = if log_id.index == 0 {
-            EntryPayload::Membership(self.membership())
-        } else if command.is_empty() {
-            EntryPayload::Blank
-        } else {
-            EntryPayload::Normal(Command { bytes: command, on_append: None })
-        };
-        Entry { log_id, payload }
+    /// The entry or the snapshot at `index` has brought `membership`.
+    pub(crate) fn record(&self, index: u64, membership: StoredMembership) {
+        self.history().insert(index, membership);
     }
 
-    pub(crate) fn snapshot(self, snapshot: ServiceSnapshot) -> Snapshot {
-        let meta = SnapshotMetaOf::<Types> {
-            last_log_id: Some(snapshot.last_included),
-            last_membership: self.stored(),
-        };
-        Snapshot { meta, snapshot: snapshot.data }
+    /// The membership after the applied entry or snapshot at `index`.
+    pub(crate) fn at(&self, index: u64) -> Option<StoredMembership> {
+        self.history().range(..=index).next_back().map(|(_, membership)| membership.clone())
     }
 
-    /// The membership with its place in the log.
-    pub(crate) fn stored(self) -> StoredMembershipOf<Types> {
-        StoredMembership::new(Some(LogId::new_term_index(0, 0)), self.membership())
+    pub(crate) fn voters_at(&self, index: u64) -> Option<Voters> {
+        let stored = self.at(index)?;
+        let sets = stored.membership().get_joint_config().iter();
+        Some(Voters { sets: sets.map(|ids| ids.iter().map(|&id| id as usize).collect()).collect() })
     }
 
-    fn membership(self) -> Membership<u64, ()> {
-        Membership::new_with_defaults(vec![(0..self.server_count).collect()], [])
+    /// Forgets the memberships that have ended at `index` or earlier.
+    pub(crate) fn forget_before(&self, index: u64) {
+        let mut history = self.history();
+        if let Some((&first_kept, _)) = history.range(..=index).next_back() {
+            *history = history.split_off(&first_kept);
+        }
     }
+
+    fn history(&self) -> MutexGuard<'_, BTreeMap<u64, StoredMembership>> {
+        self.history.lock().expect("nothing panics under this lock")
+    }
+}
+
+/// The library's IDs of these servers.
+pub(crate) fn ids_of(servers: &BTreeSet<usize>) -> BTreeSet<u64> {
+    servers.iter().map(|&server| server as u64).collect()
 }

@@ -10,8 +10,8 @@ use openraft::raft::{
 use crate::server::Server;
 use crate::types::{LogId, Node, ServiceSnapshot, Types, Vote};
 
-/// The leader's vote, the last entry in the snapshot, and the service's data.
-pub(crate) type InstallRequest = (Vote, LogId, Vec<u8>);
+/// The leader's vote, and its snapshot.
+pub(crate) type InstallRequest = (Vote, ServiceSnapshot);
 
 labrpc::service! {
     /// Carries the messages of openraft. A server that was killed answers `None`.
@@ -55,8 +55,8 @@ impl NativeRpc for Server {
     }
 
     fn install(&self, request: InstallRequest) -> Option<SnapshotResponse<Types>> {
-        let (vote, last_included, data) = request;
-        let snapshot = self.members.snapshot(ServiceSnapshot { last_included, data });
+        let (vote, snapshot) = request;
+        let last_included = snapshot.last_included;
         let (log_access, log_store) = (Arc::clone(&self.log_access), self.log_store.clone());
         self.call(|node| async move {
             let _alone = log_access.write().await;
@@ -64,7 +64,7 @@ impl NativeRpc for Server {
             if ends_inside_log && !cfg!(feature = "all-snapshots") {
                 commit_up_to(&node, vote, last_included).await
             } else {
-                node.install_full_snapshot(vote, snapshot).await.ok()
+                node.install_full_snapshot(vote, snapshot.into_native()).await.ok()
             }
         })
     }

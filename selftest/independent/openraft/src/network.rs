@@ -16,7 +16,7 @@ use openraft::{RaftNetworkFactory, RaftNetworkV2};
 use crate::native::NativeClient;
 use crate::rpc::RaftClient;
 use crate::silence::Silence;
-use crate::types::{Snapshot, Types, Vote};
+use crate::types::{ServiceSnapshot, Snapshot, Types, Vote};
 use crate::{executor, figure2};
 
 /// Whether the messages travel in the form of Figure 2.
@@ -105,8 +105,7 @@ impl RaftNetworkV2<Types> for Peer {
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
         self.silence.check_may_send()?;
         let end = self.end.clone();
-        let last_included = snapshot.meta.last_log_id.expect("the store has no empty snapshot");
-        let request = (vote, last_included, snapshot.snapshot);
+        let request = (vote, ServiceSnapshot::new(&snapshot.meta, snapshot.snapshot));
         let send = move || {
             if FIGURE2 {
                 figure2::send_install_snapshot(end, request)

@@ -1,9 +1,10 @@
 //! The handle, and the thread that delivers to the service.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-use labapi::extensions::Declined;
+use labapi::extensions::{Declined, Voters};
 use labapi::{ApplyMsg, NotLeader, Persister, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::{Receiver, SendTimeoutError, Sender, unbounded};
@@ -13,6 +14,7 @@ use openraft::ReadPolicy;
 use openraft::async_runtime::WatchReceiver;
 use tokio::sync::mpsc;
 
+use crate::members::ids_of;
 use crate::native::NativeRpc;
 use crate::network::FIGURE2;
 use crate::rpc::RaftRpc;
@@ -28,6 +30,24 @@ pub struct Raft {
     server: Arc<Server>,
 }
 
+impl Raft {
+    fn new(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        founders: &BTreeSet<usize>,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Self {
+        let (deliveries, queue) = unbounded();
+        let server = Arc::new(Server::start(peers, me, ids_of(founders), persister, deliveries));
+        let theirs = Arc::clone(&server);
+        let builder = thread::Builder::new().name("applier".to_owned());
+        let applier = builder.spawn(move || run_applier(&theirs, &queue, &apply));
+        applier.expect("a server needs its threads");
+        Self { server }
+    }
+}
+
 impl labapi::Raft for Raft {
     fn make(
         peers: Vec<ClientEnd>,
@@ -35,13 +55,18 @@ impl labapi::Raft for Raft {
         persister: Arc<Persister>,
         apply: Sender<ApplyMsg>,
     ) -> Self {
-        let (deliveries, queue) = unbounded();
-        let server = Arc::new(Server::start(peers, me, persister, deliveries));
-        let theirs = Arc::clone(&server);
-        let builder = thread::Builder::new().name("applier".to_owned());
-        let applier = builder.spawn(move || run_applier(&theirs, &queue, &apply));
-        applier.expect("a server needs its threads");
-        Self { server }
+        let founders = (0..peers.len()).collect();
+        Self::new(peers, me, &founders, persister, apply)
+    }
+
+    fn make_with_voters(
+        peers: Vec<ClientEnd>,
+        me: usize,
+        founders: BTreeSet<usize>,
+        persister: Arc<Persister>,
+        apply: Sender<ApplyMsg>,
+    ) -> Option<Self> {
+        Some(Self::new(peers, me, &founders, persister, apply))
     }
 
     fn services(&self) -> Vec<Service> {
@@ -79,8 +104,11 @@ impl labapi::Raft for Raft {
 
     fn snapshot(&self, index: u64, data: Vec<u8>) {
         // If the entry is gone, a later snapshot has replaced it.
-        if let Some(last_included) = self.server.log_store.id_at(index) {
-            self.server.snapshots.offer(ServiceSnapshot { last_included, data });
+        if let Some(last_included) = self.server.log_store.id_at(index)
+            && let Some(membership) = self.server.members.at(index)
+        {
+            self.server.snapshots.offer(ServiceSnapshot { last_included, membership, data });
+            self.server.members.forget_before(index);
         }
     }
 
@@ -108,6 +136,14 @@ impl labapi::Raft for Raft {
             Some(Err(error)) if error.forward_to_leader().is_none() => Err(Declined::Busy),
             _ => Err(Declined::NotLeader),
         }
+    }
+
+    fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
+        self.server.change_voters(ids_of(&goal))
+    }
+
+    fn voters_at(&self, index: u64) -> Option<Voters> {
+        self.server.members.voters_at(index)
     }
 }
 

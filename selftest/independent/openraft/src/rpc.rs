@@ -5,7 +5,7 @@
 use openraft::raft::{TransferLeaderRequest, TransferLeaderResponse};
 use serde::{Deserialize, Serialize};
 
-use crate::types::Types;
+use crate::types::{Membership, Types};
 
 labrpc::service! {
     /// The requests between Raft servers.
@@ -55,6 +55,8 @@ pub(crate) struct RequestVoteReply {
 pub(crate) struct WireEntry {
     pub(crate) term: u64,
     pub(crate) command: Vec<u8>,
+    /// The new voters and learners. The command is then empty.
+    pub(crate) membership: Option<Membership>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -84,6 +86,10 @@ pub(crate) struct InstallSnapshotArgs {
     pub(crate) last_included_index: u64,
     pub(crate) last_included_term: u64,
     pub(crate) data: Vec<u8>,
+    /// The voters and learners at the last included entry.
+    pub(crate) membership: Membership,
+    /// The entry that has brought this membership.
+    pub(crate) membership_entry: Option<Position>,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -1,5 +1,6 @@
 //! One server: starts openraft with its parts, and calls it from lab threads.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use labapi::{ApplyMsg, Persister};
@@ -8,7 +9,7 @@ use labrt::channel::Sender;
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use openraft::async_runtime::WatchReceiver;
 use openraft::{Config, SnapshotPolicy};
-use tokio::sync::RwLock;
+use tokio::sync::{Mutex, RwLock};
 
 use crate::disk::Disk;
 use crate::executor::Executor;
@@ -18,7 +19,7 @@ use crate::network::Network;
 use crate::silence::Silence;
 use crate::snapshots::Snapshots;
 use crate::state_machine::StateMachine;
-use crate::types::Node;
+use crate::types::{Membership, Node};
 
 pub(crate) struct Server {
     pub(crate) node: Node,
@@ -27,7 +28,9 @@ pub(crate) struct Server {
     pub(crate) snapshots: Snapshots,
     /// Requests with entries share it. A snapshot has it alone, so that the log stays as it has found it.
     pub(crate) log_access: Arc<RwLock<()>>,
-    executor: Executor,
+    /// The task that changes the membership holds it until its step has ended.
+    pub(crate) change_turn: Arc<Mutex<()>>,
+    pub(crate) executor: Executor,
     killed: AtomicBool,
 }
 
@@ -36,16 +39,17 @@ impl Server {
     pub(crate) fn start(
         peers: Vec<ClientEnd>,
         me: usize,
+        founders: BTreeSet<u64>,
         persister: Arc<Persister>,
         deliveries: Sender<ApplyMsg>,
     ) -> Self {
         let executor = Executor::start();
-        let members = Members { server_count: peers.len() as u64 };
-        let (disk, log) = Disk::open(persister);
+        let members = Members::default();
+        let (disk, log) = Disk::open(persister, Membership::new_with_defaults(vec![founders], []));
         let disk = Arc::new(disk);
-        let log_store = LogStore::start(log, members, Arc::clone(&disk), &executor);
-        let snapshots = Snapshots::new(Arc::clone(&disk), members);
-        let state_machine = StateMachine::new(deliveries, snapshots.clone(), disk, members);
+        let log_store = LogStore::start(log, Arc::clone(&disk), &executor);
+        let snapshots = Snapshots::new(Arc::clone(&disk));
+        let state_machine = StateMachine::new(deliveries, snapshots.clone(), disk, members.clone());
 
         let silence = Silence::default();
         let network = Network { peers, silence: silence.clone() };
@@ -64,6 +68,7 @@ impl Server {
             log_store,
             snapshots,
             log_access: Arc::default(),
+            change_turn: Arc::default(),
             executor,
             killed: AtomicBool::new(false),
         }

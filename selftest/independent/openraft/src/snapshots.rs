@@ -13,7 +13,6 @@ use tokio::sync::Notify;
 
 use crate::disk::Disk;
 use crate::executor;
-use crate::members::Members;
 use crate::types::{LogId, Node, ServiceSnapshot, Snapshot, Types};
 
 /// How long openraft gets to take an offer, before it is told again.
@@ -25,12 +24,11 @@ pub(crate) struct Snapshots {
     offer: Arc<Mutex<Option<ServiceSnapshot>>>,
     offer_changed: Arc<Notify>,
     disk: Arc<Disk>,
-    members: Members,
 }
 
 impl Snapshots {
-    pub(crate) fn new(disk: Arc<Disk>, members: Members) -> Self {
-        Self { offer: Arc::default(), offer_changed: Arc::default(), disk, members }
+    pub(crate) fn new(disk: Arc<Disk>) -> Self {
+        Self { offer: Arc::default(), offer_changed: Arc::default(), disk }
     }
 
     /// Offers `snapshot` to openraft, unless there is a later one.
@@ -82,6 +80,6 @@ impl RaftSnapshotBuilder<Types> for Snapshots {
             return Err(io::Error::other("openraft wants a snapshot, but the service made none"));
         };
         self.disk.write_snapshot(snapshot.clone()).await;
-        Ok(self.members.snapshot(snapshot))
+        Ok(snapshot.into_native())
     }
 }

@@ -7,12 +7,12 @@ use futures_util::{Stream, TryStreamExt};
 use labapi::ApplyMsg;
 use labrt::channel::Sender;
 use openraft::storage::{EntryResponder, RaftStateMachine};
-use openraft::type_config::alias::{SnapshotMetaOf, StoredMembershipOf};
+use openraft::type_config::alias::SnapshotMetaOf;
 
 use crate::disk::Disk;
 use crate::members::Members;
 use crate::snapshots::Snapshots;
-use crate::types::{LogId, ServiceSnapshot, Snapshot, Types, command_of};
+use crate::types::{LogId, ServiceSnapshot, Snapshot, StoredMembership, Types, record_of};
 
 pub(crate) struct StateMachine {
     last_applied: Option<LogId>,
@@ -31,6 +31,9 @@ impl StateMachine {
         disk: Arc<Disk>,
         members: Members,
     ) -> Self {
+        if let Some(snapshot) = disk.snapshot() {
+            members.record(snapshot.last_included.index, snapshot.membership);
+        }
         Self { last_applied: disk.last_included(), deliveries, snapshots, disk, members }
     }
 
@@ -44,12 +47,9 @@ impl RaftStateMachine<Types> for StateMachine {
     type SnapshotData = Vec<u8>;
     type SnapshotBuilder = Snapshots;
 
-    async fn applied_state(&mut self) -> io::Result<(Option<LogId>, StoredMembershipOf<Types>)> {
-        let membership = match self.last_applied {
-            Some(_) => self.members.stored(),
-            None => StoredMembershipOf::<Types>::default(),
-        };
-        Ok((self.last_applied, membership))
+    async fn applied_state(&mut self) -> io::Result<(Option<LogId>, StoredMembership)> {
+        let membership = self.last_applied.and_then(|id| self.members.at(id.index));
+        Ok((self.last_applied, membership.unwrap_or_default()))
     }
 
     async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>
@@ -59,9 +59,13 @@ impl RaftStateMachine<Types> for StateMachine {
         while let Some((entry, responder)) = entries.try_next().await? {
             self.last_applied = Some(entry.log_id);
             let index = entry.log_id.index;
+            let (_, command, membership) = record_of(entry);
+            if let Some(membership) = membership {
+                self.members.record(index, StoredMembership::new(self.last_applied, membership));
+            }
             // The service does not know of the membership at index 0.
             if 0 < index {
-                self.deliver(ApplyMsg::Command { index, command: command_of(entry) });
+                self.deliver(ApplyMsg::Command { index, command });
             }
             if let Some(responder) = responder {
                 responder.send(());
@@ -79,8 +83,10 @@ impl RaftStateMachine<Types> for StateMachine {
         meta: &SnapshotMetaOf<Types>,
         data: Vec<u8>,
     ) -> io::Result<()> {
-        let last_included = meta.last_log_id.expect("openraft installs no empty snapshot");
-        self.disk.write_snapshot(ServiceSnapshot { last_included, data: data.clone() }).await;
+        let snapshot = ServiceSnapshot::new(meta, data);
+        self.disk.write_snapshot(snapshot.clone()).await;
+        let ServiceSnapshot { last_included, membership, data } = snapshot;
+        self.members.record(last_included.index, membership);
         self.last_applied = Some(last_included);
         let (index, term) = (last_included.index, last_included.leader_id.term);
         self.deliver(ApplyMsg::Snapshot { index, term, data });
@@ -88,6 +94,6 @@ impl RaftStateMachine<Types> for StateMachine {
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
-        Ok(self.disk.snapshot().map(|snapshot| self.members.snapshot(snapshot)))
+        Ok(self.disk.snapshot().map(ServiceSnapshot::into_native))
     }
 }
