@@ -48,6 +48,8 @@ impl Server {
                     last_log_index: request.index,
                     last_log_term: request.log_term,
                     context: request.context.to_vec(),
+                    commit: request.commit,
+                    commit_term: request.commit_term,
                 };
                 let (reply, answer) = if kind == MessageType::MsgRequestVote {
                     (client.request_vote(&args), MessageType::MsgRequestVoteResponse)
@@ -158,6 +160,8 @@ impl Server {
         request.index = args.last_log_index;
         request.log_term = args.last_log_term;
         request.context = args.context.into();
+        request.commit = args.commit;
+        request.commit_term = args.commit_term;
         let (term, answer) = self.answer(request);
         let Some(answer) = answer else {
             return RequestVoteReply { term, ..RequestVoteReply::default() };

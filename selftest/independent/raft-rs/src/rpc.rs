@@ -37,6 +37,10 @@ pub struct RequestVoteArgs {
     pub last_log_term: u64,
     /// For `raft-rs`: it says whether the leader has told the candidate to stand.
     pub context: Vec<u8>,
+    /// The candidate's commit index. The receiver may learn from it that the voters have changed.
+    pub commit: u64,
+    /// The term of that entry.
+    pub commit_term: u64,
 }
 
 /// The reply to RequestVote.
