@@ -19,7 +19,7 @@ use crate::native::NativeRpc;
 use crate::network::FIGURE2;
 use crate::rpc::RaftRpc;
 use crate::server::Server;
-use crate::types::{Command, ServiceSnapshot};
+use crate::types::{Command, Node, ServiceSnapshot};
 
 /// How often the applier looks whether the server was killed, while the service takes nothing.
 const DELIVERY_PATIENCE: Duration = Duration::from_millis(100);
@@ -120,10 +120,14 @@ impl labapi::Raft for Raft {
         if !self.state().is_leader {
             return Err(Declined::NotLeader);
         }
-        let begun = self
-            .server
-            .call(|node| async move { node.trigger().transfer_leader(to as u64).await.ok() });
-        begun.ok_or(Declined::NotLeader)
+        let begun = self.server.call(|node| async move {
+            // openraft never ends a failed transfer, and nobody can replace the only voter (rule T2).
+            if is_only_voter(&node) && !cfg!(feature = "endless-transfer") {
+                return None;
+            }
+            node.trigger().transfer_leader(to as u64).await.ok()
+        });
+        begun.ok_or(Declined::Busy)
     }
 
     /// Only a leader answers: openraft has no message for a follower's read.
@@ -145,6 +149,14 @@ impl labapi::Raft for Raft {
     fn voters_at(&self, index: u64) -> Option<Voters> {
         self.server.members.voters_at(index)
     }
+}
+
+/// Whether `node` is the only voter, or is that on one side of a joint state.
+fn is_only_voter(node: &Node) -> bool {
+    let watch = node.metrics();
+    let metrics = watch.borrow_watched();
+    let sets = metrics.membership_config.membership().get_joint_config();
+    sets.contains(&BTreeSet::from([metrics.id]))
 }
 
 /// The applier: passes the queued messages on, even if the service is slow.
