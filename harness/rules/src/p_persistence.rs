@@ -135,6 +135,10 @@ impl Observations {
     /// Checks P1 when `server` acknowledges a snapshot: if it covers entries that the server never had,
     /// the server must have saved a new snapshot since it arrived.
     pub(crate) fn check_snapshot_saved(&self, server: usize, call: &OpenCall) -> Check {
+        if !self.has_fixed_voters {
+            // A newcomer may ignore a snapshot that does not list it, and its reply cannot say so.
+            return Ok(());
+        }
         let saved = self.servers[server].saved;
         let is_saved = call.arrival.saves.is_none_or(|before| match self.snapshots.source {
             SnapshotSource::Battery => before.snapshot_count < saved.snapshot_count,
@@ -143,9 +147,7 @@ impl Observations {
         });
         let last = call.confirmed_entry().unwrap_or_default();
         // The entries may have arrived while the handler waited for its turn.
-        let may_hold =
-            self.entries.has_reached(last, server) || self.may_have_written_alone(server, last);
-        if is_saved || may_hold || !self.coverage.is_whole() {
+        if is_saved || self.entries.has_reached(last, server) || !self.coverage.is_whole() {
             return Ok(());
         }
         Err(Violation::new(

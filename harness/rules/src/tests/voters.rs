@@ -6,7 +6,7 @@ use labapi::extensions::Voters;
 
 use super::History;
 use crate::voters::{ServerSet, can_commit_alone};
-use crate::{Breach, Check, VoterHistory, VotersAnswer};
+use crate::{Breach, Check, SnapshotSource, VoterHistory, VotersAnswer};
 
 /// "012" is three servers.
 fn set(digits: &str) -> ServerSet {
@@ -135,4 +135,22 @@ fn only_the_author_holds_an_entry_that_no_message_has_shown() {
     };
     play(0).is_accepted();
     play(2).breaks(Breach::SUCCESS_BEYOND_END);
+}
+
+#[test]
+fn a_server_may_ignore_a_snapshot_only_if_it_can_be_a_newcomer() {
+    let play = |has_fixed_voters| {
+        let mut h = History::with(3, SnapshotSource::Battery);
+        h.known.has_fixed_voters = has_fixed_voters;
+        h.elect(0, 1, (0, 0), &[1, 2]);
+        h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
+        h.make_snapshot(0, 1, b"one");
+        h.save_with(0, b"one");
+        let snapshot = h.install(0, 1, (1, 1), b"one");
+        h.arrive(snapshot, 2);
+        h.installed(snapshot, 2);
+        h
+    };
+    play(false).is_accepted();
+    play(true).breaks(Breach::UNSAVED_SNAPSHOT);
 }
