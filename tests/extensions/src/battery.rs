@@ -22,7 +22,7 @@ tests! {
         part_5c::lonely_leader "goals for a leader without a quorum" [J1 J5 J7],
         part_5c::two_changes "two leaders take different steps" [J2 J1],
         part_5c::undone_change "a later leader overwrites a step" [J3 J1],
-        part_5c::interrupted_change "crashes at any moment of a change" [J3 J6],
+        part_5c::interrupted_change "crashes at any moment of a change" [J6 J3],
         part_5c::voters_in_snapshot "changes with a snapshot at every index" [J4 J3],
     }
     "5R" wide::<20>: [Raft] {
