@@ -2,11 +2,14 @@
 
 use std::time::Duration;
 
+use lab_harness::Quorum;
 use lab_harness::cluster::{Cluster, Command};
+use lab_harness::random::Random;
 use lab_harness::rules::voters::{ServerSet, in_words, members};
 use lab_harness::rules::{Act, Breach, Violation, seconds, servers};
 use labapi::extensions::{Declined, Voters};
 use labrt_host::now;
+use rand::seq::SliceRandom;
 
 use crate::progress::states;
 use crate::tenure::Tenure;
@@ -25,6 +28,13 @@ pub(crate) struct Settled {
 impl Settled {
     pub(crate) fn followers(&self) -> Vec<usize> {
         Vec::from_iter(self.without(self.tenure.leader))
+    }
+
+    pub(crate) fn bare_majority(&self, random: &mut Random) -> Vec<usize> {
+        let mut majority = Vec::from_iter(self.voters.clone());
+        majority.shuffle(random);
+        majority.truncate(Quorum::of(majority.len()).size());
+        majority
     }
 
     pub(crate) fn spares(&self, cluster: &Cluster) -> Vec<usize> {

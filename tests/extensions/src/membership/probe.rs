@@ -2,13 +2,11 @@
 
 use std::time::Duration;
 
-use lab_harness::Quorum;
 use lab_harness::cluster::Cluster;
 use lab_harness::random::Random;
 use lab_harness::rules::voters::{ServerSet, in_words};
 use lab_harness::rules::{Act, Breach, counted, seconds};
 use rand::RngExt;
-use rand::seq::SliceRandom;
 
 use super::goals::{Operator, Settled, outside_of};
 use crate::links::{Cuts, heal};
@@ -21,9 +19,7 @@ pub(crate) const ELECTION_TIME: Duration = Duration::from_secs(2);
 /// Separates a bare majority of the voters from everybody else. It must commit, and the rest must not.
 /// All servers must be up and connected.
 pub(crate) fn probe(cluster: &Cluster, settled: &Settled, limit: Duration, random: &mut Random) {
-    let mut majority = Vec::from_iter(settled.voters.clone());
-    majority.shuffle(random);
-    majority.truncate(Quorum::of(majority.len()).size());
+    let majority = settled.bare_majority(random);
     let rest = outside_of(cluster, &majority);
     if !rest.is_empty() {
         Cuts::split(cluster, &rest);

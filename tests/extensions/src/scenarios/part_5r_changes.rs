@@ -2,7 +2,6 @@
 //!
 //! The episodes of that world wait for a majority of all servers, so this test has its own.
 
-use lab_harness::Quorum;
 use lab_harness::cluster::Flag;
 use lab_harness::random::wide::dimensions::{BATCH, FAULT_TIME, SIZE, UNEVEN_SNAPSHOTS};
 use lab_harness::random::wide::{
@@ -13,7 +12,7 @@ use lab_harness::rules::voters::{ServerSet, members};
 use lab_harness::rules::{Occasion, servers};
 use labrt_host::{Clock, clock};
 use rand::RngExt;
-use rand::seq::{IndexedRandom, SliceRandom};
+use rand::seq::IndexedRandom;
 
 use super::part_5r_calls::{start_reads, start_transfers};
 use super::*;
@@ -192,9 +191,7 @@ fn storm(world: &mut RaftSubject, random: &mut Random) {
 /// All but a bare majority are away for a long time, and miss a batch and a change.
 fn lose_minority(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     let cluster = &world.cluster().clone();
-    let mut majority = Vec::from_iter(settled.voters.clone());
-    majority.shuffle(random);
-    majority.truncate(Quorum::of(majority.len()).size());
+    let majority = settled.bare_majority(random);
     if random.random_bool(0.5) {
         crash_all(cluster, &outside_of(cluster, &majority));
     } else {
