@@ -54,7 +54,7 @@ fn a_course_gives_out_lab_5_and_grades_it() {
     course.run(&*act.quote(PAGE, "sed '/^changes/d")).succeeds_cleanly();
     course.run(&*give_out.with("5A", "5B 5R")).succeeds_cleanly();
     course::solve(&lab, "5B");
-    lab.run(format!("./grade.sh 5A 5B 5R --runs 2 {VIRTUAL}")).succeeds_cleanly().gives(45);
+    lab.run(format!("./grade.sh 5A 5B 5R {VIRTUAL}")).succeeds_cleanly().gives(45);
 
     course.run("cp ../points.toml tests/grading.toml").succeeds();
     course.run(&*give_out.with("5A", "5C")).succeeds().says("adds    part 5C, with 30 points");
