@@ -15,7 +15,7 @@ use crate::disk::Disk;
 use crate::executor;
 use crate::types::{LogId, Node, ServiceSnapshot, Snapshot, Types};
 
-/// How long openraft gets to take an offer, before it is told again.
+/// How long openraft gets to take an offer, before the adapter repeats it.
 const TRIGGER_PATIENCE: Duration = Duration::from_millis(50);
 
 #[derive(Clone)]
