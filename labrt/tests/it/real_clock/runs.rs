@@ -194,27 +194,28 @@ fn a_thread_that_the_system_refuses_for_a_moment_starts_late() {
         assert!(output.status.success(), "the refused thread still runs: {output:?}");
         return;
     }
-    let status = std::fs::read_to_string("/proc/self/statm").expect("Linux has this file");
-    let pages: u64 = status.split(' ').next().and_then(|n| n.parse().ok()).expect("in pages");
+    let used_bytes = || {
+        let status = std::fs::read_to_string("/proc/self/status").expect("Linux has this file");
+        let size = status.split_whitespace().skip_while(|word| *word != "VmSize:").nth(1);
+        size.and_then(|kib| kib.parse::<u64>().ok()).expect("a size in KiB") << 10
+    };
     let limit_address_space = |bytes| {
         use rustix::process::{Resource, Rlimit, setrlimit};
         setrlimit(Resource::As, Rlimit { current: bytes, maximum: None })
             .expect("the limit is set");
     };
-    const STACK: usize = 256 << 20;
+    // Half of this must hold what starting threads still map: malloc takes up to 128 MiB for each.
+    const STACK: usize = 1 << 30;
     let limits = Limits { stack_bytes: STACK, ..Limits::default() };
     let outcome = run(&RunConfig { limits, ..config() }, move || {
-        let moment = Duration::from_millis(200);
+        limit_address_space(Some(used_bytes() + STACK as u64 / 2));
+        let (begin, moment) = (Instant::now(), Duration::from_millis(200));
         let relief = std::thread::spawn(move || {
             std::thread::sleep(moment);
             limit_address_space(None);
         });
-        // The limit leaves room for this thread's stack and its allocations, but not for another
-        // stack.
-        limit_address_space(Some(pages * 4096 + (STACK + STACK / 2) as u64));
-        let begin = Instant::now();
         let handle = spawn("late", || 7);
-        assert!(moment / 2 < begin.elapsed(), "the system refused the thread at first");
+        assert!(moment <= begin.elapsed(), "the system refused the thread at first");
         relief.join().expect("the limit was lifted");
         handle.join().expect("it returns")
     });
