@@ -1,12 +1,11 @@
 //! The parties of a run: servers in groups, clients, and the test itself.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
 use labapi::GroupId;
 use parking_lot::{Mutex, RwLock};
-use rustc_hash::FxHashMap;
 
 use crate::PreVotes;
 
@@ -85,8 +84,7 @@ impl Party {
 /// The party behind each name in the network. A machine has the name of its party.
 #[derive(Default)]
 pub struct Parties {
-    /// Each message is looked up here. Only the harness adds names, so a fast hash is safe.
-    names: RwLock<FxHashMap<String, Party>>,
+    names: RwLock<HashMap<String, Party>>,
     pre_votes: Mutex<BTreeMap<GroupIndex, Arc<PreVotes>>>,
 }
 
