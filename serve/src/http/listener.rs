@@ -48,8 +48,9 @@ where
         if let Ok(permit) = Arc::clone(&connections).try_acquire_owned() {
             let (guard, handle) = (Arc::clone(&guard), handle.clone());
             let service = service_fn(move |request: Request| {
-                let headers = request.headers();
-                let checked = guard.check(headers).and_then(|()| unsupported::check(headers));
+                let (method, headers) = (request.method(), request.headers());
+                let checked =
+                    guard.check(headers).and_then(|()| unsupported::check(method, headers));
                 let handled = checked.map(|()| handle(request));
                 async {
                     let result = async { handled?.await }.await;

@@ -54,6 +54,8 @@ fn each_limit_is_reached_and_each_refusal_has_its_reason() {
     ] {
         let answer = server.ask_with(&put, &format!("Host: localhost\r\n{header}\r\n"), b"w");
         assert!(answer.0 == status && answer.1.contains("is not supported"), "{answer:?}");
+        let read = server.ask_with("GET /kv/a", &format!("Host: localhost\r\n{header}\r\n"), b"");
+        assert_eq!(read.0, 200, "a read ignores {header}");
     }
     let foreign = "Host: localhost\r\nOrigin: http://site.invalid\r\n";
     assert_eq!(server.ask_with(&put, foreign, b"w").0, 403, "a request of another web site");
