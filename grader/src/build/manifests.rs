@@ -9,10 +9,10 @@ use lab_bans::{Manifest, original_manifests};
 use crate::lab::student_crates;
 
 /// The manifests of `workspace` that differ from the lab's copies.
-pub(crate) fn edited(workspace: &Path) -> Vec<Manifest> {
+fn edited(workspace: &Path) -> Vec<Manifest> {
     let read =
         |path: &Path| fs::read_to_string(workspace.join(path)).map(|it| it.replace('\r', ""));
-    let mut manifests = original_manifests();
+    let mut manifests = original_manifests(workspace);
     manifests.retain(|it| read(&it.original).is_ok_and(|lab| read(&it.path).ok() != Some(lab)));
     manifests
 }

@@ -10,7 +10,7 @@ pub(crate) mod extended;
 mod foreign;
 mod hidden;
 pub(crate) mod log_crate;
-pub(crate) mod manifests;
+mod manifests;
 pub(crate) mod own_methods;
 pub(crate) mod own_names;
 mod reach;

@@ -43,6 +43,16 @@ fn a_self_check_does_not_have_the_crate_that_its_student_added() {
 }
 
 #[test]
+fn a_grading_has_the_crate_that_the_instructor_added_to_the_project() {
+    let lab = lab_with_an_added_crate();
+    lab.write("lab/handout/workspace.toml", "");
+    lab.submit("with", USES_HELPER);
+    let said = lab.grade(&[]);
+    assert!(!said.err.contains("adds `helper`"), "{}", said.err);
+    lab.assert_found("with", "graded", "");
+}
+
+#[test]
 fn a_self_check_does_not_run_the_build_script_of_its_student() {
     let lab = Lab::new();
     let source = "pub fn make() {\n    println!(env!(\"NAME\"));\n}\n";
@@ -61,6 +71,11 @@ fn a_hand_out_keeps_a_copy_of_each_manifest() {
     assert_eq!(run(command).code, 0);
     assert!(folder.path().join(".gitattributes").exists());
     assert_eq!(lab_bans::warnings(folder.path()), [""; 0]);
+    for krate in lab_bans::STUDENT_CRATES {
+        let copy = fs::read(folder.path().join(format!("harness/bans/manifests/{krate}.toml")));
+        let original = fs::read(project().join(krate).join("Cargo.toml"));
+        assert!(copy.expect("a copy") == original.expect("a manifest"), "{krate}");
+    }
 
     let manifest = folder.path().join("Cargo.toml");
     let text = fs::read_to_string(&manifest).expect("a manifest");

@@ -1,7 +1,7 @@
 //! The lab's own manifests, and how those of a working tree differ from them.
 //!
 //! A submission is only `.rs` files, and the instructor builds it with the lab's manifests. A student
-//! can edit those in the working tree. So the lab keeps a copy of each in [`ORIGINALS`].
+//! can edit those in the working tree. So a hand-out keeps a copy of each in [`ORIGINALS`].
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,8 +12,8 @@ use crate::sources::STUDENT_CRATES;
 
 /// The folder with the copies, from the root of a workspace.
 const ORIGINALS: &str = "harness/bans/manifests";
-/// The copy of the root's manifest, which only a hand-out has.
-pub const ROOT_ORIGINAL: &str = "harness/bans/manifests/workspace.toml";
+/// A file that the instructor's project has, and a hand-out lacks.
+const SIGN_OF_PROJECT: &str = "handout/workspace.toml";
 
 /// A file that tells cargo how to build, and the lab's copy of it. Both paths start at the root of a
 /// workspace.
@@ -25,13 +25,20 @@ pub struct Manifest {
     pub original: PathBuf,
 }
 
-/// Every manifest of which a lab can have a copy.
-pub fn original_manifests() -> Vec<Manifest> {
+/// Every manifest of which `workspace` can have a copy. The instructor's project has none, because
+/// its manifests are the lab's own.
+pub fn original_manifests(workspace: &Path) -> Vec<Manifest> {
+    if workspace.join(SIGN_OF_PROJECT).exists() {
+        return Vec::new();
+    }
     let of_crate = |krate| Manifest {
         path: format!("{krate}/Cargo.toml").into(),
         original: format!("{ORIGINALS}/{krate}.toml").into(),
     };
-    let of_root = Manifest { path: "Cargo.toml".into(), original: ROOT_ORIGINAL.into() };
+    let of_root = Manifest {
+        path: "Cargo.toml".into(),
+        original: format!("{ORIGINALS}/workspace.toml").into(),
+    };
     STUDENT_CRATES.map(of_crate).into_iter().chain([of_root]).collect()
 }
 
@@ -56,7 +63,7 @@ pub fn manifest_warnings(workspace: &Path) -> Vec<String> {
         Some(Value::Table(table))
     };
     let mut found = Vec::new();
-    for Manifest { path, original } in original_manifests() {
+    for Manifest { path, original } in original_manifests(workspace) {
         let (Some(own), Some(lab)) = (read(&path), read(&original)) else { continue };
         found.extend(changes(&own, &lab).into_iter().map(|change| {
             format!(

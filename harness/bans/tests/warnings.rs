@@ -6,7 +6,7 @@ use std::path::Path;
 use lab_bans::{Uncontrolled, unseeded_input, warnings};
 use tempfile::TempDir;
 
-const RAFT_MANIFEST: &str = include_str!("../manifests/raft.toml");
+const RAFT_MANIFEST: &str = include_str!("../../../raft/Cargo.toml");
 
 fn workspace(files: &[(&str, &str)]) -> TempDir {
     let folder = tempfile::Builder::new().prefix("mes études ").tempdir().expect("a folder");

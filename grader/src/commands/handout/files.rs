@@ -5,11 +5,10 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lab_bans::ROOT_ORIGINAL;
+use lab_bans::{Manifest, original_manifests};
 use lab_record::LETTERS;
 
 use super::stage::{self, Stage};
-use crate::build::manifests;
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
@@ -118,7 +117,6 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
         return Err(GradeError::usage(why, "./grade.sh handout --help"));
     }
     check_hidden_tests(project)?;
-    check_manifests(project)?;
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     let mut entries = fs::read_dir(folder).map_err(GradeError::not_written(folder))?;
     if entries.next().is_some() {
@@ -136,10 +134,10 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
         let head = fs::read_to_string(project.join(SKELETONS).join("workspace.toml"))?;
         let text = fs::read_to_string(project.join("Cargo.toml"))?;
         let shared = text.find("[workspace.package]").map_or("", |at| &text[at..]);
-        fs::write(folder.join("Cargo.toml"), head + shared)?;
-        copy(&folder.join("Cargo.toml"), &folder.join(ROOT_ORIGINAL))
+        fs::write(folder.join("Cargo.toml"), head + shared)
     };
     write_manifest().map_err(GradeError::not_written(folder.join("Cargo.toml")))?;
+    keep_originals(folder)?;
     stage::write_points(folder, stage, &public)?;
     stage::limit_optional_parts(folder, stage)?;
     if !stage.is_whole {
@@ -150,15 +148,13 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     Ok(files_below(folder).map_err(GradeError::not_written(folder))?.len())
 }
 
-/// Students must get the manifests that their submissions are built with.
-fn check_manifests(project: &Path) -> Result<(), GradeError> {
-    let Some(manifest) = manifests::edited(project).pop() else { return Ok(()) };
-    let (path, original) = (manifest.path.display(), manifest.original.display());
-    let why = format!("`{path}` differs from `{original}`, with which submissions are built");
-    Err(GradeError::usage(
-        why,
-        &format!("cp {path} {original}        if students may use the change"),
-    ))
+/// A self-check builds with these copies, whatever its student does to the manifests.
+fn keep_originals(folder: &Path) -> Result<(), GradeError> {
+    for Manifest { path, original } in original_manifests(folder) {
+        let to = folder.join(original);
+        copy(&folder.join(path), &to).map_err(GradeError::not_written(to))?;
+    }
+    Ok(())
 }
 
 fn check_hidden_tests(project: &Path) -> Result<(), GradeError> {
