@@ -5,6 +5,7 @@
 //! has no `Origin`.
 
 use std::net::IpAddr;
+use std::process::Command;
 
 use hyper::http::uri::Authority;
 use hyper::{HeaderMap, StatusCode, header};
@@ -13,13 +14,26 @@ use super::messages::Refusal;
 
 #[derive(Debug)]
 pub(super) struct Guard {
-    /// The names of this machine that the user gave on the command line.
-    pub(super) names: Vec<String>,
+    /// The names of this machine that the user or the system has given.
+    names: Vec<String>,
     /// On other addresses, clients may also use a name that only the local network has.
-    pub(super) is_loopback: bool,
+    is_loopback: bool,
 }
 
 impl Guard {
+    /// For a listener at `address`. `names` come from the command line.
+    pub(super) fn new(address: IpAddr, names: Vec<String>) -> Self {
+        Self::on_machine(address, names, full_host_name)
+    }
+
+    fn on_machine(address: IpAddr, mut names: Vec<String>, name: fn() -> Option<String>) -> Self {
+        let is_loopback = address.is_loopback();
+        if !is_loopback {
+            names.extend(name());
+        }
+        Self { names, is_loopback }
+    }
+
     pub(super) fn check(&self, headers: &HeaderMap) -> Result<(), Refusal> {
         let text = |name| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
         let (host, origin) = (text(header::HOST), text(header::ORIGIN));
@@ -45,6 +59,13 @@ impl Guard {
     }
 }
 
+/// Such as `a.example.org`. Without unsafe code, only a program can ask the system.
+fn full_host_name() -> Option<String> {
+    let output = Command::new("hostname").arg("-f").output().ok()?;
+    let name = String::from_utf8(output.stdout).ok()?;
+    output.status.success().then(|| name.trim().to_owned())
+}
+
 /// No web site can register such a name.
 fn is_local_name(name: &str) -> bool {
     !name.contains('.') || name.ends_with(".local")
@@ -58,7 +79,9 @@ mod tests {
         let mut headers = HeaderMap::new();
         headers.insert(header::HOST, host.parse().expect("a header"));
         headers.extend(origin.map(|it| (header::ORIGIN, it.parse().expect("a header"))));
-        Guard { names: vec!["mine".to_owned()], is_loopback }.check(&headers).is_ok()
+        let address = IpAddr::from(if is_loopback { [127, 0, 0, 1] } else { [0; 4] });
+        let name = || Some("a.school.invalid".to_owned());
+        Guard::on_machine(address, vec!["mine".to_owned()], name).check(&headers).is_ok()
     }
 
     #[test]
@@ -67,7 +90,7 @@ mod tests {
             assert!(accepts(true, host, None), "{host}");
             assert!(accepts(true, host, Some(&format!("http://{host}"))), "{host}");
         }
-        for host in ["alias:8000", "laptop.local:8000", "10.0.0.7:8000"] {
+        for host in ["alias:8000", "laptop.local:8000", "10.0.0.7:8000", "A.school.invalid:8000"] {
             assert!(accepts(false, host, None), "curl on another machine: {host}");
         }
     }
@@ -78,6 +101,7 @@ mod tests {
             for origin in ["http://site.invalid", "null", "http://127.0.0.1:8001"] {
                 assert!(!accepts(is_loopback, "127.0.0.1:8000", Some(origin)), "{origin}");
             }
+            assert!(!accepts(is_loopback, "b.school.invalid", None), "another machine's name");
             let rebound = Some("http://site.invalid:8000");
             assert!(!accepts(is_loopback, "site.invalid:8000", rebound), "a write after rebinding");
             assert!(!accepts(is_loopback, "site.invalid:8000", None), "a read after rebinding");

@@ -38,7 +38,7 @@ pub(crate) async fn answer_requests<F>(
 where
     F: Future<Output = Result<Response, Refusal>> + Send + 'static,
 {
-    let guard = Arc::new(Guard { names, is_loopback: listener.local_addr()?.ip().is_loopback() });
+    let guard = Arc::new(Guard::new(listener.local_addr()?.ip(), names));
     listener.set_nonblocking(true)?;
     let listener = TcpListener::from_std(listener)?;
     let connections = Arc::new(Semaphore::new(HTTP_CONNECTIONS_MAX));
