@@ -44,7 +44,7 @@ pub(crate) fn processes() -> Vec<Stat> {
 }
 
 /// Lists the processes that can be descendants of this one, again and again. Most processes of a
-/// machine are older, and reading them each time would take a tenth of a stress run.
+/// machine are older, and reading them each time would slow down a stress run.
 pub(crate) struct YoungerProcesses {
     own_start_ticks: u64,
     /// The inodes of the older ones. A new process with the same number has another inode.

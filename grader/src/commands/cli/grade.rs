@@ -15,7 +15,7 @@ use crate::sandbox::{Level, Required};
 #[derive(Debug, Args)]
 pub(crate) struct GradeArgs {
     /// The tests to grade: parts (`2A`), tests (`2A::initial_election`) or tests without their part
-    /// (`initial_election`). Without arguments, everything
+    /// (`initial_election`). Without arguments, all tests of the points file
     #[arg(value_name = "PART|TEST")]
     pub(crate) selection: Vec<String>,
 

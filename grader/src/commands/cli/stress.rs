@@ -17,7 +17,7 @@ use crate::run::shard::Shard;
 #[derive(Debug, Args)]
 pub(crate) struct StressArgs {
     /// The tests to repeat: parts (`2A`), tests (`2A::initial_election`) or tests without their
-    /// part. Without arguments, everything
+    /// part. Without arguments, all tests of the points file
     #[arg(value_name = "PART|TEST")]
     pub(crate) selection: Vec<String>,
 

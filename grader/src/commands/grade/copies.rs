@@ -15,8 +15,7 @@ use crate::students::intake::Sources;
 
 /// Two or three statements.
 const RUN_LENGTH: usize = 20;
-/// A submission with this share of a crate's runs gets a remark. `docs/design/grading.md` has the
-/// shares of independent solutions.
+/// A submission with this share of a crate's runs gets a remark. Independent Rafts stay below it.
 const COPIED_PERCENT_MIN: usize = 30;
 
 const KEYWORDS: [&str; 16] = [
