@@ -24,6 +24,8 @@ pub(crate) struct CommittedLog {
     /// this type always counts the leader as a holder, but a leader may still be saving an entry
     /// that it has sent.
     announced: u64,
+    /// The last term whose leader can have committed one of its own entries.
+    last_term: u64,
     /// The highest index that a majority held in one term, whatever the term of its entry is.
     pub(crate) majority_max: u64,
 }
@@ -41,7 +43,7 @@ struct LeaderLog {
 pub(crate) struct CommittedEntry {
     /// The term of the entry; `None` if it is not known.
     pub(crate) term: Option<u64>,
-    /// The term of the leader that committed it first.
+    /// The term of a leader that committed it. All later leaders must have it.
     pub(crate) leader_term: u64,
     pub(crate) at: Duration,
 }
@@ -86,21 +88,28 @@ impl CommittedLog {
         log.acknowledged.insert(server, index);
         let mut held: SmallVec<[u64; 8]> = log.acknowledged.values().copied().collect();
         held.sort_unstable();
-        let by_all = held.iter().rev().nth(self.servers - 2).copied().unwrap_or_default();
-        // This many followers and the leader are a majority.
-        let followers = Quorum::of(self.servers).size() - 1;
-        let held = held.iter().rev().nth(followers - 1).copied().unwrap_or_default();
-        if log.first_own.is_some_and(|first| first <= held) && log.committed < held {
+        let held_by = |count: usize| held.iter().rev().nth(count - 1).copied().unwrap_or_default();
+        let majority = Quorum::of(self.servers).size();
+        // With the leader, one follower less is a majority.
+        let [held, without_leader, by_all] =
+            [majority - 1, majority, self.servers - 1].map(held_by);
+        let first_own = log.first_own.unwrap_or(u64::MAX);
+        if first_own <= held && log.committed < held {
             log.committed = held;
-            let committed = self.commit(term, held, entries, at);
-            committed.map_err(|violation| violation.by(Act::Request(leader)))?;
+            self.extend(term, held, at);
         } else if log.committed < by_all && entries.has_reached_index(by_all, server) {
             // An entry of an older term is also safe if every server has it. Paper §5.4.2.
             log.committed = by_all;
             self.extend(term, by_all, at);
         }
         self.majority_max = self.majority_max.max(held);
-        Ok(())
+        // A later leader has all that this term has committed. If its log differs, this leader may
+        // have lost its own copy in a crash, so only the followers count.
+        let index = if term < self.last_term { without_leader } else { held };
+        if index == 0 || index < first_own {
+            return Ok(());
+        }
+        self.commit(term, index, entries, at).map_err(|it| it.by(Act::Request(leader)))
     }
 
     /// Makes the committed log reach `index`. The terms of the new entries are not known yet.
@@ -109,23 +118,20 @@ impl CommittedLog {
         self.log.resize(self.max as usize, CommittedEntry { term: None, leader_term, at });
     }
 
-    /// Commits the log of the leader of `term` up to `index`.
+    /// Enters the log of the leader of `term` up to `index`, which the committed log reaches.
     fn commit(&mut self, term: u64, index: u64, entries: &Entries, at: Duration) -> Check {
-        let known = self.max;
-        self.extend(term, index, at);
+        self.last_term = self.last_term.max(term);
         // Goes down through the new entries to the known ones, which must be the same.
         let mut next = Some(EntryId { index, term });
         while let Some(entry) = next {
             let committed = &mut self.log[entry.index as usize - 1];
+            let is_announced = entry.index <= self.announced;
+            let own = CommittedEntry { term: Some(entry.term), leader_term: term, at };
             match committed.term {
-                None => committed.term = Some(entry.term),
-                Some(first) if first == entry.term && entry.index <= known => break,
-                Some(first) if first == entry.term => {}
-                // A later leader was elected without this entry, so no majority has held it.
-                Some(_) if self.announced < entry.index && term < committed.leader_term => break,
-                Some(_) if self.announced < entry.index => {
-                    *committed = CommittedEntry { term: Some(entry.term), leader_term: term, at };
-                }
+                None => *committed = own,
+                // An earlier leader that has not announced it may never have committed it.
+                Some(_) if !is_announced && committed.leader_term < term => *committed = own,
+                Some(first) if !is_announced || first == entry.term => break,
                 Some(first) => {
                     let first = EntryId { term: first, ..entry };
                     let (by, at) = (committed.leader_term, seconds(committed.at));

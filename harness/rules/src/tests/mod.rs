@@ -10,6 +10,7 @@ mod harmless;
 mod held;
 mod snapshots;
 mod terms;
+mod unsaved;
 mod voters;
 mod votes;
 
