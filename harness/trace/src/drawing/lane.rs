@@ -92,18 +92,26 @@ impl Lane {
     /// The log has these terms after `prev`. An entry that conflicts is removed with all later
     /// ones. Returns whether there are new entries, and how many old ones were removed.
     pub(super) fn add_entries(&mut self, prev: u64, terms: &[u64]) -> (bool, u64) {
-        let before = self.last_entry().index;
+        let before = self.last_entry();
+        let mut is_new = false;
         for (index, term) in (prev + 1..).zip(terms) {
             if index <= self.base.0 || self.term_at(index) == Some(*term) {
                 continue;
             }
-            let dropped = (before + 1).saturating_sub(index);
+            // Replies that overtake each other leave a gap. An entry that fits there is no conflict.
+            if self.term_at(index) == Some(0) && *term <= before.term {
+                self.terms[(index - self.base.0 - 1) as usize] = *term;
+                self.mark_changed(index);
+                is_new = true;
+                continue;
+            }
+            let dropped = (before.index + 1).saturating_sub(index);
             self.set_last_index(index - 1);
             self.mark_changed(index);
             self.terms.extend(&terms[(index - prev - 1) as usize..]);
             return (true, dropped);
         }
-        (false, 0)
+        (is_new, 0)
     }
 
     /// The log ends at `index`. Entries in between that are not known get term 0.
@@ -168,5 +176,31 @@ impl Lane {
             until: Some(now),
             ..Change::default()
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The reply for index 3 has overtaken the one for the entries before it.
+    fn with_a_gap() -> Lane {
+        let mut lane = Lane::default();
+        lane.add_entries(2, &[1]);
+        lane
+    }
+
+    #[test]
+    fn entries_that_fill_a_gap_drop_nothing() {
+        let mut lane = with_a_gap();
+        assert_eq!(lane.add_entries(0, &[1, 1]), (true, 0));
+        assert_eq!(lane.terms, [1, 1, 1]);
+    }
+
+    #[test]
+    fn entries_of_a_later_term_replace_a_gap_and_what_follows_it() {
+        let mut lane = with_a_gap();
+        assert_eq!(lane.add_entries(0, &[1, 2]), (true, 2));
+        assert_eq!(lane.terms, [1, 2]);
     }
 }
