@@ -101,6 +101,7 @@ impl CommittedLog {
             // An entry of an older term is also safe if every server has it. Paper §5.4.2.
             log.committed = by_all;
             self.extend(term, by_all, at);
+            self.forget_contested(by_all, server, entries);
         }
         self.majority_max = self.majority_max.max(held);
         // A later leader has all that this term has committed. If its log differs, this leader may
@@ -116,6 +117,19 @@ impl CommittedLog {
     fn extend(&mut self, leader_term: u64, index: u64, at: Duration) {
         self.max = self.max.max(index);
         self.log.resize(self.max as usize, CommittedEntry { term: None, leader_term, at });
+    }
+
+    /// All servers have the log of `server` up to `index`. It may replace entries that no leader
+    /// has announced, so their terms are unknown until the next commit.
+    fn forget_contested(&mut self, index: u64, server: usize, entries: &Entries) {
+        let is_contested = |index: &u64| {
+            self.entry_at(*index).is_some_and(|known| entries.other_than(known, server).is_some())
+        };
+        if let Some(first) = (self.announced + 1..=index).find(is_contested) {
+            for entry in &mut self.log[first as usize - 1..index as usize] {
+                entry.term = None;
+            }
+        }
     }
 
     /// Enters the log of the leader of `term` up to `index`, which the committed log reaches.

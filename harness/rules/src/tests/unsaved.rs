@@ -66,3 +66,25 @@ fn two_leaders_in_a_row_may_lose_their_entries() {
     h.append(3, 3, (0, 0), &[1, 1, 3], 3);
     h.is_accepted();
 }
+
+/// Paper §5.4.2: a leader may commit an entry of an older term that all servers have.
+#[test]
+fn an_old_entry_that_all_servers_have_may_replace_a_lost_one() {
+    let mut h = lost_by_the_leader();
+    h.replicate(1, 2, (0, 0), &[2], 0, &[0]);
+    h.elect(1, 3, (1, 2), &[0, 2]);
+    h.replicate(1, 3, (0, 0), &[2], 0, &[0, 2, 3, 4]);
+    h.replicate(1, 3, (1, 2), &[], 1, &[0, 2]);
+    h.is_accepted();
+}
+
+#[test]
+fn an_old_entry_that_all_servers_have_must_stay() {
+    let mut h = lost_by_the_leader();
+    h.elect(3, 3, (2, 1), &[4, 0]);
+    h.replicate(3, 3, (0, 0), &[1, 1], 0, &[0, 1, 2, 4]);
+    h.append(3, 3, (2, 1), &[], 2);
+    h.elect(4, 4, (2, 1), &[3, 0]);
+    h.append(4, 4, (1, 1), &[4], 0);
+    h.breaks(Breach::COMMITTED_MISSING);
+}
