@@ -33,6 +33,8 @@ pub use lab_record::Outcome as Verdict;
 pub use lab_record::coverage;
 pub use lab_record::heap::CountingAllocator;
 pub use lab_rules::Quorum;
+#[doc(hidden)]
+pub use runner::own_workspace;
 pub use runner::{TestRun, main, run_test, run_with_picture};
 pub use test::{Approach, Battery, Test};
 

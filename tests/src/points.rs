@@ -4,6 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use lab_harness::own_workspace;
 use toml::{Table, Value};
 
 pub(crate) fn parse(text: &str) -> Result<Table, toml::de::Error> {
@@ -18,13 +19,13 @@ pub(crate) fn line<'a>(file: &'a Table, name: &str) -> Option<&'a Value> {
 
 /// The points of an optional part. A hand-out has this file only if anybody may name the part.
 pub(crate) fn optional_file(part: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("extensions/points/{part}.toml"))
+    own_workspace().join(format!("tests/extensions/points/{part}.toml"))
 }
 
 /// `None` if no file has points for the test. The files are read at run time,
 /// so that other points need no other library.
 pub(crate) fn of_test(name: &str) -> Option<f64> {
-    let main = Path::new(env!("CARGO_MANIFEST_DIR")).join("grading.toml");
+    let main = own_workspace().join("tests/grading.toml");
     in_file(&main, name).or_else(|| in_file(&optional_file(name.split_once("::")?.0), name))
 }
 

@@ -29,9 +29,13 @@ impl Folders {
     }
 }
 
-/// The workspace that the harness was built in.
-pub(super) fn own_workspace() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+/// The lab in which cargo has started this process, or else the one that the harness was built in.
+/// The two differ after a move or a copy of the folder, because cargo builds nothing again.
+pub fn own_workspace() -> PathBuf {
+    let started_in = env::var_os("CARGO_MANIFEST_DIR").map(|it| Path::new(&it).join(".."));
+    started_in
+        .filter(|root| root.join("tests/grading.toml").is_file())
+        .unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join(".."))
 }
 
 /// `None` unless `cargo test` has started this process.

@@ -21,6 +21,7 @@ mod threshold;
 mod trial;
 
 pub use command::main;
+pub use folders::own_workspace;
 pub use picture::run_with_picture;
 pub use series::run_test;
 pub use trial::TestRun;

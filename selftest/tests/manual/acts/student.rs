@@ -34,6 +34,7 @@ fn a_student_uses_each_tool_in_a_staged_hand_out() {
     follow_a_failure(&act, &lab);
     stress(&act, &lab);
     run_own_scenarios(&act, &lab);
+    move_the_folder(&act, &lab);
     act.end();
 }
 
@@ -132,4 +133,13 @@ fn run_own_scenarios(act: &Act, lab: &Shell) {
     lab.run(&*stress).succeeds_cleanly().says("total 10 runs: 10 passed");
     let replay = act.quote(FAILURES, "./grade.sh replay my::");
     lab.run(&*replay).succeeds_cleanly().says("my::leader_comes_back passed");
+}
+
+/// Cargo keeps the build of a folder that has moved, so no library may remember its place.
+fn move_the_folder(act: &Act, lab: &Shell) {
+    lab.run("mv ../lab ../moved").succeeds_cleanly();
+    let moved = Shell::at(act.folder.join("moved"));
+    let own_thread = "\nfn _spawn() {\n    std::thread::spawn(|| ());\n}\n";
+    moved.write("raft/src/lib.rs", &(moved.read("raft/src/lib.rs") + own_thread));
+    moved.run("cargo test 2A").succeeds().says("warning raft/src/lib.rs:");
 }
