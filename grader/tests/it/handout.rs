@@ -426,3 +426,17 @@ fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
         said.err
     );
 }
+
+#[test]
+fn a_student_may_have_an_own_folder_named_handout() {
+    let folder = tempfile::tempdir().expect("a folder");
+    assert_eq!(handout(project(), folder.path()).code, 0);
+    let sheet = folder.path().join("handout/sheet.pdf");
+    fs::create_dir(folder.path().join("handout")).expect("a folder");
+    fs::write(&sheet, "the task").expect("a file");
+
+    let said = handout_with(project(), folder.path(), &["--update"]);
+
+    assert_eq!(said.code, 0, "{}", said.err);
+    assert!(sheet.exists());
+}

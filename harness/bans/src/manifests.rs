@@ -12,8 +12,6 @@ use crate::sources::STUDENT_CRATES;
 
 /// The folder with the copies, from the root of a workspace.
 const ORIGINALS: &str = "harness/bans/manifests";
-/// A file that the instructor's project has, and a hand-out lacks.
-const SIGN_OF_PROJECT: &str = "handout/workspace.toml";
 
 /// A file that tells cargo how to build, and the lab's copy of it. Both paths start at the root of a
 /// workspace.
@@ -25,10 +23,15 @@ pub struct Manifest {
     pub original: PathBuf,
 }
 
+/// Whether `workspace` has the lab with its solution, and not a hand-out.
+pub fn is_project(workspace: &Path) -> bool {
+    workspace.join("handout/workspace.toml").exists()
+}
+
 /// Every manifest of which `workspace` can have a copy. The instructor's project has none, because
 /// its manifests are the lab's own.
 pub fn original_manifests(workspace: &Path) -> Vec<Manifest> {
-    if workspace.join(SIGN_OF_PROJECT).exists() {
+    if is_project(workspace) {
         return Vec::new();
     }
     let of_crate = |krate| Manifest {

@@ -87,11 +87,6 @@ pub(super) fn framework() -> impl Iterator<Item = String> {
     copied().into_iter().map(|path| path.trim_start_matches("handout/").to_owned())
 }
 
-/// Whether `folder` has the lab with its solution, and not a hand-out.
-pub(super) fn is_project(folder: &Path) -> bool {
-    folder.join(SKELETONS).exists()
-}
-
 /// Copies the hand-out in `from`, without the files that its user has added.
 pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError> {
     replace_sources(from, folder)?;
@@ -104,7 +99,7 @@ pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError
 
 /// Writes the hand-out of `project` to `folder`, which must be empty. Returns the number of files.
 pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usize, GradeError> {
-    if !is_project(project) {
+    if !lab_bans::is_project(project) {
         let why = format!("`{}` is not in this project", project.join(SKELETONS).display());
         let instead = "the same command in the project itself; a hand-out has no hand-outs";
         return Err(GradeError::usage(why, instead));

@@ -55,12 +55,12 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
 /// a newer hand-out that a student has got.
 fn update_from(source: &Path, folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
     let is_source = folder.canonicalize().ok() == source.canonicalize().ok();
-    if is_source || files::is_project(folder) || !folder.join(points::FILE).is_file() {
+    if is_source || lab_bans::is_project(folder) || !folder.join(points::FILE).is_file() {
         let why = format!("`{}` is not another hand-out", folder.display());
         return Err(GradeError::usage(why, "NEW/grade.sh handout OLD --update"));
     }
     let new = tempfile::tempdir().map_err(GradeError::not_written(std::env::temp_dir()))?;
-    if files::is_project(source) || !parts.is_empty() {
+    if lab_bans::is_project(source) || !parts.is_empty() {
         let mut stage = Stage::of_hand_out(folder);
         stage.parts.extend(parts.iter().cloned());
         files::write(source, new.path(), &stage)?;
