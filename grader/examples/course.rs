@@ -1,4 +1,4 @@
-//! Writes a course of submissions to a folder: the reference, the other correct Rafts of
+//! Writes submissions of labs 2 and 3 to a folder: the reference, the other correct Rafts of
 //! `selftest/independent`, and mutants. The tools of `tests/archives.toml` pack them, each in another way.
 //!
 //! ```text
@@ -12,7 +12,7 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use lab_mutants::{Catalogue, Change};
+use lab_mutants::{BaseSolution, Catalogue, Change, Mutant};
 
 const INDEPENDENT: [&str; 4] = ["event-loop", "pipeline", "replicators", "timers"];
 
@@ -28,7 +28,8 @@ fn main() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let packings = packings(&root);
     let catalogue = Catalogue::read(&root).expect("a catalogue of mutants");
-    let mutants: Vec<_> = catalogue.mutants().map(|(_, mutant)| mutant).collect();
+    let mutants: Vec<_> =
+        catalogue.mutants().map(|(_, mutant)| mutant).filter(|it| is_of_lab_2_or_3(it)).collect();
 
     for number in 0..count {
         let place = tempfile::tempdir().expect("a folder for one submission");
@@ -83,4 +84,9 @@ fn copy(from: &Path, to: &Path) {
             fs::copy(path, to).expect("a copy");
         }
     }
+}
+
+fn is_of_lab_2_or_3(mutant: &Mutant) -> bool {
+    let is_handed_in = |it: &Change| it.file.starts_with("raft/") || it.file.starts_with("kvraft/");
+    mutant.base == BaseSolution::Plain && mutant.changes.iter().all(is_handed_in)
 }
