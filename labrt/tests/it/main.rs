@@ -1,6 +1,7 @@
 //! All tests of labrt in one binary, so that each crate is linked only once.
 #![allow(missing_docs)]
 
+mod busy_loops;
 #[cfg_attr(not(all(target_os = "linux", target_env = "gnu")), allow(dead_code))] // for the net
 mod children;
 mod crashes;

@@ -18,6 +18,7 @@
 //! * Nothing switches stacks while its OS thread is unwinding, because std counts panics per OS
 //!   thread, not per coroutine.
 
+mod busy_loop;
 mod condition;
 mod crash;
 pub(crate) mod current;

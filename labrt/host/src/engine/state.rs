@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use rand::rngs::ChaCha8Rng;
 
+use super::busy_loop::{self, BusyWatch};
 use super::last_step::LastStep;
 use super::own_work::framework;
 use super::policy::Interruptions;
@@ -54,6 +55,7 @@ pub(crate) struct State {
     pub(crate) report: RunReport,
     /// The step at which the limits are checked next.
     look_at: u64,
+    pub(crate) busy_watch: BusyWatch,
     began: Instant,
     pulse: Arc<Pulse>,
     /// Only a run without the safety net needs it.
@@ -123,6 +125,7 @@ impl Engine {
                     ..RunReport::default()
                 },
                 look_at: 0,
+                busy_watch: BusyWatch::default(),
                 began: Instant::now(),
                 pulse,
                 last_step: None,
@@ -264,6 +267,9 @@ impl State {
         let Limits { steps: steps_max, wall, .. } = self.config.limits;
         let (steps, place) = (self.report.steps, self.tasks[self.running as usize].place);
         self.look_at = steps_max.min(steps + LOOK_EVERY_STEPS);
+        if self.busy_watch.finds_loop(steps, place) {
+            busy_loop::tell(&self.tasks[self.running as usize].name(), place);
+        }
         if steps_max <= steps {
             let message = format!(
                 "{steps} steps were taken; the last one is at {place}: does a loop there wait for something without blocking?"

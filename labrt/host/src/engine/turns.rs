@@ -186,6 +186,9 @@ impl State {
         self.timers = timers;
         match next {
             Some(at) => {
+                if self.now < at {
+                    self.busy_watch.note_pause(self.report.steps);
+                }
                 let limit_nanos = u64::try_from(limit.as_nanos()).unwrap_or(u64::MAX);
                 // Don't go beyond the limit: the report shows the state at the limit.
                 self.now = self.now.max(at.min(limit_nanos.saturating_add(1)));
