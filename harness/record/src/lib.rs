@@ -40,7 +40,7 @@ pub mod system;
 
 pub use failure::{
     Cause, Consequence, EarlierBreach, Excerpt, Fact, FactKind, Failure, Hint, Link, Note,
-    RuleInWords, Step, causes, counted, seconds,
+    RuleInWords, Step, busy_loop_notice, causes, counted, seconds,
 };
 pub use letters::{LETTERS, Letter};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};

@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use lab_record::{Clock, Fact, FactKind, Failure, Finding, Outcome};
+use lab_record::{Clock, Fact, FactKind, Failure, Finding, Outcome, busy_loop_notice};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -145,7 +145,7 @@ fn run(test: &Test, replay: Replay, is_shown: bool) -> io::Result<(Output, Optio
     let printed = OnceLock::new();
     thread::scope(|scope| {
         let reading = thread::Builder::new().spawn_scoped(scope, || {
-            printed.get_or_init(|| read(reader, is_shown));
+            printed.get_or_init(|| read(reader, test.name, is_shown));
             waiting.unpark();
         });
         if let Err(refusal) = reading {
@@ -173,9 +173,10 @@ struct Output {
 }
 
 /// Reads all output, until no process can write any more.
-fn read(reader: PipeReader, is_shown: bool) -> Output {
+fn read(reader: PipeReader, test: &str, is_shown: bool) -> Output {
     let (mut reader, mut line) = (BufReader::new(reader), Vec::new());
     let (mut bytes, mut result) = (Vec::new(), None);
+    let mut has_warned = false;
     while let Ok(1..) = reader.read_until(b'\n', &mut line) {
         if let Some(json) = line.strip_prefix(RESULT_MARK.as_bytes()) {
             result = serde_json::from_slice(json).ok();
@@ -183,6 +184,12 @@ fn read(reader: PipeReader, is_shown: bool) -> Output {
         } else if is_shown {
             // A closed stdout does not change the verdict.
             let _ = io::stdout().write_all(&line);
+        } else if !has_warned
+            && let Some(notice) = busy_loop_notice(&String::from_utf8_lossy(&line))
+        {
+            // The test may take minutes, so this cannot wait for its end.
+            let _ = writeln!(io::stderr(), "warning: {test} is slow: {notice}");
+            has_warned = true;
         }
         bytes.append(&mut line);
     }

@@ -9,6 +9,7 @@ mod broken;
 #[allow(dead_code, unused_imports, reason = "one of the broken services is enough here")]
 #[path = "../it/broken_kv/mod.rs"]
 mod broken_kv;
+mod busy_loop;
 mod command_line;
 #[path = "../it/idle.rs"]
 mod idle;
@@ -24,11 +25,13 @@ const SUBMISSION: &str = "LAB_TESTS_OF_BATTERY";
 fn main() -> ExitCode {
     match std::env::var(SUBMISSION) {
         Ok(name) => command_line::battery_of(&name)
+            .or_else(|| busy_loop::battery_of(&name))
             .or_else(|| late_machine::battery_of(&name))
             .or_else(|| without_net::battery_of(&name))
             .unwrap_or_else(|| panic!("{SUBMISSION} names no submission `{name}`")),
         Err(_) => {
             let mut trials = command_line::trials();
+            trials.extend(busy_loop::trials());
             trials.extend(late_machine::trials());
             trials.extend(orders::trials());
             trials.extend(without_net::trials());

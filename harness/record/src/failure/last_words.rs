@@ -1,4 +1,4 @@
-//! Reads the message with which the runtime's watchdog ends a process.
+//! Reads what the runtime prints about a run that may never send its record.
 
 use super::data::{Fact, FactKind, Failure};
 
@@ -9,6 +9,12 @@ const SYMPTOMS: [(&str, &str); 2] = [
 ];
 const LINES_MAX: usize = 12;
 const CHARS_MAX: usize = 200;
+
+/// The words in which the engine last named a loop that polls without a sleep, if `output` has any.
+pub fn busy_loop_notice(output: &str) -> Option<String> {
+    let notice = output[output.rfind("labrt: no pause in ")?..].strip_prefix("labrt: ")?;
+    Some(notice.lines().next()?.chars().take(CHARS_MAX).collect())
+}
 
 impl Failure {
     /// If the `output` of a dead process ends with such a message, it becomes the symptom and the

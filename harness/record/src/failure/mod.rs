@@ -12,5 +12,6 @@ mod words;
 pub use cause::{Cause, Consequence, causes};
 pub use data::{EarlierBreach, Fact, FactKind, Failure, Hint, Link, RuleInWords, Step};
 pub use excerpt::Excerpt;
+pub use last_words::busy_loop_notice;
 pub use note::Note;
 pub use words::{counted, seconds};

@@ -1,0 +1,50 @@
+//! The battery's warning about a loop that polls without a sleep.
+
+use std::process::ExitCode;
+use std::sync::Arc;
+
+use labapi::{ApplyMsg, Persister};
+use labrpc::ClientEnd;
+use labrt::channel::Sender;
+use labrt::thread;
+use libtest_mimic::Trial;
+
+use crate::command_line::{ProcessOutput, battery};
+use crate::idle::{Behaviour, submission};
+
+/// Runs the battery with the submission of this name, if this file has it.
+pub(crate) fn battery_of(submission_name: &str) -> Option<ExitCode> {
+    (submission_name == "polls").then(|| lab_tests::main(submission::<Polls>()))
+}
+
+pub(crate) fn trials() -> Vec<Trial> {
+    vec![Trial::test("only_a_busy_loop_gets_a_warning", || {
+        only_a_busy_loop_gets_a_warning();
+        Ok(())
+    })]
+}
+
+struct Polls;
+
+const LINE_OF_LOOP: u32 = line!() + 5;
+
+impl Behaviour for Polls {
+    fn make(_: Vec<ClientEnd>, me: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
+        if me == 0 {
+            thread::spawn(|| (0..2_500_000).for_each(|_| thread::yield_now()));
+        }
+        Self
+    }
+}
+
+fn warnings(submission: &str) -> String {
+    let mut battery = battery(submission, &["2A::initial_election", "--seed", "1"]);
+    ProcessOutput::from(battery.0.output().expect("this binary can be run")).err
+}
+
+fn only_a_busy_loop_gets_a_warning() {
+    let text = warnings("polls");
+    assert_eq!(text.matches("warning: 2A::initial_election is slow: ").count(), 1, "{text}");
+    assert!(text.contains(&format!("is at {}:{LINE_OF_LOOP}:", file!())), "{text}");
+    assert!(!warnings("reference").contains("is slow"));
+}
