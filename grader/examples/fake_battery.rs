@@ -227,6 +227,13 @@ fn misbehave(does: &str, asked: Ordered) {
         "loops" => loop {
             std::hint::black_box(does);
         },
+        "polls" => {
+            eprintln!("labrt: no pause in 9 steps; thread 'poll' is at raft/src/raft.rs:4:2");
+            eprint!("{}", "a heartbeat\n".repeat(100));
+            loop {
+                std::hint::black_box(does);
+            }
+        }
         "eats_memory" => {
             let mut eaten = Vec::new();
             loop {

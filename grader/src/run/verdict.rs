@@ -6,7 +6,7 @@
 
 use lab_record::{
     Fact, FactKind, Failure, Finding, MissedLimit, OWN_THREADS_MIN, Order, Overload, Record,
-    RecordError,
+    RecordError, busy_loop_notice,
 };
 
 use crate::run::plan::Run;
@@ -141,16 +141,19 @@ fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement 
     let fact = format!("{error}; it ran for {:.2} s", ended.wall.as_secs_f64());
     let mut judgement =
         own(run, Verdict::Aborted, &headline, &[&fact], Some(&ended.output), &meaning);
+    let printed = clean(&String::from_utf8_lossy(&ended.output.shortened()));
     if let (RunEnd::ByItself(_), RecordError::Unfinished(_), Some(failure)) =
         (&ended.end, error, &mut judgement.failure)
-        && failure
-            .take_last_words(&clean(&String::from_utf8_lossy(&ended.output.shortened())))
-            .is_some()
+        && failure.take_last_words(&printed).is_some()
     {
         failure.facts.insert(0, setting(run));
         failure.output.clear();
         failure.means =
             Some("the lab cannot end such a thread, so it has ended the process".to_owned());
+    }
+    if let (RunEnd::AtLimit(_), Some(failure)) = (&ended.end, &mut judgement.failure) {
+        let notice = busy_loop_notice(&printed);
+        failure.facts.extend(notice.map(|words| Fact::citing(FactKind::Seen, &words)));
     }
     judgement
 }

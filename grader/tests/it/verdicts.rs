@@ -72,6 +72,15 @@ fn an_endless_loop_ends_at_its_limit() {
     let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
     assert_eq!(said.code, 1, "{}", said.out);
     assert!(said.out.contains("stopped at its limit of 1 s of CPU time"), "{}", said.out);
+    assert!(!said.out.contains("no pause"), "{}", said.out);
+}
+
+#[test]
+fn a_stopped_run_names_its_busy_loop_after_much_other_output() {
+    let fixture = Fixture::new(&["polls"]).changed("virtual_wall_s = 1", "virtual_wall_s = 60");
+    let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
+    assert_eq!(said.counts(), "1 run: 0 passed, 1 aborted", "{}", said.out);
+    assert!(said.out.contains("thread 'poll' is at raft/src/raft.rs:4"), "{}", said.out);
 }
 
 #[test]
