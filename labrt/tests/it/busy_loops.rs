@@ -8,8 +8,8 @@ use labrt_host::{Policy, RunConfig, run};
 
 use crate::children::{in_child, is_child, place};
 
-/// What a run prints in which two threads repeat `body`, and a third one wakes up often. The run
-/// must pass.
+/// Returns the output of a run in which two threads repeat `body`, and a third one wakes up often.
+/// The run must pass.
 fn printed(test: &str, body: fn(&Mutex<u32>)) -> String {
     let test = format!("busy_loops::{test}");
     if is_child(&test) {
