@@ -58,8 +58,10 @@ fn main() -> ExitCode {
     let status = grader.status().expect("the grader runs");
 
     let mut wrong = Vec::new();
-    if status.code() != Some(1) && !specimens.is_empty() {
-        wrong.push(format!("the grader ended with {status} instead of exit code 1"));
+    let all_pass = specimens.iter().all(|specimen| has_all_points(&result(&out, &specimen.name)));
+    let code = i32::from(!all_pass);
+    if status.code() != Some(code) {
+        wrong.push(format!("the grader ended with {status} instead of exit code {code}"));
     }
     for specimen in &specimens {
         let found = result(&out, &specimen.name);
@@ -71,7 +73,7 @@ fn main() -> ExitCode {
     }
     for name in innocent {
         let found = result(&out, name);
-        if found["points"].as_f64() != found["points_max"].as_f64() {
+        if !has_all_points(&found) {
             wrong.push(format!("{name} does not have all points: {}", found["points"]));
         }
     }
@@ -85,6 +87,10 @@ fn main() -> ExitCode {
 fn result(out: &Path, name: &str) -> Value {
     let text = std::fs::read_to_string(out.join(name).join("grading.json")).unwrap_or_default();
     serde_json::from_str(&text).unwrap_or(Value::Null)
+}
+
+fn has_all_points(result: &Value) -> bool {
+    result["status"] == "graded" && result["points"].as_f64() == result["points_max"].as_f64()
 }
 
 /// Writes a points file that gives less CPU time to endless compilers and runs, and lets every
