@@ -41,6 +41,13 @@ fn main() -> ExitCode {
             names => names.contains(&specimen.name),
         })
         .collect();
+    let is_found = |name: &String| specimens.iter().any(|specimen| specimen.name == *name);
+    if asked != ["--quick"]
+        && let Some(name) = asked.iter().find(|name| !is_found(name))
+    {
+        eprintln!("selftest/hostile has no specimen `{name}`");
+        return ExitCode::FAILURE;
+    }
     let folder = tempfile::tempdir().expect("a folder");
     let submissions = folder.path().join("submissions");
     for specimen in &specimens {
