@@ -11,9 +11,6 @@ use std::time::Duration;
 use lab_tests::linearizability::{Budget, Conclusion, KvInput, Operation, check};
 use workload::{FIFTY_CLIENTS, Fault, Workload};
 
-/// Porcupine's own history of 50 clients with a violation, in Go, on two threads. Also the lab's
-/// limit for such a history.
-const PEER_VIOLATION: &str = "porcupine, c50-bad, two threads: 48 ms; limit 50 ms";
 const SEEDS: u64 = 20;
 /// For histories that take long to create or to check.
 const FEW_SEEDS: u64 = 5;
@@ -29,7 +26,7 @@ fn main() {
         Fault::StaleRead,
         FIFTY_CLIENTS,
     );
-    println!("{:>10}{PEER_VIOLATION}", "");
+    println!("{:>10}limit 50 ms", "");
     let fitting = Workload { operations: 1_700, ..FIFTY_CLIENTS };
     row("50 clients, 10 keys, 1,700 operations, linearizable", SEEDS, Fault::None, fitting);
     println!("{:>10}limit 200 ms", "");
