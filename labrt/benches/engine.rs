@@ -109,9 +109,7 @@ fn step() {
                 })
                 .collect(),
         );
-        println!(
-            "step   {name:16} {nanos:6.1} ns CPU a step ({steps} steps)   bar 60 ns; shuttle 200 to 300 ns"
-        );
+        println!("step   {name:16} {nanos:6.1} ns CPU a step ({steps} steps)   bar 60 ns");
     }
 }
 
@@ -128,7 +126,7 @@ fn spawn() {
     outcome.unwrap();
     let grown = status_mib("VmRSS").zip(before).map_or(f64::NAN, |(after, before)| after - before);
     println!(
-        "spawn  one million spawn and join: {nanos:.0} ns CPU each, {stacks} alive at most, memory grew {grown:.1} MiB   bar 600 ns, flat; shuttle dies after some 32,000"
+        "spawn  one million spawn and join: {nanos:.0} ns CPU each, {stacks} alive at most, memory grew {grown:.1} MiB   bar 600 ns, flat"
     );
 }
 

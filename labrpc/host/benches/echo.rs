@@ -15,10 +15,6 @@ use labrpc_host::{Network, Server};
 use labrt_host::{Limits, Machine, RunConfig};
 use serde::{Deserialize, Serialize};
 
-/// The results of the classic network's tests for this, on a similar machine.
-const GO_CPU: &str = "22 to 25 us CPU";
-const GO_WALL: &str = "15.7 us wall";
-
 const VIRTUAL_CALLS: u64 = 1_000_000;
 const REAL_CALLS: u64 = 100_000;
 
@@ -104,7 +100,6 @@ fn main() {
     let program = std::env::current_exe().expect("this program has a path");
     let status = Command::new(program).arg(PINNED).status().expect("this program runs");
     assert!(status.success(), "the measurement on one core failed");
-    println!("  the Go original, whose hand-offs need no kernel: {GO_CPU}, {GO_WALL}");
 }
 
 fn virtual_clock() {
