@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 use serde_json::Value;
-use specimen::Specimen;
+use specimen::{Specimen, has_all_points};
 
 /// With only a few other submissions, the one in the middle is enough.
 const INNOCENT: [&str; 3] = ["m_innocent", "a_innocent", "z_innocent"];
@@ -33,21 +33,13 @@ fn main() -> ExitCode {
     let own = || Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let root = std::env::var_os("LAB_WORKSPACE").map_or_else(own, PathBuf::from);
     let asked: Vec<String> = std::env::args().skip(1).collect();
-    let specimens: Vec<Specimen> = Specimen::all(&root.join("selftest/hostile"))
-        .into_iter()
-        .filter(|specimen| match asked.as_slice() {
-            [] => true,
-            [flag] if flag == "--quick" => specimen.quick,
-            names => names.contains(&specimen.name),
-        })
-        .collect();
-    let is_found = |name: &String| specimens.iter().any(|specimen| specimen.name == *name);
-    if asked != ["--quick"]
-        && let Some(name) = asked.iter().find(|name| !is_found(name))
-    {
-        eprintln!("selftest/hostile has no specimen `{name}`");
-        return ExitCode::FAILURE;
-    }
+    let specimens = match Specimen::selected(&root.join("selftest/hostile"), &asked) {
+        Ok(specimens) => specimens,
+        Err(error) => {
+            eprintln!("{error}");
+            return ExitCode::FAILURE;
+        }
+    };
     let folder = tempfile::tempdir().expect("a folder");
     let submissions = folder.path().join("submissions");
     for specimen in &specimens {
@@ -94,10 +86,6 @@ fn main() -> ExitCode {
 fn result(out: &Path, name: &str) -> Value {
     let text = std::fs::read_to_string(out.join(name).join("grading.json")).unwrap_or_default();
     serde_json::from_str(&text).unwrap_or(Value::Null)
-}
-
-fn has_all_points(result: &Value) -> bool {
-    result["status"] == "graded" && result["points"].as_f64() == result["points_max"].as_f64()
 }
 
 /// Writes a points file that gives less CPU time to endless compilers and runs, and lets every

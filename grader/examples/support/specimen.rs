@@ -17,7 +17,7 @@ pub(crate) struct Specimen {
     /// A sentence about its behaviour.
     about: String,
     /// It belongs to the selection for CI.
-    pub(crate) quick: bool,
+    quick: bool,
     /// It has no files of the reference.
     bare: bool,
     archive: Option<Archive>,
@@ -85,6 +85,23 @@ impl Specimen {
         }
         all.sort_by(|a, b| a.name.cmp(&b.name));
         all
+    }
+
+    /// Those that the arguments ask for: by their names, with `--quick`, or all by default.
+    pub(crate) fn selected(folder: &Path, asked: &[String]) -> Result<Vec<Self>, String> {
+        let mut specimens = Self::all(folder);
+        match asked {
+            [] => {}
+            [flag] if flag == "--quick" => specimens.retain(|specimen| specimen.quick),
+            names => {
+                specimens.retain(|specimen| names.contains(&specimen.name));
+                let is_found = |name: &str| specimens.iter().any(|specimen| specimen.name == name);
+                if let Some(name) = names.iter().find(|name| !is_found(name)) {
+                    return Err(format!("selftest/hostile has no specimen `{name}`"));
+                }
+            }
+        }
+        Ok(specimens)
     }
 
     /// The unchanged reference.
@@ -255,6 +272,11 @@ impl Specimen {
             (!is_expected || !is_said).then(|| format!("a run is {verdict}:\n{text}"))
         })
     }
+}
+
+/// `result` is the content of a `grading.json`, or null if there is none.
+pub(crate) fn has_all_points(result: &Value) -> bool {
+    result["status"] == "graded" && result["points"].as_f64() == result["points_max"].as_f64()
 }
 
 /// The content of the second file of the same name.
