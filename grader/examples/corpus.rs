@@ -10,9 +10,8 @@
 //! status, the verdicts that its runs may have, and a text of the grader. The innocent submissions
 //! are the unchanged reference; they must have all points, whatever the other submissions do.
 //!
-//! The exit code is 0 if all results are as expected. The command takes at least a quarter of an
-//! hour, because it compiles each submission. `tests/corpus.rs` checks that every change still fits
-//! the reference.
+//! The exit code is 0 if all results are as expected. The command is slow, because it compiles
+//! each submission. `tests/it/corpus.rs` checks that every change still fits the reference.
 
 #[path = "support/specimen.rs"]
 mod specimen;
