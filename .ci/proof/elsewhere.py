@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import zlib
 from collections.abc import Iterator
-from difflib import SequenceMatcher
+from difflib import SequenceMatcher, unified_diff
 from itertools import islice
 from pathlib import Path
 from typing import Any
@@ -19,6 +19,7 @@ from solutions import OTHERS, ROOT, Mistake, crate_of, read_mistakes, read_toml,
 COUNT = 30
 # The first was used to choose the clues. No generated mistake is in both.
 SETS = ["tuning", "held-out"]
+LABELS = Path("selftest/reports/labels.toml")
 FUNCTION = re.compile(r"^( *)(?:pub\S* )?(?:const )?fn \w+")
 
 
@@ -31,7 +32,7 @@ def list_generated(name: str) -> list[Mistake]:
     with tempfile.TemporaryDirectory() as folder:
         write(sources | manifests, Path(folder))
         listed = subprocess.check_output(["cargo", "mutants", "--list", "--json", "--workspace"], cwd=folder)
-    labels = read_toml(ROOT / "selftest/reports/labels.toml")
+    labels = read_toml(ROOT / LABELS)
     mistakes = []
     for mutant in json.loads(listed):
         # Its own name has spaces and slashes.
@@ -98,9 +99,28 @@ def draw(name: str, seed: int) -> dict[str, list[Mistake]]:
     return kinds
 
 
+def diff(case: Case) -> str:
+    [mistake] = case.mistakes
+    before, after = solution(mistake.solution), case.sources()
+    return "".join(
+        line
+        for file in before
+        for line in unified_diff(before[file].splitlines(keepends=True), after[file].splitlines(keepends=True), file, file)
+    )
+
+
+def require_labels(cases: list[Case], labels: dict[str, list[str]]) -> None:
+    """Any edit of a solution can change the draw. A mistake without a label would count against its report."""
+    if missing := [case for case in cases if case.name not in labels]:
+        changes = "\n".join(f"{case.name}\n{diff(case)}" for case in missing)
+        raise SystemExit(f"{changes}\nadd the rules of these mistakes to {LABELS}; the same command continues")
+
+
 def measure(name: str, seed: int) -> None:
     for kind, mistakes in draw(name, seed).items():
         cases = caught(iter(mistakes))
+        if (name, kind) == ("held-out", "generated"):
+            require_labels([case for case, _ in cases], read_toml(ROOT / LABELS))
         by_rule = {case.name for case, failure in cases if named_rules(failure) & set(case.mistakes[0].rules)}
         by_line = {case.name for case, failure in cases if shown_lines(failure) & changed_functions(case)}
         missed = [case.name for case, _ in cases if case.name not in by_rule | by_line]

@@ -25,3 +25,10 @@ class Reports(unittest.TestCase):
         mistake = Mistake("E2z", "reference", ["E2"], [change])
         self.assertTrue(several.fits(Case([mistake], {"raft"})))
         self.assertFalse(several.fits(Case([mistake, mistake], {"raft"})))
+
+    def test_a_mistake_without_a_label_stops_the_measurement(self):
+        change = {"file": "raft/src/state.rs", "find": "self.current_term += 1;", "replace": "self.current_term *= 1;"}
+        cases = [Case([Mistake(name, "reference", [], [change])], {"raft"}) for name in ["known", "drawn-anew"]]
+        elsewhere.require_labels(cases, {"known": ["E2"], "drawn-anew": []})
+        with self.assertRaisesRegex(SystemExit, r"(?s)^drawn-anew\n.*\+ +self.current_term \*= 1;.*labels.toml"):
+            elsewhere.require_labels(cases, {"known": ["E2"]})
