@@ -8,7 +8,7 @@ use crate::canvas_class::Class;
 use crate::common::{Fixture, GraderOutput, grader, run, zip};
 use crate::small_lab::{HONEST, Lab, POINTS};
 
-const RELEASES: [&str; 5] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0"];
+const RELEASES: [&str; 6] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0", "0.7.0"];
 /// Their gradings have `ann` and `bob`. Later ones have a class on Canvas.
 const WITHOUT_ROSTER: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
 
@@ -157,6 +157,36 @@ fn the_decisions_of_0_7_0_outlast_a_merge_with_an_older_copy() {
     );
 }
 
+#[test]
+fn the_applied_decisions_of_0_7_0_are_merged_and_undone() {
+    let lab = Lab::claiming();
+    copy(&of_release("0.7.0", "decided"), &lab.folder.path().join("results"));
+    let scores = lab.read("scores.csv");
+    lab.run(&["merge", "results", "--out", "copy"]);
+    assert_extends(&lab.read("../copy/scores.csv"), &scores);
+    let history = lab.run(&["history", "results"]).out;
+    assert!(history.contains("the points of quillada_4101 from 15 to 13.5"), "{history}");
+
+    lab.run(&["undo", "results"]);
+    assert_eq!(final_points(&lab, "results"), ["9", "15", "15", "12"], "without the adjustment");
+    lab.run(&["undo", "results"]);
+    assert_eq!(final_points(&lab, "results"), ["9", "15", "13.5", "12"]);
+}
+
+#[test]
+fn a_term_of_0_7_0_keeps_its_bonus_and_its_excuse_when_a_deadline_is_corrected() {
+    let lab = Lab::claiming();
+    copy(&of_release("0.7.0", "term"), &lab.folder.path().join("term"));
+    copy(&of_release("0.7.0", "decided"), &lab.folder.path().join("2A"));
+    let totals = || lab.columns("term/scores.csv", &["final", "of"]);
+    let said = lab.run(&["merge", "2A", "--out", "term"]);
+    assert_eq!(totals(), ["39 45", "15 15", "43.5 45", "43 45"], "{}", said.err);
+
+    lab.run(&["undo", "2A"]);
+    let said = lab.run(&["merge", "2A", "--out", "term"]);
+    assert_eq!(totals(), ["39 45", "15 15", "45 45", "43 45"], "{}", said.err);
+}
+
 /// Before 0.4.0, a term had only the copies of its deadlines, and their order was not stored.
 #[test]
 fn an_old_term_takes_a_further_deadline() {
@@ -232,6 +262,7 @@ fn an_old_stress_run_is_merged_and_resumed() {
                 "0.3.0" => "0.3.0 (34293db7)",
                 "0.3.1" => "0.3.1 (ccf26921)",
                 "0.6.0" => "0.6.0 (98406729)",
+                "0.7.0" => "0.7.0 (2048baac)",
                 _ => "0.1.0",
             };
             let earlier = format!("; with runs of framework {version}, build ");

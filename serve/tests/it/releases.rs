@@ -13,7 +13,17 @@ fn percent_encoded(key: &str) -> String {
 
 #[test]
 fn a_cluster_of_0_6_0_returns_all_its_keys() {
-    let release = Path::new(env!("CARGO_MANIFEST_DIR")).join("../grader/tests/releases/0.6.0");
+    assert_returns_all_keys("0.6.0");
+}
+
+#[test]
+fn a_cluster_of_0_7_0_returns_all_its_keys() {
+    assert_returns_all_keys("0.7.0");
+}
+
+fn assert_returns_all_keys(version: &str) {
+    let releases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../grader/tests/releases");
+    let release = releases.join(version);
     let data = tempfile::tempdir().expect("a folder");
     let mut tar = Command::new("tar");
     tar.arg("-xzf").arg(release.join("cluster/data.tar.gz")).current_dir(&data);
