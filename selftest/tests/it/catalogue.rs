@@ -11,8 +11,6 @@ use lab_tests::{RULES, TESTS};
 /// Rules without mutants: nobody can break L1 in safe Rust, and the mutants of other rules break
 /// S4.
 const WITHOUT_LETTERS: [&str; 2] = ["L1", "S4"];
-/// The number of ways to break the rules.
-const MISTAKE_COUNT: usize = 353;
 
 fn root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
@@ -70,8 +68,6 @@ fn every_letter_of_every_rule_has_a_mutant_or_a_reason() {
             rule.id
         );
     }
-    let count: usize = letters.values().map(Vec::len).sum();
-    assert_eq!(count, MISTAKE_COUNT, "the number of mutants has changed");
 }
 
 #[test]

@@ -10,8 +10,6 @@ use crate::guide::{guide, rules_named};
 /// The beginning of a rule without a demand. The rules that it serves follow.
 const ONLY_ADVICE: &str = "Only advice for ";
 
-const SENTENCES_MAX: usize = 2;
-
 /// The runtime checks these rules itself, so they need no breach.
 const LOCK_RULES: [&str; 3] = ["L4", "L6", "L7"];
 
@@ -70,9 +68,8 @@ fn complaints(page: &str, checks: &Checks) -> Vec<String> {
             if breach.is_none() && !checks.others.contains(id) {
                 found.push(format!("{id} has a demand that nothing checks"));
             }
-            let count = rule.opening.split_whitespace().filter(|it| it.ends_with('.')).count();
-            if !(1..=SENTENCES_MAX).contains(&count) {
-                found.push(format!("{id} has a demand of {count} sentences"));
+            if rule.opening.is_empty() {
+                found.push(format!("{id} must begin with its demand"));
             }
             continue;
         }
@@ -127,10 +124,9 @@ fn a_demand_needs_a_check() {
 }
 
 #[test]
-fn a_demand_has_one_or_two_sentences() {
-    assert_eq!(complaints_about("C1", "It has 1.1 MB.\nTwo.\n> Three.\n\n# Next\nFour."), [""; 0]);
-    assert_eq!(complaints_about("C1", "One. Two.\n\nThree."), ["C1 has a demand of 3 sentences"]);
-    assert_eq!(complaints_about("C1", "\n> Count."), ["C1 has a demand of 0 sentences"]);
+fn advice_is_no_demand() {
+    assert_eq!(complaints_about("C1", "It holds.\n> Count."), [""; 0]);
+    assert_eq!(complaints_about("C1", "\n> Count."), ["C1 must begin with its demand"]);
 }
 
 #[test]

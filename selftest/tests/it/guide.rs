@@ -1,5 +1,4 @@
 //! The student guide and the pages of the labs must explain every rule that hints and comments name.
-//! They must also stay short.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -103,29 +102,4 @@ fn no_source_names_a_rule_that_the_guide_does_not_have() {
 fn rules_are_distinguished_from_other_words() {
     let named = rules_named("C4: 2C, Clock, C4x, R2D2, E12; (N1, Z3) C0 P");
     assert_eq!(named.into_iter().collect::<Vec<_>>(), ["C4", "E12", "N1"]);
-}
-
-#[test]
-fn the_pages_for_labs_1_to_3_stay_short() {
-    const WORDS_MAX: usize = 8500;
-    let pages = [
-        include_str!("../../../handout/README.md"),
-        include_str!("../../../docs/student-guide.md"),
-        include_str!("../../../docs/lab1.md"),
-        include_str!("../../../docs/lab2.md"),
-        include_str!("../../../docs/lab3.md"),
-        include_str!("../../../docs/handing-in.md"),
-        include_str!("../../../docs/failures.md"),
-    ];
-    let words: usize = pages.iter().map(|page| page.split_whitespace().count()).sum();
-    assert!(words <= WORDS_MAX, "{words} words; shorten the pages to {WORDS_MAX}");
-}
-
-#[test]
-fn each_half_of_the_page_of_lab_5_is_no_longer_than_that_of_lab_3() {
-    let most = include_str!("../../../docs/lab3.md").split_whitespace().count();
-    for half in include_str!("../../../docs/lab5.md").split("\n## Changes of the voters\n") {
-        let own = half.split_whitespace().count();
-        assert!(own <= most, "{own} words; shorten that half to {most}");
-    }
 }

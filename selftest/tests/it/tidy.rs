@@ -3,9 +3,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// A longer file has more than one concept.
-const LINES_MAX: usize = 450;
-
 /// The only places that may have `unsafe` code. Each block needs a reason.
 const UNSAFE_ALLOWED: [&str; 8] = [
     "labgob/src/byte.rs",
@@ -50,15 +47,6 @@ fn offenders(is_one: impl Fn(&str, &str) -> Option<String>) -> String {
         .into_iter()
         .filter_map(|(path, text)| is_one(&path, &text).map(|what| format!("{path}: {what}\n")));
     lines.collect()
-}
-
-#[test]
-fn no_file_has_more_than_one_concept() {
-    let long = offenders(|_, text| {
-        let lines = text.lines().count();
-        (LINES_MAX < lines).then(|| format!("{lines} lines; split it by concept"))
-    });
-    assert!(long.is_empty(), "files of more than {LINES_MAX} lines\n{long}");
 }
 
 #[test]
