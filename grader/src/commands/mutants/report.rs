@@ -1,4 +1,4 @@
-//! The report that a student would get for a mutant, as data. `.ci/proof` checks what it says.
+//! The report that a student would get for a mutant, as data. `xtask/python` checks what it says.
 
 use std::fs;
 use std::path::Path;
