@@ -6,4 +6,7 @@ export default [
   // A page has its scripts inline. They use `module` only to give their functions to a test.
   { files: ["**/*.js"], languageOptions: { sourceType: "script", globals: { ...globals.browser, module: "readonly" } } },
   { files: ["**/*.test.js"], languageOptions: { sourceType: "commonjs", globals: globals.node } },
+  { files: ["xtask/js/**/*.mjs"], languageOptions: { globals: globals.nodeBuiltin } },
+  // Playwright runs some of their functions in the page.
+  { files: ["xtask/js/pictures/*.mjs"], languageOptions: { globals: globals.browser } },
 ];
