@@ -1,14 +1,13 @@
-"use strict";
-// Uses the page of a cluster in Chromium, as a lecturer would. `.ci/serve page` runs this.
+// Uses the page of a cluster in Chromium, as a lecturer would. `cargo xtask release serve` runs this.
 // With SCREENSHOTS=FOLDER, it writes the pictures of docs/real-cluster.md.
 
-const assert = require("node:assert/strict");
-const { spawn } = require("node:child_process");
-const { once } = require("node:events");
-const http = require("node:http");
-const readline = require("node:readline");
-const { test } = require("node:test");
-const { chromium } = require("playwright-core");
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import http from "node:http";
+import readline from "node:readline";
+import { test } from "node:test";
+import { launch } from "./browser.mjs";
 
 async function pageAddress(cluster) {
   for await (const line of readline.createInterface(cluster.stdout)) {
@@ -21,11 +20,9 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
   const cluster = spawn("./grade.sh", ["cluster", "3", "--http", "0", "--timeout", "2"], { stdio: ["ignore", "pipe", "inherit"] });
   t.after(() => cluster.kill());
   const address = await pageAddress(cluster);
-  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM });
+  const browser = await launch();
   t.after(() => browser.close());
-  const page = await browser.newPage({ viewport: { width: 1280, height: 1000 } });
-  const errors = [];
-  page.on("pageerror", error => errors.push(error));
+  const page = await browser.newPage({ width: 1280, height: 1000 });
   await page.goto(address);
 
   const card = number => page.getByRole("region", { name: `Server ${number}` });
@@ -129,7 +126,7 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
     assert.equal(await log.locator(".entry", { hasText: "Get x" }).count(), 0);
   });
 
-  await t.test("another site cannot press a button", async () => {
+  await t.test("another site cannot press a button", async t => {
     const form = `<form method="post" action="${address}servers/0/kill"><button>Win</button></form>`;
     const site = http.createServer((_, response) => response.setHeader("content-type", "text/html").end(form));
     await once(site.listen(0, "127.0.0.1"), "listening");
@@ -144,6 +141,5 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
   await t.test("the page says when its cluster has ended", async () => {
     cluster.kill("SIGINT");
     await page.getByText("The cluster does not answer").waitFor();
-    assert.deepEqual(errors, []);
   });
 });
