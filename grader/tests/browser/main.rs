@@ -1,5 +1,5 @@
-//! The pages of a grading in a real browser. It needs Chromium, so a plain `cargo test` does not run it:
-//! `cargo test -p grader --test browser` does.
+//! The pages of a grading in a real browser. It needs Chromium and `npm ci --prefix xtask/js`, so a
+//! plain `cargo test` does not run it: `cargo test -p grader --test browser` does.
 #![cfg(target_os = "linux")]
 #![allow(dead_code, reason = "it needs only a part of the other tests' helpers")]
 
@@ -26,25 +26,10 @@ fn links_lead_from_the_class_to_a_picture_and_each_page_fits_a_phone() {
     let name = format!("Zoë{}", "_Marwé".repeat(12));
     lab.submit(&name, &with(&picture));
     lab.grade(&[]);
-    lab.write("browser.html", include_str!("browser.html"));
 
-    let mut browser = Command::new("chromium");
-    browser.args(["--headless", "--disable-gpu", "--disable-background-networking", "--dump-dom"]);
-    browser.args(["--allow-file-access-from-files", "--virtual-time-budget=20000"]);
-    if rustix::process::geteuid().is_root() {
-        browser.arg("--no-sandbox"); // Chromium refuses to start as root with it
-    }
-    let folder = lab.folder.path().display();
-    browser.args([
-        format!("--user-data-dir={folder}/profile"),
-        format!("file://{folder}/browser.html"),
-    ]);
-    let page = String::from_utf8(browser.output().expect("install chromium").stdout).expect("text");
-    let notes = page.split_once("<output>").and_then(|(_, rest)| rest.split_once("</output>"));
-    let notes = notes.expect(&page).0;
-    assert!(
-        notes.starts_with(&format!("[Results of the class fits][{name} fits][2A::passes")),
-        "{notes}"
-    );
-    assert!(notes.ends_with(" fits][the story has room]"), "{notes}");
+    let mut node = Command::new("node");
+    node.arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../xtask/js/class-page.test.mjs"));
+    node.arg(lab.folder.path().join("results/class.html")).arg(&name).arg("2A::passes");
+    let status = node.status().expect("node is installed");
+    assert!(status.success(), "class-page.test.mjs ended with {status}; see its output above");
 }
