@@ -1,0 +1,155 @@
+// The checks of an open picture. Each one yields a message for each problem that it finds.
+// They use the mouse and the keyboard, but read the page's variables, because a long story is drawn only in part.
+/* global ROW, laneNames, picture, shown, chosen, failure */
+
+import { errors } from "playwright-core";
+
+/** @import { Locator, Page } from "playwright-core" */
+/** @import { FirstPaint } from "./first-paint.mjs" */
+
+/**
+ * @param {Page} page
+ * @param {FirstPaint} firstPaint
+ * @returns {AsyncGenerator<string>}
+ */
+export async function* findProblems(page, firstPaint) {
+  yield* checkFirstScreen(page, firstPaint);
+  yield* checkEvidence(page);
+  yield* checkFilters(page);
+  yield* checkNavigation(page);
+}
+
+/**
+ * @param {Page} page
+ * @param {FirstPaint} firstPaint
+ */
+async function* checkFirstScreen(page, { eventCount }) {
+  const room = await page.evaluate(() => Math.ceil(2 * innerHeight / ROW) * laneNames.length);
+  if (room < eventCount) yield `the page draws ${eventCount} events before it shows the failure, but two screens have room for ${room}`;
+  if (!await isOnScreen(page.locator("h1"))) yield "the headline is not on the screen";
+
+  const opensAtFailure = await page.evaluate(() => chosen === failure);
+  const opening = page.locator(opensAtFailure ? ".event.failure" : "[aria-current]").first();
+  if (!await isOnScreen(opening)) yield "the failure or its evidence is not on the screen";
+
+  const hasStory = await page.evaluate(() => 1 < picture.events.length);
+  if (hasStory && await page.locator(".event").count() < 2) yield "nothing but the failure is shown";
+}
+
+/** @param {Page} page */
+async function* checkEvidence(page) {
+  const parts = await page.evaluate(() => [
+    { name: "threads in the graph", selector: ".threads li", expected: picture.threads?.length },
+    { name: "operations that fit nowhere", selector: ".history .nowhere", expected: picture.history ? 1 : 0 },
+    { name: "groups that can be opened", selector: ".opens", expected: picture.columns?.length },
+    { name: "steps of the shard's path", selector: ".shards li", expected: picture.shards?.path?.steps.length },
+  ]);
+  for (const { name, selector, expected = 0 } of parts) {
+    const count = await page.locator(selector).count();
+    if (count !== expected) yield `${name}: the page shows ${count}, not ${expected}`;
+  }
+}
+
+/** @param {Page} page */
+async function* checkFilters(page) {
+  const form = page.locator("#filters");
+  const events = await filteredEvents(page);
+  const countShown = () => page.evaluate(() => shown.length);
+  const usualCount = await countShown();
+
+  /** @type {(name: string, matches: (event: PictureEvent) => boolean) => AsyncGenerator<string>} */
+  const showsOnly = async function* (name, matches) {
+    const stray = (await filteredEvents(page)).find(event => !matches(event));
+    if (stray) yield `${name}: the filter does not hide "${stray.words}"`;
+  };
+  /** @type {(name: string, expected: number) => AsyncGenerator<string>} */
+  const showsCount = async function* (name, expected) {
+    const count = await countShown();
+    if (count !== expected) yield `${name}: the page shows ${count} events, not ${expected}`;
+  };
+
+  await form.getByLabel("every message").check();
+  yield* showsCount("every message", await page.evaluate(() => picture.events.length));
+  await form.getByLabel("every message").uncheck();
+  yield* showsCount("every message, undone", usualCount);
+  if (!events.length) return;
+
+  const { lane } = events[0];
+  const server = form.locator(`[data-lane="${lane}"]`);
+  await server.uncheck();
+  yield* showsOnly("servers", event => event.lane !== lane);
+  await server.check();
+  yield* showsCount("servers, undone", usualCount);
+
+  for (const { label, value, matches } of textFilters(events, await page.evaluate(() => !picture.is_without_raft))) {
+    const field = form.getByLabel(label, { exact: true });
+    await field.fill(String(value));
+    yield* showsOnly(label, matches);
+    await field.clear();
+    yield* showsCount(`${label}, undone`, usualCount);
+  }
+}
+
+/**
+ * A value to enter into each text field that applies to these events.
+ * @param {PictureEvent[]} events
+ * @param {boolean} hasRaft Without Raft, the page hides the fields for term and log index.
+ * @returns {Generator<{label: string, value: string | number, matches: (event: PictureEvent) => boolean}>}
+ */
+function* textFilters(events, hasRaft) {
+  const { words } = events[0];
+  yield { label: "search", value: words, matches: event => event.words.includes(words) };
+
+  const client = events.find(event => event.client !== undefined)?.client;
+  if (client !== undefined) yield { label: "client", value: client, matches: event => event.client === client };
+  if (!hasRaft) return;
+
+  const term = events.map(event => event.after.term).find(Boolean);
+  if (term) yield { label: "term", value: term, matches: event => event.after.term === term };
+
+  const entry = events.map(event => event.index?.[0]).find(Boolean);
+  if (entry) yield { label: "log index", value: entry, matches: ({ index }) => !!index && index[0] <= entry && entry <= index[1] };
+}
+
+/** @param {Page} page */
+async function* checkNavigation(page) {
+  const selection = () => page.evaluate(() => ({ place: chosen.place, kind: chosen.kind, link: location.href }));
+  await page.locator("#count").click(); // The page ignores keys while a text field has the focus.
+  const opening = await selection();
+
+  await page.keyboard.press("p");
+  const previous = await selection();
+  if (previous.place === opening.place && await page.evaluate(() => 1 < shown.length)) yield "key p chooses nothing";
+
+  await page.keyboard.press("f");
+  if ((await selection()).kind !== "failure") yield "key f does not lead to the failure";
+
+  await page.goto(previous.link);
+  try {
+    await page.waitForFunction(place => chosen.place === place, previous.place);
+  } catch (error) {
+    if (!(error instanceof errors.TimeoutError)) throw error;
+    yield "the address does not lead back to its moment";
+  }
+}
+
+/**
+ * The events that pass the filters, without those that no filter hides.
+ * @param {Page} page
+ * @returns {Promise<PictureEvent[]>}
+ */
+async function filteredEvents(page) {
+  // Playwright transfers one string much faster than thousands of objects.
+  return JSON.parse(await page.evaluate(() => JSON.stringify(shown.filter(event => event.kind !== "failure" && !event.isFact))));
+}
+
+/**
+ * @param {Locator} locator
+ * @returns {Promise<boolean>}
+ */
+async function isOnScreen(locator) {
+  return await locator.isVisible() && locator.evaluate(element => {
+    const { top, bottom } = element.getBoundingClientRect();
+    return 0 <= top && bottom <= innerHeight;
+  });
+}

@@ -1,0 +1,30 @@
+// The variables of harness/picture/page/page.js that the checks read inside the page.
+declare const ROW: number;
+declare const laneNames: string[];
+declare const shown: PictureEvent[];
+declare const chosen: PictureEvent;
+declare const failure: PictureEvent;
+declare const picture: {
+  events: PictureEvent[];
+  threads?: unknown[];
+  history?: unknown;
+  columns?: unknown[];
+  shards?: { path?: { steps: unknown[] } };
+  is_without_raft?: boolean;
+};
+
+interface PictureEvent {
+  place: number;
+  lane: number;
+  kind: string;
+  words: string;
+  after: { term: number };
+  client?: number;
+  index?: [first: number, last: number];
+  isFact?: boolean;
+}
+
+interface Window {
+  /** `watchFirstPaint` sets this. */
+  firstPaint: Promise<import("./first-paint.mjs").FirstPaint>;
+}
