@@ -37,6 +37,7 @@ function repeat(events, count) {
     const round = Math.floor(place / events.length);
     const event = events[place % events.length];
     const cause = event.cause === undefined ? undefined : event.cause + round * events.length;
-    return { ...event, cause, at: event.at + round * duration };
+    // Repeated evidence would fold the story, and then even a page that draws everything first is fast.
+    return { ...event, named_as: undefined, cause, at: event.at + round * duration };
   });
 }
