@@ -1,38 +1,28 @@
-# The full check runs on Linux x86-64; the other platforms run the tests.
+# The jobs of `cargo xtask ci` run on Linux x86-64. The other platforms run the tests, with the newest compiler.
 name: ci
 on: [push, pull_request]
+permissions:
+  contents: read
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: true
 
 jobs:
-  full:
+  ci:
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [lint, test, serve, grader, selftest, solutions, manual]
+    name: ${{ matrix.job }}
     runs-on: ubuntu-latest
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
-      # Ubuntu 24.04 forbids user namespaces. Chromium's sandbox and the grader's need them.
-      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      # The lints are errors, and each new compiler has new ones. The other jobs take the newest compiler.
-      - run: rustup toolchain install 1.95.0 --profile default && rustup override set 1.95.0
-      - run: bash .ci/run
-
-  # The grader as an installed program, and the battery as a dependency of another project.
-  install:
-    runs-on: ubuntu-latest
-    steps:
-      - uses: actions/checkout@v4
-        with: { fetch-depth: 0 }
-      - run: .ci/install
-
-  nightly:
-    runs-on: ubuntu-latest
-    steps:
-      - uses: actions/checkout@v4
-      - run: .ci/nightly
-
-  # What students get: it builds, fails everywhere for the right reason, and passes when solved.
-  handout:
-    runs-on: ubuntu-latest
-    steps:
-      - uses: actions/checkout@v4
-      - run: ./grade.sh handout --check
+      - uses: ./.github/actions/prepare
+        with:
+          cache-key: ${{ matrix.job }}
+      # The cache turns incremental builds off. The students' crates need them, as they do for users.
+      - run: env -u CARGO_INCREMENTAL .ci/run ${{ matrix.job }}
 
   platforms:
     strategy:
@@ -46,7 +36,9 @@ jobs:
     runs-on: ${{ matrix.runner }}
     steps:
       - uses: actions/checkout@v4
+      - uses: Swatinem/rust-cache@v2
       - run: cargo test --workspace
+      - run: cargo test -p grader --test it
 
   # The oldest compiler that the manifests promise.
   oldest-compiler:
@@ -56,4 +48,6 @@ jobs:
       - run: |
           version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
           rustup toolchain install "$version" --profile minimal
-          cargo "+$version" check --workspace
+          rustup default "$version"
+      - uses: Swatinem/rust-cache@v2
+      - run: cargo check --workspace

@@ -1,8 +1,9 @@
 """Compares the facts of failures with the real states and messages of their servers.
 
-`audit.py FOLDER` reads what `./grade.sh mutants --audit --reports FOLDER` has written.
+`audit.py FOLDER [MUTANT...]` reads what `./grade.sh mutants --audit --reports FOLDER` has written.
 """
 
+import argparse
 import json
 import re
 import sys
@@ -11,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from claims import CLAIMS
+from figures import publish
 from truth import read_servers
 
 
@@ -44,6 +46,11 @@ class Audit:
                     if not is_true:
                         self.false_facts.append(f"{mutant}, {run['failure']['test']}, seed {run['seed']}: {match[0]}")
         self.audited_count += before < self.fact_count
+
+    def errors(self, needs_facts: bool) -> list[str]:
+        if needs_facts and not self.fact_count:
+            return ["the audit has compared no fact"]
+        return [f"a failure has a false fact: {fact}" for fact in self.false_facts]
 
     def summary(self) -> str:
         return (
@@ -79,13 +86,23 @@ def audit(files: list[Path]) -> Audit:
     return result
 
 
-def main(folder: str) -> int:
-    result = audit(sorted(Path(folder).glob("*.json")))
-    for fact in result.false_facts:
-        print(f"false   {fact}")
-    print(result.summary())
-    return 1 if result.false_facts or not result.fact_count else 0
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("folder", type=Path)
+    parser.add_argument("mutants", nargs="*")
+    parser.add_argument("--allow-no-facts", action="store_true")
+    options = parser.parse_args()
+    named = [options.folder / f"{name}.json" for name in options.mutants]
+    result = audit(named or sorted(options.folder.glob("*.json")))
+    publish(
+        f"false facts in the {result.audited_count:,} of {result.failure_count:,} failures that the audit can read",
+        f"{len(result.false_facts)} of {result.fact_count:,}; it could not judge {result.unknown_count} more",
+    )
+    errors = result.errors(needs_facts=not options.allow_no_facts)
+    for error in errors:
+        print(error, file=sys.stderr)
+    return 1 if errors else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1]) if len(sys.argv) == 2 else __doc__)
+    sys.exit(main())

@@ -12,6 +12,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
+from figures import publish
 from gradings import Case, Failure, grade, named_rules
 from solutions import OTHERS, ROOT, Mistake, crate_of, read_mistakes, read_toml, solution, write
 
@@ -124,6 +125,7 @@ def measure(name: str, seed: int) -> None:
         by_rule = {case.name for case, failure in cases if named_rules(failure) & set(case.mistakes[0].rules)}
         by_line = {case.name for case, failure in cases if shown_lines(failure) & changed_functions(case)}
         missed = [case.name for case, _ in cases if case.name not in by_rule | by_line]
-        print(f"{kind} mistakes to which the first cause leads: {len(cases) - len(missed)} of {len(cases)}")
-        print(f"    it names the rule of {len(by_rule)}, and shows a line of the changed function of {len(by_line)}")
+        publish(f"{kind} bugs to which the first cause leads", f"{len(cases) - len(missed)} of {len(cases)}")
+        publish(f"{kind} bugs for which it cites the changed function", f"{len(by_line)} of {len(cases)}")
+        print(f"    it names the rule of {len(by_rule)}")
         print(f"    not {' '.join(missed)}")

@@ -1,4 +1,4 @@
-"""The command line of .ci/reports."""
+"""The command line of cargo xtask reports."""
 
 import argparse
 
@@ -8,7 +8,7 @@ import several
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog=".ci/reports", description="docs/mutants.md has the method.")
+    parser = argparse.ArgumentParser(prog="cargo xtask reports", description="docs/mutants.md has the method.")
     parser.add_argument("what", choices=["cases", "several", *elsewhere.SETS])
     parser.add_argument("--seed", type=int, default=1, help="draws the mistakes")
     options = parser.parse_args()

@@ -4,6 +4,7 @@ import random
 from itertools import combinations, islice
 from statistics import mean
 
+from figures import publish
 from gradings import Case, Failure, Report, grade, named_rules
 from solutions import DoesNotFit, Mistake, catalogue
 
@@ -91,7 +92,7 @@ def hides_one(case: Case) -> bool:
 
 
 def print_share(what: str, cases: list[Case], results: list[bool]) -> None:
-    print(f"{what}: {sum(results)} of {len(results)}")
+    publish(what, f"{sum(results)} of {len(results)}")
     print("    not", *(case.name for case, is_good in zip(cases, results) if not is_good))
 
 
@@ -117,9 +118,10 @@ def measure(seed: int) -> None:
     claimed = [report_of(case)["causes"][0]["points"] for case in cases]
     won = [report_of(mended(case))["points"] - report_of(case)["points"] for case in cases]
     is_kept = [claim <= gain + 0.01 for claim, gain in zip(claimed, won)]
-    print_share("mending the first cause wins back what it claims", cases, is_kept)
-    print(f"    they claim {sum(claimed):g} points, and win back {sum(won):g}; {claimed.count(0)} claim none")
+    print_share("pairs and triples in which fixing the first cause wins back what it claims", cases, is_kept)
+    publish("the points that these causes claim, and those that they win back", f"{sum(claimed):g} and {sum(won):g}")
+    print(f"    {claimed.count(0)} claim none")
     print_share("pairs in which both mistakes are a cause", pairs, [shows_all(case) for case in pairs])
     print(f"    in {sum(map(hides_one, pairs))} pairs, no failure at all shows one of the two")
     count = mean(len(report_of(case)["causes"]) for case in singles)
-    print(f"causes for a single mistake: {count:.2f} on average, for {len(singles)} mutants")
+    publish(f"causes for a single bug, on average for {len(singles)} mutants", f"{count:.2f}")

@@ -1,4 +1,4 @@
-"""Grades the correct solutions as a class, and lists each run that blames one of them. See .ci/soak."""
+"""Grades the correct solutions as a class, and lists each run that blames one of them."""
 
 import json
 import shutil
@@ -6,7 +6,8 @@ import subprocess
 import sys
 from typing import Any
 
-from solutions import OTHERS, ROOT, Sources, crate_of, solution, write
+from figures import publish
+from solutions import OTHERS, ROOT, write_class
 
 FOLDER = ROOT / "target/soak"
 
@@ -21,13 +22,6 @@ def names_for(words: list[str]) -> list[str]:
     return ["extended", "5A", "5B"] if "5A" in parts else ["reference", *OTHERS]
 
 
-def with_all_crates(name: str) -> Sources:
-    """The reference stands in for the crates that the solution lacks."""
-    own = solution(name)
-    crates = {crate_of(file) for file in own}
-    return own | {file: text for file, text in solution("reference").items() if crate_of(file) not in crates}
-
-
 def runs_of(grading: dict[str, Any]) -> list[dict[str, Any]]:
     return [run for part in grading["parts"] for test in part["tests"] for run in test["runs"]]
 
@@ -40,8 +34,7 @@ def complaints(run: dict[str, Any]) -> list[str]:
 def main() -> int:
     names = names_for(sys.argv[1:])
     shutil.rmtree(FOLDER, ignore_errors=True)
-    for name in names:
-        write(with_all_crates(name), FOLDER / "class" / f"solution-{name}")
+    write_class(names, FOLDER / "class")
     flags = ["--clock", "virtual", "--profile", "release", "--out", str(FOLDER / "results")]
     code = subprocess.run(["./grade.sh", str(FOLDER / "class"), *sys.argv[1:], *flags], cwd=ROOT).returncode
     if code not in (0, 1, 2):  # The other codes are no verdicts.
@@ -55,7 +48,10 @@ def main() -> int:
             if found := complaints(run):
                 blamed_count += 1
                 print(f"{name}: {'; '.join(found)}\n    {run['replay']}")
-    print(f"soak: {len(names)} solutions, {run_count:,} runs, {blamed_count:,} without a pass or with a warning")
+    publish(
+        f"{len(names)} correct solutions, with `{' '.join(sys.argv[1:])}`",
+        f"{blamed_count:,} of {run_count:,} runs without a pass or with a warning",
+    )
     return int(code != 0 or blamed_count != 0)
 
 

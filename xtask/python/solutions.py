@@ -1,5 +1,9 @@
-"""The correct solutions of the project as sources, and the mistakes that go into them."""
+"""The correct solutions of the project as sources, and the mistakes that go into them.
 
+`solutions.py FOLDER NAME...` writes solutions as submissions.
+"""
+
+import sys
 import tomllib
 from dataclasses import dataclass
 from pathlib import Path
@@ -8,8 +12,9 @@ from typing import Any
 ROOT = Path(__file__).parents[2]
 # The lab of each crate that students write.
 LABS = {"kvsrv": 1, "raft": 2, "kvraft": 3, "shardctrler": 4, "shardkv": 4}
+IMPLEMENTATIONS = tomllib.loads((ROOT / "selftest/implementations.toml").read_text(encoding="utf-8"))["implementation"]
 # The solutions that share no code with the reference. An adapter of a library cannot be built like a submission.
-OTHERS = ["deadlines", "event-loop", "ordinary", "pipeline", "replicators", "timers"]
+OTHERS = ["deadlines", *(it["name"] for it in IMPLEMENTATIONS if not it.get("library"))]
 
 # The text of each file, by its path in a submission.
 Sources = dict[str, str]
@@ -88,10 +93,22 @@ def solution(name: str) -> Sources:
     return read_crate("raft", folder) | read_crates(folder)
 
 
+def with_all_crates(name: str) -> Sources:
+    """The reference stands in for the crates that the solution lacks."""
+    own = solution(name)
+    crates = {crate_of(file) for file in own}
+    return own | {file: text for file, text in solution("reference").items() if crate_of(file) not in crates}
+
+
 def write(sources: Sources, folder: Path) -> None:
     for name, text in sources.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text, encoding="utf-8")
+
+
+def write_class(names: list[str], folder: Path) -> None:
+    for name in names:
+        write(with_all_crates(name), folder / f"solution-{name}")
 
 
 def read_mistakes(file: Path) -> list[Mistake]:
@@ -107,3 +124,7 @@ def catalogue() -> list[Mistake]:
         for mutant in way.get("mutant", [])
         if "base" not in mutant
     ]
+
+
+if __name__ == "__main__":
+    write_class(sys.argv[2:], Path(sys.argv[1]))

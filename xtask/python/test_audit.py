@@ -85,3 +85,14 @@ class Facts(unittest.TestCase):
         self.assertFalse(is_printed_as(real, "{number: 2, shards: [7, 7], groups: {}}"))
         self.assertFalse(is_printed_as(real, "{number: 2, shards: <2 items>, groups: {}}"))
         self.assertFalse(is_printed_as("WrongGroup", '"Retry"'))
+
+
+class Errors(unittest.TestCase):
+    def test_a_false_fact_is_always_an_error(self):
+        self.assertEqual(Audit(fact_count=9).errors(needs_facts=True), [])
+        [error] = Audit(fact_count=9, false_facts=["leader 0"]).errors(needs_facts=False)
+        self.assertIn("false fact: leader 0", error)
+
+    def test_only_a_selection_may_have_no_facts(self):
+        self.assertEqual(Audit().errors(needs_facts=False), [])
+        self.assertEqual(Audit().errors(needs_facts=True), ["the audit has compared no fact"])

@@ -2,8 +2,8 @@
 
 import unittest
 
-from soak import complaints, with_all_crates
-from solutions import LABS, crate_of, solution
+from soak import complaints
+from solutions import LABS, crate_of, solution, with_all_crates
 
 
 def run(verdict, text="", notes=()):

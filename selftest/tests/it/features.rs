@@ -27,6 +27,7 @@ fn all_programs_share_the_build_of_cargo_test() {
         ["-plab-tests", "-enormal,build,dev"],
         ["-pgrader", "-eno-dev"],
         ["-plab-serve", "-eno-dev"],
+        ["-pxtask", "-eno-dev"],
     ] {
         let mut others = packages(&args);
         others.retain(|line| shared.contains(&name(line)) && !of_cargo_test.contains(line));

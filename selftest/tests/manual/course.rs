@@ -27,7 +27,8 @@ pub(crate) fn checkout(act: &Act) -> Shell {
     let copy = format!(
         "mkdir -p '{to}/target/grading'
          git ls-files -z --cached --others --exclude-standard | tar -c --format=posix --null -T - | tar -x -C '{to}'
-         cp -a target/grading/shared '{to}/target/grading'"
+         cp -a target/grading/shared '{to}/target/grading'
+         ln -s \"$PWD/xtask/js/node_modules\" '{to}/xtask/js'"
     );
     original.run(copy).succeeds();
     share_build(&course);
@@ -43,7 +44,7 @@ pub(crate) fn grading_with_secret(act: &Act) -> Quote {
 
 /// Saves the first build of the framework in `lab`.
 pub(crate) fn share_build(lab: &Shell) {
-    Shell::at(project()).run(format!(".ci/share-build '{}'", lab.folder.display())).succeeds();
+    xtask::share_build(&lab.folder).expect("a copy of the build");
 }
 
 fn points_file() -> Table {

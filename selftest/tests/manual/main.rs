@@ -4,7 +4,7 @@
 //! Each block of commands or of output has a mark in the line above it. `<!-- played in ACT -->` names the
 //! test that must play all of it, and `<!-- not played: REASON -->` says why none does.
 //!
-//! It takes minutes and needs the programs of `.ci/tools`, so only
+//! It takes minutes and needs the programs of `cargo xtask setup`, so only
 //! `cargo test -p lab-selftest --test manual` runs it. Each act leaves its folders in `target/tmp/manual`.
 #![cfg(target_os = "linux")]
 

@@ -11,7 +11,7 @@ pub(super) const NAME: &str = "project";
 const README: &str = "README.md";
 const STRESS: &str = "docs/stress.md";
 const MUTANTS: &str = "docs/mutants.md";
-const FIGURES: &str = "docs/figures.md";
+const MEASURING: &str = "docs/measuring.md";
 const OWN_RAFT: &str = "docs/your-own-raft.md";
 
 #[test]
@@ -30,7 +30,7 @@ fn the_commands_for_a_checkout_work() {
 }
 
 fn follow_the_readme(act: &Act, course: &Shell) {
-    // `.ci/run` begins with the whole command, which also tests the framework.
+    // CI runs the whole command, which also tests the framework.
     let all = Vec::from_iter(TESTS.iter().map(|test| test.name));
     let test = act.quote(README, "cargo test").and("--test battery");
     course
@@ -71,7 +71,7 @@ fn share_a_stress_run(act: &Act, course: &Shell) {
     course.run(&*shares).succeeds().says("total 80 runs: 80 passed");
 }
 
-/// The reference stands for the library. `.ci/install adapter` builds the project of that page.
+/// The reference stands for the library. `cargo xtask release install::adapter` builds the project of that page.
 fn test_a_library(act: &Act, course: &Shell) {
     for parts in ["2A 2B 2C 2D", "2X 2R"] {
         let test = act.quote(OWN_RAFT, &format!("cargo test --test battery -- {parts}"));
@@ -102,7 +102,7 @@ fn pack_autograders(act: &Act, course: &Shell) {
     course.has("CLASSROOM/autograders/ASSIGNMENT/lab/grade.sh");
 }
 
-/// Commands for the whole catalogue get one mutant or variant. `.ci/prove` runs all.
+/// Commands for the whole catalogue get one mutant or variant. `cargo xtask validate` runs all.
 fn measure_mutants(act: &Act, course: &Shell) {
     let quote =
         |beginning: &str| act.quote(MUTANTS, format!("./grade.sh mutants {beginning}").trim());
@@ -125,11 +125,11 @@ fn measure_figures(act: &Act, course: &Shell) {
         let binary = built.after("Executable ").split(['(', ')']).nth(1).expect("a path");
         course.run(script.replace("BINARY", binary))
     };
-    let build = act.quote(FIGURES, "cargo test --release").with("--release ", "");
-    let timed = act.quote(FIGURES, "time for seed").with("1 2 3 4 5 6 7 8 9 10", "1");
+    let build = act.quote(MEASURING, "cargo test --release").with("--release ", "");
+    let timed = act.quote(MEASURING, "time for seed").with("1 2 3 4 5 6 7 8 9 10", "1");
     in_script(&build, &timed).succeeds().says("\nuser\t");
 
-    let overload = act.script(FIGURES, "export LAB_TESTS_OF_BATTERY").with("400", "2");
+    let overload = act.script(MEASURING, "export LAB_TESTS_OF_BATTERY").with("400", "2");
     let (build, runs) = overload.split_once('\n').expect("several commands");
     let said = in_script(build, runs);
     assert_eq!(
@@ -143,7 +143,7 @@ fn measure_figures(act: &Act, course: &Shell) {
 fn write_generated_pages(act: &Act, course: &Shell) {
     for (command, file) in [
         (act.quote("CONTRIBUTING.md", "cargo run -p lab-selftest"), "docs/mistakes.md"),
-        (act.script("docs/picture.md", ".ci/pages --shots"), "docs/example/C1a.html"),
+        (act.script("docs/picture.md", "cargo xtask pictures --shots"), "docs/example/C1a.html"),
     ] {
         let before = without_nonces(&course.read(file));
         course.run(format!("rm {file}\n{}", &*command)).succeeds();

@@ -1,0 +1,50 @@
+# The long checks. They change no published figure, and no benchmark runs here: a shared runner is too noisy.
+name: scheduled
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  validate:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/4, 2/4, 3/4, 4/4]
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+        with:
+          cache-key: validate
+      - run: cargo xtask validate --fresh ${{ matrix.shard }}
+
+  long:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { steps: term, tools: ci }
+          - { steps: install, tools: ci }
+          - { steps: nightly, tools: nightly }
+          - { steps: grader, tools: ci }
+          - { steps: pictures, tools: ci }
+          - { steps: correct, tools: ci }
+          - { steps: other-rafts, tools: ci }
+          - { steps: mutants, tools: ci }
+          - { steps: generated, tools: mutants }
+          - { steps: lab5, tools: ci }
+          - { steps: serve, tools: ci }
+    name: ${{ matrix.steps }}
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+        with:
+          cache-key: long
+      - run: cargo xtask setup ${{ matrix.tools }}
+      - run: env -u CARGO_INCREMENTAL cargo xtask release ${{ matrix.steps }}

@@ -1,0 +1,65 @@
+//! The table of benchmarks, and the command that runs them.
+
+use anyhow::{Result, ensure};
+use xshell::Shell;
+
+use super::driver::Bench;
+use super::{checkout, handout, search, serve};
+use crate::figures::Figures;
+use crate::steps;
+
+/// Release 0.7.0.
+const BASELINE: &str = "85c780ff";
+
+type Step = steps::Step<fn(&mut Bench<'_>) -> Result<()>>;
+
+const STEPS: &[Step] = &[
+    Step::new("handout::first-test", "a student's first `cargo test 2A`", handout::first_test),
+    Step::new("handout::next-test", "the same after an edit", handout::next_test),
+    Step::new("handout::self-check", "a student's first self-check", handout::self_check),
+    Step::new("handout::grade-2a", "grade one submission, 2A", handout::grade_2a),
+    Step::new("handout::grade-all", "grade one submission, 2A to 3R", handout::grade_all),
+    Step::new("handout::failure", "failing runs, with trails and pictures", handout::failure),
+    Step::new("handout::run-2", "2A to 2D in a release build", handout::run_2),
+    Step::new("handout::run-3", "3A and 3B in a release build", handout::run_3),
+    Step::new("search::cost", "the randomized tests of a grading", search::cost),
+    Step::new("search::catch", "the time until they catch a rare mutant", search::catch),
+    Step::new("lab5", "a grading of lab 5, against one of lab 2", checkout::lab5),
+    Step::new("checker", "the linearizability checker", checkout::checker),
+    Step::new("serve", "three real servers, against etcd", serve::measure),
+    Step::new("clone::test", "`cargo test` in a fresh clone", checkout::cold_test),
+    Step::new("clone::ci", "`.ci/run` in a fresh clone", checkout::cold_ci),
+];
+
+#[derive(clap::Args)]
+#[command(after_help = steps::help(STEPS))]
+pub(crate) struct Args {
+    /// Groups (`handout`) or single steps. The command fails if one misses its target
+    #[arg(required = true)]
+    steps: Vec<String>,
+    /// The commit to compare with. Its builds stay in target/bench
+    #[arg(long, value_name = "COMMIT", default_value = BASELINE)]
+    baseline: String,
+}
+
+impl Args {
+    pub(crate) fn run(&self, sh: &Shell) -> Result<()> {
+        let missed = self.measure(sh, &mut Figures::default())?;
+        ensure!(missed.is_empty(), "missed targets:\n  {}", missed.join("\n  "));
+        Ok(())
+    }
+
+    /// Returns the comparisons that miss their targets.
+    fn measure(&self, sh: &Shell, figures: &mut Figures) -> Result<Vec<String>> {
+        let selected = steps::select(STEPS, &self.steps)?;
+        let mut bench = Bench::new(sh, &self.baseline, figures)?;
+        steps::run_all("bench", &selected, |step| (step.run)(&mut bench))?;
+        Ok(bench.missed)
+    }
+}
+
+/// Measures a group for a release. A missed target is published as such, and stops no release.
+pub(crate) fn publish(sh: &Shell, group: &str, figures: &mut Figures) -> Result<()> {
+    let args = Args { steps: vec![group.to_owned()], baseline: BASELINE.to_owned() };
+    args.measure(sh, figures).map(drop)
+}

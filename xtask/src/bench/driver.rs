@@ -1,0 +1,147 @@
+//! Provides the baseline's tree, measures CPU time, and reports ratios.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use anyhow::{Context, Result};
+use tempfile::NamedTempFile;
+use xshell::{Shell, cmd};
+
+use crate::figures::Figures;
+use crate::setup::{PERF, Toolset};
+use crate::shell::{self, ExitCodes, find};
+
+/// The baseline, and then the working tree.
+pub(super) type Pair<T> = [T; 2];
+
+pub(super) struct Bench<'a> {
+    pub(super) sh: &'a Shell,
+    /// The short hash of the baseline's commit.
+    pub(super) baseline: String,
+    /// It keeps builds for the next command.
+    pub(super) folder: PathBuf,
+    pub(super) figures: &'a mut Figures,
+    pub(super) missed: Vec<String>,
+    /// The CPU seconds for one seed of each R part. Two steps need them.
+    pub(super) seed_costs: BTreeMap<&'static str, Pair<f64>>,
+}
+
+impl<'a> Bench<'a> {
+    pub(super) fn new(sh: &'a Shell, commit: &str, figures: &'a mut Figures) -> Result<Self> {
+        let baseline = cmd!(sh, "git rev-parse --quiet --short=8 --verify {commit}^0").read().ok();
+        let baseline = baseline.with_context(|| format!("this clone has no commit `{commit}`"))?;
+        let folder = sh.create_dir(format!("target/bench/{baseline}"))?;
+        Ok(Bench { sh, baseline, folder, figures, missed: Vec::new(), seed_costs: BTreeMap::new() })
+    }
+
+    pub(super) fn trees(&self) -> Result<Pair<Shell>> {
+        let tree = self.folder.join("tree");
+        if !tree.join("grade.sh").exists() {
+            self.fresh_clone("tree", &self.baseline)?;
+        }
+        Ok([shell::at(self.sh, tree), self.sh.clone()])
+    }
+
+    pub(super) fn fresh_clone(&self, name: &str, commit: &str) -> Result<Shell> {
+        let folder = shell::empty_folder(self.sh, self.folder.join(name))?;
+        cmd!(self.sh, "git clone --quiet --no-checkout . {folder}").run()?;
+        let clone = shell::at(self.sh, folder);
+        cmd!(clone, "git checkout --quiet --detach {commit}").run()?;
+        cmd!(clone, "cargo fetch --quiet").run()?;
+        Ok(clone)
+    }
+
+    /// Reports the working tree's CPU seconds as a ratio against those of the baseline.
+    pub(super) fn report(&mut self, what: &str, seconds: Pair<f64>, target: f64) {
+        self.report_against(&self.baseline.clone(), what, seconds, target);
+    }
+
+    pub(super) fn report_against(
+        &mut self,
+        peer: &str,
+        what: &str,
+        seconds: Pair<f64>,
+        target: f64,
+    ) {
+        let [theirs, ours] = seconds;
+        let ratio = ours / theirs;
+        let mut measured = format!("{ours:.1} CPU s, {ratio:.2} times that of {peer}");
+        if !(0.0..=target).contains(&ratio) {
+            measured += &format!("; misses its target of {target}");
+            self.missed.push(what.to_owned());
+        }
+        self.figures.fact(what, measured);
+    }
+}
+
+/// Measures both sides in turn, and returns their medians.
+pub(super) fn alternate(
+    sides: &Pair<Shell>,
+    rounds: usize,
+    measure: impl Fn(&Shell) -> Result<f64>,
+) -> Result<Pair<f64>> {
+    let mut samples = [Vec::new(), Vec::new()];
+    for _ in 0..rounds {
+        for (side, samples) in sides.iter().zip(&mut samples) {
+            samples.push(measure(side)?);
+        }
+    }
+    Ok(samples.map(median))
+}
+
+pub(super) fn median(mut samples: Vec<f64>) -> f64 {
+    samples.sort_by(f64::total_cmp);
+    samples[samples.len() / 2]
+}
+
+/// Runs a shell command that must succeed. Unlike `time`, perf also counts the processes that end with
+/// their sandbox.
+pub(super) fn cpu_seconds(sh: &Shell, script: &str) -> Result<f64> {
+    Toolset::Bench.require_only(sh, &[PERF])?;
+    eprintln!("{}$ {script}", sh.current_dir().display());
+    let counters = NamedTempFile::new()?.into_temp_path();
+    cmd!(
+        sh,
+        "perf stat --event task-clock --field-separator , --output {counters} sh -ec {script}"
+    )
+    .env("LC_ALL", "C")
+    .env_remove("CARGO_INCREMENTAL")
+    .read_expecting(&[0])?;
+    parse_task_clock(&sh.read_file(&counters)?)
+}
+
+/// Newer versions of perf print nanoseconds.
+fn parse_task_clock(counters: &str) -> Result<f64> {
+    let amount: f64 = find(r"^([\d.]+),\w*,task-clock", counters)?.parse()?;
+    Ok(amount / if counters.contains(",msec,task-clock") { 1e3 } else { 1e9 })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn both_units_of_perf_are_read() -> Result<()> {
+        assert_eq!(parse_task_clock("# started\n\n1500.00,msec,task-clock,15,100.00")?, 1.5);
+        assert_eq!(parse_task_clock("1500000000,,task-clock:u,15,100.00")?, 1.5);
+        assert!(parse_task_clock("<not counted>,msec,task-clock,0").is_err(), "there is no time");
+        Ok(())
+    }
+
+    #[test]
+    fn a_ratio_above_its_target_or_without_a_value_is_missed() -> Result<()> {
+        let mut bench = Bench {
+            sh: &Shell::new()?,
+            baseline: "old".to_owned(),
+            folder: PathBuf::new(),
+            figures: &mut Figures::default(),
+            missed: Vec::new(),
+            seed_costs: BTreeMap::new(),
+        };
+        for (what, seconds) in [("met", [10., 10.4]), ("slow", [10., 10.6]), ("none", [0., 0.])] {
+            bench.report(what, seconds, 1.05);
+        }
+        assert_eq!(bench.missed, ["slow", "none"]);
+        Ok(())
+    }
+}

@@ -1,0 +1,12 @@
+//! The benchmarks. The speed of a machine drifts, so each figure is a ratio against a release or a peer,
+//! measured in the same run. `docs/figures.md` has the methods.
+
+mod checkout;
+mod cluster;
+mod command;
+mod driver;
+mod handout;
+mod search;
+mod serve;
+
+pub(crate) use command::{Args, publish};

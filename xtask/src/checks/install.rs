@@ -1,0 +1,107 @@
+//! Uses the last commit from outside a checkout: installed, from an archive, and as a dependency.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Result, ensure};
+use cargo_metadata::MetadataCommand;
+use tempfile::TempDir;
+use xshell::{Shell, cmd};
+
+use crate::shell::{self, ExitCodes, find, root};
+
+/// A folder outside the project, with a repository of its last commit.
+struct Outside {
+    sh: Shell,
+    url: String,
+    folder: TempDir,
+}
+
+impl Outside {
+    fn new(sh: &Shell) -> Result<Self> {
+        let (folder, project) = (tempfile::tempdir()?, root());
+        let sh = shell::at(sh, &folder);
+        cmd!(sh, "git init --quiet --bare --initial-branch=main lab.git").run()?;
+        cmd!(sh, "git -C lab.git fetch --quiet --update-shallow {project} HEAD:main").run()?;
+        Ok(Outside { sh, url: format!("file://{}/lab.git", folder.path().display()), folder })
+    }
+
+    /// The program must work in an empty folder, and leave nothing else there.
+    fn try_program(&self, program: impl AsRef<Path>) -> Result<()> {
+        let (project, folder) = (root(), self.folder.path());
+        let sh = shell::at(&self.sh, self.sh.create_dir("empty")?);
+        sh.set_var("XDG_CACHE_HOME", folder.join("cache"));
+        let raftlab = |arguments: &str| {
+            let command = sh.cmd(folder.join(&program)).args(arguments.split(' '));
+            command.env_remove("LAB_WORKSPACE").env_remove("CARGO_TARGET_DIR").run()
+        };
+        raftlab("--version")?;
+        raftlab("handout lab")?;
+        cmd!(sh, "test -x lab/grade.sh").run()?;
+        sh.create_dir("class/ann")?;
+        cmd!(sh, "cp -r {project}/raft {project}/kvraft class/ann").run()?;
+        raftlab("class 2A --clock virtual --runs 2 --out results")?;
+        find("^ann,graded,15,", &sh.read_file("results/scores.csv")?)?;
+        raftlab("merge results")?;
+        let names = cmd!(sh, "ls").read()?;
+        ensure!(names == "class\nlab\nresults", "the program has left other files:\n{names}");
+        Ok(())
+    }
+}
+
+pub(crate) fn program(sh: &Shell) -> Result<()> {
+    let outside = Outside::new(sh)?;
+    let Outside { sh, url, .. } = &outside;
+    cmd!(sh, "cargo install --quiet --debug --git {url} grader --root installed").run()?;
+    outside.try_program("installed/bin/raftlab")
+}
+
+pub(crate) fn archive(sh: &Shell) -> Result<()> {
+    let (archive, outside) = (build_archive(sh)?, Outside::new(sh)?);
+    cmd!(outside.sh, "tar xzf {archive} --strip-components=1").run()?;
+    outside.try_program("raftlab")
+}
+
+/// Builds `target/raftlab-VERSION-TARGET.tar.gz`.
+pub(crate) fn build_archive(sh: &Shell) -> Result<PathBuf> {
+    let stage = shell::empty_folder(sh, "target/archive")?;
+    cmd!(sh, "cargo install --locked --path grader --root {stage} --target-dir target --no-track")
+        .run()?;
+    let host = cmd!(sh, "rustc --print host-tuple").read()?;
+    let name = format!("raftlab-{}-{host}", env!("CARGO_PKG_VERSION"));
+    let folder = sh.create_dir(stage.join(&name))?;
+    let texts = ["CHANGELOG.md", "LICENSE-APACHE", "LICENSE-MIT", "README.md", "docs", "recipes"];
+    cmd!(sh, "cp -r {stage}/bin/raftlab {texts...} {folder}").run()?;
+    let archive = root().join(format!("target/{name}.tar.gz"));
+    cmd!(sh, "tar czf {archive} -C {stage} {name}").run()?;
+    Ok(archive)
+}
+
+/// Sets up the project of `docs/your-own-raft.md`, with the battery as a dependency.
+pub(crate) fn adapter(sh: &Shell) -> Result<()> {
+    let (page, project) = (sh.read_file("docs/your-own-raft.md")?, root());
+    let outside = Outside::new(sh)?;
+    let Outside { sh, url, .. } = &outside;
+    for file in ["Cargo.toml", "tests/battery.rs"] {
+        let block = find(&format!(r"(?s)^((?:#|//) {file}\s.*?)^```"), &page)?;
+        sh.write_file(file, block.replace("\"URL\"", &format!("{url:?}")))?;
+    }
+    // Without it, no test measures memory.
+    find("global_allocator", &sh.read_file("tests/battery.rs")?)?;
+    cmd!(sh, "cp -r {project}/selftest/independent/timers/src .").run()?;
+    let output =
+        cmd!(sh, "cargo test --quiet --test battery -- 2A 2B 2C 2D").read_expecting(&[0])?;
+    println!("{}", find("test result: ok. [1-9].*", &output)?);
+    Ok(())
+}
+
+/// Packages the crates that an adapter needs.
+pub(crate) fn package(sh: &Shell) -> Result<()> {
+    let outside = Outside::new(sh)?;
+    let Outside { sh, url, .. } = &outside;
+    cmd!(sh, "git clone --quiet {url} clone").run()?;
+    sh.change_dir("clone");
+    let packages = MetadataCommand::new().current_dir(sh.current_dir()).no_deps().exec()?.packages;
+    let private = packages.iter().filter(|it| it.publish.as_ref().is_some_and(Vec::is_empty));
+    let excluded = private.map(|it| format!("--exclude={}", it.name));
+    Ok(cmd!(sh, "cargo package --quiet --workspace {excluded...}").run()?)
+}

@@ -1,0 +1,84 @@
+//! Kills a grading at random moments, and resumes it each time. It must end with the results of an
+//! undisturbed grading, and leave nothing behind.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, ensure};
+use xshell::{Cmd, Shell, cmd};
+
+use super::course::write_class;
+use crate::shell::{ExitCodes, VERDICTS, find};
+
+const KILL_COUNT: usize = 20;
+const SUBMISSION_COUNT: usize = 6;
+
+pub(crate) fn check(sh: &Shell) -> Result<()> {
+    let scratch = tempfile::tempdir()?;
+    let folder = scratch.path();
+    cmd!(sh, "chmod 711 {folder}").run()?; // runs have users of their own
+    let class = write_class(sh, folder, SUBMISSION_COUNT)?;
+    // Other gradings may run on this machine, and have temporary files.
+    let tmp = sh.create_dir(folder.join("tmp"))?;
+    let grade =
+        |name: &str| cmd!(sh, "./grade.sh {class} 2A --out {folder}/{name}").env("TMPDIR", &tmp);
+
+    // The first grading also builds the framework, so only the second is timed.
+    grade("first").read_expecting(VERDICTS)?;
+    let start = Instant::now();
+    grade("whole").read_expecting(VERDICTS)?;
+    let mut duration = start.elapsed();
+
+    let (mut kill_count, mut is_disturbed) = (0, false);
+    while kill_count < KILL_COUNT {
+        let delay = duration.mul_f64(rand::random());
+        if kill_after(grade("killed"), delay)? {
+            kill_count += 1;
+            is_disturbed = true;
+            println!("kill {kill_count}, after {delay:.1?}");
+            continue;
+        }
+        compare(sh, folder)?;
+        if !is_disturbed {
+            duration = delay; // gradings have become faster
+        }
+        sh.remove_path(folder.join("killed"))?;
+        is_disturbed = false;
+    }
+    grade("killed").read_expecting(VERDICTS)?;
+    compare(sh, folder)?;
+    check_leftovers(sh, folder)
+}
+
+/// Returns whether the grader was still running.
+fn kill_after(grade: Cmd<'_>, delay: Duration) -> Result<bool> {
+    let mut grader = Command::from(grade).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
+    let deadline = Instant::now() + delay;
+    while Instant::now() < deadline && grader.try_wait()?.is_none() {
+        std::thread::sleep(Duration::from_millis(1));
+    }
+    grader.kill()?;
+    Ok(grader.wait()?.code().is_none())
+}
+
+fn compare(sh: &Shell, folder: &Path) -> Result<()> {
+    cmd!(sh, "diff {folder}/whole/scores.csv {folder}/killed/scores.csv").run()?;
+    let list = |name: &str| cmd!(sh, "find {folder}/{name} -printf").arg("%P\n").read();
+    let (whole, killed) = (list("whole")?, list("killed")?);
+    let different = &BTreeSet::from_iter(whole.lines()) ^ &BTreeSet::from_iter(killed.lines());
+    ensure!(different.is_empty(), "only one of the gradings has {different:?}");
+    Ok(())
+}
+
+fn check_leftovers(sh: &Shell, folder: &Path) -> Result<()> {
+    let files = cmd!(sh, "find {folder} -name .*.new -o -path {folder}/tmp/*").read()?;
+    ensure!(files.is_empty(), "the gradings have left files:\n{files}");
+    let cgroups = cmd!(sh, "find /sys/fs/cgroup -type d -name lab-[0-9]*-*");
+    for cgroup in cgroups.ignore_status().ignore_stderr().read()?.lines() {
+        let grader = find(r".*/lab-(\d+)-", cgroup)?;
+        ensure!(sh.path_exists(format!("/proc/{grader}")), "a grading has left {cgroup}");
+    }
+    Ok(())
+}

@@ -1,0 +1,14 @@
+//! The steps of `ci` and `release` that need more than one command.
+
+pub(crate) mod bans;
+pub(crate) mod course;
+pub(crate) mod install;
+pub(crate) mod killed;
+pub(crate) mod lab5;
+pub(crate) mod lint;
+pub(crate) mod mutants;
+pub(crate) mod nightly;
+pub(crate) mod pictures;
+pub(crate) mod platforms;
+pub(crate) mod releases;
+pub(crate) mod serve;

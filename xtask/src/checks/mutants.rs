@@ -1,0 +1,84 @@
+//! The checks of mutants and variants that take too long for `validate`.
+
+use anyhow::{Result, ensure};
+use xshell::{Shell, cmd};
+
+use crate::figures::Figures;
+use crate::setup::Toolset;
+use crate::validate::matrix::{self, Row};
+
+/// The names that `./grade.sh mutants` selects with these arguments.
+pub(crate) fn names(sh: &Shell, arguments: &[&str]) -> Result<Vec<String>> {
+    let list = cmd!(sh, "./grade.sh mutants --list {arguments...}").read()?;
+    Ok(list.lines().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect())
+}
+
+/// The mutants of the rules with these letters.
+pub(crate) fn with_letters(sh: &Shell, letters: &[char]) -> Result<Vec<String>> {
+    let mut names = names(sh, &[])?;
+    names.retain(|name| name.starts_with(letters));
+    ensure!(!names.is_empty(), "no mutant begins with one of {letters:?}");
+    Ok(names)
+}
+
+/// Each of ten default gradings must catch each mutant that `arguments` select.
+pub(crate) fn catch_reliably(
+    sh: &Shell,
+    what: &str,
+    arguments: &str,
+    figures: &mut Figures,
+) -> Result<Vec<Row>> {
+    let arguments = arguments.split(' ');
+    let grade = cmd!(sh, "./grade.sh mutants --gradings 10 --seeds 10 {arguments...}");
+    let rows = matrix::measure(sh, grade, &[0])?;
+    figures.fact(format!("{what}: caught in each of 10 gradings"), format!("all {}", rows.len()));
+    Ok(rows)
+}
+
+pub(crate) fn lab1(sh: &Shell, figures: &mut Figures) -> Result<()> {
+    let names = with_letters(sh, &['V', 'D'])?.join(" ");
+    catch_reliably(sh, "mutants of lab 1", &names, figures).map(drop)
+}
+
+pub(crate) fn lab4(sh: &Shell, figures: &mut Figures) -> Result<()> {
+    let names = with_letters(sh, &['G', 'M'])?.join(" ");
+    catch_reliably(sh, "mutants of lab 4", &names, figures).map(drop)
+}
+
+pub(crate) fn rare(sh: &Shell, figures: &mut Figures) -> Result<()> {
+    catch_reliably(sh, "mutants that need a rare interleaving", "K1d M3d M9f", figures)?;
+    let what = "mutants that need extreme parameters, or that cost memory or calls";
+    let names = "K3j K7f K7g K10b K11a M5d M8e M9e M10e M11b N9c S3d";
+    catch_reliably(sh, what, names, figures).map(drop)
+}
+
+/// `validate` has the first two seeds. The slowest variant gets more, so that it meets slow links with
+/// many clerks.
+pub(crate) fn variants(sh: &Shell) -> Result<()> {
+    cmd!(sh, "./grade.sh mutants --variants --first-seed 3").run()?;
+    let slowest = cmd!(sh, "./grade.sh mutants --variants one-at-a-time --tests 3R::wide_world");
+    Ok(slowest.args(["--first-seed", "4", "--seeds", "100"]).run()?)
+}
+
+pub(crate) fn generated_in_labs_2_and_3(sh: &Shell) -> Result<()> {
+    catch_generated(sh, &["raft", "kvraft"], &["--tests", "2A,2B,2C,2D,2X,2R,3A,3B,3X,3R"])
+}
+
+pub(crate) fn generated_in_labs_1_and_4(sh: &Shell) -> Result<()> {
+    catch_generated(sh, &["kvsrv", "shardctrler", "shardkv"], &[])
+}
+
+fn catch_generated(sh: &Shell, crates: &[&str], flags: &[&str]) -> Result<()> {
+    Toolset::Mutants.require(sh)?;
+    // docs/mutants.md lists this one among the bugs that the battery does not catch.
+    let survivor = r"with \|\| in Store::forget";
+    let packages = crates.iter().map(|name| format!("--package={name}"));
+    let list = cmd!(sh, "cargo mutants --list --json {packages...} --exclude-re {survivor}");
+    let folder = crate::release::FOLDER;
+    sh.write_file(format!("{folder}/generated.json"), list.read()?)?;
+    cmd!(sh, "./grade.sh mutants --generated {folder}/generated.json --resume {folder}/generated")
+        .args(["--gradings", "1", "--seeds", "10"])
+        .args(flags)
+        .run()?;
+    Ok(())
+}

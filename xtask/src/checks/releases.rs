@@ -1,0 +1,50 @@
+//! Programs that were written against earlier releases still work.
+
+use std::path::PathBuf;
+
+use anyhow::{Result, ensure};
+use xshell::{Shell, cmd};
+
+use crate::{shell, workspace};
+
+/// The folders of the releases that have `file`.
+fn releases_with(sh: &Shell, file: &str) -> Result<Vec<PathBuf>> {
+    let mut releases = sh.read_dir("grader/tests/releases")?;
+    releases.retain(|release| release.join(file).exists());
+    ensure!(!releases.is_empty(), "no release has {file}");
+    Ok(releases)
+}
+
+/// Grades each release's reference as a submission, with that release's points file.
+pub(crate) fn references(sh: &Shell) -> Result<()> {
+    for release in releases_with(sh, "reference.tar.gz")? {
+        let results = shell::empty_folder(sh, "target/released-references")?;
+        cmd!(
+            sh,
+            "./grade.sh {release}/reference.tar.gz --grading {release}/grading.toml --out {results}"
+        )
+        .args(["--clock", "virtual", "--runs", "1", "--profile", "release"])
+        .run()?;
+    }
+    Ok(())
+}
+
+/// Runs each release's crate `tests` with today's crates. It is the largest user of the public API.
+pub(crate) fn tests(sh: &Shell) -> Result<()> {
+    cmd!(sh, "cargo test --quiet --no-run --test battery").run()?;
+    for release in releases_with(sh, "tests.tar.gz")? {
+        let copy = shell::empty_folder(sh, "target/released-tests")?;
+        workspace::copy(sh, &[":!tests"], &copy)?;
+        workspace::copy(sh, &["tests/extensions"], &copy)?;
+        workspace::share_build(&copy)?;
+        let in_copy = shell::at(sh, &copy);
+        cmd!(in_copy, "tar -xz --touch -f {release}/tests.tar.gz").run()?;
+        // The reference cannot pass a release's tests of lab 5, but they must compile.
+        if in_copy.read_file("tests/Cargo.toml")?.contains("lab-extensions") {
+            cmd!(in_copy, "cargo build --offline -p lab-extensions").run()?;
+        }
+        cmd!(in_copy, "cargo test --offline --test battery -- --seed 1 --quiet").run()?;
+        sh.remove_path(copy)?;
+    }
+    Ok(())
+}

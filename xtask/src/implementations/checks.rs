@@ -1,0 +1,90 @@
+//! The steps of `ci` and `release` that test other Rafts.
+
+use anyhow::{Result, ensure};
+use xshell::{Shell, cmd};
+
+use super::run::{Effort, Tally, build, run, stress};
+use super::table::{self, KnownBug, configurations};
+use crate::figures::Figures;
+use crate::shell::{self, ExitCodes, find, tail};
+
+const RESULTS: &str = "target/other-rafts";
+
+fn without_old_results<'a>(sh: &Shell, seeds: u32, profile: &'a str) -> Result<Effort<'a>> {
+    shell::empty_folder(sh, RESULTS)?;
+    Ok(Effort { seeds, profile, folder: RESULTS })
+}
+
+/// Returns the number of passed runs. A busy machine may leave some inconclusive.
+fn ensure_no_failure(tallies: &[Tally]) -> Result<usize> {
+    for tally in tallies {
+        let (name, failed) = (&tally.name, tally.failed());
+        ensure!(failed == 0, "{name} failed {failed} runs; see {RESULTS}");
+        ensure!(0 < tally.passed, "{name} passed no run; see {RESULTS}");
+    }
+    Ok(tallies.iter().map(|it| it.passed).sum())
+}
+
+pub(crate) fn one_seed(sh: &Shell) -> Result<()> {
+    let mut all = configurations(sh)?;
+    all.retain(|it| it.is_in_ci);
+    // An optimised build would take longer than it saves.
+    ensure_no_failure(&run(sh, &all, &without_old_results(sh, 1, "dev")?)?).map(drop)
+}
+
+pub(crate) fn many_seeds(sh: &Shell, figures: &mut Figures) -> Result<()> {
+    let (slow, fast): (Vec<_>, Vec<_>) =
+        configurations(sh)?.into_iter().partition(|it| it.of.trials.is_some());
+    for (group, seeds) in [(fast, 10), (slow, 3)] {
+        let tallies = run(sh, &group, &without_old_results(sh, seeds, "release")?)?;
+        let passed = ensure_no_failure(&tallies)?;
+        ensure!(
+            tallies.iter().all(|it| it.inconclusive == 0),
+            "a run has no verdict; see {RESULTS}"
+        );
+        let mut names = Vec::from_iter(group.iter().map(|it| format!("`{}`", it.of.name)));
+        names.dedup();
+        let what = format!("{}, with {seeds} seeds", names.join(", "));
+        figures.fact(what, format!("no failure in {passed} runs"));
+    }
+    Ok(())
+}
+
+/// A grading runs only some tests under this clock, so here the solutions are packages too.
+pub(crate) fn real_clock(sh: &Shell) -> Result<()> {
+    let effort = without_old_results(sh, 1, "release")?;
+    let mut tallies = Vec::new();
+    for configuration in configurations(sh)?.iter().filter(|it| it.is_in_ci) {
+        tallies.push(stress(sh, configuration, &effort, &["--clock", "real", "--jobs", "20"])?);
+    }
+    ensure_no_failure(&tallies).map(drop)
+}
+
+pub(crate) fn grade_lab5(sh: &Shell, figures: &mut Figures) -> Result<()> {
+    for library in configurations(sh)?.iter().filter(|it| it.features.contains("extensions")) {
+        let battery = build(sh, &library.of, &library.features, "release")?;
+        let grade = cmd!(sh, "./grade.sh --battery {battery}").args(&library.tests);
+        let output = grade.read_expecting(&[0])?;
+        let points = find(r"^total (\d+ of \d+ points)", &output)?;
+        figures.fact(format!("`{}` in lab 5", library.name()), points);
+    }
+    Ok(())
+}
+
+pub(crate) fn known_bugs(sh: &Shell, figures: &mut Figures) -> Result<()> {
+    for library in table::read(sh)?.iter().filter(|it| !it.fails.is_empty()) {
+        for KnownBug { features, test, seeds, symptom } in &library.fails {
+            let (battery, seeds) = (build(sh, library, features, "release")?, seeds.to_string());
+            let results = shell::empty_folder(sh, RESULTS)?;
+            // One bug can have several symptoms, so the search goes on after the first failure.
+            let output =
+                cmd!(sh, "./grade.sh stress {test} --battery {battery} --out {results}/log")
+                    .args(["--runs", &seeds, "--max-failures", "5"])
+                    .read_expecting(&[1])?;
+            ensure!(output.contains(symptom), "no run failed with `{symptom}`\n{}", tail(&output));
+        }
+        let what = format!("known bugs of `{}` that the battery finds", library.name);
+        figures.fact(what, format!("all {}", library.fails.len()));
+    }
+    Ok(())
+}

@@ -1,0 +1,9 @@
+//! Runs the battery on the Rafts of `selftest/implementations.toml`.
+
+mod checks;
+mod run;
+mod table;
+
+pub(crate) use checks::{grade_lab5, known_bugs, many_seeds, one_seed, real_clock};
+pub(crate) use run::{Effort, Tally, run};
+pub(crate) use table::{Configuration, configurations};

@@ -1,0 +1,171 @@
+//! Builds implementations, and counts their verdicts.
+//!
+//! The grader builds a solution as a submission, which shares its build of the framework. A library has
+//! dependencies that no submission may have, so cargo builds it in a workspace of its own.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use anyhow::Result;
+use serde_json::Value;
+use xshell::{Shell, cmd};
+
+use super::table::{Configuration, FOLDER, Implementation, includes};
+use crate::cargo::{self, JSON};
+use crate::shell::{self, ExitCodes, VERDICTS, find, read_json};
+
+/// How thoroughly to test.
+pub(crate) struct Effort<'a> {
+    pub(crate) seeds: u32,
+    /// The cargo profile for libraries.
+    pub(crate) profile: &'a str,
+    /// The folder for results. The runs of a library resume from there.
+    pub(crate) folder: &'a str,
+}
+
+/// The runs of one configuration.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Tally {
+    pub(crate) name: String,
+    pub(crate) runs: usize,
+    pub(crate) passed: usize,
+    pub(crate) inconclusive: usize,
+}
+
+impl Tally {
+    pub(crate) fn failed(&self) -> usize {
+        self.runs - self.passed - self.inconclusive
+    }
+
+    /// Reads a line like `total 1,618 runs: 1,585 passed, 33 failed; 12 runs a second`.
+    fn of_stress(name: String, output: &str) -> Result<Self> {
+        let total = find(r"^total ([\d,]+ runs?: [^;\n]*)", output)?.replace(',', "");
+        let count = |word| find(&format!(r"(\d+) {word}"), &total).unwrap_or("0").parse();
+        let (runs, passed, inconclusive) =
+            (count("run")?, count("passed")?, count("inconclusive")?);
+        Ok(Tally { name, runs, passed, inconclusive })
+    }
+
+    /// A planned run that did not happen, as for a crate that does not compile, counts as failed.
+    fn of_grading(name: String, grading: &Value) -> Self {
+        let mut tally = Tally { name, ..Tally::default() };
+        for test in items(grading, "parts").iter().flat_map(|part| items(part, "tests")) {
+            let runs = items(test, "runs");
+            tally.runs += runs.len().max(1);
+            tally.passed += runs.iter().filter(|it| it["verdict"] == "pass").count();
+            tally.inconclusive += runs.iter().filter(|it| it["verdict"] == "inconclusive").count();
+        }
+        tally
+    }
+}
+
+fn items<'a>(object: &'a Value, key: &str) -> &'a [Value] {
+    object[key].as_array().map_or(&[], Vec::as_slice)
+}
+
+/// Tests each configuration under the virtual clock.
+pub(crate) fn run(sh: &Shell, all: &[Configuration], effort: &Effort<'_>) -> Result<Vec<Tally>> {
+    // The grader builds the submissions of one class in parallel.
+    let mut classes: BTreeMap<&[String], Vec<&str>> = BTreeMap::new();
+    for solution in all.iter().filter(|it| !it.of.library) {
+        classes.entry(&solution.tests).or_default().push(&solution.of.name);
+    }
+    let mut tallies = Vec::new();
+    for (tests, names) in classes {
+        tallies.extend(grade(sh, &names, tests, effort)?);
+    }
+    for library in all.iter().filter(|it| it.of.library) {
+        tallies.push(stress(sh, library, effort, &[])?);
+    }
+    Ok(tallies)
+}
+
+fn grade(sh: &Shell, names: &[&str], tests: &[String], effort: &Effort<'_>) -> Result<Vec<Tally>> {
+    let folder = shell::empty_folder(sh, format!("{}/{}", effort.folder, names.join("+")))?;
+    cmd!(sh, "python3 -B xtask/python/solutions.py {folder}/class {names...}").run()?;
+    cmd!(sh, "./grade.sh {folder}/class {tests...} --out {folder}/results --profile release")
+        .args(["--clock", "virtual", "--runs", &effort.seeds.to_string()])
+        .run_expecting(VERDICTS)?;
+    let tally = |name: &&str| {
+        let grading = read_json(sh, folder.join(format!("results/solution-{name}/grading.json")))?;
+        Ok(Tally::of_grading((*name).to_owned(), &grading))
+    };
+    names.iter().map(tally).collect()
+}
+
+/// Runs `./grade.sh stress` with these `flags` on the configuration's own battery.
+pub(super) fn stress(
+    sh: &Shell,
+    configuration: &Configuration,
+    effort: &Effort<'_>,
+    flags: &[&str],
+) -> Result<Tally> {
+    let Configuration { of, features, tests, except, .. } = configuration;
+    let battery = build(sh, of, features, effort.profile)?;
+    let mut tests = tests.clone();
+    if !except.is_empty() {
+        let list = cmd!(sh, "{battery} --list").read()?;
+        let all = list.lines().filter_map(|line| line.strip_suffix(": test")).map(str::to_owned);
+        let named = all.filter(|test| tests.iter().any(|name| includes(name, test)));
+        tests = named.filter(|test| !except.contains(test)).collect();
+    }
+    let (seeds, trials) = (effort.seeds.to_string(), of.trials.map(|it| format!("--trials={it}")));
+    let stress = cmd!(sh, "./grade.sh stress {tests...} --runs {seeds} {trials...} {flags...}");
+
+    // A log belongs to one program and its arguments.
+    let inputs =
+        crc32fast::hash(&[sh.read_binary_file(&battery)?, stress.to_string().into()].concat());
+    let log = format!("{}/{}-{inputs:08x}", effort.folder, configuration.name());
+    let stress = stress.args(["--out", &log, "--resume", "--battery"]).arg(battery);
+    let output = stress.read_expecting(VERDICTS)?;
+    let tally = Tally::of_stress(configuration.name(), &output)?;
+    if tally.passed < tally.runs {
+        println!("{output}");
+    }
+    println!("{}: {} of {} runs passed", tally.name, tally.passed, tally.runs);
+    Ok(tally)
+}
+
+/// Returns the path of the battery.
+pub(super) fn build(
+    sh: &Shell,
+    of: &Implementation,
+    features: &str,
+    profile: &str,
+) -> Result<PathBuf> {
+    let package = of.package.as_ref().unwrap_or(&of.name);
+    cargo::executable(
+        cmd!(sh, "cargo test --no-run --quiet {JSON} --manifest-path {FOLDER}/Cargo.toml")
+            .args(["--target-dir", "target/independent", "--profile", profile])
+            .args(["-p", package, "--features", features, "--test", "battery"]),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_last_line_of_a_stress_run_is_read() -> Result<()> {
+        let output =
+            "2A::a  5  0\ntotal 1,618 runs: 1,584 passed, 33 failed, 1 inconclusive; 12 runs";
+        let tally = Tally::of_stress(String::new(), output)?;
+        assert_eq!((tally.runs, tally.failed(), tally.inconclusive), (1618, 33, 1));
+        assert_eq!(Tally::of_stress(String::new(), "total 1 run: 1 passed")?.failed(), 0);
+        assert!(Tally::of_stress(String::new(), "error[build]\n").is_err(), "nothing has run");
+        Ok(())
+    }
+
+    #[test]
+    fn a_test_without_runs_has_not_passed() {
+        let failed = |runs| {
+            let grading = json!({ "parts": [{ "tests": [{ "runs": runs }] }] });
+            Tally::of_grading(String::new(), &grading).failed()
+        };
+        assert_eq!(failed(json!([{ "verdict": "pass" }, { "verdict": "inconclusive" }])), 0);
+        assert_eq!(failed(json!([{ "verdict": "aborted" }, { "verdict": "fail" }])), 2);
+        assert_eq!(failed(json!([])), 1);
+    }
+}

@@ -1,0 +1,6 @@
+//! The long checks and the measurements of a release.
+
+mod command;
+mod table;
+
+pub(crate) use command::{Args, FOLDER};

@@ -1,0 +1,276 @@
+//! Installs the programs that the checks start. Debian packages go into the system, and most other tools
+//! into `target/tools`.
+
+use std::env;
+use std::path::PathBuf;
+
+use anyhow::{Result, ensure};
+use clap::ValueEnum;
+use xshell::{Cmd, Shell, cmd};
+
+use crate::shell::root;
+
+/// The tools for one purpose.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Toolset {
+    /// For `check`: the linters. Needs node and Python 3.11
+    Check,
+    /// For `ci`: also Chromium and archivers, and actionlint if micromamba is installed
+    Ci,
+    /// For `bench`: perf, wrk and etcd. Needs micromamba
+    Bench,
+    /// For `reports` and `release generated`: cargo-mutants
+    Mutants,
+    /// For `release platforms`: other compilers, qemu and Wine. Needs Debian 12 and micromamba
+    Platforms,
+    /// For `release nightly`: the nightly toolchain
+    Nightly,
+    /// For `release`: all of these
+    Release,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Tool {
+    /// A program, and the Debian package that has it.
+    Program(&'static str, &'static str),
+    /// Debian packages without a program to look for.
+    Packages(&'static str),
+    /// A Python program and its version.
+    Python(&'static str, &'static str),
+    /// A program from conda-forge.
+    Conda(&'static str),
+    /// A version of Rust from conda-forge, with the standard libraries of these targets.
+    Rust(&'static str, &'static [&'static str]),
+    NodeModules,
+    CargoMutants,
+    Nightly,
+    /// The kernel starts AArch64 programs in qemu, also those that start themselves again.
+    Binfmt,
+}
+
+pub(crate) const ACTIONLINT: Tool = Tool::Conda("actionlint");
+pub(crate) const PERF: Tool = Tool::Program("perf", "linux-perf");
+pub(crate) const CROSS_RUST: Tool =
+    Tool::Rust("1.96.0", &["aarch64-apple-darwin", "x86_64-pc-windows-msvc"]);
+pub(crate) const OLDEST_RUST: Tool = Tool::Rust(env!("CARGO_PKG_RUST_VERSION"), &[]);
+
+const LINTERS: &[Tool] = &[
+    Tool::Program("shellcheck", "shellcheck"),
+    Tool::Python("ruff", "0.6.9"),
+    Tool::Python("mypy", "1.11.2"),
+    Tool::NodeModules,
+];
+const FOR_TESTS: &[Tool] = &[
+    Tool::Program("7z", "p7zip-full"),
+    Tool::Program("bsdtar", "libarchive-tools"),
+    Tool::Program("chromium", "chromium"),
+    Tool::Program("curl", "curl"),
+    Tool::Program("jar", "default-jdk-headless"),
+    Tool::Program("parallel", "parallel"),
+    Tool::Program("unshare", "util-linux"),
+    Tool::Program("unzip", "unzip"),
+    Tool::Program("zip", "zip"),
+];
+const FOR_BENCHMARKS: &[Tool] =
+    &[PERF, Tool::Program("curl", "curl"), Tool::Program("wrk", "wrk"), Tool::Conda("etcd")];
+const FOR_PLATFORMS: &[Tool] = &[
+    // Debian's own compiler has the standard library for AArch64, and its source for Windows.
+    Tool::Packages("cargo-web rustc-web rust-web-src libstd-rust-web-dev:arm64"),
+    // Programs need the libc of the arm64 packages. With the cross compiler's, every thread hangs.
+    Tool::Packages("libc6:arm64 libgcc-s1:arm64 gcc-aarch64-linux-gnu libc6-dev-arm64-cross"),
+    Tool::Packages("qemu-user-static gcc-mingw-w64-x86-64 wine wine64"),
+    Tool::Binfmt,
+    CROSS_RUST,
+    OLDEST_RUST,
+];
+
+const BINFMT: &str = "/proc/sys/fs/binfmt_misc";
+const NPM_LOCK: &str = "xtask/js/package-lock.json";
+/// A copy of the lock file from which the modules were installed.
+const NPM_STAMP: &str = "xtask/js/node_modules/.installed-lock.json";
+
+impl Toolset {
+    fn tools(self) -> Vec<Tool> {
+        match self {
+            Self::Check => LINTERS.to_vec(),
+            Self::Ci => [LINTERS, FOR_TESTS].concat(),
+            Self::Bench => FOR_BENCHMARKS.to_vec(),
+            Self::Mutants => vec![Tool::CargoMutants],
+            Self::Platforms => FOR_PLATFORMS.to_vec(),
+            Self::Nightly => vec![Tool::Nightly],
+            Self::Release => [Self::Ci, Self::Bench, Self::Mutants, Self::Platforms, Self::Nightly]
+                .map(Self::tools)
+                .concat(),
+        }
+    }
+
+    pub(crate) fn install(self, sh: &Shell) -> Result<()> {
+        let mut missing = self.tools();
+        if matches!(self, Self::Ci | Self::Release) && is_on_path(sh, "micromamba") {
+            missing.push(ACTIONLINT);
+        }
+        missing.retain(|tool| !tool.is_installed(sh));
+        install_packages(sh, &missing)?;
+        missing.iter().try_for_each(|tool| tool.install(sh))?;
+        self.require(sh)?;
+        println!("the tools for `{}` are installed", self.name());
+        Ok(())
+    }
+
+    /// Fails with the command that installs the missing tools, if there are any.
+    pub(crate) fn require(self, sh: &Shell) -> Result<()> {
+        self.require_only(sh, &self.tools())
+    }
+
+    pub(crate) fn require_only(self, sh: &Shell, tools: &[Tool]) -> Result<()> {
+        let missing =
+            Vec::from_iter(tools.iter().filter(|it| !it.is_installed(sh)).map(Tool::name));
+        let (missing, name) = (missing.join(", "), self.name());
+        ensure!(missing.is_empty(), "not installed: {missing}; run `cargo xtask setup {name}`");
+        Ok(())
+    }
+
+    fn name(self) -> String {
+        format!("{self:?}").to_lowercase()
+    }
+}
+
+impl Tool {
+    fn name(&self) -> String {
+        match *self {
+            Tool::Program(name, _) | Tool::Packages(name) | Tool::Conda(name) => name.to_owned(),
+            Tool::Python(name, version) => format!("{name}-{version}"),
+            Tool::Rust(version, _) => format!("rust-{version}"),
+            Tool::NodeModules => "xtask/js/node_modules".to_owned(),
+            Tool::CargoMutants => "cargo-mutants".to_owned(),
+            Tool::Nightly => "the nightly toolchain".to_owned(),
+            Tool::Binfmt => "the binfmt entry of qemu".to_owned(),
+        }
+    }
+
+    /// The folder of a tool that has an environment of its own.
+    pub(crate) fn prefix(&self) -> PathBuf {
+        root().join("target/tools").join(self.name())
+    }
+
+    pub(crate) fn is_installed(&self, sh: &Shell) -> bool {
+        let succeeds = |command: Cmd<'_>| command.output().is_ok();
+        match *self {
+            Tool::Program(..) | Tool::Conda(_) | Tool::CargoMutants => is_on_path(sh, &self.name()),
+            Tool::Packages(names) => succeeds(cmd!(sh, "dpkg -s").args(names.split(' '))),
+            Tool::Python(name, version) => {
+                let output = cmd!(sh, "{name} --version").ignore_stderr().read();
+                output.is_ok_and(|it| it.split(' ').any(|word| word == version))
+            }
+            Tool::Rust(..) => self.prefix().join("bin/rustc").exists(),
+            Tool::NodeModules => succeeds(cmd!(sh, "cmp {NPM_LOCK} {NPM_STAMP}")),
+            Tool::Nightly => succeeds(cmd!(sh, "rustup run nightly rustc --version")),
+            Tool::Binfmt => sh.path_exists(format!("{BINFMT}/qemu-aarch64")),
+        }
+    }
+
+    fn install(&self, sh: &Shell) -> Result<()> {
+        let (prefix, bin) = (self.prefix(), sh.create_dir("target/tools/bin")?);
+        let link = |name: &str| cmd!(sh, "ln -sf {prefix}/bin/{name} {bin}").run();
+        match *self {
+            Tool::Program(..) | Tool::Packages(_) => {} // `install_packages` takes them all at once
+            Tool::Python(name, version) => {
+                cmd!(sh, "python3 -m venv --clear {prefix}").run()?;
+                cmd!(
+                    sh,
+                    "{prefix}/bin/pip install -q --disable-pip-version-check {name}=={version}"
+                )
+                .run()?;
+                link(name)?;
+            }
+            Tool::Conda(name) => {
+                self.create_environment(sh, &[name.to_owned()])?;
+                link(name)?;
+            }
+            Tool::Rust(version, targets) => {
+                let mut packages = vec![format!("rust={version}")];
+                packages.extend(targets.iter().map(|it| format!("rust-std-{it}={version}")));
+                self.create_environment(sh, &packages)?;
+            }
+            Tool::NodeModules => {
+                cmd!(sh, "npm ci --no-audit --no-fund --prefix xtask/js").run()?;
+                sh.copy_file(NPM_LOCK, NPM_STAMP)?;
+            }
+            // Another version would draw other mutants, which have no labels.
+            Tool::CargoMutants => {
+                cmd!(sh, "cargo install cargo-mutants@27.1.0 --locked --root target/tools")
+                    .run()?;
+            }
+            Tool::Nightly => {
+                cmd!(sh, "rustup toolchain install nightly --profile minimal").run()?
+            }
+            Tool::Binfmt => {
+                let sudo = sudo(sh)?;
+                if !sh.path_exists(format!("{BINFMT}/register")) {
+                    cmd!(sh, "{sudo} mount -t binfmt_misc binfmt_misc {BINFMT}").run()?;
+                }
+                // With systemd, the package of qemu has just registered itself.
+                if !self.is_installed(sh) {
+                    let entry = sh.read_file("/usr/lib/binfmt.d/qemu-aarch64.conf")?;
+                    cmd!(sh, "{sudo} tee {BINFMT}/register").stdin(entry).run()?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn create_environment(&self, sh: &Shell, packages: &[String]) -> Result<()> {
+        ensure!(is_on_path(sh, "micromamba"), "install micromamba first; {} needs it", self.name());
+        let prefix = self.prefix();
+        sh.remove_path(&prefix)?;
+        Ok(cmd!(sh, "micromamba create -y -q -p {prefix} -c conda-forge {packages...}").run()?)
+    }
+}
+
+fn install_packages(sh: &Shell, tools: &[Tool]) -> Result<()> {
+    let mut packages = Vec::new();
+    for tool in tools {
+        if let Tool::Program(_, names) | Tool::Packages(names) = tool {
+            packages.extend(names.split(' '));
+        }
+    }
+    if packages.is_empty() {
+        return Ok(());
+    }
+    let list = packages.join(" ");
+    ensure!(is_on_path(sh, "apt-get"), "install the equivalents of these Debian packages: {list}");
+    let sudo = sudo(sh)?;
+    if list.contains(":arm64") {
+        cmd!(sh, "{sudo} dpkg --add-architecture arm64").run()?;
+    }
+    cmd!(sh, "{sudo} apt-get update -qq").run()?;
+    let apt = cmd!(sh, "{sudo} env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y");
+    Ok(apt.arg("--no-install-recommends").args(packages).ignore_stdout().run()?)
+}
+
+/// The program that runs its arguments as root.
+fn sudo(sh: &Shell) -> Result<&'static str> {
+    Ok(if cmd!(sh, "id -u").read()? == "0" { "env" } else { "sudo" })
+}
+
+fn is_on_path(sh: &Shell, program: &str) -> bool {
+    let path = sh.var_os("PATH").unwrap_or_default();
+    env::split_paths(&path).any(|folder| folder.join(program).is_file())
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_tool_is_named_with_the_command_that_installs_it() -> Result<()> {
+        let (sh, present) = (Shell::new()?, Tool::Program("sh", "dash"));
+        Toolset::Bench.require_only(&sh, &[present])?;
+        let error = Toolset::Bench.require_only(&sh, &[present, Tool::Conda("no-such-tool")]);
+        assert_eq!(
+            error.expect_err("a tool is missing").to_string(),
+            "not installed: no-such-tool; run `cargo xtask setup bench`"
+        );
+        Ok(())
+    }
+}

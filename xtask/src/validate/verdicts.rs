@@ -1,0 +1,187 @@
+//! Finds the wrong verdicts in the results of a validation, and summarises the results.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::matrix::Row;
+use crate::figures::{Figures, Table, share};
+use crate::implementations::Tally;
+
+#[derive(Default)]
+pub(super) struct Verdicts {
+    pub(super) mutants: Vec<Row>,
+    pub(super) variants: Vec<Row>,
+    pub(super) other_rafts: Vec<Tally>,
+}
+
+impl Verdicts {
+    /// A sentence for each wrong verdict, and for correct code that lacks one.
+    pub(super) fn errors(&self) -> Vec<String> {
+        let mut errors = Vec::new();
+        for mutant @ Row { name, .. } in &self.mutants {
+            if !mutant.is_caught() {
+                errors.push(format!("the mutant {name} survives"));
+            }
+            if 0 < mutant.accused {
+                errors.push(format!("a failure accuses a rule that the mutant {name} keeps"));
+            }
+        }
+        for tally in self.variants.iter().map(tally_of).chain(self.other_rafts.clone()) {
+            if 0 < tally.failed() {
+                errors.push(format!("{} is correct, but loses points", tally.name));
+            }
+            if 0 < tally.inconclusive || tally.runs == 0 {
+                errors.push(format!("{} has tests without a verdict", tally.name));
+            }
+        }
+        errors
+    }
+
+    pub(super) fn summarise(&self, figures: &mut Figures) {
+        figures.table("mutants", self.of_mutants());
+        figures.table("correct-code", self.of_correct_code());
+        figures.table("headline", self.headline());
+        if !self.variants.is_empty() {
+            let passing = self.variants.iter().filter(|it| it.failed_seeds() == 0);
+            let exempt: usize = passing.flat_map(|it| it.tests.values()).map(|it| it.caught).sum();
+            figures.fact("failed runs of variants in tests from which they are exempt", exempt);
+        }
+    }
+
+    fn of_mutants(&self) -> Table {
+        let mut table = Table::new(&[
+            "rules",
+            "mutants",
+            "caught",
+            "by their own panic",
+            "own rule named",
+            "wrong rule accused",
+        ]);
+        let mut add = |title: String, rows: Vec<&Row>| {
+            let count =
+                |test: fn(&Row) -> bool| rows.iter().filter(|it| test(it)).count().to_string();
+            table.push([
+                title,
+                count(|_| true),
+                count(Row::is_caught),
+                count(|it| it.is_caught() && it.caught == 0),
+                count(|it| 0 < it.own),
+                count(|it| 0 < it.accused),
+            ]);
+        };
+        let labs = BTreeSet::from_iter(self.mutants.iter().filter_map(|it| it.lab));
+        for &lab in &labs {
+            add(
+                format!("lab {lab}"),
+                self.mutants.iter().filter(|it| it.lab == Some(lab)).collect(),
+            );
+        }
+        if 1 < labs.len() {
+            add("all".to_owned(), self.mutants.iter().collect());
+        }
+        table
+    }
+
+    fn of_correct_code(&self) -> Table {
+        let mut table = Table::new(&["correct code", "runs", "failed", "without a verdict"]);
+        let mut add = |title: String, tallies: &[Tally]| {
+            let sum = |of: fn(&Tally) -> usize| tallies.iter().map(of).sum::<usize>().to_string();
+            table.push([title, sum(|it| it.runs), sum(Tally::failed), sum(|it| it.inconclusive)]);
+        };
+        let variants = Vec::from_iter(self.variants.iter().map(tally_of));
+        if !variants.is_empty() {
+            add(format!("{} variants", variants.len()), &variants);
+        }
+        for tally in &self.other_rafts {
+            add(format!("`{}`", tally.name), std::slice::from_ref(tally));
+        }
+        table
+    }
+
+    /// The table of the README.
+    fn headline(&self) -> Table {
+        let mut failures = BTreeMap::<_, usize>::new();
+        for tally in &self.other_rafts {
+            *failures.entry(tally.name.split(',').next()).or_default() += tally.failed();
+        }
+        let mut table = Table::new(&["what", "measured"]);
+        for (what, measured) in [
+            ("mutants that a grading catches", share(&self.mutants, Row::is_caught)),
+            (
+                "variants that fail no test, except those from which their design is exempt",
+                share(&self.variants, |it| it.failed_seeds() == 0),
+            ),
+            (
+                "other Rafts that fail no run",
+                share(&Vec::from_iter(failures.into_values()), |count| *count == 0),
+            ),
+        ] {
+            table.push([what.to_owned(), measured]);
+        }
+        table
+    }
+}
+
+fn tally_of(variant: &Row) -> Tally {
+    let (runs, inconclusive) = (variant.runs(), variant.undecided);
+    let passed = runs - inconclusive - variant.failed_seeds();
+    Tally { name: variant.name.clone(), runs, passed, inconclusive }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::validate::matrix::Count;
+
+    fn right() -> Verdicts {
+        let row = |name: &str| Row { name: name.to_owned(), ..Row::default() };
+        let with_exempt_failures = [("4C::a".to_owned(), Count { runs: 10, caught: 2 })].into();
+        Verdicts {
+            mutants: vec![
+                Row { lab: Some(2), caught: 1, own: 1, ..row("C1a") },
+                Row { lab: Some(1), panics: true, panicked: 1, ..row("V5a") },
+            ],
+            variants: vec![Row { tests: with_exempt_failures, ..row("lazy") }],
+            other_rafts: vec![Tally { name: "timers".into(), runs: 9, passed: 9, inconclusive: 0 }],
+        }
+    }
+
+    #[track_caller]
+    fn assert_error(change: fn(&mut Verdicts), expected: &str) {
+        let mut verdicts = right();
+        change(&mut verdicts);
+        let errors = verdicts.errors();
+        assert!(errors.len() == 1 && errors[0].contains(expected), "{errors:?}");
+    }
+
+    #[test]
+    fn right_verdicts_are_accepted() {
+        assert_eq!(right().errors(), [""; 0]);
+    }
+
+    #[test]
+    fn each_wrong_verdict_is_named() {
+        assert_error(|it| it.mutants[0].caught = 0, "C1a survives");
+        assert_error(|it| it.mutants[1].panics = false, "V5a survives");
+        assert_error(|it| it.mutants[0].accused = 1, "a rule that the mutant C1a keeps");
+        assert_error(|it| it.variants[0].caught = 1, "lazy is correct, but loses");
+        assert_error(|it| it.variants[0].panicked = 1, "lazy is correct, but loses");
+        assert_error(|it| it.variants[0].undecided = 1, "lazy has tests without a verdict");
+        assert_error(|it| it.variants[0].tests.clear(), "lazy has tests without a verdict");
+        assert_error(|it| it.other_rafts[0].passed = 8, "timers is correct, but loses");
+        assert_error(
+            |it| (it.other_rafts[0].passed, it.other_rafts[0].inconclusive) = (8, 1),
+            "timers has tests without a verdict",
+        );
+    }
+
+    #[test]
+    fn the_tables_have_the_counts() {
+        let mut verdicts = right();
+        let mutants = verdicts.of_mutants().to_string();
+        assert!(mutants.contains("| lab 1 | 1 | 1 | 1 | 0 | 0 |\n| lab 2 | 1 | 1 | 0 | 1 | 0 |"));
+        assert!(mutants.contains("| all | 2 | 2 | 1 | 1 | 0 |"), "{mutants}");
+        assert!(verdicts.of_correct_code().to_string().contains("| `timers` | 9 | 0 | 0 |"));
+        verdicts.mutants[0].caught = 0;
+        assert!(verdicts.headline().to_string().contains("catches | 1 of 2 |"));
+    }
+}
