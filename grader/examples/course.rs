@@ -5,7 +5,7 @@
 //! cargo run -p grader --example course -- submissions 50
 //! ```
 //!
-//! `.ci/course` grades them.
+//! `cargo xtask release grader::course` grades them.
 
 use std::collections::BTreeMap;
 use std::fs;

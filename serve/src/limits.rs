@@ -15,7 +15,7 @@ pub(crate) const HTTP_READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// A clerk does one operation at a time, so this is also the number of operations under way.
 pub(crate) const CLERKS_MAX: usize = 64;
 
-/// The largest size of the data that `.ci/serve-speed` tests.
+/// The largest size of the data that `cargo xtask bench serve` tests.
 pub(crate) const DATA_BYTES_ADVISED: usize = 16 << 20;
 
 /// A request or a reply between servers. A snapshot must fit into one.

@@ -179,7 +179,7 @@ fn text(path: &Path) -> String {
     path.to_string_lossy().into_owned()
 }
 
-/// The target for which unit tests compile their examples. `.ci/platforms` names macOS here.
+/// The target for which unit tests compile their examples. `cargo xtask release platforms` names macOS here.
 #[cfg(test)]
 pub(super) fn target_of_tests() -> String {
     let host = |_| ask_rustc(Path::new("."), "--print=host-tuple").expect("the compiler runs");

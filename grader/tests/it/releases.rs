@@ -1,4 +1,4 @@
-//! The files and the commands of earlier releases still work. `.ci/releases` grades their references.
+//! The files and the commands of earlier releases still work. `cargo xtask ci solutions` grades their references.
 
 use std::fs;
 use std::path::{Path, PathBuf};

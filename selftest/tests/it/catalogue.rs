@@ -107,7 +107,7 @@ fn the_page_of_mistakes_is_current() {
     );
 }
 
-/// `.ci/prove` repeats the runs of the witnesses.
+/// `cargo xtask validate` repeats the runs of the witnesses.
 #[test]
 fn exactly_the_hazards_have_witnesses() {
     let witnesses = Witness::read_all(root()).unwrap_or_else(|error| panic!("{error}"));

@@ -1,4 +1,4 @@
-//! The real program with the reference solution, on loopback. `.ci/serve` has the longer checks.
+//! The real program with the reference solution, on loopback. `cargo xtask release serve` has the longer checks.
 #![cfg(unix)]
 
 mod cluster;

@@ -2,7 +2,7 @@
 //! them.
 //!
 //! If a tool is not installed, the test leaves out its archives and says so. With `CI=true` it fails
-//! instead, and `.ci/tools` installs them all.
+//! instead, and `cargo xtask setup` installs them all.
 
 use std::collections::BTreeMap;
 use std::fs;
