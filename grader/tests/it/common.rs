@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::OnceLock;
+use std::sync::{Once, OnceLock};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
@@ -174,22 +174,21 @@ fn fake_battery() -> &'static Path {
     PATH.get_or_init(|| example("fake_battery"))
 }
 
-/// An example that cargo builds together with the tests. If you run a single test file, cargo does
-/// not build the examples; then this function does.
+/// The path of an example. `cargo test --test it` does not build the examples, so this function does.
 pub(crate) fn example(name: &str) -> PathBuf {
+    static BUILT: Once = Once::new();
     // The Cargo Book promises this place: `examples`, next to the binaries.
     let folder = Path::new(GRADER).parent().expect("the folder of the binary");
-    let path = folder.join("examples").join(name);
-    if !path.exists() {
+    BUILT.call_once(|| {
         let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(["build", "-p", "grader", "--example", name, "--target-dir"]);
+        cargo.args(["build", "--quiet", "-p", "grader", "--examples", "--target-dir"]);
         cargo.arg(folder.parent().expect("the target folder"));
         if folder.ends_with("release") {
             cargo.arg("--release");
         }
-        assert!(cargo.status().expect("cargo").success(), "the example {name} does not build");
-    }
-    path
+        assert!(cargo.status().expect("cargo").success(), "the examples do not build");
+    });
+    folder.join("examples").join(name)
 }
 
 /// The paths of all values: `parts[].tests[].test`.
