@@ -4,7 +4,7 @@ use std::ops::{Deref, Range};
 use std::sync::Arc;
 
 use lab_messages::{GroupIndex, Members, TERM_LIMIT};
-use lab_picture::Standing;
+use lab_record::evidence::Standing;
 use lab_rules::{
     Act, Breach, Check, Checkers, Occasion, Quorum, ServerIncarnation, SnapshotSource, Violation,
     seconds,

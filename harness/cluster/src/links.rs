@@ -1,7 +1,7 @@
 //! The links of a group, and the messages on them.
 
 use lab_messages::Envelope;
-use lab_picture::Standing;
+use lab_record::evidence::Standing;
 use labrpc_host::{Event, Hold, Stage};
 
 use crate::events::ServerEvent;

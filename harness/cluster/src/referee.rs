@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use lab_history::Evidence;
 use lab_messages::{GroupIndex, Members};
-use lab_picture::Standing;
+use lab_record::evidence::Standing;
 use lab_record::{Figures, Note, Overload};
 use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory};
 use labrt_host::{RunReport, now};

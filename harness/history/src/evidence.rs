@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::fmt;
 use std::time::Duration;
 
-use lab_picture::{Fit, micros};
 use lab_record::counted;
+use lab_record::evidence::{self, Fit, micros};
 
 use crate::history::{Action, Operation};
 
@@ -21,7 +21,7 @@ pub struct Evidence {
     /// The key.
     pub key: String,
     /// The operations of this key that were called before `blocked` returned, by time of call.
-    pub operations: Vec<lab_picture::Operation>,
+    pub operations: Vec<evidence::Operation>,
     /// An order of all operations that returned before `blocked`, as indices into `operations`.
     /// The search prefers the order whose value comes closest to the answer of `blocked`, and then
     /// the shortest.
@@ -72,7 +72,7 @@ impl Evidence {
 
         let describe = |number: &usize| {
             let operation = operations[*number];
-            lab_picture::Operation {
+            evidence::Operation {
                 client: operation.client,
                 from: micros(operation.call),
                 to: operation.returned.map(micros),
@@ -80,7 +80,7 @@ impl Evidence {
                 fits: Fit::Open,
             }
         };
-        let mut described: Vec<lab_picture::Operation> = shown.iter().map(describe).collect();
+        let mut described: Vec<evidence::Operation> = shown.iter().map(describe).collect();
         for (place, number) in (1..).zip(&order) {
             described[index[*number]].fits = Fit::Place(place);
         }
@@ -98,7 +98,7 @@ impl Evidence {
 
     /// The operations without a place in the order. They may take effect before or after `blocked`,
     /// and neither explains its answer.
-    pub fn open(&self) -> impl Iterator<Item = &lab_picture::Operation> {
+    pub fn open(&self) -> impl Iterator<Item = &evidence::Operation> {
         self.operations.iter().filter(|operation| operation.fits == Fit::Open)
     }
 }
@@ -173,7 +173,7 @@ impl Evidence {
 fn line(
     f: &mut fmt::Formatter<'_>,
     label: &str,
-    operation: &lab_picture::Operation,
+    operation: &evidence::Operation,
     text: &str,
 ) -> fmt::Result {
     let returned = match operation.to {

@@ -1,11 +1,11 @@
 //! The events of a run, as JSON. The page and the terminal read them.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
+use lab_record::evidence::{Operation, Shards, Standing};
 use serde::{Deserialize, Serialize};
 
-use crate::shards::{Group, Shards};
+use crate::shards::Group;
 
 /// A failed run: the text of its failure, and the events before it.
 ///
@@ -102,35 +102,6 @@ pub struct History {
     pub key: String,
     /// The last operations, by time of call.
     pub operations: Vec<Operation>,
-}
-
-/// One operation of a client.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Operation {
-    /// The number of the client.
-    pub client: usize,
-    /// When it was called.
-    pub from: u64,
-    /// When it returned, if it did.
-    pub to: Option<u64>,
-    /// The request and its answer, in words.
-    pub words: String,
-    /// Its place among the other operations.
-    pub fits: Fit,
-}
-
-/// Whether an operation fits into an order with the others.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Fit {
-    /// Its place in the order, from 1.
-    Place(usize),
-    /// It never returned, so it may take effect at any later time, or never.
-    #[default]
-    Open,
-    /// No order has a place for it.
-    Nowhere,
 }
 
 /// The version of the format. Raise it when a field changes its meaning.
@@ -247,22 +218,6 @@ pub enum Role {
     Follower,
     Candidate,
     Leader,
-}
-
-/// Whether other servers can reach a server.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-#[allow(missing_docs)]
-pub enum Standing {
-    #[default]
-    Connected,
-    CutOff,
-    Crashed,
-}
-
-/// A time as the picture has it: in whole microseconds.
-pub fn micros(time: Duration) -> u64 {
-    u64::try_from(time.as_micros()).unwrap_or(u64::MAX)
 }
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {

@@ -20,12 +20,12 @@ mod sources;
 mod trace;
 
 pub use check::NoPicture;
-pub use events::{
-    Change, Event, FORMAT, Fit, History, Kind, Operation, Picture, Place, Role, Standing, Thread,
-    micros,
+pub use events::{Change, Event, FORMAT, History, Kind, Picture, Place, Role, Thread};
+pub use lab_record::evidence::{
+    Arrival, Fit, Operation, Owners, PathStep, ShardPath, Shards, Standing, micros,
 };
 pub use page::{fill, page};
-pub use shards::{Arrival, Group, Owners, PathStep, ShardPath, Shards};
+pub use shards::Group;
 pub use trace::{View, trace};
 
 /// The earlier name of [`trace()`].

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use anstyle::{Ansi256Color, AnsiColor, Style};
 
 use crate::columns::Columns;
+use crate::shards::config_lines;
 use crate::{Event, Kind, Picture, Role, Standing};
 
 /// Events of different servers less than this apart can share a line, in microseconds.
@@ -72,7 +73,7 @@ pub fn trace(picture: &Picture, view: &View) -> String {
         return in_columns(picture, view, &[]);
     }
     let end = picture.events.last().map_or(0, |event| event.at);
-    let owners = picture.shards.iter().flat_map(|shards| shards.lines(end));
+    let owners = picture.shards.iter().flat_map(|shards| config_lines(shards, end));
     let owners: String = owners.map(|line| line + "\n").collect();
     let Columns { picture, names } = Columns::of(picture, view.server);
     owners + &in_columns(&picture, &View { server: None, ..view.clone() }, &names)

@@ -29,6 +29,7 @@
 //! `docs/design/grading.md` explains the consequences.
 
 pub mod coverage;
+pub mod evidence;
 mod failure;
 pub mod heap;
 mod letters;

@@ -21,13 +21,3 @@ impl fmt::Display for Role {
         })
     }
 }
-
-impl From<Role> for lab_picture::Role {
-    fn from(role: Role) -> Self {
-        match role {
-            Role::Follower => Self::Follower,
-            Role::Candidate => Self::Candidate,
-            Role::Leader => Self::Leader,
-        }
-    }
-}

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_messages::Members;
-use lab_picture::micros;
+use lab_record::evidence::micros;
 use lab_record::{Fact, FactKind, seconds};
 
 use crate::{Breach, Check};

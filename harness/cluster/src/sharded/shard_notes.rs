@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_history::{Action, KvInput};
-use lab_picture::{Arrival, Owners, PathStep, ShardPath, Shards, micros};
+use lab_record::evidence::{Arrival, Owners, PathStep, ShardPath, Shards, micros};
 use lab_rules::shown;
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 use labrpc_host::{Event, Stage};

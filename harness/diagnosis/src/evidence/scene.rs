@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use lab_cluster::Notes;
 use lab_messages::{GroupIndex, Party, ServerId};
-use lab_picture::{Standing, micros};
+use lab_record::evidence::{Standing, micros};
 use lab_record::places::is_of_submission;
 use lab_record::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};

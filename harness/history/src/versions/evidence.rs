@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lab_picture::{Fit, micros};
+use lab_record::evidence::{self, Fit, micros};
 use labapi::Versioned;
 
 use super::operation::{Operation, found_in_words};
@@ -25,7 +25,7 @@ impl Misfit {
         possible: Vec<Option<Versioned>>,
     ) -> Self {
         let returned = |operation: &Operation| operation.returned.as_ref().map(|(at, _)| *at);
-        let describe = |operation: &&Operation| lab_picture::Operation {
+        let describe = |operation: &&Operation| evidence::Operation {
             client: operation.client,
             from: micros(operation.call),
             to: returned(operation).map(micros),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lab_messages::{GroupIndex, Party, ServerId};
 use lab_picture::{Event, FORMAT, Kind, Picture, Standing, micros};
 use lab_rules::voters::ServerSet;
-use lab_rules::{Act, Role, Violation};
+use lab_rules::{Act, Violation};
 use labapi::State;
 use labrt_host::{Failure, FailureKind};
 
@@ -279,9 +279,9 @@ impl<'a> Trace<'a> {
                 (self.now < at + JUST_NOW).then_some(place)
             }
             Act::Request(server) => Some(self.lanes.get(server)?.round.as_ref()?.place),
-            Act::Election(server) => {
-                last(&|event| event.lane == server && event.now.role == Some(Role::Leader.into()))
-            }
+            Act::Election(server) => last(&|event| {
+                event.lane == server && event.now.role == Some(lab_picture::Role::Leader)
+            }),
             Act::Sent { server, index } => (0..self.events.len()).rfind(|place| {
                 let event = &self.events[*place];
                 event.lane == server && self.meanings[*place].is_request && is_about(event, index)

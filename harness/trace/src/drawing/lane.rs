@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use lab_messages::EntryId;
 use lab_picture::{Change, Standing};
-use lab_rules::ShownState;
 use lab_rules::voters::ServerSet;
+use lab_rules::{Role, ShownState};
 use labapi::extensions::{Declined, Voters};
 
 /// The same request to several servers, perhaps several times.
@@ -166,7 +166,7 @@ impl Lane {
         });
         let reported = &mut self.reported;
         Change {
-            role: update(&mut reported.role, self.shown.role.into()),
+            role: update(&mut reported.role, drawn_role(self.shown.role)),
             term: update(&mut reported.term, self.shown.term),
             standing: update(&mut reported.standing, self.standing),
             commit: update(&mut reported.commit, self.shown.commit),
@@ -176,6 +176,14 @@ impl Lane {
             until: Some(now),
             ..Change::default()
         }
+    }
+}
+
+fn drawn_role(role: Role) -> lab_picture::Role {
+    match role {
+        Role::Follower => lab_picture::Role::Follower,
+        Role::Candidate => lab_picture::Role::Candidate,
+        Role::Leader => lab_picture::Role::Leader,
     }
 }
 

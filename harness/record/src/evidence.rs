@@ -1,0 +1,120 @@
+//! The data that the checkers collect about a failure, and that a picture shows.
+//!
+//! These types are part of the picture's JSON format. Times are microseconds since the start of the run.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+/// One operation of a client.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Operation {
+    /// The number of the client.
+    pub client: usize,
+    /// When it was called.
+    pub from: u64,
+    /// When it returned, if it did.
+    pub to: Option<u64>,
+    /// The request and its answer, in words.
+    pub words: String,
+    /// Its place among the other operations.
+    pub fits: Fit,
+}
+
+/// Whether an operation fits into an order with the others.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Fit {
+    /// Its place in the order, from 1.
+    Place(usize),
+    /// It never returned, so it may take effect at any later time, or never.
+    #[default]
+    Open,
+    /// No order has a place for it.
+    Nowhere,
+}
+
+/// The owners of the shards over time.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Shards {
+    /// The configurations, in order.
+    pub configs: Vec<Owners>,
+    /// The moments at which clients saw that a shard had arrived, in order.
+    pub arrivals: Vec<Arrival>,
+    /// The path of the shard that the failure is about.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub path: Option<ShardPath>,
+}
+
+/// One configuration.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Owners {
+    /// When it was made.
+    pub at: u64,
+    /// Its number.
+    pub number: u64,
+    /// The ID of each shard's group.
+    pub owners: Vec<u64>,
+}
+
+/// A group answers a client for a shard, and another group gave the answer before that.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Arrival {
+    /// The time of the answer.
+    pub at: u64,
+    /// The shard.
+    pub shard: usize,
+    /// The ID of the group.
+    pub group: u64,
+}
+
+/// The moves of the shard of one key.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShardPath {
+    /// The shard.
+    pub shard: usize,
+    /// The key.
+    pub key: String,
+    /// Its moves, the operations on the key, and the faults, in order.
+    pub steps: Vec<PathStep>,
+}
+
+/// One step of a [`ShardPath`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PathStep {
+    /// The time.
+    pub at: u64,
+    /// The step in words.
+    pub words: String,
+}
+
+impl ShardPath {
+    /// A title, and a line for each step.
+    pub fn lines(&self) -> Vec<String> {
+        let title = format!("the path of shard {}, with the key `{}`", self.shard, self.key);
+        let line = |step: &PathStep| format!("{:>6.3} s  {}", step.at as f64 / 1e6, step.words);
+        std::iter::once(title).chain(self.steps.iter().map(line)).collect()
+    }
+}
+
+/// Whether other servers can reach a server.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs)]
+pub enum Standing {
+    #[default]
+    Connected,
+    CutOff,
+    Crashed,
+}
+
+/// A time as evidence has it: in whole microseconds.
+pub fn micros(time: Duration) -> u64 {
+    u64::try_from(time.as_micros()).unwrap_or(u64::MAX)
+}
