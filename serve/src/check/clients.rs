@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
 use hyper::Method;
-use lab_harness::linearizability::{Action, History, KvInput};
+use lab_history::{Action, History, KvInput};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, timeout};
 

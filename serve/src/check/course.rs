@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use lab_harness::linearizability::KvInput;
+use lab_history::KvInput;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 

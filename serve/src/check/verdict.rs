@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lab_harness::linearizability::{self, Action, Budget, Conclusion, Operation};
+use lab_history::{Action, Budget, Conclusion, Operation};
 
 use crate::error::Error;
 
 pub(super) fn judge(operations: &[Operation]) -> Result<(), Error> {
     let symptoms = symptoms(operations);
-    match linearizability::check(operations, Budget::default()).0 {
+    match lab_history::check(operations, Budget::default()).0 {
         Conclusion::NotLinearizable(evidence) => {
             Err(Error::CheckFailed(format!("{symptoms}{evidence}")))
         }
@@ -58,7 +58,7 @@ fn symptoms(operations: &[Operation]) -> String {
 mod tests {
     use std::time::Duration;
 
-    use lab_harness::linearizability::{History, KvInput};
+    use lab_history::{History, KvInput};
 
     use super::*;
 
