@@ -31,8 +31,8 @@ pub use lab_random as random;
 /// The result of a run.
 pub use lab_record::Outcome as Verdict;
 pub use lab_record::coverage;
-pub use lab_record::heap::CountingAllocator;
 pub use lab_rules::Quorum;
+pub use labrt_host::heap::CountingAllocator;
 #[doc(hidden)]
 pub use runner::own_workspace;
 pub use runner::{TestRun, main, run_test, run_with_picture};

@@ -3,10 +3,10 @@
 //! The threads of a server also run the checkers, and they pass messages to other servers. So a count
 //! of their allocations would not tell what the server keeps. The bytes that its crash frees do.
 
-use lab_record::heap::{HeapMeter, Threads};
 use lab_rules::{Breach, counted};
 use labrt::thread;
 use labrt::time::Duration;
+use labrt_host::heap::{HeapMeter, Threads};
 use labrt_host::{Clock, clock};
 
 use crate::group::{Group, GroupKind};

@@ -120,7 +120,7 @@ impl Submission {
     }
 
     /// Adds lab 1, with the server `S`, the clerk `C` and the lock `L`. One of its tests needs
-    /// [`CountingAllocator`](lab_record::heap::CountingAllocator) as the global allocator.
+    /// [`CountingAllocator`](labrt_host::heap::CountingAllocator) as the global allocator.
     pub fn with_kvsrv<S: VersionedServer, C: VersionedClerk, L: NamedLock>(self) -> Self {
         let kvsrv = KvSrvSubmission::of::<S, C>(|clerk, name| Box::new(L::make(clerk, name)));
         Self { kvsrv: Some(kvsrv), ..self }

@@ -6,7 +6,7 @@
 //! which writes a [`Record`]. The grader reads it with [`Record::parse`].
 //!
 //! Both sides also share the form and the words of a [`Failure`], and the rule for overloaded
-//! machines ([`Overload`]). [`heap`] measures the memory of a run.
+//! machines ([`Overload`]).
 //!
 //! A process can also get many orders, one after another. It then starts a new process for each run.
 //!
@@ -31,7 +31,6 @@
 pub mod coverage;
 pub mod evidence;
 mod failure;
-pub mod heap;
 mod letters;
 mod overload;
 pub mod places;

@@ -8,6 +8,7 @@
 //! * [`Machine`] is a failure domain: threads that crash together
 //! * [`event`] runs code later, [`oneshot`] passes one value, [`random`] has seeded numbers
 //! * [`Failure`] ends a run; a [`Finding`] does not
+//! * [`heap`] measures the memory that a run keeps
 //!
 //! Underneath, [`dispatch`] says which clock a thread is under; [`engine`] is the virtual clock,
 //! and [`real`] the real one. `labrt` calls these two directly.
@@ -34,6 +35,7 @@ mod domain;
 pub mod engine;
 pub mod event;
 mod failure;
+pub mod heap;
 mod journal;
 mod kill;
 mod machine;

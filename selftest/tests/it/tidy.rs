@@ -4,10 +4,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The only places that may have `unsafe` code. Each block needs a reason.
-const UNSAFE_ALLOWED: [&str; 8] = [
+const UNSAFE_ALLOWED: [&str; 9] = [
     "labgob/src/byte.rs",
     "labrt/host/src/dispatch.rs",
     "labrt/host/src/engine/",
+    "labrt/host/src/heap.rs",
     "labrt/host/src/real/",
     "labrt/host/src/backtraces.rs",
     "labrt/host/benches/",

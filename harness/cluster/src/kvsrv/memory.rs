@@ -3,13 +3,13 @@
 use std::ops::Range;
 
 use lab_history::versions::{Request, found_in_words};
-use lab_record::heap::{HeapMeter, Threads};
 use lab_rules::{Breach, v_versions};
 use labapi::{PutOutcome, Versioned};
 use labrpc::ClientEnd;
 use labrpc_host::{Network, Server};
 use labrt::thread;
 use labrt::time::Duration;
+use labrt_host::heap::{HeapMeter, Threads};
 use labrt_host::{Clock, clock};
 
 use super::cluster::SingleServer;
