@@ -71,7 +71,7 @@ fn a_hand_out_keeps_a_copy_of_each_manifest() {
     assert_eq!(run(command).code, 0);
     assert!(folder.path().join(".gitattributes").exists());
     assert_eq!(lab_bans::warnings(folder.path()), [""; 0]);
-    for krate in lab_bans::STUDENT_CRATES {
+    for krate in lab_record::places::STUDENT_CRATES {
         let copy = fs::read(folder.path().join(format!("harness/bans/manifests/{krate}.toml")));
         let original = fs::read(project().join(krate).join("Cargo.toml"));
         assert!(copy.expect("a copy") == original.expect("a manifest"), "{krate}");

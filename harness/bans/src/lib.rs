@@ -24,7 +24,6 @@ mod warnings;
 pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden};
 pub use holes::find_hole;
 pub use log_level::find_log_level;
-pub use manifests::{Manifest, is_project, manifest_warnings, original_manifests};
-pub use sources::STUDENT_CRATES;
+pub use manifests::{Manifest, manifest_warnings, original_manifests};
 pub use uncontrolled::{UNCONTROLLED, Uncontrolled};
 pub use warnings::{unseeded_input, warnings, warnings_of_files};

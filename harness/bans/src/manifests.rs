@@ -6,9 +6,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use lab_record::places::{STUDENT_CRATES, is_project};
 use toml::{Table, Value};
-
-use crate::sources::STUDENT_CRATES;
 
 /// The folder with the copies, from the root of a workspace.
 const ORIGINALS: &str = "harness/bans/manifests";
@@ -21,11 +20,6 @@ pub struct Manifest {
     pub path: PathBuf,
     /// Where the copy is.
     pub original: PathBuf,
-}
-
-/// Whether `workspace` has the lab with its solution, and not a hand-out.
-pub fn is_project(workspace: &Path) -> bool {
-    workspace.join("handout/workspace.toml").exists()
 }
 
 /// Every manifest of which `workspace` can have a copy. The instructor's project has none, because

@@ -3,9 +3,6 @@
 use std::path::Path;
 use std::{fs, io};
 
-/// The crates that students write.
-pub const STUDENT_CRATES: [&str; 5] = ["kvsrv", "raft", "kvraft", "shardctrler", "shardkv"];
-
 pub(crate) struct Source {
     /// Its path, with `/` on every system.
     pub(crate) name: String,

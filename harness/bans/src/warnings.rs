@@ -3,11 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use lab_record::places::STUDENT_CRATES;
+
 use crate::forbidden::forbidden_in;
 use crate::imports::{FullPath, full_paths};
 use crate::log_level::log_level_in;
 use crate::manifests::manifest_warnings;
-use crate::sources::{self, STUDENT_CRATES, Source};
+use crate::sources::{self, Source};
 use crate::statics::mutable_statics;
 use crate::tokens::Code;
 use crate::uncontrolled::{CLOCK, Uncontrolled};

@@ -4,6 +4,15 @@
 //! them is a folder `lab-NAME-VERSION`.
 
 use std::panic::Location;
+use std::path::Path;
+
+/// The crates that students write.
+pub const STUDENT_CRATES: [&str; 5] = ["kvsrv", "raft", "kvraft", "shardctrler", "shardkv"];
+
+/// Whether `workspace` has the lab with its solution, and not a hand-out.
+pub fn is_project(workspace: &Path) -> bool {
+    workspace.join("handout/workspace.toml").exists()
+}
 
 /// Whether this file is none of the lab's, and none of the standard library's.
 pub fn is_of_submission(file: &str) -> bool {

@@ -87,7 +87,7 @@ fn every_rule_has_its_place() {
 #[test]
 fn no_source_names_a_rule_that_the_guide_does_not_have() {
     let explained: BTreeSet<String> = explained().into_iter().collect();
-    let solution = lab_bans::STUDENT_CRATES;
+    let solution = lab_record::places::STUDENT_CRATES;
     let framework = ["handout", "labapi/src", "harness", "tests", "selftest/extended"];
     for folder in solution.into_iter().chain(framework) {
         for (path, text) in sources(folder) {

@@ -389,7 +389,7 @@ mod tests {
     #[test]
     fn every_command_in_the_pages_is_one() {
         let project = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let pages = if lab_bans::is_project(&project) { &PAGES[..] } else { &PAGES[..5] };
+        let pages = if lab_record::places::is_project(&project) { &PAGES[..] } else { &PAGES[..5] };
         for name in pages {
             let page = std::fs::read_to_string(project.join(name)).expect("a page of the project");
             let commands = commands(&page);

@@ -12,6 +12,8 @@ mod update;
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use lab_record::places::is_project;
+
 use crate::build::working_tree::share_with_hand_out;
 use crate::commands::cli::HandoutArgs;
 use crate::error::GradeError;
@@ -55,12 +57,12 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
 /// a newer hand-out that a student has got.
 fn update_from(source: &Path, folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
     let is_source = folder.canonicalize().ok() == source.canonicalize().ok();
-    if is_source || lab_bans::is_project(folder) || !folder.join(points::FILE).is_file() {
+    if is_source || is_project(folder) || !folder.join(points::FILE).is_file() {
         let why = format!("`{}` is not another hand-out", folder.display());
         return Err(GradeError::usage(why, "NEW/grade.sh handout OLD --update"));
     }
     let new = tempfile::tempdir().map_err(GradeError::not_written(std::env::temp_dir()))?;
-    if lab_bans::is_project(source) || !parts.is_empty() {
+    if is_project(source) || !parts.is_empty() {
         let mut stage = Stage::of_hand_out(folder);
         stage.parts.extend(parts.iter().cloned());
         files::write(source, new.path(), &stage)?;
