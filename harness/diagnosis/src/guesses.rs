@@ -3,7 +3,7 @@
 use lab_cluster::Notes;
 use lab_record::{Fact, Hint};
 use lab_rules::{Breach, Severity, Trail, Violation, rule};
-use lab_trace::RunRecord;
+use lab_trace::Trace;
 use labrt_host::{Failure, FailureKind, Finding};
 
 use crate::evidence::Explanation;
@@ -37,13 +37,13 @@ pub struct Diagnosis {
 }
 
 impl Diagnosis {
-    /// Without a `record`, there is no trail, and there are fewer reasons for guesses.
+    /// Without a `trace`, there is no trail, and there are fewer reasons for guesses.
     pub fn of(
         failure: &Failure,
         findings: &[Finding],
         notes: &Notes,
         test: &Aim,
-        record: Option<&RunRecord>,
+        trace: Option<&Trace>,
     ) -> Self {
         let violation = notes.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
         let mut reasons = Reasons::default();
@@ -69,7 +69,7 @@ impl Diagnosis {
         }
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
-        let evidence = record.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
+        let evidence = trace.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
         let Explanation { trail, clues, blame, advice } = evidence.unwrap_or_default();
         reasons.add_clues(clues, &mut diagnosis.suspects);
         // A test that gets no leader has provoked nothing yet.

@@ -1,6 +1,6 @@
 //! The likely cause of a failure. Nothing here decides a verdict: `lab-rules` has chosen the breach.
 //!
-//! `evidence` writes the trail from the record of the run, and notes clues. `guesses` chooses the rules
+//! `evidence` writes the trail from the trace of the run, and notes clues. `guesses` chooses the rules
 //! that a failure names, and `reasons` ranks them.
 
 #![forbid(unsafe_code)]

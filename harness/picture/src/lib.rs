@@ -17,7 +17,7 @@ mod page;
 mod shards;
 mod shorten;
 mod sources;
-mod trace;
+mod terminal;
 
 pub use check::NoPicture;
 pub use events::{Change, Event, FORMAT, History, Kind, Picture, Place, Role, Thread};
@@ -26,7 +26,7 @@ pub use lab_record::evidence::{
 };
 pub use page::{fill, page};
 pub use shards::Group;
-pub use trace::{View, trace};
+pub use terminal::{View, trace};
 
 /// The earlier name of [`trace()`].
-pub use trace::trace as story;
+pub use terminal::trace as story;

@@ -63,7 +63,7 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
     let mut finding = Finding { picture, ..run.finding(order.clock) };
     if order.variables && run.verdict.is_failure() {
         let runner = Runner { battery, test: &test, submission, config: &config };
-        finding.variables = runner.record_of(&run.trial, Purpose::Variables).into_variables();
+        finding.variables = runner.trace_of(&run.trial, Purpose::Variables).into_variables();
     }
     finding
 }

@@ -13,7 +13,7 @@ use lab_picture::Picture;
 use lab_record::coverage::Coverage;
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
 use lab_rules::{Breach, Situation, Violation};
-use lab_trace::{Prints, Purpose, Recorder, RunRecord, draw};
+use lab_trace::{Prints, Purpose, Recorder, Trace, draw};
 use labrt_host::{Failure, FailureKind, Outcome, RunConfig, run};
 
 use super::failure::{Replay, Report};
@@ -185,20 +185,20 @@ impl Runner<'_> {
         TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
     }
 
-    /// Runs one trial with a recorder. Its trail and its picture come from the same record.
+    /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
     pub(super) fn record_trial(&self, trial: Trial, recorder: &Recorder) -> (TestRun, Picture) {
         let (outcome, notes, overload) = self.play(&trial, Some(Arc::new(recorder.clone())));
-        let mut record = recorder.end();
+        let mut trace = recorder.end();
         if let Some(passing) = trial.without_needed_dimension() {
-            let passed = self.record_of(&passing, Purpose::Trail);
-            record.timeouts_if_passed = passed.is_whole().then_some(passed.threads.timeouts);
+            let passed = self.trace_of(&passing, Purpose::Trail);
+            trace.timeouts_if_passed = passed.is_whole().then_some(passed.threads.timeouts);
         }
-        let run = TestRun { trial, ..self.judge(&outcome, notes, overload, Some(&record)) };
-        (run, draw(&record, outcome.result.as_ref().err()))
+        let run = TestRun { trial, ..self.judge(&outcome, notes, overload, Some(&trace)) };
+        (run, draw(&trace, outcome.result.as_ref().err()))
     }
 
-    /// Runs one trial only for its record.
-    pub(super) fn record_of(&self, trial: &Trial, purpose: Purpose) -> RunRecord {
+    /// Runs one trial only for its trace.
+    pub(super) fn trace_of(&self, trial: &Trial, purpose: Purpose) -> Trace {
         let recorder = Recorder::new(purpose);
         self.play(trial, Some(Arc::new(recorder.clone())));
         recorder.end()
@@ -259,7 +259,7 @@ impl Runner<'_> {
         outcome: &Outcome<()>,
         seen: Notes,
         overload: Option<Overload>,
-        record: Option<&RunRecord>,
+        trace: Option<&Trace>,
     ) -> TestRun {
         let warned = seen.warnings.iter().map(|warning| notes::of_warning(warning, self.battery));
         let findings = outcome.findings.iter().map(notes::of_finding);
@@ -287,7 +287,7 @@ impl Runner<'_> {
             test: self.test,
             verdict: verdict(failure, &seen, overload, outcome.report.live_max as u64),
             replay: Replay { clock, seed: outcome.report.seed },
-            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen, &self.test.aim(), record),
+            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen, &self.test.aim(), trace),
             failure,
             findings: &outcome.findings,
             notes: &seen,

@@ -1,8 +1,8 @@
-//! The one record of a run, and the picture that is drawn from it.
+//! The one trace of a run, and the picture that is drawn from it.
 //!
 //! Most runs have no observer, so they pay nothing for this crate. The runner repeats a failed run with a
 //! [`Recorder`]: under the virtual clock, the same seed leads to the same steps. [`draw`] and the trail of
-//! `lab-diagnosis` then read its [`RunRecord`].
+//! `lab-diagnosis` then read its [`Trace`].
 
 #![forbid(unsafe_code)]
 
@@ -11,6 +11,6 @@ mod recording;
 
 pub use drawing::draw;
 pub use recording::{
-    Action, Call, Deed, Gap, Operation, Prints, Purpose, Query, Recorder, RunRecord, SentEntry,
-    Stimulus, Thread, WaitEnd,
+    Action, Call, Deed, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry, Stimulus,
+    Thread, Trace, WaitEnd,
 };

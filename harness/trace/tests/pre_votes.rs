@@ -1,4 +1,4 @@
-//! The record reads a request as the checkers do, so it knows pre-votes that no name gives away.
+//! The trace reads a request as the checkers do, so it knows pre-votes that no name gives away.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use labrpc_host::Network;
 use labrt_host::{RunConfig, run};
 use serde_json::{Value, json};
 
-/// The meanings in the record, if one server sends these requests to another.
+/// The meanings in the trace, if one server sends these requests to another.
 fn recorded(requests: Vec<Value>) -> Vec<Rpc> {
     let recorder = Recorder::new(Purpose::Trail);
     let observer = recorder.clone();
@@ -28,9 +28,9 @@ fn recorded(requests: Vec<Value>) -> Vec<Rpc> {
             network.call("0", MethodName { service: "Raft", method: "step" }, bytes);
         }
     });
-    let record = recorder.end();
+    let trace = recorder.end();
     assert!(outcome.result.is_ok(), "{:?}", outcome.result);
-    record.calls.iter().map(|call| call.rpc).collect()
+    trace.calls.iter().map(|call| call.rpc).collect()
 }
 
 fn vote(term: u64, dry: bool) -> Value {

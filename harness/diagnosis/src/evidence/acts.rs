@@ -73,8 +73,8 @@ impl<'a> Scene<'a> {
             self.explain_shorter_request(server);
         }
         let handler = |stimulus: Stimulus| match stimulus {
-            Stimulus::Request(call) => self.record.calls[call].handler,
-            Stimulus::Reply(call) => Some(self.record.calls[call].sender?.thread),
+            Stimulus::Request(call) => self.trace.calls[call].handler,
+            Stimulus::Reply(call) => Some(self.trace.calls[call].sender?.thread),
             Stimulus::Test(thread) => Some(thread),
             Stimulus::Timer(..) => None,
         };
@@ -87,10 +87,10 @@ impl<'a> Scene<'a> {
     fn tell_call_of_test(&mut self, server: Party, until: Duration) {
         let is_it = |(number, thread): &(&u64, &Thread)| {
             thread.stimulus == Stimulus::Test(**number)
-                && thread.machine.and_then(|it| self.record.party_on(it)) == Some(server)
+                && thread.machine.and_then(|it| self.trace.party_on(it)) == Some(server)
                 && thread.first_lock.is_some_and(|at| at <= until)
         };
-        if let Some((number, _)) = self.record.threads.all.iter().rfind(is_it) {
+        if let Some((number, _)) = self.trace.threads.all.iter().rfind(is_it) {
             self.tell_stimulus(server, Stimulus::Test(*number));
         }
     }
@@ -98,7 +98,7 @@ impl<'a> Scene<'a> {
     /// For a violation that names no server: the last server that acted has shown it.
     pub(super) fn explain_last_act(&mut self, group: GroupIndex, violation: &Violation) {
         let is_it = |deed: &&Deed| deed.at <= self.at && deed.by.group() == Some(group);
-        let Some(last) = self.record.deeds.iter().rfind(is_it) else { return };
+        let Some(last) = self.trace.deeds.iter().rfind(is_it) else { return };
         if let Party::Server(id) = last.by
             && (self.notes.is_scripted || last.at == self.at)
         {
@@ -113,7 +113,7 @@ impl<'a> Scene<'a> {
                 && call.delivered.is_some()
                 && call.raft_reply().is_some_and(|reply| call.rpc.term() < reply.term)
         };
-        let Some((place, call)) = self.record.calls.iter().enumerate().rfind(tells_later_term)
+        let Some((place, call)) = self.trace.calls.iter().enumerate().rfind(tells_later_term)
         else {
             return;
         };
@@ -137,8 +137,8 @@ impl<'a> Scene<'a> {
         // Several runnable threads may have this name. Then it is not known which one panicked.
         let running: Vec<_> = failure.threads.iter().filter(is_running).collect();
         let [report] = running[..] else { return };
-        let Some(thread) = self.record.threads.all.get(&report.number) else { return };
-        let Some(party) = thread.machine.and_then(|it| self.record.party_on(it)) else { return };
+        let Some(thread) = self.trace.threads.all.get(&report.number) else { return };
+        let Some(party) = thread.machine.and_then(|it| self.trace.party_on(it)) else { return };
         if let Stimulus::Timer(..) = thread.stimulus
             && let Some(message) = self.last_message(party, self.at)
         {
@@ -188,7 +188,7 @@ impl<'a> Scene<'a> {
 
     pub(super) fn deed_of(&self, server: Party, act: Act) -> Option<&'a Deed> {
         let rpc = |deed: &Deed| match deed.action {
-            Action::Sends(call) => Some(self.record.calls[call].rpc),
+            Action::Sends(call) => Some(self.trace.calls[call].rpc),
             _ => None,
         };
         let mut deeds = self.deeds(server);
@@ -219,7 +219,7 @@ impl<'a> Scene<'a> {
 
     fn term_of(&self, deed: &Deed) -> Option<u64> {
         match deed.action {
-            Action::Sends(call) => self.record.calls[call].rpc.term(),
+            Action::Sends(call) => self.trace.calls[call].rpc.term(),
             Action::Tells(state) => Some(state.term),
             _ => None,
         }
@@ -230,7 +230,7 @@ impl<'a> Scene<'a> {
         &self,
         server: Party,
     ) -> impl Iterator<Item = (Duration, Stimulus, &'a Call)> + use<'a> {
-        self.record.calls.iter().enumerate().filter_map(move |(place, call)| match server {
+        self.trace.calls.iter().enumerate().filter_map(move |(place, call)| match server {
             _ if call.to == server => Some((call.arrived?, Stimulus::Request(place), call)),
             _ if call.from == server => Some((call.delivered?, Stimulus::Reply(place), call)),
             _ => None,
@@ -296,7 +296,7 @@ impl<'a> Scene<'a> {
 
     /// Whether all saves pass through one helper, whose line then says nothing about any of them.
     fn saves_at_one_line(&self) -> bool {
-        let saves = self.record.deeds.iter().filter(|deed| matches!(deed.action, Action::Saves(_)));
+        let saves = self.trace.deeds.iter().filter(|deed| matches!(deed.action, Action::Saves(_)));
         let places = saves.filter_map(|deed| Some(deed.context?.place));
         places.clone().min() == places.max()
     }
@@ -308,11 +308,11 @@ impl<'a> Scene<'a> {
         }
         let words = match deed.action {
             Action::Sends(call) => {
-                let call = &self.record.calls[call];
+                let call = &self.trace.calls[call];
                 format!("sent {} to {}", call.request_in_words(), self.name(call.to))
             }
             Action::Answers(call) => {
-                let call = &self.record.calls[call];
+                let call = &self.trace.calls[call];
                 line = self.handling_line(call);
                 format!("answered {}", call.reply_in_words())
             }
@@ -332,13 +332,13 @@ impl<'a> Scene<'a> {
             Action::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
             Action::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
             Action::AnswersGoal(goal, Ok(())) => {
-                format!("accepted the goal {:?}", self.record.goals[goal])
+                format!("accepted the goal {:?}", self.trace.goals[goal])
             }
             Action::AnswersGoal(goal, Err(why)) => {
-                format!("declined the goal {:?} with {why:?}", self.record.goals[goal])
+                format!("declined the goal {:?} with {why:?}", self.trace.goals[goal])
             }
             Action::NamesVoters(answer, _) => {
-                let VotersAnswer { index, voters, .. } = &self.record.voters[answer];
+                let VotersAnswer { index, voters, .. } = &self.trace.voters[answer];
                 format!("named the voters {} for index {index}", in_words(voters))
             }
             Action::Restarts => "restarted".to_owned(),

@@ -219,7 +219,7 @@ impl<'a> Scene<'a> {
                 && call.raft_reply().is_some_and(|reply| reply.term <= call.rpc.term())
                 && (call.rpc.last().is_some() || call.is_accepted())
         };
-        let heard = self.record.calls.iter().enumerate().filter(is_reason_to_wait);
+        let heard = self.trace.calls.iter().enumerate().filter(is_reason_to_wait);
         let Some((place, heard)) = heard.max_by_key(|(_, call)| call.arrived) else { return };
         let silence = stood.sent - heard.arrived.unwrap_or_default();
         self.tell_stimulus(server, Stimulus::Request(place));

@@ -31,7 +31,7 @@ impl<'a> Scene<'a> {
 
     /// The group that owns the key of `operation` in the latest configuration.
     pub(super) fn owner_of(&self, operation: &Operation) -> Option<GroupIndex> {
-        let (_, config) = self.record.configs.last()?;
+        let (_, config) = self.trace.configs.last()?;
         self.group_with(config.shards[shard_of(&operation.input()?.key)])
     }
 
@@ -39,7 +39,7 @@ impl<'a> Scene<'a> {
     pub(super) fn moves(&self) -> Vec<Move> {
         let mut moves = Vec::new();
         let mut before = &Config::default();
-        for (at, config) in &self.record.configs {
+        for (at, config) in &self.trace.configs {
             for (shard, (from, to)) in before.shards.iter().zip(&config.shards).enumerate() {
                 if from != to
                     && *from != NO_GROUP
@@ -56,7 +56,7 @@ impl<'a> Scene<'a> {
     /// The first query with which a server of `group` got the highest configuration that any has got. If
     /// the group asks by number, its queries for the latest one do not show how far it is.
     fn newest_config(&self, group: GroupIndex) -> Option<&'a Query> {
-        let queries = self.record.queries.iter().filter(|query| query.by.group() == Some(group));
+        let queries = self.trace.queries.iter().filter(|query| query.by.group() == Some(group));
         queries.rev().max_by_key(|query| (query.asked.is_some(), query.got))
     }
 
@@ -67,8 +67,8 @@ impl<'a> Scene<'a> {
     /// Whether the clerk has not asked the controller since the latest configuration was made.
     pub(super) fn note_stale_clerk(&mut self, operation: &Operation) -> bool {
         let client = Party::Client(operation.client);
-        let last = self.record.queries.iter().rfind(|query| query.by == client);
-        let Some((last, (made, latest))) = last.zip(self.record.configs.last()) else {
+        let last = self.trace.queries.iter().rfind(|query| query.by == client);
+        let Some((last, (made, latest))) = last.zip(self.trace.configs.last()) else {
             return false;
         };
         let is_stale = last.at < *made;
@@ -120,7 +120,7 @@ impl<'a> Scene<'a> {
     }
 
     fn tell_config(&mut self, group: GroupIndex) {
-        let (name, latest) = (self.group_name(group), self.record.configs.last());
+        let (name, latest) = (self.group_name(group), self.trace.configs.last());
         let latest = latest.map_or(0, |(_, config)| config.number);
         let Some(query) = self.newest_config(group) else {
             return self.tell_timeless(
@@ -195,7 +195,7 @@ impl<'a> Scene<'a> {
         self.note_late_reply(step, last.sent);
         self.note_early_confirmation(step, &calls);
 
-        let thread = last.sender.and_then(|it| self.record.threads.all.get(&it.thread));
+        let thread = last.sender.and_then(|it| self.trace.threads.all.get(&it.thread));
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
             let words = "the thread that made the last call was started here".to_owned();
             self.tell_timeless(last.from, words, Some(line));
@@ -231,7 +231,7 @@ impl<'a> Scene<'a> {
                 && call.sent < step.at
                 && call.delivered.is_some_and(|at| step.at < at && last_call < at + LATE)
         };
-        let Some((place, call)) = self.record.calls.iter().enumerate().rfind(is_late) else {
+        let Some((place, call)) = self.trace.calls.iter().enumerate().rfind(is_late) else {
             return;
         };
         self.tell_stimulus(call.from, Stimulus::Reply(place));
@@ -248,7 +248,7 @@ impl<'a> Scene<'a> {
             |it: &Move| it.shard == step.shard && it.to == step.from && it.number < step.number;
         let Some(arrival) = self.moves().into_iter().rfind(brings_it) else { return };
         let got = |number: u64| {
-            let mut queries = self.record.queries.iter();
+            let mut queries = self.trace.queries.iter();
             queries
                 .find(|it| {
                     it.by.group() == Some(step.from) && it.got == number && it.asked == Some(number)
@@ -284,7 +284,7 @@ impl<'a> Scene<'a> {
             is_of_shards(call.from) && is_of_shards(call.to) && call.from.group() != call.to.group()
         };
         let Some(other) = self.calls().rfind(is_transfer) else { return };
-        let thread = other.sender.and_then(|it| self.record.threads.all.get(&it.thread));
+        let thread = other.sender.and_then(|it| self.trace.threads.all.get(&it.thread));
         let words = format!(
             "for another move, {} called {} at {}, in a thread that was started here",
             self.name(other.from),
@@ -307,7 +307,7 @@ impl<'a> Scene<'a> {
             return;
         };
         let (name, at) = (self.name(leader), seconds(elected.sent));
-        if self.record.entries.keys().all(|(of, _, own)| (*of, *own) != (group, term)) {
+        if self.trace.entries.keys().all(|(of, _, own)| (*of, *own) != (group, term)) {
             let words = format!(
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"
             );

@@ -23,7 +23,7 @@ impl<'a> Scene<'a> {
     pub(super) fn waiting_operation(&self, violation: &Violation) -> Option<&'a Operation> {
         violation.limit?;
         let client = violation.waiting_client();
-        let mut open = self.record.operations.iter().filter(|it| it.returned.is_none());
+        let mut open = self.trace.operations.iter().filter(|it| it.returned.is_none());
         let oldest = open.find(|it| client.is_none_or(|client| client == it.client))?;
         (oldest.called + PATIENCE / 2 < self.at).then_some(oldest)
     }
@@ -38,7 +38,7 @@ impl<'a> Scene<'a> {
             }
             (None, None) if violation.breach.is_safety() => {
                 // A scenario checks an answer as soon as it has it.
-                let last = self.record.operations.iter().max_by_key(|it| it.returned)?;
+                let last = self.trace.operations.iter().max_by_key(|it| it.returned)?;
                 let is_just_now = self.at < last.returned? + Duration::from_millis(1);
                 (is_just_now.then_some(last.client)?, self.at)
             }
@@ -52,7 +52,7 @@ impl<'a> Scene<'a> {
                 && (!is_about_put
                     || matches!(it.request, ClientRequest::Versioned(_, Request::Put { .. })))
         };
-        self.record.operations.iter().filter(is_it).max_by_key(|it| it.returned)
+        self.trace.operations.iter().filter(is_it).max_by_key(|it| it.returned)
     }
 
     pub(super) fn calls_of(&self, operation: &Operation) -> Vec<&'a Call> {
@@ -62,14 +62,14 @@ impl<'a> Scene<'a> {
     /// The index of the first entry that the called server sent while it handled `call`.
     pub(super) fn entry_during(&self, call: &Call) -> Option<u64> {
         let time = call.arrived?..call.answered().unwrap_or(self.at);
-        let entries = self.record.entries.iter();
+        let entries = self.trace.entries.iter();
         let mut during = entries.filter(|(_, it)| it.by == call.to && time.contains(&it.at));
         during.next().map(|((_, index, _), _)| *index)
     }
 
     /// Whether the messages of this group show its log.
     pub(super) fn shows_log(&self, group: GroupIndex) -> bool {
-        self.record.entries.keys().any(|(of, ..)| *of == group)
+        self.trace.entries.keys().any(|(of, ..)| *of == group)
     }
 
     pub(super) fn explain_answer(&mut self, operation: &'a Operation, violation: &Violation) {
@@ -176,7 +176,7 @@ impl<'a> Scene<'a> {
             it.called < self.at
                 && written(it).is_some_and(|(_, text)| Some(text) == violation.write())
         };
-        let Some(write) = self.record.operations.iter().rfind(is_missing) else { return true };
+        let Some(write) = self.trace.operations.iter().rfind(is_missing) else { return true };
         let acknowledged = self.calls_of(write).into_iter().rfind(|call| call.delivered.is_some());
         acknowledged
             .is_none_or(|call| call.to != server || call.answered() < self.last_restart(server))
@@ -203,7 +203,7 @@ impl<'a> Scene<'a> {
     pub(super) fn follow_operation(&mut self, operation: &'a Operation) {
         let (client, calls) = (Party::Client(operation.client), self.calls_of(operation));
         let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else {
-            if !self.record.configs.is_empty() {
+            if !self.trace.configs.is_empty() {
                 self.note_stale_clerk(operation);
             }
             return self.tell_waits(client);
@@ -242,7 +242,7 @@ impl<'a> Scene<'a> {
                 "{name} acts as the leader, and client {} has not asked it lately",
                 operation.client
             );
-            let is_sharded = !self.record.configs.is_empty();
+            let is_sharded = !self.trace.configs.is_empty();
             self.clue(if is_sharded { &["M11"] } else { &["K7"] }, Strength::Strong, &words);
             return self.tell_exchange(&format!("{words}; it sends"), recent[recent.len() - 1]);
         }
@@ -330,7 +330,7 @@ impl<'a> Scene<'a> {
     /// The handler's deepest known line in the crate in which it began.
     fn last_line_of_handler(&self, call: &Call) -> Option<String> {
         let first = self.handling_line(call).source?;
-        let places = &self.record.threads.all.get(&call.handler?)?.places;
+        let places = &self.trace.threads.all.get(&call.handler?)?.places;
         let mut lines = places.iter().filter_map(|place| line_of(place));
         lines.rfind(|line| are_of_one_crate(line, &first))
     }

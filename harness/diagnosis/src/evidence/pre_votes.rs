@@ -67,7 +67,7 @@ impl<'a> Scene<'a> {
                 "while you have a leader, refuse a real vote too, before you look at its term",
             );
         } else if let Some(Stimulus::Request(order)) = stimulus
-            && self.record.calls[order].is_copy()
+            && self.trace.calls[order].is_copy()
         {
             let reason =
                 format!("{name} stood for election after an old request had arrived again");

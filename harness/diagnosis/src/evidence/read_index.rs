@@ -34,7 +34,7 @@ impl Scene<'_> {
             self.clue(&["F2"], Strength::Strong, &reason);
             self.advise("F2", "a single server is a majority: it commits its blank entry and confirms a read at once");
         } else if let Some((leader, term)) = self.leader(group)
-            && self.record.entries.keys().all(|(_, _, of)| *of != term)
+            && self.trace.entries.keys().all(|(_, _, of)| *of != term)
         {
             let reason = format!("{} has sent no entry of its term {term}", self.name(leader));
             self.clue(&["F1"], Strength::Strong, &reason);

@@ -68,17 +68,17 @@ impl Scene<'_> {
     /// got it, and does not own the key in it.
     fn config_without(&self, read: &Operation, call: &Call) -> Option<u64> {
         let (group, at) = (call.to.group()?, call.answered()?);
-        let (_, config) = self.record.configs.iter().rfind(|(made, _)| *made < at)?;
+        let (_, config) = self.trace.configs.iter().rfind(|(made, _)| *made < at)?;
         let owner = self.group_with(config.shards[shard_of(&read.input()?.key)]);
         let has_got =
             |it: &Query| it.by.group() == Some(group) && it.got == config.number && it.at < at;
-        (owner != Some(group) && self.record.queries.iter().any(has_got)).then_some(config.number)
+        (owner != Some(group) && self.trace.queries.iter().any(has_got)).then_some(config.number)
     }
 
     /// Notes the clues in the reply to a read. Returns whether it is the answer to another request.
     pub(super) fn note_reply_to_read(&mut self, read: &Operation, call: &Call) -> bool {
         let (Some(input), Some((_, reply))) = (read.input(), &call.reply) else { return false };
-        let writes = || self.record.operations.iter().filter_map(written);
+        let writes = || self.trace.operations.iter().filter_map(written);
         let is_foreign = |(key, text): &(&str, &str)| {
             // A shorter text may be a part of any reply.
             *key != input.key
@@ -109,7 +109,7 @@ impl Scene<'_> {
         let was_never_read = [Breach::APPEND_LOST, Breach::APPEND_SKIPPED].contains(&breach);
         let is_restored = !was_never_read && self.tell_restore(copy.group, time.clone());
         self.explain_moves(write, copy, time.end);
-        if !is_restored && !self.notes.has_snapshots && self.record.configs.is_empty() {
+        if !is_restored && !self.notes.has_snapshots && self.trace.configs.is_empty() {
             let reason = "the log has the write, so the state that answered may not follow the log";
             self.clue(&["K5"], Strength::Sign, reason);
         }
@@ -123,11 +123,11 @@ impl Scene<'_> {
 
     /// Notes a write that a group has logged before it knew that it owns the key.
     fn note_early_write(&mut self, write: &Operation, copy: Logged<'_>) {
-        let Some((key, _)) = written(write).filter(|_| !self.record.configs.is_empty()) else {
+        let Some((key, _)) = written(write).filter(|_| !self.trace.configs.is_empty()) else {
             return;
         };
         let gives_key = |query: &Query| {
-            let mut configs = self.record.configs.iter().map(|(_, config)| config);
+            let mut configs = self.trace.configs.iter().map(|(_, config)| config);
             let config = configs.find(|config| config.number == query.got);
             query.by.group() == Some(copy.group)
                 && query.at <= copy.entry.at
@@ -135,7 +135,7 @@ impl Scene<'_> {
                     .is_some_and(|it| self.group_with(it.shards[shard_of(key)]) == Some(copy.group))
         };
         let is_seen = |query: &Query| query.by.group() == Some(copy.group);
-        if self.record.queries.iter().any(is_seen) && !self.record.queries.iter().any(gives_key) {
+        if self.trace.queries.iter().any(is_seen) && !self.trace.queries.iter().any(gives_key) {
             let words = format!(
                 "{} logged the write before it had got a configuration that gives it the shard",
                 self.group_name(copy.group)
@@ -149,7 +149,7 @@ impl Scene<'_> {
     fn explain_moves(&mut self, write: &Operation, copy: Logged<'_>, until: Duration) {
         let Some((key, _)) = written(write) else { return };
         let got =
-            self.record.queries.iter().filter(|it| it.by == copy.entry.by && it.at < copy.entry.at);
+            self.trace.queries.iter().filter(|it| it.by == copy.entry.by && it.at < copy.entry.at);
         let known = got.map(|query| query.got).max().unwrap_or(0);
         let mut moves = self.moves();
         moves.retain(|it| it.shard == shard_of(key) && it.at < until);
@@ -188,12 +188,12 @@ impl Scene<'_> {
         let restores = |deed: &&Deed| {
             let is_restore = match deed.action {
                 Action::Restarts => self.notes.has_snapshots,
-                Action::Answers(call) => self.record.calls[call].rpc.is_snapshot(),
+                Action::Answers(call) => self.trace.calls[call].rpc.is_snapshot(),
                 _ => false,
             };
             is_restore && deed.by.group() == Some(group) && time.contains(&deed.at) && has_led(deed)
         };
-        let Some(deed) = self.record.deeds.iter().find(restores) else { return false };
+        let Some(deed) = self.trace.deeds.iter().find(restores) else { return false };
         let how = if deed.action == Action::Restarts { "restarted" } else { "got a snapshot" };
         let words = format!(
             "{} {how} after that write, at {}, and acted as a leader later",

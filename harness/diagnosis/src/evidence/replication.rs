@@ -137,7 +137,7 @@ impl<'a> Scene<'a> {
                 && call.is_accepted()
         };
         let news: Vec<(usize, &Call)> =
-            self.record.calls.iter().enumerate().filter(announces).collect();
+            self.trace.calls.iter().enumerate().filter(announces).collect();
         let Some(&(place, first)) = news.first().filter(|(_, it)| it.sent + PATIENCE < self.at)
         else {
             return false;
@@ -179,8 +179,8 @@ impl<'a> Scene<'a> {
     /// Tells where the thread that delivers waits. Returns whether it may have run after `since`.
     fn tell_applier(&mut self, server: Party, since: Duration) -> bool {
         // All servers run the same code, so a delivery of any of them shows which thread that is.
-        let delivery = self.record.deeds.iter().rfind(|deed| index_of(deed).is_some());
-        let thread = delivery.and_then(|it| self.record.threads.all.get(&it.context?.thread));
+        let delivery = self.trace.deeds.iter().rfind(|deed| index_of(deed).is_some());
+        let thread = delivery.and_then(|it| self.trace.threads.all.get(&it.context?.thread));
         let delivers = |report: &&ThreadReport| match thread {
             Some(thread) => thread.spawned_at == report.spawned_at,
             None => report.waits.as_ref().is_some_and(|wait| {
@@ -196,7 +196,7 @@ impl<'a> Scene<'a> {
             format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
         self.tell_timeless(server, words, line_of(wait.place));
         let before_wait = |gap: &&Gap| gap.thread == report.number && since <= gap.at;
-        if let Some(gap) = self.record.threads.gaps.iter().rfind(before_wait)
+        if let Some(gap) = self.trace.threads.gaps.iter().rfind(before_wait)
             && Self::waits_for_news(wait.operation)
         {
             let words = format!(

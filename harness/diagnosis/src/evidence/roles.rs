@@ -14,7 +14,7 @@ use super::words::AT_ONCE;
 impl Scene<'_> {
     pub(super) fn note_role(&mut self, deed: &Deed) {
         match deed.action {
-            Action::Sends(call) => match self.record.calls[call].rpc {
+            Action::Sends(call) => match self.trace.calls[call].rpc {
                 Rpc::Vote { term } => self.note_late_candidate(deed, term),
                 Rpc::Append { term, .. } => self.note_restarted_leader(deed, term),
                 Rpc::Snapshot { .. } | Rpc::PreVote | Rpc::Other => {}

@@ -8,7 +8,7 @@ use lab_record::evidence::{Standing, micros};
 use lab_record::places::is_of_submission;
 use lab_record::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};
-use lab_trace::{Action, Call, Deed, RunRecord};
+use lab_trace::{Action, Call, Deed, Trace};
 use labrt_host::watch::ThreadReport;
 use labrt_host::{Failure, FailureKind, Finding};
 
@@ -61,7 +61,7 @@ impl From<Option<String>> for Line {
 }
 
 pub(super) struct Scene<'a> {
-    pub(super) record: &'a RunRecord,
+    pub(super) trace: &'a Trace,
     pub(super) notes: &'a Notes,
     pub(super) failure: &'a Failure,
     pub(super) findings: &'a [Finding],
@@ -73,19 +73,19 @@ pub(super) struct Scene<'a> {
 
 impl Explanation {
     /// Explains `violation`, or else a failure that the runtime has found. `None` if the run was too
-    /// long for its record.
+    /// long for its trace.
     pub(crate) fn of(
-        record: &RunRecord,
+        trace: &Trace,
         violation: Option<&Violation>,
         (failure, findings): (&Failure, &[Finding]),
         notes: &Notes,
     ) -> Option<Self> {
-        if !record.is_whole() {
+        if !trace.is_whole() {
             return None;
         }
         let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
         let evidence = Explanation::default();
-        let mut scene = Scene { record, notes, failure, findings, at, evidence };
+        let mut scene = Scene { trace, notes, failure, findings, at, evidence };
         match violation {
             Some(violation) => scene.explain(violation),
             None if failure.kind == FailureKind::Panic => scene.explain_panic(),
@@ -228,7 +228,7 @@ impl<'a> Scene<'a> {
     /// The calls up to the breach.
     pub(super) fn calls(&self) -> impl DoubleEndedIterator<Item = &'a Call> + Clone + use<'a> {
         let at = self.at;
-        self.record.calls.iter().filter(move |call| call.sent <= at)
+        self.trace.calls.iter().filter(move |call| call.sent <= at)
     }
 
     /// The actions of `server` up to the breach.
@@ -237,7 +237,7 @@ impl<'a> Scene<'a> {
         server: Party,
     ) -> impl DoubleEndedIterator<Item = &'a Deed> + use<'a> {
         let at = self.at;
-        self.record.deeds.iter().filter(move |deed| deed.by == server && deed.at <= at)
+        self.trace.deeds.iter().filter(move |deed| deed.by == server && deed.at <= at)
     }
 
     pub(super) fn last_restart(&self, server: Party) -> Option<Duration> {
@@ -247,8 +247,8 @@ impl<'a> Scene<'a> {
     /// The highest term in the messages that `server` had sent before this time.
     pub(super) fn term_before(&self, server: Party, at: Duration) -> u64 {
         let term = |deed: &Deed| match deed.action {
-            Action::Sends(call) => self.record.calls[call].rpc.term(),
-            Action::Answers(call) => self.record.calls[call].raft_reply()?.term,
+            Action::Sends(call) => self.trace.calls[call].rpc.term(),
+            Action::Answers(call) => self.trace.calls[call].raft_reply()?.term,
             _ => None,
         };
         self.deeds(server).take_while(|deed| deed.at < at).filter_map(term).max().unwrap_or(0)

@@ -17,8 +17,8 @@ impl Scene<'_> {
     /// Notes the rules that are about the message after which `deed` happened.
     pub(super) fn note_signs(&mut self, stimulus: Stimulus, deed: &Deed) {
         match stimulus {
-            Stimulus::Request(call) => self.note_request(&self.record.calls[call], deed),
-            Stimulus::Reply(call) => self.note_reply(&self.record.calls[call], deed),
+            Stimulus::Request(call) => self.note_request(&self.trace.calls[call], deed),
+            Stimulus::Reply(call) => self.note_reply(&self.trace.calls[call], deed),
             Stimulus::Timer(..) | Stimulus::Test(_) => {}
         }
     }
@@ -28,7 +28,7 @@ impl Scene<'_> {
         let own = self.term_before(deed.by, at);
         let committed = match deed.action {
             Action::Delivers(index) => index,
-            Action::Sends(sent) => self.record.calls[sent].rpc.confirmed(),
+            Action::Sends(sent) => self.trace.calls[sent].rpc.confirmed(),
             _ => 0,
         };
         let (rules, strength, what): (&[_], _, _) = match call.rpc.last() {
@@ -58,7 +58,7 @@ impl Scene<'_> {
         self.deeds(server).take_while(|deed| deed.at < at).all(|deed| match deed.action {
             Action::Delivers(delivered) => delivered < index,
             Action::Sends(call) | Action::Answers(call) => {
-                self.record.calls[call].rpc.confirmed() < index
+                self.trace.calls[call].rpc.confirmed() < index
             }
             _ => true,
         })
@@ -182,7 +182,7 @@ impl Scene<'_> {
         else {
             return;
         };
-        let is_of_leader = |stimulus| matches!(stimulus, Stimulus::Request(call) if self.record.calls[call].rpc.is_snapshot());
+        let is_of_leader = |stimulus| matches!(stimulus, Stimulus::Request(call) if self.trace.calls[call].rpc.is_snapshot());
         let is_of_service = |deed: &&Deed| {
             deed.action == Action::Saves(SaveChange::Snapshot)
                 && earlier.at <= deed.at
@@ -205,12 +205,12 @@ impl Scene<'_> {
     /// Notes a thread of `server` that another one has overtaken between two critical sections.
     /// It is a strong clue for one of the `threads` of the trail.
     pub(super) fn note_gaps(&mut self, server: Party, until: Duration, threads: &[u64]) {
-        let (record, name) = (self.record, self.name(server));
+        let (trace, name) = (self.trace, self.name(server));
         let is_recent = |at: Duration| at <= until && until <= at + RECENTLY;
 
-        for gap in record.threads.gaps.iter().rev() {
+        for gap in trace.threads.gaps.iter().rev() {
             if is_recent(gap.at)
-                && record.party_on(gap.machine) == Some(server)
+                && trace.party_on(gap.machine) == Some(server)
                 && let [Some(first), Some(second), Some(other)] =
                     [gap.first, gap.second, gap.other].map(line_of)
                 && are_of_one_crate(&first, &second)
@@ -224,7 +224,7 @@ impl Scene<'_> {
                 self.clue(&["L3", "L2", "L5"], Strength::Sign, &words);
                 if is_of_actor {
                     let rule =
-                        match record.threads.all.get(&gap.thread).map(|thread| thread.stimulus) {
+                        match trace.threads.all.get(&gap.thread).map(|thread| thread.stimulus) {
                             _ if self.notes.groups.iter().all(|group| !group.has_raft) => "V3",
                             Some(Stimulus::Reply(_)) => "L5",
                             Some(Stimulus::Timer(..)) => "L2",

@@ -112,7 +112,7 @@ impl<'a> Scene<'a> {
         let is_absent_newcomer = |peer: &&usize| {
             !friends.contains(peer)
                 && !members(voters).contains(peer)
-                && self.record.goals.last().is_some_and(|goal| goal.contains(peer))
+                && self.trace.goals.last().is_some_and(|goal| goal.contains(peer))
         };
         if let Some(newcomer) = peers.iter().find(is_absent_newcomer) {
             let reason = format!(

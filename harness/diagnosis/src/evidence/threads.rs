@@ -19,8 +19,8 @@ const LONG: Duration = Duration::from_secs(2);
 impl<'a> Scene<'a> {
     /// The threads that `make` has started in the last incarnation of `server`, with their numbers.
     fn threads_of_make(&self, server: Party) -> impl Iterator<Item = (u64, &'a Thread)> + use<'a> {
-        let machine = self.record.machine_of(server);
-        let all = self.record.threads.all.iter().map(|(number, thread)| (*number, thread));
+        let machine = self.trace.machine_of(server);
+        let all = self.trace.threads.all.iter().map(|(number, thread)| (*number, thread));
         all.filter(move |(_, thread)| thread.is_of_make && thread.machine == machine)
     }
 
@@ -30,7 +30,7 @@ impl<'a> Scene<'a> {
             !it.is_of_make && (it.machine, it.spawned_at) == (thread.machine, thread.spawned_at)
         };
         self.failure.threads.iter().all(|it| it.number != number)
-            && !self.record.threads.all.values().any(is_successor)
+            && !self.trace.threads.all.values().any(is_successor)
     }
 
     /// Tells of the thread of `make` that has ended first on a server that is up. Others often end
@@ -75,7 +75,7 @@ impl<'a> Scene<'a> {
     /// Tells how the last wait of the handler of `call` has ended. In a service, this leads into the
     /// apply loop.
     pub(super) fn tell_end_of_wait(&mut self, call: &Call) {
-        let threads = &self.record.threads.all;
+        let threads = &self.trace.threads.all;
         let name = self.name(call.to);
         match call.handler.and_then(|it| threads.get(&it)?.wait_end) {
             Some(WaitEnd::Woken(by, at, lock)) => {
@@ -97,8 +97,8 @@ impl<'a> Scene<'a> {
 
     /// If the failure needs a dimension: tells the timeouts that run out only with its value.
     pub(super) fn tell_exceeded_timeouts(&mut self) {
-        let Some(passed) = &self.record.timeouts_if_passed else { return };
-        for (place, here, there) in self.record.threads.timeouts.unlike(passed) {
+        let Some(passed) = &self.trace.timeouts_if_passed else { return };
+        for (place, here, there) in self.trace.threads.timeouts.unlike(passed) {
             let Some(line) = line_of(place) else { continue };
             let words = format!(
                 "a timeout of {} ran out in {} of {} waits, and in {} of {} in the run that passes",

@@ -14,7 +14,7 @@ impl Scene<'_> {
             Action::Transfers(to) => Some((*deed, *self.servers(deed.by.group()?).get(to)?)),
             _ => None,
         };
-        let Some((asked, target)) = self.record.deeds.iter().rev().find_map(with_target) else {
+        let Some((asked, target)) = self.trace.deeds.iter().rev().find_map(with_target) else {
             return;
         };
         self.tell_transfer(&asked);
@@ -43,7 +43,7 @@ impl Scene<'_> {
         };
         if let Some(sender) = first.sender {
             if let Stimulus::Request(order) = sender.stimulus {
-                self.tell_order(&self.record.calls[order]);
+                self.tell_order(&self.trace.calls[order]);
             }
             self.tell_stimulus(target, sender.stimulus);
         }
@@ -107,7 +107,7 @@ impl Scene<'_> {
     }
 
     fn tell_transfer(&mut self, asked: &Deed) {
-        let line = asked.context.and_then(|it| self.record.line_of_thread(it.thread));
+        let line = asked.context.and_then(|it| self.trace.line_of_thread(it.thread));
         let words = format!(
             "at {}, the test called `transfer_leadership` of {}",
             seconds(asked.at),

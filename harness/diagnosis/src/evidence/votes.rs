@@ -61,13 +61,13 @@ impl<'a> Scene<'a> {
         let (mut held, mut found) = ((0, 0), None);
         for deed in self.deeds(server) {
             match (deed.action, deed.context.map(|it| it.stimulus)) {
-                (Action::Answers(place), _) if self.record.calls[place].is_accepted() => {
-                    if let Rpc::Append { term, last, .. } = self.record.calls[place].rpc {
+                (Action::Answers(place), _) if self.trace.calls[place].is_accepted() => {
+                    if let Rpc::Append { term, last, .. } = self.trace.calls[place].rpc {
                         held = held.max((term, last));
                     }
                 }
                 (Action::Saves(SaveChange::RaftState), Some(Stimulus::Request(place))) => {
-                    if let Rpc::Append { term, last, .. } = self.record.calls[place].rpc
+                    if let Rpc::Append { term, last, .. } = self.trace.calls[place].rpc
                         && term == held.0
                         && last < held.1
                     {

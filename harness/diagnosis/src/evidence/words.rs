@@ -50,7 +50,7 @@ impl Scene<'_> {
 
     /// The first line of its handler that called labrt. Mostly it takes the lock.
     pub(super) fn handling_line(&self, call: &Call) -> Line {
-        Line::passed(call.handler.and_then(|it| self.record.line_of_thread(it)))
+        Line::passed(call.handler.and_then(|it| self.trace.line_of_thread(it)))
     }
 
     /// The first such line after the call had returned.
@@ -85,7 +85,7 @@ impl Scene<'_> {
         let name = self.name(server);
         let (at, words, line) = match stimulus {
             Stimulus::Request(call) => {
-                let call = &self.record.calls[call];
+                let call = &self.trace.calls[call];
                 let at = call.arrived.unwrap_or(call.sent);
                 let mut words =
                     format!("{name} got {} from {}", call.request_in_words(), self.caller(call));
@@ -98,7 +98,7 @@ impl Scene<'_> {
                 (at, words, self.handling_line(call))
             }
             Stimulus::Reply(call) => {
-                let call = &self.record.calls[call];
+                let call = &self.trace.calls[call];
                 let (peer, request) = (self.name(call.to), call.request_in_words());
                 let Some(at) = call.delivered else {
                     let words = format!(
@@ -117,13 +117,13 @@ impl Scene<'_> {
                 (at, format!("a timer of {name} ran out"), line_of(place).into())
             }
             Stimulus::Test(thread) => {
-                let called = self.record.threads.all.get(&thread);
+                let called = self.trace.threads.all.get(&thread);
                 let Some(called) = called.filter(|it| it.name != "make") else { return };
                 let words = format!("the test called `{}` of {name}", called.name);
                 return self.tell_timeless(
                     server,
                     words,
-                    Line::passed(self.record.line_of_thread(thread)),
+                    Line::passed(self.trace.line_of_thread(thread)),
                 );
             }
         };

@@ -32,7 +32,7 @@ impl<'a> Scene<'a> {
         let is_earlier = |it: &&Operation| {
             Some(it.called) < read.returned && written(it).is_some_and(|(of, _)| of == key)
         };
-        let writes: Vec<&Operation> = self.record.operations.iter().filter(is_earlier).collect();
+        let writes: Vec<&Operation> = self.trace.operations.iter().filter(is_earlier).collect();
         let is_wrong = |it: &&Operation| written(it).map(|(_, text)| text) == violation.write();
         let Some(write) = writes.iter().copied().rfind(is_wrong) else { return false };
         let is_unique = writes.iter().filter(|it| written(it) == written(write)).count() == 1;
@@ -69,7 +69,7 @@ impl<'a> Scene<'a> {
         let Some(key) = read.input().map(|input| &input.key) else { return };
         let is_of_key = |it: &&Operation| it.input().is_some_and(|input| input.key == *key);
         let (writes, reads): (Vec<&Operation>, Vec<&Operation>) =
-            self.record.operations.iter().filter(is_of_key).partition(|it| written(it).is_some());
+            self.trace.operations.iter().filter(is_of_key).partition(|it| written(it).is_some());
         let earlier = reads.iter().filter(|it| it.returned.is_some_and(|at| at < read.called));
         let since = earlier.map(|it| it.called).max().unwrap_or_default();
         for call in self.calls().rev().filter(|call| call.is_copy() && Some(since) < call.arrived) {
@@ -87,7 +87,7 @@ impl<'a> Scene<'a> {
                 let is_later = |it: &Operation| {
                     it.client == write.client && write.called < it.called && it.called < arrived
                 };
-                if self.record.operations.iter().any(is_later) {
+                if self.trace.operations.iter().any(is_later) {
                     words += "; that client had begun a later operation";
                 }
                 self.clue(&["K3"], Strength::Sign, &words);
@@ -102,9 +102,9 @@ impl<'a> Scene<'a> {
         let texts = [key, value].map(|text| labgob::to_bytes(&text).unwrap_or_default());
 
         let mut copies = Vec::new();
-        for (&(group, index, _), entry) in &self.record.entries {
+        for (&(group, index, _), entry) in &self.trace.entries {
             if write.called <= entry.at && texts.iter().all(|text| contains(&entry.command, text)) {
-                let rivals = self.record.entries.range((group, index, 0)..(group, index + 1, 0));
+                let rivals = self.trace.entries.range((group, index, 0)..(group, index + 1, 0));
                 let has_won = rivals.into_iter().all(|(_, it)| it.latest_term <= entry.latest_term);
                 let is_committed = has_won && index <= self.commit_of(group);
                 let carries = |call: &Call| {
@@ -115,7 +115,7 @@ impl<'a> Scene<'a> {
                         && contains(&call.request, &texts[1])
                 };
                 let is_transfer =
-                    !self.record.configs.is_empty() && !self.calls().rev().any(carries);
+                    !self.trace.configs.is_empty() && !self.calls().rev().any(carries);
                 copies.push(Logged { group, index, entry, is_committed, is_transfer });
             }
         }
@@ -200,7 +200,7 @@ impl<'a> Scene<'a> {
         self.tell_copy("it is committed", first);
         self.tell_copy("it is committed again", last);
         let calls = self.calls_of(write);
-        let is_sharded = !self.record.configs.is_empty();
+        let is_sharded = !self.trace.configs.is_empty();
         let to_groups: Vec<&&Call> =
             calls.iter().filter(|it| it.method == calls[calls.len() - 1].method).collect();
         if let Some(other) = to_groups.iter().find(|call| call.request != to_groups[0].request) {
@@ -217,7 +217,7 @@ impl<'a> Scene<'a> {
         let between = |at: Duration| first.entry.at < at && at < last.entry.at;
         let is_later = |it: &&Operation| it.client == write.client && between(it.called);
         let mut words = "two entries have its key and value".to_owned();
-        if let Some(later) = self.record.operations.iter().find(is_later) {
+        if let Some(later) = self.trace.operations.iter().find(is_later) {
             words += &format!(
                 ", and its client began a later one in between, at {}",
                 seconds(later.called)

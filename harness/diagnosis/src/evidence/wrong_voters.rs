@@ -30,9 +30,9 @@ impl<'a> Scene<'a> {
         &self,
         server: Party,
     ) -> impl DoubleEndedIterator<Item = (&'a Deed, &'a VotersAnswer, AskedFor)> + use<'a> {
-        let record = self.record;
+        let trace = self.trace;
         self.deeds(server).filter_map(|deed| match deed.action {
-            Action::NamesVoters(place, asked_for) => Some((deed, &record.voters[place], asked_for)),
+            Action::NamesVoters(place, asked_for) => Some((deed, &trace.voters[place], asked_for)),
             _ => None,
         })
     }
@@ -40,7 +40,7 @@ impl<'a> Scene<'a> {
     /// The last goal that `server` has accepted.
     pub(super) fn last_goal(&self, server: Party) -> Option<(&'a Deed, &'a ServerSet)> {
         self.deeds(server).rev().find_map(|deed| match deed.action {
-            Action::AnswersGoal(place, Ok(())) => Some((deed, &self.record.goals[place])),
+            Action::AnswersGoal(place, Ok(())) => Some((deed, &self.trace.goals[place])),
             _ => None,
         })
     }
@@ -96,13 +96,13 @@ impl<'a> Scene<'a> {
         let replaces_own_entry = |call: &Call| {
             let Rpc::Append { term, prev, last, .. } = call.rpc else { return false };
             let Some(group) = server.group().filter(|_| prev < last) else { return false };
-            let mut sent = self.record.entries.range((group, prev + 1, 0)..=(group, last, term));
+            let mut sent = self.trace.entries.range((group, prev + 1, 0)..=(group, last, term));
             sent.any(|(_, entry)| entry.by == server && entry.latest_term < term)
         };
         let is_reset = |deed: &&Deed| match (deed.action, deed.context.map(|it| it.stimulus)) {
             (Action::Restarts, _) => true,
             (Action::Saves(_), Some(Stimulus::Request(place))) => {
-                let call = &self.record.calls[place];
+                let call = &self.trace.calls[place];
                 matches!(call.rpc, Rpc::Snapshot { .. }) || replaces_own_entry(call)
             }
             _ => false,
@@ -144,7 +144,7 @@ impl<'a> Scene<'a> {
     fn explain_lone_commit(&mut self, group: GroupIndex, index: u64) {
         let is_start =
             |deed: &&Deed| deed.by.group() == Some(group) && deed.action == Action::Accepts(index);
-        let Some(start) = self.record.deeds.iter().rfind(is_start) else { return };
+        let Some(start) = self.trace.deeds.iter().rfind(is_start) else { return };
         let Some(history) = self.notes.voters.get(&group) else { return };
         let (leader, name) = (start.by, self.name(start.by));
         if let Some((goal, _)) = self.last_goal(leader) {
@@ -188,7 +188,7 @@ impl<'a> Scene<'a> {
                 |key: &(GroupIndex, u64, u64)| (key.0, key.2) == (group, term) && key.1 <= commit;
             // A single voter commits entries without sending them.
             let names_own_entry = call.entry.term == term
-                && !self.record.entries.contains_key(&(group, call.entry.index, term));
+                && !self.trace.entries.contains_key(&(group, call.entry.index, term));
             let is_joint = 1 < history.at(index - 1).sets.len().max(step.voters.sets.len());
             let (rule, fact) = match history.steps()[..place].last() {
                 Some(last) if commit < last.index => {
@@ -196,7 +196,7 @@ impl<'a> Scene<'a> {
                 }
                 _ if is_joint
                     || names_own_entry
-                    || self.record.entries.keys().any(is_committed_own) =>
+                    || self.trace.entries.keys().any(is_committed_own) =>
                 {
                     continue;
                 }
@@ -221,7 +221,7 @@ impl<'a> Scene<'a> {
         let author = self.servers(group)[step.server];
         let term = self.term_before(author, step.at);
         // A Raft that hides blank entries has other indexes in its messages.
-        self.record.entries.get(&(group, step.index, term)).filter(|it| it.command.is_empty())?;
+        self.trace.entries.get(&(group, step.index, term)).filter(|it| it.command.is_empty())?;
         let has_it = |call: &&Call| matches!(call.rpc, Rpc::Append { term: sent, prev, last, .. } if sent == term && prev < step.index && step.index <= last);
         Some((self.calls().filter(|it| it.from == author).find(has_it)?, term))
     }

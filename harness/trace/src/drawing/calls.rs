@@ -4,7 +4,7 @@ use lab_picture::{Kind, micros};
 use lab_record::places::line_of;
 use labrpc_host::{Cause, Stage};
 
-use super::events::{Arrows, Trace};
+use super::events::{Arrows, Drawing};
 use super::lane::Round;
 use super::words::{Description, Happening, Repeats};
 use crate::recording::Call;
@@ -17,11 +17,11 @@ const OFTEN: u32 = 5;
 /// A message is late after this time, in microseconds. An unreliable network takes up to 27 ms.
 const LATE: u64 = 40_000;
 
-impl<'a> Trace<'a> {
-    /// Draws what the network did with a message of the record's call `number`.
+impl<'a> Drawing<'a> {
+    /// Draws what the network did with a message of the trace's call `number`.
     pub(super) fn on_message(&mut self, number: usize, stage: Stage) {
         self.push_link_changes();
-        let call = &self.record.calls[number];
+        let call = &self.trace.calls[number];
         let Arrows { sent, answered } = self.arrows[call.original.unwrap_or(number)];
         match stage {
             Stage::RequestSent => self.arrows[number].sent = self.on_request(call),
@@ -124,7 +124,7 @@ impl<'a> Trace<'a> {
         let event = &mut self.events[place];
         (event.index, event.client, event.detail) = (index, client, detail_of_reply(call));
         event.source =
-            call.handler.and_then(|it| self.record.line_of_thread(it)).unwrap_or_default();
+            call.handler.and_then(|it| self.trace.line_of_thread(it)).unwrap_or_default();
         self.answers.extend(client.map(|client| (client, place)));
         Some(place)
     }

@@ -3,7 +3,7 @@
 use lab_messages::Rpc;
 use lab_picture::Kind;
 
-use super::events::Trace;
+use super::events::Drawing;
 use super::groups::number;
 use super::words::{Happening, Refusal, Span};
 use crate::recording::Call;
@@ -11,7 +11,7 @@ use crate::recording::Call;
 /// An event, and the entries that it is about.
 type Effect = (Happening, Option<Span>);
 
-impl Trace<'_> {
+impl Drawing<'_> {
     /// The effect of a request on its sender. Its type shows the sender's role: only candidates ask
     /// for votes.
     pub(super) fn request(&mut self, call: &Call) -> Effect {
@@ -35,7 +35,7 @@ impl Trace<'_> {
             }
             Rpc::Append { term, prev, .. } => {
                 if std::mem::replace(&mut lane.led, term) != term {
-                    let servers = call.from.group().map_or(1, |it| self.record.groups[it.0].len());
+                    let servers = call.from.group().map_or(1, |it| self.trace.groups[it.0].len());
                     let votes = (lane.votes.0 == term).then_some((lane.votes.1.len(), servers));
                     what = Happening::Leads { term, votes, sends: span };
                 }

@@ -12,7 +12,7 @@ use labrt_host::{Failure, FailureKind};
 use super::lane::Lane;
 use super::links::Links;
 use super::words::{Description, Happening, Repeats};
-use crate::recording::{Body, RunRecord};
+use crate::recording::{Body, Trace};
 
 /// The same refusal is one event within this time, in microseconds.
 const REPEATS: u64 = 1_000_000;
@@ -22,8 +22,8 @@ const REPEATS: u64 = 1_000_000;
 const JUST_NOW: u64 = 2_000;
 
 /// A picture while it is drawn.
-pub(super) struct Trace<'a> {
-    pub(super) record: &'a RunRecord,
+pub(super) struct Drawing<'a> {
+    pub(super) trace: &'a Trace,
     /// The time of the current entry, in microseconds.
     pub(super) now: u64,
     /// The events, without their words.
@@ -34,7 +34,7 @@ pub(super) struct Trace<'a> {
     pub(super) lanes: Vec<Lane>,
     /// The links of each group.
     pub(super) links: Vec<Links>,
-    /// The events of each call of the record.
+    /// The events of each call of the trace.
     pub(super) arrows: Vec<Arrows>,
     /// The place of an event, and a lane at which one of its messages has arrived.
     pub(super) reached: BTreeSet<(usize, usize)>,
@@ -70,17 +70,17 @@ pub(super) struct Cuts {
     pub(super) is_any: bool,
 }
 
-impl<'a> Trace<'a> {
-    pub(super) fn new(record: &'a RunRecord) -> Self {
-        let servers = record.groups.iter().map(|members| members.len()).sum::<usize>();
+impl<'a> Drawing<'a> {
+    pub(super) fn new(trace: &'a Trace) -> Self {
+        let servers = trace.groups.iter().map(|members| members.len()).sum::<usize>();
         Self {
-            record,
+            trace,
             now: 0,
             events: Vec::new(),
             meanings: Vec::new(),
             lanes: vec![Lane::default(); servers + 1],
-            links: record.groups.iter().map(|members| Links::new(members.len())).collect(),
-            arrows: vec![Arrows::default(); record.calls.len()],
+            links: trace.groups.iter().map(|members| Links::new(members.len())).collect(),
+            arrows: vec![Arrows::default(); trace.calls.len()],
             reached: BTreeSet::new(),
             operations: BTreeMap::new(),
             answers: BTreeMap::new(),
@@ -91,12 +91,12 @@ impl<'a> Trace<'a> {
     }
 
     pub(super) fn has_raft(&self) -> bool {
-        self.record.groups.iter().any(|members| members.has_raft)
+        self.trace.groups.iter().any(|members| members.has_raft)
     }
 
     pub(super) fn lane_of(&self, party: Party) -> usize {
         match party {
-            Party::Server(server) => self.record.groups[server.group.0].offset + server.number,
+            Party::Server(server) => self.trace.groups[server.group.0].offset + server.number,
             Party::Client(_) | Party::Test => self.others(),
         }
     }
@@ -139,7 +139,7 @@ impl<'a> Trace<'a> {
 
     /// Adds an event for each server whose links have changed.
     pub(super) fn push_link_changes(&mut self) {
-        for (group, members) in self.record.groups.iter().enumerate() {
+        for (group, members) in self.trace.groups.iter().enumerate() {
             let (first, links, lanes) = (members.offset, &mut self.links[group], &self.lanes);
             let changes =
                 links.changes(|server| lanes[first + server].standing != Standing::Crashed);
@@ -156,7 +156,7 @@ impl<'a> Trace<'a> {
     /// Adds one event for each party whose single links were cut.
     pub(super) fn push_cuts(&mut self) {
         for (from, to) in std::mem::take(&mut self.cuts.new) {
-            let (lane, to) = (self.lane_of(self.record.directory.party(&from)), to.join(", "));
+            let (lane, to) = (self.lane_of(self.trace.directory.party(&from)), to.join(", "));
             let subject = if lane == self.others() { format!("{from} ") } else { String::new() };
             self.say(lane, format!("{subject}does not reach {to}"), Kind::Fault);
         }
@@ -252,7 +252,7 @@ impl<'a> Trace<'a> {
         }
     }
 
-    /// A rule is broken. The trace ends here.
+    /// A rule is broken. The drawing ends here.
     pub(super) fn broken(&mut self, violation: &Violation) {
         let act = violation.act_in_run();
         let cause = act.and_then(|act| self.event_of(act));
@@ -300,7 +300,7 @@ impl<'a> Trace<'a> {
         }
     }
 
-    /// Ends the trace with a failure. The first failure counts.
+    /// Ends the drawing with a failure. The first failure counts.
     fn fails(&mut self, server: Option<usize>, cause: Option<usize>, fact: &str) {
         let lane = server.unwrap_or(usize::MAX).min(self.others());
         let place = self.say(lane, fact, Kind::Failure);
@@ -317,7 +317,7 @@ impl<'a> Trace<'a> {
         let stuck = failure.threads.iter().find(|it| !it.holds.is_empty() && it.waits.is_some());
         let machine = failure.machine.as_ref().or(stuck.and_then(|it| it.machine.as_ref()));
         let server = machine
-            .map(|machine| self.lane_of(self.record.directory.party(machine)))
+            .map(|machine| self.lane_of(self.trace.directory.party(machine)))
             .filter(|lane| *lane != self.others());
         // The last event is innocent, unless the server repeats it without end.
         let endless = if failure.kind == FailureKind::StepLimit { server } else { None };

@@ -6,11 +6,11 @@ use lab_messages::Rpc;
 use lab_picture::{Kind, micros};
 use labapi::extensions::Declined;
 
-use super::events::Trace;
+use super::events::Drawing;
 use super::groups::number;
 use crate::recording::Call;
 
-impl Trace<'_> {
+impl Drawing<'_> {
     /// Most reads go to servers that decline them, so a read shows only with its index.
     pub(super) fn read_begins(&mut self, server: usize, called: Duration) {
         let place = self.say(server, "gets a read", Kind::Quiet);

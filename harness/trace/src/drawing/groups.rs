@@ -4,27 +4,27 @@ use lab_messages::{GroupIndex, Label, Party};
 use lab_picture::{Group, Kind};
 use lab_rules::Role;
 
-use super::events::Trace;
+use super::events::Drawing;
 use super::words::Happening;
 use crate::recording::Call;
 
 /// A longer reply is given by its size, because it probably has a shard in it.
 const REPLY_BYTES_MAX: usize = 40;
 
-impl<'a> Trace<'a> {
+impl<'a> Drawing<'a> {
     /// The groups for the picture. Empty if there is only one.
     pub(super) fn named_groups(&self) -> Vec<Group> {
-        if self.record.groups.len() < 2 {
+        if self.trace.groups.len() < 2 {
             return Vec::new();
         }
-        let groups = self.record.groups.iter();
+        let groups = self.trace.groups.iter();
         groups
             .map(|it| Group { name: self.label(it.group).to_string(), servers: it.len() })
             .collect()
     }
 
     fn label(&self, group: GroupIndex) -> Label {
-        self.record.groups[group.0].label.unwrap_or(Label::Place(group))
+        self.trace.groups[group.0].label.unwrap_or(Label::Place(group))
     }
 
     /// The name of the called group, if a server of another group has made this call.

@@ -4,14 +4,14 @@ use lab_picture::Kind;
 use lab_record::places::line_of;
 use labrt_host::watch::{Action, JournalEntry, name_of_row};
 
-use super::events::Trace;
+use super::events::Drawing;
 use super::words::Happening;
 
 const TEXT_CHARS_MAX: usize = 400;
 
-impl Trace<'_> {
+impl Drawing<'_> {
     pub(super) fn on_journal(&mut self, JournalEntry { by, action, .. }: &JournalEntry) {
-        let party = by.and_then(|by| self.record.party_on(by.machine?));
+        let party = by.and_then(|by| self.trace.party_on(by.machine?));
         let lane = party.map_or(self.others(), |party| self.lane_of(party));
         let client = party.and_then(|party| party.client());
         let subject = client.map_or(String::new(), |client| format!("client {client}: "));

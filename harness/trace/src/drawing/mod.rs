@@ -1,4 +1,4 @@
-//! Draws the picture of a run from its record, when the run is over.
+//! Draws the picture of a run from its trace, when the run is over.
 
 mod calls;
 mod effects;

@@ -1,4 +1,4 @@
-//! The events of the trace, and how it sums up repeated ones.
+//! The events of the drawing, and how it sums up repeated ones.
 
 use std::time::Duration;
 
@@ -8,11 +8,11 @@ use lab_messages::{EntryId, GroupIndex, Members, ServerId};
 use lab_picture::Kind;
 use lab_rules::{Act, Breach, Violation};
 
-use super::events::Trace;
+use super::events::Drawing;
 use super::lane::Lane;
 use super::links::Links;
 use super::words::{Happening, Refusal};
-use crate::recording::RunRecord;
+use crate::recording::Trace;
 
 fn members(group: usize, offset: usize) -> Members {
     Members {
@@ -24,9 +24,9 @@ fn members(group: usize, offset: usize) -> Members {
     }
 }
 
-fn of_three() -> Trace<'static> {
-    let record = RunRecord { groups: vec![members(0, 0).into()], ..RunRecord::default() };
-    Trace::new(Box::leak(Box::new(record)))
+fn of_three() -> Drawing<'static> {
+    let trace = Trace { groups: vec![members(0, 0).into()], ..Trace::default() };
+    Drawing::new(Box::leak(Box::new(trace)))
 }
 
 fn delivers(number: usize, index: u64) -> Event {
@@ -40,40 +40,40 @@ fn gets(client: usize) -> Event {
 
 #[test]
 fn the_clients_keep_the_last_lane_when_a_group_is_added() {
-    let mut record = RunRecord { timeline: Some(Vec::new()), ..RunRecord::default() };
+    let mut trace = Trace { timeline: Some(Vec::new()), ..Trace::default() };
     let [first, second] = [members(0, 0), members(1, 3)].map(|it| Event::Group(it.into()));
-    [first, gets(0), delivers(2, 1), second].into_iter().for_each(|event| record.see(event));
-    let events = super::draw(&record, None).events;
+    [first, gets(0), delivers(2, 1), second].into_iter().for_each(|event| trace.see(event));
+    let events = super::draw(&trace, None).events;
     assert_eq!([events[0].lane, events[1].lane], [6, 2]);
 }
 
 #[test]
 fn the_same_refusal_again_is_one_event() {
-    let mut trace = of_three();
-    let asked = [0, 2].map(|leader| trace.say(leader, "sends 7", Kind::Quiet));
-    let refuses = |trace: &mut Trace<'_>, cause| {
-        trace.push_answer(1, Happening::Refuses(Refusal::OlderLog).into(), Kind::Step, cause)
+    let mut drawing = of_three();
+    let asked = [0, 2].map(|leader| drawing.say(leader, "sends 7", Kind::Quiet));
+    let refuses = |drawing: &mut Drawing<'_>, cause| {
+        drawing.push_answer(1, Happening::Refuses(Refusal::OlderLog).into(), Kind::Step, cause)
     };
-    let first = refuses(&mut trace, asked[0]);
-    assert_eq!([refuses(&mut trace, asked[0]), refuses(&mut trace, asked[0])], [first; 2]);
-    assert_eq!(trace.words(first), "refuses: older log (3 times)");
-    let other = refuses(&mut trace, asked[1]);
+    let first = refuses(&mut drawing, asked[0]);
+    assert_eq!([refuses(&mut drawing, asked[0]), refuses(&mut drawing, asked[0])], [first; 2]);
+    assert_eq!(drawing.words(first), "refuses: older log (3 times)");
+    let other = refuses(&mut drawing, asked[1]);
     assert_ne!(other, first, "this answer is for another leader");
-    assert_eq!(trace.words(other), "refuses: older log");
-    assert_eq!([asked[1], other].map(|place| trace.events[place].is_refusal), [false, true]);
+    assert_eq!(drawing.words(other), "refuses: older log");
+    assert_eq!([asked[1], other].map(|place| drawing.events[place].is_refusal), [false, true]);
 }
 
 #[test]
 fn a_message_is_lost_if_no_copy_arrives() {
-    let mut trace = of_three();
-    let sent = trace.say(0, "stands for term 1", Kind::Step);
-    trace.loses(sent, 1);
-    trace.loses(sent, 2);
-    assert_eq!(trace.events[sent].lost, [1, 2]);
-    trace.reaches(sent, 1);
-    assert_eq!(trace.events[sent].lost, [2], "the second copy has arrived");
-    trace.loses(sent, 1);
-    assert_eq!(trace.events[sent].lost, [2], "the third copy does not matter");
+    let mut drawing = of_three();
+    let sent = drawing.say(0, "stands for term 1", Kind::Step);
+    drawing.loses(sent, 1);
+    drawing.loses(sent, 2);
+    assert_eq!(drawing.events[sent].lost, [1, 2]);
+    drawing.reaches(sent, 1);
+    assert_eq!(drawing.events[sent].lost, [2], "the second copy has arrived");
+    drawing.loses(sent, 1);
+    assert_eq!(drawing.events[sent].lost, [2], "the third copy does not matter");
 }
 
 #[test]
@@ -106,23 +106,23 @@ fn a_log_that_conflicts_ends_where_the_new_entries_end() {
     assert_eq!(lane.last_entry(), EntryId { index: 2, term: 2 }, "the snapshot has the last entry");
 }
 
-/// A trace in which server 1 applies 4 and 5, sends a heartbeat, and client 2 gets an answer.
-fn told() -> Trace<'static> {
-    let mut trace = of_three();
-    trace.on_event(&delivers(1, 4), None);
-    trace.on_event(&delivers(1, 5), None);
-    trace.say(1, "heartbeat", Kind::Quiet);
-    trace.on_event(&gets(2), None);
-    trace.on_event(&Event::Returns(2, "got `v`".to_owned()), None);
-    trace
+/// A drawing in which server 1 applies 4 and 5, sends a heartbeat, and client 2 gets an answer.
+fn told() -> Drawing<'static> {
+    let mut drawing = of_three();
+    drawing.on_event(&delivers(1, 4), None);
+    drawing.on_event(&delivers(1, 5), None);
+    drawing.say(1, "heartbeat", Kind::Quiet);
+    drawing.on_event(&gets(2), None);
+    drawing.on_event(&Event::Returns(2, "got `v`".to_owned()), None);
+    drawing
 }
 
 /// The words of the event that the picture marks if this act broke a rule.
 fn marked(act: Act) -> Option<String> {
-    let mut trace = told();
-    trace.broken(&Violation::new(Breach::OUT_OF_ORDER, "one thing", "another").by(act));
-    let failure = trace.events.last().expect("the failure is an event");
-    Some(trace.words(failure.cause?))
+    let mut drawing = told();
+    drawing.broken(&Violation::new(Breach::OUT_OF_ORDER, "one thing", "another").by(act));
+    let failure = drawing.events.last().expect("the failure is an event");
+    Some(drawing.words(failure.cause?))
 }
 
 #[test]

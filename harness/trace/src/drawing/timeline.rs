@@ -1,4 +1,4 @@
-//! Goes through the timeline of a record, and gives each entry its events in the picture.
+//! Goes through the timeline of a trace, and gives each entry its events in the picture.
 
 use lab_cluster::{Event, ServerEvent};
 use lab_messages::{Party, ServerId};
@@ -8,35 +8,35 @@ use lab_rules::Role;
 use labapi::{SaveChange, Started};
 use labrt_host::{Failure, Place};
 
-use super::events::Trace;
+use super::events::Drawing;
 use super::threads::threads;
 use super::words::Happening;
-use crate::recording::{Entry, RunRecord};
+use crate::recording::{Entry, Trace};
 
 /// The picture of a run that was recorded for one, and that has ended with `failure`.
-pub fn draw(record: &RunRecord, failure: Option<&Failure>) -> Picture {
-    let mut trace = Trace::new(record);
-    for (at, entry) in record.timeline.iter().flatten() {
-        trace.now = micros(*at).max(trace.now);
+pub fn draw(trace: &Trace, failure: Option<&Failure>) -> Picture {
+    let mut drawing = Drawing::new(trace);
+    for (at, entry) in trace.timeline.iter().flatten() {
+        drawing.now = micros(*at).max(drawing.now);
         match entry {
-            Entry::Cluster(event, place) => trace.on_event(event, *place),
-            Entry::Message(call, stage) => trace.on_message(*call, *stage),
-            Entry::Journal(entry) => trace.on_journal(entry),
+            Entry::Cluster(event, place) => drawing.on_event(event, *place),
+            Entry::Message(call, stage) => drawing.on_message(*call, *stage),
+            Entry::Journal(entry) => drawing.on_journal(entry),
             Entry::Print(party, line) => {
-                trace.say(trace.lane_of(*party), line, Kind::Print);
+                drawing.say(drawing.lane_of(*party), line, Kind::Print);
             }
         }
     }
     // An earlier breach of a rule stays the failure.
-    if !record.is_over
+    if !trace.is_over
         && let Some(failure) = failure
     {
-        trace.ends(failure);
+        drawing.ends(failure);
     }
-    Picture { threads: failure.map(threads).unwrap_or_default(), ..trace.picture() }
+    Picture { threads: failure.map(threads).unwrap_or_default(), ..drawing.picture() }
 }
 
-impl Trace<'_> {
+impl Drawing<'_> {
     pub(super) fn on_event(&mut self, event: &Event, place: Option<Place>) {
         use ServerEvent::{Crashes, Link, Starts};
         // A scenario changes many links in a row. The next other event sums them up.

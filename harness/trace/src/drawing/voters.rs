@@ -6,11 +6,11 @@ use lab_rules::VotersAnswer;
 use lab_rules::voters::{ServerSet, in_words, members};
 use labapi::extensions::{Declined, Voters};
 
-use super::events::Trace;
+use super::events::Drawing;
 
-impl Trace<'_> {
+impl Drawing<'_> {
     pub(super) fn founded(&mut self, group: GroupIndex, founders: &ServerSet) {
-        for number in 0..self.record.groups[group.0].len() {
+        for number in 0..self.trace.groups[group.0].len() {
             let lane = self.lane_of(Party::Server(ServerId { group, number }));
             let words = if founders.contains(&number) { "is a founder" } else { "is a spare" };
             let place = self.say(lane, words, Kind::Step);
@@ -68,7 +68,7 @@ impl Trace<'_> {
         let Some((_, before)) = self.latest_voters.get(&group).filter(|it| it.0 < index) else {
             return;
         };
-        let (after, count) = (members(voters), self.record.groups[group.0].len());
+        let (after, count) = (members(voters), self.trace.groups[group.0].len());
         for number in (before ^ &after).into_iter().filter(|number| *number < count) {
             let is_spare = !after.contains(&number);
             let words =

@@ -1,4 +1,4 @@
-//! The kinds of events, and their words. The trace works with the kinds, and writes the words last.
+//! The kinds of events, and their words. The drawing works with the kinds, and writes the words last.
 
 use std::fmt;
 
@@ -73,11 +73,11 @@ pub(super) enum Happening {
     NewEntries,
     /// The event has the indexes.
     Applies,
-    /// An event that the trace never merges or looks into, such as a fault or a printed line.
+    /// An event that the drawing never merges or looks into, such as a fault or a printed line.
     Said(String),
 }
 
-/// The reason for a refusal, as far as the trace shows it.
+/// The reason for a refusal, as far as the drawing shows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Refusal {
     LaterTerm(u64),

@@ -1,4 +1,4 @@
-//! One call in the record, with its decoded request and reply.
+//! One call in the trace, with its decoded request and reply.
 
 use std::ops::Deref;
 use std::time::Duration;
@@ -52,7 +52,7 @@ pub struct Call {
     pub resumed_at: Option<Place>,
 }
 
-/// The bytes of a message. They are empty if the record has kept only words for them.
+/// The bytes of a message. They are empty if the trace has kept only words for them.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Body {
     bytes: Vec<u8>,

@@ -9,14 +9,14 @@ use labrt_host::watch::{Journal, after_turns, keep_journal};
 use parking_lot::Mutex;
 
 use super::prints::Prints;
-use super::record::{Entry, RunRecord};
+use super::trace::{Entry, Trace};
 
-/// Writes a [`RunRecord`]. Clones write the same one.
+/// Writes a [`Trace`]. Clones write the same one.
 #[derive(Clone)]
 pub struct Recorder(Arc<Mutex<Sources>>);
 
 struct Sources {
-    record: RunRecord,
+    trace: Trace,
     journal: Journal,
     /// The output of the submission, if it can be caught.
     prints: Option<Prints>,
@@ -36,55 +36,55 @@ pub enum Purpose {
 impl Recorder {
     /// Catches the output of this process, until [`Recorder::end`].
     pub fn new(purpose: Purpose) -> Self {
-        let record = RunRecord {
+        let trace = Trace {
             timeline: (purpose == Purpose::Picture).then(Vec::new),
             watched: (purpose == Purpose::Variables).then(Default::default),
-            ..RunRecord::default()
+            ..Trace::default()
         };
         let prints = Prints::catch().ok();
-        Self(Arc::new(Mutex::new(Sources { record, journal: Journal::default(), prints })))
+        Self(Arc::new(Mutex::new(Sources { trace, journal: Journal::default(), prints })))
     }
 
-    /// Takes the record out, when the run is over.
-    pub fn end(&self) -> RunRecord {
+    /// Takes the trace out, when the run is over.
+    pub fn end(&self) -> Trace {
         self.add(|| None, |_| {});
         let mut sources = self.0.lock();
         sources.prints = None;
-        std::mem::take(&mut sources.record)
+        std::mem::take(&mut sources.trace)
     }
 
     /// Records an event after the earlier steps of threads, and after the output of `machine`.
-    fn add(&self, machine: impl Fn() -> Option<String>, event: impl FnOnce(&mut RunRecord)) {
-        let Sources { record, journal, prints } = &mut *self.0.lock();
-        let (entries, is_drawn) = (journal.take(), record.timeline.is_some());
-        if record.is_over || !(is_drawn || record.watched.is_some() || record.is_whole()) {
+    fn add(&self, machine: impl Fn() -> Option<String>, event: impl FnOnce(&mut Trace)) {
+        let Sources { trace, journal, prints } = &mut *self.0.lock();
+        let (entries, is_drawn) = (journal.take(), trace.timeline.is_some());
+        if trace.is_over || !(is_drawn || trace.watched.is_some() || trace.is_whole()) {
             return;
         }
-        entries.into_iter().for_each(|entry| record.read(entry));
+        entries.into_iter().for_each(|entry| trace.read(entry));
         if is_drawn && let Some(prints) = prints {
             for line in prints.new_lines() {
-                let party = machine().map_or(Party::Test, |name| record.directory.party(&name));
-                record.push(Entry::Print(party, line));
+                let party = machine().map_or(Party::Test, |name| trace.directory.party(&name));
+                trace.push(Entry::Print(party, line));
             }
         }
-        event(record);
+        event(trace);
     }
 }
 
 impl Observer for Recorder {
     fn begin(&self, directory: &Arc<Parties>) {
-        self.0.lock().record.directory = directory.clone();
+        self.0.lock().trace.directory = directory.clone();
         keep_journal(&self.0.lock().journal);
         let recorder = self.clone();
         after_turns(move |machine| recorder.add(|| machine.map(str::to_owned), |_| {}));
     }
 
     fn see(&self, event: Event) {
-        self.add(current_machine, |record| record.see(event));
+        self.add(current_machine, |trace| trace.see(event));
     }
 
     fn see_message(&self, transit: &Transit<'_>) {
-        self.add(current_machine, |record| record.see_message(transit));
+        self.add(current_machine, |trace| trace.see_message(transit));
     }
 }
 

@@ -17,7 +17,7 @@ const PLACES_MAX: usize = 4;
 /// threads that it starts or wakes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stimulus {
-    /// The number is a place in the record's calls.
+    /// The number is a place in the trace's calls.
     Request(usize),
     /// The call has ended, with or without a reply.
     Reply(usize),

@@ -1,4 +1,4 @@
-//! Fills the record while the run goes on.
+//! Fills the trace while the run goes on.
 
 use std::time::Duration;
 
@@ -12,13 +12,13 @@ use labrt_host::{Place, now};
 use smallvec::SmallVec;
 
 use super::call::{Body, Call};
-use super::record::{Action, Deed, Entry, Operation, Query, RunRecord, SentEntry};
 use super::threads::{Context, News};
+use super::trace::{Action, Deed, Entry, Operation, Query, SentEntry, Trace};
 
-/// A record with more bytes of messages keeps only what a picture needs, and gives no trail.
+/// A trace with more bytes of messages keeps only what a picture needs, and gives no trail.
 const BYTES_MAX: usize = 64 << 20;
 
-impl RunRecord {
+impl Trace {
     /// Whether it has everything that a trail needs.
     pub fn is_whole(&self) -> bool {
         self.byte_count <= BYTES_MAX

@@ -24,14 +24,14 @@ use super::variables::Watched;
 
 /// Everything that is known of one run.
 #[derive(Default)]
-pub struct RunRecord {
+pub struct Trace {
     /// All events in their order. `None` if nobody will draw them.
     pub(crate) timeline: Option<Vec<(Duration, Entry)>>,
     /// `None` unless the run is recorded for its variables.
     pub(crate) watched: Option<Watched>,
     pub(crate) groups: Vec<Arc<Members>>,
     pub(crate) directory: Arc<Parties>,
-    /// Whether a rule is broken, which ends the record.
+    /// Whether a rule is broken, which ends the trace.
     pub(crate) is_over: bool,
     /// In the order in which they were sent. A request that arrives twice is two calls.
     pub calls: Vec<Call>,
@@ -64,7 +64,7 @@ pub struct RunRecord {
 pub(crate) enum Entry {
     /// An event of the cluster, and the line at which it happened.
     Cluster(Box<Event>, Option<Place>),
-    /// A stage of the call at this place in [`RunRecord::calls`].
+    /// A stage of the call at this place in [`Trace::calls`].
     Message(usize, Stage),
     /// A thread has logged a line, or has shown a variable.
     Journal(Box<JournalEntry>),
@@ -87,7 +87,7 @@ pub struct Deed {
 /// The kind of a [`Deed`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// The number is a place in [`RunRecord::calls`].
+    /// The number is a place in [`Trace::calls`].
     Sends(usize),
     /// It replies to the call at this place.
     Answers(usize),
@@ -105,9 +105,9 @@ pub enum Action {
     Transfers(usize),
     /// `confirm_read` has returned.
     Reads(OpenRead, Result<u64, Declined>),
-    /// `change_voters` has returned, for the goal at this place in [`RunRecord::goals`].
+    /// `change_voters` has returned, for the goal at this place in [`Trace::goals`].
     AnswersGoal(usize, Result<(), Declined>),
-    /// It gives the answer at this place in [`RunRecord::voters`].
+    /// It gives the answer at this place in [`Trace::voters`].
     NamesVoters(usize, AskedFor),
     /// It starts again.
     Restarts,
