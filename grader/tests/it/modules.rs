@@ -106,7 +106,7 @@ fn no_module_of_the_battery_uses_itself_through_others() {
     assert_no_circle("../harness/trace/src", ["drawing::calls", "recording"]);
     assert_no_circle("../harness/diagnosis/src", ["guesses", "evidence"]);
     assert_no_circle("../harness/random/src", ["nemesis", "plan"]);
-    assert_no_circle_of_files("../harness/cluster/src", ["lab", "group"]);
+    assert_no_circle_of_files("../harness/cluster/src", ["core::lab", "core::group"]);
     assert_no_circle_of_files("../harness/rules/src", ["checkers", "observations"]);
     assert_no_circle("../harness/messages/src", ["transit", "figure2"]);
     assert_no_circle("../harness/history/src", ["rounds", "search"]);

@@ -8,63 +8,37 @@
 
 #![forbid(unsafe_code)]
 
-mod agreement;
-mod aim;
-mod attempts;
-mod calls;
-mod catch_up;
+mod core;
 mod ctrler;
-mod dimension;
-mod events;
-mod expect_log;
-mod expect_votes;
-mod extensions;
-mod flag;
-mod group;
 mod kv;
 mod kvsrv;
-mod lab;
-mod leader_changes;
-mod leaders;
-mod links;
-mod memory;
-mod observed;
-mod overload;
-mod rafts;
-mod referee;
-mod samples;
-mod script_fit;
-mod scripted_peers;
-mod server;
+mod raft;
+mod scripted;
 mod sharded;
-mod steps;
-mod stored;
 mod submission;
-mod voters;
-mod wiretap;
-mod world;
 
-pub use aim::{discard, drop_all};
-pub use calls::command;
-pub use ctrler::{Admin, Ctrler, CtrlerCluster};
-pub use dimension::{Choice, Choices, Dimension, Threshold};
-pub use events::{AskedFor, ClientRequest, Event, Observer, ServerEvent};
-pub use flag::Flag;
-pub use group::{Group, GroupKind};
-pub use kv::{Background, Client, Keys, Kv, KvCluster, KvSetup, join_all};
-pub use kvsrv::{HeldMessage, LockClient, Locks, Pending, SingleServer, VersionedClient};
-pub use lab::{Lab, Net};
 pub use lab_rules::applied::{AppliedLog, Command, Committed};
-pub use overload::cpu_time;
-pub use rafts::{Cluster, Interval, Rafts, ServiceLag};
-pub use referee::{Notes, Referee, ServerStatus};
-pub use samples::PlayedEntry;
-pub use scripted_peers::{Answer, Overtaken, PlayResult, ScriptedPeers};
-pub(crate) use sharded::ShardNotes;
-pub use sharded::{
+
+pub use self::core::dimension::{Choice, Choices, Dimension, Threshold};
+pub use self::core::events::{AskedFor, ClientRequest, Event, Observer, ServerEvent};
+pub use self::core::flag::Flag;
+pub use self::core::group::{Group, GroupKind};
+pub use self::core::lab::{Lab, Net};
+pub use self::core::overload::cpu_time;
+pub use self::core::referee::{Notes, Referee, ServerStatus};
+pub use self::core::steps::{Omission, Omissions};
+pub use self::core::world::World;
+pub use self::ctrler::{Admin, Ctrler, CtrlerCluster};
+pub use self::kv::{Background, Client, Keys, Kv, KvCluster, KvSetup, join_all};
+pub use self::kvsrv::{HeldMessage, LockClient, Locks, Pending, SingleServer, VersionedClient};
+pub use self::raft::aim::{discard, drop_all};
+pub use self::raft::calls::command;
+pub use self::raft::cluster::{Cluster, Interval, Rafts, ServiceLag};
+pub use self::raft::wiretap::{RecordedMessage, Wiretap};
+pub use self::scripted::peers::{Answer, Overtaken, PlayResult, ScriptedPeers};
+pub use self::scripted::samples::PlayedEntry;
+pub(crate) use self::sharded::ShardNotes;
+pub use self::sharded::{
     A, B, C, Crossing, KEYS, Recording, ShardGroup, ShardKv, ShardedCluster, ShardedSetup, Writers,
 };
-pub use steps::{Omission, Omissions};
-pub use submission::{StudentCrate, Submission};
-pub use wiretap::{RecordedMessage, Wiretap};
-pub use world::World;
+pub use self::submission::{StudentCrate, Submission};

@@ -11,7 +11,7 @@ use labrt_host::{Machine, now};
 use rand::seq::SliceRandom;
 
 use super::cluster::CtrlerCluster;
-use crate::events::{ClientRequest, Event};
+use crate::core::events::{ClientRequest, Event};
 
 /// The limit for one request. A test that keeps the controller from its majority for half as long
 /// sets another one.

@@ -6,8 +6,8 @@ use lab_rules::g_history::ConfigHistory;
 use labapi::{CtrlerServer, State};
 use parking_lot::Mutex;
 
-use crate::group::{Group, GroupKind};
-use crate::lab::{Lab, Net};
+use crate::core::group::{Group, GroupKind};
+use crate::core::lab::{Lab, Net};
 use crate::sharded::latency;
 use crate::submission::CtrlerSubmission;
 

@@ -9,7 +9,7 @@ use labrt::thread;
 use labrt_host::now;
 
 use super::client::Client;
-use crate::world::World;
+use crate::core::world::World;
 
 /// An operation of a client that runs while the scenario goes on.
 pub struct Background {

@@ -12,9 +12,9 @@ use labrt_host::{Machine, now};
 use rand::seq::SliceRandom;
 
 use super::cluster::KvCluster;
-use crate::events::{ClientRequest, Event, end_of};
+use crate::core::events::{ClientRequest, Event, end_of};
+use crate::core::world::World;
 use crate::sharded::ShardNotes;
-use crate::world::World;
 
 /// A client of the service. It records each operation, and waits until it has finished.
 pub struct Client {

@@ -6,8 +6,8 @@ use labrpc_host::Delay;
 use labrt::time::Duration;
 use labrt_host::{Clock, clock};
 
-use crate::group::{Group, GroupKind};
-use crate::lab::{Lab, Net};
+use crate::core::group::{Group, GroupKind};
+use crate::core::lab::{Lab, Net};
 use crate::submission::KvSubmission;
 
 /// The delay of a message between servers under the virtual clock.

@@ -10,8 +10,8 @@ use labrt::time::Duration;
 use parking_lot::Mutex;
 
 use super::client_log::ClientLog;
-use crate::group::{Group, GroupKind};
-use crate::lab::{Lab, Net};
+use crate::core::group::{Group, GroupKind};
+use crate::core::lab::{Lab, Net};
 use crate::submission::KvSrvSubmission;
 
 /// The delay of a message under the virtual clock.

@@ -14,8 +14,8 @@ use super::caller::{Caller, Pending};
 use super::cluster::SingleServer;
 use super::faults::HeldMessage;
 use super::own::{OwnClerk, OwnServer, PUT};
-use crate::events::{ClientRequest, Event};
-use crate::lab::{Lab, Net};
+use crate::core::events::{ClientRequest, Event};
+use crate::core::lab::{Lab, Net};
 use crate::submission::KvSrvSubmission;
 
 /// A server for locks. It checks that no lock ever has two holders. Clones are the same server.

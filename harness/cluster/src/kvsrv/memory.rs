@@ -13,7 +13,7 @@ use labrt_host::heap::{HeapMeter, Threads};
 use labrt_host::{Clock, clock};
 
 use super::cluster::SingleServer;
-use crate::events::{ClientRequest, Event};
+use crate::core::events::{ClientRequest, Event};
 
 const KEY: &str = "many";
 /// The pause after a round of clerks. Their threads end, and the runtime drops their timers.

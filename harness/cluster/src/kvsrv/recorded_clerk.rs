@@ -7,7 +7,7 @@ use lab_rules::v_versions::check_maybe;
 use labapi::{PutOutcome, Versioned, VersionedStore};
 
 use super::cluster::SingleServer;
-use crate::events::{ClientRequest, Event};
+use crate::core::events::{ClientRequest, Event};
 
 impl SingleServer {
     pub(super) fn record_messages(&self) {

@@ -13,12 +13,12 @@ use labrpc_host::Delay;
 use super::handles::Wiring;
 use super::roster::{A, Roster};
 use super::shard_notes::ShardNotes;
+use crate::core::events::Event;
+use crate::core::group::{Group, GroupKind};
+use crate::core::lab::{Lab, Net};
+use crate::core::world::World;
 use crate::ctrler::CtrlerCluster;
-use crate::events::Event;
-use crate::group::{Group, GroupKind};
-use crate::lab::{Lab, Net};
 use crate::submission::ShardKvSubmission;
-use crate::world::World;
 
 /// The delay of a message under the virtual clock.
 pub(crate) fn latency() -> Delay {

@@ -6,7 +6,7 @@ use labapi::{Config, GroupId, Groups, SHARD_COUNT};
 
 use super::cluster::ShardedCluster;
 use super::roster::{A, B, C};
-use crate::events::Event;
+use crate::core::events::Event;
 
 /// The owners for each set of groups. The shares are even, and one join or leave moves the fewest
 /// shards.

@@ -5,8 +5,8 @@ use lab_rules::{Act, Breach, Violation, seconds};
 use labrpc_host::Hold;
 use labrt::time::Duration;
 
-use crate::group::{Group, GroupKind};
-use crate::rafts::Cluster;
+use super::cluster::Cluster;
+use crate::core::group::{Group, GroupKind};
 
 /// The time for an election with only one candidate.
 const ELECTION_LIMIT: Duration = Duration::from_secs(15);

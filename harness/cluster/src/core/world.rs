@@ -16,9 +16,9 @@ use rand::RngExt;
 use rand::distr::uniform::{SampleRange, SampleUniform};
 use rand::rngs::ChaCha8Rng;
 
-use crate::events::Event;
-use crate::referee::Referee;
-use crate::steps::{Omission, Steps, TakenStep};
+use super::events::Event;
+use super::referee::Referee;
+use super::steps::{Omission, Steps, TakenStep};
 
 /// The shared part of a run. A [`Lab`](crate::Lab) and each [`Group`](crate::Group) have its
 /// methods.

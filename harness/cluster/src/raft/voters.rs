@@ -8,9 +8,9 @@ use labapi::Raft;
 use labapi::extensions::{Declined, Voters};
 use labrt_host::now;
 
-use crate::events::{AskedFor, Event, ServerEvent};
-use crate::group::{Group, GroupKind};
-use crate::rafts::Cluster;
+use super::cluster::Cluster;
+use crate::core::events::{AskedFor, Event, ServerEvent};
+use crate::core::group::{Group, GroupKind};
 
 impl<K: GroupKind> Group<K> {
     /// The voters after the entry at `index`, as far as the deliveries show them.

@@ -4,9 +4,9 @@ use lab_rules::OpenRead;
 use labapi::extensions::Declined;
 use labrt_host::now;
 
-use crate::events::ServerEvent;
-use crate::group::CONFIRM_READ;
-use crate::rafts::Cluster;
+use super::cluster::Cluster;
+use crate::core::events::ServerEvent;
+use crate::core::group::CONFIRM_READ;
 
 impl Cluster {
     /// Asks `server` to make `to` its successor. `None` if the server is down.

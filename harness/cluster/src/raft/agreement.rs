@@ -5,7 +5,8 @@ use labapi::Started;
 use labrt::time::{Duration, Instant};
 use labrt_host::now;
 
-use crate::{Cluster, Command, Committed};
+use super::cluster::Cluster;
+use crate::{Command, Committed};
 
 const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
 /// How long one attempt waits before the command is submitted again.

@@ -4,10 +4,8 @@ use lab_messages::EntryId;
 use lab_rules::{Act, Breach, seconds};
 use labrt::time::Duration;
 
-use crate::samples::PlayedEntry;
-use crate::scripted_peers::{
-    Answer, INSTALL_PATIENCE, Overtaken, PlayResult, Reminder, ScriptedPeers,
-};
+use super::peers::{Answer, INSTALL_PATIENCE, Overtaken, PlayResult, Reminder, ScriptedPeers};
+use super::samples::PlayedEntry;
 
 /// The time for the delivery of a committed entry (C4).
 pub(crate) const DELIVERY_LIMIT: Duration = Duration::from_secs(1);

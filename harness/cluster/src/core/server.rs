@@ -11,7 +11,7 @@ use labrt_host::watch::ThreadReport;
 use labrt_host::{Machine, now};
 use parking_lot::Mutex;
 
-use crate::referee::Referee;
+use super::referee::Referee;
 
 /// A new server, its services, and the function that the server's thread runs.
 pub(crate) type ServerParts<S> = (Arc<S>, Vec<Service>, Box<dyn FnOnce() + Send>);

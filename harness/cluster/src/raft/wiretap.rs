@@ -10,7 +10,7 @@ use labrpc::MethodName;
 use labrpc_host::{CallId, Stage};
 use parking_lot::Mutex;
 
-use crate::rafts::Cluster;
+use super::cluster::Cluster;
 
 /// A request between two servers, or the reply to one.
 #[derive(Clone, Debug)]

@@ -19,11 +19,11 @@ use labrt::thread;
 use labrt::time::Duration;
 use parking_lot::Mutex;
 
-use crate::aim::drop_all;
-use crate::calls::command;
-use crate::rafts::Cluster;
-use crate::samples::{PlayedEntry, Samples};
-use crate::wiretap::{RecordedMessage, Wiretap};
+use super::samples::{PlayedEntry, Samples};
+use crate::raft::aim::drop_all;
+use crate::raft::calls::command;
+use crate::raft::cluster::Cluster;
+use crate::raft::wiretap::{RecordedMessage, Wiretap};
 
 const END: &str = "scripted peers";
 /// Each new play begins in a much higher term, so elections of the subject cannot reach it.

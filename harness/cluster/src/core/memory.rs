@@ -9,7 +9,7 @@ use labrt::time::Duration;
 use labrt_host::heap::{HeapMeter, Threads};
 use labrt_host::{Clock, clock};
 
-use crate::group::{Group, GroupKind};
+use super::group::{Group, GroupKind};
 
 /// A server may grow by this much. That is 16 bytes for each of 4,000 operations.
 const GROWTH_BYTES_MAX: usize = 64_000;

@@ -6,8 +6,8 @@ use labapi::State;
 use labrt::time::Duration;
 use labrt_host::now;
 
-use crate::group::{Group, GroupKind};
-use crate::rafts::Cluster;
+use super::cluster::Cluster;
+use crate::core::group::{Group, GroupKind};
 
 const ELECTION_LIMIT: Duration = Duration::from_secs(5);
 const ROUNDS: u32 = 10;

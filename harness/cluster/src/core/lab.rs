@@ -12,11 +12,11 @@ use labrt::time::Duration;
 use labrt_host::{Clock, clock, now};
 use parking_lot::Mutex;
 
-use crate::group::{Group, GroupKind};
-use crate::overload;
-use crate::referee::Referee;
+use super::group::{Group, GroupKind};
+use super::overload;
+use super::referee::Referee;
+use super::world::World;
 use crate::submission::Submission;
-use crate::world::World;
 
 /// The time limit of a test.
 ///

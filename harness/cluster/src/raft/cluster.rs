@@ -17,9 +17,9 @@ use labrt::time::Duration;
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use crate::events::{AskedFor, ServerEvent};
-use crate::group::{Group, GroupKind};
-use crate::lab::{Lab, Net};
+use crate::core::events::{AskedFor, ServerEvent};
+use crate::core::group::{Group, GroupKind};
+use crate::core::lab::{Lab, Net};
 use crate::submission::Submission;
 
 /// The delay of a message under the virtual clock. Without it, a command would be committed at the

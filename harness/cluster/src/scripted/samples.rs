@@ -9,8 +9,8 @@ use lab_messages::{
 use lab_rules::applied::Command;
 use labrpc::MethodName;
 
-use crate::rafts::Cluster;
-use crate::wiretap::{RecordedMessage, Wiretap};
+use crate::raft::cluster::Cluster;
+use crate::raft::wiretap::{RecordedMessage, Wiretap};
 
 /// The term and the command of an entry from a scripted peer.
 pub type PlayedEntry = (u64, Command);

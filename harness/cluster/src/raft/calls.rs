@@ -7,8 +7,8 @@ use labapi::{Started, State};
 use rand::RngExt;
 use rand::distr::Alphanumeric;
 
-use crate::events::ServerEvent;
-use crate::rafts::Cluster;
+use super::cluster::Cluster;
+use crate::core::events::ServerEvent;
 
 impl Cluster {
     /// Gives `command` to `server`. `None` if it is down or says that it does not lead.

@@ -8,7 +8,9 @@ use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::now;
 
-use crate::{Client, Group, GroupKind, World};
+use super::group::{Group, GroupKind};
+use super::world::World;
+use crate::Client;
 
 /// The saved Raft state may be this many times as large as the size that causes a snapshot.
 const LOG_FACTOR_MAX: usize = 8;

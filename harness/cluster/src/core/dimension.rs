@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use labrt_host::{Clock, clock, random};
 use rand::seq::IndexedRandom;
 
-use crate::world::World;
+use super::world::World;
 
 /// A number that the seed draws.
 #[derive(Debug)]

@@ -17,10 +17,10 @@ use labrt_host::watch::ThreadReport;
 use labrt_host::{Machine, Stalls, now};
 use parking_lot::Mutex;
 
-use crate::events::ServerEvent;
-use crate::referee::ServerStatus;
-use crate::server::{Incarnation, ServerParts, is_of_harness, keep};
-use crate::world::World;
+use super::events::ServerEvent;
+use super::referee::ServerStatus;
+use super::server::{Incarnation, ServerParts, is_of_harness, keep};
+use super::world::World;
 
 /// The name of the only call that may wait.
 pub(crate) const CONFIRM_READ: &str = "confirm_read";

@@ -4,8 +4,8 @@ use lab_messages::ServerId;
 use labapi::SaveChange;
 use labrt_host::Machine;
 
-use crate::events::{Event, ServerEvent};
-use crate::group::{Group, GroupKind};
+use super::events::{Event, ServerEvent};
+use super::group::{Group, GroupKind};
 
 impl<K: GroupKind> Group<K> {
     pub(crate) fn emit(&self, number: usize, event: impl FnOnce() -> ServerEvent) {

@@ -3,8 +3,8 @@
 use lab_messages::EntryId;
 use lab_rules::{Breach, Violation};
 
-use crate::expect_log::DELIVERY_LIMIT;
-use crate::scripted_peers::{Overtaken, ScriptedPeers};
+use super::expect_log::DELIVERY_LIMIT;
+use super::peers::{Overtaken, ScriptedPeers};
 
 impl ScriptedPeers {
     /// Whether the subject takes the entries of a scripted leader. A script copies additional fields,

@@ -4,8 +4,8 @@ use lab_messages::{EntryId, Kind};
 use lab_rules::{Act, Breach, Violation, seconds};
 use labrt::time::{Duration, Instant};
 
-use crate::scripted_peers::{Overtaken, PlayResult, ScriptedPeers};
-use crate::wiretap::RecordedMessage;
+use super::peers::{Overtaken, PlayResult, ScriptedPeers};
+use crate::raft::wiretap::RecordedMessage;
 
 /// A server may take this many times as long as its longest wait while others send messages to it.
 const PATIENCE: u32 = 8;

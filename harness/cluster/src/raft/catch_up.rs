@@ -2,8 +2,8 @@
 
 use lab_messages::{Field, Fields, Kind};
 
-use crate::rafts::Cluster;
-use crate::wiretap::{RecordedMessage, Wiretap};
+use super::cluster::Cluster;
+use super::wiretap::{RecordedMessage, Wiretap};
 
 impl Cluster {
     /// Disconnects the follower `away` until its leader has removed the entries that it misses, and

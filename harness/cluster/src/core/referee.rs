@@ -13,10 +13,10 @@ use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory
 use labrt_host::{RunReport, now};
 use parking_lot::Mutex;
 
-use crate::attempts::Attempts;
-use crate::events::{Event, Observer};
-use crate::overload::OverloadMeter;
-use crate::steps::Steps;
+use super::attempts::Attempts;
+use super::events::{Event, Observer};
+use super::overload::OverloadMeter;
+use super::steps::Steps;
 
 /// Collects the data for the verdict. The run and its caller share it.
 pub struct Referee {
@@ -52,7 +52,7 @@ pub struct Notes {
     /// The drawn steps of a random run.
     pub steps: Steps,
     /// Its drawn sizes, rates and durations.
-    pub dimensions: crate::dimension::Drawn,
+    pub dimensions: crate::core::dimension::Drawn,
     /// Whether the scenario gives each wait a limit of its own, instead of the limits of a test.
     pub(crate) has_own_limits: bool,
     /// The rare situations that the run has reached.

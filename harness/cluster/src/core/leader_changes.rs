@@ -1,7 +1,7 @@
 //! Restarts and changes of the leader that need nothing but the state of the servers. So they work
 //! for every kind of group.
 
-use crate::group::{Group, GroupKind};
+use super::group::{Group, GroupKind};
 
 impl<K: GroupKind> Group<K> {
     /// Starts these servers with their saved state, and connects all servers. Those that still run

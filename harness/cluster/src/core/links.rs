@@ -4,8 +4,8 @@ use lab_messages::Envelope;
 use lab_record::evidence::Standing;
 use labrpc_host::{Event, Hold, Stage};
 
-use crate::events::ServerEvent;
-use crate::group::{Group, GroupKind};
+use super::events::ServerEvent;
+use super::group::{Group, GroupKind};
 
 impl<K: GroupKind> Group<K> {
     /// Enables or disables all ends between two groups, in both directions.

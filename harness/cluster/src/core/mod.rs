@@ -1,0 +1,20 @@
+//! The parts that every lab uses: a run, its referee, its network, and groups of servers.
+//!
+//! Start at `lab`, which makes each `group`. The groups share a `world`, and report to its `referee`.
+
+mod attempts;
+pub(crate) mod dimension;
+pub(crate) mod events;
+pub(crate) mod flag;
+pub(crate) mod group;
+pub(crate) mod lab;
+mod leader_changes;
+mod links;
+mod memory;
+mod observed;
+pub(crate) mod overload;
+pub(crate) mod referee;
+mod server;
+pub(crate) mod steps;
+mod stored;
+pub(crate) mod world;

@@ -1,0 +1,7 @@
+//! One Raft under test, whose peers the scenario plays. Start at `peers`.
+
+mod expect_log;
+mod expect_votes;
+mod fit;
+pub(crate) mod peers;
+pub(crate) mod samples;
