@@ -106,10 +106,24 @@ fn no_module_of_the_battery_uses_itself_through_others() {
     assert_no_circle("../harness/trace/src", ["drawing::calls", "recording"]);
     assert_no_circle("../harness/diagnosis/src", ["guesses", "evidence"]);
     assert_no_circle("../harness/random/src", ["nemesis", "plan"]);
-    assert_no_circle_of_files("../harness/cluster/src", ["core::lab", "core::group"]);
+    assert_no_circle("../harness/cluster/src", ["core::lab", "core::group"]);
     assert_no_circle_of_files("../harness/rules/src", ["checkers", "observations"]);
     assert_no_circle("../harness/messages/src", ["transit", "figure2"]);
     assert_no_circle("../harness/history/src", ["rounds", "search"]);
+}
+
+/// The search sees neither a path outside `use`, nor the module behind a re-export of `lib.rs`.
+#[test]
+fn the_cluster_hides_no_import_from_the_search() {
+    let mut found = BTreeMap::new();
+    modules(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../harness/cluster/src"), "", &mut found);
+    for (module, code) in &found {
+        for line in code.lines().filter(|line| line.contains("crate::") && !line.contains("//")) {
+            let top = line.strip_prefix("use crate::").and_then(|path| path.split("::").next());
+            let is_visible = top.is_some_and(|top| found.contains_key(top));
+            assert!(is_visible, "{module}: write `use crate::MODULE::...` instead of `{line}`");
+        }
+    }
 }
 
 /// The search must find that `one` uses `other`. Otherwise it would pass without having read anything.

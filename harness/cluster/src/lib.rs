@@ -3,6 +3,9 @@
 //! `lab_harness::cluster` has the items for scenarios, and introduces them. The others are for the runner:
 //! a [`Referee`] collects the verdict, and an [`Observer`] gets each [`Event`].
 //!
+//! `core` serves every lab. `kvsrv`, `raft`, `kv` and `ctrler` each add one kind of group. `scripted` builds on
+//! `raft`, and `sharded` on `kv` and `ctrler`.
+//!
 //! No method waits while it holds a lock of the harness. Student code never runs on a thread of the
 //! harness: every call to a server runs on a thread of that server.
 
@@ -37,7 +40,6 @@ pub use self::raft::cluster::{Cluster, Interval, Rafts, ServiceLag};
 pub use self::raft::wiretap::{RecordedMessage, Wiretap};
 pub use self::scripted::peers::{Answer, Overtaken, PlayResult, ScriptedPeers};
 pub use self::scripted::samples::PlayedEntry;
-pub(crate) use self::sharded::ShardNotes;
 pub use self::sharded::{
     A, B, C, Crossing, KEYS, Recording, ShardGroup, ShardKv, ShardedCluster, ShardedSetup, Writers,
 };

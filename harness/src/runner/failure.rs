@@ -60,8 +60,7 @@ impl Report<'_> {
         facts.extend(notes.dimensions.in_words().iter().map(|it| Fact::new(FactKind::Setting, it)));
         let steps_left_out = notes.steps.taken.len().saturating_sub(STEPS_MAX);
         let steps = notes.steps.taken[steps_left_out..].iter();
-        let path =
-            notes.shard_notes.as_ref().and_then(|shard_notes| shard_notes.shards(notes).path);
+        let path = notes.shards().and_then(|shards| shards.path);
         let mut locks = locks(failure, self.replay.clock);
         let findings = self.findings.iter().take(FINDINGS_MAX);
         locks.extend(findings.map(|finding| notes::of_finding(finding).to_string()));

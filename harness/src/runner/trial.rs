@@ -307,7 +307,7 @@ impl Runner<'_> {
             fault_count: seen.steps.taken_numbers().len(),
             taken: seen.steps.taken_numbers(),
             dimensions: seen.dimensions.used.iter().map(|(it, _)| *it).collect(),
-            shards: seen.shard_notes.as_ref().map(|shard_notes| shard_notes.shards(&seen)),
+            shards: seen.shards(),
             violation: seen.violation,
             evidence: seen.evidence,
             ..run

@@ -4,6 +4,7 @@
 
 mod attempts;
 pub(crate) mod dimension;
+mod draw;
 pub(crate) mod events;
 pub(crate) mod flag;
 pub(crate) mod group;
@@ -15,6 +16,7 @@ mod observed;
 pub(crate) mod overload;
 pub(crate) mod referee;
 mod server;
+pub(crate) mod shard_notes;
 pub(crate) mod steps;
 mod stored;
 pub(crate) mod world;

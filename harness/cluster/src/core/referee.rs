@@ -7,15 +7,17 @@ use std::time::Duration;
 
 use lab_history::Evidence;
 use lab_messages::{GroupIndex, Members};
-use lab_record::evidence::Standing;
+use lab_record::evidence::{Shards, Standing};
 use lab_record::{Figures, Note, Overload};
 use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory};
 use labrt_host::{RunReport, now};
 use parking_lot::Mutex;
 
 use super::attempts::Attempts;
+use super::dimension::Drawn;
 use super::events::{Event, Observer};
 use super::overload::OverloadMeter;
+use super::shard_notes::ShardNotes;
 use super::steps::Steps;
 
 /// Collects the data for the verdict. The run and its caller share it.
@@ -52,7 +54,7 @@ pub struct Notes {
     /// The drawn steps of a random run.
     pub steps: Steps,
     /// Its drawn sizes, rates and durations.
-    pub dimensions: crate::core::dimension::Drawn,
+    pub dimensions: Drawn,
     /// Whether the scenario gives each wait a limit of its own, instead of the limits of a test.
     pub(crate) has_own_limits: bool,
     /// The rare situations that the run has reached.
@@ -68,9 +70,16 @@ pub struct Notes {
     /// The reason why no order explains the answers of the clients.
     pub evidence: Option<Evidence>,
     /// The owners of the shards and their answers, if the service is sharded.
-    pub shard_notes: Option<crate::ShardNotes>,
+    pub shard_notes: Option<ShardNotes>,
     /// The history of each group whose voters can change.
     pub voters: BTreeMap<GroupIndex, VoterHistory>,
+}
+
+impl Notes {
+    /// The owners of the shards over time, and the path of the shard that the failure is about.
+    pub fn shards(&self) -> Option<Shards> {
+        Some(self.shard_notes.as_ref()?.shards(self.violation.as_ref(), self.evidence.as_ref()))
+    }
 }
 
 /// A server at the end of a run.

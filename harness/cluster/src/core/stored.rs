@@ -1,84 +1,15 @@
 //! Checks of what clients of a key/value service were told, and of the size of its saved state.
 
 use lab_history::{Budget, Conclusion, check};
-use lab_rules::k_service::{self, breach_of_wrong_value, excerpt, markers};
-use lab_rules::{Act, Breach, Moment, ONE_ORDER, Violation, counted, seconds, wrong_read};
+use lab_rules::{Breach, ONE_ORDER, Violation, counted, k_service, wrong_read};
 use labapi::Persister;
-use labrt::thread;
-use labrt::time::Duration;
 use labrt_host::now;
 
 use super::group::{Group, GroupKind};
 use super::world::World;
-use crate::Client;
 
 /// The saved Raft state may be this many times as large as the size that causes a snapshot.
 const LOG_FACTOR_MAX: usize = 8;
-/// If a value is missing, it is read again after this time.
-const LATER: Duration = Duration::from_secs(1);
-
-impl Client {
-    /// Reads `key`, which must have this value.
-    pub fn check_value(&mut self, key: &str, expected: &str) {
-        let called = now();
-        let value = self.get(key);
-        if value == expected {
-            return;
-        }
-        let (until, has) = (now(), |wanted: &str| markers(&value).any(|it| it == wanted));
-        let breach = if k_service::check_applied_once(&value).is_err() {
-            Breach::APPLIED_TWICE
-        } else if let Some(missing) = markers(expected).find(|it| !has(it)) {
-            self.why_missing(key, missing)
-        } else {
-            thread::sleep(LATER);
-            breach_of_wrong_value(&value, &self.get(key), expected)
-        };
-        let parting = expected.bytes().zip(value.bytes()).take_while(|(one, other)| one == other);
-        let (number, at) = (self.number, parting.count());
-        let read = Act::Answer { client: number, until };
-        let answered = Moment::Client(number, until);
-        let (called, until) = (seconds(called), seconds(until));
-        let violation = Violation::new(
-            breach,
-            format!("key `{key}` to hold {}", excerpt(expected, at)),
-            format!("client {number} read {} between {called} and {until}", excerpt(&value, at)),
-        );
-        let write = k_service::wrong_write(&value, expected);
-        self.world.referee.fail(violation.about_write(write).by(read).recalling([answered]));
-    }
-
-    /// The breach if the client missed this when it read `key`, to which it was appended.
-    fn why_missing(&mut self, key: &str, appended: &str) -> Breach {
-        thread::sleep(LATER);
-        if self.get(key).contains(appended) {
-            return Breach::STALE_READ;
-        }
-        let history = self.world.history();
-        let mut read = history.operations().iter().filter_map(|it| it.output.as_ref());
-        if read.any(|value| value.contains(appended)) {
-            Breach::APPEND_FORGOTTEN
-        } else if self.world.referee.was_committed(appended.as_bytes()) {
-            Breach::APPEND_SKIPPED
-        } else {
-            Breach::APPEND_LOST
-        }
-    }
-
-    /// The `count` values that client `me` appended to `key` are in the `value` that this client has
-    /// read there, each once, and in their order.
-    pub fn check_appends(&mut self, key: &str, value: &str, me: u32, count: u32) {
-        let read = Act::Answer { client: self.number, until: now() };
-        let check = k_service::check_appends(value, me, count, &mut |it| self.why_missing(key, it));
-        self.world.check(check.map_err(|violation| violation.by(read)));
-    }
-
-    /// The value that the client has just read has nothing twice.
-    pub fn check_applied_once(&self, value: &str) {
-        let read = Act::Answer { client: self.number, until: now() };
-        self.world.check(k_service::check_applied_once(value).map_err(|it| it.by(read)));
-    }
-}
 
 impl World {
     /// The answers must be possible for a single map that does one operation at a time.

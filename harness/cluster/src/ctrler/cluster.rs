@@ -4,12 +4,18 @@ use lab_messages::Label;
 use lab_rules::SnapshotSource;
 use lab_rules::g_history::ConfigHistory;
 use labapi::{CtrlerServer, State};
+use labrpc_host::Delay;
+use labrt::time::Duration;
 use parking_lot::Mutex;
 
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
-use crate::sharded::latency;
 use crate::submission::CtrlerSubmission;
+
+/// The delay of a message in lab 4, under the virtual clock.
+pub(crate) fn latency() -> Delay {
+    Delay::uniform(Duration::from_micros(500), Duration::from_millis(2))
+}
 
 /// The servers of a shard controller.
 pub type CtrlerCluster = Group<Ctrler>;

@@ -4,4 +4,5 @@ mod admin;
 mod cluster;
 
 pub use admin::Admin;
+pub(super) use cluster::latency;
 pub use cluster::{Ctrler, CtrlerCluster};

@@ -13,8 +13,8 @@ use rand::seq::SliceRandom;
 
 use super::cluster::KvCluster;
 use crate::core::events::{ClientRequest, Event, end_of};
+use crate::core::shard_notes::ShardNotes;
 use crate::core::world::World;
-use crate::sharded::ShardNotes;
 
 /// A client of the service. It records each operation, and waits until it has finished.
 pub struct Client {

@@ -7,6 +7,7 @@ mod background;
 mod client;
 mod cluster;
 mod retries;
+mod values;
 mod workload;
 
 pub use background::Background;

@@ -8,7 +8,8 @@ use labrt::thread::{self, JoinHandle};
 
 use super::client::Client;
 use super::cluster::{Keys, KvCluster, KvSetup};
-use crate::{Flag, Lab};
+use crate::core::flag::Flag;
+use crate::core::lab::Lab;
 
 impl KvSetup {
     /// Five seconds of operations with the faults of this setup, and the checks after them.

@@ -5,7 +5,7 @@ use labrt::time::Duration;
 
 use super::client::VersionedClient;
 use super::cluster::{REPEATING_END, SingleServer};
-use crate::Flag;
+use crate::core::flag::Flag;
 
 /// One message that the network keeps back. Its sender waits.
 pub struct HeldMessage {

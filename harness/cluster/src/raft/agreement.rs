@@ -1,12 +1,12 @@
 //! Agreement: gives commands to the cluster, and waits until enough servers have applied them.
 
+use lab_rules::applied::{Command, Committed};
 use lab_rules::{Act, Breach, Standstill, Violation, counted, servers, shown};
 use labapi::Started;
 use labrt::time::{Duration, Instant};
 use labrt_host::now;
 
 use super::cluster::Cluster;
-use crate::{Command, Committed};
 
 const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
 /// How long one attempt waits before the command is submitted again.

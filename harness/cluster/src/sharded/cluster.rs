@@ -3,27 +3,21 @@
 use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
-use std::time::Duration;
 
 use lab_messages::Label;
 use lab_rules::SnapshotSource;
 use labapi::{GroupId, ShardKvServer, State};
-use labrpc_host::Delay;
 
 use super::handles::Wiring;
 use super::roster::{A, Roster};
-use super::shard_notes::ShardNotes;
+use super::tap;
 use crate::core::events::Event;
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
+use crate::core::shard_notes::ShardNotes;
 use crate::core::world::World;
-use crate::ctrler::CtrlerCluster;
+use crate::ctrler::{CtrlerCluster, latency};
 use crate::submission::ShardKvSubmission;
-
-/// The delay of a message under the virtual clock.
-pub(crate) fn latency() -> Delay {
-    Delay::uniform(Duration::from_micros(500), Duration::from_millis(2))
-}
 
 /// The options of a sharded service.
 #[derive(Clone, Copy, Debug)]
@@ -168,7 +162,7 @@ impl Lab {
         };
         let groups: Vec<ShardGroup> = (A..).zip(sizes).map(add_group).collect();
         groups.iter().for_each(|group| wiring.add_servers(&group.shared.members.names));
-        let shard_notes = ShardNotes::attach(&self.world, roster_of(&groups));
+        let shard_notes = tap::attach(&self.world, roster_of(&groups));
         groups.iter().for_each(|group| group.restart_servers(&group.everyone()));
         let (world, write_count) = (self.world.clone(), Arc::default());
         ShardedCluster {

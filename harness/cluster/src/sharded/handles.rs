@@ -10,9 +10,9 @@ use labrt_host::Machine;
 use parking_lot::Mutex;
 
 use super::script::{Script, ScriptedController};
+use crate::core::events::{Event, Observer};
 use crate::ctrler::CtrlerCluster;
 use crate::submission::{Handles, MakeCtrlerClerk};
-use crate::{Event, Observer};
 
 /// Everything that the handles lead to. It has no [`Network`], because the network owns the servers.
 pub(super) struct Wiring {

@@ -9,12 +9,10 @@ mod configs;
 mod handles;
 mod roster;
 mod script;
-mod shard_notes;
+mod tap;
 mod workload;
 
 pub use between::Recording;
-pub(super) use cluster::latency;
 pub use cluster::{ShardGroup, ShardKv, ShardedCluster, ShardedSetup};
 pub use roster::{A, B, C, Crossing};
-pub(crate) use shard_notes::ShardNotes;
 pub use workload::{KEYS, Writers};

@@ -8,8 +8,8 @@ use lab_rules::k_service::marker;
 use labapi::SHARD_COUNT;
 
 use super::cluster::ShardedCluster;
-use crate::kv::Clerk;
-use crate::{Background, Client, Flag, Keys};
+use crate::core::flag::Flag;
+use crate::kv::{Background, Clerk, Client, Keys};
 
 /// A key of each shard. It ends with the number of its shard.
 pub const KEYS: [&str; SHARD_COUNT] = ["d0", "e1", "f2", "g3", "h4", "i5", "j6", "k7", "l8", "m9"];

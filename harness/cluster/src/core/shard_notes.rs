@@ -5,16 +5,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lab_history::{Action, KvInput};
+use lab_history::{Action, Evidence, KvInput};
 use lab_record::evidence::{Arrival, Owners, PathStep, ShardPath, Shards, micros};
-use lab_rules::shown;
+use lab_rules::{Violation, shown};
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
-use labrpc_host::{Event, Stage};
 use labrt_host::now;
 use parking_lot::Mutex;
-
-use super::roster::Roster;
-use crate::{Notes, World};
 
 /// A longer path leaves out steps in its middle.
 const STEPS_MAX: usize = 16;
@@ -45,50 +41,37 @@ struct Operation {
 }
 
 impl ShardNotes {
-    /// Begins the notes of a run with these groups.
-    pub(super) fn attach(world: &World, roster: Roster) -> Self {
-        let shard_notes = Self::default();
-        world.referee.note(|notes| notes.shard_notes = Some(shard_notes.clone()));
-        let tapped = shard_notes.clone();
-        world.network().tap(move |event| tapped.see(event, &roster));
-        shard_notes
-    }
-
-    fn see(&self, event: &Event<'_>, roster: &Roster) {
-        let Event { stage, message, at } = event;
-        if !matches!(stage, Stage::RequestDispatched | Stage::ReplyDelivered) {
-            return;
-        }
-        let Some(client) = roster.directory.party(message.caller()).client() else {
-            if *stage == Stage::RequestDispatched && roster.crossing(message).is_some() {
-                self.0.lock().last_crossing = *at;
-            }
-            return;
-        };
-        let Entries { operations, open, .. } = &mut *self.0.lock();
-        let (Some(place), Some((group, _))) = (open.get(&client), roster.server(message.called()))
-        else {
-            return;
-        };
-        let operation = &mut operations[*place];
-        if *stage == Stage::ReplyDelivered {
-            operation.answered_by = Some(group);
-        } else if !operation.asked.contains(&group) {
+    /// A request of `client` has reached `group`.
+    pub(crate) fn add_request(&self, client: usize, group: GroupId) {
+        if let Some(operation) = self.0.lock().open_operation(client)
+            && !operation.asked.contains(&group)
+        {
             operation.asked.push(group);
         }
     }
 
+    /// A reply of `group` has reached `client`.
+    pub(crate) fn add_reply(&self, client: usize, group: GroupId) {
+        if let Some(operation) = self.0.lock().open_operation(client) {
+            operation.answered_by = Some(group);
+        }
+    }
+
+    pub(crate) fn add_crossing(&self, at: Duration) {
+        self.0.lock().last_crossing = at;
+    }
+
     /// When a request from one group last reached another.
-    pub(super) fn last_crossing(&self) -> Duration {
+    pub(crate) fn last_crossing(&self) -> Duration {
         self.0.lock().last_crossing
     }
 
-    pub(super) fn add_config(&self, config: &Config) {
+    pub(crate) fn add_config(&self, config: &Config) {
         let (at, number, owners) = (micros(now()), config.number, config.shards.to_vec());
         self.0.lock().configs.push(Owners { at, number, owners });
     }
 
-    pub(super) fn add_remark(&self, words: String) {
+    pub(crate) fn add_remark(&self, words: String) {
         self.0.lock().remarks.push(PathStep { at: micros(now()), words });
     }
 
@@ -112,21 +95,32 @@ impl ShardNotes {
         }
     }
 
-    /// The owners over time, and the path of the shard that the failure in `notes` is about.
-    pub fn shards(&self, notes: &Notes) -> Shards {
+    pub(super) fn shards(
+        &self,
+        violation: Option<&Violation>,
+        evidence: Option<&Evidence>,
+    ) -> Shards {
         let entries = self.0.lock();
         let path = entries
-            .failed_operation(notes)
-            .map(|failed| entries.path(failed, notes.violation.as_ref().and_then(|it| it.write())));
+            .failed_operation(violation, evidence)
+            .map(|failed| entries.path(failed, violation.and_then(|it| it.write())));
         Shards { configs: entries.configs.clone(), arrivals: entries.arrivals(), path }
     }
 }
 
 impl Entries {
+    fn open_operation(&mut self, client: usize) -> Option<&mut Operation> {
+        self.operations.get_mut(*self.open.get(&client)?)
+    }
+
     /// The read that no order explains, or else the operation that has waited longest.
-    fn failed_operation(&self, notes: &Notes) -> Option<&Operation> {
-        let Some(evidence) = &notes.evidence else {
-            notes.violation.as_ref()?.limit?;
+    fn failed_operation(
+        &self,
+        violation: Option<&Violation>,
+        evidence: Option<&Evidence>,
+    ) -> Option<&Operation> {
+        let Some(evidence) = evidence else {
+            violation?.limit?;
             return self.operations.iter().find(|it| it.returned.is_none());
         };
         let blocked = evidence.operations.get(evidence.blocked)?;

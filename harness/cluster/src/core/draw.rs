@@ -1,0 +1,48 @@
+//! Draws the value of a [`Dimension`] for a trial.
+
+use labrt_host::{Clock, clock, random};
+use rand::seq::IndexedRandom;
+
+use super::dimension::Dimension;
+use super::world::World;
+
+impl World {
+    /// The value of `dimension` in this trial. Each dimension has its own random numbers, so a
+    /// change of one leaves the others as they are.
+    ///
+    /// Under the real clock every dimension is ordinary, because time is not free there.
+    pub fn draw(&self, dimension: &'static Dimension) -> u64 {
+        self.draw_up_to(dimension, usize::MAX)
+    }
+
+    /// Like [`World::draw`], but draws no level above `level_max`. The first draw of a trial decides.
+    pub fn draw_up_to(&self, dimension: &'static Dimension, level_max: usize) -> u64 {
+        if let Some(value) = self.drawn(dimension) {
+            return value;
+        }
+        let chosen =
+            self.referee.note(|notes| notes.dimensions.choices.get(dimension.name).copied());
+        let level = chosen.map_or_else(|| draw_level(dimension, level_max), |choice| choice.level);
+        self.referee.note(|notes| {
+            notes.dimensions.used.push((dimension, level));
+            notes.dimensions.value(dimension, level)
+        })
+    }
+
+    /// The value of `dimension`, if this trial has used it.
+    pub fn drawn(&self, dimension: &Dimension) -> Option<u64> {
+        self.referee.note(|notes| {
+            let (_, level) = notes.dimensions.used.iter().find(|it| it.0.name == dimension.name)?;
+            Some(notes.dimensions.value(dimension, *level))
+        })
+    }
+}
+
+fn draw_level(dimension: &Dimension, level_max: usize) -> usize {
+    if clock() != Some(Clock::Virtual) {
+        return 0;
+    }
+    let levels: Vec<usize> = (0..=level_max.min(dimension.values.len() - 1)).collect();
+    let weight = |level: &usize| dimension.values[*level].1;
+    levels.choose_weighted(&mut random::stream(dimension.name), weight).map_or(0, |level| *level)
+}
