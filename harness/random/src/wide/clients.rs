@@ -77,7 +77,7 @@ pub(super) struct Clients {
     lab: Lab,
     make: Box<dyn Fn() -> Client>,
     texts: Texts,
-    /// The key that the clients of a scene mostly use.
+    /// The key that the clients of a fault schedule mostly use.
     focus: &'static str,
     regulars: Vec<Client>,
     working: Vec<Background>,
@@ -161,7 +161,7 @@ impl Clients {
         self.focus = key;
     }
 
-    /// Starts a client of a scene, and returns its number.
+    /// Starts a client of a fault schedule, and returns its number.
     pub(super) fn start(&mut self, clerk: Clerk, work: Work) -> usize {
         let client = if clerk == Clerk::Regular { self.take() } else { (self.make)() };
         let (number, texts, lab) = (client.number, self.texts.clone(), self.lab.clone());

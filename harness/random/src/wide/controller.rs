@@ -96,7 +96,7 @@ struct Controller {
     resting: Option<Owner>,
     working: Option<JoinHandle<Owner>>,
     stop: Flag,
-    /// The clients of the scenes: those that are free, and those that work.
+    /// The clients of the fault schedules: those that are free, and those that work.
     guests: Vec<Owner>,
     busy_guests: Vec<(Flag, JoinHandle<Owner>)>,
 }

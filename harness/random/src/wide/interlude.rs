@@ -1,8 +1,8 @@
-//! What a test adds between the episodes or the scenes of a trial.
+//! What a test adds between the episodes or the fault schedules of a trial.
 
 use crate::draw::Random;
 
-/// The beginning or the end of an episode or a scene. All servers are up and connected then.
+/// The beginning or the end of an episode or a fault schedule. All servers are up and connected then.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub enum Boundary {

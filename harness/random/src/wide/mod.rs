@@ -1,7 +1,7 @@
 //! The wide world: random runs in which the seed also draws sizes, rates and durations.
 //!
-//! A trial is a few *episodes*, such as a lasting fault or an idle time (`episodes`), or a few *scenes*,
-//! in which faults, clients and moves meet (`script`, `scenes`). The same generators serve every lab. A
+//! A trial is a few *episodes*, such as a lasting fault or an idle time (`episodes`), or a few *fault schedules*,
+//! in which faults, clients and moves meet (`script`, `schedules`). The same generators serve every lab. A
 //! lab only says how its servers get work, and how they show progress (`subject`). [`dimensions`] lists
 //! the numbers that the seed draws.
 
@@ -14,11 +14,11 @@ mod interlude;
 mod lasting;
 mod limits;
 mod rafts;
-mod scenes;
+mod schedules;
 mod script;
 mod service;
 mod shard_episodes;
-mod shard_scenes;
+mod shard_schedules;
 mod shard_trial;
 mod shards;
 mod steps;

@@ -338,7 +338,7 @@ impl Subject for RaftSubject {
         self.cluster.check_catches_up_in_silence(self.patience());
     }
 
-    fn open_scene(&mut self, _: &mut Random) -> Cluster {
+    fn open_schedule(&mut self, _: &mut Random) -> Cluster {
         self.stop = Flag::default();
         self.cluster.clone()
     }

@@ -1,4 +1,4 @@
-//! Draws the scenes of a trial. A scene is a few beats, and a beat combines one value of each factor:
+//! Draws the fault schedules of a trial. Each is a few beats, and a beat combines one value of each factor:
 //! a strain, a fault with its moment, its sequel, and the habits of the clients.
 //!
 //! A storm draws its faults one by one, and leaves the clients and the moves to chance. A beat brings
@@ -20,7 +20,7 @@ const BEATS: usize = 4;
 /// Clients cause most occasions at once, or not at all.
 const SHORT_PATIENCE: Duration = Duration::from_millis(250);
 
-pub(super) struct Scene {
+pub(super) struct FaultSchedule {
     pub(super) conditions: Conditions,
     pub(super) beats: Vec<Beat>,
     /// The habit during a long quiet time at the end, if there is one.
@@ -100,7 +100,7 @@ const SEQUELS: &[(Fault, Target)] = &[
     (Hold, Same),
 ];
 
-/// The occasions, faults and sequels of a scene whose leader stays in office.
+/// The occasions, faults and sequels of a fault schedule whose leader stays in office.
 const FOLLOWER_OCCASIONS: &[Occasion] =
     &[Occasion::Acknowledgement, Occasion::Snapshot, Occasion::SnapshotArrives];
 
@@ -117,7 +117,7 @@ const FOLLOWER_SEQUELS: &[(Fault, Target)] = &[
     (Work, Same),
 ];
 
-impl Scene {
+impl FaultSchedule {
     pub(super) fn draw(random: &mut Random, features: Features) -> Self {
         let has_clients = !features.clients || random.random_bool(0.8);
         let habits = if has_clients { HABITS } else { &[Habit::Nobody] };

@@ -11,7 +11,7 @@ use super::clients::Clients;
 use super::dimensions::{GROUP_SIZE, GROUPS, SIZE, UNEVEN_GROUPS};
 use super::limits::{check_service_logs, round_trip, set_latency, snapshot_above};
 use super::shard_episodes::{self, leave_and_return};
-use super::shard_scenes;
+use super::shard_schedules;
 use super::shards::Shards;
 use super::steps::say;
 use super::subject::{Clerk, Subject, Work};
@@ -45,7 +45,7 @@ pub fn run_shards_as(lab: &Lab, trial: Trial) {
     let served = cluster.clone();
     let clients = Clients::new(lab, move || served.client());
     let nemesis = ShardNemesis::new(&cluster, Vec::new(), &clients.shared_keys());
-    let mut shards = Shards { cluster, clients, nemesis, scene: None };
+    let mut shards = Shards { cluster, clients, nemesis, schedule: None };
     trial.play(lab, &mut shards);
     if ends_empty && lab.begin_step().is_none() {
         leave_and_return(&mut shards);
@@ -138,25 +138,25 @@ impl Subject for Shards {
         }
     }
 
-    fn open_scene(&mut self, random: &mut Random) -> ShardGroup {
-        shard_scenes::open(self, random)
+    fn open_schedule(&mut self, random: &mut Random) -> ShardGroup {
+        shard_schedules::open(self, random)
     }
 
     fn begin_beat(&mut self, random: &mut Random) {
-        shard_scenes::begin_beat(self, random);
+        shard_schedules::begin_beat(self, random);
     }
 
-    fn keep_scene(&self) {
+    fn keep_schedule(&self) {
         self.cluster.mend();
-        shard_scenes::keep(self);
+        shard_schedules::keep(self);
     }
 
     fn repeat_old_transfers(&self) {
         self.nemesis.repeat_old_transfers();
     }
 
-    fn close_scene(&mut self) {
-        shard_scenes::clear(self);
+    fn close_schedule(&mut self) {
+        shard_schedules::clear(self);
     }
 
     /// A group that is stuck in an old move cannot take part in a last move of all shards.

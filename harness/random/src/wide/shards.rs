@@ -17,12 +17,12 @@ pub(super) struct Shards {
     pub(super) cluster: ShardedCluster,
     pub(super) clients: Clients,
     pub(super) nemesis: ShardNemesis,
-    pub(super) scene: Option<MoveScene>,
+    pub(super) schedule: Option<ScheduledMove>,
 }
 
-/// The shard of `key` moves between group `id`, which the scene is about, and its `partner`.
+/// The shard of `key` moves between group `id`, which the fault schedule is about, and its `partner`.
 #[derive(Clone, Copy)]
-pub(super) struct MoveScene {
+pub(super) struct ScheduledMove {
     pub(super) key: &'static str,
     pub(super) id: GroupId,
     pub(super) partner: GroupId,

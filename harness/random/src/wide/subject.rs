@@ -4,7 +4,7 @@ use lab_cluster::{Group, GroupKind};
 
 use crate::{Features, Nemesis, Plan, Random};
 
-/// A request of a client in a scene. The lab chooses the operation.
+/// A request of a client in a fault schedule. The lab chooses the operation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Request {
     Read,
@@ -85,8 +85,8 @@ pub(super) trait Subject {
     /// All servers must catch up without new requests. All faults have ended.
     fn check_followers(&self) {}
 
-    /// Chooses the group of a scene, and may begin a move that stays open.
-    fn open_scene(&mut self, random: &mut Random) -> Group<Self::Kind> {
+    /// Chooses the group of a fault schedule, and may begin a move that stays open.
+    fn open_schedule(&mut self, random: &mut Random) -> Group<Self::Kind> {
         self.choose_group(random)
     }
 
@@ -94,13 +94,13 @@ pub(super) trait Subject {
     fn begin_beat(&mut self, _: &mut Random) {}
 
     /// All cuts have just ended, but those that keep a move open must stay.
-    fn keep_scene(&self) {}
+    fn keep_schedule(&self) {}
 
     /// Lets the earlier requests between groups arrive again.
     fn repeat_old_transfers(&self) {}
 
     /// Lets all moves finish.
-    fn close_scene(&mut self) {}
+    fn close_schedule(&mut self) {}
 
     /// Checks everything that the trial has written. All servers are connected.
     fn check_all(&mut self, random: &mut Random);

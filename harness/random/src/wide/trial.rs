@@ -6,7 +6,7 @@ use labrt_host::{Clock, clock};
 use super::dimensions::{GROUPS, SERVERS};
 use super::interlude::Interlude;
 use super::subject::Subject;
-use super::{episodes, scenes};
+use super::{episodes, schedules};
 
 /// Episodes cost several times as much, so both kinds get about the same CPU time.
 const SCENES_OF_1000: u32 = 780;
@@ -21,7 +21,7 @@ pub enum Trial {
 }
 
 impl Trial {
-    /// Under the real clock a trial has no scenes, because their moments would not repeat.
+    /// Under the real clock a trial has no fault schedules, because their moments would not repeat.
     pub fn draw(lab: &Lab) -> Self {
         if clock() == Some(Clock::Virtual) && lab.chance(SCENES_OF_1000) {
             Self::Scenes
@@ -30,7 +30,7 @@ impl Trial {
         }
     }
 
-    /// The value of a dimension that multiplies the cost of every message. Scenes keep it low.
+    /// The value of a dimension that multiplies the cost of every message. Fault schedules keep it low.
     pub(super) fn size(self, lab: &Lab, dimension: &'static Dimension) -> u64 {
         let level_max = match self {
             Self::Episodes => usize::MAX,
@@ -52,7 +52,7 @@ impl Trial {
     ) {
         match self {
             Self::Episodes => episodes::play(lab, subject, interlude),
-            Self::Scenes => scenes::play(lab, subject, interlude),
+            Self::Scenes => schedules::play(lab, subject, interlude),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Plays the scenes of a trial. Each begins and ends with all servers connected.
+//! Plays the fault schedules of a trial. Each begins and ends with all servers connected.
 
 use std::time::Duration;
 
@@ -10,34 +10,35 @@ use rand::{RngExt, SeedableRng};
 use super::habits::{self, Habit, LULL};
 use super::interlude::{Boundary, Interlude};
 use super::limits::{dwell, has_budget, round_trip};
-use super::script::{Beat, Scene};
+use super::script::{Beat, FaultSchedule};
 use super::steps::{repeat_old_requests, say};
 use super::subject::Subject;
 use crate::Nemesis;
 use crate::draw::Random;
 use crate::plan::{Fault, OCCASION_LIMIT, Step, Target};
 
-const SCENES: usize = 3;
-/// The network keeps this many requests of each method in each scene, and may repeat them later.
+const SCHEDULES: usize = 3;
+/// The network keeps this many requests of each method in each fault schedule, and may repeat them later.
 const COPIES: usize = 6;
 /// A term and a vote alone change the saved state by less than this.
 const GROWTH_BYTES_MIN: usize = 200;
 
-/// Plays the scenes of one trial.
+/// Plays the fault schedules of one trial.
 pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     lab.lift_time_limits();
     lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
-    let scenes: Vec<Scene> = (0..SCENES).map(|_| Scene::draw(random, subject.features())).collect();
+    let schedules: Vec<FaultSchedule> =
+        (0..SCHEDULES).map(|_| FaultSchedule::draw(random, subject.features())).collect();
     let first = subject.choose_group(random);
     subject.check_progress(&first, &first.everyone(), random);
-    for scene in scenes.iter().take_while(|_| has_budget(lab)) {
-        let random = &mut Random::seed_from_u64(scene.seed);
+    for schedule in schedules.iter().take_while(|_| has_budget(lab)) {
+        let random = &mut Random::seed_from_u64(schedule.seed);
         lab.network().keep_copies(COPIES);
-        let group = subject.open_scene(random);
+        let group = subject.open_schedule(random);
         interlude(Boundary::Before, subject, random);
-        Stage { nemesis: Nemesis::new(&group), group: &group, subject }.play(scene, random);
-        subject.close_scene();
+        Stage { nemesis: Nemesis::new(&group), group: &group, subject }.play(schedule, random);
+        subject.close_schedule();
         subject.end_work();
         subject.check_progress(&group, &group.everyone(), random);
         subject.check_logs(&group, &group.everyone());
@@ -53,9 +54,9 @@ struct Stage<'a, S: Subject> {
 }
 
 impl<S: Subject> Stage<'_, S> {
-    fn play(&mut self, scene: &Scene, random: &mut Random) {
-        self.nemesis.impose(&scene.conditions);
-        for beat in &scene.beats {
+    fn play(&mut self, schedule: &FaultSchedule, random: &mut Random) {
+        self.nemesis.impose(&schedule.conditions);
+        for beat in &schedule.beats {
             self.play_beat(beat);
             if beat.is_checked && self.group.begin_step().is_none() {
                 self.group.describe_step("all faults end, and all servers must catch up");
@@ -63,13 +64,13 @@ impl<S: Subject> Stage<'_, S> {
                 self.subject.check_followers();
             }
             if beat.is_checked {
-                self.nemesis.impose(&scene.conditions);
+                self.nemesis.impose(&schedule.conditions);
             }
         }
         self.nemesis.heal();
         self.group.network().set_duplicates(None);
-        self.subject.keep_scene();
-        if let Some(habit) = scene.lull
+        self.subject.keep_schedule();
+        if let Some(habit) = schedule.lull
             && self.group.begin_step().is_none()
         {
             self.lull(habit, random);
@@ -144,7 +145,7 @@ impl<S: Subject> Stage<'_, S> {
             self.group.describe_step(&self.group.with_label("all servers are up and connected"));
             self.nemesis.repair();
             self.group.network().set_duplicates(None);
-            self.subject.keep_scene();
+            self.subject.keep_schedule();
         }
     }
 

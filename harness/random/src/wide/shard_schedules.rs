@@ -1,4 +1,4 @@
-//! The moves of a scene: which side of a move its group is on, and what keeps that move open.
+//! The moves of a fault schedule: which side of a move its group is on, and what keeps that move open.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use rand::RngExt;
 
 use super::lasting::heal;
 use super::limits::round_trip;
-use super::shards::{MoveScene, Obstacle, Shards};
+use super::shards::{Obstacle, ScheduledMove, Shards};
 use super::steps::say;
 use crate::draw::{Random, pick};
 
@@ -30,7 +30,7 @@ const OBSTACLES: &[Option<Obstacle>] = &[
     Some(Obstacle::PartnerDown),
 ];
 
-/// Chooses the group of a scene. If an obstacle will keep a move of that group open, begins the move.
+/// Chooses the group of a fault schedule. If an obstacle will keep a move of that group open, begins the move.
 pub(super) fn open(shards: &mut Shards, random: &mut Random) -> ShardGroup {
     let (cluster, key) = (shards.cluster.clone(), pick(random, &shards.clients.shared_keys()));
     let side =
@@ -40,7 +40,7 @@ pub(super) fn open(shards: &mut Shards, random: &mut Random) -> ShardGroup {
     let other = shards.other_than(owner, random);
     let (id, partner) = if side == Side::Receives { (other, owner) } else { (owner, other) };
     shards.clients.focus_on(key);
-    shards.scene = Some(MoveScene { key, id, partner, obstacle: None });
+    shards.schedule = Some(ScheduledMove { key, id, partner, obstacle: None });
 
     if side == Side::GetsBack && cluster.begin_step().is_none() {
         shards.move_key(key, partner);
@@ -53,7 +53,7 @@ pub(super) fn open(shards: &mut Shards, random: &mut Random) -> ShardGroup {
     {
         // The groups may still have to tell each other that the last move has ended.
         thread::sleep(Duration::from_millis(random.random_range(0..200)));
-        shards.scene = Some(MoveScene { key, id, partner, obstacle: Some(obstacle) });
+        shards.schedule = Some(ScheduledMove { key, id, partner, obstacle: Some(obstacle) });
         obstruct(shards, obstacle, id, partner);
         move_on(shards, key, id, partner);
     }
@@ -83,7 +83,7 @@ fn move_on(shards: &Shards, key: &str, id: GroupId, partner: GroupId) {
 
 /// Sets the obstacle up again, because the end of other faults also ends all cuts.
 pub(super) fn keep(shards: &Shards) {
-    let Some(MoveScene { id, partner, obstacle: Some(obstacle), .. }) = shards.scene else {
+    let Some(ScheduledMove { id, partner, obstacle: Some(obstacle), .. }) = shards.schedule else {
         return;
     };
     if matches!(obstacle, Obstacle::Cut | Obstacle::Deaf) {
@@ -102,7 +102,8 @@ pub(super) fn keep(shards: &Shards) {
 /// most beats have a move of their own.
 pub(super) fn begin_beat(shards: &mut Shards, random: &mut Random) {
     let is_taken = shards.cluster.begin_step().is_none();
-    let Some(MoveScene { key, id, partner, obstacle }) = shards.scene.filter(|_| is_taken) else {
+    let Some(ScheduledMove { key, id, partner, obstacle }) = shards.schedule.filter(|_| is_taken)
+    else {
         return;
     };
     if !random.random_bool(if obstacle.is_some() { 0.15 } else { 0.7 }) {
@@ -121,9 +122,9 @@ pub(super) fn begin_beat(shards: &mut Shards, random: &mut Random) {
 
 /// Removes the obstacle.
 pub(super) fn clear(shards: &mut Shards) {
-    let Some(scene) = &mut shards.scene else { return };
-    if scene.obstacle.take().is_some() {
-        let partner = shards.cluster.group(scene.partner);
+    let Some(schedule) = &mut shards.schedule else { return };
+    if schedule.obstacle.take().is_some() {
+        let partner = shards.cluster.group(schedule.partner);
         say(partner, "all servers are up, and no link is cut");
         heal(partner);
     }
