@@ -5,8 +5,9 @@
 //! [`accept`]. Then it runs the test in [`Ordered::apart`], and ends with [`Ordered::complete`],
 //! which writes a [`Record`]. The grader reads it with [`Record::parse`].
 //!
-//! Both sides also share the form and the words of a [`Failure`], and the rule for overloaded
-//! machines ([`Overload`]).
+//! The crate also has what both sides must read in the same way: a [`Failure`] with its words and its
+//! [`evidence`], the [`coverage`] of a run, the rule for overloaded machines ([`Overload`]), and the
+//! [`places`] of the students' files.
 //!
 //! A process can also get many orders, one after another. It then starts a new process for each run.
 //!

@@ -13,6 +13,9 @@
 //! clues into guesses.
 //!
 //! Nothing here decides a verdict or proves a rule.
+//!
+//! `Scene` and its clues are frozen, because all these files extend that one type. Fix a wrong clue, but add
+//! no new one. Give a new kind of trail its own type, which reads the trace.
 
 mod acts;
 mod elections;

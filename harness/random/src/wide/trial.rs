@@ -16,7 +16,7 @@ const SCENES_OF_1000: u32 = 780;
 pub enum Trial {
     /// Few faults, with all sizes, rates and durations.
     Episodes,
-    /// Many short combinations of faults, clients and moves.
+    /// Fault schedules: many short combinations of faults, clients and moves.
     Scenes,
 }
 

@@ -1,4 +1,7 @@
 //! Rare situations that a run can reach. A random test is only as good as these are common.
+//!
+//! This list is frozen: it stays because `lab-harness` exports it. Define a new coverage point in
+//! `lab_record::coverage`, and measure it in `lab-coverage`.
 
 /// A situation in which a typical mistake shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
