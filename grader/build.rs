@@ -2,28 +2,15 @@
 //! `cargo install --git` makes. Other builds carry nothing, so a change of the framework does not
 //! compile the grader again.
 
+#[allow(dead_code, reason = "the grader uses the rest")]
+#[path = "src/lab/layout.rs"]
+mod layout;
+
 use std::error::Error;
 use std::fmt::Write;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::{env, fs};
-
-/// The files that the program needs in addition to the members of the workspace. No other file is packed,
-/// because a checkout may also hold secrets and submissions.
-const FURTHER: [&str; 12] = [
-    ".gitattributes",
-    ".gitignore",
-    "CHANGELOG.md",
-    "Cargo.lock",
-    "Cargo.toml",
-    "LICENSE-APACHE",
-    "LICENSE-MIT",
-    "clippy.toml",
-    "docs",
-    "grade.sh",
-    "handout",
-    "rustfmt.toml",
-];
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=build.rs");
@@ -57,9 +44,7 @@ fn is_download(root: &Path) -> bool {
 
 fn pieces(root: &Path) -> Result<Vec<PathBuf>, Box<dyn Error>> {
     let manifest: toml::Table = toml::from_str(&fs::read_to_string(root.join("Cargo.toml"))?)?;
-    let members = manifest["workspace"]["members"].as_array().ok_or("Cargo.toml has no members")?;
-    let tops = members.iter().filter_map(|member| member.as_str()?.split('/').next());
-    Ok(tops.chain(FURTHER).map(|name| root.join(name)).collect())
+    Ok(layout::installed(&manifest).into_iter().map(|name| root.join(name)).collect())
 }
 
 fn add_files(path: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {

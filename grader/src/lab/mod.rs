@@ -1,6 +1,7 @@
 //! The lab as the grader sees it: its place, its version, its crates and its points.
 
 pub(crate) mod installed;
+pub(crate) mod layout;
 pub(crate) mod optional;
 pub(crate) mod own_scenarios;
 pub(crate) mod points;

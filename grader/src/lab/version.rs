@@ -2,19 +2,16 @@
 
 use std::path::Path;
 
-use crate::lab::student_crates;
+use crate::lab::{layout, student_crates};
 use crate::support::files::files_below;
 
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
-
-/// The folders with the code that decides a verdict. A hand-out has the same sources in them.
-const FRAMEWORK: [&str; 6] = ["harness", "labapi", "labgob", "labrpc", "labrt", "tests"];
 
 /// Eight hexadecimal digits for the sources of the framework in `workspace`. Empty if there are none.
 pub(crate) fn framework_hash(workspace: &Path) -> String {
     let mut hash = crc32fast::Hasher::new();
     let mut has_sources = false;
-    for name in FRAMEWORK {
+    for name in layout::framework_folders() {
         let folder = workspace.join(name);
         for file in files_below(&folder).unwrap_or_default() {
             let path = file.strip_prefix(&folder).unwrap_or(&file);

@@ -1,5 +1,4 @@
-//! The files of a hand-out. The list names the files that may be in it, so a new file, such as a
-//! mutant or a solution, is left out automatically.
+//! Writes the files of a hand-out.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,74 +11,17 @@ use super::stage::{self, Stage};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
-use crate::lab::{STAGE_FILE, optional, student_crates};
+use crate::lab::{STAGE_FILE, layout, optional, student_crates};
 use crate::support::files::{copy, files_below};
 
 pub(super) const SKELETONS: &str = "handout";
 
-/// Files and folders of the framework, unchanged. `grader/mutants/src` applies mutants, and the
-/// grader needs it. The catalogue of mutants is not in the list.
-const FRAMEWORK: &[&str] = &[
-    ".gitattributes",
-    ".gitignore",
-    "CHANGELOG.md",
-    "Cargo.lock",
-    "LICENSE-APACHE",
-    "LICENSE-MIT",
-    "clippy.toml",
-    "rustfmt.toml",
-    "grade.sh",
-    "docs/student-guide.md",
-    "docs/failures.md",
-    "docs/handing-in.md",
-    "docs/from-go.md",
-    "docs/your-own-raft.md",
-    "docs/real-cluster.md",
-    "docs/example/cluster-cut-off.png",
-    "docs/example/cluster-overwritten.png",
-    "docs/glossary.md",
-    "docs/mistakes.md",
-    "docs/battery.md",
-    "docs/stress.md",
-    "docs/picture.md",
-    "docs/results.md",
-    "docs/submissions.md",
-    "docs/decisions.md",
-    "docs/platforms.md",
-    "docs/stability.md",
-    "docs/design/overload.md",
-    "grader/Cargo.toml",
-    "grader/build.rs",
-    "grader/help",
-    "grader/src",
-    "labapi",
-    "labgob",
-    "labrpc",
-    "labrt",
-    "serve/Cargo.toml",
-    "serve/page",
-    "serve/src",
-    "serve/tests/fixtures",
-    "tests/Cargo.toml",
-    "tests/crates",
-    "tests/extensions",
-    "tests/grading.toml",
-    "tests/my_scenarios.rs",
-    "grader/mutants/Cargo.toml",
-    "grader/mutants/src",
-    "harness",
-    "tests/src",
-    "tests/tests/battery.rs",
-    "handout/.vscode",
-    "handout/README.md",
-];
-
-/// [`FRAMEWORK`], the settings of each student crate, and the page of each lab.
+/// The files that [`layout`] lists, the settings of each student crate, and the page of each lab.
 fn copied() -> BTreeSet<String> {
     let settings = student_crates::names()
         .flat_map(|name| [format!("{name}/.cargo/config.toml"), format!("{name}/Cargo.toml")]);
     let pages = LETTERS.iter().map(|letter| format!("docs/lab{}.md", letter.lab));
-    FRAMEWORK.iter().map(|path| (*path).to_owned()).chain(settings).chain(pages).collect()
+    layout::handed_out().map(str::to_owned).chain(settings).chain(pages).collect()
 }
 
 /// The files and folders of a hand-out that are not made by the grader.

@@ -1,0 +1,106 @@
+//! The one list of the lab's files. Builds of submissions, the version's hash, hand-outs and the installed
+//! program all take their files from it.
+//!
+//! It names what is in, so a new file, such as a solution or a secret, stays out. The students' crates and
+//! the pages of the labs have their names in `lab-record`. `build.rs` includes this file too.
+
+use std::collections::BTreeSet;
+
+use Role::{Framework, HandOut, Instructor};
+
+/// Where a file goes. A hand-out also has the framework, and the installed program has everything.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    /// It decides verdicts. Submissions are built with its whole top-level folder.
+    Framework,
+    /// Students get it, but no battery contains it.
+    HandOut,
+    /// Only the installed program carries it.
+    Instructor,
+}
+
+const FILES: &[(&str, Role)] = &[
+    ("harness", Framework),
+    ("labapi", Framework),
+    ("labgob", Framework),
+    ("labrpc", Framework),
+    ("labrt", Framework),
+    ("tests/Cargo.toml", Framework),
+    ("tests/crates", Framework),
+    ("tests/extensions", Framework),
+    ("tests/grading.toml", Framework),
+    ("tests/my_scenarios.rs", Framework),
+    ("tests/src", Framework),
+    ("tests/tests/battery.rs", Framework),
+    (".gitattributes", HandOut),
+    (".gitignore", HandOut),
+    ("CHANGELOG.md", HandOut),
+    ("Cargo.lock", HandOut),
+    ("LICENSE-APACHE", HandOut),
+    ("LICENSE-MIT", HandOut),
+    ("clippy.toml", HandOut),
+    ("docs/battery.md", HandOut),
+    ("docs/decisions.md", HandOut),
+    ("docs/design/overload.md", HandOut),
+    ("docs/example/cluster-cut-off.png", HandOut),
+    ("docs/example/cluster-overwritten.png", HandOut),
+    ("docs/failures.md", HandOut),
+    ("docs/from-go.md", HandOut),
+    ("docs/glossary.md", HandOut),
+    ("docs/handing-in.md", HandOut),
+    ("docs/mistakes.md", HandOut),
+    ("docs/picture.md", HandOut),
+    ("docs/platforms.md", HandOut),
+    ("docs/real-cluster.md", HandOut),
+    ("docs/results.md", HandOut),
+    ("docs/stability.md", HandOut),
+    ("docs/stress.md", HandOut),
+    ("docs/student-guide.md", HandOut),
+    ("docs/submissions.md", HandOut),
+    ("docs/your-own-raft.md", HandOut),
+    ("grade.sh", HandOut),
+    ("grader/Cargo.toml", HandOut),
+    ("grader/build.rs", HandOut),
+    ("grader/help", HandOut),
+    ("grader/mutants/Cargo.toml", HandOut),
+    ("grader/mutants/src", HandOut),
+    ("grader/src", HandOut),
+    ("handout/.vscode", HandOut),
+    ("handout/README.md", HandOut),
+    ("rustfmt.toml", HandOut),
+    ("serve/Cargo.toml", HandOut),
+    ("serve/page", HandOut),
+    ("serve/src", HandOut),
+    ("serve/tests/fixtures", HandOut),
+    ("Cargo.toml", Instructor),
+    ("docs", Instructor),
+    ("handout", Instructor),
+    ("selftest", Instructor),
+];
+
+/// The top-level folders of the framework.
+pub(crate) fn framework_folders() -> BTreeSet<&'static str> {
+    FILES.iter().filter(|(_, role)| *role == Framework).map(|(path, _)| top_folder(path)).collect()
+}
+
+/// The files and folders that a hand-out gets as they are.
+pub(crate) fn handed_out() -> impl Iterator<Item = &'static str> {
+    FILES.iter().filter(|(_, role)| *role != Instructor).map(|(path, _)| *path)
+}
+
+/// The files and folders that the installed program carries. It needs every member of the workspace,
+/// because it builds with `--locked`.
+#[allow(dead_code, reason = "only `build.rs` calls it")]
+pub(crate) fn installed(manifest: &toml::Table) -> BTreeSet<&str> {
+    FILES.iter().map(|(path, _)| top_folder(path)).chain(member_folders(manifest)).collect()
+}
+
+/// The top-level folders with members of the workspace that has this `manifest`.
+pub(crate) fn member_folders(manifest: &toml::Table) -> BTreeSet<&str> {
+    let members = manifest.get("workspace").and_then(|it| it.get("members")?.as_array());
+    members.into_iter().flatten().filter_map(toml::Value::as_str).map(top_folder).collect()
+}
+
+pub(crate) fn top_folder(path: &str) -> &str {
+    path.split('/').find(|name| *name != ".").unwrap_or(path)
+}
