@@ -94,8 +94,7 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
 }
 
 /// Runs cargo, which builds no student code.
-pub(super) fn run_quietly(mut cargo: Command, what: &str) -> Result<(), GradeError> {
-    remark!("build   {what}");
+pub(super) fn run_quietly(mut cargo: Command) -> Result<(), GradeError> {
     let ended = cargo.output().map_err(|source| GradeError::NoToolchain { source })?;
     if !ended.status.success() {
         let said = last_lines(&String::from_utf8_lossy(&ended.stderr), ended.status);

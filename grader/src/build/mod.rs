@@ -11,6 +11,7 @@ mod foreign;
 mod hidden;
 pub(crate) mod log_crate;
 mod manifests;
+mod members;
 pub(crate) mod own_methods;
 pub(crate) mod own_names;
 mod reach;

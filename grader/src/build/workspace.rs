@@ -18,6 +18,7 @@ use super::arguments::{self, OBJECT, Optimisation};
 use super::base::{Base, grading_folder, optimised_target};
 use super::hidden::HiddenTests;
 use super::manifests;
+use super::members::{self, Members};
 use super::shared::SharedBuild;
 use super::toolchain::Toolchain;
 use super::{bans, compile, working_tree};
@@ -31,7 +32,8 @@ use crate::run::supervise::{EndedRun, Limit, RunEnd};
 use crate::sandbox::{Job, Limits};
 use crate::students::intake::Sources;
 use crate::support::digest::digest;
-use crate::support::files::{copy, files_below};
+use crate::support::files::files_below;
+use crate::support::print::remark;
 use crate::support::scratch::Scratch;
 
 /// The framework's own workspace, with the built parts that submissions share.
@@ -43,7 +45,9 @@ pub(crate) struct Framework {
     /// On a slow machine, they grow.
     pub(super) limits: Mutex<Limits>,
     pub(super) features: Features,
-    pieces: BTreeSet<PathBuf>,
+    members: Members,
+    /// The workspace without the members that no submission needs.
+    template: PathBuf,
     pub(super) toolchain: Toolchain,
     shared: SharedBuild,
     /// The folder with the copies.
@@ -121,7 +125,7 @@ impl Framework {
         let root = fs::canonicalize(workspace).map_err(no_files)?;
         let features = grading.features();
         let mut toolchain = Toolchain::find(&root)?;
-        let pieces = pieces(&root).map_err(no_files)?;
+        let members = Members::of(&root).map_err(no_files)?;
         let of_working_tree = match base {
             Base::WorkingTree => working_tree::build(&root, &toolchain, features)?,
             Base::Optimised => None,
@@ -134,16 +138,18 @@ impl Framework {
             None => build_optimised(&root, &toolchain, features)?,
         };
         fs::create_dir_all(grading_folder(&root)).map_err(no_files)?;
+        let copies = Scratch::new_in(&grading_folder(&root)).map_err(no_files)?;
         Ok(Framework {
             needed: student_crates::names().collect(),
             hidden: None,
             originals: None,
             limits: Mutex::new(grading.file.build.limits()),
             features,
-            pieces,
+            template: template(&root, &members, &toolchain, &copies)?,
+            members,
             toolchain,
             shared,
-            copies: Scratch::new_in(&grading_folder(&root)).map_err(no_files)?,
+            copies,
             battery,
             root,
         })
@@ -165,13 +171,15 @@ impl Framework {
             return Ok(());
         }
         let folder = self.copies.path().join("originals");
-        copy_pieces(&self.pieces, &self.root, &folder).map_err(no_files)?;
+        self.members.copy(&self.root, &folder).map_err(no_files)?;
         manifests::restore(&folder).map_err(no_files)?;
+        self.members.drop_others(&folder).map_err(no_files)?;
         // Without `--locked`: cargo also takes the student's crates out of `Cargo.lock`.
         let mut cargo = self.toolchain.command(&folder, &optimised_target(&self.root));
         cargo.args(["build", "--package=lab-tests", "--lib", "--profile", self.base().profile()]);
         cargo.args(self.features);
-        compile::run_quietly(cargo, "the framework with the lab's own manifests")?;
+        remark!("build   the framework with the lab's own manifests");
+        compile::run_quietly(cargo)?;
         self.originals = Some(folder);
         Ok(())
     }
@@ -199,8 +207,8 @@ impl Framework {
     /// workspace does not matter, so several machines can share a class.
     pub(crate) fn digest(&self) -> io::Result<String> {
         let mut all = Vec::new();
-        for piece in &self.pieces {
-            let from = self.root.join(piece);
+        for path in self.members.paths() {
+            let from = self.root.join(path);
             let mut files = if from.is_dir() { files_below(&from)? } else { vec![from] };
             // Editors leave files with other endings.
             files.retain(|file| {
@@ -226,7 +234,7 @@ impl Framework {
     /// Whether `path` is in a folder that hand-outs and copies of the framework are made from.
     pub(super) fn contains(&self, path: &Path) -> bool {
         let path = path.canonicalize().unwrap_or_default();
-        self.pieces.iter().any(|piece| path.starts_with(self.root.join(piece)))
+        self.members.all_folders().any(|folder| path.starts_with(self.root.join(folder)))
     }
 
     /// Makes a workspace with `sources`, on the same file system as the shared parts.
@@ -235,7 +243,7 @@ impl Framework {
     pub(crate) fn copy(&self, sources: &Sources) -> io::Result<TempDir> {
         let own = tempfile::tempdir_in(self.copies.path())?;
         let folder = own.path();
-        copy_pieces(&self.pieces, self.originals.as_ref().unwrap_or(&self.root), folder)?;
+        self.members.copy(self.originals.as_ref().unwrap_or(&self.template), folder)?;
         let mut all = sources.clone();
         for krate in sources.missing_crates() {
             all.files.insert(format!("{krate}/src/lib.rs"), "//! Not submitted.\n".to_owned());
@@ -289,6 +297,26 @@ impl Framework {
     }
 }
 
+/// The workspace in `root` with only the kept `members`.
+fn template(
+    root: &Path,
+    members: &Members,
+    toolchain: &Toolchain,
+    copies: &Scratch,
+) -> Result<PathBuf, GradeError> {
+    if members.are_all_kept() {
+        return Ok(root.to_owned());
+    }
+    let folder = copies.path().join("template");
+    members.copy(root, &folder).and_then(|()| members.drop_others(&folder)).map_err(no_files)?;
+    // A build in the sandbox cannot write the lock file. This only removes packages, and changes no version.
+    let mut cargo = toolchain.command(&folder, &target_of(&folder));
+    cargo.args(["update", "--workspace", "--offline"]);
+    compile::run_quietly(cargo)?;
+    members::drop_unused_settings(&folder).map_err(no_files)?;
+    Ok(folder)
+}
+
 /// Builds the optimised framework. Returns its own battery, and the parts that submissions share.
 fn build_optimised(
     root: &Path,
@@ -320,21 +348,6 @@ pub(crate) fn no_files(source: io::Error) -> GradeError {
 /// The target folder of the copy in `folder`.
 pub(super) fn target_of(folder: &Path) -> PathBuf {
     folder.join("target")
-}
-
-fn copy_pieces(pieces: &BTreeSet<PathBuf>, from: &Path, to: &Path) -> io::Result<()> {
-    pieces.iter().try_for_each(|piece| copy(&from.join(piece), &to.join(piece)).map(drop))
-}
-
-/// The root's own files, and the members of the workspace.
-fn pieces(root: &Path) -> io::Result<BTreeSet<PathBuf>> {
-    let manifest: toml::Table = toml::from_str(&fs::read_to_string(root.join("Cargo.toml"))?)
-        .map_err(|error| io::Error::other(format!("Cargo.toml: {}", error.message())))?;
-    let members = manifest.get("workspace").and_then(|workspace| workspace.get("members"));
-    let members = members.and_then(toml::Value::as_array).into_iter().flatten();
-    // A member inside another one is copied with it.
-    let tops = members.filter_map(|member| member.as_str()?.split('/').next());
-    Ok(tops.chain(["Cargo.toml", "Cargo.lock"]).map(PathBuf::from).collect())
 }
 
 #[cfg(test)]

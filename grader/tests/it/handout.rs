@@ -12,11 +12,11 @@ use crate::common::{GraderOutput, run};
 
 const CRATES: [&str; 5] = ["kvsrv", "raft", "kvraft", "shardctrler", "shardkv"];
 
-fn project() -> &'static Path {
+pub(crate) fn project() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
 }
 
-fn handout(workspace: &Path, folder: &Path) -> GraderOutput {
+pub(crate) fn handout(workspace: &Path, folder: &Path) -> GraderOutput {
     let mut command = common::grader();
     command.env("LAB_WORKSPACE", workspace).arg("handout").arg(folder);
     run(command)

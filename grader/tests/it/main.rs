@@ -23,6 +23,7 @@ mod lateness;
 mod latest;
 mod ledger;
 mod ledger_model;
+mod members;
 mod modules;
 mod mutants;
 mod optional;
