@@ -20,6 +20,12 @@ END
     exit 120
 fi
 
+# The project's own settings only define `cargo xtask`, so a hand-out may lie below them.
+has_only_alias() {
+    LC_ALL=C grep -qvE '^(#.*|\[alias]|xtask = "[a-z -]*")?$' "$1"
+    [ $? = 1 ]
+}
+
 # Cargo and rustup obey settings in the folder where they start, and in all folders above it. The
 # caller's folder may be a student's, so cargo starts in the lab's, which must not lie below such settings.
 here=$(pwd -P) above=$(cd "$root/.." && pwd -P)
@@ -27,6 +33,7 @@ while [ "$here" != / ] && [ "${above#"$here"/}" != "$above" -o "$above" = "$here
     for file in .cargo/config .cargo/config.toml rust-toolchain rust-toolchain.toml; do
         [ -e "$above/$file" ] || continue
         [ "$above" -ef "$HOME" ] || [ "$above/.cargo" -ef "${CARGO_HOME:-}" ] && continue
+        [ $file = .cargo/config.toml ] && has_only_alias "$above/$file" && continue
         cat >&2 <<END
 error[usage]: the lab is inside this folder, and cargo would obey $above/$file
 run     the same command in the lab's own folder if that file is yours; otherwise move the lab out

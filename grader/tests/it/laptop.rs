@@ -160,3 +160,26 @@ fn many_jobs_work_with_few_open_files() {
         assert_eq!(said.err.contains(note), is_noted, "{limit}: {}", said.err);
     }
 }
+
+#[test]
+fn a_hand_out_may_be_below_the_alias_of_the_project_and_no_other_settings() {
+    let folder = tempfile::tempdir().expect("a folder");
+    for name in ["lab", ".cargo"] {
+        fs::create_dir(folder.path().join(name)).expect("a folder");
+    }
+    fs::copy(project().join("grade.sh"), folder.path().join("lab/grade.sh")).expect("the script");
+    let of_project = fs::read_to_string(project().join(".cargo/config.toml")).unwrap_or_default();
+    let alias = "# A comment.\n\n[alias]\nxtask = \"run --package xtask --\"\n";
+    for (settings, is_refused) in [
+        (of_project, false),
+        (alias.to_owned(), false),
+        (format!("{alias}[build]\njobs = 1\n"), true),
+        (alias.replace("xtask =", "clippy ="), true),
+    ] {
+        fs::write(folder.path().join(".cargo/config.toml"), &settings).expect("a file");
+        let mut shell = Command::new("sh");
+        shell.arg("lab/grade.sh").current_dir(&folder);
+        let said = run(shell);
+        assert_eq!(said.err.contains("cargo would obey"), is_refused, "{settings}{}", said.err);
+    }
+}
