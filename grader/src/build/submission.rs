@@ -6,12 +6,12 @@ use std::{fs, io};
 use lab_bans::{Forbidden, find_hole};
 
 use super::arguments::Optimisation;
+use super::compat::own_names::OwnNames;
+use super::compat::{log_crate, own_methods};
 use super::hidden::{self, HiddenTests};
-use super::own_names::OwnNames;
 use super::shared::LINE_TABLES;
-use super::{foreign, own_methods, statics};
+use super::{foreign, statics};
 use crate::build::compile::Diagnosis;
-use crate::build::log_crate;
 use crate::build::workspace::{Battery, Framework, NotBuilt, sources_in, target_of};
 use crate::error::GradeError;
 use crate::lab::STAGE_FILE;

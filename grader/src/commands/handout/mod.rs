@@ -3,7 +3,6 @@
 mod check;
 mod deadlines;
 mod files;
-mod new_names;
 mod new_points;
 mod runs;
 mod stage;

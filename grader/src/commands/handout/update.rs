@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::{files, new_names, new_points};
-use crate::build::log_crate;
+use super::{files, new_points};
+use crate::build::compat::{log_crate, new_names};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
 use crate::lab::{STAGE_FILE, own_scenarios, points, student_crates};

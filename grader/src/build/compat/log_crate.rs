@@ -9,7 +9,7 @@ use std::{fs, io};
 
 use lab_bans::find_log_level;
 
-use super::workspace::{Battery, NotBuilt};
+use crate::build::workspace::{Battery, NotBuilt};
 use crate::lab::student_crates;
 use crate::students::intake::Sources;
 
@@ -19,7 +19,7 @@ const DEPENDENCY: &str = "log.workspace = true";
 const HIDDEN: &str = "hidden_log_of_the_lab";
 
 /// Calls `build` for the workspace in `folder`, and hides the crate if `sources` need that.
-pub(super) fn build_with_or_without(
+pub(crate) fn build_with_or_without(
     mut build: impl FnMut() -> Result<Battery, NotBuilt>,
     sources: &Sources,
     folder: &Path,
@@ -116,7 +116,7 @@ mod tests {
 
     #[test]
     fn an_earlier_manifest_becomes_the_present_one() {
-        let present = include_str!("../../../raft/Cargo.toml").replace('\r', "");
+        let present = include_str!("../../../../raft/Cargo.toml").replace('\r', "");
         let earlier = present.replace("log.workspace = true\n", "");
         assert_eq!(added_to(&earlier).as_ref(), Some(&present));
         assert_eq!(added_to(&earlier.replace('\n', "\r\n")), Some(present.replace('\n', "\r\n")));

@@ -1,6 +1,6 @@
 //! Finds the names of a student that an update makes ambiguous.
 //!
-//! A grading resolves them in its own copy (`build/own_names.rs`, `build/own_methods.rs`). At home, only
+//! A grading resolves them in its own copy (`own_names.rs`, `own_methods.rs`). At home, only
 //! the student may change the sources, so the update says which file needs a change.
 
 use std::collections::BTreeSet;
@@ -9,14 +9,14 @@ use std::path::Path;
 
 use regex_lite::Regex;
 
-use crate::build::own_methods::{ADDED_METHODS, defines};
-use crate::build::own_names::{LAB_CRATES, globbed_crates};
+use super::own_methods::{ADDED_METHODS, defines};
+use super::own_names::{LAB_CRATES, globbed_crates};
 use crate::build::workspace::sources_in;
 use crate::students::intake::Sources;
 use crate::support::files::files_below;
 
 /// A note for each file in the hand-out `folder` that may not compile with the framework of `new`.
-pub(super) fn clashes(new: &Path, folder: &Path) -> Vec<String> {
+pub(crate) fn clashes(new: &Path, folder: &Path) -> Vec<String> {
     let sources = sources_in(folder).unwrap_or_default();
     let own: BTreeSet<String> = sources.files.values().flat_map(|text| defined_in(text)).collect();
     let mut notes = method_clashes(&sources, folder);

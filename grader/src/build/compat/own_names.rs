@@ -11,17 +11,17 @@ use std::{fs, io};
 
 use rustc_lexer::TokenKind;
 
-use super::workspace::{Battery, NotBuilt};
+use crate::build::workspace::{Battery, NotBuilt};
 use crate::lab::student_crates::BASE;
 use crate::students::intake::Sources;
 
 /// The crates of the lab that a submission can import from.
-pub(crate) const LAB_CRATES: [&str; 4] = ["labapi", "labgob", "labrpc", "labrt"];
+pub(super) const LAB_CRATES: [&str; 4] = ["labapi", "labgob", "labrpc", "labrt"];
 /// The module in a student's crate that has the stand-ins for them.
 const MODULE: &str = "__lab_without_own_names";
 
 /// Builds the copy of a submission, and hides the lab's names that are in the way.
-pub(super) struct OwnNames<'a> {
+pub(crate) struct OwnNames<'a> {
     sources: &'a Sources,
     folder: &'a Path,
     /// For each of the student's crates, the names that its globs no longer import.
@@ -30,12 +30,12 @@ pub(super) struct OwnNames<'a> {
 
 impl<'a> OwnNames<'a> {
     /// For the workspace in `folder`, which has `sources`.
-    pub(super) fn new(sources: &'a Sources, folder: &'a Path) -> Self {
+    pub(crate) fn new(sources: &'a Sources, folder: &'a Path) -> Self {
         OwnNames { sources, folder, hidden: BTreeMap::new() }
     }
 
     /// Calls `build` again as long as the compiler finds further names ambiguous.
-    pub(super) fn build(
+    pub(crate) fn build(
         &mut self,
         build: impl Fn() -> Result<Battery, NotBuilt>,
     ) -> Result<Battery, NotBuilt> {
@@ -72,7 +72,7 @@ impl<'a> OwnNames<'a> {
 }
 
 /// The crates of the lab from which `text` imports with a glob.
-pub(crate) fn globbed_crates(text: &str) -> Vec<String> {
+pub(super) fn globbed_crates(text: &str) -> Vec<String> {
     globs(text).into_iter().filter_map(|(_, path)| path.into_iter().next()).collect()
 }
 

@@ -4,17 +4,17 @@
 //! must keep working, so the grader then builds a copy in which the student's method has another name.
 
 use super::own_names::tokens;
-use super::workspace::NotBuilt;
+use crate::build::workspace::NotBuilt;
 use crate::lab::student_crates::BASE;
 use crate::students::intake::Sources;
 
 /// The methods of `labapi::Raft` that the first release did not have.
-pub(crate) const ADDED_METHODS: [&str; 5] =
+pub(super) const ADDED_METHODS: [&str; 5] =
     ["transfer_leadership", "confirm_read", "make_with_voters", "change_voters", "voters_at"];
 
 /// Builds `sources`, or their renamed copy if the lab's methods are in the way. A solution of lab 5
 /// keeps its names, because its copy does not compile.
-pub(super) fn build<T>(
+pub(crate) fn build<T>(
     sources: &Sources,
     build: impl Fn(&Sources) -> Result<T, NotBuilt>,
 ) -> Result<T, NotBuilt> {
@@ -40,7 +40,7 @@ pub(super) fn build<T>(
 }
 
 /// Whether `text` has a function with this name.
-pub(crate) fn defines(text: &str, name: &str) -> bool {
+pub(super) fn defines(text: &str, name: &str) -> bool {
     text.contains(name)
         && tokens(text).windows(2).any(|pair| [pair[0].1, pair[1].1] == ["fn", name])
 }
