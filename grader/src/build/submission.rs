@@ -7,6 +7,7 @@ use lab_bans::{Forbidden, find_hole};
 
 use super::arguments::Optimisation;
 use super::compat::own_names::OwnNames;
+use super::compat::rewrite::{Rewrite, Rewritten};
 use super::compat::{log_crate, own_methods};
 use super::hidden::{self, HiddenTests};
 use super::shared::LINE_TABLES;
@@ -41,6 +42,7 @@ pub(crate) struct Built {
     pub(crate) battery: PathBuf,
     /// The crates that do not compile, each with the reason.
     pub(crate) left_out: Vec<(&'static str, Diagnosis)>,
+    pub(crate) rewrites: Vec<Rewrite>,
 }
 
 impl Framework {
@@ -68,7 +70,7 @@ impl Framework {
         self.hidden = Some(HiddenTests::read(folder)?);
         remark!("build   the hidden tests");
         let why = match self.build_whole(sources, task) {
-            Ok(battery) => {
+            Ok((battery, _)) => {
                 self.battery = battery;
                 return Ok(());
             }
@@ -103,7 +105,7 @@ impl Framework {
         let (mut kept, mut left_out) = (self.only_needed(sources), Vec::new());
         loop {
             match build(&kept) {
-                Ok(battery) => return Ok(Built { battery, left_out }),
+                Ok((battery, rewrites)) => return Ok(Built { battery, left_out, rewrites }),
                 Err(NotBuilt::DoesNotCompile(why)) => {
                     let (broken, why) = match broken_service(&kept, why, build) {
                         // Lab 1 does not need the crate that all services need.
@@ -131,7 +133,7 @@ impl Framework {
         &self,
         sources: &Sources,
         task: BuildTask<'_>,
-    ) -> Result<PathBuf, NotBuilt> {
+    ) -> Result<Rewritten<PathBuf>, NotBuilt> {
         match self.build_fairly(sources, task) {
             // The optimiser removes statics and calls that have no effect, and those are allowed.
             Err(NotBuilt::Refused(_)) if task.optimisation != Optimisation::Full => {
@@ -146,7 +148,11 @@ impl Framework {
     /// Some sources crash the compiler, or keep it busy, or cannot even be written. A slow or broken
     /// machine looks the same. So this function builds the reference between two tries that fail. If
     /// that works, and takes a fraction of the limits, the sources are the cause.
-    fn build_fairly(&self, sources: &Sources, task: BuildTask<'_>) -> Result<PathBuf, NotBuilt> {
+    fn build_fairly(
+        &self,
+        sources: &Sources,
+        task: BuildTask<'_>,
+    ) -> Result<Rewritten<PathBuf>, NotBuilt> {
         let limits = self.limits();
         let first = self.build_once(sources, task, limits);
         let is_out_of_time = match &first {
@@ -187,13 +193,14 @@ impl Framework {
         sources: &Sources,
         BuildTask { home, runner, optimisation }: BuildTask<'_>,
         limits: Limits,
-    ) -> Result<PathBuf, NotBuilt> {
+    ) -> Result<Rewritten<PathBuf>, NotBuilt> {
         let folder = self.copy(sources)?;
         let folder = folder.path();
         let mut own_names = OwnNames::new(sources, folder);
         let build =
             || own_names.build(|| self.build(sources, folder, runner, optimisation, limits));
-        let battery = match log_crate::build_with_or_without(build, sources, folder) {
+        let (battery, mut rewrites) = match log_crate::build_with_or_without(build, sources, folder)
+        {
             Err(NotBuilt::DoesNotCompile(why)) => {
                 return Err(without_quotes(&why, sources, folder)?);
             }
@@ -212,7 +219,8 @@ impl Framework {
             copy(&line_tables, &to.with_extension(LINE_TABLES))?;
         }
         set_mode(&to, 0o755)?;
-        Ok(to)
+        rewrites.extend(own_names.into_rewrites());
+        Ok((to, rewrites))
     }
 }
 
@@ -220,7 +228,7 @@ impl Framework {
 fn broken_service(
     sources: &Sources,
     why: Diagnosis,
-    build: impl Fn(&Sources) -> Result<PathBuf, NotBuilt>,
+    build: impl Fn(&Sources) -> Result<Rewritten<PathBuf>, NotBuilt>,
 ) -> Result<(&'static str, Diagnosis), NotBuilt> {
     let services: Vec<_> = student_crates::services().filter(|it| sources.has_crate(it)).collect();
     let Some((last, others)) = services.split_last() else {

@@ -32,6 +32,7 @@ mod recipes;
 mod releases;
 mod replay;
 mod results;
+mod rewrites;
 mod roster;
 mod sandbox;
 mod senders;

@@ -34,12 +34,13 @@ fn the_least_and_the_most_optimised_build_have_the_same_runs() {
 }
 
 /// Grades 2A of some copies of the reference, each with more code in its `lib.rs`. Each has its name,
-/// that code, and the status and the points that it must get. `services` calls its `probe`, if it has one.
-fn assert_grades(folder: &str, class: &[(&str, &str, &str)]) {
+/// that code, the status and the points that it must get, and some words of each rewrite that must be
+/// reported. `services` calls its `probe`, if it has one.
+fn assert_grades(folder: &str, class: &[(&str, &str, &str, &[&str])]) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(folder);
     let _ = fs::remove_dir_all(&folder); // it may not exist
-    for (name, code, _) in class {
+    for (name, code, ..) in class {
         let sources = folder.join("class").join(name).join("raft/src");
         fs::create_dir_all(&sources).expect("a folder");
         for file in fs::read_dir(root.join("raft/src")).expect("the reference").flatten() {
@@ -57,8 +58,17 @@ fn assert_grades(folder: &str, class: &[(&str, &str, &str)]) {
     let said = grade.output().expect("grade.sh runs");
     let table = String::from_utf8_lossy(&said.stdout);
     let scores = fs::read_to_string(folder.join("out/scores.csv")).expect(&table);
-    for (name, _, grade) in class {
+    for (name, _, grade, rewrites) in class {
         assert!(scores.contains(&format!("\n{name},{grade},")), "{name} must be {grade}\n{scores}");
+        let report = fs::read_to_string(folder.join(format!("out/{name}/report.md"))).expect(name);
+        for (text, prefix) in [(&*report, String::new()), (&*table, format!("note    {name}: "))] {
+            let prefix = prefix + "compatibility: ";
+            let lines: Vec<&str> = text.lines().filter(|line| line.contains(&prefix)).collect();
+            assert_eq!(lines.len(), rewrites.len(), "{name}\n{text}");
+            for (line, words) in lines.iter().zip(*rewrites) {
+                assert!(line.contains(words), "{name}: {line}");
+            }
+        }
     }
 }
 
@@ -69,10 +79,15 @@ fn the_crate_log_takes_no_name_away_and_its_level_is_refused() {
     assert_grades(
         "builds-log",
         &[
-            ("module", "mod own { use crate::*; use log::Log; fn take(_: &Log) {} }", "graded,15"),
-            ("own_level", "fn set_max_level() {}", "graded,15"),
-            ("shared_level", level, "refused,0"),
-            ("crate", "fn talk() { ::log::debug!(\"a line\"); }", "graded,15"),
+            (
+                "module",
+                "mod own { use crate::*; use log::Log; fn take(_: &Log) {} }",
+                "graded,15",
+                &["raft without the crate `log`"],
+            ),
+            ("own_level", "fn set_max_level() {}", "graded,15", &["`set_max_level`"]),
+            ("shared_level", level, "refused,0", &[]),
+            ("crate", "fn talk() { ::log::debug!(\"a line\"); }", "graded,15", &[]),
         ],
     );
 }
@@ -88,7 +103,7 @@ fn a_new_name_of_the_lab_takes_no_name_away_from_a_glob() {
         mod own {
             use {crate::types::*, crate::*, labapi::*};
             use log::Log;
-            fn take(_: &Log, _: Config) -> u8 { Versioned(7).0 }
+            fn take(_: &Log, _: Config, own: Versioned) -> u8 { own.0 }
         }";
     let only_the_labs = "mod own { use labrt::*; fn show() { watch!(1); } }";
     let two_own = "mod one { pub struct Two; } mod other { pub struct Two; }
@@ -96,11 +111,16 @@ fn a_new_name_of_the_lab_takes_no_name_away_from_a_glob() {
     assert_grades(
         "builds-names",
         &[
-            ("own_macro", own_macro, "graded,15"),
-            ("both_macros", both_macros, "graded,15"),
-            ("type_and_log", type_and_log, "graded,15"),
-            ("only_the_labs", only_the_labs, "graded,15"),
-            ("two_own", two_own, "does not compile,0"),
+            ("own_macro", own_macro, "graded,15", &["`watch`"]),
+            ("both_macros", both_macros, "graded,15", &["`watch`"]),
+            (
+                "type_and_log",
+                type_and_log,
+                "graded,15",
+                &["raft without the crate `log`", "`Versioned`"],
+            ),
+            ("only_the_labs", only_the_labs, "graded,15", &[]),
+            ("two_own", two_own, "does not compile,0", &[]),
         ],
     );
 }
@@ -119,9 +139,9 @@ fn a_new_method_of_the_trait_takes_no_call_away() {
     assert_grades(
         "builds-methods",
         &[
-            ("in_trait", &in_trait, "graded,15"),
-            ("behind_deref", &behind_deref, "graded,15"),
-            ("only_the_labs", probe, "graded,0"),
+            ("in_trait", &in_trait, "graded,15", &["`confirm_read_`"]),
+            ("behind_deref", &behind_deref, "graded,15", &["`confirm_read_`"]),
+            ("only_the_labs", probe, "graded,0", &[]),
         ],
     );
 }

@@ -9,6 +9,7 @@ use std::{fs, io};
 
 use lab_bans::find_log_level;
 
+use super::rewrite::{Rewrite, Rewritten};
 use crate::build::workspace::{Battery, NotBuilt};
 use crate::lab::student_crates;
 use crate::students::intake::Sources;
@@ -23,7 +24,7 @@ pub(crate) fn build_with_or_without(
     mut build: impl FnMut() -> Result<Battery, NotBuilt>,
     sources: &Sources,
     folder: &Path,
-) -> Result<Battery, NotBuilt> {
+) -> Result<Rewritten<Battery>, NotBuilt> {
     let uses = find_log_level(sources.files.iter().map(|(name, text)| (&**name, &**text)));
     if uses.is_empty() {
         return without_ambiguous_log(build, folder);
@@ -38,7 +39,7 @@ pub(crate) fn build_with_or_without(
     }
     match build() {
         Err(NotBuilt::DoesNotCompile(why)) if why.full.contains("`log`") => refused,
-        built => built,
+        built => Ok((built?, vec![Rewrite::OwnLogLevel])),
     }
 }
 
@@ -47,7 +48,7 @@ pub(crate) fn build_with_or_without(
 fn without_ambiguous_log(
     mut build: impl FnMut() -> Result<Battery, NotBuilt>,
     folder: &Path,
-) -> Result<Battery, NotBuilt> {
+) -> Result<Rewritten<Battery>, NotBuilt> {
     let mut built = build();
     let mut first = None;
     let mut hidden = Vec::new();
@@ -65,7 +66,9 @@ fn without_ambiguous_log(
         (Err(NotBuilt::DoesNotCompile(why)), Some(first)) if why.crates == first.crates => {
             Err(NotBuilt::DoesNotCompile(first))
         }
-        (built, _) => built,
+        (built, _) => {
+            Ok((built?, hidden.into_iter().map(|krate| Rewrite::AmbiguousLog { krate }).collect()))
+        }
     }
 }
 

@@ -9,3 +9,4 @@ pub(crate) mod log_crate;
 pub(crate) mod new_names;
 pub(super) mod own_methods;
 pub(super) mod own_names;
+pub(crate) mod rewrite;

@@ -4,6 +4,7 @@
 //! must keep working, so the grader then builds a copy in which the student's method has another name.
 
 use super::own_names::tokens;
+use super::rewrite::{Rewrite, Rewritten};
 use crate::build::workspace::NotBuilt;
 use crate::lab::student_crates::BASE;
 use crate::students::intake::Sources;
@@ -16,8 +17,8 @@ pub(super) const ADDED_METHODS: [&str; 5] =
 /// keeps its names, because its copy does not compile.
 pub(crate) fn build<T>(
     sources: &Sources,
-    build: impl Fn(&Sources) -> Result<T, NotBuilt>,
-) -> Result<T, NotBuilt> {
+    build: impl Fn(&Sources) -> Result<Rewritten<T>, NotBuilt>,
+) -> Result<Rewritten<T>, NotBuilt> {
     let (original, copy) = (build(sources), renamed(sources));
     let may_clash = match &original {
         // The trait's method hides one behind `Deref`, and the call may still compile.
@@ -35,7 +36,11 @@ pub(crate) fn build<T>(
             Err(NotBuilt::DoesNotCompile(left))
         }
         (Err(NotBuilt::DoesNotCompile(_)), _) => original,
-        (built, _) => built,
+        (built, _) => {
+            let (built, mut rewrites) = built?;
+            rewrites.extend(clashing(sources).map(|name| Rewrite::RenamedMethod { name }));
+            Ok((built, rewrites))
+        }
     }
 }
 
@@ -45,11 +50,15 @@ pub(super) fn defines(text: &str, name: &str) -> bool {
         && tokens(text).windows(2).any(|pair| [pair[0].1, pair[1].1] == ["fn", name])
 }
 
-/// Appends `_` to each name that both `sources` and the trait define. No line moves.
+/// The names that both `sources` and the trait define.
+fn clashing(sources: &Sources) -> impl Iterator<Item = &'static str> {
+    ADDED_METHODS.into_iter().filter(|name| sources.files.values().any(|text| defines(text, name)))
+}
+
+/// Appends `_` to each of these names. No line moves.
 fn renamed(sources: &Sources) -> Sources {
-    let is_own = |name: &&str| sources.files.values().any(|text| defines(text, name));
     let mut copy = sources.clone();
-    for name in ADDED_METHODS.into_iter().filter(is_own) {
+    for name in clashing(sources) {
         for text in copy.files.values_mut() {
             let uses = tokens(text).into_iter().filter(|(_, word)| *word == name);
             let ends: Vec<usize> = uses.map(|(place, _)| place.end).collect();

@@ -11,6 +11,7 @@ use std::{fs, io};
 
 use rustc_lexer::TokenKind;
 
+use super::rewrite::Rewrite;
 use crate::build::workspace::{Battery, NotBuilt};
 use crate::lab::student_crates::BASE;
 use crate::students::intake::Sources;
@@ -26,12 +27,17 @@ pub(crate) struct OwnNames<'a> {
     folder: &'a Path,
     /// For each of the student's crates, the names that its globs no longer import.
     hidden: BTreeMap<String, BTreeSet<String>>,
+    rewrites: Vec<Rewrite>,
 }
 
 impl<'a> OwnNames<'a> {
     /// For the workspace in `folder`, which has `sources`.
     pub(crate) fn new(sources: &'a Sources, folder: &'a Path) -> Self {
-        OwnNames { sources, folder, hidden: BTreeMap::new() }
+        OwnNames { sources, folder, hidden: BTreeMap::new(), rewrites: Vec::new() }
+    }
+
+    pub(crate) fn into_rewrites(self) -> Vec<Rewrite> {
+        self.rewrites
     }
 
     /// Calls `build` again as long as the compiler finds further names ambiguous.
@@ -67,6 +73,11 @@ impl<'a> OwnNames<'a> {
             _ => return Ok(false),
         }
         files.iter().try_for_each(|(file, text)| fs::write(self.folder.join(file), text))?;
+        // The lab has no item `log`. That ambiguity is left to `log_crate`, which reports it.
+        if name != "log" {
+            self.rewrites
+                .push(Rewrite::HiddenName { krate: krate.to_owned(), name: name.to_owned() });
+        }
         Ok(true)
     }
 }

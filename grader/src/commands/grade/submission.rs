@@ -7,6 +7,7 @@ use std::time::Instant;
 use lab_picture::{Picture, View};
 
 use super::setting::Setting;
+use crate::build::compat::rewrite::Rewrite;
 use crate::build::compile::Diagnosis;
 use crate::build::submission::Built;
 use crate::build::workspace::NotBuilt;
@@ -123,7 +124,7 @@ impl Submission {
             }
             None => open.clear(),
         }
-        let head = Head {
+        let mut head = Head {
             report: Some(report.clone()),
             planned: open.clone(),
             sources: report.sources.clone(),
@@ -131,7 +132,7 @@ impl Submission {
         };
         let place = Workplace::new(ledger, &entry.name, &head)?;
         let folder = place.folder.clone();
-        let (log, earlier) = open_log(&folder, &head)?;
+        let (log, earlier) = open_log(&folder, &mut head, report)?;
         if earlier.is_empty() {
             remove_files_of_old_code(&folder);
         }
@@ -196,11 +197,14 @@ impl Submission {
     /// Handles the result of building it.
     pub(crate) fn built(&mut self, result: Result<Built, NotBuilt>, grading: &Grading) {
         match result {
-            Ok(Built { battery, left_out }) => {
+            Ok(Built { battery, left_out, rewrites }) => {
                 self.battery = Some(battery);
                 self.note(self.pictures_due().map_or(Ok(()), |file| files::write_text("", &file)));
                 if !left_out.is_empty() {
                     self.leave_out(&left_out, grading);
+                }
+                if set_rewrites(&mut self.report, rewrites.iter().map(Rewrite::to_string)) {
+                    self.write_head();
                 }
             }
             Err(NotBuilt::DoesNotCompile(why)) => {
@@ -371,8 +375,12 @@ fn remove_files_of_old_code(folder: &Path) {
     let _ = std::fs::remove_dir_all(folder.join(SOURCES));
 }
 
-/// Opens the log in `folder`, and returns the runs in it.
-fn open_log(folder: &Path, head: &Head) -> Result<(Log, Vec<RunReport>), GradeError> {
+/// Opens the log in `folder`, and returns the runs in it. `head` and `report` get the rewrites of these runs.
+fn open_log(
+    folder: &Path,
+    head: &mut Head,
+    report: &mut Report,
+) -> Result<(Log, Vec<RunReport>), GradeError> {
     let mut earlier = Vec::new();
     let known = results::read(folder, |entry| {
         if let results::Entry::Run(logged) = entry {
@@ -382,17 +390,31 @@ fn open_log(folder: &Path, head: &Head) -> Result<(Log, Vec<RunReport>), GradeEr
     let goes_on = |known: &Head| {
         known.report.as_ref().is_some_and(|it| it.status.is_of_runs()) && known.has_same_runs(head)
     };
+    let known = known.ok().filter(goes_on);
+    // If the log has all runs, no build will report its rewrites again.
+    let remarks = known.iter().flat_map(|it| &it.report).flat_map(|it| &it.remarks);
+    set_rewrites(report, remarks.filter(|it| Rewrite::is_remark(it)).cloned());
+    head.report = Some(report.clone());
+
     let text = |head: &Head| serde_json::to_string(head).ok();
     match known {
-        Ok(known) if goes_on(&known) => {
+        Some(known) => {
             let mut log = Log::go_on(folder)?;
             if text(&known) != text(head) {
                 log.head(head.clone())?;
             }
             Ok((log, earlier))
         }
-        _ => Ok((Log::replace(folder, head.clone())?, Vec::new())),
+        None => Ok((Log::replace(folder, head.clone())?, Vec::new())),
     }
+}
+
+/// Replaces the remarks about rewrites. Returns whether that has changed the report.
+fn set_rewrites(report: &mut Report, rewrites: impl Iterator<Item = String>) -> bool {
+    let before = report.remarks.clone();
+    report.remarks.retain(|remark| !Rewrite::is_remark(remark));
+    report.remarks.extend(rewrites);
+    report.remarks != before
 }
 
 /// Notes that the tests of `krate` cannot run. With `errors`, the crate does not compile.
