@@ -10,7 +10,7 @@ use crate::catalogue::{CatalogueError, unreadable};
 use crate::change::apply_after;
 use crate::deadlines::add_sources;
 
-/// The folder whose `raft/src` extends the reference for lab 5. A hand-out does not have it.
+/// The folder whose `raft/src` is the reference of lab 5. A hand-out does not have it.
 pub const EXTENDED_FOLDER: &str = "selftest/extended";
 
 /// The value of the key `base`.

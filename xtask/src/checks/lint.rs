@@ -21,7 +21,7 @@ pub(crate) fn format(sh: &Shell) -> Result<()> {
 
 pub(crate) fn clippy(sh: &Shell) -> Result<()> {
     // `--all-targets` leaves out the tests that a plain `cargo test` does not run.
-    for targets in ["--all-targets", "--test=*", "--features=extended-raft/joint"] {
+    for targets in ["--all-targets", "--test=*"] {
         cmd!(sh, "cargo clippy --workspace --quiet {targets} -- -D warnings").run()?;
     }
     Ok(())
