@@ -35,4 +35,5 @@ mod situations;
 mod stakes;
 mod table;
 mod tidy;
+mod two_references;
 mod wide_world;
