@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::process::Command;
 
 /// Each package that cargo builds with these arguments, with its features.
-fn packages(args: &[&str]) -> BTreeSet<String> {
+pub(crate) fn packages(args: &[&str]) -> BTreeSet<String> {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
     cargo.args(["tree", "--offline", "--prefix=none", "--format={p} {f}"]).args(args);

@@ -36,4 +36,5 @@ mod stakes;
 mod table;
 mod tidy;
 mod two_references;
+mod walls;
 mod wide_world;
