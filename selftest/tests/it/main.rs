@@ -33,6 +33,7 @@ mod safety_net;
 mod sharding;
 mod situations;
 mod stakes;
+mod student_api;
 mod table;
 mod tidy;
 mod two_references;
