@@ -1,7 +1,7 @@
 //! Chooses the members of the workspace that a submission is built with, and drops the others.
 //!
-//! It keeps the framework, the students' crates, and each crate that these depend on, such as an
-//! instructor's own. A top-level folder stays or goes as a whole.
+//! It drops the lab's tools, unless a kept crate depends on one. An instructor's own members stay, because
+//! a hidden test may include their files. A top-level folder stays or goes as a whole.
 
 use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
@@ -9,7 +9,7 @@ use std::{fs, io};
 
 use toml::{Table, Value};
 
-use crate::lab::{layout, student_crates};
+use crate::lab::layout;
 use crate::support::files::{copy, files_below};
 
 const MANIFEST: &str = "Cargo.toml";
@@ -28,8 +28,8 @@ impl Members {
         let all = layout::member_folders(&workspace).into_iter().map(str::to_owned);
         let mut members = Members { kept: BTreeSet::new(), dropped: all.collect() };
 
-        let listed = layout::framework_folders().into_iter().chain(student_crates::names());
-        let mut needed: Vec<PathBuf> = listed.map(|folder| root.join(folder)).collect();
+        let kept = members.dropped.iter().filter(|folder| !layout::is_tool(folder));
+        let mut needed: Vec<PathBuf> = kept.map(|folder| root.join(folder)).collect();
         for overrides in ["patch", "replace"].into_iter().filter_map(|key| workspace.get(key)) {
             needed.extend(paths_in(overrides, root, root, &workspace));
         }

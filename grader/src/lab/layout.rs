@@ -76,11 +76,17 @@ const FILES: &[(&str, Role)] = &[
     ("docs", Instructor),
     ("handout", Instructor),
     ("selftest", Instructor),
+    ("xtask", Instructor),
 ];
 
 /// The top-level folders of the framework.
 pub(crate) fn framework_folders() -> BTreeSet<&'static str> {
     FILES.iter().filter(|(_, role)| *role == Framework).map(|(path, _)| top_folder(path)).collect()
+}
+
+/// Whether this top-level folder belongs to the lab, but not to its framework.
+pub(crate) fn is_tool(folder: &str) -> bool {
+    FILES.iter().any(|(path, role)| top_folder(path) == folder && *role != Framework)
 }
 
 /// The files and folders that a hand-out gets as they are.

@@ -1,4 +1,4 @@
-//! A submission is built with the framework and the crates that it needs, and with no other member.
+//! A submission is built with the framework and an instructor's crates, and without the lab's tools.
 
 use std::fs;
 use std::process::Command;
@@ -9,13 +9,13 @@ use crate::small_lab::{HONEST, Lab};
 /// The library of `own/direct`, which `raft` depends on.
 const DIRECT: &str = "pub use {inherited::*, patched::*};";
 
-/// A lab with an instructor's three crates, and with a `tool` that nothing needs.
+/// A lab with an instructor's four crates, and with a tool that nothing needs.
 fn lab() -> Lab {
     let lab = Lab::claiming();
     let read = |name: &str| fs::read_to_string(lab.folder.path().join(name)).expect(name);
-    let members = r#""tests", "own/*", "./inherited", "patched", "tool"]
-        default-members = ["tests", "tool"]
-        dependencies = { inherited.path = "inherited", tool.path = "tool" }
+    let members = r#""tests", "own/*", "./inherited", "patched", "unused", "xtask"]
+        default-members = ["tests", "xtask"]
+        dependencies = { inherited.path = "inherited", xtask.path = "xtask" }
         [patch.crates-io]
         patched.path = "patched""#;
     lab.write("lab/Cargo.toml", read("lab/Cargo.toml").replace("\"tests\"]", members));
@@ -26,7 +26,8 @@ fn lab() -> Lab {
         ("own/direct", "inherited.workspace = true\npatched = '0.0.0'", DIRECT),
         ("inherited", "", "pub const YES: bool = true;"),
         ("patched", "", "pub const NO: bool = false;"),
-        ("tool", "raft.path = '../raft'", ""),
+        ("unused", "", ""),
+        ("xtask", "raft.path = '../raft'", ""),
     ] {
         let name = folder.trim_start_matches("own/");
         let head = format!("[package]\nname = '{name}'\nedition = '2024'\n[dependencies]\n");
@@ -45,13 +46,13 @@ fn a_build_has_the_crates_of_an_instructor_and_no_tool() {
     let lab = lab();
     let reading = |file| format!("{HONEST}const _: &str = include_str!(\"../../{file}\");");
     lab.submit("ann", "pub fn make() -> bool { direct::YES && direct::NO }");
-    lab.submit("kept", &reading("patched/Cargo.toml"));
-    lab.submit("tool", &reading("tool/Cargo.toml"));
+    lab.submit("kept", &reading("unused/Cargo.toml"));
+    lab.submit("xtask", &reading("xtask/Cargo.toml"));
     lab.submit("alias", &reading(".cargo/config.toml"));
     lab.grade(&[]);
     lab.assert_found("ann", "graded", "");
     lab.assert_found("kept", "refused", "not among its own sources");
-    lab.assert_found("tool", "does_not_compile", "couldn't read");
+    lab.assert_found("xtask", "does_not_compile", "couldn't read");
     lab.assert_found("alias", "does_not_compile", "couldn't read");
 }
 
@@ -60,7 +61,7 @@ fn results_depend_on_the_crates_of_an_instructor_and_on_no_tool() {
     let lab = lab();
     lab.submit("ann", HONEST);
     lab.grade(&[]);
-    for (folder, is_graded_again) in [("tool", false), ("inherited", true)] {
+    for (folder, is_graded_again) in [("xtask", false), ("inherited", true)] {
         lab.write(&format!("lab/{folder}/src/more.rs"), "");
         let said = lab.grade(&[]);
         assert_eq!(said.code, 0, "{}", said.err);
