@@ -23,7 +23,7 @@ pub(crate) fn references(sh: &Shell) -> Result<()> {
             sh,
             "./grade.sh {release}/reference.tar.gz --grading {release}/grading.toml --out {results}"
         )
-        .args(["--clock", "virtual", "--runs", "1", "--profile", "release"])
+        .args(["--clock", "virtual", "--runs", "1"])
         .run()?;
     }
     Ok(())

@@ -83,7 +83,7 @@ pub(crate) fn run(sh: &Shell, all: &[Configuration], effort: &Effort<'_>) -> Res
 fn grade(sh: &Shell, names: &[&str], tests: &[String], effort: &Effort<'_>) -> Result<Vec<Tally>> {
     let folder = shell::empty_folder(sh, format!("{}/{}", effort.folder, names.join("+")))?;
     cmd!(sh, "python3 -B xtask/python/solutions.py {folder}/class {names...}").run()?;
-    cmd!(sh, "./grade.sh {folder}/class {tests...} --out {folder}/results --profile release")
+    cmd!(sh, "./grade.sh {folder}/class {tests...} --out {folder}/results")
         .args(["--clock", "virtual", "--runs", &effort.seeds.to_string()])
         .run_expecting(VERDICTS)?;
     let tally = |name: &&str| {

@@ -2,7 +2,10 @@
 //!
 //! No verdict depends on the choice: `run/slowness.rs` finds the runs that need a faster battery.
 
+use std::collections::BTreeSet;
 use std::path::Path;
+
+use lab_record::Clock;
 
 use crate::build::arguments::Optimisation;
 use crate::build::base::Base;
@@ -29,8 +32,9 @@ pub(super) fn base(asked: Option<Profile>, workspace: &Path, run_count: usize) -
 
 /// The optimisation of a submission with these runs.
 pub(super) fn optimisation(asked: Option<Profile>, runs: &[Run]) -> Optimisation {
-    let is_light = |run: &Run| LIGHT_PARTS.contains(&part_of(&run.test));
-    let is_short = runs.len() <= LIGHT_RUNS_MAX && runs.iter().all(is_light);
+    let has_few_light_runs =
+        runs.len() <= LIGHT_RUNS_MAX && runs.iter().all(|run| is_light(&run.test));
+    let is_short = has_few_light_runs || has_one_seed(runs);
     if is_short && asked != Some(Profile::Release) {
         Optimisation::None
     } else {
@@ -38,21 +42,35 @@ pub(super) fn optimisation(asked: Option<Profile>, runs: &[Run]) -> Optimisation
     }
 }
 
+pub(crate) fn is_light(test: &str) -> bool {
+    LIGHT_PARTS.contains(&part_of(test))
+}
+
+/// Even a heavy test does not repay the optimiser in one run, unless the real clock makes its speed count.
+fn has_one_seed(runs: &[Run]) -> bool {
+    let mut seen = BTreeSet::new();
+    runs.iter().all(|run| {
+        (run.clock == Clock::Virtual || is_light(&run.test))
+            && seen.insert((&run.test, run.clock.name()))
+    })
+}
+
 #[cfg(test)]
 mod tests {
-    use lab_record::Clock;
-
     use super::*;
 
     #[test]
-    fn only_a_few_light_runs_get_no_optimisation() {
+    fn only_one_seed_or_a_few_light_runs_get_no_optimisation() {
         let runs = |test: &str, count| {
             vec![Run { test: test.into(), clock: Clock::Virtual, seed: 1 }; count]
         };
         assert_eq!(optimisation(None, &runs("2A::a", 33)), Optimisation::None);
         assert_eq!(optimisation(None, &runs("2A::a", 3000)), Optimisation::Full);
-        assert_eq!(optimisation(None, &runs("3A::speed", 1)), Optimisation::Full);
-        assert_eq!(optimisation(None, &runs("2H::hidden", 1)), Optimisation::Full);
+        assert_eq!(optimisation(None, &runs("3A::speed", 1)), Optimisation::None);
+        assert_eq!(optimisation(None, &runs("3A::speed", 2)), Optimisation::Full);
+        let real = Run { test: "3A::speed".into(), clock: Clock::Real, seed: 1 };
+        assert_eq!(optimisation(None, &[real]), Optimisation::Full);
+        assert_eq!(optimisation(None, &runs("2H::hidden", 2)), Optimisation::Full);
         assert_eq!(optimisation(Some(Profile::Release), &runs("2A::a", 1)), Optimisation::Full);
     }
 }

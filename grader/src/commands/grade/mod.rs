@@ -7,7 +7,7 @@ mod builds;
 mod changes;
 mod copies;
 mod course;
-mod effort;
+pub(crate) mod effort;
 mod groups;
 pub(crate) mod recall;
 pub(crate) mod runs;
