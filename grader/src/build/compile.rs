@@ -11,7 +11,6 @@ use cargo_metadata::{Artifact, CompilerMessage, Message};
 use regex_lite::Regex;
 
 use crate::error::{GradeError, Indented};
-use crate::lab::optional::Features;
 use crate::lab::student_crates;
 use crate::run::supervise::{EndedRun, Limit, RunEnd};
 use crate::run::verdict::clean;
@@ -25,20 +24,20 @@ const PLACES_MAX: usize = 12;
 
 /// Builds the battery of this workspace, in its usual target folder or in another one. Returns the
 /// path of the binary. An optimised build takes three times as long, and each run then takes half of
-/// the CPU time.
+/// the CPU time. The `flags` are for cargo.
 pub(crate) fn build(
     workspace: &Path,
-    features: Features,
+    flags: &[&str],
     is_optimised: bool,
     target: Option<&Path>,
 ) -> Result<PathBuf, GradeError> {
-    build_and_report(workspace, features, is_optimised, target).map(|(binary, _)| binary)
+    build_and_report(workspace, flags, is_optimised, target).map(|(binary, _)| binary)
 }
 
 /// Does the same as [`build`], and also returns cargo's report.
 pub(super) fn build_and_report(
     workspace: &Path,
-    features: Features,
+    flags: &[&str],
     is_optimised: bool,
     target: Option<&Path>,
 ) -> Result<(PathBuf, CargoReport), GradeError> {
@@ -46,7 +45,7 @@ pub(super) fn build_and_report(
     // It names no package, like a plain `cargo test`. So cargo chooses the same features of all
     // dependencies, and the two commands share their build.
     cargo.args(["test", "--no-run", "--test", "battery", "--message-format=json"]);
-    cargo.args(features).current_dir(workspace).stdin(Stdio::null());
+    cargo.args(flags).current_dir(workspace).stdin(Stdio::null());
     if is_optimised {
         cargo.arg("--release");
     }

@@ -4,11 +4,12 @@ use std::num::NonZeroU32;
 use std::path::Path;
 
 use crate::build::compile::build;
+use crate::commands::grade::effort::is_light;
 use crate::commands::grade::runs::make_runs;
 use crate::commands::grade::submission::Submission;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
-use crate::lab::version;
+use crate::lab::{student_crates, test_crates, version};
 use crate::results::{self, Report};
 use crate::run::plan::{ClockChoice, Plan, default_widths};
 use crate::run::report::RunReport;
@@ -55,7 +56,9 @@ pub(super) fn run_tests(
     target: &Path,
     Runs { tests, clocks }: Runs,
 ) -> Result<Report, GradeError> {
-    let battery = build(folder, &[], false, Some(target))?;
+    let flags = tests.as_deref().map(without_needless_optimisation).unwrap_or_default();
+    let flags = Vec::from_iter(flags.iter().map(String::as_str));
+    let battery = build(folder, &flags, false, Some(target))?;
     let mut grading = Grading::of_project(folder)?;
     grading.file.real_only_if_virtual_passes = false;
     let plan = Plan {
@@ -74,4 +77,12 @@ pub(super) fn run_tests(
     make_runs(&mut submissions, &plan, &runner)?;
     let [submission] = submissions;
     Ok(submission.report)
+}
+
+/// Cargo's flags to optimise only the students' crates that a heavy one of `tests` runs.
+fn without_needless_optimisation(tests: &[String]) -> Vec<String> {
+    let is_busy =
+        |krate| tests.iter().any(|test| !is_light(test) && test_crates::can_run(test, krate));
+    let idle = student_crates::names().filter(|krate| !is_busy(krate));
+    idle.map(|krate| format!("--config=profile.dev.package.{krate}.opt-level=0")).collect()
 }
