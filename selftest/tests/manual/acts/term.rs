@@ -28,6 +28,10 @@ const DEADLINES: [(&str, &str); 10] = [
     ("4B 4X 4R", "raft/src shardctrler/src shardkv/src"),
 ];
 
+/// Ann uses every command at these deadlines, and at all with `LAB_FULL_TERM`, which a release sets. At the
+/// others she only hands in; `handout --check` tests those solutions in a hand-out.
+const FULL_DEADLINES: [&str; 3] = ["1A", "2A", "4B"];
+
 struct Term {
     act: Act,
     course: Shell,
@@ -57,8 +61,12 @@ pub(super) fn play() {
         out.push(parts);
         term.before_the_work(name(parts));
         course::solve(&term.ann, name(parts));
-        term.test_at_home(parts, &out.join(" "));
-        term.hand_in(parts, folders);
+        if FULL_DEADLINES.contains(&name(parts)) || std::env::var_os("LAB_FULL_TERM").is_some() {
+            term.test_at_home(parts, &out.join(" "));
+            term.hand_in(parts, folders);
+        } else {
+            term.ann.run(format!("tar czf lab.tar.gz {folders}")).succeeds();
+        }
         term.grade(parts);
     }
     term.merge(&out.join(" "));
