@@ -25,6 +25,9 @@ pub(crate) struct Args {
     /// Forget all earlier results first
     #[arg(long, conflicts_with = "steps")]
     fresh: bool,
+    /// Count the steps that passed before your latest changes. Run those that a change affects first
+    #[arg(long, conflicts_with_all = ["steps", "fresh"])]
+    keep_older: bool,
     /// Print which steps have passed, and at which commit
     #[arg(long, exclusive = true)]
     status: bool,
@@ -58,7 +61,11 @@ impl Args {
         if self.fresh {
             sh.remove_path(FOLDER)?;
             sh.remove_path("target/reports")?;
+            sh.remove_path("target/bench")?;
             validate::Args::discard_results(sh)?;
+        }
+        if self.steps.is_empty() && !self.keep_older {
+            progress.ensure_none_is_older(STEPS)?;
         }
         progress.run(STEPS, &self.steps)?;
         if self.steps.is_empty() {
@@ -101,6 +108,19 @@ impl Progress<'_> {
         Ok(sh.write_file(self.file(step), record)?)
     }
 
+    fn ensure_none_is_older(&self, all: &[Step]) -> Result<()> {
+        let head = commit(self.sh)?;
+        let is_older = |step: &&Step| self.passed(step).is_some_and(|it| it.commit != head);
+        let older = Vec::from_iter(all.iter().filter(is_older).map(|step| step.name));
+        ensure!(
+            older.is_empty(),
+            "the project has changed since these steps passed: {}\n\
+             Start again with --fresh, or run the affected steps by name and continue with --keep-older",
+            older.join(" ")
+        );
+        Ok(())
+    }
+
     fn print(&self, all: &[Step]) -> Result<()> {
         let head = commit(self.sh)?;
         for step in all {
@@ -130,8 +150,11 @@ impl Progress<'_> {
     }
 }
 
+/// The commit, and a checksum of the changes since.
 fn commit(sh: &Shell) -> Result<String> {
-    Ok(cmd!(sh, "git describe --always --dirty").read()?)
+    let head = cmd!(sh, "git rev-parse --short=8 HEAD").read()?;
+    let diff = cmd!(sh, "git diff HEAD").output()?.stdout;
+    Ok(if diff.is_empty() { head } else { format!("{head}+{:08x}", crc32fast::hash(&diff)) })
 }
 
 fn framework(sh: &Shell) -> Result<String> {
@@ -186,6 +209,11 @@ mod tests {
         assert!(figures().contains("first") && figures().contains("1a2b"), "{}", figures());
         progress.run(STEPS, &["a::measure".to_owned()])?;
         assert!(figures().contains("second"), "a named step runs again");
+
+        progress.ensure_none_is_older(STEPS)?;
+        cmd!(sh, "git add measure").run()?;
+        let error = progress.ensure_none_is_older(STEPS).expect_err("the project has changed");
+        assert!(error.to_string().contains("passed: a::check a::measure"), "{error}");
 
         sh.remove_path("check")?;
         assert!(progress.run(STEPS, &["a".to_owned()]).is_err(), "the check fails again");
