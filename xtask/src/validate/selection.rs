@@ -79,7 +79,9 @@ impl Inventory {
         if let Some(shard) = shards.first() {
             let (index, count) = parse_shard(shard)?;
             // Neighbours cost about the same, so the shards take turns.
-            selection.items = selection.items.into_iter().skip(index - 1).step_by(count).collect();
+            let items = Vec::from_iter(selection.items);
+            let families = items.chunk_by(|a, b| a.0 == b.0 && family(&a.1) == family(&b.1));
+            selection.items = families.skip(index - 1).step_by(count).flatten().cloned().collect();
             ensure!(!selection.items.is_empty(), "shard {shard} is empty");
         }
         Ok(selection)
@@ -136,7 +138,8 @@ impl Inventory {
     fn of_group_or_item(&self, name: &str) -> Selection {
         let mut selection = self.all();
         selection.items.retain(|(kind, item)| {
-            kind.group() == name || item == name || item.starts_with(&format!("{name},"))
+            [kind.group(), item, family(item)].contains(&name)
+                || item.starts_with(&format!("{name},"))
         });
         if !selection.items.iter().any(|it| matches!(it.0, Kind::Variant | Kind::OtherRaft)) {
             selection.tests = Some(BTreeSet::new());
@@ -165,8 +168,12 @@ impl Inventory {
         let mutants = Vec::from_iter(mutants.map(|(_, mutant)| mutant));
         selection.tests = Some(mutants.iter().flat_map(|it| it.tests.clone()).collect());
         let is_near = |variant: &&Variant| mutants.iter().any(|it| shares_code(variant, it));
-        let variants = self.catalogue.variants.iter().filter(is_near);
-        selection.add(Kind::Variant, variants.map(|it| &it.name));
+        let mut variants = Vec::from_iter(self.catalogue.variants.iter().filter(is_near));
+        // Lab 1 has no other solutions, and few variants.
+        if Letter::of(rule).is_some_and(|it| it.lab == 1) {
+            variants = self.catalogue.variants.iter().filter(|it| runs_in_lab(it, 1)).collect();
+        }
+        selection.add(Kind::Variant, variants.iter().map(|it| &it.name));
         let solutions = self.restricted(&selection).into_iter().filter(|it| !it.of.library);
         selection.add(Kind::OtherRaft, solutions.map(|it| it.name()));
         selection
@@ -183,6 +190,15 @@ impl Kind {
             Kind::Reports => "reports",
             Kind::OtherRaft => "other-rafts",
         }
+    }
+}
+
+/// For the grader, `E5b` also selects `E5b2`, so such mutants stay together.
+fn family(name: &str) -> &str {
+    if Letter::of(name).is_some() {
+        name.trim_end_matches(|it: char| it.is_ascii_digit())
+    } else {
+        name
     }
 }
 
@@ -232,7 +248,10 @@ mod tests {
     fn each_item_is_in_exactly_one_shard() -> Result<()> {
         let mut items = Vec::new();
         for shard in ["1/3", "2/3", "3/3"] {
-            items.extend(select(shard)?.items);
+            let selection = select(shard)?;
+            let mutants = selection.names(Kind::Mutant);
+            assert_eq!(mutants.contains(&"N1d"), mutants.contains(&"N1d2"), "they run together");
+            items.extend(selection.items);
         }
         items.sort();
         assert_eq!(items, Vec::from_iter(select("")?.items));
@@ -257,6 +276,19 @@ mod tests {
         assert!(rule.names(Kind::OtherRaft).contains(&"timers"));
         assert_eq!(select("E1 C1a")?.tests, rule.tests, "a mutant adds no test for correct code");
         assert_eq!(select("E1 timers")?.tests, None, "a Raft that is named runs all its tests");
+        Ok(())
+    }
+
+    #[test]
+    fn no_rule_is_validated_without_correct_code() -> Result<()> {
+        let inventory = Inventory::read(&crate::shell::new()?)?;
+        for rule in BTreeSet::from_iter(inventory.catalogue.mutants().map(|(of, _)| of.rule())) {
+            let items = inventory.of_rule(rule).items;
+            assert!(
+                items.iter().any(|it| matches!(it.0, Kind::Variant | Kind::OtherRaft)),
+                "{rule}"
+            );
+        }
         Ok(())
     }
 
