@@ -46,5 +46,6 @@ jobs:
       - uses: ./.github/actions/prepare
         with:
           cache-key: long
+          toolchain: stable
       - run: cargo xtask setup ${{ matrix.tools }}
       - run: env -u CARGO_INCREMENTAL cargo xtask release ${{ matrix.steps }}

@@ -46,7 +46,9 @@ pub(crate) const STEPS: &[Step] = &[
         test(sh, "--quiet --no-run --test battery")?;
         Ok(cmd!(sh, "./grade.sh handout --check").run()?)
     }),
-    Step::new("solutions::released", "each release's reference passes", releases::references),
+    Step::new("solutions::released", "each release's reference passes", |sh| {
+        releases::references(sh, &[])
+    }),
     Step::new("solutions::released-tests", "each release's tests still work", releases::tests),
     Step::new("solutions::other-rafts", "other Rafts pass one seed", implementations::one_seed),
     Step::new("manual", "the commands and samples of the docs", |sh| {
@@ -55,8 +57,8 @@ pub(crate) const STEPS: &[Step] = &[
 ];
 
 /// The steps of `cargo xtask check`.
-const QUICK: [&str; 5] =
-    ["lint::format", "lint::scripts", "lint::clippy", "test::cargo", "test::tools"];
+const QUICK: [&str; 6] =
+    ["lint::format", "lint::scripts", "lint::clippy", "lint::docs", "test::cargo", "test::tools"];
 
 fn test(sh: &Shell, arguments: &str) -> Result<()> {
     Ok(cmd!(sh, "cargo test").args(arguments.split_whitespace()).run()?)
@@ -71,6 +73,8 @@ pub(crate) fn run(sh: &Shell, names: &[String]) -> Result<()> {
     let steps = steps::select(STEPS, names)?;
     let is_quick = steps.iter().all(|step| QUICK.contains(&step.name));
     if is_quick { Toolset::Check } else { Toolset::Ci }.require(sh)?;
+    // Some tests run cargo offline, on packages that their own job does not build.
+    cmd!(sh, "cargo fetch --locked --quiet").run()?;
     steps::run_all("ci", &steps, |step| {
         // With this variable, a test fails if the machine has no sandbox, or lacks a tool.
         let _strict = (step.group() != "lint").then(|| sh.push_env("CI", "true"));

@@ -10,7 +10,7 @@ use crate::{bench, ci, python, release, setup, shell, steps, validate};
 const WHEN_TO_RUN: &str = "\
 What to run after a change of:
   anything                           check; CI runs `ci`
-  a checker or a targeted test       validate RULE
+  a checker or a targeted test       validate RULE; if a checker is stricter, validate labN
   a fault generator                  validate labN, soak PART --runs 100, bench search
   the text or the causes of reports  validate reports, reports tuning, reports several
   a skeleton or the hand-out         ci solutions::handout
@@ -25,7 +25,7 @@ What to run after a change of:
 #[command(bin_name = "cargo xtask", after_help = WHEN_TO_RUN)]
 #[allow(private_interfaces, reason = "callers only parse and run a task")]
 pub enum Task {
-    /// Install the programs that the other commands need. No other command installs any
+    /// Install the programs for `check` and `ci`, or for other commands. Nothing else installs any
     Setup {
         /// The commands to prepare
         #[arg(default_value = "ci")]
@@ -80,7 +80,7 @@ impl Task {
             Task::Ci { jobs } => ci::run(sh, &jobs),
             Task::Validate(args) => args.run(sh, unpublished),
             Task::Release(args) => args.run(sh),
-            Task::Bench(args) => args.run(sh),
+            Task::Bench(args) => args.run(sh, unpublished),
             Task::Soak { arguments } => python::run(sh, "soak", arguments, unpublished),
             Task::Reports { set, seed } => python::reports(sh, &set, seed, unpublished),
             Task::Pictures(args) => args.run(sh),

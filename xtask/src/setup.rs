@@ -84,6 +84,8 @@ const FOR_PLATFORMS: &[Tool] = &[
     OLDEST_RUST,
 ];
 
+/// Another version would draw other mutants, which have no labels.
+const CARGO_MUTANTS: &str = "27.1.0";
 const BINFMT: &str = "/proc/sys/fs/binfmt_misc";
 const NPM_LOCK: &str = "xtask/js/package-lock.json";
 /// A copy of the lock file from which the modules were installed.
@@ -142,7 +144,7 @@ impl Tool {
             Tool::Python(name, version) => format!("{name}-{version}"),
             Tool::Rust(version, _) => format!("rust-{version}"),
             Tool::NodeModules => "xtask/js/node_modules".to_owned(),
-            Tool::CargoMutants => "cargo-mutants".to_owned(),
+            Tool::CargoMutants => format!("cargo-mutants {CARGO_MUTANTS}"),
             Tool::Nightly => "the nightly toolchain".to_owned(),
             Tool::Binfmt => "the binfmt entry of qemu".to_owned(),
         }
@@ -156,12 +158,10 @@ impl Tool {
     pub(crate) fn is_installed(&self, sh: &Shell) -> bool {
         let succeeds = |command: Cmd<'_>| command.output().is_ok();
         match *self {
-            Tool::Program(..) | Tool::Conda(_) | Tool::CargoMutants => is_on_path(sh, &self.name()),
+            Tool::Program(..) | Tool::Conda(_) => is_on_path(sh, &self.name()),
+            Tool::CargoMutants => has_version(cmd!(sh, "cargo mutants"), CARGO_MUTANTS),
             Tool::Packages(names) => succeeds(cmd!(sh, "dpkg -s").args(names.split(' '))),
-            Tool::Python(name, version) => {
-                let output = cmd!(sh, "{name} --version").ignore_stderr().read();
-                output.is_ok_and(|it| it.split(' ').any(|word| word == version))
-            }
+            Tool::Python(name, version) => has_version(sh.cmd(name), version),
             Tool::Rust(..) => self.prefix().join("bin/rustc").exists(),
             Tool::NodeModules => succeeds(cmd!(sh, "cmp {NPM_LOCK} {NPM_STAMP}")),
             Tool::Nightly => succeeds(cmd!(sh, "rustup run nightly rustc --version")),
@@ -196,9 +196,8 @@ impl Tool {
                 cmd!(sh, "npm ci --no-audit --no-fund --prefix xtask/js").run()?;
                 sh.copy_file(NPM_LOCK, NPM_STAMP)?;
             }
-            // Another version would draw other mutants, which have no labels.
             Tool::CargoMutants => {
-                cmd!(sh, "cargo install cargo-mutants@27.1.0 --locked --root target/tools")
+                cmd!(sh, "cargo install cargo-mutants@{CARGO_MUTANTS} --force --locked --root target/tools")
                     .run()?;
             }
             Tool::Nightly => {
@@ -251,6 +250,11 @@ fn install_packages(sh: &Shell, tools: &[Tool]) -> Result<()> {
 /// The program that runs its arguments as root.
 fn sudo(sh: &Shell) -> Result<&'static str> {
     Ok(if cmd!(sh, "id -u").read()? == "0" { "env" } else { "sudo" })
+}
+
+fn has_version(program: Cmd<'_>, version: &str) -> bool {
+    let output = program.arg("--version").ignore_stderr().read();
+    output.is_ok_and(|it| it.split(' ').any(|word| word == version))
 }
 
 fn is_on_path(sh: &Shell, program: &str) -> bool {

@@ -4,14 +4,16 @@ inputs:
   cache-key:
     description: Jobs with the same key share their built dependencies.
     required: true
+  toolchain:
+    description: The version of Rust. The lints are errors, and each new compiler has new ones.
+    default: 1.95.0
 runs:
   using: composite
   steps:
     # Ubuntu 24.04 forbids user namespaces. Chromium's sandbox and the grader's need them.
     - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       shell: bash
-    # The lints are errors, and each new compiler has new ones.
-    - run: rustup toolchain install 1.95.0 --profile default && rustup default 1.95.0
+    - run: rustup toolchain install ${{ inputs.toolchain }} --profile default && rustup default ${{ inputs.toolchain }}
       shell: bash
     - uses: mamba-org/setup-micromamba@v2
       with:

@@ -43,8 +43,12 @@ pub(crate) struct Args {
 }
 
 impl Args {
-    pub(crate) fn run(&self, sh: &Shell) -> Result<()> {
-        let missed = self.measure(sh, &mut Figures::default())?;
+    pub(crate) fn of(group: &str) -> Self {
+        Args { steps: vec![group.to_owned()], baseline: BASELINE.to_owned() }
+    }
+
+    pub(crate) fn run(&self, sh: &Shell, figures: &mut Figures) -> Result<()> {
+        let missed = self.measure(sh, figures)?;
         ensure!(missed.is_empty(), "missed targets:\n  {}", missed.join("\n  "));
         Ok(())
     }
@@ -60,6 +64,5 @@ impl Args {
 
 /// Measures a group for a release. A missed target is published as such, and stops no release.
 pub(crate) fn publish(sh: &Shell, group: &str, figures: &mut Figures) -> Result<()> {
-    let args = Args { steps: vec![group.to_owned()], baseline: BASELINE.to_owned() };
-    args.measure(sh, figures).map(drop)
+    Args::of(group).measure(sh, figures).map(drop)
 }

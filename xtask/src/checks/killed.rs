@@ -52,11 +52,16 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     check_leftovers(sh, folder)
 }
 
-/// Returns whether the grader was still running.
+/// Returns whether the grader was still running. A crash of its own is an error.
 fn kill_after(grade: Cmd<'_>, delay: Duration) -> Result<bool> {
-    let mut grader = Command::from(grade).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
+    let mut grader = Command::from(grade).stdout(Stdio::null()).spawn()?;
     let deadline = Instant::now() + delay;
-    while Instant::now() < deadline && grader.try_wait()?.is_none() {
+    while Instant::now() < deadline {
+        if let Some(status) = grader.try_wait()? {
+            let is_verdict = status.code().is_some_and(|code| VERDICTS.contains(&code));
+            ensure!(is_verdict, "the grader ended with {status}");
+            return Ok(false);
+        }
         std::thread::sleep(Duration::from_millis(1));
     }
     grader.kill()?;

@@ -16,7 +16,7 @@ fn releases_with(sh: &Shell, file: &str) -> Result<Vec<PathBuf>> {
 }
 
 /// Grades each release's reference as a submission, with that release's points file.
-pub(crate) fn references(sh: &Shell) -> Result<()> {
+pub(crate) fn references(sh: &Shell, flags: &[&str]) -> Result<()> {
     for release in releases_with(sh, "reference.tar.gz")? {
         let results = shell::empty_folder(sh, "target/released-references")?;
         cmd!(
@@ -24,6 +24,7 @@ pub(crate) fn references(sh: &Shell) -> Result<()> {
             "./grade.sh {release}/reference.tar.gz --grading {release}/grading.toml --out {results}"
         )
         .args(["--clock", "virtual", "--runs", "1"])
+        .args(flags)
         .run()?;
     }
     Ok(())

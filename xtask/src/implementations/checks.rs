@@ -73,13 +73,13 @@ pub(crate) fn grade_lab5(sh: &Shell, figures: &mut Figures) -> Result<()> {
 
 pub(crate) fn known_bugs(sh: &Shell, figures: &mut Figures) -> Result<()> {
     for library in table::read(sh)?.iter().filter(|it| !it.fails.is_empty()) {
-        for KnownBug { features, test, seeds, symptom } in &library.fails {
+        for KnownBug { features, test, seeds, failures, symptom } in &library.fails {
             let (battery, seeds) = (build(sh, library, features, "release")?, seeds.to_string());
             let results = shell::empty_folder(sh, RESULTS)?;
             // One bug can have several symptoms, so the search goes on after the first failure.
             let output =
                 cmd!(sh, "./grade.sh stress {test} --battery {battery} --out {results}/log")
-                    .args(["--runs", &seeds, "--max-failures", "5"])
+                    .args(["--runs", &seeds, "--max-failures", &failures.to_string()])
                     .read_expecting(&[1])?;
             ensure!(output.contains(symptom), "no run failed with `{symptom}`\n{}", tail(&output));
         }

@@ -41,6 +41,7 @@ pub(super) struct KnownBug {
     pub(super) features: String,
     pub(super) test: String,
     pub(super) seeds: u32,
+    pub(super) failures: u32,
     pub(super) symptom: String,
 }
 

@@ -3,7 +3,9 @@
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::checks::{course, install, killed, lab5, mutants, nightly, pictures, platforms, serve};
+use crate::checks::{
+    course, install, killed, lab5, mutants, nightly, pictures, platforms, releases, serve,
+};
 use crate::figures::Figures;
 use crate::shell::{self, ExitCodes, find};
 use crate::{bench, ci, implementations as rafts, python, steps, validate};
@@ -48,6 +50,9 @@ pub(super) const STEPS: &[Step] = &[
     check("grader::corpus", "all hostile submissions", |sh| {
         Ok(cmd!(sh, "cargo run -p grader --example corpus").run()?)
     }),
+    check("grader::released", "each release's reference passes with all optimisation", |sh| {
+        releases::references(sh, &["--profile", "release"])
+    }),
     check("grader::course", "a class has the same scores in two shards", course::check),
     check("grader::killed", "a grading survives 20 kills", killed::check),
     check("grader::overload", "overload may leave runs inconclusive, but fails none", |sh| {
@@ -58,8 +63,8 @@ pub(super) const STEPS: &[Step] = &[
     measure("correct::soak", "correct solutions, with 80 seeds of the R parts", |sh, figures| {
         python::run(sh, "soak", ["2R", "3R", "4R", "--runs", "80"], figures)
     }),
-    check("correct::variants", "the variants, with further seeds", mutants::variants),
-    measure("other-rafts::seeds", "other Rafts, with further seeds", rafts::many_seeds),
+    check("correct::variants", "the variants, with more seeds", mutants::variants),
+    measure("other-rafts::seeds", "other Rafts, with more seeds", rafts::many_seeds),
     check("other-rafts::real-clock", "other Rafts, under the real clock", rafts::real_clock),
     measure("other-rafts::bugs", "the battery finds known bugs of libraries", rafts::known_bugs),
     measure("mutants::lab1", "ten gradings all catch lab 1's mutants", mutants::lab1),
@@ -81,7 +86,9 @@ pub(super) const STEPS: &[Step] = &[
     }),
     measure("bench::handout", "builds and gradings", |sh, it| bench::publish(sh, "handout", it)),
     measure("bench::search", "the randomized tests", |sh, it| bench::publish(sh, "search", it)),
-    measure("bench::lab5", "a grading of lab 5", |sh, it| bench::publish(sh, "lab5", it)),
+    measure("bench::lab5", "grading lab 5 costs no more than lab 2", |sh, figures| {
+        bench::Args::of("lab5").run(sh, figures)
+    }),
     measure("bench::checker", "linearizability", |sh, it| bench::publish(sh, "checker", it)),
     measure("bench::serve", "real servers", |sh, it| bench::publish(sh, "serve", it)),
 ];
@@ -89,7 +96,8 @@ pub(super) const STEPS: &[Step] = &[
 fn stress(sh: &Shell, arguments: &str, exit_codes: &[i32]) -> Result<String> {
     let results = shell::empty_folder(sh, "target/stress")?;
     let arguments = arguments.split(' ');
-    cmd!(sh, "./grade.sh stress {arguments...} --out {results}/log").read_expecting(exit_codes)
+    let stress = cmd!(sh, "./grade.sh stress {arguments...} --out {results}/log");
+    stress.read_expecting(exit_codes).inspect(|output| println!("{output}"))
 }
 
 fn reference_in_lab1(sh: &Shell, figures: &mut Figures) -> Result<()> {
