@@ -22,7 +22,8 @@ fn sources() -> Vec<(String, String)> {
         let entries = fs::read_dir(folder).expect("the project's folders can be read");
         for path in entries.filter_map(|entry| entry.ok().map(|entry| entry.path())) {
             let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-            if path.is_dir() && !name.starts_with('.') && name != "target" && name != "fixtures" {
+            let is_foreign = ["fixtures", "node_modules", "target"].contains(&name);
+            if path.is_dir() && !name.starts_with('.') && !is_foreign {
                 collect(&path, into);
             } else if name.ends_with(".rs") {
                 into.push(path);
