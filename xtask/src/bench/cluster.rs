@@ -38,7 +38,7 @@ pub(super) struct Sample {
     pub(super) median_ms: f64,
     pub(super) p99_ms: f64,
     pub(super) errors: u64,
-    /// Of all servers.
+    /// The sum over all servers.
     #[serde(skip)]
     pub(super) cpu_ms: f64,
 }

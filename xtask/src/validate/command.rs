@@ -30,7 +30,7 @@ It resumes from target/validation, and repeats what a change of the framework ha
 #[derive(clap::Args, Default)]
 #[command(after_help = NAMES)]
 pub(crate) struct Args {
-    /// What to validate. Without names, everything
+    /// The rules, labs or programs to validate. Without names, everything
     names: Vec<String>,
     /// Discard earlier results. Use it after a change of the grader itself
     #[arg(long)]
