@@ -39,7 +39,9 @@ impl Verdicts {
     pub(super) fn summarise(&self, figures: &mut Figures) {
         figures.table("mutants", self.of_mutants());
         figures.table("correct-code", self.of_correct_code());
-        figures.table("headline", self.headline());
+        if !(self.mutants.is_empty() || self.variants.is_empty() || self.other_rafts.is_empty()) {
+            figures.table("headline", self.headline());
+        }
         if !self.variants.is_empty() {
             let passing = self.variants.iter().filter(|it| it.failed_seeds() == 0);
             let exempt: usize = passing.flat_map(|it| it.tests.values()).map(|it| it.caught).sum();
@@ -89,7 +91,7 @@ impl Verdicts {
         };
         let variants = Vec::from_iter(self.variants.iter().map(tally_of));
         if !variants.is_empty() {
-            add(format!("{} variants", variants.len()), &variants);
+            add(format!("variants: {}", variants.len()), &variants);
         }
         for tally in &self.other_rafts {
             add(format!("`{}`", tally.name), std::slice::from_ref(tally));
