@@ -1,4 +1,4 @@
-//! What a test adds between the episodes or the fault schedules of a trial.
+//! The actions that a test adds between the phases or the fault schedules of a trial.
 
 use crate::draw::Random;
 
