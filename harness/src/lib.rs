@@ -56,6 +56,6 @@ pub mod rules {
     pub use lab_rules::{
         Act, Breach, Check, Description, Moment, Occasion, RULES, Rule, Severity, Situation,
         Violation, b_backing_up, check_at_most, counted, k_service, r_replies, rule, s_structure,
-        seconds, servers, shown, voters,
+        seconds, servers, shown, term_in_reply, voters,
     };
 }

@@ -88,7 +88,7 @@ impl Envelope<'_> {
     /// The RPC; `None` if it is not one of the paper's.
     pub fn kind(&self) -> Option<Kind> {
         let (method, bytes) = (self.message.method().method, self.message.request_value().bytes());
-        Kind::of(&self.directory.pre_votes(self.group).read(method, bytes))
+        Kind::of(&self.directory.pre_votes(self.group).read(method, &Fields::of(bytes)))
     }
 
     /// The value of this field of the message, if it is a boolean.

@@ -6,6 +6,8 @@
 use labgob::{Value, from_bytes};
 use smallvec::SmallVec;
 
+use crate::numbering::Numbering;
+
 /// Structs are searched to this depth.
 const DEPTH_MAX: u8 = 4;
 /// No log of a test gets this long, and no term this high. So the harness can calculate with the numbers
@@ -102,6 +104,7 @@ pub struct Fields<'a> {
     pub(crate) extras: SmallVec<[(&'a [u8], Value<'a>); 2]>,
     /// The names of the structs and variants in it.
     pub(crate) wrappers: SmallVec<[&'a [u8]; 2]>,
+    numbering: Numbering,
 }
 
 impl<'a> Fields<'a> {
@@ -117,6 +120,12 @@ impl<'a> Fields<'a> {
             fields.found.swap(Field::LastLogTerm as usize, Field::LastIncludedTerm as usize);
         }
         fields
+    }
+
+    /// The same fields, whose indexes read as if they counted from 1.
+    pub fn numbered(mut self, numbering: Numbering) -> Self {
+        self.numbering = numbering;
+        self
     }
 
     /// Returns whether `parent` is a struct.
@@ -182,17 +191,19 @@ impl<'a> Fields<'a> {
         self.found(field).is_some()
     }
 
-    /// The number in this field. A negative term is the term of no entry, so it reads as 0. A
-    /// negative index cannot be read: the indexes of that log do not begin with 1. The same holds for a
-    /// number that no run can reach.
+    /// The number in this field. One that no run can reach cannot be read.
     pub fn number(&self, field: Field) -> Option<u64> {
-        let value = self.value(field)?;
-        let is_term =
-            matches!(field, Field::PrevLogTerm | Field::LastLogTerm | Field::LastIncludedTerm);
-        match number(value) {
-            None if is_term && is_negative(value) => Some(0),
-            other => other.filter(|number| field.can_be(*number)),
-        }
+        let number = match self.numbering.offset(field) {
+            0 => number(self.value(field)?)?,
+            _ if self.is_none(field) => 0,
+            offset => number(self.value(field)?)?.saturating_add(offset),
+        };
+        field.can_be(number).then_some(number)
+    }
+
+    /// Whether this field is `None` or negative.
+    pub(crate) fn is_none(&self, field: Field) -> bool {
+        self.value(field).is_some_and(is_none)
     }
 
     /// The value of this field, if it is a boolean.
@@ -214,8 +225,8 @@ impl<'a> Fields<'a> {
     /// The highest number that the additional fields can contain. A list or a struct can contain any.
     pub fn extra_number_max(&self) -> u64 {
         let highest = |value: Value<'_>| match number(value) {
-            Some(number) => number,
-            None if value.as_bool().is_some() || is_negative(value) => 0,
+            Some(number) => number.saturating_add(self.numbering.offset(Field::PrevLogIndex)),
+            None if value.as_bool().is_some() => 0,
             None => u64::MAX,
         };
         self.extras.iter().map(|(_, value)| highest(*value)).max().unwrap_or_default()
@@ -234,16 +245,18 @@ pub(crate) fn unwrapped(mut value: Value<'_>) -> Value<'_> {
     value
 }
 
-/// A number that is not negative. `None` in the message reads as 0: no entry, or no term.
+/// `None` and negative numbers read as 0: no entry, or no term.
 #[inline]
 pub(crate) fn number(value: Value<'_>) -> Option<u64> {
-    value.as_u64().or_else(|| {
-        let inner = unwrapped(value);
-        if inner.is_none() { Some(0) } else { inner.as_u64() }
-    })
+    value.as_u64().or_else(|| if is_none(value) { Some(0) } else { unwrapped(value).as_u64() })
 }
 
-fn is_negative(value: Value<'_>) -> bool {
+/// Whether `value` stands for no entry, or no term.
+fn is_none(value: Value<'_>) -> bool {
+    value.as_u64().is_none() && (unwrapped(value).is_none() || is_negative(value))
+}
+
+pub(crate) fn is_negative(value: Value<'_>) -> bool {
     from_bytes::<i64>(unwrapped(value).bytes()).is_ok_and(i64::is_negative)
 }
 

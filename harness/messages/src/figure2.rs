@@ -140,7 +140,8 @@ impl<'a> Request<'a> {
         Self::of(method, &Fields::of(bytes))
     }
 
-    pub(crate) fn of(method: &'a str, fields: &Fields<'a>) -> Self {
+    /// The same for a message whose fields were found already.
+    pub fn of(method: &'a str, fields: &Fields<'a>) -> Self {
         if let Some(request) = append(fields).or_else(|| snapshot(fields)) {
             return request;
         }
@@ -290,7 +291,10 @@ impl<'a> Command<'a> {
 impl Reply {
     /// Reads a reply by the names of its fields.
     pub fn read(bytes: &[u8]) -> Self {
-        let fields = Fields::of(bytes);
+        Self::of(&Fields::of(bytes))
+    }
+
+    pub(crate) fn of(fields: &Fields<'_>) -> Self {
         let named = [
             Field::LeaderCommit,
             Field::LastLogIndex,

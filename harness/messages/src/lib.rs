@@ -8,6 +8,7 @@ mod envelope;
 mod fields;
 mod figure2;
 mod names;
+mod numbering;
 mod party;
 mod pre_votes;
 mod rpc;
@@ -22,11 +23,12 @@ pub use fields::{Field, Fields, INDEX_LIMIT, TERM_LIMIT};
 pub use figure2::{
     AppendArgs, Command, Entry, EntryId, Reach, Reply, Request, SnapshotArgs, sender,
 };
+pub use numbering::Numbering;
 pub use party::{GroupIndex, Label, Members, Parties, Party, ServerId};
 pub(crate) use pre_votes::PreVotes;
 pub use rpc::Rpc;
 pub use template::{
-    Counter, Zeros, encoded, entries_of, extras_of, is_complete, rewrite_entry, sample_entry,
-    sequence,
+    Counter, Zeros, encoded, entries_of, extras_of, has_zero_based_index, is_complete,
+    rewrite_entry, sample_entry, sequence,
 };
 pub use transit::Transit;

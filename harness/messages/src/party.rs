@@ -8,6 +8,7 @@ use labapi::GroupId;
 use parking_lot::{Mutex, RwLock};
 
 use crate::PreVotes;
+use crate::numbering::{Detector, Numbering};
 
 /// The name of a group in a run that has several.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,6 +87,7 @@ impl Party {
 pub struct Parties {
     names: RwLock<HashMap<String, Party>>,
     pre_votes: Mutex<BTreeMap<GroupIndex, Arc<PreVotes>>>,
+    pub(crate) detector: Detector,
 }
 
 impl Parties {
@@ -97,6 +99,11 @@ impl Parties {
     /// Every name that is not a server or a client belongs to the test.
     pub fn party(&self, name: &str) -> Party {
         self.names.read().get(name).copied().unwrap_or(Party::Test)
+    }
+
+    /// How the servers count entries in their messages, as far as it is known.
+    pub fn numbering(&self) -> Numbering {
+        self.detector.numbering()
     }
 
     /// The marks of the pre-votes of this group, as far as they are known.

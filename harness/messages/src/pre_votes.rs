@@ -40,14 +40,13 @@ impl PreVotes {
         from: usize,
         to: usize,
         method: &'a str,
-        bytes: &'a [u8],
+        fields: &Fields<'a>,
     ) -> Request<'a> {
-        let fields = Fields::of(bytes);
-        let request = self.refine(Request::of(method, &fields), &fields);
+        let request = self.read(method, fields);
         let mut known = self.0.lock();
         match request {
             Request::PreVote { may_be_vote: Some((term, _)) } => {
-                known.early.push(EarlyRequest { link: (from, to), term, extras: extras(&fields) });
+                known.early.push(EarlyRequest { link: (from, to), term, extras: extras(fields) });
             }
             Request::PreVote { may_be_vote: None } => known.is_used = true,
             Request::Append(_) if known.marks.is_none() => {
@@ -61,9 +60,8 @@ impl PreVotes {
     }
 
     /// Reads a request by what is known so far.
-    pub fn read<'a>(&self, method: &'a str, bytes: &'a [u8]) -> Request<'a> {
-        let fields = Fields::of(bytes);
-        self.refine(Request::of(method, &fields), &fields)
+    pub fn read<'a>(&self, method: &'a str, fields: &Fields<'a>) -> Request<'a> {
+        self.refine(Request::of(method, fields), fields)
     }
 
     /// Whether the submission has sent a pre-vote.

@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use crate::fields::{Field, Fields, find, first_bytes, number, unwrapped};
 use crate::figure2::EntryId;
+use crate::numbering::Numbering;
 
 /// How a submission writes 0 in each field, for example as `None` or as -1.
 #[derive(Clone, Default)]
@@ -13,6 +14,7 @@ pub struct Zeros {
     of_field: [Option<Vec<u8>>; Field::COUNT],
     /// Whether the struct `{ index, term }` of this field is `None` when there is no entry.
     is_pair_optional: [bool; Field::COUNT],
+    numbering: Numbering,
 }
 
 const OPTIONAL: [Field; 7] = [
@@ -26,9 +28,15 @@ const OPTIONAL: [Field; 7] = [
 ];
 
 impl Zeros {
+    /// For a submission that counts its entries in this way.
+    #[doc(hidden)]
+    pub fn numbered(numbering: Numbering) -> Self {
+        Self { numbering, ..Self::default() }
+    }
+
     /// Learns from a request of the submission.
     pub fn learn(&mut self, request: &[u8]) {
-        let fields = Fields::of(request);
+        let fields = Fields::of(request).numbered(self.numbering);
         for field in OPTIONAL.into_iter().filter(|field| fields.number(*field) == Some(0)) {
             let Some(found) = fields.found(field) else { continue };
             if found.pair.is_some_and(Value::is_none) {
@@ -56,7 +64,10 @@ impl Zeros {
                     (pair, encoded(&None::<u64>))
                 }
                 (_, Some(zero)) if *number == 0 => (found.value, zero.clone()),
-                _ => (unwrapped(found.value), encoded(number)),
+                _ => {
+                    let own = number.saturating_sub(self.numbering.offset(*field));
+                    (unwrapped(found.value), encoded(&own))
+                }
             });
         }
         if let Some((field, content)) = payload {
@@ -83,8 +94,11 @@ pub fn sample_entry(request: &[u8]) -> Option<Value<'_>> {
 }
 
 /// The entries of an AppendEntries, each with its index.
-pub fn entries_of(request: &[u8]) -> Option<impl Iterator<Item = (u64, Value<'_>)>> {
-    let fields = Fields::of(request);
+pub fn entries_of(
+    request: &[u8],
+    numbering: Numbering,
+) -> Option<impl Iterator<Item = (u64, Value<'_>)>> {
+    let fields = Fields::of(request).numbered(numbering);
     let entries = unwrapped(fields.value(Field::Entries)?).elements()?;
     Some((fields.number(Field::PrevLogIndex)? + 1..).zip(entries))
 }
@@ -119,17 +133,24 @@ impl Counter {
     }
 }
 
+/// Whether the field `index` of the `entry` at `index` counts from 0.
+pub fn has_zero_based_index(entry: Value<'_>, index: u64) -> bool {
+    find(entry, "index").and_then(number) == index.checked_sub(1)
+}
+
 /// A copy of the `sample` entry with another place and command.
 pub fn rewrite_entry(
     sample: Value<'_>,
     EntryId { index, term }: EntryId,
     command: &[u8],
     counters: &[Counter],
+    is_zero_based: bool,
 ) -> Vec<u8> {
+    let own_index = index - u64::from(is_zero_based);
     let counted = |it: &Counter| Some((unwrapped(sample.field(&it.name)?), encoded(&it.at(index))));
     let changes = [
         find(sample, "term").map(|old| (unwrapped(old), encoded(&term))),
-        find(sample, "index").map(|old| (unwrapped(old), encoded(&index))),
+        find(sample, "index").map(|old| (unwrapped(old), encoded(&own_index))),
         find(sample, "command").and_then(first_bytes).map(|old| (old, encoded(command))),
     ];
     replaced(

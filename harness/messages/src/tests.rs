@@ -92,8 +92,14 @@ fn fields_may_be_in_structs_and_variants() {
 }
 
 #[test]
-fn a_log_that_begins_with_index_0_cannot_be_read() {
-    let bytes = encoded(&flat(-1, -1));
+fn a_negative_term_is_no_term() {
+    let reply = encoded(&std::collections::BTreeMap::from([("term", -1)]));
+    assert_eq!(Reply::read(&reply).term, Some(0));
+}
+
+#[test]
+fn an_index_that_no_run_can_reach_cannot_be_read() {
+    let bytes = encoded(&flat(u64::MAX, 0));
     let read = Request::read("request_vote", &bytes);
     assert!(matches!(read, Request::Other(OtherArgs { reach: Reach::Everything, .. })), "{read:?}");
 }
@@ -135,9 +141,9 @@ fn after_first_election(requests: &[Vec<u8>]) -> PreVotes {
     }
     let pre_votes = PreVotes::default();
     for request in requests {
-        pre_votes.read_sent(0, 1, "request_vote", request);
+        pre_votes.read_sent(0, 1, "request_vote", &Fields::of(request));
     }
-    pre_votes.read_sent(0, 1, "append_entries", &encoded(&Heartbeat::default()));
+    pre_votes.read_sent(0, 1, "append_entries", &Fields::of(&encoded(&Heartbeat::default())));
     pre_votes
 }
 
@@ -147,10 +153,13 @@ fn the_first_election_shows_which_value_makes_a_pre_vote() {
         let known = after_first_election(&[marked(first_term, 17), marked(1, 5)]);
         assert!(known.are_used(), "it asked twice for one term");
         assert!(matches!(
-            known.read("request_vote", &marked(4, 17)),
+            known.read("request_vote", &Fields::of(&marked(4, 17))),
             Request::PreVote { may_be_vote: None }
         ));
-        assert!(matches!(known.read("request_vote", &marked(4, 5)), Request::Vote { .. }));
+        assert!(matches!(
+            known.read("request_vote", &Fields::of(&marked(4, 5))),
+            Request::Vote { .. }
+        ));
     }
 }
 
@@ -158,7 +167,7 @@ fn the_first_election_shows_which_value_makes_a_pre_vote() {
 fn an_additional_field_makes_no_pre_vote() {
     let known = after_first_election(&[marked(1, 7), marked(2, 8)]);
     assert!(!known.are_used(), "it asked once in each term");
-    assert!(matches!(known.read("request_vote", &marked(4, 7)), Request::Vote { .. }));
+    assert!(matches!(known.read("request_vote", &Fields::of(&marked(4, 7))), Request::Vote { .. }));
 }
 
 #[test]
@@ -180,9 +189,9 @@ fn an_additional_method_reaches_the_log_only_with_a_term_and_bytes() {
 fn after_a_named_pre_vote_the_first_election_is_no_guess() {
     let (known, request) = (PreVotes::default(), marked(1, 7));
     assert!(matches!(
-        known.read("request_vote", &request),
+        known.read("request_vote", &Fields::of(&request)),
         Request::PreVote { may_be_vote: Some(_) }
     ));
-    known.read_sent(0, 1, "pre_vote", &request);
-    assert!(matches!(known.read("request_vote", &request), Request::Vote { .. }));
+    known.read_sent(0, 1, "pre_vote", &Fields::of(&request));
+    assert!(matches!(known.read("request_vote", &Fields::of(&request)), Request::Vote { .. }));
 }

@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 
 use labrpc_host::{Event, Stage};
 
+use crate::fields::Fields;
 use crate::figure2::{Reply, Request};
 use crate::party::{Parties, Party};
 
@@ -44,14 +45,21 @@ impl<'a> Transit<'a> {
         let Event { stage, message, .. } = self.event;
         let (method, bytes) = (message.method().method, message.request_value().bytes());
         let pre_votes = self.directory.pre_votes(to.group);
-        Some(match (peer, stage) {
-            (Some(peer), Stage::RequestSent) => pre_votes.read_sent(peer, to.number, method, bytes),
-            _ => pre_votes.read(method, bytes),
+        let sender = peer.filter(|_| *stage == Stage::RequestSent);
+        let fields = Fields::of(bytes);
+        if sender.is_some() {
+            self.directory.detector.learn(&fields);
+        }
+        let fields = fields.numbered(self.directory.numbering());
+        Some(match sender {
+            Some(sender) => pre_votes.read_sent(sender, to.number, method, &fields),
+            None => pre_votes.read(method, &fields),
         })
     }
 
     /// The message as a reply of Raft.
     pub fn reply(&self) -> Reply {
-        *self.reply.get_or_init(|| Reply::read(self.event.message.bytes()))
+        let fields = || Fields::of(self.event.message.bytes()).numbered(self.directory.numbering());
+        *self.reply.get_or_init(|| Reply::of(&fields()))
     }
 }

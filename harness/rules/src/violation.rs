@@ -318,6 +318,11 @@ pub fn shown(command: &[u8]) -> String {
     }
 }
 
+/// The term in a reply. The harness reads 0, `None` and negative numbers alike.
+pub fn term_in_reply(term: u64) -> String {
+    if term == 0 { "no term (0, `None` or negative)".to_owned() } else { format!("term {term}") }
+}
+
 /// "servers 0, 1 and 2"; "no server".
 pub fn servers(numbers: &[usize]) -> String {
     match numbers {

@@ -60,5 +60,5 @@ use lab_harness::messages::{EntryId, Field, Kind, request_term};
 use lab_harness::rules::k_service::marker;
 use lab_harness::rules::{
     Act, Breach, Violation, b_backing_up, check_at_most, counted, k_service, r_replies,
-    s_structure, seconds, shown,
+    s_structure, seconds, shown, term_in_reply,
 };

@@ -205,7 +205,7 @@ fn must_refuse_stale(script: &ScriptedPeers, term: u64, answer: Option<Answer>, 
         script.fail(
             Breach::TERM_HIDDEN,
             format!("an answer with term {term} or a later one to {what}"),
-            format!("server {} answered with term {}", script.subject, answer.told_term),
+            format!("server {} answered with {}", script.subject, term_in_reply(answer.told_term)),
         );
     }
 }

@@ -60,8 +60,9 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
             Breach::TERM_HIDDEN,
             format!("replies of server {leader} with term {later}, which it leads, or a later one"),
             format!(
-                "it answered server {old}, which leads term {}, with term {hidden}",
-                state.term
+                "it answered server {old}, which leads term {}, with {}",
+                state.term,
+                term_in_reply(*hidden)
             ),
         );
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_history::Evidence;
-use lab_messages::{GroupIndex, Members};
+use lab_messages::{GroupIndex, Members, Parties};
 use lab_record::evidence::{Shards, Standing};
 use lab_record::{Figures, Note, Overload};
 use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory};
@@ -23,6 +23,7 @@ use super::steps::Steps;
 /// Collects the data for the verdict. The run and its caller share it.
 pub struct Referee {
     notes: Mutex<Notes>,
+    pub(crate) directory: Arc<Parties>,
     checkers: Mutex<Vec<(Arc<Members>, Checkers)>>,
     pub(crate) overload: Arc<Mutex<OverloadMeter>>,
     pub(crate) attempts: Arc<Mutex<Attempts>>,
@@ -101,8 +102,16 @@ impl Referee {
         fails_for: impl Fn(Breach) -> bool + Send + Sync + 'static,
         observer: Option<Arc<dyn Observer>>,
     ) -> Self {
-        let (notes, checkers, overload, attempts) = Default::default();
-        Self { notes, checkers, overload, attempts, observer, fails_for: Box::new(fails_for) }
+        let (notes, directory, checkers, overload, attempts) = Default::default();
+        Self {
+            notes,
+            directory,
+            checkers,
+            overload,
+            attempts,
+            observer,
+            fails_for: Box::new(fails_for),
+        }
     }
 
     /// Makes the event only if the run has an observer. Most runs have none.
@@ -246,6 +255,10 @@ impl Referee {
                 notes.has_snapshots |= known.has_snapshots();
                 notes.has_restarts |= known.has_restarts();
             });
+        }
+        if self.directory.numbering().is_zero_based() {
+            let words = "your messages count entries from 0, and the lab's sentences count from 1";
+            notes.remarks.push(Note::remark(words));
         }
         // Saving matters only where servers restart. The tests before part 2C say nothing about it.
         if !notes.has_restarts {

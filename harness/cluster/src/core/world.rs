@@ -34,7 +34,7 @@ pub struct World {
 
 impl World {
     pub(crate) fn new(referee: Arc<Referee>) -> Self {
-        let (network, directory) = (Network::new(), Arc::new(Parties::default()));
+        let (network, directory) = (Network::new(), referee.directory.clone());
         let checkers: Arc<RwLock<Vec<Checkers>>> = Arc::default();
         if let Some(observer) = referee.observer.clone() {
             observer.begin(&directory);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lab_messages::{EntryId, Field, Fields, Kind, Request};
+use lab_messages::{EntryId, Field, Fields, Kind, Numbering, Request};
 use labgob::Value;
 use labrpc::MethodName;
 use labrpc_host::{CallId, Stage};
@@ -32,32 +32,37 @@ pub struct RecordedMessage {
     /// When it reached its stage.
     pub at: Duration,
     stage: Stage,
+    numbering: Numbering,
 }
 
 impl RecordedMessage {
+    pub(crate) fn fields(&self) -> Fields<'_> {
+        Fields::of(&self.bytes).numbered(self.numbering)
+    }
+
     /// The value of this field.
     pub fn value(&self, field: Field) -> Option<Value<'_>> {
-        Fields::of(&self.bytes).value(field)
+        self.fields().value(field)
     }
 
     /// Whether it has fields that the paper does not have.
     pub fn has_extras(&self) -> bool {
-        Fields::of(&self.bytes).has_extras()
+        self.fields().has_extras()
     }
 
     /// The value of this field, if it is a number.
     pub fn number(&self, field: Field) -> Option<u64> {
-        Fields::of(&self.bytes).number(field)
+        self.fields().number(field)
     }
 
     /// The value of this field, if it is a boolean.
     pub fn says(&self, field: Field) -> Option<bool> {
-        Fields::of(&self.bytes).says(field)
+        self.fields().says(field)
     }
 
     /// The entries of an AppendEntries, each with the bytes of its command.
     pub fn entries(&self) -> Vec<(EntryId, &[u8])> {
-        let Request::Append(args) = Request::read(self.method.method, &self.bytes) else {
+        let Request::Append(args) = Request::of(self.method.method, &self.fields()) else {
             return Vec::new();
         };
         let entries = (args.prev.index + 1..).zip(args.entries);
@@ -108,6 +113,7 @@ impl Wiretap {
                 bytes: message.bytes().to_vec(),
                 at,
                 stage,
+                numbering: envelope.directory.numbering(),
             });
         });
         tap

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use lab_messages::{
-    Counter, EntryId, Field, Kind, Zeros, encoded, entries_of, extras_of, is_complete,
-    rewrite_entry, sample_entry, sequence,
+    Counter, EntryId, Field, Kind, Numbering, Zeros, encoded, entries_of, extras_of,
+    has_zero_based_index, is_complete, rewrite_entry, sample_entry, sequence,
 };
 use lab_rules::applied::Command;
 use labrpc::MethodName;
@@ -25,17 +25,19 @@ pub(crate) struct Samples {
     snapshot: Option<RecordedMessage>,
     zeros: Zeros,
     counters: Vec<Counter>,
+    has_zero_based_entries: bool,
 }
 
 impl Samples {
     /// `None` if the submission has sent no vote request or no entry that can be copied.
     pub(crate) fn of(cluster: &Cluster, wiretap: &Wiretap, subject: usize) -> Option<Self> {
         let all = wiretap.requests(|request| request.from.is_some());
-        let mut zeros = Zeros::default();
+        let numbering = cluster.directory.numbering();
+        let mut zeros = Zeros::numbered(numbering);
         all.iter().for_each(|request| zeros.learn(&request.bytes));
         // Only the first leader shows which of the requests before it were pre-votes.
         let pre_votes = cluster.directory.pre_votes(cluster.id());
-        let kind = |it: &RecordedMessage| Kind::of(&pre_votes.read(it.method.method, &it.bytes));
+        let kind = |it: &RecordedMessage| Kind::of(&pre_votes.read(it.method.method, &it.fields()));
         let best = |wanted: Kind| {
             let fits = |it: &&RecordedMessage| {
                 let has_entry = wanted != Kind::AppendEntries || sample_entry(&it.bytes).is_some();
@@ -45,8 +47,17 @@ impl Samples {
             all.iter().filter(fits).max_by_key(|it| it.to == subject).cloned()
         };
         let (vote, append) = (best(Kind::RequestVote)?, best(Kind::AppendEntries)?);
-        let counters = counters_of(&all).unwrap_or_default();
-        Some(Self { vote, append, snapshot: best(Kind::InstallSnapshot), zeros, counters })
+        let counters = counters_of(&all, numbering).unwrap_or_default();
+        let has_zero_based_entries = entries_of(&append.bytes, numbering)?
+            .all(|(index, entry)| has_zero_based_index(entry, index));
+        Some(Self {
+            vote,
+            append,
+            snapshot: best(Kind::InstallSnapshot),
+            zeros,
+            counters,
+            has_zero_based_entries,
+        })
     }
 
     /// The names of the additional fields of an entry.
@@ -82,7 +93,8 @@ impl Samples {
         let entries = (prev.index + 1..).zip(entries);
         let entries: Vec<_> = entries
             .map(|(index, (term, command))| {
-                rewrite_entry(sample, EntryId { index, term: *term }, command, &self.counters)
+                let id = EntryId { index, term: *term };
+                rewrite_entry(sample, id, command, &self.counters, self.has_zero_based_entries)
             })
             .collect();
         let numbers = [
@@ -118,9 +130,9 @@ impl Samples {
 }
 
 /// The counters that the last two entries in these requests show.
-fn counters_of(requests: &[RecordedMessage]) -> Option<Vec<Counter>> {
+fn counters_of(requests: &[RecordedMessage], numbering: Numbering) -> Option<Vec<Counter>> {
     let mut log = BTreeMap::new();
-    log.extend(requests.iter().filter_map(|request| entries_of(&request.bytes)).flatten());
+    log.extend(requests.iter().filter_map(|it| entries_of(&it.bytes, numbering)).flatten());
     let (index, last) = log.pop_last()?;
     Some(Counter::all_of(*log.get(&(index - 1))?, last, index))
 }

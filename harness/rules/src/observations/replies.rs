@@ -10,7 +10,7 @@ use super::server::{LateReply, Refusals, ServerIncarnation, ShortLog};
 use super::situations::Situation;
 use super::terms::Binding;
 use crate::role::Role;
-use crate::{Act, Breach, Check, Violation};
+use crate::{Act, Breach, Check, Violation, term_in_reply};
 
 impl Observations {
     pub(crate) fn replied(
@@ -122,7 +122,7 @@ impl Observations {
             format!(
                 "term {known} or more in each reply of server {server}, which had shown that term"
             ),
-            format!("it replied to server {} with term {term}", call.from),
+            format!("it replied to server {} with {}", call.from, term_in_reply(term)),
         )));
         true
     }

@@ -1,0 +1,150 @@
+//! Finds out whether the messages of a submission count its entries from 0. The harness counts from 1.
+//!
+//! Such a log needs a special value for "no entry": -1 or `None`. But a log that counts from 1 may use
+//! one too. So the first request that names an entry decides.
+
+use std::collections::BTreeSet;
+use std::sync::OnceLock;
+
+use parking_lot::Mutex;
+
+use crate::fields::{Field, Fields, is_negative, unwrapped};
+
+/// The fields that count from 0. Each has its own flag, because a commit index may be a count instead.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Numbering {
+    log: bool,
+    last_log_index: bool,
+    leader_commit: bool,
+}
+
+impl Numbering {
+    /// Whether the first entry has index 0 in AppendEntries.
+    pub fn is_zero_based(self) -> bool {
+        self.log
+    }
+
+    /// The harness's number minus the number in this field.
+    pub(crate) fn offset(self, field: Field) -> u64 {
+        u64::from(match field {
+            Field::PrevLogIndex | Field::LastIncludedIndex => self.log,
+            Field::LastLogIndex => self.log && self.last_log_index,
+            Field::LeaderCommit => self.log && self.leader_commit,
+            _ => false,
+        })
+    }
+}
+
+/// Learns the [`Numbering`] from the first requests of a run.
+#[derive(Default)]
+pub(crate) struct Detector {
+    known: OnceLock<Numbering>,
+    so_far: Mutex<Evidence>,
+}
+
+#[derive(Default)]
+struct Evidence {
+    likeliest: Numbering,
+    /// The numbers of entries in the requests that began with the first one.
+    lengths: BTreeSet<u64>,
+}
+
+impl Detector {
+    pub(crate) fn numbering(&self) -> Numbering {
+        self.known.get().copied().unwrap_or_else(|| self.so_far.lock().likeliest)
+    }
+
+    /// A server sends this request. Its numbers must not be translated yet.
+    pub(crate) fn learn(&self, request: &Fields<'_>) {
+        if self.known.get().is_none()
+            && let Some(numbering) = self.so_far.lock().add(request)
+        {
+            self.known.get_or_init(|| numbering);
+        }
+    }
+}
+
+impl Evidence {
+    /// Returns the numbering if this request decides it.
+    fn add(&mut self, request: &Fields<'_>) -> Option<Numbering> {
+        let Self { likeliest, lengths } = self;
+        likeliest.last_log_index |= request.is_none(Field::LastLogIndex);
+        likeliest.leader_commit |= request.is_none(Field::LeaderCommit);
+        let entries = request.value(Field::Entries).and_then(|it| unwrapped(it).elements());
+        let length = entries.map_or(0, Iterator::count) as u64;
+        if request.is_none(Field::PrevLogIndex) {
+            if 0 < length {
+                lengths.insert(length);
+                likeliest.log = request.value(Field::PrevLogIndex).is_some_and(is_negative);
+            }
+            return None;
+        }
+        let prev = request.number(Field::PrevLogIndex)?;
+        if lengths.is_empty() {
+            return (0 < length).then(Numbering::default);
+        }
+        if request.number(Field::PrevLogTerm)? == 0 {
+            return None;
+        }
+        // A leader continues after the last entry of an earlier request.
+        let fits_zero_based = prev == 0 || lengths.contains(&(prev + 1));
+        if fits_zero_based != lengths.contains(&prev) {
+            likeliest.log = fits_zero_based;
+        }
+        Some(*likeliest)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde::Serialize;
+
+    use super::*;
+    use crate::{Zeros, encoded};
+
+    #[derive(Serialize)]
+    struct Append {
+        prev_log_index: Option<i64>,
+        prev_log_term: u64,
+        entries: Vec<u32>,
+        leader_commit: Option<i64>,
+    }
+
+    /// A leader sends two entries, and then a heartbeat that commits them. The arguments are the previous
+    /// index and the commit index of both requests.
+    #[track_caller]
+    fn assert_read_and_written(first: [Option<i64>; 2], second: [i64; 2]) {
+        let request = |[prev_log_index, leader_commit]: [_; 2], prev_log_term, entries| {
+            encoded(&Append { prev_log_index, prev_log_term, entries, leader_commit })
+        };
+        let requests = [request(first, 0, vec![7, 8]), request(second.map(Some), 1, vec![])];
+        let detector = Detector::default();
+        requests.iter().for_each(|bytes| detector.learn(&Fields::of(bytes)));
+        let mut zeros = Zeros::numbered(detector.numbering());
+        requests.iter().for_each(|bytes| zeros.learn(bytes));
+        for (bytes, index) in requests.iter().zip([0, 2]) {
+            let fields = Fields::of(bytes).numbered(detector.numbering());
+            let both = [Field::PrevLogIndex, Field::LeaderCommit];
+            assert_eq!(both.map(|field| fields.number(field)), [Some(index); 2]);
+            assert_eq!(zeros.rewrite(bytes, &both.map(|field| (field, index)), None), *bytes);
+        }
+    }
+
+    #[test]
+    fn a_log_may_count_from_0() {
+        assert_read_and_written([Some(-1); 2], [1, 1]);
+        assert_read_and_written([None; 2], [1, 1]);
+    }
+
+    #[test]
+    fn its_commit_index_may_be_a_count() {
+        assert_read_and_written([Some(-1), Some(0)], [1, 2]);
+    }
+
+    #[test]
+    fn a_log_that_counts_from_1_may_have_any_value_for_no_entry() {
+        for none in [Some(0), Some(-1), None] {
+            assert_read_and_written([none; 2], [2, 2]);
+        }
+    }
+}
