@@ -50,7 +50,7 @@ impl Field {
         }
     }
 
-    fn named(name: &[u8]) -> Option<Self> {
+    pub(crate) fn named(name: &[u8]) -> Option<Self> {
         Some(match name {
             b"term" => Self::Term,
             b"candidate_id" => Self::CandidateId,

@@ -16,6 +16,7 @@ mod template;
 #[cfg(test)]
 mod tests;
 mod transit;
+mod unreadable;
 
 pub use contents::{cut, in_brief};
 pub use envelope::{Envelope, Kind, request_term};
@@ -32,3 +33,4 @@ pub use template::{
     rewrite_entry, sample_entry, sequence,
 };
 pub use transit::Transit;
+pub use unreadable::unreadable_value;

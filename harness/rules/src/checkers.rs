@@ -232,7 +232,9 @@ impl WatchedCluster {
                 if transit.parties().1.group() == Some(self.group)
                     && let Some(request) = transit.request()
                 {
-                    return known.sent(from, number, request);
+                    let check = known.sent(from, number, request);
+                    known.coverage.inspect(message.bytes());
+                    return check;
                 }
             }
             (Stage::RequestDispatched, Some(_), Some(to)) => {
@@ -261,7 +263,9 @@ impl WatchedCluster {
                 if from.is_none() {
                     known.client_answered(to.server, number);
                 }
-                return known.replied(to, number, || transit.reply());
+                let check = known.replied(to, number, || transit.reply());
+                known.coverage.inspect(message.bytes());
+                return check;
             }
             (Stage::ReplyDelivered, ..) => known.delivered(number),
             // This does not mean that the caller has its answer: the first reply may still arrive.

@@ -55,6 +55,9 @@ breaches! {
     UNREADABLE_MESSAGE: Letter, suggests [], follows Nothing,
         "not applicable: messages without the field names of Figure 2",
         hint "restore the names in raft/src/rpc.rs; additional fields do no harm";
+    UNREADABLE_VALUE: Letter, suggests [], follows Nothing,
+        "not applicable: a field of Figure 2 has a value that the tests cannot read",
+        hint "use the types of the hand-out's raft/src/rpc.rs; write 0, -1 or `None` for no entry";
 }
 
 impl Observations {

@@ -139,6 +139,13 @@ impl Violation {
         }
     }
 
+    /// `words` name a field and its value.
+    #[doc(hidden)]
+    pub fn of_unreadable_value(words: &str) -> Self {
+        let expected = "messages whose values this test can read";
+        Self::new(Breach::UNREADABLE_VALUE, expected, format!("in a message, {words}"))
+    }
+
     /// The rules that may be broken, the most likely one first.
     #[doc(hidden)]
     pub fn rules(&self) -> Vec<&'static str> {

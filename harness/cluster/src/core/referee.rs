@@ -177,17 +177,10 @@ impl Referee {
         text
     }
 
-    /// The violation if messages do not have the field names of Figure 2. Then a test that uses
+    /// The violation if messages cannot be read by the field names of Figure 2. Then a test that uses
     /// these fields cannot judge, even if it passed.
     pub fn unreadable(&self) -> Option<Violation> {
-        let groups = self.checkers.lock();
-        let renamed =
-            groups.iter().find_map(|(_, it)| it.look_up(|known| known.coverage.renamed()))?;
-        Some(Violation::new(
-            Breach::UNREADABLE_MESSAGE,
-            "messages with the field names of Figure 2, in snake case, as this test needs",
-            format!("no message has those of {renamed}"),
-        ))
+        self.checkers.lock().iter().find_map(|(_, it)| it.look_up(|it| it.coverage.unreadable()))
     }
 
     /// How late the machine was in the run with this report; `None` under the virtual clock.

@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
-use lab_messages::{EntryId, Field, Kind, Reply, sample_entry};
+use lab_messages::{EntryId, Field, Kind, Reply, sample_entry, unreadable_value};
 use lab_rules::{Act, Breach, Violation, servers};
 use labrpc::MethodName;
 use labrpc_host::Delay;
@@ -371,6 +371,9 @@ impl ScriptedPeers {
             _ => ("success", reply.success),
         };
         let (Some(told_term), Some(yes)) = (reply.term, yes) else {
+            if let Some(words) = unreadable_value(bytes) {
+                self.fail_with(Violation::of_unreadable_value(&words));
+            }
             self.fail(
                 Breach::UNREADABLE_MESSAGE,
                 format!("a reply with the fields `term` and `{name}` of Figure 2"),

@@ -5,10 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use lab_messages::{Reach, Reply, Request};
+use lab_messages::{Reach, Reply, Request, unreadable_value};
 use lab_record::Note;
 
 use super::calls::{Content, OpenCall};
+use crate::{Breach, Violation};
 
 /// The rules whose checks need all votes.
 const VOTE_RULES: &str = "E3, E5, E6, E7, E8, E10, L5, P1, P2";
@@ -27,6 +28,8 @@ pub struct Coverage {
     /// The methods of requests that are not in the paper, each with what it can do.
     others: Vec<(String, Reach)>,
     unread_replies: BTreeSet<&'static str>,
+    /// The first field of the paper with an unreadable value, in words.
+    unreadable_value: Option<String>,
 }
 
 impl Coverage {
@@ -60,6 +63,13 @@ impl Coverage {
             self.unread_replies.insert(kind);
         }
         is_whole
+    }
+
+    /// Looks for the reason in this `message`, if some message could not be read.
+    pub(crate) fn inspect(&mut self, message: &[u8]) {
+        if self.unreadable_value.is_none() && !self.is_whole() {
+            self.unreadable_value = unreadable_value(message);
+        }
     }
 
     fn methods_with(&self, wanted: Reach) -> impl Iterator<Item = &str> {
@@ -121,9 +131,22 @@ impl Coverage {
 
     /// The messages whose fields were renamed: some messages cannot be read, and none has these
     /// names. Additional fields and messages do not matter.
-    pub fn renamed(&self) -> Option<String> {
+    pub(crate) fn renamed(&self) -> Option<String> {
         let messages: Vec<_> = self.missing().into_iter().map(|(message, _)| message).collect();
         (!messages.is_empty()).then(|| messages.join("; "))
+    }
+
+    /// The violation of a test that needs the paper's messages, if they could not be read.
+    pub fn unreadable(&self) -> Option<Violation> {
+        let renamed = self.renamed()?;
+        Some(match &self.unreadable_value {
+            Some(words) => Violation::of_unreadable_value(words),
+            None => Violation::new(
+                Breach::UNREADABLE_MESSAGE,
+                "messages with the field names of Figure 2, in snake case, as this test needs",
+                format!("no message has those of {renamed}"),
+            ),
+        })
     }
 
     /// One note for each reason why checks are off.
@@ -132,10 +155,12 @@ impl Coverage {
             rules: rules.split(", ").map(str::to_owned).collect(),
             why,
         };
+        let why = |message| match &self.unreadable_value {
+            Some(words) => format!("in a message, {words}"),
+            None => format!("no message is {message}"),
+        };
         let missing = self.missing().into_iter();
-        let mut gaps: Vec<_> = missing
-            .map(|(message, rules)| gap(rules, format!("no message is {message}")))
-            .collect();
+        let mut gaps: Vec<_> = missing.map(|(message, rules)| gap(rules, why(message))).collect();
         for (reach, rules) in [(Reach::Votes, "E5, E7, L5, P2"), (Reach::Log, LOG_RULES)] {
             let unread = self.methods_with(reach);
             gaps.extend(unread.map(|it| gap(rules, format!("the checkers cannot read {it}"))));
