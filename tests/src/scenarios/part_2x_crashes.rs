@@ -78,14 +78,14 @@ pub(crate) fn crash_at_append(lab: &Lab) {
         let term = 1000 * steps;
         let entries: Vec<_> = (0..3).map(|_| script.entry(term)).collect();
         script.crash_in_steps(script.subject, steps);
-        script.ask_append(term, leader, base, &entries, base.index);
+        script.replicate(term, leader, base, &entries, base.index);
         script.restart_subject();
         if !has_answered(&script, term, Field::Success) {
             continue;
         }
         acknowledged_count += 1;
         let last = EntryId { index: base.index + 3, term };
-        let kept = script.ask_append(term, leader, last, &[], base.index);
+        let kept = script.replicate(term, leader, last, &[], base.index);
         if kept.is_some_and(|kept| kept.term <= term && !kept.yes) {
             script.fail(
                 Breach::ENTRIES_FORGOTTEN,
@@ -95,7 +95,7 @@ pub(crate) fn crash_at_append(lab: &Lab) {
         }
         // A heartbeat brings only a term. Nothing depends on it, so only this test demands its save.
         let later = term + 500;
-        if script.ask_append(later, leader, last, &[], base.index).is_some_and(|it| it.yes) {
+        if script.replicate(later, leader, last, &[], base.index).is_some_and(|it| it.yes) {
             script.restart_subject();
             script.must_know_term(later, Breach::TERM_SAVED_LATE);
         }

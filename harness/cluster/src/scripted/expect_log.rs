@@ -11,13 +11,6 @@ use super::samples::PlayedEntry;
 pub(crate) const DELIVERY_LIMIT: Duration = Duration::from_secs(1);
 
 impl ScriptedPeers {
-    /// With `crash`, the subject crashes and starts again. It stays cut off.
-    pub fn restart_if(&self, crash: bool) {
-        if crash {
-            self.restart_subject();
-        }
-    }
-
     /// Sends entries after one that the subject has acknowledged, so the subject must accept them.
     pub fn must_match(
         &self,

@@ -4,4 +4,5 @@ mod expect_log;
 mod expect_votes;
 mod fit;
 pub(crate) mod peers;
+mod reelection;
 pub(crate) mod samples;

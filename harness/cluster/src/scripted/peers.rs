@@ -19,6 +19,7 @@ use labrt::thread;
 use labrt::time::Duration;
 use parking_lot::Mutex;
 
+use super::reelection::Reelection;
 use super::samples::{PlayedEntry, Samples};
 use crate::raft::aim::drop_all;
 use crate::raft::calls::command;
@@ -76,6 +77,7 @@ pub struct ScriptedPeers {
     pub wiretap: Wiretap,
     history: Mutex<History>,
     pub(crate) reminder: Mutex<Reminder>,
+    pub(super) reelection: Mutex<Reelection>,
     pub(crate) samples: Samples,
     /// The number of blank entries that the subject's deliveries leave out.
     hidden_count: u64,
@@ -156,6 +158,7 @@ impl ScriptedPeers {
             wiretap,
             history,
             reminder: Mutex::default(),
+            reelection: Mutex::default(),
             samples,
             hidden_count,
         }
@@ -222,7 +225,10 @@ impl ScriptedPeers {
     pub fn play(&self, play: impl Fn(u64) -> PlayResult) {
         let over = (1..=TRIES).any(|attempt| {
             let above = self.state(self.subject).map_or(0, |state| state.term);
-            play((above / TERM_STEP + attempt) * TERM_STEP).is_ok()
+            self.reelection.lock().is_needed = 1 < attempt;
+            let result = play((above / TERM_STEP + attempt) * TERM_STEP);
+            *self.reelection.lock() = Reelection::default();
+            result.is_ok()
         });
         if !over {
             self.fail(
@@ -235,7 +241,7 @@ impl ScriptedPeers {
 
     /// Asks the subject for its vote. `None` if there is no answer.
     pub fn ask_vote(&self, term: u64, candidate: usize, last: EntryId) -> Option<Answer> {
-        let reply = self.send(self.samples.vote(term, candidate, last))?;
+        let reply = self.send(self.samples.vote(self.term_in_message(term), candidate, last))?;
         Some(self.read(&reply, Field::VoteGranted))
     }
 
@@ -248,12 +254,35 @@ impl ScriptedPeers {
         entries: &[PlayedEntry],
         commit: u64,
     ) -> Option<Answer> {
-        let reply = self.send(self.samples.append(term, leader, prev, entries, commit)?)?;
+        let request =
+            self.samples.append(self.term_in_message(term), leader, prev, entries, commit);
+        let reply = self.send(request?)?;
         let answer = self.read(&reply, Field::Success);
         if answer.yes {
             let index = prev.index + entries.len() as u64;
             let last = entries.last().map_or(prev, |(term, _)| EntryId { index, term: *term });
             self.keep_reminder(Reminder { term, leader, prev: last, commit: commit.min(index) });
+        }
+        Some(answer)
+    }
+
+    /// Like [`ScriptedPeers::ask_append`], but a leader that is refused and not deposed tries again. A
+    /// server may use the first request only to adopt the term, or to cut its log.
+    pub fn replicate(
+        &self,
+        term: u64,
+        leader: usize,
+        prev: EntryId,
+        entries: &[PlayedEntry],
+        commit: u64,
+    ) -> Option<Answer> {
+        const RETRIES: usize = 2;
+        let mut answer = self.ask_append(term, leader, prev, entries, commit)?;
+        for _ in 0..RETRIES {
+            if answer.yes || term < answer.term {
+                break;
+            }
+            answer = self.ask_append(term, leader, prev, entries, commit)?;
         }
         Some(answer)
     }
@@ -265,7 +294,7 @@ impl ScriptedPeers {
         }
     }
 
-    /// Like [`ScriptedPeers::ask_append`], but the subject must not refuse the term. Returns whether it
+    /// Like [`ScriptedPeers::replicate`], but the subject must not refuse the term. Returns whether it
     /// accepts.
     pub fn append(
         &self,
@@ -275,7 +304,7 @@ impl ScriptedPeers {
         commit: u64,
     ) -> Result<bool, Overtaken> {
         let leader = self.peer(1);
-        let answer = self.ask_append(term, leader, prev, entries, commit).ok_or(Overtaken)?;
+        let answer = self.replicate(term, leader, prev, entries, commit).ok_or(Overtaken)?;
         if term < answer.term {
             return Err(Overtaken);
         }
@@ -300,8 +329,9 @@ impl ScriptedPeers {
         data: &[u8],
     ) -> Option<Answer> {
         let is_new = self.last_applied() < last.index;
-        let reply = Reply::read(&self.send(self.samples.snapshot(term, leader, last, data)?)?);
-        let told_term = reply.term.unwrap_or_default();
+        let request = self.samples.snapshot(self.term_in_message(term), leader, last, data)?;
+        let reply = Reply::read(&self.send(request)?);
+        let told_term = self.term_in_script(reply.term.unwrap_or_default());
         let own = self.true_term(told_term);
         let yes = own <= term && reply.success != Some(false);
         if yes && is_new {
@@ -380,6 +410,7 @@ impl ScriptedPeers {
                 format!("server {} replied without them", self.subject),
             )
         };
+        let told_term = self.term_in_script(told_term);
         Answer { term: self.true_term(told_term), told_term, yes }
     }
 
@@ -388,7 +419,7 @@ impl ScriptedPeers {
         if 0 < told {
             return told;
         }
-        self.state(self.subject).map_or(0, |state| state.term)
+        self.state(self.subject).map_or(0, |state| self.term_in_script(state.term))
     }
 
     /// A random command that no client has submitted.
