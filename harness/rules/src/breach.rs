@@ -179,8 +179,8 @@ breaches! {
         "a method of lab 5 is not written yet", family UNWRITTEN,
         hint "add the method to your `impl labapi::Raft`, as docs/lab5.md says";
     SCRIPT_MISFIT: Limit + cost, suggests [], follows Nothing,
-        "a server with additional fields in its messages does not take the entries of a scripted leader",
-        hint "a script cannot compute a field such as a checksum; let the follower do without it";
+        "a server with additional fields in its messages does not take the requests of scripted peers",
+        hint "a script cannot compute a field such as a checksum or a timestamp; this breaks no rule";
 }
 
 impl Breach {

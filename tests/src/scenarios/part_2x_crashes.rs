@@ -19,6 +19,9 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
     /// A server that has just started may ignore candidates for a while. Then fewer rounds fit.
     const TIME_MAX: Duration = Duration::from_secs(60);
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.takes_copies_of(&[Kind::RequestVote]) {
+        return storm(lab);
+    }
     let [one, other] = script.peers();
     script.network().set_crashed_traffic_arrives(true);
     let (mut vote_count, mut learns_terms) = (0, true);
@@ -50,6 +53,9 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
 /// Goal: a candidate remembers its vote for itself after it has sent its requests.
 pub(crate) fn crash_at_candidacy(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.takes_copies_of(&[Kind::RequestVote]) {
+        return storm(lab);
+    }
     let other = script.peer(1);
     let doomed = crash_at_vote_request(&script);
     for _ in 0..steps_tried() / 3 {

@@ -18,6 +18,9 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
     const CANDIDACIES: usize = 15;
     const ASKING: usize = 4;
     let script = Arc::new(ScriptedPeers::take_over(lab.cluster(3, Net::Reliable)));
+    if !script.takes_copies_of(&[Kind::RequestVote]) {
+        return stalled_threads(lab);
+    }
     let other = script.peer(1);
     script.suspect("L2");
     script.stall(script.subject, often(40));
@@ -49,6 +52,9 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
 pub(crate) fn stalled_votes(lab: &Lab) {
     const ROUNDS: u64 = 40;
     let script = ScriptedPeers::take_over(lab.cluster(5, Net::Reliable));
+    if !script.takes_copies_of(&[Kind::RequestVote]) {
+        return stalled_threads(lab);
+    }
     let candidates = script.peers::<4>();
     // From now on, the subject hears from no leader, so it listens to every candidate.
     script.play(|term| script.must_grant(term, candidates[0], EntryId::BEST));

@@ -105,6 +105,9 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     let last = cluster.one_with_retry(&command(101), 3);
 
     let script = ScriptedPeers::of(cluster, wiretap, old, last);
+    if !script.takes_copies_of(&[Kind::AppendEntries]) {
+        return;
+    }
     // The subject is in a lower term, and gets a request of the leader of `term`.
     script.play(|term| {
         let (leader, base) = (script.peer(1), script.base());

@@ -27,6 +27,9 @@ pub(crate) fn random_timeouts(lab: &Lab) {
             format!("the shortest took {}, the longest {}", seconds(*shortest), seconds(*longest)),
         );
     }
+    if !script.takes_copies_of(&[Kind::RequestVote]) {
+        return part_2a::many_elections(lab);
+    }
     script.play(|term| {
         let (begin, mut voted_in) = (Instant::now(), term);
         while begin.elapsed() < *longest * 3 {
@@ -49,6 +52,9 @@ pub(crate) fn random_timeouts(lab: &Lab) {
 /// Goal: a server refuses candidates, and still stands for election itself.
 pub(crate) fn refused_candidates(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.takes_copies_of(&[Kind::RequestVote, Kind::AppendEntries]) {
+        return part_2a::many_elections(lab);
+    }
     let other = script.peer(2);
     let nothing = EntryId::default();
     let limit = script.patience();
@@ -76,6 +82,9 @@ pub(crate) fn refused_candidates(lab: &Lab) {
 /// Goal: a server gets messages from the leader of a lower term, and still stands for election.
 pub(crate) fn deposed_leader(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.takes_copies_of(&[Kind::AppendEntries]) {
+        return part_2a::many_elections(lab);
+    }
     let other = script.peer(2);
     let limit = script.patience();
     script.must_stand(limit, "heartbeats and entries from leaders of lower terms", |term| {
@@ -88,6 +97,9 @@ pub(crate) fn deposed_leader(lab: &Lab) {
 /// if its log is too short for these messages.
 pub(crate) fn hears_its_leader(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.takes_copies_of(&[Kind::AppendEntries]) {
+        return part_2a::many_elections(lab);
+    }
     let limit = script.patience();
     follow(&script, limit, 0);
     follow(&script, limit, 9);

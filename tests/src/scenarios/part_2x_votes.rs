@@ -12,6 +12,9 @@ const TERMS_APART: u64 = 100;
 /// arrives again, the server crashes, or it stands for election itself.
 pub(crate) fn one_vote(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+    if !script.takes_copies_of(&[Kind::RequestVote]) {
+        return part_2x_crashes::storm(lab);
+    }
     let [one, other] = script.peers();
 
     script.play(|term| {
@@ -54,6 +57,9 @@ pub(crate) fn one_vote(lab: &Lab) {
 pub(crate) fn votes_at_once(lab: &Lab) {
     const ROUNDS: u64 = 60;
     let script = ScriptedPeers::take_over(lab.cluster(5, Net::Reliable));
+    if !script.takes_copies_of(&[Kind::RequestVote]) {
+        return part_2x_crashes::storm(lab);
+    }
     let candidates = script.peers::<4>();
     // From now on, the subject hears from no leader, so it listens to every candidate.
     script.play(|term| script.must_grant(term, candidates[0], EntryId::BEST));

@@ -4,7 +4,7 @@ use lab_messages::{EntryId, Kind};
 use lab_rules::{Act, Breach, Violation, seconds};
 use labrt::time::{Duration, Instant};
 
-use super::peers::{Overtaken, PlayResult, ScriptedPeers};
+use super::peers::{Answer, Overtaken, PlayResult, ScriptedPeers};
 use crate::raft::wiretap::RecordedMessage;
 
 /// A server may take this many times as long as its longest wait while others send messages to it.
@@ -13,21 +13,31 @@ const PATIENCE: u32 = 8;
 const PAUSE_MS: u64 = 20;
 
 impl ScriptedPeers {
-    /// The subject is in a much lower term, and the log is good enough, so it must grant its vote.
-    /// If it stood for election itself meanwhile, its term is still lower. But it may take some time:
-    /// a server that has heard from a leader may ignore candidates and their terms until an election
-    /// timeout has passed (paper, section 6).
-    pub fn must_grant(&self, term: u64, candidate: usize, last: EntryId) -> PlayResult {
+    /// Asks for a vote until the subject adopts the term. A server that has heard from a leader may ignore
+    /// candidates and their terms until an election timeout has passed (paper, section 6).
+    pub(super) fn ask_vote_until_heard(
+        &self,
+        term: u64,
+        candidate: usize,
+        last: EntryId,
+    ) -> Option<Answer> {
         // This is five seconds in total. No election timeout may be longer (E9).
         const QUESTIONS: u32 = 250;
-        let mut answer = self.ask_vote(term, candidate, last).ok_or(Overtaken)?;
+        let mut answer = self.ask_vote(term, candidate, last)?;
         for _ in 1..QUESTIONS {
             if answer.yes || term <= answer.term {
                 break;
             }
             self.sleep_ms(PAUSE_MS);
-            answer = self.ask_vote(term, candidate, last).ok_or(Overtaken)?;
+            answer = self.ask_vote(term, candidate, last)?;
         }
+        Some(answer)
+    }
+
+    /// The subject is in a much lower term, and the log is good enough, so it must grant its vote.
+    /// If it stood for election itself meanwhile, its term is still lower.
+    pub fn must_grant(&self, term: u64, candidate: usize, last: EntryId) -> PlayResult {
+        let answer = self.ask_vote_until_heard(term, candidate, last).ok_or(Overtaken)?;
         if term < answer.term {
             return Err(Overtaken);
         }

@@ -1,38 +1,88 @@
-//! Checks that scripted leaders can write entries in the form of a submission.
+//! Checks that the subject takes the requests of scripted peers at all.
+//!
+//! A script copies additional fields. So a checksum is wrong, and a timestamp or a sequence number is
+//! old. A server that ignores such a copy breaks no rule.
 
-use lab_messages::EntryId;
+use lab_messages::{EntryId, Kind};
 use lab_rules::{Breach, Violation};
 
 use super::expect_log::DELIVERY_LIMIT;
 use super::peers::{Overtaken, ScriptedPeers};
 
+/// The copies get this old first, because a server may ignore only old ones.
+const AGE_MS: u64 = 3000;
+const TRIES: usize = 8;
+
 impl ScriptedPeers {
-    /// Whether the subject takes the entries of a scripted leader. A script copies additional fields,
-    /// so one that depends on the entry, such as a checksum, is wrong.
+    /// Whether the subject takes the vote requests, heartbeats and entries of scripted peers.
     ///
     /// If it does not, all servers are down afterwards. The scenario must then judge with real peers.
     pub fn fits_design(&self) -> bool {
+        if !self.takes_copies_of(&[Kind::RequestVote, Kind::AppendEntries]) {
+            return false;
+        }
         if !self.samples.has_extras() || self.applies_plain_entries() {
             return true;
         }
         let fields = match self.samples.entry_extras()[..] {
-            [] => "the additional fields of AppendEntries".to_owned(),
-            ref names => format!("the additional fields of an entry (`{}`)", names.join("`, `")),
+            [] => "AppendEntries".to_owned(),
+            ref names => format!("an entry (`{}`)", names.join("`, `")),
         };
+        self.give_up("apply two committed entries of a scripted leader", &fields);
+        false
+    }
+
+    /// The same for a scenario that needs only vote requests or heartbeats.
+    pub fn takes_copies_of(&self, kinds: &[Kind]) -> bool {
+        for kind in kinds.iter().filter(|kind| self.samples.has_extras_in(**kind)) {
+            self.sleep_ms(AGE_MS);
+            // The subject may keep a number for each peer, and accept the first copy from it.
+            let peers = self.all_but(self.subject).repeat(2);
+            if !peers.into_iter().all(|peer| self.accepts(*kind, peer)) {
+                self.give_up(
+                    "accept the simplest requests of scripted peers",
+                    &format!("{kind:?}"),
+                );
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Whether the subject grants a vote in a new term, or accepts two heartbeats.
+    fn accepts(&self, kind: Kind, peer: usize) -> bool {
+        let attempt = |_| {
+            let (term, base) = (self.next_term()?, self.base());
+            let answer = if kind == Kind::RequestVote {
+                self.ask_vote_until_heard(term, peer, EntryId::BEST)?
+            } else {
+                self.replicate(term, peer, base, &[], base.index)?;
+                self.replicate(term, peer, base, &[], base.index)?
+            };
+            (answer.term <= term).then_some(answer.yes)
+        };
+        (0..TRIES).find_map(attempt) == Some(true)
+    }
+
+    /// A term that the subject has not reached. Those of the scenario's own leaders are much higher.
+    fn next_term(&self) -> Option<u64> {
+        Some(self.state(self.subject)?.term + 30)
+    }
+
+    fn give_up(&self, expected: &str, copied: &str) {
+        // The run goes on with real peers, so it is no longer scripted.
+        self.referee().note(|notes| (notes.is_scripted, notes.stage) = (false, None));
         self.check(Err(Violation::new(
             Breach::SCRIPT_MISFIT,
-            format!("server {} to apply two committed entries of a scripted leader", self.subject),
-            format!("it did not apply both; the test had copied {fields}"),
+            format!("server {} to {expected}", self.subject),
+            format!("it did not; the test had copied the additional fields of {copied}"),
         )
         .within(DELIVERY_LIMIT)));
         self.all().for_each(|server| self.crash(server));
-        self.referee().note(|notes| (notes.is_scripted, notes.stage) = (false, None));
-        false
     }
 
     /// The simplest history: a new leader appends two entries one by one, and commits each.
     fn applies_plain_entries(&self) -> bool {
-        const TRIES: usize = 8;
         let applies_next = |term| -> Result<bool, Overtaken> {
             let base = self.base();
             let next = EntryId { index: base.index + 1, term };
@@ -41,8 +91,7 @@ impl ScriptedPeers {
                 && self.applies_with_heartbeats(next.index)?)
         };
         let applies_both = |_| {
-            // The terms of the scenario's own leaders are much higher.
-            let term = self.state(self.subject)?.term + 10;
+            let term = self.next_term()?;
             Some(applies_next(term).ok()? && applies_next(term).ok()?)
         };
         self.reached((0..TRIES).find_map(applies_both), "a server that follows a scripted leader")

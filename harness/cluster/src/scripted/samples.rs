@@ -70,6 +70,11 @@ impl Samples {
         self.append.has_extras() || !self.entry_extras().is_empty()
     }
 
+    /// Whether a vote request or a heartbeat has additional fields.
+    pub(crate) fn has_extras_in(&self, kind: Kind) -> bool {
+        [&self.vote, &self.append].iter().any(|it| it.kind == kind && it.has_extras())
+    }
+
     pub(crate) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> PlayedRequest {
         let numbers = [
             (Field::Term, term),
