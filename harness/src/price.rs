@@ -1,12 +1,15 @@
-//! Decides whether a breach fails a test, from the severity of the breach and the line of the test.
+//! Decides whether a breach fails a test, and whether that failure is minor.
 
+use lab_cluster::Notes;
+use lab_record::{Minor, MinorKind};
 use lab_rules::{Breach, Severity};
+use labrt_host::FailureKind;
 
 use crate::test::{Approach, Battery, Test};
 
 impl Test {
     /// Whether this test fails if a checker finds `breach`. Otherwise the breach is a warning. A breach
-    /// that the scenario finds itself always ends the run, unless it is a mere cost.
+    /// that the scenario finds itself always fails the test, unless it is a mere cost.
     pub fn fails_for(&self, breach: Breach) -> bool {
         if breach.is_cost {
             return !self.names_costs || self.breaches.is_some_and(|named| named.contains(&breach));
@@ -20,6 +23,31 @@ impl Test {
                 None => self.rules.iter().any(|rule| breach.hazard_of.contains(rule)),
             },
         }
+    }
+
+    pub(crate) fn has_minor_failures(&self) -> bool {
+        self.caps_minor_failures && self.approach != Approach::Classic
+    }
+
+    /// The reason why a failed trial is minor. `None` if it costs its points in full.
+    pub(crate) fn minor(&self, failure: FailureKind, notes: &Notes) -> Option<Minor> {
+        if !self.has_minor_failures() || self.is_control {
+            return None;
+        }
+        let (kind, rules, risk) = match (failure, &notes.violation) {
+            // Otherwise a submission could hide its messages for the price of one rule.
+            (FailureKind::Host, Some(it)) if it.breach.is_unreadable() => return None,
+            (FailureKind::Host, Some(it)) => (it.breach.minor_kind(), it.rules(), it.breach.risk()),
+            (FailureKind::WaitUnderLock, _) => {
+                (Some(MinorKind::Latent), vec!["L4"], "the server could stall or deadlock")
+            }
+            _ => (None, Vec::new(), "a correct peer of another design could stop this server"),
+        };
+        Some(Minor {
+            kind: if notes.is_scripted { MinorKind::Scripted } else { kind? },
+            rules: rules.into_iter().map(str::to_owned).collect(),
+            risk: risk.to_owned(),
+        })
     }
 }
 

@@ -35,6 +35,8 @@ pub struct Test {
     pub breaches: Option<&'static [Breach]>,
     /// Whether a mere cost fails it only if `breaches` names that cost. Otherwise each cost does.
     pub names_costs: bool,
+    /// Whether its failures without harm are minor, so that their points are capped.
+    pub caps_minor_failures: bool,
     /// The feature that cargo needs to build this test.
     pub feature: Option<&'static str>,
     /// The steps of the test.
@@ -94,6 +96,7 @@ impl Test {
             rules,
             breaches: None,
             names_costs: false,
+            caps_minor_failures: false,
             feature: None,
             scenario,
             approach: Approach::Aimed,
@@ -120,6 +123,12 @@ impl Test {
     /// The same test, which only warns of the costs that [`Test::failing_for`] does not name.
     pub const fn naming_costs(self) -> Self {
         Self { names_costs: true, ..self }
+    }
+
+    /// The same test, which goes on after a violation without harm. Its failure is then minor, and shares
+    /// the cap of its rule. A classic test has no minor failures.
+    pub const fn capping_minor_failures(self) -> Self {
+        Self { caps_minor_failures: true, ..self }
     }
 
     /// The same test, whose replay command asks cargo for `feature`.

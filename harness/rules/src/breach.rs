@@ -42,6 +42,10 @@ pub struct Description {
     pub is_proof: bool,
     /// Whether it only wastes work or time, and many scenarios see it. See `Test::fails_for`.
     pub is_cost: bool,
+    /// Whether it misses a limit on time or resources, while the cluster still works. Only a classic test
+    /// charges for that in full.
+    #[doc(hidden)]
+    pub is_own_limit: bool,
     /// An aimed test that names only rules fails for it if it names one of these. They decide grades, so
     /// they do not follow `rules`.
     #[doc(hidden)]
@@ -115,7 +119,7 @@ pub enum Severity {
     /// The run missed a time or cost limit that its test states. This is harm too, but an
     /// overloaded machine can excuse it.
     Limit,
-    /// It leads to harm in some run with correct peers. It fails the aimed tests that name it, and
+    /// A latent violation: in some Rafts, it leads to harm. It fails the aimed tests that name it, and
     /// the random runs.
     Hazard,
     /// It breaks only the letter of a rule. It fails only the aimed tests that name it.
@@ -125,7 +129,7 @@ pub enum Severity {
 /// Declares breaches. No other list sorts them, and only `+`, `family`, `moves` and `hint` are optional:
 ///
 /// ```text
-/// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved,
+/// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved | own_limit,
 ///     proves | suggests | fits [RULES], follows TRAIL,
 ///     "symptom", family FAMILY, moves LIST, hint "advice";
 /// ```
@@ -135,9 +139,10 @@ macro_rules! breaches {
     (@proof_and_vague proves) => { (true, false) };
     (@proof_and_vague suggests) => { (false, false) };
     (@proof_and_vague fits) => { (false, true) };
-    (@cost_and_unsaved) => { (false, false) };
-    (@cost_and_unsaved cost) => { (true, false) };
-    (@cost_and_unsaved unsaved) => { (false, true) };
+    (@marks) => { (false, false, false) };
+    (@marks cost) => { (true, false, false) };
+    (@marks unsaved) => { (false, true, false) };
+    (@marks own_limit) => { (false, false, true) };
     (@hazard_of Hazard) => { compile_error!("write `Hazard of [RULES]`: whose tests does it fail?") };
     (@hazard_of $severity:ident) => { [] };
     (@hazard_of $severity:ident $rules:tt) => { $rules };
@@ -157,8 +162,9 @@ macro_rules! breaches {
                 rules: &$rules,
                 is_proof: breaches!(@proof_and_vague $verb).0,
                 is_vague: breaches!(@proof_and_vague $verb).1,
-                is_cost: breaches!(@cost_and_unsaved $($mark)?).0,
-                is_missing_save: breaches!(@cost_and_unsaved $($mark)?).1,
+                is_cost: breaches!(@marks $($mark)?).0,
+                is_missing_save: breaches!(@marks $($mark)?).1,
+                is_own_limit: breaches!(@marks $($mark)?).2,
                 hazard_of: &breaches!(@hazard_of $severity $($priced)?),
                 trail: crate::Trail::$trail,
                 family: breaches!(@option $(crate::breach::Family::$family)?),
@@ -193,14 +199,6 @@ impl Breach {
     /// time.
     pub fn is_safety(self) -> bool {
         self.severity != Severity::Limit
-    }
-
-    /// Whether a client could suffer from it: by a wrong answer, or by one that does not come in time.
-    #[doc(hidden)]
-    pub fn is_harm(self) -> bool {
-        matches!(self.severity, Severity::Harm | Severity::Limit)
-            && !self.is_cost
-            && self != Self::NOT_REACHED
     }
 
     /// Whether the checkers still know the state of the servers after this breach. A missing save

@@ -103,26 +103,26 @@ breaches! {
         "a server accepts a request of an earlier term";
     TERM_HIDDEN: Letter, proves ["E10"], follows Actor,
         "a reply does not have the current term of its server";
-    HIGHER_TERM_IGNORED: Limit, proves ["E3", "R2"], follows Reply,
+    HIGHER_TERM_IGNORED: Limit + own_limit, proves ["E3", "R2"], follows Reply,
         "a server ignores a later term in a reply",
         hint "compare the term of each reply too, before any early return";
-    ELECTION_TIMER_RESTARTED: Limit, suggests ["E1", "E2"], follows Election,
+    ELECTION_TIMER_RESTARTED: Limit + own_limit, suggests ["E1", "E2"], follows Election,
         "a server without a leader asks for no votes",
         hint "a refused vote, a later term alone, or an AppendEntries of an old term does not \
               restart the timer";
-    VOTE_WITHOUT_WAIT: Limit, suggests ["E1", "E5"], follows Candidacy,
+    VOTE_WITHOUT_WAIT: Limit + own_limit, suggests ["E1", "E5"], follows Candidacy,
         "a server stands for election right after it has voted",
         hint "restart the election timer each time you grant a vote";
-    NEVER_STANDS_AGAIN: Limit, suggests ["E1", "E2", "S1"], follows Election,
+    NEVER_STANDS_AGAIN: Limit + own_limit, suggests ["E1", "E2", "S1"], follows Election,
         "a former leader does not ask for votes again",
         hint "the election timer must run again when a leader steps down";
-    TIMEOUTS_NOT_RANDOM: Limit, suggests ["E4", "S1"], follows Actor,
+    TIMEOUTS_NOT_RANDOM: Limit + own_limit, suggests ["E4", "S1"], follows Actor,
         "a server waits almost equally long before each election";
-    LEADER_NOT_FOLLOWED: Limit, suggests ["E11", "E1"], follows Candidacy,
+    LEADER_NOT_FOLLOWED: Limit + own_limit, suggests ["E11", "E1"], follows Candidacy,
         "a server stands for election although it hears from its leader",
         hint "on each AppendEntries of the current term, become a follower and restart the timer, \
               even if the logs do not match";
-    TOO_MANY_IDLE_RPCS: Limit, suggests ["E9", "R3"], follows Traffic,
+    TOO_MANY_IDLE_RPCS: Limit + own_limit, suggests ["E9", "R3"], follows Traffic,
         "an idle cluster sends too many messages";
     TOO_FEW_RPCS: Harm, proves ["E7"], follows Actor,
         "a leader is elected without a message";

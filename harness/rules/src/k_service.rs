@@ -67,21 +67,21 @@ breaches! {
         "an operation hangs although an earlier one at the same server has ended", family HANG;
     OPERATION_HANGS: Limit, fits ["K2", "K7", "C4", "R3"], follows Actor,
         "an operation does not end", family HANG, moves HANGS;
-    OPERATIONS_TOO_SLOW: Limit, proves ["K10", "K7"], follows Actor,
+    OPERATIONS_TOO_SLOW: Limit + own_limit, proves ["K10", "K7"], follows Actor,
         "operations take too long";
-    LEADER_NOT_REMEMBERED: Limit, proves ["K7"], follows Actor,
+    LEADER_NOT_REMEMBERED: Limit + own_limit, proves ["K7"], follows Actor,
         "clients ask other servers although they know the leader",
         hint "begin each operation with the server that answered the last one";
-    LOG_NOT_TRIMMED: Limit, suggests ["K8", "N10", "N1"], follows Actor,
+    LOG_NOT_TRIMMED: Limit + own_limit, suggests ["K8", "N10", "N1"], follows Actor,
         "the saved log grows beyond the limit", moves SNAPSHOTS;
     UNWANTED_SNAPSHOT: Letter + cost, suggests ["K8", "N2"], follows Actor,
         "a server saves a snapshot although it was told to make none", moves SNAPSHOTS,
         hint "without a size limit, take no snapshot";
-    SNAPSHOT_TOO_LARGE: Harm, suggests ["K6", "K8"], follows Actor,
+    SNAPSHOT_TOO_LARGE: Harm + own_limit, suggests ["K6", "K8"], follows Actor,
         "a snapshot is too large";
-    SERVER_GROWS: Limit, proves ["K11", "K8", "K6"], follows Actor,
+    SERVER_GROWS: Limit + own_limit, proves ["K11", "K8", "K6"], follows Actor,
         "a server grows with the number of operations";
-    CLERK_FLOODS: Limit, proves ["K7"], follows Traffic,
+    CLERK_FLOODS: Limit + own_limit, proves ["K7"], follows Traffic,
         "a clerk tries again without a pause",
         hint "sleep after each round in which no server has taken the request";
     ANSWERED_FOR_ANOTHER: Harm, suggests ["K2", "K4", "K9"], follows Actor,
@@ -90,7 +90,7 @@ breaches! {
         "no order of the operations explains what a client has read", moves LOSES;
     NOT_DECIDED: Limit, suggests ["K1"], follows Actor,
         "the history was too hard to check";
-    STAYS_WITH_SERVER: Harm, proves ["K7"], follows Actor,
+    STAYS_WITH_SERVER: Harm + own_limit, proves ["K7"], follows Actor,
         "a client stays with a server that cannot help it";
     FOREIGN_VALUE: Harm, suggests ["K5", "K2", "K4"], follows Actor,
         "a read returns text that no client has written to that key";

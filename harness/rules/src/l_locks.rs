@@ -32,7 +32,7 @@ breaches! {
     LATE_VOTE_COUNTED: Hazard of ["E7", "L5"], proves ["E7", "L5", "R1"], follows Actor,
         "a server acts as a leader without the votes of a majority, after a vote of an earlier term",
         hint "count a vote only if its request has the current term";
-    CALL_WAITS: Limit, suggests ["L4", "C7", "S3"], follows Actor,
+    CALL_WAITS: Limit + own_limit, suggests ["L4", "C7", "S3"], follows Actor,
         "`start` or `state` takes too long while the network does not answer";
     TEST_TOO_LONG: Limit, fits ["L4", "B3"], follows Actor,
         "the test does not end within its limit", moves HANGS,

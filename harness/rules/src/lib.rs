@@ -39,6 +39,7 @@ pub mod k_service;
 mod k_wrong_read;
 mod l_locks;
 mod m_moves;
+mod minor;
 mod n_snapshots;
 mod observations;
 mod p_persistence;

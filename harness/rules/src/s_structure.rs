@@ -29,11 +29,11 @@ breaches! {
         "no agreement: another election begins while a peer does not answer";
     VOTES_ASKED_IN_TURN: Limit, suggests ["S3", "L4", "E9"], follows Election,
         "no leader is elected: candidates do not ask all their peers";
-    PEER_DELAYS_OTHERS: Limit, suggests ["S3", "S1", "L4"], follows Candidacy,
+    PEER_DELAYS_OTHERS: Limit + own_limit, suggests ["S3", "S1", "L4"], follows Candidacy,
         "another election begins although only one peer does not answer";
-    SILENT_AFTER_ABSENCE: Limit, suggests ["S3", "R3", "E9"], follows Actor,
+    SILENT_AFTER_ABSENCE: Limit + own_limit, suggests ["S3", "R3", "E9"], follows Actor,
         "a leader stops sending to a peer whose call has no reply";
-    THREADS_LEFT: Limit, proves ["S5"], follows Actor,
+    THREADS_LEFT: Limit + own_limit, proves ["S5"], follows Actor,
         "threads live on after `kill`";
     LEADS_AFTER_KILL: Letter, proves ["S5"], follows Actor,
         "a server acts as a leader after `kill`";

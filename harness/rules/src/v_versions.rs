@@ -41,7 +41,7 @@ breaches! {
         "no order of the gets and puts explains their answers";
     CLERK_HANGS: Limit, suggests ["V4", "V3"], follows Actor,
         "a get or a put does not end";
-    MEMORY_GROWS: Harm, proves ["V7"], follows Actor,
+    MEMORY_GROWS: Harm + own_limit, proves ["V7"], follows Actor,
         "the memory grows with the number of clerks";
 }
 

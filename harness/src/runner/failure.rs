@@ -128,6 +128,7 @@ impl Report<'_> {
         };
 
         lab_record::Failure {
+            minor: self.test.minor(self.failure.kind, self.notes),
             late: self.overload.filter(|overload| overload.missed.is_some()).map(excuse_of),
             broken: proven.and_then(|id| in_words(id, None)),
             guesses: guesses

@@ -38,6 +38,7 @@ macro_rules! tests {
             )
             .running(&[StudentCrate::$krate])
             .naming_costs()
+            .capping_minor_failures()
             .built_with("lab-tests/extensions")
         ),)+)+];
     };

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::excerpt::Excerpt;
+use super::minor::Minor;
 use crate::Outcome;
 
 /// Everything that the lab says about a run that did not pass.
@@ -19,6 +20,9 @@ pub struct Failure {
     pub family: Option<String>,
     /// The rule that the run proves to be broken.
     pub broken: Option<RuleInWords>,
+    /// The reason why its points are capped. `None` if it costs them in full.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub minor: Option<Minor>,
     /// The facts that contradict each other, one line each.
     pub facts: Vec<Fact>,
     /// The events that led to it, each with its line of the submission. The last ones are closest
@@ -220,6 +224,9 @@ impl Failure {
         [test, symptom, replay].into_iter().for_each(&mut change);
         for RuleInWords { id, text, reason } in broken.iter_mut().chain(&mut self.guesses) {
             [id, text].into_iter().chain(reason).for_each(&mut change);
+        }
+        if let Some(Minor { rules, risk, .. }) = &mut self.minor {
+            rules.iter_mut().chain([risk]).for_each(&mut change);
         }
         if let Some(Hint { rule, words }) = &mut self.hint {
             rule.iter_mut().chain([words]).for_each(&mut change);

@@ -6,6 +6,7 @@ mod data;
 mod excerpt;
 mod group;
 mod last_words;
+mod minor;
 mod note;
 mod words;
 
@@ -13,5 +14,6 @@ pub use cause::{Cause, Consequence, causes};
 pub use data::{EarlierBreach, Fact, FactKind, Failure, Hint, Link, RuleInWords, Step};
 pub use excerpt::Excerpt;
 pub use last_words::busy_loop_notice;
+pub use minor::{DEFAULT_MINOR_CAP, Minor, MinorKind, shared_caps};
 pub use note::Note;
 pub use words::{counted, seconds};

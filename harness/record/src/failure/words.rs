@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::data::{Fact, FactKind, Failure, Hint, Link, RuleInWords};
 use super::excerpt::Excerpt;
+use super::minor::Minor;
 use crate::Letter;
 
 /// A time for a message, such as "1.250 s".
@@ -144,6 +145,7 @@ impl fmt::Display for Failure {
         lines.extend(labelled("broken", &self.broken));
         lines.extend(labelled("look at", self.guesses.iter().flat_map(RuleInWords::in_lines)));
         lines.extend(self.hint.iter().map(ToString::to_string));
+        lines.extend(labelled("minor", self.minor.iter().flat_map(Minor::in_lines)));
         lines.extend(labelled("output", &self.output));
         lines.extend(labelled("means", &self.means));
         f.write_str(&lines.join("\n"))

@@ -1,0 +1,95 @@
+//! Failures that show no harm by the submission's own servers. Their points are capped for each rule.
+
+use serde::{Deserialize, Serialize};
+
+/// The points that the minor failures of one rule cost at most, unless the points file says otherwise.
+pub const DEFAULT_MINOR_CAP: u32 = 2;
+
+/// The reason why a failure is minor.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Minor {
+    /// Its kind.
+    pub kind: MinorKind,
+    /// The IDs of the rules that can explain it, the likeliest first.
+    pub rules: Vec<String>,
+    /// The possible consequence, as a sentence.
+    pub risk: String,
+}
+
+/// The kinds of minor failures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MinorKind {
+    /// A latent violation: in some Rafts, it leads to harm.
+    Latent,
+    /// A deviation from the paper or the guide, with no known harm.
+    Deviation,
+    /// A missed limit that no classic test has set.
+    Limit,
+    /// Any failure against scripted peers.
+    Scripted,
+}
+
+impl Minor {
+    pub(super) fn in_lines(&self) -> [String; 3] {
+        let why = match self.kind {
+            MinorKind::Latent => "this is a latent violation, and the run showed no harm",
+            MinorKind::Deviation => "this deviates from a rule, and the run showed no harm",
+            MinorKind::Limit => "this misses a limit of this lab, and the run showed no harm",
+            MinorKind::Scripted => {
+                "the test played the peers, and your own may never act like this"
+            }
+        };
+        let price = format!(
+            "all minor failures of one rule share a cap, which is {DEFAULT_MINOR_CAP} points by default"
+        );
+        [why.to_owned(), self.risk.clone(), price]
+    }
+}
+
+/// Sorts failures into groups that share one cap. A group has their places in the list, in order.
+///
+/// One habit can have symptoms with different likeliest rules. So the rule that can explain most
+/// failures takes them all, and so on with the rest. Any rule can explain a failure that names none.
+pub fn shared_caps(failures: &[&Minor]) -> Vec<Vec<usize>> {
+    let explains = |rule: Option<&String>, place: &usize| {
+        let rules = &failures[*place].rules;
+        rules.is_empty() || rule.is_some_and(|rule| rules.contains(rule))
+    };
+    let mut rest = Vec::from_iter(0..failures.len());
+    let mut groups = Vec::new();
+    while !rest.is_empty() {
+        let likeliest = rest.iter().filter_map(|place| failures[*place].rules.first());
+        let candidates = std::collections::BTreeSet::from_iter(likeliest);
+        let count = |rule: &&String| rest.iter().filter(|it| explains(Some(rule), it)).count();
+        let rule = candidates.into_iter().max_by_key(count);
+        groups.push(rest.extract_if(.., |place| explains(rule, place)).collect());
+    }
+    groups
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn caps(failures: &[&str]) -> Vec<Vec<usize>> {
+        let minor = |rules: &&str| Minor {
+            kind: MinorKind::Latent,
+            rules: rules.split_whitespace().map(str::to_owned).collect(),
+            risk: String::new(),
+        };
+        let failures = Vec::from_iter(failures.iter().map(minor));
+        shared_caps(&Vec::from_iter(&failures))
+    }
+
+    #[test]
+    fn the_symptoms_of_one_rule_share_a_cap() {
+        assert_eq!(caps(&["E5 P1", "E5 P1", "P1", ""]), [[0, 1, 2, 3]]);
+        assert_eq!(caps(&["", ""]), [[0, 1]]);
+    }
+
+    #[test]
+    fn two_rules_have_two_caps_even_if_a_third_could_explain_both() {
+        assert_eq!(caps(&["A5 L5", "E7 L5", "A5"]), [vec![0, 2], vec![1]]);
+    }
+}

@@ -1,0 +1,55 @@
+//! Tells harm from minor violations, and says what a minor one could lead to.
+
+use lab_record::MinorKind;
+
+use crate::{Breach, Severity};
+
+impl Breach {
+    /// `None` for harm, and if the test could not judge.
+    #[doc(hidden)]
+    pub fn minor_kind(self) -> Option<MinorKind> {
+        match self.severity {
+            _ if self.is_unreadable() => None,
+            _ if self.is_cost || self.is_own_limit => Some(MinorKind::Limit),
+            Severity::Hazard => Some(MinorKind::Latent),
+            Severity::Letter => Some(MinorKind::Deviation),
+            Severity::Harm | Severity::Limit => None,
+        }
+    }
+
+    /// Whether a client could suffer from it: by a wrong answer, or by one that does not come in time.
+    #[doc(hidden)]
+    pub fn is_harm(self) -> bool {
+        self.minor_kind().is_none() && !self.is_unreadable() && self != Self::NOT_REACHED
+    }
+
+    /// Whether the test could not read the messages that it needs.
+    #[doc(hidden)]
+    pub fn is_unreadable(self) -> bool {
+        [Self::UNREADABLE_MESSAGE, Self::UNREADABLE_VALUE].contains(&self)
+    }
+
+    /// The possible consequence in another run, or with other peers.
+    #[doc(hidden)]
+    pub fn risk(self) -> &'static str {
+        let Some(rule) = self.rules.first() else {
+            return "the test could not finish its checks, so it could miss a bug";
+        };
+        if self == Self::STALE_SNAPSHOT {
+            return "a service that goes back to this snapshot could return stale values";
+        }
+        match (self.minor_kind(), self.severity, *rule) {
+            (Some(MinorKind::Limit), ..) => {
+                "a real cluster could waste time, messages, memory or disk space"
+            }
+            (_, Severity::Limit, _) => "with such peers, the cluster could stop making progress",
+            (_, Severity::Letter, _) => "peers or services that rely on the rule could be misled",
+            (_, _, "P1" | "P2" | "N2") => {
+                "after a crash, the server could forget a term, a vote or entries that others rely on"
+            }
+            (_, _, "E5" | "E7") => "one term could get two leaders",
+            (_, _, "E6") => "a leader could lack committed entries, or no server could be elected",
+            _ => "a committed entry could be lost, or two servers could apply different commands",
+        }
+    }
+}
