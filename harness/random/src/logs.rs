@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use lab_cluster::{Cluster, Group, GroupKind, Interval};
-use lab_rules::{Breach, counted};
+use lab_rules::{Breach, Violation, counted};
 
 /// The commands and snapshots of the services of a cluster of Rafts.
 #[derive(Clone, Copy)]
@@ -50,11 +50,14 @@ fn check_logs<K: GroupKind>(
     why: &str,
 ) {
     let too_large = || servers.iter().find(|server| most < group.raft_state_bytes(**server));
-    if !group.wait_until(time, 20, || too_large().is_none())
+    // More waits in vain could take the test beyond its time limit.
+    if !group.referee().has_seen(breach)
+        && !group.wait_until(time, 20, || too_large().is_none())
         && let Some(&server) = too_large()
     {
         group.referee().note(|notes| notes.has_snapshots = true);
         let seen = format!("server {server} has saved {} bytes", group.raft_state_bytes(server));
-        group.fail_after(time, breach, format!("at most {most} bytes of log, {why}"), seen);
+        let expected = format!("at most {most} bytes of log, {why}");
+        group.report(Violation::new(breach, expected, seen).within(time));
     }
 }

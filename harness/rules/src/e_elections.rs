@@ -153,11 +153,12 @@ impl Observations {
 
     /// Checks the term of a request that `server` sends. Requests may leave late, but not in a
     /// later incarnation.
-    pub(crate) fn check_sender(&mut self, server: usize, term: u64, how: &'static str) -> Check {
-        self.check_term(server, term, self.servers[server].terms.before_this_incarnation, how)?;
-        let saved = self.check_term_saved(server, term, how, Binding::Promise);
-        self.check_aside(saved);
-        Ok(())
+    pub(crate) fn check_sender(&mut self, server: usize, term: u64, how: &'static str) {
+        let known = self.servers[server].terms.before_this_incarnation;
+        // The other checks go on, because a forgotten term may have a second leader.
+        let check = self.check_term(server, term, known, how);
+        let check = check.and_then(|()| self.check_term_saved(server, term, how, Binding::Promise));
+        self.check_aside(check);
     }
 
     /// Checks E10 and A6 when `server` accepts a request: before the request arrived, the server

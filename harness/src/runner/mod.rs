@@ -7,6 +7,7 @@ mod args;
 mod command;
 mod failure;
 mod folders;
+mod minor;
 mod notes;
 mod ordered;
 mod own_panics;

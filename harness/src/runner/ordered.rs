@@ -9,7 +9,7 @@ use lab_trace::Purpose;
 use super::picture::run_with_picture;
 use super::series::run_test;
 use super::trial::{Runner, config};
-use crate::test::{Approach, Battery, Test};
+use crate::test::{Battery, Test};
 
 /// If there is an order for this process, runs its test, and returns the record.
 pub(super) fn answer(battery: Battery<'_>, submission: Submission) -> Option<ExitCode> {
@@ -47,9 +47,9 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
     let test = Test { is_control, measures_coverage, ..test.with_trials_max(order.trials_max) };
     let config = config(order.clock, order.seed);
     if order.only_harm {
-        let run = run_test(battery, &test.with_approach(Approach::Classic), submission, &config);
-        if run.breach().is_some_and(|breach| !breach.is_harm()) {
-            let message = "the scenario ended the run before any harm".to_owned();
+        let run = run_test(battery, &test, submission, &config);
+        if run.verdict.is_failure() && !run.shows_harm() {
+            let message = "the run failed without harm".to_owned();
             return Finding::not_passed(Failure::new(test.name, Outcome::Inconclusive, message));
         }
         return run.finding(order.clock);

@@ -66,7 +66,7 @@ pub fn run_with_picture(
     if !test.is_random() {
         // Nearly always, the first trial decides.
         let (run, picture) = record_trial(&runner, Trial::of(config.seed));
-        if run.breach() != Some(Breach::NOT_REACHED) {
+        if run.breach() != Some(Breach::NOT_REACHED) && !run.is_minor() {
             return (run, picture);
         }
     }
@@ -96,7 +96,8 @@ fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
             break;
         }
         let before = cpu_time();
-        let run = runner.run_extra_trial(Trial::of(seed));
+        let run =
+            runner.run_extra_trial(Trial { on_minor: failed.trial.on_minor, ..Trial::of(seed) });
         longest = longest.max(spent(before));
         let steps_max = best.as_ref().map_or(failed.steps / 2, |best| best.steps);
         if run.fails_like(failed) && run.steps < steps_max {

@@ -2,7 +2,7 @@
 //!
 //! Most runs are one trial. A trial that misses its situation is replaced by one with another seed,
 //! and a run of a random test is many short trials. The first trial has the seed of the run, so the
-//! seed of a failed trial repeats it at once.
+//! seed of a failed trial repeats it at once. A minor failure does not end the run.
 
 use lab_cluster::Submission;
 use lab_record::Note;
@@ -39,18 +39,29 @@ impl Runner<'_> {
         let trials = if is_virtual { self.test.trial_count() } else { 1 };
         let is_measured = is_virtual && self.test.is_random() && self.test.measures_coverage;
         let mut coverage = is_measured.then(Coverage::default);
-        let mut all = self.run_until_reached(&mut seeds, &mut coverage);
-        for _ in 1..trials {
-            if is_final(&all) {
-                break;
+        let (mut others, mut minor) = (Vec::new(), Vec::new());
+        for _ in 0..trials {
+            let run =
+                self.with_harm_behind_locks(self.run_until_reached(&mut seeds, &mut coverage));
+            if run.is_minor() {
+                minor.push(run);
+            } else if is_final(&run) {
+                let failed = self.with_evidence(self.shrink(run));
+                let has_deferred = failed.has_deferred || !minor.is_empty();
+                return TestRun { coverage, has_deferred, ..failed };
+            } else {
+                others.push(run);
             }
-            all = join(all, self.run_until_reached(&mut seeds, &mut coverage));
         }
+        if let Some((first, later)) = minor.split_first() {
+            return TestRun { coverage, ..self.of_minor_failures(first.clone(), later) };
+        }
+        let mut all = others.into_iter().reduce(join).expect("there is at least one trial");
         if all.verdict == Verdict::Pass {
             let noted: String = all.notes.iter().map(|note| format!("note    {note}\n")).collect();
             all.text.insert_str(0, &noted);
         }
-        TestRun { coverage, ..self.with_evidence(self.shrink(all)) }
+        TestRun { coverage, ..all }
     }
 
     /// The first trial that gets into the situation of its test. If none does, the first of all.
@@ -82,7 +93,7 @@ fn is_final(run: &TestRun) -> bool {
 
 /// The result of two trials. One whose history was too hard to check gives way to the other.
 fn join(earlier: TestRun, later: TestRun) -> TestRun {
-    if is_final(&later) || earlier.verdict != Verdict::Pass {
+    if earlier.verdict != Verdict::Pass {
         return later;
     }
     let mut all = earlier;
@@ -92,10 +103,6 @@ fn join(earlier: TestRun, later: TestRun) -> TestRun {
     for (situation, count) in later.situations {
         *all.situations.entry(situation).or_default() += count;
     }
-    for note in later.typed_notes {
-        if all.typed_notes.iter().all(|known| known.gist() != note.gist()) {
-            all.add_note(note);
-        }
-    }
+    later.typed_notes.into_iter().for_each(|note| all.add_new_note(note));
     all
 }

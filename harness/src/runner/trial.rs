@@ -14,7 +14,7 @@ use lab_record::coverage::Coverage;
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
 use lab_rules::{Breach, Situation, Violation};
 use lab_trace::{Prints, Purpose, Recorder, Trace, draw};
-use labrt_host::{Failure, FailureKind, Outcome, RunConfig, run};
+use labrt_host::{Failure, FailureKind, LockWatch, Outcome, RunConfig, run};
 
 use super::failure::{Replay, Report};
 use super::notes;
@@ -65,6 +65,10 @@ pub struct TestRun {
     pub lateness: Option<Overload>,
     /// The last line of a passed test, or the whole text of the failure.
     pub text: String,
+    /// Whether the run went on after a minor violation.
+    pub(super) has_deferred: bool,
+    /// Whether a wait under a lock ended it.
+    pub(super) has_waited_under_lock: bool,
     /// The trial that decided the verdict.
     pub(super) trial: Trial,
     /// The numbers of the drawn steps that this trial has taken.
@@ -79,12 +83,18 @@ impl TestRun {
         self.typed_notes.push(note);
     }
 
+    pub(super) fn add_new_note(&mut self, note: Note) {
+        if self.typed_notes.iter().all(|known| known.gist() != note.gist()) {
+            self.add_note(note);
+        }
+    }
+
     /// The run as it leaves its process.
     pub(super) fn finding(&self, clock: Clock) -> lab_record::Finding {
         lab_record::Finding {
             outcome: self.verdict,
             failure: self.failure.clone(),
-            panicked: self.panicked,
+            panicked: self.panicked && !self.has_deferred,
             notes: self.typed_notes.clone(),
             figures: self.figures,
             event_hash: (clock == Clock::Virtual).then_some(self.event_hash),
@@ -99,9 +109,20 @@ impl TestRun {
         Some(self.violation.as_ref()?.breach)
     }
 
+    /// Whether it has failed without harm, so that its points are capped.
+    pub fn is_minor(&self) -> bool {
+        self.failure.as_ref().is_some_and(|failure| failure.minor.is_some())
+    }
+
+    /// Whether its own servers have done harm, or have missed a limit of a classic test.
+    pub(super) fn shows_harm(&self) -> bool {
+        let has_judged = |it: Breach| it != Breach::NOT_REACHED && !it.is_unreadable();
+        self.verdict.is_failure() && !self.is_minor() && self.breach().is_none_or(has_judged)
+    }
+
     /// Whether two runs failed in the same way.
     pub(super) fn fails_like(&self, other: &Self) -> bool {
-        let way = |run: &Self| (run.verdict, run.rule, run.breach(), run.panicked);
+        let way = |run: &Self| (run.verdict, run.rule, run.breach(), run.panicked, run.is_minor());
         way(self) == way(other)
     }
 }
@@ -114,6 +135,19 @@ pub(super) struct Trial {
     pub(super) omissions: Omissions,
     /// The dimensions that it does not draw.
     pub(super) choices: Choices,
+    pub(super) on_minor: OnMinor,
+}
+
+/// How a trial treats minor violations.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum OnMinor {
+    /// It goes on, except after a wait under a lock. The runtime ends the trial there.
+    #[default]
+    Continue,
+    /// It goes on, and does not fail for a wait under a lock.
+    IgnoreLocks,
+    /// It ends at the first one, so that the failure and the picture show that moment.
+    Stop,
 }
 
 impl Trial {
@@ -215,9 +249,13 @@ impl Runner<'_> {
         referee.note(|notes| {
             notes.steps.omissions = trial.omissions.clone();
             notes.dimensions.choices = trial.choices.clone();
+            notes.defers_minor = test.has_minor_failures() && trial.on_minor != OnMinor::Stop;
         });
         let mut config = RunConfig { seed: trial.seed, ..self.config.clone() };
         (test.configure)(&mut config);
+        if trial.on_minor == OnMinor::IgnoreLocks {
+            config.lock_watch = LockWatch::Warn;
+        }
 
         let (cpu_before, of_the_run) = (cpu_time(), referee.clone());
         let mut outcome = run(&config, move || {
@@ -229,6 +267,7 @@ impl Runner<'_> {
                 lab.referee().fail(violation);
             }
             lab.end();
+            lab.referee().fail_if_deferred();
             if test.is_control {
                 labrt_host::fail("no submission passes a control");
             }
@@ -276,6 +315,7 @@ impl Runner<'_> {
             situations: seen.situations.iter().map(|situation| (*situation, 1)).collect(),
             levels: seen.dimensions.used.iter().map(|(it, level)| (it.name, *level)).collect(),
             lateness: overload,
+            has_deferred: seen.deferred.is_some(),
             ..TestRun::default()
         };
         let Err(failure) = &outcome.result else { return run };
@@ -301,6 +341,7 @@ impl Runner<'_> {
             panicked: failure.kind == FailureKind::Panic
                 && failure.machine.is_some()
                 && report.verdict != Verdict::FrameworkError,
+            has_waited_under_lock: failure.kind == FailureKind::WaitUnderLock,
             text: format!("{described}\n"),
             failure: Some(described),
             guesses: report.diagnosis.guesses.iter().map(|guess| guess.rule).collect(),

@@ -1,8 +1,10 @@
 //! The scenarios. Each part of the lab has one file or more. The X parts have a file for each
 //! topic.
 //!
-//! A scenario reads top-down: set up, act, check. It ends the run at the first violation, so it
-//! passes if it reaches its end. Server numbers begin with 0 and log indexes with 1. `after(leader, 1)`
+//! A scenario reads top-down: set up, act, check. `fail` ends the run. After a minor violation, `check` and
+//! `report` go on, and the run fails at its end.
+//!
+//! Server numbers begin with 0 and log indexes with 1. `after(leader, 1)`
 //! is the next server, and server 0 follows the last one.
 
 pub(crate) mod part_1a;

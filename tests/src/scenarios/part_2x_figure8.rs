@@ -55,8 +55,7 @@ pub(crate) fn figure8_steps(lab: &Lab) {
         !wiretap.requests(|request| request.entries().last().is_some_and(is_later)).is_empty();
     let committed = cluster.committed(started.index);
     if !followed && let Some(by) = committed.servers.first() {
-        cluster.fail_by(
-            Act::Applied { server: *by, index: started.index },
+        let violation = Violation::new(
             Breach::OLD_ENTRY_APPLIED,
             format!(
                 "index {} of term {} not to be committed before an entry of a later term",
@@ -64,6 +63,7 @@ pub(crate) fn figure8_steps(lab: &Lab) {
             ),
             format!("server {by} applied it"),
         );
+        cluster.report(violation.by(Act::Applied { server: *by, index: started.index }));
     }
 
     // (d) The fifth server returns, and its log wins against logs without the entry.

@@ -182,8 +182,7 @@ fn lead_twice(cluster: &Cluster, late: bool) {
 fn check_leads_no_term_after(cluster: &Cluster, candidate: usize, term: u64) -> bool {
     let leads = cluster.state(candidate).filter(|state| state.is_leader);
     if let Some(state) = leads.filter(|state| term < state.term) {
-        cluster.fail_by(
-            Act::Election(candidate),
+        let violation = Violation::new(
             Breach::LEADER_WITHOUT_VOTES,
             format!(
                 "no leader of term {}: no vote of that term has reached a candidate",
@@ -191,6 +190,7 @@ fn check_leads_no_term_after(cluster: &Cluster, candidate: usize, term: u64) -> 
             ),
             format!("server {candidate} says that it leads it, but has votes of term {term}"),
         );
+        cluster.report(violation.by(Act::Election(candidate)));
     }
     leads.is_some()
 }

@@ -56,7 +56,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     cluster.sleep_ms(20);
     let told = told();
     if let Some((_, hidden)) = told.iter().find(|(from, term)| *from == leader && *term < later) {
-        cluster.fail(
+        cluster.report(Violation::new(
             Breach::TERM_HIDDEN,
             format!("replies of server {leader} with term {later}, which it leads, or a later one"),
             format!(
@@ -64,7 +64,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
                 state.term,
                 term_in_reply(*hidden)
             ),
-        );
+        ));
     }
     // A leader may notice by itself that nobody answers. With pre-votes, it then sends nothing else.
     if told.is_empty() && cluster.state(old).is_some_and(|now| now.is_leader) {
@@ -75,12 +75,12 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     cluster.wait_until(at_once(), 5, || is_behind().is_none());
     if let Some(now) = is_behind() {
         let leads = if now.is_leader { ", and that it leads it" } else { "" };
-        cluster.fail_after(
-            at_once(),
+        let violation = Violation::new(
             Breach::HIGHER_TERM_IGNORED,
             format!("server {old} in term {highest}, which it learned from a reply"),
             format!("it says that it is in term {}{leads}", now.term),
         );
+        cluster.report(violation.within(at_once()));
     }
 
     let asks = Flag::default();
@@ -99,7 +99,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
             ),
             "it led before, stepped down, and has sent no request in that time",
         );
-        cluster.fail_with(late.within(PATIENCE).by(Act::Nothing(old)));
+        cluster.report(late.within(PATIENCE).by(Act::Nothing(old)));
     }
     discard(deaf);
     let last = cluster.one_with_retry(&command(101), 3);

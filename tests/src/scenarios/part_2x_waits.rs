@@ -12,7 +12,7 @@ pub(crate) fn returns_at_once(lab: &Lab) {
     let hanging = cluster.hold(|message| message.is_request());
 
     let mut refused = Vec::new();
-    for round in 0..40 {
+    'rounds: for round in 0..40 {
         for server in cluster.all() {
             let given = command(format!("{server}-{round}"));
             let begin = Instant::now();
@@ -22,8 +22,7 @@ pub(crate) fn returns_at_once(lab: &Lab) {
             let took = begin.elapsed() - told;
             for (call, took) in [("state", told), ("start", took)] {
                 if at_once() < took {
-                    cluster.fail_after(
-                        begin.elapsed(),
+                    let violation = Violation::new(
                         Breach::CALL_WAITS,
                         format!(
                             "`{call}` of server {server} to return within {}",
@@ -31,6 +30,8 @@ pub(crate) fn returns_at_once(lab: &Lab) {
                         ),
                         format!("it took {} while the network does not answer", seconds(took)),
                     );
+                    cluster.report(violation.within(begin.elapsed()));
+                    break 'rounds;
                 }
             }
             if started.is_none() && state.is_some() {
@@ -135,8 +136,7 @@ pub(crate) fn short_absences(lab: &Lab) {
         });
         discard(candidacies);
         if is_heard != Some(true) {
-            cluster.fail_after(
-                now() - back,
+            let violation = Violation::new(
                 Breach::SILENT_AFTER_ABSENCE,
                 format!(
                     "leader {leader} to send to server {away} again before that stands for election"
@@ -146,6 +146,7 @@ pub(crate) fn short_absences(lab: &Lab) {
                     seconds(back)
                 ),
             );
+            cluster.report(violation.within(now() - back));
         }
     }
     snapshot_without_reply(&cluster, &wiretap);
@@ -169,11 +170,11 @@ fn snapshot_without_reply(cluster: &Cluster, wiretap: &Wiretap) {
         cluster.sleep_ms(3000);
         let leads = cluster.state(leader).is_some_and(|state| state.is_leader);
         if leads && wiretap.sent_since(sent, leader, Some(behind)).is_empty() {
-            cluster.fail(
+            cluster.report(Violation::new(
                 Breach::SILENT_AFTER_ABSENCE,
                 format!("leader {leader} to send to server {behind} while a snapshot has no reply"),
                 "it has sent it nothing for 3 s",
-            );
+            ));
         }
     }
     discard(snapshot);

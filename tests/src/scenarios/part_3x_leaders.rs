@@ -216,15 +216,13 @@ fn stay_with_leader(cluster: &KvCluster) {
             continue; // Another leader was elected meanwhile.
         }
         if STRAYS_MAX < strays {
-            cluster.fail(
-                Breach::LEADER_NOT_REMEMBERED,
+            cluster.report(Violation::new(Breach::LEADER_NOT_REMEMBERED,
                 format!(
                     "clients that know leader {leader} to send at most {STRAYS_MAX} requests to others \
                      for {} operations",
                     CLIENTS * APPENDS
                 ),
-                format!("there were {strays}"),
-            );
+                format!("there were {strays}"),));
         }
         return;
     }

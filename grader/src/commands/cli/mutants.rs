@@ -32,7 +32,7 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "DIR", conflicts_with_all = ["variants", "generated", "witnesses"])]
     pub(crate) sources: Option<PathBuf>,
 
-    /// Let runs go on after a hazard, and count only harm as a catch. A random run has one trial
+    /// Count only harm as a catch, and no minor failure
     #[arg(long, conflicts_with_all = ["picture", "resume"])]
     pub(crate) only_harm: bool,
 

@@ -173,9 +173,14 @@ impl<K: GroupKind> Group<K> {
         format!("{} -> {}, incarnation {incarnation}", self.name(from), self.name(to))
     }
 
-    /// Ends the test if the check has found a violation in this group.
+    /// Like [`World::check`], for a violation in this group.
     pub fn check(&self, check: Check) {
         check.unwrap_or_else(|it| self.referee.charge(it.in_group(&self.shared.members)));
+    }
+
+    /// Fails the test with this violation. After a minor one, the scenario goes on to look for harm.
+    pub fn report(&self, violation: Violation) {
+        self.check(Err(violation));
     }
 
     /// Ends the test with this violation. Its numbers of servers are those of this group.
@@ -383,10 +388,12 @@ impl<K: GroupKind> Group<K> {
     pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
         const SETTLED_AFTER: Duration = Duration::from_secs(3);
         let largest = || self.saved_bytes_max(Persister::raft_state_bytes);
-        if !self.wait_until(SETTLED_AFTER, 20, || largest().0 <= most) {
+        if !self.referee.has_seen(breach)
+            && !self.wait_until(SETTLED_AFTER, 20, || largest().0 <= most)
+        {
             let (bytes, server) = largest();
             let seen = format!("server {server} has saved {bytes} bytes");
-            self.fail_after(SETTLED_AFTER, breach, expected, seen);
+            self.report(Violation::new(breach, expected, seen).within(SETTLED_AFTER));
         }
     }
 

@@ -3,7 +3,7 @@
 //! The threads of a server also run the checkers, and they pass messages to other servers. So a count
 //! of their allocations would not tell what the server keeps. The bytes that its crash frees do.
 
-use lab_rules::{Breach, counted};
+use lab_rules::{Breach, Violation, counted};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::heap::{HeapMeter, Threads};
@@ -38,20 +38,18 @@ impl<K: GroupKind> Group<K> {
             ];
             for (what, before, after) in sizes {
                 if before + GROWTH_BYTES_MAX < after {
-                    self.fail(
-                        Breach::SERVER_GROWS,
+                    self.report(Violation::new(Breach::SERVER_GROWS,
                         format!("at most {GROWTH_BYTES_MAX} more bytes of {what} after {since}"),
-                        format!("server {server} had {after} when the test crashed it; before, none had over {before}"),
-                    );
+                        format!("server {server} had {after} when the test crashed it; before, none had over {before}"),));
                 }
             }
             if before.thread_count + GROWTH_THREADS_MAX < after.thread_count {
                 let threads = counted(after.thread_count, "thread", "threads");
-                self.fail(
+                self.report(Violation::new(
                     Breach::SERVER_GROWS,
                     format!("at most {GROWTH_THREADS_MAX} more threads after {since}"),
                     format!("server {server} had {threads} when the test crashed it"),
-                );
+                ));
             }
         }
     }

@@ -10,7 +10,7 @@ use lab_messages::{GroupIndex, Members, Parties};
 use lab_record::evidence::{Shards, Standing};
 use lab_record::{Figures, Note, Overload};
 use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory};
-use labrt_host::{RunReport, now};
+use labrt_host::{Clock, RunReport, clock, now};
 use parking_lot::Mutex;
 
 use super::attempts::Attempts;
@@ -37,6 +37,10 @@ pub struct Referee {
 pub struct Notes {
     /// The violation that has ended the run.
     pub violation: Option<Violation>,
+    /// Whether the run goes on after a minor violation, so that this hides no harm.
+    pub defers_minor: bool,
+    /// The first minor violation. It fails the run at its end, unless harm does so first.
+    pub deferred: Option<Violation>,
     /// The rule that this scenario tests by stalling threads. Messages cannot show a breach of it.
     /// So the report names it as the first alternative to the rule that the messages show.
     pub suspect: Option<&'static str>,
@@ -123,21 +127,51 @@ impl Referee {
 
     /// Ends the run, because a rule is broken. The first violation counts.
     pub fn fail(&self, violation: Violation) -> ! {
-        labrt_host::fail(self.found(violation))
+        // Another seed would replace an undecided run, and the deferred violation would be lost.
+        if [Breach::NOT_REACHED, Breach::NOT_DECIDED].contains(&violation.breach) {
+            self.fail_if_deferred();
+        }
+        labrt_host::fail(self.found(violation.at(now())))
     }
 
-    /// A checker has found a breach. It ends the run if the test fails for it, and is a warning
-    /// otherwise. Unlike [`Referee::fail`], this returns: observers must not unwind.
+    /// Ends the run if it has had a minor violation.
+    pub fn fail_if_deferred(&self) {
+        if let Some(violation) = self.note(|notes| notes.deferred.clone()) {
+            self.note(|notes| notes.warnings.retain(|it| it.breach != violation.breach));
+            labrt_host::fail(self.found(violation));
+        }
+    }
+
+    /// Keeps a violation that fails the test for the end of the run. Returns whether the run can go on.
+    fn defer(&self, violation: &Violation) -> bool {
+        // Overload can excuse a missed limit only at the moment when it is missed.
+        let may_be_excused = !violation.breach.is_safety() && clock() == Some(Clock::Real);
+        let can_wait = violation.breach.minor_kind().is_some() && !may_be_excused;
+        self.note(|notes| {
+            // With scripted peers, each later failure would be minor too.
+            let goes_on = can_wait && notes.defers_minor && !notes.is_scripted;
+            if goes_on {
+                notes.deferred.get_or_insert_with(|| violation.clone().at(now()));
+            }
+            goes_on
+        })
+    }
+
+    /// Whether the run has gone on after this breach.
+    pub fn has_seen(&self, breach: Breach) -> bool {
+        self.note(|notes| notes.warnings.iter().any(|known| known.breach == breach))
+    }
+
+    /// A checker has found a breach. If the test does not fail for it, it is a warning.
+    /// Unlike [`Referee::fail`], this returns: observers must not unwind.
     pub(crate) fn report(&self, violation: Violation) {
         if self.note(|notes| notes.violation.is_some()) {
             return;
         }
-        if (self.fails_for)(violation.breach) {
-            return labrt_host::stop(self.found(violation));
+        if (self.fails_for)(violation.breach) && !self.defer(&violation) {
+            return labrt_host::stop(self.found(violation.at(now())));
         }
-        let is_known =
-            |notes: &mut Notes| notes.warnings.iter().any(|known| known.breach == violation.breach);
-        if !self.note(is_known) {
+        if !self.has_seen(violation.breach) {
             // Only the end of the run shows whether a missing save is worth a warning.
             if !violation.breach.is_missing_save {
                 self.emit(|| Event::Warning(violation.clone()));
@@ -146,10 +180,10 @@ impl Referee {
         }
     }
 
-    /// The scenario has found a breach. Ends the run, unless that is a cost at which this test does not
+    /// The scenario has found a breach. It fails the test, unless it is a cost at which this test does not
     /// aim.
     pub(crate) fn charge(&self, violation: Violation) {
-        if !self.tolerates(violation.breach) {
+        if !self.tolerates(violation.breach) && !self.defer(&violation) {
             self.fail(violation);
         }
         self.report(violation);
@@ -162,7 +196,7 @@ impl Referee {
     fn found(&self, violation: Violation) -> String {
         let suspect =
             if violation.breach.is_safety() { self.note(|notes| notes.suspect) } else { None };
-        let mut violation = violation.at(now()).suspecting(suspect);
+        let mut violation = violation.suspecting(suspect);
         if let Some(client) = violation.waiting_client() {
             let attempts = self.attempts.lock().in_words(client);
             violation.seen.extend(attempts.iter().map(|line| format!("\n{line}")));

@@ -162,8 +162,8 @@ impl World {
         });
     }
 
-    /// Ends the test if the check has found a violation. A cost at which the test does not aim is only
-    /// a warning.
+    /// Fails the test if the check has found a violation. After a minor one, the scenario goes on. A cost at
+    /// which the test does not aim is only a warning.
     pub fn check(&self, check: Check) {
         check.unwrap_or_else(|violation| self.referee.charge(violation));
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use lab_rules::{Breach, seconds};
+use lab_rules::{Breach, Violation, seconds};
 use labrpc_host::Stage;
 use labrt::time::Duration;
 use labrt_host::now;
@@ -48,11 +48,9 @@ impl KvCluster {
         let stays = stays.lock().clone();
         for (client, Stay { since, until, reply_count }) in stays {
             if REPLIES_MAX <= reply_count && STAY_MAX <= until - since {
-                self.fail(
-                    Breach::STAYS_WITH_SERVER,
+                self.report(Violation::new(Breach::STAYS_WITH_SERVER,
                     format!("client {client} to try another server than server {cut_off}, which is cut off"),
-                    format!("it has got {reply_count} replies from there since {}, and has asked no other", seconds(since)),
-                );
+                    format!("it has got {reply_count} replies from there since {}, and has asked no other", seconds(since)),));
             }
         }
     }

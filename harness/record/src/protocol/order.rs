@@ -72,8 +72,7 @@ pub struct Order {
     /// The most trials that a run of a random test may have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trials_max: Option<NonZeroU32>,
-    /// Whether the run goes on after a hazard, to show where that leads. It has one trial, and only
-    /// harm fails it.
+    /// Whether only harm fails the run. Any other failure makes it inconclusive.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_harm: bool,
     /// Whether the record of a failure must have the values that `labrt::watch!` has shown.

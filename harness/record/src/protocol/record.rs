@@ -102,7 +102,7 @@ pub struct Finding {
     pub outcome: Outcome,
     /// Why the run did not pass.
     pub failure: Option<Failure>,
-    /// Whether a panic of the code under test ended the run, and not a check.
+    /// Whether a panic of the code under test ended the run before any check had failed.
     pub panicked: bool,
     /// Further facts for an instructor, such as lock hazards, or checks that were switched off.
     pub notes: Vec<Note>,

@@ -41,7 +41,7 @@ pub struct Observations {
     /// Whether a server has refused entries because its log was too short, and because of another
     /// term at the previous index. Then it checks requests with entries.
     pub(crate) refuses_entries: [bool; 2],
-    /// A breach in the current message that keeps all facts, so the other checks go on.
+    /// A breach in the current message after which the other checks go on.
     side_finding: Option<Violation>,
     /// The calls between servers that are not over yet, by their numbers. Boxed, because a map moves
     /// its values often.
@@ -86,7 +86,14 @@ impl Observations {
 
     /// The result for a whole message.
     pub(super) fn with_side_finding(&mut self, check: Check) -> Check {
-        check.and(self.side_finding.take().map_or(Ok(()), Err))
+        match (self.side_finding.take(), check) {
+            // The later finding may only follow from the earlier one.
+            (Some(side), Err(later)) if later.breach.is_harm() || side.breach.keeps_facts() => {
+                Err(later)
+            }
+            (Some(side), _) => Err(side),
+            (None, check) => check,
+        }
     }
 
     /// Whether the log of `server` has been through a snapshot or a restart. Then a wrong answer may
@@ -167,14 +174,14 @@ impl Observations {
     /// the server had shown that one before.
     pub fn state_returned(&mut self, who: ServerIncarnation, state: State, known: u64) -> Check {
         self.servers[who.server].shown.tell(state);
-        self.check_term(who.server, state.term, known, "what it told the test")?;
+        self.check_aside(self.check_term(who.server, state.term, known, "what it told the test"));
         self.servers[who.server].terms.tell(state.term, self.at);
-        if state.is_leader {
-            let check = self.check_leader(state.term, who, "it told the test");
-            self.with_side_finding(check)
+        let check = if state.is_leader {
+            self.check_leader(state.term, who, "it told the test")
         } else {
             Ok(())
-        }
+        };
+        self.with_side_finding(check)
     }
 
     /// The scenario is about to give `command` to `start` of `server`.

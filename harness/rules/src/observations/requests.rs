@@ -53,7 +53,7 @@ impl Observations {
         if 1 < who.incarnation && term == known.terms.before_this_incarnation {
             known.stood_again = Some(term);
         }
-        self.check_sender(who.server, term, "a request for votes")?;
+        self.check_sender(who.server, term, "a request for votes");
         self.elections.stand(term, who);
         self.check_one_vote(term, who, who.server)?;
         self.check_term_known(who.server, last)?;
@@ -66,7 +66,7 @@ impl Observations {
         known_state.act(Role::Leader, term);
         known_state.commit = known_state.commit.max(Some(commit));
         self.servers[server].announced = (term, commit);
-        self.check_sender(server, term, "AppendEntries")?;
+        self.check_sender(server, term, "AppendEntries");
         self.check_leader(term, who, "it sent AppendEntries")?;
         let has_stand_in = args.entries.is_empty() && self.check_stand_in(server, term, args.prev);
         if !has_stand_in {
@@ -125,7 +125,7 @@ impl Observations {
     fn sent_snapshot(&mut self, who: ServerIncarnation, args: &SnapshotArgs<'_>) -> Check {
         let (server, term) = (who.server, args.term);
         self.servers[server].known_state.act(Role::Leader, term);
-        self.check_sender(server, term, "InstallSnapshot")?;
+        self.check_sender(server, term, "InstallSnapshot");
         self.check_leader(term, who, "it sent InstallSnapshot")?;
         self.check_sent_snapshot(server, args)?;
         if self.coverage.is_whole() {
