@@ -38,6 +38,7 @@ fn blocks(report: &Report) -> Vec<Block> {
         blocks.extend(section("Warnings", report.warnings().into_iter().collect()));
         blocks.extend(section("Runs that do not count", undecided(report)));
         blocks.push(Block::Heading(2, "Points".to_owned()));
+        blocks.extend(report.why_points_are_waived().map(Block::Paragraph));
         blocks.extend(report.why_no_real_runs().map(|why| Block::Paragraph(why.to_owned())));
         blocks.extend(report.parts.iter().flat_map(of_part));
     }
@@ -177,7 +178,8 @@ pub(crate) fn summary(report: &Report) -> String {
     for warning in report.warnings() {
         let _ = write!(text, "\n* warning: {warning}");
     }
-    for remark in report.all_remarks().chain(report.why_no_real_runs().map(str::to_owned)) {
+    let remarks = report.all_remarks().chain(report.why_points_are_waived());
+    for remark in remarks.chain(report.why_no_real_runs().map(str::to_owned)) {
         let _ = write!(text, "\n* {remark}");
     }
     text

@@ -125,6 +125,9 @@ fn notes(report: &Report, text: &mut String) {
             "note    {test}, {clock} clock, seed {seed}: {verdict}{tries}; left out"
         );
     }
+    if let Some(why) = report.why_points_are_waived() {
+        let _ = writeln!(text, "note    {why}");
+    }
     if let Some(why) = report.why_no_real_runs() {
         let _ = writeln!(text, "note    {why}");
     }

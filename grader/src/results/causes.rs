@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use lab_record::{Failure, Note};
+use lab_record::{Failure, Note, counted};
 
 use super::report::{Report, TestReport};
 use crate::run::report::RunReport;
 use crate::run::verdict::clean;
+use crate::support::text::number;
 
 /// The failures that `lab_record::causes` puts together, with their prices.
 pub(crate) struct Cause<'a> {
@@ -58,12 +59,17 @@ impl Cause<'_> {
 fn costs_of_runs(test: &TestReport) -> impl Iterator<Item = Cost<'_>> {
     let failures = || test.runs.iter().filter(|run| run.verdict.is_failure());
     let lost = f64::from(test.score.points_max) - test.score.points - test.score.points_undecided;
-    let points = lost.max(0.0) / failures().count() as f64;
-    failures().map(move |first| Cost { test, first, run_count: 1, points })
+    let lost_in_full = lost - failures().map(|run| run.minor_cost).sum::<f64>();
+    let full_cost =
+        lost_in_full.max(0.0) / failures().filter(|it| it.fails_in_full()).count() as f64;
+    failures().map(move |first| {
+        let points = if first.fails_in_full() { full_cost } else { first.minor_cost };
+        Cost { test, first, run_count: 1, points }
+    })
 }
 
 impl Report {
-    /// The causes of all failures, the most expensive one first.
+    /// The causes of all failures, the most expensive one first. Minor ones come last.
     pub(crate) fn causes(&self) -> Vec<Cause<'_>> {
         let runs: Vec<Cost<'_>> = self.tests().flat_map(costs_of_runs).collect();
         let failures: Vec<_> = runs.iter().map(|run| run.first.failure()).collect();
@@ -95,6 +101,7 @@ impl Report {
             });
         }
         causes.sort_by(|one, other| other.all_points().total_cmp(&one.all_points()));
+        causes.sort_by_key(|cause| cause.example.minor().is_some());
         causes
     }
 
@@ -115,6 +122,18 @@ impl Report {
             }
         }
         runs
+    }
+
+    /// The reason why tests have points although they have failed, if any has.
+    pub(crate) fn why_points_are_waived(&self) -> Option<String> {
+        let waived: f64 = self.tests().map(|test| test.points_waived).sum();
+        let points = |points: f64| counted(number(points), "point", "points");
+        (0.0 < waived).then(|| {
+            let (cap, waived) = (points(self.minor_cap().into()), points(waived));
+            format!(
+                "Minor failures cost at most {cap} for each rule, so failed tests keep {waived}."
+            )
+        })
     }
 
     /// Each warning once, without its prefix.

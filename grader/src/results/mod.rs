@@ -10,6 +10,7 @@
 //! a folder of results, and [`read`] gives every run of a stress run to a [`Tally`]. Views get
 //! these.
 
+mod cap;
 mod causes;
 mod decision;
 mod decisions;

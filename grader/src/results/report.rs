@@ -4,9 +4,10 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use lab_record::Clock;
+use lab_record::{Clock, DEFAULT_MINOR_CAP};
 use serde::{Deserialize, Serialize};
 
+use super::cap;
 use super::decision::Decision;
 use super::score::{Passes, test_share};
 use super::status::Status;
@@ -60,6 +61,9 @@ pub(crate) struct Report {
     weights: PerClock<u32>,
     #[serde(default)]
     real_only_if_virtual_passes: bool,
+    /// `None` for the default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    minor_cap: Option<u32>,
     #[serde(skip)]
     is_real_left_out: bool,
     pub(crate) parts: Vec<PartReport>,
@@ -142,6 +146,12 @@ pub(crate) struct TestReport {
     pub(crate) test: String,
     #[serde(flatten)]
     pub(crate) score: Score,
+    /// The points that its minor failures would cost without the cap.
+    #[serde(skip)]
+    pub(super) minor_loss: f64,
+    /// The part of them that the cap gives back. `score` includes it.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub(crate) points_waived: f64,
     #[serde(rename = "virtual")]
     pub(crate) virtual_clock: Passes,
     #[serde(rename = "real")]
@@ -153,6 +163,10 @@ pub(crate) struct TestReport {
     /// The errors of its crate, if that does not compile.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) build_errors: Option<String>,
+}
+
+fn is_zero(points: &f64) -> bool {
+    *points == 0.0
 }
 
 impl Report {
@@ -197,6 +211,7 @@ impl Report {
             runs_planned: runs.len(),
             weights: *grading.file.weights.get_ref(),
             real_only_if_virtual_passes: grading.file.real_only_if_virtual_passes,
+            minor_cap: grading.file.minor_cap.filter(|cap| *cap != DEFAULT_MINOR_CAP),
             parts: parts.collect(),
             ..Report::default()
         }
@@ -221,11 +236,18 @@ impl Report {
                 .all(|it| points(it).is_none_or(|own| own.points == it.score.points_max))
         };
         self.parts.iter().all(has_same)
+            && self.minor_cap() == grading.file.minor_cap.unwrap_or(DEFAULT_MINOR_CAP)
+    }
+
+    /// The points that the minor failures of one rule cost at most.
+    pub(crate) fn minor_cap(&self) -> u32 {
+        self.minor_cap.unwrap_or(DEFAULT_MINOR_CAP)
     }
 
     /// A text that is the same for two reports if equal runs give them equal points.
     pub(crate) fn scale(&self) -> String {
         let mut scale = format!("{:?}", self.weights);
+        scale.extend(self.minor_cap.map(|cap| format!("cap {cap}")));
         for part in &self.parts {
             let tests: Vec<_> =
                 part.tests.iter().map(|it| (&it.test, it.score.points_max)).collect();
@@ -256,12 +278,11 @@ impl Report {
 
     /// Returns the `planned` runs that failures of `test` under the virtual clock make needless.
     /// These do not count, even if they were done in the meantime. So the report does not depend on
-    /// the order in which runs end.
+    /// the order in which runs end. A minor failure makes no run needless, because that one may show harm.
     pub(crate) fn leave_out<'a>(&mut self, test: &str, planned: &'a [Run]) -> Vec<&'a Run> {
         let Some(TestReport { runs, score, .. }) = self.test(test) else { return Vec::new() };
         let has_points = 0 < score.points_max;
-        let failed =
-            runs.iter().filter(|run| run.clock == Clock::Virtual && run.verdict.is_failure());
+        let failed = runs.iter().filter(|run| run.clock == Clock::Virtual && run.fails_in_full());
         let failed: Vec<Run> = failed.map(RunReport::run).collect();
         let mut left_out = Vec::new();
         if failed.is_empty() {
@@ -288,7 +309,7 @@ impl Report {
             return false;
         };
         let failed: Vec<Run> =
-            self.runs().filter(|it| it.verdict.is_failure()).map(RunReport::run).collect();
+            self.runs().filter(|it| it.fails_in_full()).map(RunReport::run).collect();
         let of_test = || planned.iter().filter(|it| it.test == run.test && it.clock == run.clock);
         let is_given_up =
             run.clock == Clock::Virtual && of_test().take(HOPELESS).all(|it| failed.contains(it));
@@ -343,6 +364,10 @@ impl Report {
             for test in &mut part.tests {
                 test.finish(self.weights, part.curve, self.status);
             }
+        }
+        let cap = self.minor_cap();
+        cap::apply(&mut Vec::from_iter(self.parts.iter_mut().flat_map(|it| &mut it.tests)), cap);
+        for part in &mut self.parts {
             part.score = Score::sum(part.tests.iter().map(|test| test.score));
         }
         self.score = Score::sum(self.parts.iter().map(|part| part.score));
@@ -402,17 +427,10 @@ impl TestReport {
     }
 
     fn finish(&mut self, weights: PerClock<u32>, curve: Curve, status: Status) {
-        self.virtual_clock = Passes::default();
-        self.real_clock = Passes::default();
         self.score = Score { points_max: self.score.points_max, ..Score::default() };
         self.runs.sort_by_key(|run| (run.clock, run.seed));
-        for run in &self.runs {
-            match run.clock {
-                Clock::Virtual => self.virtual_clock.add(run.verdict),
-                Clock::Real => self.real_clock.add(run.verdict),
-            }
-        }
-        let tallies = [(Clock::Virtual, self.virtual_clock), (Clock::Real, self.real_clock)];
+        let tallies = self.tallies(|run| run.verdict);
+        [self.virtual_clock, self.real_clock] = tallies.map(|(_, passes)| passes);
         // A refused submission gets no points, even if it was refused for something that it did in
         // its runs.
         let is_valid = status.is_of_runs() || status == Status::NotGraded;
@@ -422,5 +440,20 @@ impl TestReport {
         let points_max = f64::from(self.score.points_max);
         self.score.points = if is_valid { share.won * points_max } else { 0.0 };
         self.score.points_undecided = if is_open { share.undecided * points_max } else { 0.0 };
+        let forgiving = self.tallies(|run| run.minor().map_or(run.verdict, |_| Verdict::Pass));
+        let minor_share = test_share(&forgiving, weights, curve).won - share.won;
+        self.minor_loss = if is_valid { minor_share * points_max } else { 0.0 };
+        self.points_waived = 0.0;
+    }
+
+    fn tallies(&self, verdict: fn(&RunReport) -> Verdict) -> [(Clock, Passes); 2] {
+        [Clock::Virtual, Clock::Real].map(|clock| {
+            let mut passes = Passes::default();
+            self.runs
+                .iter()
+                .filter(|run| run.clock == clock)
+                .for_each(|it| passes.add(verdict(it)));
+            (clock, passes)
+        })
     }
 }

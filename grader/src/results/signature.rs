@@ -8,6 +8,7 @@ use lab_record::{FactKind, Failure};
 /// has the second fact too: the first one only names the thread.
 pub(crate) fn signature(failure: &Failure) -> String {
     let mut signature = steady(&failure.verdict_and_symptom());
+    signature.extend(failure.minor.as_ref().map(|_| " (minor)"));
     for fact in failure.facts.iter().filter(|fact| fact.kind != FactKind::Setting).take(2) {
         signature.push('\n');
         signature.push_str(&steady(fact.words.trim()));

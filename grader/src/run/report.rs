@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use lab_record::{Clock, Failure, Note, Variables};
+use lab_record::{Clock, Failure, Minor, Note, Variables};
 use serde::{Deserialize, Serialize};
 
 use crate::run::old_texts;
@@ -38,6 +38,9 @@ pub(crate) struct RunReport {
     /// Whether a thread of the code under test panicked.
     #[serde(skip)]
     pub(crate) has_panicked: bool,
+    /// For a minor failure in a scored report: the points that it costs.
+    #[serde(skip)]
+    pub(crate) minor_cost: f64,
     #[serde(skip)]
     pub(crate) picture: Option<PictureLink>,
     /// The values that a mutant has shown in this run, for an audit.
@@ -103,6 +106,7 @@ impl RunReport {
             seed: run.seed,
             verdict,
             attempts: 1,
+            minor_cost: 0.0,
             picture: None,
             variables: None,
             text: failure
@@ -169,6 +173,15 @@ impl RunReport {
                 ..old_texts::failure(&self.test, self.verdict, &self.text, self.rule.as_deref())
             }),
         }
+    }
+
+    /// The reason why it has failed for a capped price, if it has.
+    pub(crate) fn minor(&self) -> Option<&Minor> {
+        self.failure.as_ref().filter(|_| self.verdict.is_failure())?.minor.as_ref()
+    }
+
+    pub(crate) fn fails_in_full(&self) -> bool {
+        self.verdict.is_failure() && self.minor().is_none()
     }
 
     pub(crate) fn notes(&self) -> Vec<Note> {

@@ -1,7 +1,7 @@
 //! The end of the output of `cargo test`: the causes of the failures, and what each costs.
 
 use colored::Colorize;
-use lab_record::{Cause, Consequence, Failure, causes, counted};
+use lab_record::{Cause, Consequence, DEFAULT_MINOR_CAP, Failure, causes, counted, shared_caps};
 
 use super::process::TestResult;
 use crate::test::{Battery, Test};
@@ -17,8 +17,8 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
     let mut text = String::new();
     for (number, Cause { title, members, own_tests, example, consequences }) in (1..).zip(&causes) {
         let heading = format!("cause {number} of {}: {title}", causes.len());
-        let names = members.iter().map(|place| &*failures[*place].test);
-        let (own, shared): (Vec<&str>, Vec<&str>) = names.partition(|it| own_tests.contains(*it));
+        let members = members.iter().map(|place| failures[*place]);
+        let (own, shared): (Vec<_>, Vec<_>) = members.partition(|it| own_tests.contains(&it.test));
         let mut costs = format!("costs   {}\n", price(&own, battery));
         if !shared.is_empty() {
             costs += &format!(
@@ -38,8 +38,16 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
     text
 }
 
-fn price(tests: &[&str], battery: Battery<'_>) -> String {
-    let points: Option<f64> = tests.iter().map(|name| (battery.points)(name)).sum();
-    let points = points.map(|points| format!("up to {}, in ", counted(points, "point", "points")));
-    points.unwrap_or_default() + &tests.join(", ")
+fn price(failures: &[&Failure], battery: Battery<'_>) -> String {
+    let sum = |is_minor: bool| -> Option<f64> {
+        let failures = failures.iter().filter(|it| it.minor.is_some() == is_minor);
+        failures.map(|it| (battery.points)(&it.test)).sum()
+    };
+    let minor = Vec::from_iter(failures.iter().filter_map(|it| it.minor.as_ref()));
+    let cap = shared_caps(&minor).len() as f64 * f64::from(DEFAULT_MINOR_CAP);
+    let points = sum(false).zip(sum(true)).map(|(full, minor)| {
+        let why = if cap < minor { " with the default cap" } else { "" };
+        format!("up to {}{why}, in ", counted(full + minor.min(cap), "point", "points"))
+    });
+    points.unwrap_or_default() + &Vec::from_iter(failures.iter().map(|it| &*it.test)).join(", ")
 }

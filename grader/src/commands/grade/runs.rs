@@ -99,7 +99,8 @@ fn run_under(
             let submission = &mut submissions[task.submission];
             let name = submission.report.submission.clone();
             let needless = match task.purpose {
-                Purpose::Control if result.verdict == Verdict::Pass => {
+                // The harness never calls the failure of a control minor.
+                Purpose::Control if result.verdict == Verdict::Pass || result.minor().is_some() => {
                     let open = submission.open.clone();
                     submission.expose(&result);
                     progress.line(&format!("{name:30} {}", submission.report.message));

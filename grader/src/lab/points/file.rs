@@ -36,6 +36,8 @@ pub(crate) struct File {
     /// Whether a failure under the virtual clock cancels the runs under the real one.
     #[serde(default)]
     pub(crate) real_only_if_virtual_passes: bool,
+    /// The points that the minor failures of one rule cost at most.
+    pub(crate) minor_cap: Option<u32>,
     /// How many runs each test has if no flag says otherwise.
     pub(crate) runs: PerClock<NonZeroU32>,
     /// How much of a test's points each clock decides, in percent.
