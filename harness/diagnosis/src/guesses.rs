@@ -52,7 +52,8 @@ impl Diagnosis {
             None => Self::of_runtime(failure, &mut reasons),
         };
         // A proven rule keeps its own trail and hint. An earlier hazard may be a second mistake.
-        let hazard = first_hazard(notes).filter(|_| diagnosis.proven.is_none());
+        let hazard =
+            first_hazard(notes, &diagnosis.suspects, test).filter(|_| diagnosis.proven.is_none());
         if let Some(hazard) = hazard {
             diagnosis.suspects.splice(..0, hazard.rules());
             diagnosis.proven = hazard.proven_rule();
@@ -145,13 +146,21 @@ impl Diagnosis {
     }
 }
 
-/// A hazard that came first is the likeliest cause of whatever followed.
-fn first_hazard(notes: &Notes) -> Option<&Violation> {
+/// The first hazard that can explain the failure. A harmless habit shows in most runs, so coming first is
+/// not enough: the hazard must share a rule with the `suspects`, or with the test.
+fn first_hazard<'a>(notes: &'a Notes, suspects: &[&str], test: &Aim) -> Option<&'a Violation> {
     if notes.violation.as_ref().is_some_and(|it| it.breach.rules.is_empty()) {
         return None;
     }
+    let is_related =
+        |rule: &&str| suspects.contains(rule) || test.is_aimed && test.rules.contains(rule);
     let mut hazards = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
-    hazards.find(|it| notes.has_restarts || !it.breach.keeps_facts())
+    hazards.find(|it| match it.breach {
+        // The service of the harness copes with it.
+        Breach::STALE_SNAPSHOT => false,
+        breach if breach.is_missing_save => notes.has_lost_state,
+        breach => breach.rules.iter().any(is_related),
+    })
 }
 
 /// An assertion of a submission may begin with the ID of the rule that it checks.

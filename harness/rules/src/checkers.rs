@@ -13,7 +13,7 @@ use labrt_host::{Machine, Operation, now};
 use parking_lot::Mutex;
 
 use crate::observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
-use crate::{Act, Check, Severity, Violation};
+use crate::{Act, Breach, Check, Severity, Violation};
 
 /// All checks of one cluster. Clones share them.
 #[derive(Clone)]
@@ -37,17 +37,11 @@ struct WatchedCluster {
     handed_in: Vec<bool>,
     /// Whether checking has ended. The text of a later failure still needs the observations.
     is_closed: bool,
-    trust: Trust,
-}
-
-/// How far the observations hold after the breaches so far.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Trust {
-    Full,
-    /// A server has not saved what it has sent.
-    UntilRestart,
-    /// Further hazards may be mere consequences, so only harm is reported.
-    Spoilt,
+    /// Whether further hazards may be mere consequences of an earlier one. Then only harm is reported.
+    is_spoilt: bool,
+    /// The servers that have missed a save, each with the number of saves up to which it is missing.
+    unsaved: BTreeMap<usize, u64>,
+    has_lost_state: bool,
 }
 
 impl Checkers {
@@ -67,7 +61,9 @@ impl Checkers {
             crash_at_snapshot: BTreeMap::new(),
             handed_in: vec![false; servers],
             is_closed: false,
-            trust: Trust::Full,
+            is_spoilt: false,
+            unsaved: BTreeMap::new(),
+            has_lost_state: false,
         });
         Self { shared: Arc::new(Shared { cluster, report: Box::new(report) }) }
     }
@@ -90,8 +86,9 @@ impl Checkers {
             let mut cluster = self.shared.cluster.lock();
             let who = cluster.observations.begin_incarnation(server);
             cluster.crash_at_snapshot.remove(&server);
-            if cluster.trust == Trust::UntilRestart {
-                cluster.trust = Trust::Spoilt;
+            let saves = cluster.observations.servers[server].saved.count;
+            if cluster.unsaved.remove(&server).is_some_and(|until| saves <= until) {
+                (cluster.has_lost_state, cluster.is_spoilt) = (true, true);
             }
             let (machines, number) = (&mut cluster.machines, machine.id() as usize);
             machines.resize(machines.len().max(number + 1), None);
@@ -104,6 +101,11 @@ impl Checkers {
     /// The voters of this group can change. Turns off the checks that count a majority of all servers.
     pub fn let_voters_change(&self) {
         self.shared.cluster.lock().observations.has_fixed_voters = false;
+    }
+
+    /// Whether a server has missed a save, and has restarted before its next one.
+    pub fn has_lost_state(&self) -> bool {
+        self.shared.cluster.lock().has_lost_state
     }
 
     /// Ends the checks when the test is over.
@@ -198,13 +200,18 @@ impl WatchedCluster {
         if breach.severity == Severity::Harm {
             return true;
         }
-        if self.trust == Trust::Spoilt {
+        if self.is_spoilt {
             return false;
         }
-        if !breach.keeps_facts() {
-            self.trust = Trust::Spoilt;
-        } else if breach.severity == Severity::Hazard {
-            self.trust = Trust::UntilRestart;
+        self.is_spoilt = !breach.keeps_facts();
+        if breach.is_missing_save
+            && breach.severity == Severity::Hazard
+            && let Some(server) = violation.act.as_deref().and_then(|act| act.server())
+        {
+            // No later save brings a lost snapshot back.
+            let saves = self.observations.servers[server].saved.count;
+            let is_lasting = breach == Breach::SNAPSHOT_LOST;
+            self.unsaved.insert(server, if is_lasting { u64::MAX } else { saves });
         }
         true
     }

@@ -72,6 +72,8 @@ pub struct Notes {
     pub has_snapshots: bool,
     /// Whether any server has restarted.
     pub has_restarts: bool,
+    /// Whether one has restarted without state that it should have saved.
+    pub has_lost_state: bool,
     /// The reason why no order explains the answers of the clients.
     pub evidence: Option<Evidence>,
     /// The owners of the shards and their answers, if the service is sharded.
@@ -276,6 +278,7 @@ impl Referee {
         let mut notes = self.notes.lock().clone();
         // The referee lets go of the checkers, because they refer to it.
         for (_, checkers) in std::mem::take(&mut *self.checkers.lock()) {
+            notes.has_lost_state |= checkers.has_lost_state();
             checkers.look_up(|known| {
                 notes.remarks.extend(known.coverage.gaps());
                 notes.situations.extend(known.situations());

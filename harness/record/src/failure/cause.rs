@@ -33,14 +33,15 @@ pub struct Consequence {
     pub example: usize,
 }
 
-/// The causes of these failures: those of the earlier labs first, and then the clearest.
+/// The causes of these failures: harm first, then those of the earlier labs, and then the clearest.
 ///
-/// The example of a cause proves its rule, if any does. Then the one with the lowest `rank` is
+/// The example of a cause shows harm and proves its rule, if any does. Then the one with the lowest `rank` is
 /// preferred, then one with the most common guess, and then the one with the fewest circumstances.
 pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<Cause> {
     let mut groups = groups(failures, rank);
     groups.sort_by_key(|group| {
         (
+            group.is_minor(),
             group.lab(),
             group.clearest.broken.is_none(),
             group.likeliest().is_none(),

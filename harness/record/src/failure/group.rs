@@ -80,6 +80,7 @@ impl<'a> Group<'a> {
         let order = |place: &usize| {
             let failure = failures[*place];
             (
+                failure.minor.is_some(),
                 failure.broken.is_none(),
                 rank(*place),
                 lab_of(failure),
@@ -95,6 +96,11 @@ impl<'a> Group<'a> {
 
     pub(super) fn lab(&self) -> u32 {
         self.members.iter().map(|failure| lab_of(failure)).min().unwrap_or(u32::MAX)
+    }
+
+    /// Whether none of its failures shows harm.
+    pub(super) fn is_minor(&self) -> bool {
+        self.clearest.minor.is_some()
     }
 
     pub(super) fn likeliest(&self) -> Option<&str> {
