@@ -115,20 +115,24 @@ impl AppliedLog {
     }
 
     /// A server delivers a snapshot in this incarnation. It replaces the commands of the service.
-    /// Fails if the service did not make this snapshot for `index`, or if the index is lower than the
-    /// last one.
+    /// Fails if the service did not make this snapshot for `index`.
     #[doc(hidden)]
     pub fn install(&self, who: ServerIncarnation, index: u64, data: &[u8]) -> Check {
-        match self.last_applied_in(who) {
-            None => Ok(()),
-            Some(last) if index < last => Err(Violation::new(
-                Breach::STALE_SNAPSHOT,
-                format!("server {} to go on after index {last}", who.server),
-                format!("it delivered a snapshot that ends at index {index}"),
-            )
-            .by(Act::Now(who.server))),
-            Some(_) => self.ingest(who, Some(index), data),
-        }
+        self.last_applied_in(who).map_or(Ok(()), |_| self.ingest(who, Some(index), data))
+    }
+
+    /// Checks N4 before that: the snapshot must not take the service back.
+    #[doc(hidden)]
+    pub fn check_not_stale(&self, who: ServerIncarnation, index: u64) -> Check {
+        let Some(last) = self.last_applied_in(who).filter(|last| index < *last) else {
+            return Ok(());
+        };
+        Err(Violation::new(
+            Breach::STALE_SNAPSHOT,
+            format!("server {} to go on after index {last}", who.server),
+            format!("it delivered a snapshot that ends at index {index}"),
+        )
+        .by(Act::Now(who.server)))
     }
 
     /// Continues the service from a snapshot. The service must have made it; `index` is its last

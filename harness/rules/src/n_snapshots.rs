@@ -49,7 +49,7 @@ breaches! {
         "entries have other indexes after a snapshot";
     WRONG_SNAPSHOT: Harm, suggests ["N1", "N2"], follows Actor,
         "a server saves or delivers a snapshot that the service did not make for that index";
-    STALE_SNAPSHOT: Harm, suggests ["N4", "N8"], follows Actor,
+    STALE_SNAPSHOT: Hazard of ["N4", "N8"], suggests ["N4", "N8"], follows Actor,
         "a server delivers a snapshot that is older than what it has applied";
     APPLIED_AFTER_RESTART: Hazard of ["C2", "N3"], suggests ["N3", "C2", "P2"], follows Actor,
         "a restarted server applies entries that it cannot know to be committed";

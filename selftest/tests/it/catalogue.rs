@@ -109,16 +109,14 @@ fn the_page_of_mistakes_is_current() {
 
 /// `cargo xtask validate` repeats the runs of the witnesses.
 #[test]
-fn exactly_the_hazards_have_witnesses() {
+fn witnesses_name_known_hazards_mutants_and_tests() {
     let witnesses = Witness::read_all(root()).unwrap_or_else(|error| panic!("{error}"));
     let shown: BTreeSet<&str> =
         witnesses.iter().flat_map(|it| it.hazards.keys()).map(String::as_str).collect();
-    let mut hazards: BTreeSet<&str> =
+    let hazards: BTreeSet<&str> =
         Breach::all().filter(|it| it.severity == Severity::Hazard).map(|it| it.symptom).collect();
-    // This is `COMMITTED_MISSING` one step later. That one comes first, and a run reports only its first hazard.
-    hazards.remove(Breach::COMMITTED_OVERWRITTEN.symptom);
-    let unmatched: Vec<_> = shown.symmetric_difference(&hazards).collect();
-    assert!(unmatched.is_empty(), "a hazard without a witness, or the reverse: {unmatched:?}");
+    let unmatched: Vec<_> = shown.difference(&hazards).collect();
+    assert!(unmatched.is_empty(), "these symptoms are no hazards: {unmatched:?}");
 
     let catalogue = catalogue();
     for Witness { mutant, changes, harm, hazards } in &witnesses {

@@ -295,6 +295,9 @@ impl Applier {
         let (server, snapshots) = (who.server, cluster.shared.kind.snapshots);
         match message {
             ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
+            // MIT's tests accept the dummy entry of a log until they make snapshots.
+            ApplyMsg::Command { index: 0, command }
+                if snapshots.is_none() && command.is_empty() => {}
             ApplyMsg::Command { index: index @ (0 | INDEX_LIMIT..), .. }
             | ApplyMsg::Snapshot { index: index @ INDEX_LIMIT.., .. } => {
                 cluster.emit(server, || ServerEvent::DeliversNoEntry(index));
@@ -308,9 +311,14 @@ impl Applier {
             ApplyMsg::Snapshot { index, data, .. } => {
                 cluster.update(server, |status| status.applied = Some(index));
                 cluster.emit(server, || ServerEvent::DeliversSnapshot(index));
+                // As in MIT's tests, the service goes back to an old snapshot, and continues from there.
+                if let Err(stale) = cluster.applied().check_not_stale(*who, index) {
+                    cluster.referee().report(stale.in_group(&cluster.shared.members));
+                }
                 cluster.applied().install(*who, index, &data)?;
                 cluster.checkers().judge(server, |known| known.applied_snapshot(*who, index));
                 cluster.check_voters(&*self.raft, *who, index, AskedFor::Snapshot)?;
+                self.due_snapshots.retain(|due| *due <= index);
             }
             ApplyMsg::Command { index, command } => {
                 cluster.update(server, |status| status.applied = Some(index));
