@@ -23,6 +23,8 @@ struct Records {
     /// The commands from index 1, each with the server that applied it first.
     log: Vec<(Command, usize)>,
     servers: Vec<Progress>,
+    /// The indexes that a scripted leader has committed. It applies nothing.
+    scripted: Vec<u64>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -57,7 +59,7 @@ impl AppliedLog {
     #[doc(hidden)]
     pub fn new(servers: usize) -> Self {
         let servers = vec![Progress::default(); servers];
-        Self(Mutex::new(Records { log: Vec::new(), servers }))
+        Self(Mutex::new(Records { log: Vec::new(), servers, scripted: Vec::new() }))
     }
 
     /// A new incarnation begins, with its saved snapshot if it has one. Deliveries of earlier incarnations are
@@ -93,6 +95,14 @@ impl AppliedLog {
         match records.at(index) {
             None => records.log.push((command.into(), server)),
             Some((known, _)) if **known == *command => {}
+            Some((known, _)) if records.scripted.contains(&index) => {
+                return Err(Violation::new(
+                    Breach::OTHER_THAN_SCRIPTED,
+                    format!("{} at index {index}, which the scripted leaders commit", shown(known)),
+                    format!("server {server} applied {} there", shown(&command)),
+                )
+                .by(Act::Now(server)));
+            }
             Some((known, other)) => {
                 return Err(Violation::new(
                     Breach::DIFFERENT_COMMANDS,
@@ -111,7 +121,9 @@ impl AppliedLog {
     /// A scripted `leader` commits the next command. A server that applies this index must apply it.
     #[doc(hidden)]
     pub fn commit_scripted(&self, leader: usize, command: Command) {
-        self.0.lock().log.push((command, leader));
+        let Records { log, scripted, .. } = &mut *self.0.lock();
+        log.push((command, leader));
+        scripted.push(log.len() as u64);
     }
 
     /// A server delivers a snapshot in this incarnation. It replaces the commands of the service.
@@ -275,6 +287,27 @@ mod tests {
             let wrong = applied.install(FIRST, index, data).expect_err("the snapshot is wrong");
             assert_eq!(wrong.breach, Breach::WRONG_SNAPSHOT);
         }
+    }
+
+    #[test]
+    fn a_scripted_leader_is_not_said_to_have_applied_anything() {
+        let applied = two_applied();
+        applied.commit_scripted(1, [8].into());
+        let wrong = applied.record(FIRST, 3, vec![9]).expect_err("another command");
+        assert_eq!(wrong.breach, Breach::OTHER_THAN_SCRIPTED);
+        applied.begin_incarnation(SECOND, &[]).expect("an empty snapshot means no snapshot");
+        let wrong = applied.record(SECOND, 1, vec![9]).expect_err("another command");
+        assert_eq!(wrong.breach, Breach::DIFFERENT_COMMANDS);
+    }
+
+    #[test]
+    fn the_service_continues_after_an_old_snapshot() {
+        let applied = two_applied();
+        assert_eq!(applied.check_not_stale(FIRST, 2), Ok(()));
+        assert!(applied.check_not_stale(FIRST, 1).is_err(), "index 2 is applied");
+        applied.install(FIRST, 1, &applied.snapshot(1)).expect("it was made for index 1");
+        applied.record(FIRST, 3, vec![7]).expect_err("the service has lost index 2");
+        applied.record(FIRST, 2, vec![7]).expect("it follows the snapshot");
     }
 
     #[test]

@@ -41,6 +41,8 @@ breaches! {
         "a command is applied that no leader can have committed";
     DIFFERENT_COMMANDS: Harm, fits ["C2", "C1", "A2", "A4", "A5", "E6", "E7", "P1"], follows Actor,
         "two servers apply different commands at one index";
+    OTHER_THAN_SCRIPTED: Harm, fits ["A2", "A4", "A5", "A1", "A6", "N5", "P1"], follows Actor,
+        "a server applies another command than its scripted leaders commit";
     OUT_OF_ORDER: Harm, proves ["C3", "S2", "N8", "N3"], follows Actor,
         "a server delivers entries out of order";
     NO_SUCH_INDEX: Harm, proves ["C3"], follows Actor,
