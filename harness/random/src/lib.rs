@@ -9,6 +9,7 @@
 //! * [`wide`] also draws sizes, rates and durations, and checks progress during lasting faults.
 //! * [`disturb_single_server`] draws and applies the faults of lab 1.
 //! * [`play_history`] tests one server against scripted peers.
+//! * [`escalate`] tries to turn a latent violation into harm.
 //!
 //! `docs/design/random-runs.md` explains the design.
 
@@ -17,6 +18,7 @@
 mod conditions;
 mod delays;
 mod draw;
+mod escalation;
 mod fit;
 mod history;
 mod history_generator;
@@ -33,6 +35,7 @@ mod workload;
 
 pub use conditions::Conditions;
 pub use draw::{Random, millis_up_to, pick};
+pub use escalation::escalate;
 pub use logs::{LogLoad, check_raft_logs, check_service_logs};
 pub use moves::{MoveStep, ShardNemesis};
 pub use nemesis::Nemesis;

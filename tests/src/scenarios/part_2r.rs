@@ -1,7 +1,8 @@
 //! Part 2R: random runs of Raft. The seed draws the cluster, the work and the faults.
 
 use lab_harness::random::{
-    Features, LogLoad, Nemesis, Plan, Random, check_raft_logs, millis_up_to, pick, play_history,
+    Features, LogLoad, Nemesis, Plan, Random, check_raft_logs, escalate, millis_up_to, pick,
+    play_history,
 };
 use rand::{RngExt, SeedableRng};
 
@@ -106,6 +107,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     if 3 <= servers && random.random_bool(0.2) {
         agree_without_minority(&cluster, random);
     }
+    escalate(&cluster);
 }
 
 fn heal_and_agree(cluster: &Cluster, nemesis: &mut Nemesis<Rafts>, snapshots: Option<Interval>) {

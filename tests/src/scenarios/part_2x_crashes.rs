@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use lab_harness::random::escalate;
 use parking_lot::Mutex;
 
 use super::*;
@@ -153,6 +154,7 @@ pub(crate) fn storm(lab: &Lab) {
     // This also restarts servers that were going to crash later.
     cluster.all().for_each(|server| cluster.restart(server));
     cluster.agree(SERVERS);
+    escalate(&cluster);
 }
 
 /// Contains the term and the machine after the crash. The machine crashes when the subject

@@ -1,0 +1,78 @@
+//! Tries to turn a latent violation into harm.
+//!
+//! Raft is safe because any two majorities share a server, which keeps its promises. So the server with
+//! the violation becomes the only link between two majorities. It works with one side, may crash, and
+//! then joins the other. If it has broken a promise, both sides elect a leader or commit an entry.
+//!
+//! Nothing has to succeed here, so only a violation of safety fails the run.
+
+use std::time::Duration;
+
+use lab_cluster::Cluster;
+use lab_rules::{Occasion, Severity, servers};
+use labrt_host::{Clock, clock, now};
+use rand::{RngExt, SeedableRng};
+
+use crate::draw::{Random, pick};
+
+const ROUNDS: usize = 8;
+/// The time for one side to elect a leader.
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(2);
+/// No round begins later, so the test stays within its time limit.
+const END: Duration = Duration::from_secs(90);
+
+/// Does nothing unless the run has had a latent violation. Call it last: it leaves its faults behind.
+pub fn escalate(cluster: &Cluster) {
+    let deferred = cluster.referee().note(|notes| notes.deferred.clone());
+    let Some(violation) = deferred.filter(|it| it.breach.severity == Severity::Hazard) else {
+        return;
+    };
+    if cluster.len() < 3 || clock() != Some(Clock::Virtual) {
+        return;
+    }
+    let culprit = violation.act.and_then(|act| act.server()).unwrap_or_default();
+    // In a cluster of even size, two majorities share two servers.
+    let ring = Vec::from_iter(cluster.all().map(|steps| cluster.after(culprit, steps)));
+    let (shared, rest) = ring.split_at(2 * cluster.quorum().size() - cluster.len());
+    let (one, other) = rest.split_at(rest.len() / 2);
+    cluster.network().set_long_delays(false);
+    for seed in [(); ROUNDS].map(|()| cluster.random(0..u64::MAX)) {
+        if now() < END && cluster.begin_step().is_none() {
+            switch_sides(cluster, shared, [one, other], &mut Random::seed_from_u64(seed));
+        }
+    }
+}
+
+fn switch_sides(cluster: &Cluster, shared: &[usize], sides: [&[usize]; 2], random: &mut Random) {
+    cluster.describe_step("the test follows up a latent violation: all are up and connected");
+    cluster.all().filter(|it| !cluster.is_up(*it)).for_each(|it| cluster.start_server(it));
+    cluster.connect_only(&cluster.everyone());
+    cluster.sleep_ms(1000);
+    // So both sides begin in the same term, and without a leader.
+    cluster.describe_phase("all servers crash");
+    cluster.all().for_each(|server| cluster.crash(server));
+    // A second vote needs a log that has not grown since the first one.
+    let has_commands = random.random_bool(0.5);
+    for side in sides.iter().cycle().take(if has_commands { 4 } else { 2 }) {
+        let majority = [shared, side].concat();
+        let crashes = random.random_bool(0.7);
+        let mut starting = majority.clone();
+        starting.retain(|it| !cluster.is_up(*it) || crashes && shared.contains(it));
+        if !starting.is_empty() {
+            cluster.describe_phase(&format!("restart of {}", servers(&starting)));
+        }
+        starting.iter().for_each(|server| cluster.start_server(*server));
+        cluster.describe_phase(&format!("only {} are connected", servers(&majority)));
+        cluster.connect_only(&majority);
+        if has_commands {
+            cluster.start_everywhere();
+        }
+        cluster.wait_for_occasion(Occasion::NewLeader, None, ELECTION_TIMEOUT);
+        if has_commands {
+            if random.random_bool(0.7) {
+                cluster.start_everywhere();
+            }
+            cluster.sleep_ms(pick(random, &[0, 10, 300]));
+        }
+    }
+}
