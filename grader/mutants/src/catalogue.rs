@@ -73,6 +73,8 @@ pub struct Variant {
     /// The tests that may fail it, each with the documented limit that this design exceeds.
     #[serde(default)]
     pub exempt: BTreeMap<String, String>,
+    /// The reason why it may have minor failures. They must all share one cap.
+    pub minor: Option<String>,
     /// The solution that it changes.
     #[serde(default)]
     pub base: BaseSolution,

@@ -53,6 +53,10 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "N", conflicts_with_all = ["variants", "until"])]
     pub(crate) gradings: Option<NonZeroU32>,
 
+    /// With --gradings: go on after the first catch, until the mutant has lost this many points
+    #[arg(long, value_name = "POINTS", requires = "gradings")]
+    pub(crate) min_loss: Option<NonZeroU32>,
+
     /// At most this many trials in each run of a random test
     #[arg(long, value_name = "N", conflicts_with_all = ["picture", "audit", "witnesses"])]
     pub(crate) trials: Option<NonZeroU32>,

@@ -107,7 +107,9 @@ impl Bench<'_> {
         if let Some(folder) = &options.reports {
             report::write(candidate.name, &hunt.results, grading, folder)?;
         }
-        Ok(Row::new(candidate, build_time, &hunt.results))
+        let mut row = Row::new(candidate, build_time, &hunt.results);
+        row.points_lost = options.min_loss.and_then(|_| hunt.smallest_loss());
+        Ok(row)
     }
 
     /// A battery with only the crates that `tests` run, or else the messages of the compiler.

@@ -26,6 +26,8 @@ pub(crate) struct Candidate<'a> {
     pub(crate) first: &'a [String],
     /// The tests that may fail the variant although it is correct.
     pub(crate) exempt: Vec<&'a str>,
+    /// Whether the variant may have the minor failures of one rule.
+    pub(crate) has_minor_habit: bool,
     pub(crate) panics: bool,
     /// The reason why a generated mutant may pass all tests.
     pub(crate) harmless: Option<&'a str>,
@@ -71,7 +73,8 @@ impl Candidate<'_> {
     /// Whether this run caught the mistake. A panic counts only if it is the mistake itself, and
     /// a test that may fail a variant never counts.
     pub(crate) fn is_caught_by(&self, run: &RunReport) -> bool {
-        let is_exempt = self.exempt.contains(&run.test.as_str());
+        let is_exempt = self.exempt.contains(&run.test.as_str())
+            || self.has_minor_habit && run.minor().is_some();
         run.verdict.is_failure() && !is_exempt && (self.panics || !run.has_panicked)
     }
 }
@@ -133,6 +136,7 @@ fn mutants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         rules: [of.rule()].into_iter().chain(mutant.beside.iter().map(String::as_str)).collect(),
         first: &mutant.tests,
         exempt: Vec::new(),
+        has_minor_habit: false,
         panics: mutant.panics,
         harmless: None,
         base: mutant.base,
@@ -148,6 +152,7 @@ fn variants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         name: &variant.name,
         what: &variant.differs,
         exempt: variant.exempt.keys().map(String::as_str).collect(),
+        has_minor_habit: variant.minor.is_some(),
         base: variant.base,
         changes: &variant.changes,
         ..Candidate::default()

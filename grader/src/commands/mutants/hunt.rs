@@ -1,14 +1,17 @@
 //! Runs the tests for one mutant with many seeds.
 
 use std::collections::BTreeSet;
+use std::num::NonZeroU32;
 use std::path::Path;
 
 use super::candidate::Candidate;
+use super::report::scored;
 use crate::commands::cli::{MutantsArgs, Until};
 use crate::lab::points::{Grading, part_of};
 use crate::run::plan::Run;
 use crate::run::report::RunReport;
 use crate::run::runner::{Purpose, Runner};
+use crate::run::verdict::Verdict;
 
 /// The runs of one mutant. They come in rounds: a round is a grading, or else a single seed.
 pub(super) struct Hunt<'a> {
@@ -96,12 +99,34 @@ impl<'a> Hunt<'a> {
             let is_caught = self.candidate.is_caught_by(&report);
             *catches += u32::from(is_caught);
             *by_column |= is_caught;
-            if is_caught && until == Until::Caught {
+            self.results.push(report);
+            let has_lost = |least: NonZeroU32| f64::from(least.get()) <= self.loss(round);
+            if is_caught && until == Until::Caught && self.options.min_loss.is_none_or(has_lost) {
                 self.ended.insert(round);
             }
-            self.results.push(report);
         }
         Some(())
+    }
+
+    /// The points that each round has lost so far.
+    pub(super) fn smallest_loss(&self) -> Option<f64> {
+        (0..self.round_count).map(|round| self.loss(round)).reduce(f64::min)
+    }
+
+    /// The points that a round loses if all its other runs pass.
+    fn loss(&self, round: u64) -> f64 {
+        let first = self.options.first_seed.wrapping_add(round * self.seeds_per_round);
+        let failed = || self.results.iter().filter(|run| run.verdict.is_failure());
+        let mut runs = Vec::new();
+        for test in BTreeSet::from_iter(failed().map(|run| &run.test)) {
+            for seed in (0..self.seed_count(test)).map(|number| first.wrapping_add(number)) {
+                let run = Run { test: test.clone(), clock: self.options.clock, seed };
+                let failure = failed().find(|it| it.run() == run).cloned();
+                runs.push(failure.unwrap_or_else(|| RunReport::of_verdict(&run, Verdict::Pass)));
+            }
+        }
+        let score = scored(self.candidate.name, &runs, self.grading).score;
+        f64::from(score.points_max) - score.points
     }
 
     /// The seeds of `test` in one round. If a grading runs its part less often than the others, so

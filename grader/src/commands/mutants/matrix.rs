@@ -6,8 +6,7 @@ use std::time::Duration;
 
 use colored::Colorize;
 use lab_mutants::HARMLESS_FILE;
-use lab_record::Failure;
-use lab_record::Letter;
+use lab_record::{Failure, Letter, counted, shared_caps};
 use serde::{Deserialize, Serialize};
 
 use super::candidate::Candidate;
@@ -35,6 +34,8 @@ pub(crate) struct Matrix {
     seeds: u32,
     gradings: Option<u32>,
     first_seed: u64,
+    #[serde(skip)]
+    min_loss: Option<u32>,
     interrupted: bool,
     #[serde(skip)]
     runs_all_tests: bool,
@@ -79,6 +80,9 @@ pub(crate) struct Row {
     /// The headlines, the most frequent first, each with an example of the whole text.
     messages: Vec<Message>,
     build_s: f64,
+    /// With `--min-loss`: the points that it loses, even if all runs that are left pass.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) points_lost: Option<f64>,
 }
 
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -111,6 +115,8 @@ impl Row {
             ..Row::default()
         };
         let (mut caught, mut panicked) = (BTreeSet::new(), BTreeSet::new());
+        let minor = Vec::from_iter(seen.iter().filter_map(RunReport::minor));
+        let is_minor_allowed = candidate.has_minor_habit && shared_caps(&minor).len() <= 1;
         for run in seen {
             row.tests.entry(run.test.clone()).or_default().runs += 1;
             if run.verdict != Verdict::Pass {
@@ -125,7 +131,9 @@ impl Row {
                 continue;
             }
             row.tests.entry(run.test.clone()).or_default().caught += 1;
-            if candidate.exempt.contains(&run.test.as_str()) {
+            if candidate.exempt.contains(&run.test.as_str())
+                || is_minor_allowed && run.minor().is_some()
+            {
                 continue;
             }
             caught.insert(run.seed);
@@ -213,6 +221,7 @@ impl Matrix {
             seeds: options.seeds.get(),
             gradings: options.gradings.map(u32::from),
             first_seed: options.first_seed,
+            min_loss: options.min_loss.map(u32::from),
             interrupted: false,
             runs_all_tests: options.until == Until::Over,
             rows: Vec::new(),
@@ -266,6 +275,10 @@ impl Matrix {
             self.print_bar(&format!("caught in {gradings} of {gradings} gradings"), &|row| {
                 gradings <= row.caught
             });
+        }
+        if let Some(least) = self.min_loss {
+            let what = format!("lose at least {}", counted(least, "point", "points"));
+            self.print_bar(&what, &|row| Some(f64::from(least)) <= row.points_lost);
         }
         self.print_bar("no first line names a rule that the mutant keeps", &|row| row.accused == 0);
         self.print_bar(&at_once, &|row| row.seeds <= 2 * row.caught);

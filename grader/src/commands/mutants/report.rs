@@ -20,11 +20,7 @@ pub(super) fn write(
     grading: &Grading,
     folder: &Path,
 ) -> Result<(), GradeError> {
-    let planned: Vec<_> = runs.iter().map(RunReport::run).collect();
-    let mut report = Report::new(grading, &planned, name, Sandbox::PLAIN, &Seeds::Counted(0));
-    runs.iter().for_each(|run| report.add(run.clone()));
-    report.finish(false);
-
+    let report = scored(name, runs, grading);
     let failed = runs.iter().filter(|run| run.verdict.is_failure());
     let data = json!({
         "points": report.score.points,
@@ -34,6 +30,14 @@ pub(super) fn write(
     });
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     files::write_json(&data, &folder.join(format!("{name}.json")))
+}
+
+pub(super) fn scored(name: &str, runs: &[RunReport], grading: &Grading) -> Report {
+    let planned: Vec<_> = runs.iter().map(RunReport::run).collect();
+    let mut report = Report::new(grading, &planned, name, Sandbox::PLAIN, &Seeds::Counted(0));
+    runs.iter().for_each(|run| report.add(run.clone()));
+    report.finish(false);
+    report
 }
 
 fn of_cause(cause: &Cause<'_>) -> Value {

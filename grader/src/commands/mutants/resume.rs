@@ -68,6 +68,7 @@ fn inputs(bench: &Bench<'_>, candidate: &Candidate<'_>, sources: &Sources) -> St
         ("flags", format!("{seeds} {gradings:?} {first_seed} {until:?} {tests:?} {clock}")),
         ("reports", format!("{:?}", bench.options.reports)),
         ("trials", format!("{:?}", bench.options.trials)),
+        ("loss", format!("{:?}", bench.options.min_loss)),
         ("entry", format!("{candidate:?}")),
         ("sources", sources.digest()),
     ];
