@@ -3,6 +3,7 @@
 import unittest
 
 import elsewhere
+import habits
 import several
 from gradings import Case
 from solutions import ROOT, Mistake, read_mistakes
@@ -25,6 +26,11 @@ class Reports(unittest.TestCase):
         mistake = Mistake("E2z", "reference", ["E2"], [change])
         self.assertTrue(several.fits(Case([mistake], {"raft"})))
         self.assertFalse(several.fits(Case([mistake, mistake], {"raft"})))
+
+    def test_each_habit_fits_with_each_mutant(self):
+        for case in habits.pairs():
+            with self.subTest(case.name):
+                self.assertTrue(several.fits(case))
 
     def test_a_mistake_without_a_label_stops_the_measurement(self):
         change = {"file": "raft/src/state.rs", "find": "self.current_term += 1;", "replace": "self.current_term *= 1;"}

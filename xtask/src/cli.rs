@@ -53,8 +53,9 @@ pub enum Task {
     },
     /// Measure how well reports lead to bugs (docs/mutants.md). It resumes from target/reports
     Reports {
-        /// Several mutants at once, or bugs in other code. Use `held-out` only for a published figure
-        #[arg(value_parser = ["several", "tuning", "held-out"])]
+        /// Several mutants at once, mutants with harmless habits, or bugs in other code.
+        /// Use `held-out` only for a published figure
+        #[arg(value_parser = ["several", "habits", "tuning", "held-out"])]
         set: String,
         /// Draws the bugs
         #[arg(long, default_value_t = 1)]

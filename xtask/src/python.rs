@@ -26,7 +26,7 @@ pub(crate) fn run(
 }
 
 pub(crate) fn reports(sh: &Shell, set: &str, seed: u64, figures: &mut Figures) -> Result<()> {
-    if set != "several" {
+    if !matches!(set, "several" | "habits") {
         Toolset::Mutants.require(sh)?;
     }
     run(sh, "reports", [set, "--seed", &seed.to_string()], figures)

@@ -1,0 +1,57 @@
+"""Measures whether a harmless habit hides a harmful bug in the same solution."""
+
+from gradings import Case, Failure, grade
+from several import print_share, report_of
+from solutions import ROOT, Mistake, catalogue, read_toml
+
+HABITS = ["asks-then-saves", "own-snapshot-again", "commit-up-to-own-end"]
+# Each mutant does harm in selftest/witnesses.toml. None breaks a rule that the habits bend: P1, N4, A5.
+MUTANTS = ["A2a", "C1a", "E5a", "N7a"]
+
+
+def pairs() -> list[Case]:
+    """Each mutant with each habit. The mutant comes first."""
+    mutants = {it.name: it for it in catalogue()}
+    variants = {it["name"]: it for it in read_toml(ROOT / "selftest/variants/harmless.toml")["variant"]}
+    habits = [Mistake(name, "reference", [], variants[name]["change"]) for name in HABITS]
+    return [Case([mutants[name], habit], {"raft"}) for name in MUTANTS for habit in habits]
+
+
+def alone(pair: Case) -> Case:
+    return Case(pair.mistakes[:1], pair.crates)
+
+
+def points_lost(case: Case) -> float:
+    report = report_of(case)
+    return float(report["points_max"] - report["points"])
+
+
+def first_example(case: Case) -> Failure | None:
+    causes = report_of(case)["causes"]
+    return causes[0]["example"] if causes else None
+
+
+def main_rule(failure: Failure) -> str | None:
+    """The rule of the first line, or else the first guess."""
+    return next((rule["id"] for rule in [failure["broken"], *failure["guesses"][:1]] if rule), None)
+
+
+def shows_mutant_first(pair: Case) -> bool:
+    """Whether the first cause is not minor, and names a rule of the mutant or of its first cause alone."""
+    example, own = first_example(pair), first_example(alone(pair))
+    if example is None or "minor" in example or (rule := main_rule(example)) is None:
+        return False
+    return rule in pair.mistakes[0].rules or (own is not None and rule == main_rule(own))
+
+
+def measure() -> None:
+    cases = pairs()
+    singles = {it.name: it for it in map(alone, cases)}
+    grade([*singles.values(), *cases])
+    results = [shows_mutant_first(case) for case in cases]
+    print(f"{'mutant':<8}{'habit':<22}{'lost alone':>10}{'lost together':>15}  first cause is the mutant's")
+    for case, is_first in zip(cases, results):
+        mutant, habit = case.mistakes
+        lost = f"{points_lost(alone(case)):>10.2f}{points_lost(case):>15.2f}"
+        print(f"{mutant.name:<8}{habit.name:<22}{lost}  {'yes' if is_first else 'no'}")
+    print_share("pairs of a mutant and a harmless habit in which the first cause is the mutant's", cases, results)
