@@ -17,6 +17,7 @@ pub(crate) struct OpenCall {
     pub(super) content: Content,
     /// The number of handlers that have not returned.
     pub(super) running: u32,
+    pub(super) was_dispatched: bool,
     /// Whether the caller has its reply, or will never get one.
     pub(super) is_over: bool,
     pub(crate) arrival: Arrival,

@@ -162,6 +162,7 @@ impl Observations {
         let Some(call) = self.calls.get_mut(&number) else { return };
         call.running += 1;
         call.to = server;
+        let is_repeated = std::mem::replace(&mut call.was_dispatched, true);
         let known = &mut self.servers[server];
         let is_first = call.running == 1 && !call.is_over;
         if is_first {
@@ -183,7 +184,7 @@ impl Observations {
             Content::Vote { .. } => self.elections.ask(call.term, server, call.from, saves),
             Content::Append { prev, leader_commit, extra_number, entries } => {
                 if let Some(number) = extra_number {
-                    call.arrival.is_repeated = !is_first;
+                    call.arrival.is_repeated = is_repeated || !is_first;
                     known.newest_extra_number = known.newest_extra_number.max((call.term, *number));
                 }
                 let verified = call.confirmed_entry().map_or(prev.index, |last| last.index);
