@@ -1,7 +1,7 @@
 //! Finds out whether the messages of a submission count its entries from 0. The harness counts from 1.
 //!
 //! Such a log needs a special value for "no entry": -1 or `None`. But a log that counts from 1 may use
-//! one too. So the first request that names an entry decides.
+//! one too. So the first request that names an entry decides, if only one way to count fits it.
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
@@ -16,12 +16,18 @@ pub struct Numbering {
     log: bool,
     last_log_index: bool,
     leader_commit: bool,
+    is_guess: bool,
 }
 
 impl Numbering {
     /// Whether the first entry has index 0 in AppendEntries.
     pub fn is_zero_based(self) -> bool {
         self.log
+    }
+
+    /// Whether a request of this run has named an entry while both ways to count still fitted.
+    pub fn is_guess(self) -> bool {
+        self.is_guess
     }
 
     /// The harness's number minus the number in this field.
@@ -67,31 +73,54 @@ impl Detector {
 impl Evidence {
     /// Returns the numbering if this request decides it.
     fn add(&mut self, request: &Fields<'_>) -> Option<Numbering> {
-        let Self { likeliest, lengths } = self;
-        likeliest.last_log_index |= request.is_none(Field::LastLogIndex);
-        likeliest.leader_commit |= request.is_none(Field::LeaderCommit);
+        self.likeliest.last_log_index |= request.is_none(Field::LastLogIndex);
+        self.likeliest.leader_commit |= request.is_none(Field::LeaderCommit);
         let entries = request.value(Field::Entries).and_then(|it| unwrapped(it).elements());
         let length = entries.map_or(0, Iterator::count) as u64;
-        if request.is_none(Field::PrevLogIndex) {
-            if 0 < length {
-                lengths.insert(length);
-                likeliest.log = request.value(Field::PrevLogIndex).is_some_and(is_negative);
-            }
-            return None;
+        if 0 < length && request.is_none(Field::PrevLogIndex) {
+            self.lengths.insert(length);
+            self.likeliest.log = request.value(Field::PrevLogIndex).is_some_and(is_negative);
         }
-        let prev = request.number(Field::PrevLogIndex)?;
-        if lengths.is_empty() {
+        if self.lengths.is_empty() {
             return (0 < length).then(Numbering::default);
         }
-        if request.number(Field::PrevLogTerm)? == 0 {
-            return None;
+        for (field, index) in self.named_indexes(request) {
+            if let Some(log) = self.is_zero_based(field, index) {
+                return Some(Numbering { log, ..self.likeliest });
+            }
+            self.likeliest.is_guess = true;
+            if field == Field::PrevLogIndex {
+                return Some(self.likeliest); // The lengths say nothing about later requests.
+            }
         }
-        // A leader continues after the last entry of an earlier request.
-        let fits_zero_based = prev == 0 || lengths.contains(&(prev + 1));
-        if fits_zero_based != lengths.contains(&prev) {
-            likeliest.log = fits_zero_based;
+        None
+    }
+
+    /// The fields of a request that name an entry, and that may count from 0.
+    fn named_indexes(&self, request: &Fields<'_>) -> Vec<(Field, u64)> {
+        let has_term = |field| request.number(field).is_some_and(|term| 0 < term);
+        let fields = [
+            (Field::PrevLogIndex, has_term(Field::PrevLogTerm)),
+            (Field::LeaderCommit, self.likeliest.leader_commit),
+            (Field::LastLogIndex, self.likeliest.last_log_index),
+            (Field::LastIncludedIndex, has_term(Field::LastIncludedTerm)),
+        ];
+        let named = fields.into_iter().filter(|(field, can)| *can && !request.is_none(*field));
+        named.filter_map(|(field, _)| Some((field, request.number(field)?))).collect()
+    }
+
+    /// `None` if this index fits both ways to count.
+    fn is_zero_based(&self, field: Field, index: u64) -> Option<bool> {
+        match field {
+            _ if index == 0 => Some(true),
+            // A leader continues after the last entry of an earlier request, and commits up to there.
+            Field::PrevLogIndex | Field::LeaderCommit if !self.likeliest.is_guess => {
+                let fits = self.lengths.contains(&index.saturating_add(1));
+                (fits != self.lengths.contains(&index)).then_some(fits)
+            }
+            Field::LastIncludedIndex if self.lengths.last() == Some(&index) => Some(false),
+            _ => None,
         }
-        Some(*likeliest)
     }
 }
 
@@ -120,6 +149,7 @@ mod tests {
         let requests = [request(first, 0, vec![7, 8]), request(second.map(Some), 1, vec![])];
         let detector = Detector::default();
         requests.iter().for_each(|bytes| detector.learn(&Fields::of(bytes)));
+        assert!(!detector.numbering().is_guess(), "only one way to count fits");
         let mut zeros = Zeros::numbered(detector.numbering());
         requests.iter().for_each(|bytes| zeros.learn(bytes));
         for (bytes, index) in requests.iter().zip([0, 2]) {
@@ -134,6 +164,19 @@ mod tests {
     fn a_log_may_count_from_0() {
         assert_read_and_written([Some(-1); 2], [1, 1]);
         assert_read_and_written([None; 2], [1, 1]);
+    }
+
+    #[test]
+    fn an_index_that_fits_both_ways_gives_only_a_guess() {
+        let detector = Detector::default();
+        for (prev, prev_log_term, entries) in
+            [(-1, 0, vec![7]), (-1, 0, vec![7, 8]), (1, 1, vec![])]
+        {
+            let append =
+                Append { prev_log_index: Some(prev), prev_log_term, entries, leader_commit: None };
+            detector.learn(&Fields::of(&encoded(&append)));
+        }
+        assert!(detector.numbering().is_guess(), "index 1 may end either request");
     }
 
     #[test]

@@ -57,6 +57,11 @@ impl<'a> Transit<'a> {
         })
     }
 
+    /// Whether the indexes in the messages of this run may be read wrongly by one.
+    pub fn has_unsure_indexes(&self) -> bool {
+        self.directory.numbering().is_guess()
+    }
+
     /// The message as a reply of Raft.
     pub fn reply(&self) -> Reply {
         let fields = || Fields::of(self.event.message.bytes()).numbered(self.directory.numbering());

@@ -37,7 +37,8 @@ struct WatchedCluster {
     handed_in: Vec<bool>,
     /// Whether checking has ended. The text of a later failure still needs the observations.
     is_closed: bool,
-    /// Whether further hazards may be mere consequences of an earlier one. Then only harm is reported.
+    /// Whether further hazards may be mere consequences of an earlier one, or of misread indexes.
+    /// Then only harm is reported.
     is_spoilt: bool,
     /// The servers that have missed a save, each with the number of saves up to which it is missing.
     unsaved: BTreeMap<usize, u64>,
@@ -239,6 +240,7 @@ impl WatchedCluster {
                 if transit.parties().1.group() == Some(self.group)
                     && let Some(request) = transit.request()
                 {
+                    self.is_spoilt |= transit.has_unsure_indexes();
                     let check = known.sent(from, number, request);
                     known.coverage.inspect(message.bytes());
                     return check;

@@ -286,7 +286,8 @@ impl Referee {
                 notes.has_restarts |= known.has_restarts();
             });
         }
-        if self.directory.numbering().is_zero_based() {
+        let numbering = self.directory.numbering();
+        if numbering.is_zero_based() && !numbering.is_guess() {
             let words = "your messages count entries from 0, and the lab's sentences count from 1";
             notes.remarks.push(Note::remark(words));
         }
