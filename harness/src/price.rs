@@ -37,7 +37,7 @@ impl Test {
         let (kind, rules, risk) = match (failure, &notes.violation) {
             // Otherwise a submission could hide its messages for the price of one rule.
             (FailureKind::Host, Some(it)) if it.breach.is_unreadable() => return None,
-            (FailureKind::Host, Some(it)) => (it.breach.minor_kind(), it.rules(), it.breach.risk()),
+            (FailureKind::Host, Some(it)) => (it.minor_kind(), it.rules(), it.risk()),
             (FailureKind::WaitUnderLock, _) => {
                 (Some(MinorKind::Latent), vec!["L4"], "the server could stall or deadlock")
             }

@@ -2,12 +2,28 @@
 
 use lab_record::MinorKind;
 
-use crate::{Breach, Severity};
+use crate::{Breach, Severity, Violation};
 
-impl Breach {
+impl Violation {
     /// `None` for harm, and if the test could not judge.
     #[doc(hidden)]
-    pub fn minor_kind(self) -> Option<MinorKind> {
+    pub fn minor_kind(&self) -> Option<MinorKind> {
+        if self.is_while_idle() { Some(MinorKind::Limit) } else { self.breach.minor_kind() }
+    }
+
+    /// The possible consequence in another run, or with other peers.
+    #[doc(hidden)]
+    pub fn risk(&self) -> &'static str {
+        if self.is_while_idle() {
+            "a server could stay behind until the next command"
+        } else {
+            self.breach.risk()
+        }
+    }
+}
+
+impl Breach {
+    fn minor_kind(self) -> Option<MinorKind> {
         match self.severity {
             _ if self.is_unreadable() => None,
             _ if self.is_cost || self.is_own_limit => Some(MinorKind::Limit),
@@ -29,9 +45,7 @@ impl Breach {
         [Self::UNREADABLE_MESSAGE, Self::UNREADABLE_VALUE].contains(&self)
     }
 
-    /// The possible consequence in another run, or with other peers.
-    #[doc(hidden)]
-    pub fn risk(self) -> &'static str {
+    fn risk(self) -> &'static str {
         let Some(rule) = self.rules.first() else {
             return "the test could not finish its checks, so it could miss a bug";
         };

@@ -31,10 +31,12 @@ pub struct Violation {
     pub group: Option<Arc<Members>>,
 }
 
-/// The parts of a violation that only its report uses.
+/// The parts of a violation that only its report and its price use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct ForReport {
     is_proof: bool,
+    /// Whether the scenario has waited without giving a command.
+    is_while_idle: bool,
     /// The rule that explains this run better than those of the breach.
     cause: Option<&'static str>,
     /// The time at which the breach was found.
@@ -178,6 +180,19 @@ impl Violation {
     pub fn likely_caused_by(mut self, cause: Option<&'static str>) -> Self {
         self.report.cause = cause.or(self.report.cause);
         self.unproven_if(cause.is_some())
+    }
+
+    /// Servers lag while no command comes. That is a limit of this lab, and no harm: no client waits.
+    #[doc(hidden)]
+    pub fn while_idle(mut self) -> Self {
+        self.report.is_while_idle = true;
+        self
+    }
+
+    /// Whether [`Violation::while_idle`] has marked it.
+    #[doc(hidden)]
+    pub fn is_while_idle(&self) -> bool {
+        self.report.is_while_idle
     }
 
     /// The same facts, as another breach.

@@ -148,7 +148,7 @@ impl Referee {
     fn defer(&self, violation: &Violation) -> bool {
         // Overload can excuse a missed limit only at the moment when it is missed.
         let may_be_excused = !violation.breach.is_safety() && clock() == Some(Clock::Real);
-        let can_wait = violation.breach.minor_kind().is_some() && !may_be_excused;
+        let can_wait = violation.minor_kind().is_some() && !may_be_excused;
         self.note(|notes| {
             // With scripted peers, each later failure would be minor too.
             let goes_on = can_wait && notes.defers_minor && !notes.is_scripted;
