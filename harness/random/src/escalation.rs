@@ -75,4 +75,5 @@ fn switch_sides(cluster: &Cluster, shared: &[usize], sides: [&[usize]; 2], rando
             cluster.sleep_ms(pick(random, &[0, 10, 300]));
         }
     }
+    cluster.sleep_ms(20); // The last messages still arrive.
 }
