@@ -2,7 +2,7 @@
 
 use lab_cluster::Notes;
 use lab_record::{Minor, MinorKind};
-use lab_rules::{Breach, Severity};
+use lab_rules::{Breach, Severity, Violation};
 use labrt_host::FailureKind;
 
 use crate::test::{Approach, Battery, Test};
@@ -43,8 +43,12 @@ impl Test {
             }
             _ => (None, Vec::new(), "a correct peer of another design could stop this server"),
         };
+        // A deferred violation is from the time before the script.
+        let breach = |violation: &Option<Violation>| violation.as_ref().map(|it| it.breach);
+        let is_deferred =
+            notes.deferred.is_some() && breach(&notes.deferred) == breach(&notes.violation);
         Some(Minor {
-            kind: if notes.is_scripted { MinorKind::Scripted } else { kind? },
+            kind: if notes.is_scripted && !is_deferred { MinorKind::Scripted } else { kind? },
             rules: rules.into_iter().map(str::to_owned).collect(),
             risk: risk.to_owned(),
         })

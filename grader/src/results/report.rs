@@ -416,10 +416,10 @@ pub(crate) fn worst_code(reports: &[Report]) -> u8 {
 }
 
 impl TestReport {
-    /// The run to show for this test: a failed run if there is one, otherwise an undecided one.
+    /// The run to show for this test: one with harm, or else a minor failure, or else an undecided one.
     pub(crate) fn first_not_passed(&self) -> Option<&RunReport> {
-        let not_passed = || self.runs.iter().filter(|run| run.verdict != Verdict::Pass);
-        not_passed().find(|run| run.verdict.counts()).or_else(|| not_passed().next())
+        let not_passed = self.runs.iter().filter(|run| run.verdict != Verdict::Pass);
+        not_passed.min_by_key(|run| (!run.verdict.counts(), run.minor().is_some()))
     }
 
     pub(crate) fn has_passed(&self) -> bool {

@@ -23,22 +23,22 @@ const END: Duration = Duration::from_secs(90);
 
 /// Does nothing unless the run has had a latent violation. Call it last: it leaves its faults behind.
 pub fn escalate(cluster: &Cluster) {
-    let deferred = cluster.referee().note(|notes| notes.deferred.clone());
-    let Some(violation) = deferred.filter(|it| it.breach.severity == Severity::Hazard) else {
-        return;
-    };
-    if cluster.len() < 3 || clock() != Some(Clock::Virtual) {
+    let culprits = cluster.referee().note(|notes| {
+        let latent = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
+        Vec::from_iter(latent.filter_map(|it| it.act.as_ref()?.server()))
+    });
+    if culprits.is_empty() || cluster.len() < 3 || clock() != Some(Clock::Virtual) {
         return;
     }
-    let culprit = violation.act.and_then(|act| act.server()).unwrap_or_default();
-    // In a cluster of even size, two majorities share two servers.
-    let ring = Vec::from_iter(cluster.all().map(|steps| cluster.after(culprit, steps)));
-    let (shared, rest) = ring.split_at(2 * cluster.quorum().size() - cluster.len());
-    let (one, other) = rest.split_at(rest.len() / 2);
     cluster.network().set_long_delays(false);
-    for seed in [(); ROUNDS].map(|()| cluster.random(0..u64::MAX)) {
+    let seeds = [(); ROUNDS].map(|()| cluster.random(0..u64::MAX));
+    for (seed, culprit) in seeds.into_iter().zip(culprits.into_iter().cycle()) {
+        // In a cluster of even size, two majorities share two servers.
+        let ring = Vec::from_iter(cluster.all().map(|steps| cluster.after(culprit, steps)));
+        let (shared, rest) = ring.split_at(2 * cluster.quorum().size() - cluster.len());
+        let sides = rest.split_at(rest.len() / 2).into();
         if now() < END && cluster.begin_step().is_none() {
-            switch_sides(cluster, shared, [one, other], &mut Random::seed_from_u64(seed));
+            switch_sides(cluster, shared, sides, &mut Random::seed_from_u64(seed));
         }
     }
 }
@@ -54,7 +54,8 @@ fn switch_sides(cluster: &Cluster, shared: &[usize], sides: [&[usize]; 2], rando
     // A second vote needs a log that has not grown since the first one.
     let has_commands = random.random_bool(0.5);
     for side in sides.iter().cycle().take(if has_commands { 4 } else { 2 }) {
-        let majority = [shared, side].concat();
+        let mut majority = [shared, side].concat();
+        majority.sort_unstable();
         let crashes = random.random_bool(0.7);
         let mut starting = majority.clone();
         starting.retain(|it| !cluster.is_up(*it) || crashes && shared.contains(it));

@@ -1,11 +1,18 @@
 //! Keeps the minor failures of a run while its trials go on to look for harm.
 
-use lab_record::Note;
+use lab_record::{MinorKind, Note};
 use labrt_host::Clock;
 
 use super::failure::Replay;
 use super::notes;
 use super::trial::{OnMinor, Runner, TestRun, Trial};
+
+impl TestRun {
+    pub(super) fn is_scripted_failure(&self) -> bool {
+        let minor = self.failure.as_ref().and_then(|failure| failure.minor.as_ref());
+        minor.is_some_and(|minor| minor.kind == MinorKind::Scripted)
+    }
+}
 
 impl Runner<'_> {
     /// The runtime cannot go on after a wait under a lock. So such a trial runs again without that check.
@@ -37,7 +44,7 @@ impl Runner<'_> {
     }
 
     fn stopped_at_violation(&self, run: TestRun) -> TestRun {
-        if !run.has_deferred || self.config.clock != Clock::Virtual {
+        if !run.has_deferred || run.is_scripted_failure() || self.config.clock != Clock::Virtual {
             return run;
         }
         Some(self.repeat(&run, OnMinor::Stop)).filter(TestRun::is_minor).unwrap_or(run)

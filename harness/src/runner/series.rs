@@ -53,6 +53,8 @@ impl Runner<'_> {
                 others.push(run);
             }
         }
+        // Otherwise a habit that shows before the script begins would hide what the script finds.
+        minor.sort_by_key(|run| !run.is_scripted_failure());
         if let Some((first, later)) = minor.split_first() {
             return TestRun { coverage, ..self.of_minor_failures(first.clone(), later) };
         }
@@ -64,25 +66,30 @@ impl Runner<'_> {
         TestRun { coverage, ..all }
     }
 
-    /// The first trial that gets into the situation of its test. If none does, the first of all.
+    /// The first trial that gets into the situation of its test. If none does, the first of all. A minor
+    /// violation in another trial still counts, unless this one fails too.
     fn run_until_reached(
         &self,
         seeds: &mut impl Iterator<Item = u64>,
         coverage: &mut Option<Coverage>,
     ) -> TestRun {
         let tries = if self.config.clock == Clock::Virtual { 20 } else { 2 };
-        let mut missed: Option<TestRun> = None;
+        let (mut missed, mut minor) = (None, None);
         for seed in seeds.take(tries) {
             let mut run = self.measure_trial(Trial::of(seed), coverage.as_mut());
+            if run.has_missed && run.is_minor() && run.has_deferred {
+                minor.get_or_insert(run);
+                continue;
+            }
             if run.breach() != Some(Breach::NOT_REACHED) {
                 if missed.is_some() {
                     run.add_note(Note::OtherSeed);
                 }
-                return run;
+                return minor.filter(|_| !is_final(&run)).unwrap_or(run);
             }
             missed.get_or_insert(run);
         }
-        missed.expect("there is at least one try")
+        minor.or(missed).expect("there is at least one try")
     }
 }
 

@@ -67,6 +67,8 @@ pub struct TestRun {
     pub text: String,
     /// Whether the run went on after a minor violation.
     pub(super) has_deferred: bool,
+    /// Whether it has missed the precondition of its test, perhaps after a minor violation.
+    pub(super) has_missed: bool,
     /// Whether a wait under a lock ended it.
     pub(super) has_waited_under_lock: bool,
     /// The trial that decided the verdict.
@@ -315,6 +317,7 @@ impl Runner<'_> {
             situations: seen.situations.iter().map(|situation| (*situation, 1)).collect(),
             levels: seen.dimensions.used.iter().map(|(it, level)| (it.name, *level)).collect(),
             lateness: overload,
+            has_missed: seen.has_missed,
             has_deferred: seen.deferred.is_some(),
             ..TestRun::default()
         };

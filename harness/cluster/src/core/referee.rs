@@ -41,6 +41,8 @@ pub struct Notes {
     pub defers_minor: bool,
     /// The first minor violation. It fails the run at its end, unless harm does so first.
     pub deferred: Option<Violation>,
+    /// Whether the run has missed the precondition of its test.
+    pub has_missed: bool,
     /// The rule that this scenario tests by stalling threads. Messages cannot show a breach of it.
     /// So the report names it as the first alternative to the rule that the messages show.
     pub suspect: Option<&'static str>,
@@ -131,6 +133,7 @@ impl Referee {
     pub fn fail(&self, violation: Violation) -> ! {
         // Another seed would replace an undecided run, and the deferred violation would be lost.
         if [Breach::NOT_REACHED, Breach::NOT_DECIDED].contains(&violation.breach) {
+            self.note(|notes| notes.has_missed = violation.breach == Breach::NOT_REACHED);
             self.fail_if_deferred();
         }
         labrt_host::fail(self.found(violation.at(now())))

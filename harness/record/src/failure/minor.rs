@@ -1,5 +1,7 @@
 //! Failures that show no harm by the submission's own servers. Their points are capped for each rule.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 /// The points that the minor failures of one rule cost at most, unless the points file says otherwise.
@@ -50,20 +52,22 @@ impl Minor {
 /// Sorts failures into groups that share one cap. A group has their places in the list, in order.
 ///
 /// One habit can have symptoms with different likeliest rules. So the rule that can explain most
-/// failures takes them all, and so on with the rest. Any rule can explain a failure that names none.
+/// symptoms takes them all, and so on with the rest. Any rule can explain a failure that names none.
 pub fn shared_caps(failures: &[&Minor]) -> Vec<Vec<usize>> {
-    let explains = |rule: Option<&String>, place: &usize| {
-        let rules = &failures[*place].rules;
-        rules.is_empty() || rule.is_some_and(|rule| rules.contains(rule))
-    };
     let mut rest = Vec::from_iter(0..failures.len());
     let mut groups = Vec::new();
     while !rest.is_empty() {
-        let likeliest = rest.iter().filter_map(|place| failures[*place].rules.first());
-        let candidates = std::collections::BTreeSet::from_iter(likeliest);
-        let count = |rule: &&String| rest.iter().filter(|it| explains(Some(rule), it)).count();
-        let rule = candidates.into_iter().max_by_key(count);
-        groups.push(rest.extract_if(.., |place| explains(rule, place)).collect());
+        let symptoms = BTreeSet::from_iter(rest.iter().map(|place| &failures[*place].rules));
+        let rank = |rule: &&String| {
+            let explained = symptoms.iter().filter(|rules| rules.contains(rule));
+            (explained.clone().count(), explained.filter(|rules| rules[0] == **rule).count())
+        };
+        let rule = symptoms.iter().copied().flatten().max_by_key(rank);
+        let is_explained = |place: &mut usize| {
+            let rules = &failures[*place].rules;
+            rules.is_empty() || rule.is_some_and(|rule| rules.contains(rule))
+        };
+        groups.push(rest.extract_if(.., is_explained).collect());
     }
     groups
 }
@@ -89,7 +93,12 @@ mod tests {
     }
 
     #[test]
-    fn two_rules_have_two_caps_even_if_a_third_could_explain_both() {
-        assert_eq!(caps(&["A5 L5", "E7 L5", "A5"]), [vec![0, 2], vec![1]]);
+    fn two_rules_have_two_caps() {
+        assert_eq!(caps(&["A5 A1", "E7 L5", "A5"]), [vec![0, 2], vec![1]]);
+    }
+
+    #[test]
+    fn a_further_habit_does_not_join_two_caps() {
+        assert_eq!(caps(&["E5 P1", "A2 P1"]).len(), caps(&["E5 P1", "A2 P1", "P1"]).len());
     }
 }
