@@ -69,6 +69,8 @@ breaches! {
         "a server delivers something that it never received";
     REFUSED_COMMAND_APPLIED: Hazard of ["C3", "C7"], proves ["C7", "C3"], follows Actor,
         "a server applies a command that its `start` has refused";
+    REFUSED_BUT_COMMITTED: Harm, suggests ["C7"], follows Actor,
+        "a command takes effect although `start` has refused it";
     START_MISPLACED: Hazard of ["C7", "L3"], suggests ["C7", "L3"], follows Actor,
         "a leader sends another command than `start` promised for that index";
     NOT_APPLIED_IN_SILENCE: Limit, suggests ["C4", "S2", "N8", "A5"], follows Entry,

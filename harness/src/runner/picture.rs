@@ -66,7 +66,8 @@ pub fn run_with_picture(
     if !test.is_random() {
         // Nearly always, the first trial decides.
         let (run, picture) = record_trial(&runner, Trial::of(config.seed));
-        if run.breach() != Some(Breach::NOT_REACHED) && !run.is_minor() {
+        let is_repeated = run.is_minor() && config.clock == Clock::Virtual;
+        if run.breach() != Some(Breach::NOT_REACHED) && !is_repeated {
             return (run, picture);
         }
     }

@@ -51,7 +51,7 @@ pub(crate) fn returns_at_once(lab: &Lab) {
         let Some(applied) = cluster.committed(index).command else { continue };
         if refused.contains(&applied) {
             cluster.fail(
-                Breach::FOLLOWER_APPENDED,
+                Breach::REFUSED_BUT_COMMITTED,
                 "no command applied that every server refused".to_owned(),
                 format!("{} was applied at index {index}", lab_harness::rules::shown(&applied)),
             );

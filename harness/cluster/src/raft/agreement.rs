@@ -7,6 +7,7 @@ use labrt::time::{Duration, Instant};
 use labrt_host::now;
 
 use super::cluster::Cluster;
+use crate::core::referee::Notes;
 
 const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
 /// How long one attempt waits before the command is submitted again.
@@ -79,7 +80,8 @@ impl Cluster {
         // Right after a fault, the first leader that it finds may be about to be replaced.
         const LEADERS_MAX: usize = 3;
         // More waits in vain could take the test beyond its time limit.
-        if self.referee().note(|notes| notes.warnings.iter().any(Violation::is_while_idle)) {
+        let has_waited = |notes: &Notes| notes.warnings.iter().any(Violation::is_while_idle);
+        if self.referee().note(|notes| !notes.has_own_limits && has_waited(notes)) {
             return;
         }
         for _ in 0..LEADERS_MAX {
