@@ -26,7 +26,7 @@ impl Test {
     }
 
     pub(crate) fn has_minor_failures(&self) -> bool {
-        self.caps_minor_failures && self.approach != Approach::Classic
+        self.names_costs && self.approach != Approach::Classic
     }
 
     /// The reason why a failed trial is minor. `None` if it costs its points in full.

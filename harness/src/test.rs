@@ -33,10 +33,9 @@ pub struct Test {
     /// The hazards and breaches of the letter that fail an aimed test. With `None`, the hazards of its
     /// rules do. See [`Test::fails_for`].
     pub breaches: Option<&'static [Breach]>,
-    /// Whether a mere cost fails it only if `breaches` names that cost. Otherwise each cost does.
+    /// Whether a mere cost fails it only if `breaches` names that cost. Otherwise each cost does, and
+    /// no failure is minor.
     pub names_costs: bool,
-    /// Whether its failures without harm are minor, so that their points are capped.
-    pub caps_minor_failures: bool,
     /// The feature that cargo needs to build this test.
     pub feature: Option<&'static str>,
     /// The steps of the test.
@@ -96,7 +95,6 @@ impl Test {
             rules,
             breaches: None,
             names_costs: false,
-            caps_minor_failures: false,
             feature: None,
             scenario,
             approach: Approach::Aimed,
@@ -120,15 +118,10 @@ impl Test {
         Self { breaches: Some(breaches), ..self }
     }
 
-    /// The same test, which only warns of the costs that [`Test::failing_for`] does not name.
+    /// The same test with the battery's prices. It only warns of the costs that [`Test::failing_for`] does
+    /// not name. Unless it is a classic test, a failure without harm is minor.
     pub const fn naming_costs(self) -> Self {
         Self { names_costs: true, ..self }
-    }
-
-    /// The same test, which goes on after a violation without harm. Its failure is then minor, and shares
-    /// the cap of its rule. A classic test has no minor failures.
-    pub const fn capping_minor_failures(self) -> Self {
-        Self { caps_minor_failures: true, ..self }
     }
 
     /// The same test, whose replay command asks cargo for `feature`.

@@ -72,7 +72,6 @@ macro_rules! tests {
             .running(crates!($crates))
             .failing_for(&[$($(Breach::$breach),+)?])
             .naming_costs()
-            .capping_minor_failures()
             $(.configured($more))?
         ),)+)+];
     };

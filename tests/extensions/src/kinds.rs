@@ -38,7 +38,6 @@ macro_rules! tests {
             )
             .running(&[StudentCrate::$krate])
             .naming_costs()
-            .capping_minor_failures()
             .built_with("lab-tests/extensions")
         ),)+)+];
     };
