@@ -102,7 +102,8 @@ fn mutants(sh: &Shell, selection: &Selection) -> Result<Vec<Row>> {
         return Ok(Vec::new());
     }
     let grade = cmd!(sh, "./grade.sh mutants --resume {FOLDER}/mutants --reports {FOLDER}/reports");
-    let grade = grade.args(["--audit", "--gradings", "1", "--seeds", "10"]).args(names);
+    let grade = grade.args(["--audit", "--gradings", "1", "--seeds", "10"]);
+    let grade = grade.args(["--min-loss", "1"]).args(names);
     matrix::measure(sh, grade, VERDICTS)
 }
 
