@@ -72,7 +72,7 @@ pub fn run_with_picture(
         }
     }
     let run = runner.run();
-    let (_, picture) = record_trial(&runner, run.trial.clone());
+    let (_, picture) = record_again(&runner, &run);
     (run, picture)
 }
 
@@ -80,6 +80,18 @@ fn record_trial(runner: &Runner<'_>, trial: Trial) -> (TestRun, Picture) {
     let (run, drawn) = runner.record_trial(trial, &Recorder::new(Purpose::Picture));
     let picture = of_recorded(drawn, &run);
     (run, picture)
+}
+
+/// Records the trial that decided `run`. The picture gets the run's replay command, which may have
+/// another seed than that trial.
+fn record_again(runner: &Runner<'_>, run: &TestRun) -> (TestRun, Picture) {
+    let (mut again, drawn) =
+        runner.record_trial(run.trial.clone(), &Recorder::new(Purpose::Picture));
+    if let (Some(repeated), Some(first)) = (&mut again.failure, &run.failure) {
+        repeated.replay.clone_from(&first.replay);
+    }
+    let picture = of_recorded(drawn, &again);
+    (again, picture)
 }
 
 /// The limits for the search for a shorter failure.
@@ -110,7 +122,7 @@ fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
 
 /// Repeats the failed trial with a recorder. `None` if it did not take the same steps.
 fn record(runner: &Runner<'_>, failed: &TestRun) -> Option<Picture> {
-    let (again, picture) = record_trial(runner, failed.trial.clone());
+    let (again, picture) = record_again(runner, failed);
     (again.event_hash == failed.event_hash).then_some(picture)
 }
 
