@@ -12,8 +12,8 @@ use std::time::Duration;
 use lab_record::coverage::Circumstance::{Crash, Follows, Heartbeat};
 use lab_record::coverage::{Combination, Coverage};
 use lab_record::{
-    Clock, Fact, FactKind, Failure, Figures, Finding, Note, Order, Ordered, Outcome, Overload,
-    Record, RuleInWords,
+    Clock, Fact, FactKind, Failure, Figures, Finding, Minor, MinorKind, Note, Order, Ordered,
+    Outcome, Overload, Record, RuleInWords,
 };
 
 #[path = "support/escapes.rs"]
@@ -103,6 +103,11 @@ fn act(asked: Ordered) {
             let picture = asked.order().picture.then_some(picture);
             complete(asked, Finding { event_hash: Some(0xbad), notes, picture, ..finding });
         }
+        "bends_p1_and_fails_from_seed_6" if 6 <= asked.order().seed => complete(asked, failure()),
+        "bends_p1" | "bends_p1_too" | "bends_p1_and_fails_from_seed_6" => {
+            complete(asked, minor_failure("P1"))
+        }
+        "bends_a5" => complete(asked, minor_failure("A5")),
         "fails" => complete(asked, failure()),
         "fails_with_a_variable" if std::env::var_os("FAST_TIMERS").is_some() => {
             complete(asked, failure());
@@ -305,6 +310,15 @@ fn failed(symptom: &str, rule: Option<&str>, facts: &[&str]) -> Finding {
         facts: facts.iter().map(|words| Fact::new(kind(words), *words)).collect(),
         ..Failure::new("", Outcome::Fail, symptom)
     })
+}
+
+fn minor_failure(rule: &str) -> Finding {
+    let mut finding = failed("a habit", Some(rule), &[]);
+    let (rules, risk) = (vec![rule.to_owned()], "a risk".to_owned());
+    if let Some(failure) = &mut finding.failure {
+        failure.minor = Some(Minor { kind: MinorKind::Latent, rules, risk });
+    }
+    finding
 }
 
 fn failure() -> Finding {

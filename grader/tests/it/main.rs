@@ -5,6 +5,7 @@ mod again;
 mod attempts;
 mod builds;
 mod canvas_class;
+mod cap;
 mod causes;
 mod class_page;
 mod common;

@@ -23,6 +23,7 @@ mod linearizability;
 mod log_limits;
 #[cfg(unix)]
 mod membership;
+mod minor;
 mod mutants;
 mod no_groups;
 mod picture;

@@ -127,6 +127,41 @@ fn a_hazard_alone_is_no_harm() {
 }
 
 #[test]
+fn an_unsaved_vote_is_turned_into_two_leaders() {
+    let _turn = TURN.lock();
+    grade(&["mutants", "E5b", "--only-harm", "--seeds", "10", "--tests", "2X::storm"]);
+    let log =
+        fs::read_to_string(root().join("target/results/mutants/E5b/runs.jsonl")).expect("a log");
+    let shows_it = |run: &str| run.contains("the leader of one term") && run.contains("follows up");
+    assert!(log.lines().any(shows_it), "{log}");
+}
+
+#[test]
+fn harmless_habits_cost_at_most_one_cap() {
+    let habits = [
+        "asks-then-saves",
+        "campaigns-at-start",
+        "first-request-brings-term",
+        "log-from-0",
+        "own-snapshot-again",
+        "timestamped-requests",
+    ];
+    let flags = ["mutants", "--variants", "--tests", "2D,2X,2R", "--trials", "2"];
+    let out = grade(&[&flags[..], &habits].concat());
+    assert!(out.contains("no test failed: 6 of 6"), "{out}");
+}
+
+#[test]
+fn a_grading_can_go_on_until_the_mutant_has_lost_enough() {
+    let flags =
+        ["mutants", "C7c", "--gradings", "1", "--seeds", "10", "--tests", "2B::basic_agree"];
+    let out = grade(&[&flags[..], &["--min-loss", "1"]].concat());
+    assert!(out.contains("basic_agree 2/2\n") && out.contains("1 point: 1 of 1"), "{out}");
+    let out = grade(&[&flags[..], &["--min-loss", "4"]].concat());
+    assert!(out.contains("4 points: 0 of 1"), "the test has only 3 points: {out}");
+}
+
+#[test]
 fn mistakes_of_lab_5_are_caught_and_their_trails_show_them() {
     let bugs = [
         ("Q1f", "only 1 peer had granted"),

@@ -1,0 +1,115 @@
+//! A failure without harm is minor, and hides no harm.
+
+use lab_harness::Approach;
+use lab_harness::cluster::{Lab, Net, ScriptedPeers};
+use lab_tests::{Breach, Submission, Test, TestRun, Verdict, Violation, run_test};
+use labrt_host::{LockWatch, RunConfig};
+
+use crate::broken::{VotesForAll, submission};
+
+fn test(scenario: fn(&Lab)) -> Test {
+    Test::new("2H::minor", "", &["P1"], scenario).naming_costs()
+}
+
+fn failed(test: Test, submission: Submission) -> TestRun {
+    let run = run_test(&test, submission, &RunConfig::virtual_time(7));
+    assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
+    run
+}
+
+fn with_reference(test: Test) -> TestRun {
+    failed(test, Submission::of::<raft::Raft>())
+}
+
+fn find(lab: &Lab, breach: Breach) {
+    lab.check(Err(Violation::new(breach, "one thing", "another")));
+}
+
+#[test]
+fn a_latent_violation_is_minor_and_says_what_could_go_wrong() {
+    let idle = test(|lab| lab.cluster(3, Net::Reliable).sleep_ms(2000));
+    let run = failed(idle, submission::<VotesForAll<false>>());
+    for words in ["minor   this is a latent violation", "after a crash", "found at 0.100 s"] {
+        assert!(run.text.contains(words), "{words}\n{}", run.text);
+    }
+}
+
+#[test]
+fn harm_behind_a_latent_violation_costs_in_full_and_is_not_blamed_on_a_habit() {
+    let harmful = test(|lab| {
+        lab.cluster(3, Net::Reliable).sleep_ms(2000);
+        find(lab, Breach::APPLIED_TWICE);
+    });
+    let run = failed(harmful, submission::<VotesForAll<false>>());
+    assert!(!run.is_minor() && run.text.contains("\nearlier "), "{}", run.text);
+    assert_eq!(run.rule, None, "{}", run.text);
+}
+
+#[test]
+fn a_later_trial_can_still_show_harm() {
+    let rare = test(|lab| {
+        find(lab, if lab.chance(50) { Breach::TWO_LEADERS } else { Breach::TWO_VOTES });
+    });
+    let is_minor =
+        |trials| with_reference(rare.with_approach(Approach::Random { trials })).is_minor();
+    assert_eq!([1, 200].map(is_minor), [true, false]);
+}
+
+#[test]
+fn a_missed_precondition_loses_neither_a_minor_violation_nor_later_harm() {
+    fn rare<const HARMS: bool>(lab: &Lab) {
+        if lab.chance(800) {
+            find(lab, Breach::UNSAVED_VOTE);
+            lab.not_reached("luck");
+        } else if HARMS {
+            find(lab, Breach::TWO_LEADERS);
+        }
+    }
+    assert!(with_reference(test(rare::<false>)).is_minor());
+    assert!(!with_reference(test(rare::<true>)).is_minor());
+}
+
+#[test]
+fn a_wait_under_a_lock_hides_no_harm() {
+    fn waits<const HARMS: bool>(lab: &Lab) {
+        let machine = labrt_host::Machine::new("server");
+        let _ = machine.call("handler", || {
+            let lock = labrt::sync::Mutex::new(());
+            let _held = lock.lock();
+            labrt::thread::sleep(labrt::time::Duration::from_millis(1));
+        });
+        if HARMS {
+            find(lab, Breach::TWO_LEADERS);
+        }
+    }
+    let strict = |scenario| test(scenario).configured(|it| it.lock_watch = LockWatch::Strict);
+    assert!(with_reference(strict(waits::<false>)).is_minor());
+    assert!(!with_reference(strict(waits::<true>)).is_minor());
+}
+
+#[test]
+fn a_limit_is_minor_except_in_a_classic_test_or_an_instructors() {
+    let limited = test(|lab| find(lab, Breach::TOO_MANY_RPCS));
+    let tests =
+        [limited, limited.with_approach(Approach::Classic), Test { names_costs: false, ..limited }];
+    assert_eq!(tests.map(|test| with_reference(test).is_minor()), [true, false, false]);
+}
+
+#[test]
+fn each_failure_against_scripted_peers_is_minor_unless_messages_are_unreadable() {
+    fn scripted(lab: &Lab, breach: Breach) {
+        ScriptedPeers::take_over(lab.cluster(3, Net::Reliable)).fail(
+            breach,
+            "one thing",
+            "another",
+        );
+    }
+    assert!(with_reference(test(|lab| scripted(lab, Breach::OUT_OF_ORDER))).is_minor());
+    assert!(!with_reference(test(|lab| scripted(lab, Breach::UNREADABLE_VALUE))).is_minor());
+}
+
+#[test]
+fn a_control_is_never_minor() {
+    let control = Test { is_control: true, ..test(|lab| find(lab, Breach::TWO_VOTES)) };
+    assert!(!with_reference(control).is_minor(), "the grader would take that for tampering");
+}
