@@ -5,7 +5,7 @@
 //! * `selftest/variants/*.toml`: correct Rafts that work in another way than the reference.
 //! * `selftest/extended/`: the [`BaseSolution`] for the mutants and variants of lab 5.
 //! * `selftest/deadlines/`: correct solutions that are [`Unfinished`].
-//! * `selftest/witnesses.toml`: a [`Witness`] for each hazard.
+//! * `selftest/witnesses.toml`: each [`Witness`] shows that a hazard can lead to harm.
 //! * `selftest/harmless.toml`: those of the [`Generated`] mutants that may pass all tests.
 //!
 //! A change names a file, a text that occurs exactly once in it, and the new text. If a change no

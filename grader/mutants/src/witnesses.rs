@@ -1,4 +1,4 @@
-//! The runs that show that each hazard turns into harm.
+//! The runs that show that hazards turn into harm.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -20,7 +20,7 @@ pub struct Witness {
     /// Its changes to the reference, if the catalogue does not have it.
     #[serde(default, rename = "change")]
     pub changes: Vec<Change>,
-    /// A run in which it does harm, if hazards do not end that run.
+    /// A run in which it does harm.
     pub harm: Sighting,
     /// The symptoms of its hazards, each with an ordinary run that reports it.
     pub hazards: BTreeMap<String, Sighting>,

@@ -36,7 +36,7 @@ pub(crate) struct MutantsArgs {
     #[arg(long, conflicts_with_all = ["picture", "resume"])]
     pub(crate) only_harm: bool,
 
-    /// Repeat the runs in selftest/witnesses.toml, which show that each hazard turns into harm. If
+    /// Repeat the runs in selftest/witnesses.toml, which show that hazards turn into harm. If
     /// one no longer does, try the next seeds, up to --seeds in all
     #[arg(long, conflicts_with_all = [
         "variants", "generated", "only_harm", "gradings", "first_seed", "until", "tests", "clock",
