@@ -45,15 +45,42 @@ impl Diagnosis {
         test: &Aim,
         trace: Option<&Trace>,
     ) -> Self {
+        let after =
+            |hazard: Option<&Violation>| Self::after(hazard, failure, findings, notes, test, trace);
+        let own = after(None);
+        // A proven rule keeps its own trail and hint. An earlier hazard may be a second mistake.
+        if own.proven.is_some() {
+            return own;
+        }
+        // A harmless habit shows in most runs, so coming first is not enough to get the blame.
+        let suspects = notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
+        let is_related =
+            |rule: &&str| suspects.contains(rule) || test.is_aimed && test.rules.contains(rule);
+        if let Some(related) = hazards(notes).find(|it| it.breach.rules.iter().any(is_related)) {
+            return after(Some(related));
+        }
+        let has_own_reason = notes.has_clients || own.guesses.first().is_some_and(Guess::is_strong);
+        match hazards(notes).next().filter(|_| !has_own_reason) {
+            Some(other) => after(Some(&other.clone().unproven_if(true))),
+            None => own,
+        }
+    }
+
+    /// The diagnosis if this earlier `hazard` has caused the failure.
+    fn after(
+        hazard: Option<&Violation>,
+        failure: &Failure,
+        findings: &[Finding],
+        notes: &Notes,
+        test: &Aim,
+        trace: Option<&Trace>,
+    ) -> Self {
         let violation = notes.violation.as_ref().filter(|_| failure.kind == FailureKind::Host);
         let mut reasons = Reasons::default();
         let mut diagnosis = match violation {
             Some(violation) => Self::of_violation(violation, failure, notes, test),
             None => Self::of_runtime(failure, &mut reasons),
         };
-        // A proven rule keeps its own trail and hint. An earlier hazard may be a second mistake.
-        let hazard =
-            first_hazard(notes, &diagnosis.suspects, test).filter(|_| diagnosis.proven.is_none());
         if let Some(hazard) = hazard {
             diagnosis.suspects.splice(..0, hazard.rules());
             diagnosis.proven = hazard.proven_rule();
@@ -146,21 +173,17 @@ impl Diagnosis {
     }
 }
 
-/// The first hazard that can explain the failure. A harmless habit shows in most runs, so coming first is
-/// not enough: the hazard must share a rule with the `suspects`, or with the test.
-fn first_hazard<'a>(notes: &'a Notes, suspects: &[&str], test: &Aim) -> Option<&'a Violation> {
-    if notes.violation.as_ref().is_some_and(|it| it.breach.rules.is_empty()) {
-        return None;
-    }
-    let is_related =
-        |rule: &&str| suspects.contains(rule) || test.is_aimed && test.rules.contains(rule);
-    let mut hazards = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
-    hazards.find(|it| match it.breach {
+/// The earlier hazards that can have had an effect, in order.
+fn hazards(notes: &Notes) -> impl Iterator<Item = &Violation> {
+    let has_cause = notes.violation.as_ref().is_none_or(|it| !it.breach.rules.is_empty());
+    let has_effect = |breach: Breach| match breach {
         // The service of the harness copes with it.
         Breach::STALE_SNAPSHOT => false,
-        breach if breach.is_missing_save => notes.has_lost_state,
-        breach => breach.rules.iter().any(is_related),
-    })
+        _ => {
+            breach.severity == Severity::Hazard && (notes.has_lost_state || !breach.is_missing_save)
+        }
+    };
+    notes.warnings.iter().filter(move |it| has_cause && has_effect(it.breach))
 }
 
 /// An assertion of a submission may begin with the ID of the rule that it checks.

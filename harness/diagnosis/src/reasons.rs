@@ -33,7 +33,11 @@ pub struct Guess {
 impl Guess {
     /// The number of sources that agree on it. A strong reason counts as one more.
     pub fn clarity(&self) -> u32 {
-        self.source_count + u32::from(self.strength == Strength::Strong)
+        self.source_count + u32::from(self.is_strong())
+    }
+
+    pub(crate) fn is_strong(&self) -> bool {
+        self.strength == Strength::Strong
     }
 }
 
