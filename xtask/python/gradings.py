@@ -50,14 +50,14 @@ class Case:
         return json.loads(file.read_text(encoding="utf-8")) if file.exists() else None
 
 
-def grade(cases: list[Case]) -> None:
-    """Runs each test with one seed. A result is kept until the framework or the case changes."""
+def grade(cases: list[Case], effort: tuple[str, ...] = ("--trials", "5")) -> None:
+    """Runs each test, by default with one seed. A result is kept until the framework or the case changes."""
     by_scope = defaultdict(list)
     for case in cases:
         by_scope[case.scope].append(case)
     for scope, same in by_scope.items():
         tests = ",".join(TESTS[crate] for crate in scope.split("+"))
-        flags = ["--tests", tests, "--trials", "5", "--resume", str(FOLDER / scope / "rows")]
+        flags = ["--tests", tests, *effort, "--resume", str(FOLDER / scope / "rows")]
         run_mutants({case.name: case.sources() for case in same}, FOLDER / scope, flags)
 
 

@@ -47,7 +47,8 @@ def shows_mutant_first(pair: Case) -> bool:
 def measure() -> None:
     cases = pairs()
     singles = {it.name: it for it in map(alone, cases)}
-    grade([*singles.values(), *cases])
+    # A habit changes the run of each seed, so one seed would mostly measure luck.
+    grade([*singles.values(), *cases], ("--seeds", "10"))
     results = [shows_mutant_first(case) for case in cases]
     print(f"{'mutant':<8}{'habit':<22}{'lost alone':>10}{'lost together':>15}  first cause is the mutant's")
     for case, is_first in zip(cases, results):
@@ -55,3 +56,5 @@ def measure() -> None:
         lost = f"{points_lost(alone(case)):>10.2f}{points_lost(case):>15.2f}"
         print(f"{mutant.name:<8}{habit.name:<22}{lost}  {'yes' if is_first else 'no'}")
     print_share("pairs of a mutant and a harmless habit in which the first cause is the mutant's", cases, results)
+    losses = [points_lost(alone(case)) <= points_lost(case) for case in cases]
+    print_share("those pairs that lose at least as much as the mutant alone", cases, losses)
