@@ -4,7 +4,7 @@
 
 use lab_record::shared_caps;
 
-use super::report::TestReport;
+use super::test_report::TestReport;
 
 /// Gives back the points beyond `cap` for each rule. The first tests pay, because they aim at the rule.
 pub(super) fn apply(tests: &mut [&mut TestReport], cap: u32) {

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use lab_record::{Failure, Note, counted};
 
-use super::report::{Report, TestReport};
+use super::report::Report;
+use super::test_report::TestReport;
 use crate::run::report::RunReport;
 use crate::run::verdict::clean;
 use crate::support::text::number;

@@ -1,7 +1,8 @@
 //! The final grade of a student: a function of the runs, the points file and the decision.
 
 use super::decision::{Decision, Ruling, Subject};
-use super::report::{Report, Score};
+use super::report::Report;
+use super::score::Score;
 use super::status::Status;
 use crate::lab::points::LatePenalty;
 use crate::support::text::number;

@@ -6,6 +6,24 @@ use serde::{Deserialize, Serialize};
 use crate::lab::points::{Curve, PerClock};
 use crate::run::verdict::Verdict;
 
+/// The points, the largest possible number, and the points that are still unknown.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Score {
+    pub(crate) points: f64,
+    pub(crate) points_max: u32,
+    pub(crate) points_undecided: f64,
+}
+
+impl Score {
+    pub(super) fn sum(scores: impl Iterator<Item = Score>) -> Score {
+        scores.fold(Score::default(), |sum, score| Score {
+            points: sum.points + score.points,
+            points_max: sum.points_max + score.points_max,
+            points_undecided: sum.points_undecided + score.points_undecided,
+        })
+    }
+}
+
 /// Runs of one test under one clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Passes {

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::decision::{Decision, Ruling};
-use super::report::{Report, Score, worst_code};
+use super::report::{Report, worst_code};
+use super::score::Score;
 use super::status::Status;
 use crate::run::report::PictureLink;
 use crate::students::student::Student;

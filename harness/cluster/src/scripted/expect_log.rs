@@ -5,12 +5,25 @@ use lab_rules::{Act, Breach, seconds};
 use labrt::time::Duration;
 
 use super::peers::{Answer, INSTALL_PATIENCE, Overtaken, PlayResult, Reminder, ScriptedPeers};
+use super::reelection::START_MS;
 use super::samples::PlayedEntry;
 
 /// The time for the delivery of a committed entry (C4).
 pub(crate) const DELIVERY_LIMIT: Duration = Duration::from_secs(1);
 
 impl ScriptedPeers {
+    /// With `crash`, the subject crashes and starts again. It stays cut off.
+    pub fn restart_if(&self, crash: bool) {
+        if !crash {
+            return;
+        }
+        self.restart_subject();
+        if self.reelection.lock().is_needed {
+            self.sleep_ms(START_MS);
+            self.reelection.lock().raise_terms();
+        }
+    }
+
     /// Sends entries after one that the subject has acknowledged, so the subject must accept them.
     pub fn must_match(
         &self,

@@ -241,7 +241,8 @@ impl ScriptedPeers {
 
     /// Asks the subject for its vote. `None` if there is no answer.
     pub fn ask_vote(&self, term: u64, candidate: usize, last: EntryId) -> Option<Answer> {
-        let reply = self.send(self.samples.vote(self.term_in_message(term), candidate, last))?;
+        let reply =
+            self.send(self.samples.vote(self.reelection().term_in_message(term), candidate, last))?;
         Some(self.read(&reply, Field::VoteGranted))
     }
 
@@ -254,8 +255,13 @@ impl ScriptedPeers {
         entries: &[PlayedEntry],
         commit: u64,
     ) -> Option<Answer> {
-        let request =
-            self.samples.append(self.term_in_message(term), leader, prev, entries, commit);
+        let request = self.samples.append(
+            self.reelection().term_in_message(term),
+            leader,
+            prev,
+            entries,
+            commit,
+        );
         let reply = self.send(request?)?;
         let answer = self.read(&reply, Field::Success);
         if answer.yes {
@@ -285,6 +291,11 @@ impl ScriptedPeers {
             answer = self.ask_append(term, leader, prev, entries, commit)?;
         }
         Some(answer)
+    }
+
+    /// A copy, so that no lock is held while a request waits.
+    fn reelection(&self) -> Reelection {
+        *self.reelection.lock()
     }
 
     fn keep_reminder(&self, new: Reminder) {
@@ -329,9 +340,10 @@ impl ScriptedPeers {
         data: &[u8],
     ) -> Option<Answer> {
         let is_new = self.last_applied() < last.index;
-        let request = self.samples.snapshot(self.term_in_message(term), leader, last, data)?;
+        let request =
+            self.samples.snapshot(self.reelection().term_in_message(term), leader, last, data)?;
         let reply = Reply::read(&self.send(request)?);
-        let told_term = self.term_in_script(reply.term.unwrap_or_default());
+        let told_term = self.reelection().term_in_script(reply.term.unwrap_or_default());
         let own = self.true_term(told_term);
         let yes = own <= term && reply.success != Some(false);
         if yes && is_new {
@@ -410,7 +422,7 @@ impl ScriptedPeers {
                 format!("server {} replied without them", self.subject),
             )
         };
-        let told_term = self.term_in_script(told_term);
+        let told_term = self.reelection().term_in_script(told_term);
         Answer { term: self.true_term(told_term), told_term, yes }
     }
 
@@ -419,7 +431,7 @@ impl ScriptedPeers {
         if 0 < told {
             return told;
         }
-        self.state(self.subject).map_or(0, |state| self.term_in_script(state.term))
+        self.state(self.subject).map_or(0, |state| self.reelection().term_in_script(state.term))
     }
 
     /// A random command that no client has submitted.
