@@ -6,7 +6,7 @@ use crate::broken::{
     SleepsUnderTheMainLock, StartsForEver, TakesLocksInBothOrders, VotesForAll, submission,
 };
 use lab_harness::Approach;
-use lab_tests::{Breach, TESTS, TestRun, Verdict, run_test};
+use lab_tests::{Breach, TESTS, Test, TestRun, Verdict, run_test};
 use labrt_host::RunConfig;
 
 #[track_caller]
@@ -15,10 +15,12 @@ fn run<B: Behaviour>(name: &str) -> TestRun {
     run_test(test, submission::<B>(), &RunConfig::virtual_time(7))
 }
 
-/// The same scenario as an aimed test, which fails for these breaches.
+/// The same scenario as an aimed test, which ends at the first of these breaches. A Raft that never elects
+/// a leader would otherwise fail for that harm.
 fn run_aimed_at<B: Behaviour>(name: &str, breaches: &'static [Breach]) -> TestRun {
     let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
-    let test = test.with_approach(Approach::Aimed).failing_for(breaches);
+    let test =
+        Test { names_costs: false, ..test.with_approach(Approach::Aimed).failing_for(breaches) };
     run_test(&test, submission::<B>(), &RunConfig::virtual_time(7))
 }
 
@@ -127,8 +129,9 @@ fn a_deadlock_names_a_second_rule_only_if_a_thread_waits_for_more_than_a_lock() 
 
 #[test]
 fn a_wait_under_a_lock_names_a_second_rule_only_for_a_snapshot() {
-    names(&run::<SleepsUnderTheMainLock<true>>("2X::no_wait_under_lock"), "L4", Some("N8"));
-    names(&run::<SleepsUnderTheMainLock<false>>("2X::no_wait_under_lock"), "L4", None);
+    let test = "2X::no_wait_under_lock";
+    names(&run_aimed_at::<SleepsUnderTheMainLock<true>>(test, &[]), "L4", Some("N8"));
+    names(&run_aimed_at::<SleepsUnderTheMainLock<false>>(test, &[]), "L4", None);
 }
 
 #[track_caller]

@@ -62,7 +62,8 @@ fn elsewhere_a_hazard_is_one_warning_that_names_a_test_which_it_fails() {
     assert!(warnings[0].contains("(rule P1)"), "{warnings:?}");
 
     let named = TESTS.iter().find(|test| warnings[0].contains(test.name)).expect("it names a test");
-    let failed = without_saves(*named);
+    // This Raft elects nobody, so the test must end before that harm.
+    let failed = without_saves(Test { names_costs: false, ..*named });
     assert_eq!(failed.violation.map(|it| it.breach), Some(Breach::UNSAVED_TERM), "{}", failed.text);
 }
 
