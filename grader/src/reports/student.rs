@@ -106,10 +106,12 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
         let text = format!("{name}: {points}, {runs}, first with seed {seed} ({clock} clock)");
         (text, link("picture", first))
     };
-    let lists = [
-        ("These tests should pass when you have fixed it:", &cause.costs),
-        ("These tests may also fail for another cause:", &cause.shared),
-    ];
+    let own = match cause.example.minor() {
+        Some(_) => "It fails these tests, and the first ones pay its capped price:",
+        None => "These tests should pass when you have fixed it:",
+    };
+    let lists =
+        [(own, &cause.costs), ("These tests may also fail for another cause:", &cause.shared)];
     for (words, costs) in lists.into_iter().filter(|(_, costs)| !costs.is_empty()) {
         blocks.extend([
             Block::Paragraph(words.to_owned()),

@@ -6,7 +6,7 @@ use lab_record::shared_caps;
 
 use super::test_report::TestReport;
 
-/// Gives back the points beyond `cap` for each rule. The first tests pay, because they aim at the rule.
+/// Gives back the points beyond `cap` for each rule. The first tests pay, so that whole points stay whole.
 pub(super) fn apply(tests: &mut [&mut TestReport], cap: u32) {
     let mut failures = Vec::new();
     let mut places = Vec::new();

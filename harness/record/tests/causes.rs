@@ -1,6 +1,8 @@
 //! Failures with one cause are one group, and other failures are not in it.
 
-use lab_record::{Excerpt, Fact, FactKind, Failure, Outcome, RuleInWords, causes};
+use lab_record::{
+    Excerpt, Fact, FactKind, Failure, Minor, MinorKind, Outcome, RuleInWords, causes,
+};
 
 fn failure(symptom: &str, broken: Option<&str>, guess: Option<&str>, fact_count: usize) -> Failure {
     let rule = |id: &str| RuleInWords { id: id.to_owned(), ..RuleInWords::default() };
@@ -146,4 +148,14 @@ fn the_last_words_of_the_watchdog_become_the_headline() {
     assert_eq!(failure.take_last_words(output), Some("a line\n".len()));
     assert_eq!(failure.symptom, "a thread loops or waits outside labrt");
     assert_eq!(failure.facts[1].source.as_deref(), Some("raft/src/a.rs:3"));
+}
+
+#[test]
+fn harm_comes_before_a_minor_cause_which_claims_all_its_tests() {
+    let minor = Some(Minor { kind: MinorKind::Latent, rules: Vec::new(), risk: String::new() });
+    let habit = |test| Failure { minor: minor.clone(), ..of_test(test, Some("P1"), &["P1"]) };
+    let all = [habit("2X::a"), habit("2R::b"), of_test("2C::c", None, &["C1", "P1"])];
+    let found = causes(&all.each_ref(), |_| ());
+    let found = Vec::from_iter(found.iter().map(|it| Vec::from_iter(&it.own_tests)));
+    assert_eq!(found, [vec!["2C::c"], vec!["2R::b", "2X::a"]]);
 }

@@ -83,12 +83,17 @@ impl Cause {
     }
 }
 
-/// A run ends at its first failure, so it may hide a second mistake. That is likely if it has more
+/// A run shows only one failure, so it may hide a second mistake. That is likely if it has more
 /// circumstances than the mistake needs, or if it belongs to another X or R part. Those parts fail for
 /// hazards too.
 fn own_tests(first: &Group<'_>, members: &[usize], failures: &[&Failure]) -> BTreeSet<String> {
     let others = (0..failures.len()).filter(|place| members.binary_search(place).is_err());
     let shared: BTreeSet<&str> = others.map(|place| failures[place].test.as_str()).collect();
+    // Minor failures share one price, so a split would give some of their tests none.
+    if first.is_minor() {
+        let tests = members.iter().map(|place| &failures[*place].test);
+        return tests.filter(|test| !shared.contains(test.as_str())).cloned().collect();
+    }
     let is_own = |failure: &&Failure| {
         let part = part_of(&failure.test);
         let is_stricter = part.ends_with(['X', 'R']) && part != part_of(&first.clearest.test);
