@@ -54,9 +54,13 @@ impl Diagnosis {
         }
         // A harmless habit shows in most runs, so coming first is not enough to get the blame.
         let suspects = notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
-        let is_related =
-            |rule: &&str| suspects.contains(rule) || test.is_aimed && test.rules.contains(rule);
-        if let Some(related) = hazards(notes).find(|it| it.breach.rules.iter().any(is_related)) {
+        let is_aim = |rule: &&str| test.is_aimed && test.rules.contains(rule);
+        let provoked = hazards(notes).find(|it| it.breach.rules.first().is_some_and(is_aim));
+        let fits = |it: &&Violation| {
+            !notes.frequent_hazards.contains(&it.breach)
+                && it.breach.rules.iter().any(|rule| suspects.contains(rule) || is_aim(rule))
+        };
+        if let Some(related) = provoked.or_else(|| hazards(notes).find(fits)) {
             return after(Some(related));
         }
         let has_own_reason = notes.has_clients || own.guesses.first().is_some_and(Guess::is_strong);

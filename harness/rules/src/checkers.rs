@@ -43,6 +43,8 @@ struct WatchedCluster {
     /// The servers that have missed a save, each with the number of saves up to which it is missing.
     unsaved: BTreeMap<usize, u64>,
     has_lost_state: bool,
+    /// The hazard that has spoilt the observations, and how often it has come since.
+    repeats: Option<(Breach, u32)>,
 }
 
 impl Checkers {
@@ -65,6 +67,7 @@ impl Checkers {
             is_spoilt: false,
             unsaved: BTreeMap::new(),
             has_lost_state: false,
+            repeats: None,
         });
         Self { shared: Arc::new(Shared { cluster, report: Box::new(report) }) }
     }
@@ -107,6 +110,13 @@ impl Checkers {
     /// Whether a server has missed a save, and has restarted before its next one.
     pub fn has_lost_state(&self) -> bool {
         self.shared.cluster.lock().has_lost_state
+    }
+
+    /// The first hazard, if the group has survived it many times. It may then be a harmless habit.
+    pub fn frequent_hazard(&self) -> Option<Breach> {
+        const REPEATS_MIN: u32 = 10;
+        let (breach, count) = self.shared.cluster.lock().repeats?;
+        (REPEATS_MIN <= count).then_some(breach)
     }
 
     /// Ends the checks when the test is over.
@@ -202,9 +212,13 @@ impl WatchedCluster {
             return true;
         }
         if self.is_spoilt {
+            if let Some((first, count)) = &mut self.repeats {
+                *count += u32::from(*first == breach);
+            }
             return false;
         }
         self.is_spoilt = !breach.keeps_facts();
+        self.repeats = self.is_spoilt.then_some((breach, 0));
         if breach.is_missing_save
             && breach.severity == Severity::Hazard
             && let Some(server) = violation.act.as_deref().and_then(|act| act.server())

@@ -46,6 +46,17 @@ fn harm_behind_a_latent_violation_costs_in_full_and_is_not_blamed_on_a_habit() {
 }
 
 #[test]
+fn a_violation_that_a_run_has_often_survived_is_only_a_guess() {
+    fn harmful<const SERVERS: usize>(lab: &Lab) {
+        lab.cluster(SERVERS, Net::Reliable).sleep_ms(2000);
+        find(lab, Breach::TWO_LEADERS);
+    }
+    // Each server votes for each candidate.
+    let rule = |scenario| failed(test(scenario), submission::<VotesForAll<true>>()).rule;
+    assert_eq!([rule(harmful::<2>), rule(harmful::<5>)], [Some("E5"), None]);
+}
+
+#[test]
 fn a_later_trial_can_still_show_harm() {
     let rare = test(|lab| {
         find(lab, if lab.chance(50) { Breach::TWO_LEADERS } else { Breach::TWO_VOTES });

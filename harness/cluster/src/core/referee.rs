@@ -76,6 +76,8 @@ pub struct Notes {
     pub has_restarts: bool,
     /// Whether one has restarted without state that it should have saved.
     pub has_lost_state: bool,
+    /// The hazards that a group has survived many times.
+    pub frequent_hazards: Vec<Breach>,
     /// The reason why no order explains the answers of the clients.
     pub evidence: Option<Evidence>,
     /// The owners of the shards and their answers, if the service is sharded.
@@ -282,6 +284,7 @@ impl Referee {
         // The referee lets go of the checkers, because they refer to it.
         for (_, checkers) in std::mem::take(&mut *self.checkers.lock()) {
             notes.has_lost_state |= checkers.has_lost_state();
+            notes.frequent_hazards.extend(checkers.frequent_hazard());
             checkers.look_up(|known| {
                 notes.remarks.extend(known.coverage.gaps());
                 notes.situations.extend(known.situations());
