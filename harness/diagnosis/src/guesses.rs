@@ -48,8 +48,9 @@ impl Diagnosis {
         let after =
             |hazard: Option<&Violation>| Self::after(hazard, failure, findings, notes, test, trace);
         let own = after(None);
-        // A proven rule keeps its own trail and hint. An earlier hazard may be a second mistake.
-        if own.proven.is_some() {
+        // A proven rule keeps its own trail and hint. An earlier hazard may be a second mistake. But
+        // an assertion in correct code can fail because of the damage that a hazard has done.
+        if own.proven.is_some() && failure.kind != FailureKind::Panic {
             return own;
         }
         // A harmless habit shows in most runs, so coming first is not enough to get the blame.
@@ -86,6 +87,9 @@ impl Diagnosis {
             None => Self::of_runtime(failure, &mut reasons),
         };
         if let Some(hazard) = hazard {
+            if let Some(asserted) = diagnosis.proven {
+                reasons.add_fact(asserted, "the assertion names it");
+            }
             diagnosis.suspects.splice(..0, hazard.rules());
             diagnosis.proven = hazard.proven_rule();
             reasons.add_violation(hazard, "the earlier facts", notes.suspect);

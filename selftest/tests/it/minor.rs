@@ -5,7 +5,7 @@ use lab_harness::cluster::{Lab, Net, ScriptedPeers};
 use lab_tests::{Breach, Submission, Test, TestRun, Verdict, Violation, run_test};
 use labrt_host::{LockWatch, RunConfig};
 
-use crate::broken::{VotesForAll, submission};
+use crate::broken::{BreaksAnAssertion, VotesForAll, submission};
 
 fn test(scenario: fn(&Lab)) -> Test {
     Test::new("2H::minor", "", &["P1"], scenario).naming_costs()
@@ -54,6 +54,22 @@ fn a_violation_that_a_run_has_often_survived_is_only_a_guess() {
     // Each server votes for each candidate.
     let rule = |scenario| failed(test(scenario), submission::<VotesForAll<true>>()).rule;
     assert_eq!([rule(harmful::<2>), rule(harmful::<5>)], [Some("E5"), None]);
+}
+
+#[test]
+fn an_assertion_that_fails_after_a_latent_violation_is_only_a_guess() {
+    fn asserts<const IS_DAMAGED: bool>(lab: &Lab) {
+        if IS_DAMAGED {
+            find(lab, Breach::COMMIT_OF_OLD_TERM);
+        }
+        lab.cluster(3, Net::Reliable).sleep_ms(2000);
+    }
+    let run = |scenario| {
+        failed(Test { rules: &["C1"], ..test(scenario) }, submission::<BreaksAnAssertion>())
+    };
+    assert_eq!(run(asserts::<false>).rule, Some("C2"));
+    let damaged = run(asserts::<true>);
+    assert_eq!((damaged.rule, &*damaged.guesses), (Some("C1"), &["C2"][..]), "{}", damaged.text);
 }
 
 #[test]
