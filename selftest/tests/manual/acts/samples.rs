@@ -24,9 +24,17 @@ fn each_sample_is_real_output() {
     course::share_build(&lab);
 
     let figure8 = "2X::figure8_steps FAIL";
-    with_mutant(&lab, "C1a", || {
-        act.compare("README.md", figure8, &lab.run("./grade.sh 2X::figure8_steps").exits_with(1));
-        act.compare("docs/student-guide.md", figure8, &failure(&lab, "2X::figure8_steps"));
+    // As in the README's picture, no assertion of the reference comes before the battery's check.
+    let assertion = ("assert!(self.commit_index < index,", "assert!(0 < index,");
+    with_change(&lab, "raft/src/append_entries.rs", assertion, || {
+        with_mutant(&lab, "C1a", || {
+            act.compare(
+                "README.md",
+                figure8,
+                &lab.run("./grade.sh 2X::figure8_steps").exits_with(1),
+            );
+            act.compare("docs/student-guide.md", figure8, &failure(&lab, "2X::figure8_steps"));
+        });
     });
     with_mutant(&lab, "V5a", || {
         act.compare("docs/lab1.md", "1A::lost_messages FAIL", &failure(&lab, "1A::lost_messages"));
