@@ -6,8 +6,6 @@
 use labgob::{Value, from_bytes};
 use smallvec::SmallVec;
 
-use crate::numbering::Numbering;
-
 /// Structs are searched to this depth.
 const DEPTH_MAX: u8 = 4;
 /// No log of a test gets this long, and no term this high. So the harness can calculate with the numbers
@@ -84,6 +82,37 @@ impl Field {
             }
             _ => None,
         }
+    }
+}
+
+/// The fields that count from 0. Each has its own flag, because a commit index may be a count instead.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Numbering {
+    pub(crate) log: bool,
+    pub(crate) last_log_index: bool,
+    pub(crate) leader_commit: bool,
+    pub(crate) is_guess: bool,
+}
+
+impl Numbering {
+    /// Whether the first entry has index 0 in AppendEntries.
+    pub fn is_zero_based(self) -> bool {
+        self.log
+    }
+
+    /// Whether a request of this run has named an entry while both ways to count still fitted.
+    pub fn is_guess(self) -> bool {
+        self.is_guess
+    }
+
+    /// The harness's number minus the number in this field.
+    pub(crate) fn offset(self, field: Field) -> u64 {
+        u64::from(match field {
+            Field::PrevLogIndex | Field::LastIncludedIndex => self.log,
+            Field::LastLogIndex => self.log && self.last_log_index,
+            Field::LeaderCommit => self.log && self.leader_commit,
+            _ => false,
+        })
     }
 }
 

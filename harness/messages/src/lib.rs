@@ -20,11 +20,10 @@ mod unreadable;
 
 pub use contents::{cut, in_brief};
 pub use envelope::{Envelope, Kind, request_term};
-pub use fields::{Field, Fields, INDEX_LIMIT, TERM_LIMIT};
+pub use fields::{Field, Fields, INDEX_LIMIT, Numbering, TERM_LIMIT};
 pub use figure2::{
     AppendArgs, Command, Entry, EntryId, Reach, Reply, Request, SnapshotArgs, sender,
 };
-pub use numbering::Numbering;
 pub use party::{GroupIndex, Label, Members, Parties, Party, ServerId};
 pub(crate) use pre_votes::PreVotes;
 pub use rpc::Rpc;

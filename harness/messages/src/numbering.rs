@@ -8,38 +8,7 @@ use std::sync::OnceLock;
 
 use parking_lot::Mutex;
 
-use crate::fields::{Field, Fields, is_negative, unwrapped};
-
-/// The fields that count from 0. Each has its own flag, because a commit index may be a count instead.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Numbering {
-    log: bool,
-    last_log_index: bool,
-    leader_commit: bool,
-    is_guess: bool,
-}
-
-impl Numbering {
-    /// Whether the first entry has index 0 in AppendEntries.
-    pub fn is_zero_based(self) -> bool {
-        self.log
-    }
-
-    /// Whether a request of this run has named an entry while both ways to count still fitted.
-    pub fn is_guess(self) -> bool {
-        self.is_guess
-    }
-
-    /// The harness's number minus the number in this field.
-    pub(crate) fn offset(self, field: Field) -> u64 {
-        u64::from(match field {
-            Field::PrevLogIndex | Field::LastIncludedIndex => self.log,
-            Field::LastLogIndex => self.log && self.last_log_index,
-            Field::LeaderCommit => self.log && self.leader_commit,
-            _ => false,
-        })
-    }
-}
+use crate::fields::{Field, Fields, Numbering, is_negative, unwrapped};
 
 /// Learns the [`Numbering`] from the first requests of a run.
 #[derive(Default)]

@@ -8,7 +8,8 @@ use labapi::GroupId;
 use parking_lot::{Mutex, RwLock};
 
 use crate::PreVotes;
-use crate::numbering::{Detector, Numbering};
+use crate::fields::Numbering;
+use crate::numbering::Detector;
 
 /// The name of a group in a run that has several.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

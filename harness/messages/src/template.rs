@@ -4,9 +4,8 @@
 use labgob::Value;
 use serde::Serialize;
 
-use crate::fields::{Field, Fields, find, first_bytes, number, unwrapped};
+use crate::fields::{Field, Fields, Numbering, find, first_bytes, number, unwrapped};
 use crate::figure2::EntryId;
-use crate::numbering::Numbering;
 
 /// How a submission writes 0 in each field, for example as `None` or as -1.
 #[derive(Clone, Default)]
