@@ -50,16 +50,6 @@ pub(crate) struct KvSrvSubmission {
     pub(crate) make_lock: MakeLock,
 }
 
-impl KvSrvSubmission {
-    pub(crate) fn of<S: VersionedServer, C: VersionedClerk>(make_lock: MakeLock) -> Self {
-        Self {
-            make_server: || Arc::new(S::make()),
-            make_clerk: |server| Box::new(C::make(server)),
-            make_lock,
-        }
-    }
-}
-
 #[derive(Clone, Copy)]
 pub(crate) struct KvSubmission {
     pub(crate) make_server: MakeServer,
@@ -122,7 +112,11 @@ impl Submission {
     /// Adds lab 1, with the server `S`, the clerk `C` and the lock `L`. One of its tests needs
     /// [`CountingAllocator`](labrt_host::heap::CountingAllocator) as the global allocator.
     pub fn with_kvsrv<S: VersionedServer, C: VersionedClerk, L: NamedLock>(self) -> Self {
-        let kvsrv = KvSrvSubmission::of::<S, C>(|clerk, name| Box::new(L::make(clerk, name)));
+        let kvsrv = KvSrvSubmission {
+            make_server: || Arc::new(S::make()),
+            make_clerk: |server| Box::new(C::make(server)),
+            make_lock: |clerk, name| Box::new(L::make(clerk, name)),
+        };
         Self { kvsrv: Some(kvsrv), ..self }
     }
 

@@ -70,7 +70,7 @@ pub(crate) fn locks(lab: &Lab) {
     let names = &["a", "b"][..pick(random, &[1, 1, 2])];
     let (locks, stop) = (lab.locks(Net::Reliable), Flag::default());
     lab.describe_setup(format!(
-        "the seed drew {} and {}; the server and the clerks are the battery's own",
+        "the seed drew {} and {}; the store is a fake, so your server and clerk do not run",
         counted(count, "client", "clients"),
         counted(names.len(), "lock", "locks"),
     ));

@@ -34,8 +34,11 @@ impl SingleServer {
         let name = format!("client {number} -> {}", self.name(0));
         let end = self.network().make_end_on(&machine, &name, self.name(0));
         self.network().enable(&name, true);
-        let (make_clerk, server) = (self.shared.kind.code.make_clerk, self.clone());
-        let make = move || make(RecordedClerk { clerk: make_clerk(end), client: number, server });
+        let server = self.clone();
+        let make = move || {
+            let clerk = server.shared.kind.make_clerk(end);
+            make(RecordedClerk { clerk, client: number, server })
+        };
         let mut caller = Caller { number, server: self.clone(), machine, handle: None };
         caller.handle = Some(caller.on_machine("`make`".to_owned(), breach, make));
         caller

@@ -1,15 +1,18 @@
 //! Makes the server, and checks its history at the end.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use lab_rules::{Breach, SnapshotSource, v_versions};
-use labapi::{State, VersionedServer};
+use labapi::{State, VersionedServer, VersionedStore};
+use labrpc::ClientEnd;
 use labrpc_host::Delay;
 use labrt::thread;
 use labrt::time::Duration;
 use parking_lot::Mutex;
 
 use super::client_log::ClientLog;
+use super::fake_store::FakeStore;
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
 use crate::submission::KvSrvSubmission;
@@ -27,6 +30,8 @@ pub type SingleServer = Group<KvSrv>;
 /// The kind of a [`SingleServer`].
 pub struct KvSrv {
     pub(super) code: KvSrvSubmission,
+    /// If there is one, it takes the place of the submission's server and clerk.
+    fake: Option<FakeStore>,
     pub(super) log: Mutex<ClientLog>,
     /// The current call of each client.
     pub(super) waits: Mutex<BTreeMap<usize, Wait>>,
@@ -41,16 +46,27 @@ pub(super) struct Wait {
     pub(super) breach: Breach,
 }
 
+impl KvSrv {
+    /// The clerk of the client that has this `end` to the server.
+    pub(super) fn make_clerk(&self, end: ClientEnd) -> Box<dyn VersionedStore> {
+        match &self.fake {
+            Some(fake) => fake.handle(end),
+            None => (self.code.make_clerk)(end),
+        }
+    }
+}
+
 impl GroupKind for KvSrv {
     type Server = dyn VersionedServer;
 
     const HAS_RAFT: bool = false;
 
     fn start(group: &SingleServer, server: usize) {
-        let make_server = group.shared.kind.code.make_server;
+        let KvSrv { code, fake, .. } = &group.shared.kind;
+        let (make_server, fake) = (code.make_server, fake.clone());
         group.begin_incarnation(server, |_, _| {
             move |_, _| {
-                let made = make_server();
+                let made = fake.map_or_else(make_server, |fake| Arc::new(fake));
                 let services = made.services();
                 (made, services, Box::new(|| {}))
             }
@@ -81,10 +97,10 @@ impl GroupKind for KvSrv {
 impl Lab {
     /// Starts the submission's server of lab 1. Its clients have the submission's clerk.
     pub fn kvsrv(&self, net: Net) -> SingleServer {
-        self.single_server(self.submitted_kvsrv(), net)
+        self.single_server(None, net)
     }
 
-    pub(super) fn submitted_kvsrv(&self) -> KvSrvSubmission {
+    fn submitted_kvsrv(&self) -> KvSrvSubmission {
         self.submission.kvsrv.unwrap_or_else(|| {
             labrt_host::fail(
                 "this battery was built without the crate of lab 1\n\
@@ -93,9 +109,10 @@ impl Lab {
         })
     }
 
-    pub(super) fn single_server(&self, code: KvSrvSubmission, net: Net) -> SingleServer {
+    pub(super) fn single_server(&self, fake: Option<FakeStore>, net: Net) -> SingleServer {
+        let code = self.submitted_kvsrv();
         self.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
-        let kind = KvSrv { code, log: Mutex::default(), waits: Mutex::default() };
+        let kind = KvSrv { code, fake, log: Mutex::default(), waits: Mutex::default() };
         let server = self.add_group(kind, None, 1, SnapshotSource::Submission);
         server.start_server(0);
         server.connect_all();

@@ -1,4 +1,4 @@
-//! Clients with the submission's lock, on the battery's own server and clerk.
+//! Clients with the submission's lock, on a fake store.
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -12,11 +12,10 @@ use parking_lot::Mutex;
 
 use super::caller::{Caller, Pending};
 use super::cluster::SingleServer;
+use super::fake_store::{FakeStore, PUT};
 use super::faults::HeldMessage;
-use super::own::{OwnClerk, OwnServer, PUT};
 use crate::core::events::{ClientRequest, Event};
 use crate::core::lab::{Lab, Net};
-use crate::submission::KvSrvSubmission;
 
 /// A server for locks. It checks that no lock ever has two holders. Clones are the same server.
 #[derive(Clone)]
@@ -34,13 +33,14 @@ impl Deref for Locks {
 }
 
 impl Lab {
-    /// Starts the battery's own server of lab 1, for the submission's locks.
+    /// Starts a fake store, for the submission's locks.
     pub fn locks(&self, net: Net) -> Locks {
-        let code = KvSrvSubmission::of::<OwnServer, OwnClerk>(self.submitted_kvsrv().make_lock);
         self.referee.note(|notes| {
-            notes.stage = Some("the server and the clerks are the battery's own".to_owned());
+            notes.stage =
+                Some("the store is a fake, so your server and clerk do not run".to_owned());
         });
-        Locks { server: self.single_server(code, net), holders: Arc::default() }
+        let server = self.single_server(Some(FakeStore::default()), net);
+        Locks { server, holders: Arc::default() }
     }
 }
 

@@ -54,7 +54,7 @@ impl SingleServer {
 
     /// A new clerk reads the key, and writes it. `number` clerks came before it.
     fn visit(&self, end: &ClientEnd, number: usize) {
-        let mut clerk = (self.shared.kind.code.make_clerk)(end.clone());
+        let mut clerk = self.shared.kind.make_clerk(end.clone());
         let (value_of, version) = (|version| format!("{version:06}"), number as u64);
         let expected = (0 < version).then(|| Versioned { value: value_of(version), version });
         let found = clerk.get(KEY);

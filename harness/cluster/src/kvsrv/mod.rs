@@ -1,16 +1,16 @@
 //! A single server whose keys have versions, its clients, and the locks on top of them (lab 1).
 //!
 //! [`Lab::kvsrv`](super::Lab::kvsrv) tests the submission's server and clerk.
-//! [`Lab::locks`](super::Lab::locks) tests its lock, with the battery's own server and clerk.
+//! [`Lab::locks`](super::Lab::locks) tests its lock, on a fake store.
 
 mod caller;
 mod client;
 mod client_log;
 mod cluster;
+mod fake_store;
 mod faults;
 mod locks;
 mod memory;
-mod own;
 mod recorded_clerk;
 
 pub use caller::Pending;

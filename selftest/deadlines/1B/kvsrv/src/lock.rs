@@ -11,7 +11,7 @@ const POLL_PAUSE: Duration = Duration::from_millis(100);
 
 /// One client's handle to a lock. See [`labapi::NamedLock`] for what its methods promise.
 pub struct Lock {
-    /// It has `get` and `put`. In the tests, it is the battery's own clerk.
+    /// It has `get` and `put`. In the tests, it is a fake.
     clerk: Box<dyn VersionedStore>,
     /// The key that has the state of the lock (D4).
     name: String,
