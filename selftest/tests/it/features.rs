@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
+use lab_record::places::STUDENT_CRATES;
+
 /// Each package that cargo builds with these arguments, with its features.
 pub(crate) fn packages(args: &[&str]) -> BTreeSet<String> {
     let mut cargo = Command::new(env!("CARGO"));
@@ -23,12 +25,9 @@ fn name(line: &str) -> Vec<&str> {
 fn all_programs_share_the_build_of_cargo_test() {
     let of_cargo_test = packages(&[]);
     let shared: BTreeSet<_> = of_cargo_test.iter().map(|line| name(line)).collect();
-    for args in [
-        ["-plab-tests", "-enormal,build,dev"],
-        ["-pgrader", "-eno-dev"],
-        ["-plab-serve", "-eno-dev"],
-        ["-pxtask", "-eno-dev"],
-    ] {
+    let programs = ["grader", "lab-serve", "xtask"].map(|name| ["-p", name, "-eno-dev"]);
+    let tested = STUDENT_CRATES.into_iter().chain(["lab-tests"]);
+    for args in tested.map(|name| ["-p", name, "-enormal,build,dev"]).chain(programs) {
         let mut others = packages(&args);
         others.retain(|line| shared.contains(&name(line)) && !of_cargo_test.contains(line));
         assert!(others.is_empty(), "{args:?}: give harness/features all features of {others:?}");
