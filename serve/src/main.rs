@@ -30,10 +30,10 @@ mod inside;
 mod limits;
 mod members;
 mod output;
-#[cfg(test)]
-mod properties;
 mod rpc;
 mod server;
+#[cfg(test)]
+mod tests;
 
 use std::process::ExitCode;
 

@@ -47,7 +47,7 @@ fn saves() -> impl Strategy<Value = Vec<Contents>> {
 }
 
 proptest! {
-    #![proptest_config(crate::properties::seeded())]
+    #![proptest_config(crate::tests::seeded())]
 
     #[test]
     fn a_file_gives_back_its_last_save(saves in saves()) {

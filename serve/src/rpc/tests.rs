@@ -25,7 +25,7 @@ fn framed(body: &[u8]) -> Vec<u8> {
 }
 
 proptest! {
-    #![proptest_config(crate::properties::seeded())]
+    #![proptest_config(crate::tests::seeded())]
 
     #[test]
     fn requests_arrive_whole_and_in_order(all_args in vec(vec(any::<u8>(), 0..100), 1..5)) {

@@ -16,12 +16,12 @@ mod growth;
 mod incarnation;
 mod logger;
 mod orders;
-#[cfg(test)]
-mod power_tests;
 mod saves;
 mod service;
 mod start;
 mod surroundings;
+#[cfg(test)]
+mod tests;
 
 pub(crate) use api::{Role, Status};
 pub(crate) use orders::{APART, CUT_OFF, RECONNECT};
