@@ -1,0 +1,141 @@
+//! `handout --update` gives a hand-out the present framework, and keeps the work of its student.
+
+use std::fs;
+use std::path::Path;
+
+use crate::handout::{handout, handout_with, project};
+
+fn parts(folder: &Path) -> Vec<String> {
+    let points = fs::read_to_string(folder.join("tests/grading.toml")).expect("the points");
+    let points: toml::Table = points.parse().expect("TOML");
+    points["part"].as_table().expect("parts").keys().cloned().collect()
+}
+
+#[test]
+fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
+    let [course, student] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+    let (course, student) = (course.path(), student.path());
+    assert!(handout_with(project(), course, &["2Z"]).err.contains("no public part `2Z`"));
+    assert_eq!(handout_with(project(), course, &["--update"]).code, 3, "there is no hand-out");
+    for folder in [course, student] {
+        assert_eq!(handout_with(project(), folder, &["2A"]).code, 0);
+    }
+    assert_eq!(parts(student), ["2A"]);
+    let own = [
+        "raft/src/raft.rs",
+        "raft/src/mine.rs",
+        "raft/Cargo.toml",
+        "notes.txt",
+        ".gitignore",
+        "tests/my_scenarios.rs",
+    ];
+    for name in own.iter().chain(&["labrt/src/lib.rs", "labrt/src/outdated.rs"]) {
+        fs::write(student.join(name), "work of weeks").expect("a file");
+    }
+    fs::remove_file(student.join("raft/src/apply.rs")).expect("a skeleton");
+    // Older hand-outs have neither the crate `log` nor these settings.
+    let manifest = fs::read_to_string(student.join("kvraft/Cargo.toml")).expect("a manifest");
+    let older = manifest.replace("log.workspace = true\n", "");
+    assert_ne!(older, manifest);
+    fs::write(student.join("kvraft/Cargo.toml"), &older).expect("a file");
+    fs::remove_dir_all(student.join("kvraft/.cargo")).expect("the settings");
+    fs::remove_dir_all(student.join("kvsrv")).expect("a crate that older hand-outs lack");
+
+    assert_eq!(handout_with(project(), course, &["2B", "--update"]).code, 0);
+    let said = handout_with(course, student, &["--update"]);
+    assert_eq!(parts(student), ["2A", "2B"], "{}", said.err);
+    let read = |name: &str| fs::read_to_string(student.join(name)).ok();
+    for name in
+        ["kvsrv/Cargo.toml", "kvsrv/src/lock.rs", "kvraft/Cargo.toml", "kvraft/.cargo/config.toml"]
+    {
+        assert_eq!(read(name), Some(fs::read_to_string(course.join(name)).expect(name)));
+    }
+    assert_eq!(read(".before-update/1/kvraft/Cargo.toml"), Some(older));
+    for name in own.iter().chain(&[".before-update/1/labrt/src/lib.rs"]) {
+        assert_eq!(read(name).as_deref(), Some("work of weeks"), "{name}");
+    }
+    assert_eq!((read("raft/src/apply.rs"), read("labrt/src/outdated.rs")), (None, None));
+    assert_eq!(
+        read("labrt/src/lib.rs"),
+        fs::read_to_string(project().join("labrt/src/lib.rs")).ok()
+    );
+}
+
+#[test]
+fn an_update_leaves_no_page_or_folder_that_the_lab_has_given_up() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let old = folder.path();
+    assert_eq!(handout(project(), old).code, 0);
+    fs::create_dir_all(old.join("harness/src/rules/tests")).expect("a folder");
+    for file in ["harness/src/rules/tests/mod.rs", "docs/debugging.md", "docs/my-notes.md"] {
+        fs::write(old.join(file), "text").expect("a file");
+    }
+
+    assert_eq!(handout_with(project(), old, &["--update"]).code, 0);
+
+    let paths = [
+        "harness/src/rules",
+        "docs/debugging.md",
+        "docs/my-notes.md",
+        ".before-update/1/docs/debugging.md",
+    ];
+    assert_eq!(paths.map(|path| old.join(path).exists()), [false, false, true, true]);
+}
+
+#[test]
+fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let old = folder.path();
+    assert_eq!(handout(project(), old).code, 0);
+    let said = handout_with(project(), old, &["--update"]);
+    assert_eq!(said.err.lines().count(), 1, "nothing has changed\n{}", said.err);
+
+    // It now looks like an edited hand-out of a release without lab 1, `watch!` and `confirm_read`.
+    let path = old.join("tests/grading.toml");
+    let mut points: toml::Table = fs::read_to_string(&path).expect("points").parse().expect("TOML");
+    points["part"].as_table_mut().expect("parts").retain(|name, _| !name.starts_with('1'));
+    points["part"]["2A"]["points"] = 30.into();
+    points["runs"]["virtual"] = 3.into();
+    fs::write(&path, points.to_string()).expect("a file");
+    fs::remove_dir_all(old.join("kvsrv")).expect("a crate");
+    fs::remove_file(old.join("labrt/src/watch.rs")).expect("a source");
+    fs::write(old.join("labapi/src/raft.rs"), "fn transfer_leadership();").expect("a source");
+    for (file, text) in [
+        ("methods.rs", "fn confirm_read() {}\nfn transfer_leadership() {}\n"),
+        ("macros.rs", "use labrt::*;\nmacro_rules! watch { () => {}; }\n"),
+        ("globs.rs", "use labrt::*;\nfn f() { watch!() }\n"),
+        ("by_name.rs", "use labrt::thread;\nfn f() { watch!() }\n"),
+    ] {
+        fs::write(old.join("raft/src").join(file), text).expect("a file");
+    }
+
+    let said = handout_with(project(), old, &["--update"]);
+    let kept = old.join(".before-update/1/tests/grading.toml");
+    for words in [
+        "adds    part 1A, with 10 points\n",
+        "adds    the crate `kvsrv`\n",
+        "part 2A now has 15 points, and had 30\n",
+        "runs.virtual from 3 to 10\n",
+        &format!("is replaced; if it had edits, they are now only in `{}`", kept.display()),
+        "labrt now has a `watch` too, and raft/src/globs.rs imports `labrt::*`",
+        "now has a `confirm_read` too; rename the one in raft/src/methods.rs",
+    ] {
+        assert!(said.err.contains(words), "`{words}` is not in\n{}", said.err);
+    }
+    assert_eq!(said.err.matches("now has a `").count(), 2, "{}", said.err);
+    assert_eq!(fs::read_to_string(kept).ok(), Some(points.to_string()));
+}
+
+#[test]
+fn a_student_may_have_an_own_folder_named_handout() {
+    let folder = tempfile::tempdir().expect("a folder");
+    assert_eq!(handout(project(), folder.path()).code, 0);
+    let sheet = folder.path().join("handout/sheet.pdf");
+    fs::create_dir(folder.path().join("handout")).expect("a folder");
+    fs::write(&sheet, "the task").expect("a file");
+
+    let said = handout_with(project(), folder.path(), &["--update"]);
+
+    assert_eq!(said.code, 0, "{}", said.err);
+    assert!(sheet.exists());
+}
