@@ -1,6 +1,6 @@
 //! Packs the lab into a program that will run outside a checkout: a release build, or one that
 //! `cargo install --git` makes. Other builds carry nothing, so a change of the framework does not
-//! compile the grader again.
+//! compile the grader again. Every build gets the tables of the tests.
 
 #[allow(dead_code, reason = "the grader uses the rest")]
 #[path = "src/lab/layout.rs"]
@@ -12,12 +12,33 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
+/// The modules that `src/lab/test_crates.rs` includes, and their sources.
+const TABLES: [(&str, &str); 2] =
+    [("table", "tests/src/battery.rs"), ("optional_table", "tests/extensions/src/battery.rs")];
+
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=build.rs");
-    let root = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("..").canonicalize()?;
+    // Cargo starts this script in the package, which is one level deeper in a hand-out.
+    let mut roots = ["..", "../.."].into_iter().map(Path::new);
+    let root = roots.find(|it| it.join(TABLES[0].1).is_file()).ok_or("the lab has no tests")?;
+    let out = PathBuf::from(env::var("OUT_DIR")?);
+    fs::write(out.join("tables.rs"), tables(root)?)?;
+    Ok(fs::write(out.join("bundle.rs"), bundle(&root.canonicalize()?)?)?)
+}
+
+fn tables(root: &Path) -> Result<String, Box<dyn Error>> {
+    let mut code = String::new();
+    for (module, file) in TABLES {
+        println!("cargo::rerun-if-changed={}", root.join(file).display());
+        writeln!(code, "mod {module} {{\n{}}}", fs::read_to_string(root.join(file))?)?;
+    }
+    Ok(code)
+}
+
+fn bundle(root: &Path) -> Result<String, Box<dyn Error>> {
     let mut files = Vec::new();
-    if env::var("PROFILE")? == "release" || is_download(&root) {
-        for piece in pieces(&root)?.iter().filter(|piece| piece.exists()) {
+    if env::var("PROFILE")? == "release" || is_download(root) {
+        for piece in pieces(root)?.iter().filter(|piece| piece.exists()) {
             println!("cargo::rerun-if-changed={}", piece.display());
             add_files(piece, &mut files)?;
         }
@@ -27,12 +48,11 @@ fn main() -> Result<(), Box<dyn Error>> {
 
     let (mut table, mut hasher) = (String::new(), DefaultHasher::new());
     for file in &files {
-        let name = file.strip_prefix(&root)?;
+        let name = file.strip_prefix(root)?;
         (name, fs::read(file)?).hash(&mut hasher);
         writeln!(table, "({name:?}, include_bytes!({file:?})),")?;
     }
-    let code = format!("Bundle {{ hash: \"{:016x}\", files: &[\n{table}] }}", hasher.finish());
-    Ok(fs::write(Path::new(&env::var("OUT_DIR")?).join("bundle.rs"), code)?)
+    Ok(format!("Bundle {{ hash: \"{:016x}\", files: &[\n{table}] }}", hasher.finish()))
 }
 
 /// Whether cargo has downloaded these sources.

@@ -1,12 +1,14 @@
 //! Chooses the members of the workspace that a submission is built with, and drops the others.
 //!
 //! It drops the lab's tools, unless a kept crate depends on one. An instructor's own members stay, because
-//! a hidden test may include their files. A top-level folder stays or goes as a whole.
+//! a hidden test may include their files. A top-level folder stays or goes as a whole, and so does each
+//! folder in a hand-out's `framework`.
 
 use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io};
 
+use lab_record::places::{FRAMEWORK_FOLDER, has_framework_folder};
 use toml::{Table, Value};
 
 use crate::lab::layout;
@@ -25,10 +27,10 @@ pub(super) struct Members {
 impl Members {
     pub(super) fn of(root: &Path) -> io::Result<Self> {
         let workspace = read(&root.join(MANIFEST))?;
-        let all = layout::member_folders(&workspace).into_iter().map(str::to_owned);
+        let all = layout::members(&workspace).filter_map(|it| top_folder(&root.join(it), root));
         let mut members = Members { kept: BTreeSet::new(), dropped: all.collect() };
 
-        let kept = members.dropped.iter().filter(|folder| !layout::is_tool(folder));
+        let kept = members.dropped.iter().filter(|folder| !is_tool(folder));
         let mut needed: Vec<PathBuf> = kept.map(|folder| root.join(folder)).collect();
         for overrides in ["patch", "replace"].into_iter().filter_map(|key| workspace.get(key)) {
             needed.extend(paths_in(overrides, root, root, &workspace));
@@ -68,7 +70,9 @@ impl Members {
 
     /// Takes the other members out of the manifest of `copy`. Its lock file is then out of date.
     pub(super) fn drop_others(&self, copy: &Path) -> io::Result<()> {
-        let is_kept = |path: &str| self.kept.contains(layout::top_folder(path));
+        let is_kept = |path: &str| {
+            top_folder(&copy.join(path), copy).is_some_and(|it| self.kept.contains(&it))
+        };
         let mut manifest = read(&copy.join(MANIFEST))?;
         for key in ["members", "default-members"] {
             let list = manifest.get_mut("workspace").and_then(|it| it.get_mut(key));
@@ -139,7 +143,14 @@ fn top_folder(path: &Path, root: &Path) -> Option<String> {
             resolved.push(part);
         }
     }
-    Some(resolved.strip_prefix(root).ok()?.iter().next()?.to_str()?.to_owned())
+    let below = resolved.strip_prefix(root).ok()?;
+    let is_nested = below.starts_with(FRAMEWORK_FOLDER) && has_framework_folder(root);
+    let folder: PathBuf = below.iter().take(if is_nested { 2 } else { 1 }).collect();
+    folder.to_str().filter(|it| !it.is_empty()).map(str::to_owned)
+}
+
+fn is_tool(folder: &str) -> bool {
+    layout::is_tool(folder.rsplit('/').next().unwrap_or(folder))
 }
 
 #[cfg(test)]

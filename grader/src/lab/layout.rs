@@ -98,15 +98,19 @@ pub(crate) fn handed_out() -> impl Iterator<Item = &'static str> {
 /// because it builds with `--locked`.
 #[allow(dead_code, reason = "only `build.rs` calls it")]
 pub(crate) fn installed(manifest: &toml::Table) -> BTreeSet<&str> {
-    FILES.iter().map(|(path, _)| top_folder(path)).chain(member_folders(manifest)).collect()
+    FILES
+        .iter()
+        .map(|(path, _)| top_folder(path))
+        .chain(members(manifest).map(top_folder))
+        .collect()
 }
 
-/// The top-level folders with members of the workspace that has this `manifest`.
-pub(crate) fn member_folders(manifest: &toml::Table) -> BTreeSet<&str> {
+/// The paths of the members of the workspace that has this `manifest`.
+pub(crate) fn members(manifest: &toml::Table) -> impl Iterator<Item = &str> {
     let members = manifest.get("workspace").and_then(|it| it.get("members")?.as_array());
-    members.into_iter().flatten().filter_map(toml::Value::as_str).map(top_folder).collect()
+    members.into_iter().flatten().filter_map(toml::Value::as_str)
 }
 
-pub(crate) fn top_folder(path: &str) -> &str {
+fn top_folder(path: &str) -> &str {
     path.split('/').find(|name| *name != ".").unwrap_or(path)
 }

@@ -24,17 +24,19 @@ macro_rules! tests {
     };
 }
 
-#[path = "../../../tests/src/battery.rs"]
-mod table;
-
-#[path = "../../../tests/extensions/src/battery.rs"]
-mod optional_table;
+// The modules `table` and `optional_table`. Their path from here differs in a hand-out.
+include!(concat!(env!("OUT_DIR"), "/tables.rs"));
 
 impl Block {
     /// Whether its tests start servers of the crate `name`, or of one that needs it.
     fn runs(&self, name: &str) -> bool {
         self.crates.iter().any(|krate| student_crates::needs(&krate.to_lowercase(), name))
     }
+}
+
+/// The tests of labs 1 to 4.
+pub(crate) fn main_tests() -> impl Iterator<Item = &'static str> {
+    table::BLOCKS.iter().flat_map(|block| block.tests).copied()
 }
 
 /// The tests of lab 5.

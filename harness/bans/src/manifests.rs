@@ -6,10 +6,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lab_record::places::{STUDENT_CRATES, is_project};
+use lab_record::places::{STUDENT_CRATES, is_project, located};
 use toml::{Table, Value};
 
-/// The folder with the copies, from the root of a workspace.
+/// The folder with the copies, by its path in the project.
 const ORIGINALS: &str = "harness/bans/manifests";
 
 /// A file that tells cargo how to build, and the lab's copy of it. Both paths start at the root of a
@@ -28,13 +28,14 @@ pub fn original_manifests(workspace: &Path) -> Vec<Manifest> {
     if is_project(workspace) {
         return Vec::new();
     }
+    let originals = located(workspace, ORIGINALS);
     let of_crate = |krate| Manifest {
         path: format!("{krate}/Cargo.toml").into(),
-        original: format!("{ORIGINALS}/{krate}.toml").into(),
+        original: format!("{originals}/{krate}.toml").into(),
     };
     let of_root = Manifest {
         path: "Cargo.toml".into(),
-        original: format!("{ORIGINALS}/workspace.toml").into(),
+        original: format!("{originals}/workspace.toml").into(),
     };
     STUDENT_CRATES.map(of_crate).into_iter().chain([of_root]).collect()
 }

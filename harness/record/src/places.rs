@@ -1,13 +1,34 @@
 //! Tells the source files of the lab from those of a submission.
 //!
-//! In the project, the harness is the folder `harness` and the crates in it. In a registry, each of
-//! them is a folder `lab-NAME-VERSION`.
+//! In the project, the harness is the folder `harness` and the crates in it. A hand-out has that folder
+//! in [`FRAMEWORK_FOLDER`]. In a registry, each of the crates is a folder `lab-NAME-VERSION`.
 
 use std::panic::Location;
 use std::path::Path;
 
 /// The crates that students write.
 pub const STUDENT_CRATES: [&str; 5] = ["kvsrv", "raft", "kvraft", "shardctrler", "shardkv"];
+
+/// A hand-out keeps the parts of the lab that no student needs to read in this folder.
+pub const FRAMEWORK_FOLDER: &str = "framework";
+/// These parts. The project has them at its top level.
+const IN_FRAMEWORK_FOLDER: [&str; 3] = ["grader", "harness", "serve"];
+
+/// The path in a hand-out of the project's file or folder `path`.
+pub fn in_hand_out(path: &str) -> String {
+    let is_moved = IN_FRAMEWORK_FOLDER.iter().any(|folder| Path::new(path).starts_with(folder));
+    if is_moved { format!("{FRAMEWORK_FOLDER}/{path}") } else { path.to_owned() }
+}
+
+/// Whether `workspace` is a hand-out with the [`FRAMEWORK_FOLDER`]. Those up to release 0.7.0 lack it.
+pub fn has_framework_folder(workspace: &Path) -> bool {
+    workspace.join(in_hand_out("harness")).is_dir()
+}
+
+/// The path in `workspace` of the project's file or folder `path`.
+pub fn located(workspace: &Path, path: &str) -> String {
+    if has_framework_folder(workspace) { in_hand_out(path) } else { path.to_owned() }
+}
 
 /// Whether `workspace` has the lab with its solution, and not a hand-out.
 pub fn is_project(workspace: &Path) -> bool {
@@ -46,22 +67,34 @@ pub fn is_of_battery(file: &str) -> bool {
 
 fn is_in_battery_of(this_file: &str, file: &str) -> bool {
     let [own, folders] = [this_file, file].map(|it| Vec::from_iter(it.split(['/', '\\'])));
-    let root = (0..own.len()).rfind(|first| begins_in_battery(&own[*first..]));
-    root.and_then(|root| folders.strip_prefix(&own[..root])).is_some_and(begins_in_battery)
+    let Some(harness) = (0..own.len()).rfind(|first| begins_in_battery(&own[*first..])) else {
+        return false;
+    };
+    let around_harness = &own[..harness];
+    // In a hand-out, the scenarios are one level above the harness.
+    let above = around_harness.strip_suffix(&[FRAMEWORK_FOLDER]);
+    let in_hand_out = above.and_then(|root| folders.strip_prefix(root));
+    folders.strip_prefix(around_harness).is_some_and(begins_in_battery)
+        || in_hand_out.is_some_and(begins_in_scenarios)
 }
 
 fn begins_in_battery(path: &[&str]) -> bool {
     match path {
-        ["harness" | "tests", "src", ..] | ["harness", _, "src", ..] => true,
-        ["tests", "extensions", "src", ..] => true,
-        [name, "src", ..] => name.starts_with("lab-") && name.ends_with(env!("CARGO_PKG_VERSION")),
-        _ => false,
+        ["harness", "src", ..] | ["harness", _, "src", ..] => true,
+        [name, "src", ..] if name.starts_with("lab-") => name.ends_with(env!("CARGO_PKG_VERSION")),
+        _ => begins_in_scenarios(path),
     }
+}
+
+fn begins_in_scenarios(path: &[&str]) -> bool {
+    matches!(path, ["tests", "src", ..] | ["tests", "extensions", "src", ..])
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const IN_HAND_OUT: &str = "framework/harness/record/src/places.rs";
 
     #[test]
     fn any_crate_of_the_harness_belongs_to_the_battery() {
@@ -71,6 +104,9 @@ mod tests {
             (file!(), "tests/extensions/src/a.rs"),
             (file!(), "harness\\new\\src\\a.rs"),
             ("/git/harness/record/src/places.rs", "/git/tests/src/a.rs"),
+            (IN_HAND_OUT, "framework/harness/cluster/src/a.rs"),
+            (IN_HAND_OUT, "tests/src/a.rs"),
+            (IN_HAND_OUT, "tests/extensions/src/a.rs"),
             (&packaged("lab-record"), &packaged("lab-new")),
         ] {
             assert!(is_in_battery_of(own, file) && !is_of_submission(file), "{file}");
@@ -91,5 +127,8 @@ mod tests {
             !is_of_battery("raft/src/harness/new/src/a.rs"),
             "a student has made these folders"
         );
+        for file in ["harness/src/a.rs", "raft/src/framework/harness/src/a.rs", "raft/src/a.rs"] {
+            assert!(!is_in_battery_of(IN_HAND_OUT, file), "{file}");
+        }
     }
 }

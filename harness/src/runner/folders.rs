@@ -33,9 +33,10 @@ impl Folders {
 /// The two differ after a move or a copy of the folder, because cargo builds nothing again.
 pub fn own_workspace() -> PathBuf {
     let started_in = env::var_os("CARGO_MANIFEST_DIR").map(|it| Path::new(&it).join(".."));
-    started_in
-        .filter(|root| root.join("tests/grading.toml").is_file())
-        .unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join(".."))
+    let built_in = |up| Path::new(env!("CARGO_MANIFEST_DIR")).join(up);
+    // In a hand-out, the harness is one level deeper.
+    let mut roots = started_in.into_iter().chain(["..", "../.."].map(built_in));
+    roots.find(|root| root.join("tests/grading.toml").is_file()).unwrap_or_else(|| built_in(".."))
 }
 
 /// `None` unless `cargo test` has started this process.

@@ -48,7 +48,9 @@ pub(crate) fn run(args: ServeArgs) -> Result<(), Error> {
 
 /// The frames of this crate in a backtrace are long, and tell a student nothing.
 fn without_own_frames(report: &str) -> String {
-    let is_own = |line: &&str| line.contains(" at serve/src/") && !line.trim().starts_with("at ");
+    let (own_folder, _) = file!().split_once("src").unwrap_or_default();
+    let own_place = format!(" at {own_folder}src/");
+    let is_own = |line: &&str| line.contains(&own_place) && !line.trim().starts_with("at ");
     Vec::from_iter(report.trim_end().lines().filter(|line| !is_own(line))).join("\n")
 }
 
