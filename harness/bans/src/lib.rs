@@ -8,7 +8,7 @@
 //!
 //! [`UNCONTROLLED`] lists std's threads, locks, channels and clocks, which only cause a warning.
 //! [`warnings`] finds all of this in a working tree, and also changes to the lab's own manifests
-//! ([`original_manifests`]).
+//! ([`original_manifests`]). The search leaves out unit tests, and [`without_unit_tests`] does so for a hand-out.
 
 mod forbidden;
 mod holes;
@@ -19,6 +19,7 @@ mod sources;
 mod statics;
 mod tokens;
 mod uncontrolled;
+mod unit_tests;
 mod warnings;
 
 pub use forbidden::{FORBIDDEN, Forbidden, find_forbidden};
@@ -26,4 +27,5 @@ pub use holes::find_hole;
 pub use log_level::find_log_level;
 pub use manifests::{Manifest, manifest_warnings, original_manifests};
 pub use uncontrolled::{UNCONTROLLED, Uncontrolled};
+pub use unit_tests::{skipped_unit_tests, without_unit_tests};
 pub use warnings::{unseeded_input, warnings, warnings_of_files};

@@ -19,8 +19,8 @@ pub(crate) struct Code<'a> {
     test_modules: Vec<&'a str>,
 }
 
-const CFG_TEST: [&str; 7] = ["#", "[", "cfg", "(", "test", ")", "]"];
-const TEST: [&str; 4] = ["#", "[", "test", "]"];
+pub(crate) const CFG_TEST: [&str; 7] = ["#", "[", "cfg", "(", "test", ")", "]"];
+pub(crate) const TEST: [&str; 4] = ["#", "[", "test", "]"];
 const FILE_CFG_TEST: [&str; 8] = ["#", "!", "[", "cfg", "(", "test", ")", "]"];
 
 impl<'a> Code<'a> {
@@ -64,7 +64,7 @@ impl<'a> Code<'a> {
     }
 }
 
-fn tokenize(text: &str) -> Vec<Token<'_>> {
+pub(crate) fn tokenize(text: &str) -> Vec<Token<'_>> {
     let (mut tokens, mut rest, mut line) = (Vec::new(), text, 1);
     while !rest.is_empty() {
         let token = rustc_lexer::first_token(rest);
@@ -80,7 +80,7 @@ fn tokenize(text: &str) -> Vec<Token<'_>> {
     tokens
 }
 
-fn starts_with(tokens: &[Token<'_>], texts: &[&str]) -> bool {
+pub(crate) fn starts_with(tokens: &[Token<'_>], texts: &[&str]) -> bool {
     tokens.iter().take(texts.len()).map(|token| token.text).eq(texts.iter().copied())
 }
 

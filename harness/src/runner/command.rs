@@ -108,9 +108,12 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
     has_passed
 }
 
-/// Names the things in the working tree that the lab cannot control, or that a grading refuses.
+/// Names the things in the working tree that cargo skips, that the lab cannot control, or that a grading
+/// refuses.
 fn warn_of_sources(args: &Args) {
-    for warning in lab_bans::warnings(&folders::own_workspace()) {
+    let workspace = folders::own_workspace();
+    let skipped = lab_bans::skipped_unit_tests(&workspace);
+    for warning in skipped.into_iter().chain(lab_bans::warnings(&workspace)) {
         if args.is_pretty() {
             println!("warning {warning}");
         } else {
