@@ -90,16 +90,18 @@ fn crates_of(scenario: &Test) -> &'static [StudentCrate] {
     }
 }
 
-/// Names the arguments that ask for tests which are not out. The line "ok. 0 passed" would mislead.
+/// Names the arguments that ask for tests which are not out, or for a part that does not exist. The line
+/// "ok. 0 passed" would mislead.
 fn note_withheld(tests: &[Test], withheld: &[Test]) {
     for word in std::env::args_os().skip(1).filter_map(|word| word.into_string().ok()) {
-        let is_named =
-            |test: &Test| test.name == word || test.name.split("::").any(|it| it == word);
+        let is_word = |name: &str| name.eq_ignore_ascii_case(&word);
+        let is_named = |test: &Test| is_word(test.name) || test.name.split("::").any(is_word);
         if tests.iter().any(is_named) {
             continue;
         }
-        let part = word.split("::").next().unwrap_or_default();
-        let is_optional = OPTIONAL_PARTS.contains(&part) && tests.iter().all(|it| it.part != part);
+        let part = &*word.split("::").next().unwrap_or_default().to_ascii_uppercase();
+        let is_absent = tests.iter().all(|it| !it.name.to_ascii_uppercase().contains(part));
+        let is_optional = OPTIONAL_PARTS.contains(&part) && is_absent;
         if is_optional && points::optional_file(part).exists() {
             eprintln!(
                 "note    part {part} is optional: `./grade.sh {part}` runs it, and so does cargo with `--features lab-tests/extensions`"
@@ -108,6 +110,10 @@ fn note_withheld(tests: &[Test], withheld: &[Test]) {
             eprintln!(
                 "note    `{word}` is not in this hand-out; an update from your course may add it"
             );
+        } else if is_absent && matches!(part.as_bytes(), [b'0'..=b'9', b'A'..=b'Z']) {
+            let mut parts = Vec::from_iter(tests.iter().map(|it| it.part));
+            parts.dedup();
+            eprintln!("note    there is no part {part} here; there are {}", parts.join(", "));
         }
     }
 }

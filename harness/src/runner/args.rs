@@ -98,10 +98,18 @@ impl Args {
     /// Whether the test with this name is selected. The battery has no benchmarks.
     pub(super) fn selects(&self, name: &str) -> bool {
         let Arguments { filter, skip, exact, bench, .. } = &self.libtest;
-        let matches = |filter: &String| if *exact { name == filter } else { name.contains(filter) };
+        let is_match = |filter: &str| if *exact { name == filter } else { name.contains(filter) };
+        let matches = |filter: &String| is_match(filter) || is_match(&with_capital_part(filter));
         let is_wanted = filter.is_none() || filter.iter().chain(&self.more_filters).any(matches);
         is_wanted && !skip.iter().any(matches) && !bench
     }
+}
+
+/// Turns `2a` into `2A`, and `2b::rejoin` into `2B::rejoin`. A part begins with a digit.
+fn with_capital_part(filter: &str) -> String {
+    let (part, rest) = filter.split_at(filter.find(':').unwrap_or(filter.len()));
+    let is_part = part.starts_with(|first: char| first.is_ascii_digit());
+    if is_part { part.to_ascii_uppercase() + rest } else { filter.to_owned() }
 }
 
 const THREADS: &str = "the number of threads is 1 or more";
@@ -181,6 +189,14 @@ mod tests {
     #[test]
     fn a_part_is_selected_by_its_name() {
         assert_eq!(selected(&["2A"]).len(), 3, "2A has three tests");
+    }
+
+    #[test]
+    fn only_a_part_may_have_the_other_case() {
+        assert_eq!(selected(&["2a"]), selected(&["2A"]));
+        assert_eq!(selected(&["--exact", "2c::figure8"]), ["2C::figure8"]);
+        assert_eq!(selected(&["--skip", "2c"]), selected(&["2A"]));
+        assert_eq!(selected(&["c::"]), [""; 0], "it does not begin with a part");
     }
 
     #[test]
