@@ -27,6 +27,9 @@ pub(crate) fn text(report: &Report) -> String {
         let _ = writeln!(text, "{}", table(part));
     }
     notes(report, &mut text);
+    if let Some(next) = report.runs().find_map(|run| run.failure().next_step()) {
+        let _ = writeln!(text, "{next}");
+    }
     if !report.framework_hash.is_empty() {
         let _ = writeln!(text, "version framework {}", report.framework());
     }

@@ -171,6 +171,9 @@ impl Diagnosis {
         };
         let symptom = match failure.kind {
             FailureKind::WaitUnderLock => "a thread waits while it holds a lock",
+            FailureKind::Panic if lab_record::Failure::is_placeholder(&failure.message) => {
+                lab_record::Failure::UNWRITTEN_CODE
+            }
             kind => kind.title(),
         };
         if let Some((rule, reason)) = guess {

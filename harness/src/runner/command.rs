@@ -7,6 +7,7 @@ use lab_cluster::Submission;
 use lab_record::{Clock, Outcome};
 
 use super::args::{Args, NotRun};
+use super::closing_line::Legend;
 use super::failure::Replay;
 use super::ordered::answer;
 use super::process::{NOT_PASSED, PASSED};
@@ -78,6 +79,7 @@ fn list(battery: Battery<'_>, args: &Args, submission: Submission) {
 fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: Replay) -> bool {
     let config = &config(replay.clock, replay.seed);
     let mut has_passed = true;
+    let mut legend = Legend::default();
     logging::print_lines();
     for test in selected(battery, args, submission) {
         println!("Test ({}): {} ...", test.part, test.title);
@@ -86,6 +88,9 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
         if let Some(failure) = &mut run.failure {
             failure.quote(folders::read_source);
             run.text = format!("{failure}\n");
+        }
+        if !args.as_child {
+            legend.print_for(&run.text);
         }
         print!("{}", run.text);
         if run.verdict != Outcome::Pass || args.libtest.show_output {

@@ -85,6 +85,11 @@ impl Report<'_> {
             Verdict::FrameworkError => {
                 lab_record::Failure { means: Some(OWN_PANIC.to_owned()), ..described }
             }
+            _ if described.is_unwritten() => {
+                // The state of the servers would only distract from the missing code.
+                let (servers, locks) = (Vec::new(), Vec::new());
+                self.with_advice(lab_record::Failure { servers, locks, ..described })
+            }
             _ => self.with_advice(described),
         }
     }

@@ -4,6 +4,7 @@
 //! and `failure` explain it, and `shrink` and `picture` make it readable.
 
 mod args;
+mod closing_line;
 mod command;
 mod failure;
 mod folders;

@@ -10,9 +10,10 @@ use libtest_mimic::{Arguments, ColorSetting, Failed, Trial};
 use parking_lot::Mutex;
 
 use super::args::Args;
+use super::closing_line::Legend;
 use super::failure::Replay;
 use super::process::{TestResult, run_in_child};
-use super::summary::summary;
+use super::summary::{missing_code, summary};
 use crate::test::{Battery, Test};
 
 /// Runs each selected test in a process of its own, and returns whether all passed.
@@ -38,6 +39,9 @@ pub(super) fn run_all(
             results.lock().insert(test.name, result.clone());
             match result.finding.failure {
                 None => Ok(()),
+                Some(failure) if has_summary && failure.is_unwritten() => {
+                    Err(Failed::without_message())
+                }
                 Some(failure) if has_summary => Err(Failed::from(failure.in_short())),
                 Some(_) => Err(Failed::from(result.printed.trim_end())),
             }
@@ -59,6 +63,7 @@ pub(super) fn run_all(
         if has_summary {
             print!("{}", summary(&results, battery));
         }
+        print!("{}", missing_code(&results));
     }
     !conclusion.has_failed()
 }
@@ -67,10 +72,12 @@ pub(super) fn run_all(
 fn print_passes(results: &[(&Test, &TestResult)], libtest: &Arguments) {
     let width = results.iter().map(|(test, _)| test.name.len()).max().unwrap_or_default();
     let mut warned: Vec<&Note> = Vec::new();
+    let mut legend = Legend::default();
     for (Test { name, .. }, TestResult { finding, closing_line, printed }) in results {
         if finding.failure.is_some() {
             continue;
         }
+        legend.print_for(closing_line);
         if libtest.show_output {
             println!("---- {name} ----\n{printed}");
         } else if !libtest.nocapture {

@@ -6,11 +6,12 @@ use lab_record::{Cause, Consequence, DEFAULT_MINOR_CAP, Failure, causes, counted
 use super::process::TestResult;
 use crate::test::{Battery, Test};
 
-/// For each cause: the tests and points that it costs, and the output of its example.
+/// For each cause but missing code: the tests and points that it costs, and the output of its example.
 pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) -> String {
     let (failures, printed): (Vec<&Failure>, Vec<&str>) = results
         .iter()
         .filter_map(|(_, it)| Some((it.finding.failure.as_ref()?, it.printed.trim_end())))
+        .filter(|(failure, _)| !failure.is_unwritten())
         .unzip();
     let causes = causes(&failures, |_| ());
 
@@ -36,6 +37,19 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
         text += &format!("\n{}\n{costs}{also}\n{}\n", heading.red().bold(), printed[*example]);
     }
     text
+}
+
+/// The last lines, if tests have reached code that is not written: they name the first such place.
+pub(super) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
+    let failures = results.iter().filter_map(|(_, it)| it.finding.failure.as_ref());
+    let unwritten = Vec::from_iter(failures.filter(|it| it.is_unwritten()));
+    let mut text = String::new();
+    // A single test has printed its whole failure.
+    if !unwritten.is_empty() && 1 < results.len() {
+        let count = counted(unwritten.len(), "test reaches", "tests reach");
+        text += &format!("missing {count} code that is not written yet\n");
+    }
+    text + &unwritten.iter().find_map(|it| it.next_step()).map_or(String::new(), |it| it + "\n")
 }
 
 fn price(failures: &[&Failure], battery: Battery<'_>) -> String {

@@ -16,6 +16,7 @@ use lab_rules::{Breach, Situation, Violation};
 use lab_trace::{Prints, Purpose, Recorder, Trace, draw};
 use labrt_host::{Failure, FailureKind, LockWatch, Outcome, RunConfig, run};
 
+use super::closing_line::closing_line;
 use super::failure::{Replay, Report};
 use super::notes;
 use super::own_panics::is_own_panic;
@@ -364,18 +365,6 @@ pub(super) fn config(clock: Clock, seed: u64) -> RunConfig {
     match clock {
         Clock::Virtual => RunConfig::virtual_time(seed),
         Clock::Real => RunConfig::real_time(seed),
-    }
-}
-
-/// The same numbers as in the classic battery: seconds, servers, RPCs, bytes and commands, or with
-/// clients seconds, servers, RPCs and operations.
-fn closing_line(seen: &Notes) -> String {
-    let Figures { time, peer_count, rpc_count, byte_count, command_count } = seen.figures;
-    let head = format!("  ... Passed --  {:4.1}  {peer_count}", time.as_secs_f64());
-    if seen.has_clients {
-        format!("{head} {rpc_count:5} {command_count:4}\n")
-    } else {
-        format!("{head} {rpc_count:4} {byte_count:7} {command_count:4}\n")
     }
 }
 

@@ -27,6 +27,8 @@ pub(crate) fn battery_of(submission_name: &str) -> Option<ExitCode> {
         "forges" => submission::<ActsWhenAsked<Forge>>(),
         "stale" => broken_kv::submission::<NoRaft>().with_kv::<Server<Stale>, Clerk>(),
         "idle" => submission::<ActsWhenAsked<Nothing>>(),
+        "unwritten" => submission::<ActsWhenAsked<Todo>>(),
+        "panics" => submission::<ActsWhenAsked<Panic>>(),
         "prints" => submission::<ActsWhenAsked<Print>>(),
         "prints_at_start" => submission::<PrintsAtStart>(),
         _ => return None,
@@ -60,6 +62,9 @@ pub(crate) fn trials() -> Vec<Trial> {
         shrinking_prints_nothing,
         tools_get_the_results_as_json,
         one_mistake_is_one_cause,
+        only_a_placeholder_gets_the_short_summary,
+        the_numbers_are_explained_once,
+        a_part_that_does_not_exist_is_named,
         an_unknown_flag_is_refused_with_the_command_for_help,
         a_submission_that_exits_does_not_pass,
         a_submission_that_aborts_is_contained,
@@ -78,6 +83,21 @@ struct Abort;
 struct Forge;
 struct Nothing;
 struct Print;
+struct Todo;
+struct Panic;
+
+impl End for Todo {
+    #[expect(clippy::todo, reason = "it stands for a student's placeholder")]
+    fn end() {
+        todo!("the term")
+    }
+}
+
+impl End for Panic {
+    fn end() {
+        panic!("my log is not implemented correctly")
+    }
+}
 
 impl End for Exit {
     fn end() {
@@ -354,6 +374,31 @@ fn one_mistake_is_one_cause() {
     ran.says("cause 1 of 1: no leader is elected")
         .says("up to 15 points, in 2A::initial_election, 2A::re_election, 2A::many_elections\n");
     assert_eq!(ran.out.matches("\nhint ").count(), 1, "one whole failure: {}", ran.out);
+}
+
+fn only_a_placeholder_gets_the_short_summary() {
+    let ran = battery("unwritten", &["2A"]).run();
+    ran.ends_with(101).says("missing 3 tests reach code").is_silent_about("panicked");
+    let last = ran.out.lines().last().unwrap_or_default();
+    assert!(last.starts_with("next    write `end` at selftest/tests/as_battery/"), "{}", ran.out);
+    battery("unwritten", &["initial"]).run().says("\nreplay  ").says("\nnext    write `end`");
+    let ran = battery("panics", &["2A"]).run();
+    ran.says("cause 1 of 1: a lab thread panicked").is_silent_about("\nnext ");
+}
+
+fn the_numbers_are_explained_once() {
+    let legend = "five numbers are seconds, servers, RPCs, bytes and committed commands\n";
+    for args in [&["2A"][..], &["2A", "--in-process"], &["2A", "--no-capture"]] {
+        let ran = battery("reference", args).run();
+        assert_eq!(ran.ends_with(0).out.matches(legend).count(), 1, "{}", ran.out);
+    }
+    battery("idle", &["2A"]).run().is_silent_about("numbers are");
+}
+
+fn a_part_that_does_not_exist_is_named() {
+    let note = |word| battery("reference", &["--list", word]).run().err;
+    assert!(note("2z").contains("no part 2Z here; there are 1A, 1B"), "{}", note("2z"));
+    assert_eq!([note("2a"), note("my_unit_test")], ["", ""]);
 }
 
 fn an_unknown_flag_is_refused_with_the_command_for_help() {

@@ -78,5 +78,12 @@ impl Failure {
                 self.code.extend(Excerpt::of(place, &read));
             }
         }
+        if self.is_unwritten()
+            && let Some(excerpt) = self.code.first_mut()
+            && let Some(number) = excerpt.number()
+        {
+            // The lines after a placeholder mostly belong to the next function.
+            excerpt.lines.truncate(number + 1 - excerpt.first);
+        }
     }
 }

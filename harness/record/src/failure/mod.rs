@@ -8,6 +8,7 @@ mod group;
 mod last_words;
 mod minor;
 mod note;
+mod unwritten;
 mod words;
 
 pub use cause::{Cause, Consequence, causes};

@@ -1,0 +1,32 @@
+//! Failures that only show missing code: the run has reached a function that is not written yet.
+
+use super::data::Failure;
+
+/// How the messages of the skeletons, of `unimplemented!` and of `todo!` begin.
+const MESSAGES: [&str; 2] = ["not implemented", "not yet implemented"];
+
+impl Failure {
+    /// The symptom of such a failure.
+    pub const UNWRITTEN_CODE: &str = "the test reaches code that is not written yet";
+
+    /// Whether a panic with this message stands for missing code.
+    pub fn is_placeholder(message: &str) -> bool {
+        MESSAGES.iter().any(|it| message.starts_with(it))
+    }
+
+    /// Whether it has the symptom [`UNWRITTEN_CODE`](Self::UNWRITTEN_CODE).
+    pub fn is_unwritten(&self) -> bool {
+        self.symptom == Self::UNWRITTEN_CODE
+    }
+
+    /// The line that names the code to write, if that is all that this failure shows.
+    pub fn next_step(&self) -> Option<String> {
+        let mut facts = self.facts.iter().filter(|_| self.is_unwritten());
+        let place = facts.clone().find_map(|fact| fact.source.as_deref())?;
+        let message = &facts.find(|fact| Self::is_placeholder(&fact.words))?.words;
+        let excerpt = self.code.iter().find(|it| it.place == place);
+        let function = excerpt.and_then(|it| it.function.as_ref());
+        let what = function.map_or("the code".to_owned(), |name| format!("`{name}`"));
+        Some(format!("next    write {what} at {place} ({message})"))
+    }
+}

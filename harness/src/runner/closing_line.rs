@@ -1,0 +1,37 @@
+//! The last line of a test that has passed, with the same numbers as in MIT's tests.
+
+use lab_cluster::Notes;
+use lab_record::Figures;
+
+const MARK: &str = "  ... Passed --";
+
+pub(super) fn closing_line(seen: &Notes) -> String {
+    let Figures { time, peer_count, rpc_count, byte_count, command_count } = seen.figures;
+    let head = format!("{MARK}  {:4.1}  {peer_count}", time.as_secs_f64());
+    if seen.has_clients {
+        format!("{head} {rpc_count:5} {command_count:4}\n")
+    } else {
+        format!("{head} {rpc_count:4} {byte_count:7} {command_count:4}\n")
+    }
+}
+
+/// Explains the numbers of each form of the line, once.
+#[derive(Default)]
+pub(super) struct Legend {
+    printed: Vec<&'static str>,
+}
+
+impl Legend {
+    /// Prints the legend for the closing line in `text`, if it is new.
+    pub(super) fn print_for(&mut self, text: &str) {
+        let Some((_, numbers)) = text.rsplit_once(MARK) else { return };
+        let names = match numbers.split_whitespace().count() {
+            4 => "four numbers are seconds, servers, RPCs and client operations",
+            _ => "five numbers are seconds, servers, RPCs, bytes and committed commands",
+        };
+        if !self.printed.contains(&names) {
+            println!("after `Passed`, {names}");
+            self.printed.push(names);
+        }
+    }
+}
