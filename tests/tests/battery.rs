@@ -1,8 +1,8 @@
 //! The battery, bound to the submission. Run it with `cargo test`; see `lab_tests` for more.
 //!
-//! If a submission lacks a crate, or it does not compile, or no graded test runs it, the grader builds
-//! this file with `--cfg without="CRATE"`. A staged hand-out has `true` in place of that condition.
-//! Other packages compile this file too, and may lack the features.
+//! The grader generates this file for each hand-out, with the crates that its tests run. If a submission
+//! lacks a crate, or it does not compile, or no graded test runs it, the grader builds this file with
+//! `--cfg without="CRATE"`. Other packages compile this file too, and may lack the features.
 #![allow(unexpected_cfgs, reason = "only the grader sets `without`")]
 
 use std::process::ExitCode;

@@ -20,4 +20,4 @@ mod validate;
 mod workspace;
 
 pub use cli::Task;
-pub use workspace::share_build;
+pub use workspace::{share_build, share_build_with_hand_out};

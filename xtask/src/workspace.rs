@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::Path;
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::Result;
 use xshell::{Shell, cmd};
@@ -23,12 +24,47 @@ pub(crate) fn copy(sh: &Shell, pathspecs: &[&str], to: &Path) -> Result<()> {
 }
 
 /// Gives `workspace` the libraries that this project has built. If its framework has the same files with
-/// the same times, as a hand-out does, cargo compiles only the rest.
+/// the same times, cargo compiles only the rest.
 ///
 /// # Errors
 /// If the project is not built, or a file cannot be copied.
 pub fn share_build(workspace: &Path) -> Result<()> {
+    share(&shell::new()?, workspace)
+}
+
+/// Does the same for a hand-out. Its harness is in another folder, so cargo would not take the project's.
+///
+/// # Errors
+/// If the project is not built, or the hand-out does not compile.
+pub fn share_build_with_hand_out(hand_out: &Path) -> Result<()> {
+    static IS_BUILT: Mutex<bool> = Mutex::new(false);
     let sh = shell::new()?;
+    let lab = shell::at(&sh, sh.create_dir("target/built-hand-out")?);
+    let mut is_built = IS_BUILT.lock().unwrap_or_else(PoisonError::into_inner);
+    if !*is_built {
+        build_hand_out(&sh, &lab)?;
+        *is_built = true;
+    }
+    drop(is_built);
+    share(&lab, hand_out)
+}
+
+/// Writes a hand-out into `lab`, and builds all but the students' crates, which differ for each user.
+fn build_hand_out(project: &Shell, lab: &Shell) -> Result<()> {
+    let (folder, new) = (lab.current_dir(), shell::empty_folder(project, "target/new-hand-out")?);
+    cmd!(project, "./grade.sh handout {new}").quiet().ignore_stderr().run()?;
+    if lab.path_exists("target") {
+        fs::rename(folder.join("target"), new.join("target"))?;
+    } else {
+        share(project, &new)?;
+    }
+    fs::remove_dir_all(&folder)?;
+    fs::rename(new, folder)?;
+    Ok(cmd!(lab, "cargo build --quiet -p lab-tests -p grader").quiet().run()?)
+}
+
+fn share(built: &Shell, workspace: &Path) -> Result<()> {
+    let sh = built.clone();
     let deps = sh.create_dir(workspace.join("target/debug/deps"))?;
     let mut copied = vec![".fingerprint".to_owned(), "build".to_owned()];
     sh.change_dir("target/debug");

@@ -22,6 +22,11 @@ const TELL_EVERY: Duration = Duration::from_secs(15);
 const WORTH_TELLING: Duration = Duration::from_secs(3);
 const PLACES_MAX: usize = 12;
 
+/// The user's cargo, with the user's settings.
+pub(crate) fn cargo() -> Command {
+    Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
+}
+
 /// Builds the battery of this workspace, in its usual target folder or in another one. Returns the
 /// path of the binary. An optimised build takes three times as long, and each run then takes half of
 /// the CPU time. The `flags` are for cargo.
@@ -41,7 +46,7 @@ pub(super) fn build_and_report(
     is_optimised: bool,
     target: Option<&Path>,
 ) -> Result<(PathBuf, CargoReport), GradeError> {
-    let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    let mut cargo = cargo();
     // It names no package, like a plain `cargo test`. So cargo chooses the same features of all
     // dependencies, and the two commands share their build.
     cargo.args(["test", "--no-run", "--test", "battery", "--message-format=json"]);

@@ -8,7 +8,6 @@ use super::toolchain::Toolchain;
 use super::{compile, manifests};
 use crate::error::GradeError;
 use crate::lab::optional::Features;
-use crate::support::files::remove_folder;
 
 /// Brings the build of the working tree up to date, and returns its battery and its framework. `None` if
 /// the user's settings or manifests make it another framework than the lab's.
@@ -25,13 +24,13 @@ pub(super) fn build(
     Ok(shared.map(|shared| (battery, shared)))
 }
 
-/// Makes `target` a target folder with the framework of the working tree, if that is built. A hand-out
-/// of `workspace` then compiles only the students' crates.
+/// Gives a new target folder the framework of the working tree, if that is built. A hand-out of
+/// `workspace` then reuses the crates that it has in the same place, and all dependencies.
 pub(crate) fn share_with_hand_out(workspace: &Path, target: &Path) -> Result<(), GradeError> {
-    if has_battery(workspace)
+    if !target.exists()
+        && has_battery(workspace)
         && let Some((_, shared)) = build(workspace, &Toolchain::find(workspace)?, &[])?
     {
-        remove_folder(target)?;
         shared.copy_to(target).map_err(GradeError::not_written(target))?;
     }
     Ok(())

@@ -5,6 +5,7 @@
 //! the pages of the labs have their names in `lab-record`. `build.rs` includes this file too.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use Role::{Framework, HandOut, Instructor};
 
@@ -26,21 +27,17 @@ const FILES: &[(&str, Role)] = &[
     ("labrpc", Framework),
     ("labrt", Framework),
     ("tests/Cargo.toml", Framework),
-    ("tests/crates", Framework),
     ("tests/extensions", Framework),
     ("tests/grading.toml", Framework),
     ("tests/my_scenarios.rs", Framework),
     ("tests/src", Framework),
     ("tests/tests/battery.rs", Framework),
     (".gitattributes", HandOut),
-    (".gitignore", HandOut),
-    ("CHANGELOG.md", HandOut),
     ("Cargo.lock", HandOut),
     ("LICENSE-APACHE", HandOut),
     ("LICENSE-MIT", HandOut),
     ("clippy.toml", HandOut),
     ("docs/battery.md", HandOut),
-    ("docs/decisions.md", HandOut),
     ("docs/design/overload.md", HandOut),
     ("docs/example/cluster-cut-off.png", HandOut),
     ("docs/example/cluster-overwritten.png", HandOut),
@@ -52,11 +49,8 @@ const FILES: &[(&str, Role)] = &[
     ("docs/picture.md", HandOut),
     ("docs/platforms.md", HandOut),
     ("docs/real-cluster.md", HandOut),
-    ("docs/results.md", HandOut),
-    ("docs/stability.md", HandOut),
     ("docs/stress.md", HandOut),
     ("docs/student-guide.md", HandOut),
-    ("docs/submissions.md", HandOut),
     ("docs/your-own-raft.md", HandOut),
     ("grade.sh", HandOut),
     ("grader/Cargo.toml", HandOut),
@@ -65,13 +59,15 @@ const FILES: &[(&str, Role)] = &[
     ("grader/mutants/Cargo.toml", HandOut),
     ("grader/mutants/src", HandOut),
     ("grader/src", HandOut),
+    ("handout/.devcontainer", HandOut),
+    ("handout/.gitignore", HandOut),
+    ("handout/.ignore", HandOut),
     ("handout/.vscode", HandOut),
     ("handout/README.md", HandOut),
     ("rustfmt.toml", HandOut),
     ("serve/Cargo.toml", HandOut),
     ("serve/page", HandOut),
     ("serve/src", HandOut),
-    ("serve/tests/fixtures", HandOut),
     ("Cargo.toml", Instructor),
     ("docs", Instructor),
     ("handout", Instructor),
@@ -89,7 +85,14 @@ pub(crate) fn is_tool(folder: &str) -> bool {
     FILES.iter().any(|(path, role)| top_folder(path) == folder && *role != Framework)
 }
 
-/// The files and folders that a hand-out gets as they are.
+/// Whether this file only serves to test or measure the lab. The top-level `tests` is the battery.
+pub(crate) fn is_test(path: &Path) -> bool {
+    let is_named_so = path.iter().any(|it| it == "tests" || it == "benches" || it == "tests.rs")
+        || path.to_string_lossy().ends_with(".test.js");
+    is_named_so && !path.starts_with("tests")
+}
+
+/// The files and folders that a hand-out gets, by their paths in the project.
 pub(crate) fn handed_out() -> impl Iterator<Item = &'static str> {
     FILES.iter().filter(|(_, role)| *role != Instructor).map(|(path, _)| *path)
 }

@@ -1,6 +1,11 @@
 //! The version of the lab, and a short hash that tells changed copies of one version apart.
 
-use std::path::Path;
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use lab_bans::without_unit_tests;
+use lab_record::places::located;
 
 use crate::lab::{layout, student_crates};
 use crate::support::files::files_below;
@@ -9,28 +14,53 @@ pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// Eight hexadecimal digits for the sources of the framework in `workspace`. Empty if there are none.
 pub(crate) fn framework_hash(workspace: &Path) -> String {
+    let mut sources = sources(workspace, layout::framework_folders());
+    sources.retain(|path, _| student_crates::is_source(path));
     let mut hash = crc32fast::Hasher::new();
-    let mut has_sources = false;
-    for name in layout::framework_folders() {
-        let folder = workspace.join(name);
-        for file in files_below(&folder).unwrap_or_default() {
-            let path = file.strip_prefix(&folder).unwrap_or(&file);
-            if !is_source(path) {
-                continue;
-            }
-            let text = std::fs::read_to_string(&file).unwrap_or_default();
-            hash.update(path.as_os_str().as_encoded_bytes());
-            // Git on Windows changes the ends of lines.
-            hash.update(text.replace("\r\n", "\n").as_bytes());
-            has_sources = true;
-        }
+    for (path, text) in &sources {
+        hash.update(path.as_os_str().as_encoded_bytes());
+        hash.update(text.as_bytes());
     }
-    if has_sources { format!("{:08x}", hash.finalize()) } else { String::new() }
+    if sources.is_empty() { String::new() } else { format!("{:08x}", hash.finalize()) }
 }
 
-fn is_source(path: &Path) -> bool {
-    let is_in = |folder: &str| path.iter().any(|name| name == folder);
-    is_in("src") && !is_in("tests") && student_crates::is_source(path)
+/// The sources in these top-level `folders` of the project, wherever `workspace` has them. The result is
+/// the same for a project and for its hand-outs.
+pub(super) fn sources<'a>(
+    workspace: &Path,
+    folders: impl IntoIterator<Item = &'a str>,
+) -> BTreeMap<PathBuf, String> {
+    let mut sources = BTreeMap::new();
+    for name in folders {
+        let folder = workspace.join(located(workspace, name));
+        for file in files_below(&folder).unwrap_or_default() {
+            let path = Path::new(name).join(file.strip_prefix(&folder).unwrap_or(&file));
+            if is_compiled(&path) {
+                let text = as_handed_out(&path, &fs::read(&file).unwrap_or_default());
+                sources.insert(path, text);
+            }
+        }
+    }
+    sources
+}
+
+/// Whether the project's file `path` becomes a part of a program: as code, or as a page that it shows.
+pub(super) fn is_compiled(path: &Path) -> bool {
+    let is_hidden = path.iter().any(|name| name.as_encoded_bytes().starts_with(b"."));
+    path.iter().any(|name| name == "src" || name == "page") && !is_hidden && !layout::is_test(path)
+}
+
+pub(super) fn as_handed_out(path: &Path, bytes: &[u8]) -> String {
+    // Git on Windows changes the ends of lines.
+    let text = String::from_utf8_lossy(bytes).replace("\r\n", "\n");
+    if student_crates::is_source(path) { without_unit_tests(&text) } else { text }
+}
+
+/// The version in the manifest of `workspace`.
+pub(super) fn of_workspace(workspace: &Path) -> Option<String> {
+    let manifest: toml::Table =
+        fs::read_to_string(workspace.join("Cargo.toml")).ok()?.parse().ok()?;
+    Some(manifest.get("workspace")?.get("package")?.get("version")?.as_str()?.to_owned())
 }
 
 /// For example `0.3.0 (1a2b3c4d)`.

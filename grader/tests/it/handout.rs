@@ -53,7 +53,7 @@ fn the_hand_out_has_the_skeletons_and_no_part_of_a_solution() {
         "clippy.toml",
         "docs/student-guide.md",
         "grade.sh",
-        "grader/src/main.rs",
+        "framework/grader/src/main.rs",
         "raft/src/rpc.rs",
         "kvraft/src/clerk.rs",
         "shardctrler/src/balance.rs",
@@ -74,7 +74,7 @@ fn the_hand_out_has_the_skeletons_and_no_part_of_a_solution() {
         assert_eq!(read(folder.path()), skeleton, "{path}");
     }
     let gives_away = ["variants/", "hostile/", "broken/", "selftest/", "instructor"];
-    for path in files.iter().filter(|path| !path.starts_with("grader/src")) {
+    for path in files.iter().filter(|path| !path.starts_with("framework/grader/src")) {
         let word = gives_away.iter().find(|word| path.contains(**word));
         assert!(word.is_none(), "{path} is not for students");
     }
@@ -87,7 +87,7 @@ fn cargo_finds_everything_that_its_manifests_name() {
     assert_eq!(handout(project(), folder.path()).code, 0);
     let mut cargo = std::process::Command::new(env!("CARGO"));
     // Only for this platform: the machine need not have the dependencies of others.
-    cargo.current_dir(folder.path()).args(["tree", "--offline", "--workspace"]);
+    cargo.current_dir(folder.path()).args(["tree", "--offline", "--locked", "--workspace"]);
     // `cargo test` does not download the dependencies of `serve`. Cargo still reads its manifest.
     cargo.args(["--exclude", "lab-serve"]);
     let said = cargo.output().expect("cargo");
@@ -249,22 +249,26 @@ pub(crate) fn handout_with(workspace: &Path, folder: &Path, words: &[&str]) -> G
 }
 
 #[test]
-fn cargo_test_builds_only_the_crates_of_the_stage_and_cargo_check_all() {
+fn cargo_builds_only_the_crates_of_the_stage() {
     let folder = tempfile::tempdir().expect("a folder");
     let crates_of = |args: &[&str]| {
         let mut cargo = std::process::Command::new(env!("CARGO"));
-        cargo.current_dir(&folder).args(["tree", "--offline", "--prefix=none"]).args(args);
-        let tree = run(cargo).out;
+        cargo
+            .current_dir(&folder)
+            .args(["tree", "--offline", "--locked", "--prefix=none"])
+            .args(args);
+        let tree = format!("\n{}", run(cargo).out);
         Vec::from_iter(CRATES.into_iter().filter(|name| tree.contains(&format!("\n{name} v"))))
     };
     assert_eq!(handout_with(project(), folder.path(), &["2A"]).code, 0);
     assert_eq!(crates_of(&["-p", "lab-tests"]), ["raft"]);
-    assert_eq!(crates_of(&["--edges=normal"]), CRATES);
+    assert_eq!(crates_of(&["--depth=0"]), ["raft"], "the default members");
     let binding = fs::read_to_string(folder.path().join("tests/tests/battery.rs")).expect("a file");
     assert!(binding.contains("without = \"raft\"") && !binding.contains("without = \"kvraft\""));
 
     assert_eq!(handout_with(project(), folder.path(), &["3A", "--update"]).code, 0);
     assert_eq!(crates_of(&["-p", "lab-tests"]), ["raft", "kvraft"]);
+    assert_eq!(crates_of(&["--depth=0"]), ["raft", "kvraft"], "the default members");
 }
 
 #[test]
@@ -280,17 +284,10 @@ fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
             link(Path::new(&entry.file_name()));
         }
     }
-    [
-        "tests/src",
-        "tests/tests",
-        "tests/crates",
-        "tests/extensions",
-        "tests/Cargo.toml",
-        "tests/my_scenarios.rs",
-    ]
-    .map(Path::new)
-    .into_iter()
-    .for_each(link);
+    ["tests/src", "tests/tests", "tests/extensions", "tests/Cargo.toml", "tests/my_scenarios.rs"]
+        .map(Path::new)
+        .into_iter()
+        .for_each(link);
     let public = fs::read_to_string(project().join("tests/grading.toml")).expect("the points");
     let own =
         "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { trick = 5 }\n";

@@ -31,7 +31,7 @@ pub(crate) fn checkout(act: &Act) -> Shell {
          ln -s \"$PWD/xtask/js/node_modules\" '{to}/xtask/js'"
     );
     original.run(copy).succeeds();
-    share_build(&course);
+    xtask::share_build(&course.folder).expect("a copy of the build");
     course.write("tests/grading.toml", &with_few_runs(points_file()).to_string());
     course
 }
@@ -42,9 +42,9 @@ pub(crate) fn grading_with_secret(act: &Act) -> Quote {
     act.script("docs/instructor-guide.md", "head -c 32").with("/dev/urandom", "grade.sh")
 }
 
-/// Saves the first build of the framework in `lab`.
+/// Saves the first build of the framework in the hand-out `lab`.
 pub(crate) fn share_build(lab: &Shell) {
-    xtask::share_build(&lab.folder).expect("a copy of the build");
+    xtask::share_build_with_hand_out(&lab.folder).expect("a copy of the build");
 }
 
 fn points_file() -> Table {

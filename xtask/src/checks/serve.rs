@@ -13,7 +13,7 @@ fn hand_out(sh: &Shell) -> Result<Shell> {
     let lab = shell::empty_folder(sh, "target/serve")?.join("lab");
     cmd!(sh, "cargo build --quiet -p lab-serve").run()?;
     cmd!(sh, "./grade.sh handout {lab}").run()?;
-    workspace::share_build(&lab)?;
+    workspace::share_build_with_hand_out(&lab)?;
     Ok(shell::at(sh, lab))
 }
 

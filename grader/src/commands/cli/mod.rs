@@ -354,7 +354,7 @@ mod tests {
 
     use super::*;
 
-    /// Pages with commands that people copy. A hand-out has the first five.
+    /// Pages with commands that people copy.
     const PAGES: [&str; 9] = [
         "README.md",
         "docs/student-guide.md",
@@ -389,8 +389,7 @@ mod tests {
     #[test]
     fn every_command_in_the_pages_is_one() {
         let project = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let pages = if lab_record::places::is_project(&project) { &PAGES[..] } else { &PAGES[..5] };
-        for name in pages {
+        for name in PAGES {
             let page = std::fs::read_to_string(project.join(name)).expect("a page of the project");
             let commands = commands(&page);
             assert!(!commands.is_empty(), "{name} shows no command");

@@ -1,18 +1,21 @@
 //! Writes the files of a hand-out.
 
 use std::collections::BTreeSet;
-use std::fs;
+use std::fs::{self, File};
+use std::io;
 use std::path::Path;
 
-use lab_bans::{Manifest, original_manifests};
+use lab_bans::{Manifest, original_manifests, without_unit_tests};
 use lab_record::LETTERS;
+use lab_record::places::in_hand_out;
 
 use super::stage::{self, Stage};
+use super::{manifests, readme};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::lab::{STAGE_FILE, layout, optional, student_crates};
-use crate::support::files::{copy, files_below};
+use crate::support::files::{copy, copy_file, files_below};
 
 pub(super) const SKELETONS: &str = "handout";
 
@@ -26,13 +29,18 @@ fn copied() -> BTreeSet<String> {
 
 /// The files and folders of a hand-out that are not made by the grader.
 pub(super) fn framework() -> impl Iterator<Item = String> {
-    copied().into_iter().map(|path| path.trim_start_matches("handout/").to_owned())
+    copied().into_iter().map(|path| place_of(&path))
+}
+
+/// The place in a hand-out of the project's `path`.
+fn place_of(path: &str) -> String {
+    in_hand_out(path.trim_start_matches("handout/"))
 }
 
 /// Copies the hand-out in `from`, without the files that its user has added.
 pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError> {
     replace_sources(from, folder)?;
-    let made = ["Cargo.toml", STAGE_FILE].map(str::to_owned);
+    let made = [manifests::NAME, STAGE_FILE].map(str::to_owned);
     for path in framework().chain(made).filter(|it| from.join(it).exists()) {
         copy(&from.join(&path), &folder.join(&path)).map_err(GradeError::not_written(folder))?;
     }
@@ -63,26 +71,50 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     }
     replace_sources(&project.join(SKELETONS), folder)?;
     for path in &copied() {
-        let to = folder.join(path.trim_start_matches("handout/"));
-        copy(&project.join(path), &to).map_err(GradeError::not_written(to))?;
+        copy_without_tests(project, path, folder).map_err(GradeError::not_written(folder))?;
     }
-    // Only the members of the workspace differ from the project's.
-    let write_manifest = || {
-        let head = fs::read_to_string(project.join(SKELETONS).join("workspace.toml"))?;
-        let text = fs::read_to_string(project.join("Cargo.toml"))?;
-        let shared = text.find("[workspace.package]").map_or("", |at| &text[at..]);
-        fs::write(folder.join("Cargo.toml"), head + shared)
-    };
-    write_manifest().map_err(GradeError::not_written(folder.join("Cargo.toml")))?;
-    keep_originals(folder)?;
+    for file in files_below(folder).map_err(GradeError::not_written(folder))? {
+        let path = file.strip_prefix(folder).unwrap_or(&file);
+        let is_of_student = student_crates::names().any(|krate| path.starts_with(krate));
+        if path.ends_with(manifests::NAME)
+            && !is_of_student
+            && path != Path::new(manifests::OF_BATTERY)
+        {
+            manifests::remove_tests(&file)?;
+        }
+    }
     stage::write_points(folder, stage, &public)?;
-    stage::limit_optional_parts(folder, stage)?;
+    let grading = Grading::of_project(folder)?;
+    let crates = stage::limit_battery(folder, stage, &grading)?;
+    manifests::write_root(project, folder, &crates)?;
+    keep_originals(folder)?;
+    readme::fill_in(folder, &grading, stage.is_whole)?;
     if !stage.is_whole {
-        stage::limit_crates(folder)?;
         stage::write_parts(folder, &stage.parts)?;
     }
-    stage::limit_tests(folder)?;
     Ok(files_below(folder).map_err(GradeError::not_written(folder))?.len())
+}
+
+/// Copies the file or folder `path` of `project` to its place in `folder`. The copies keep their times,
+/// so that hand-outs of one project can share a build.
+fn copy_without_tests(project: &Path, path: &str, folder: &Path) -> io::Result<()> {
+    let (from, to) = (project.join(path), folder.join(place_of(path)));
+    if !from.is_dir() {
+        return copy_file(&from, &to);
+    }
+    for file in files_below(&from)? {
+        let below = file.strip_prefix(&from).unwrap_or(&file);
+        if layout::is_test(&Path::new(path).join(below)) {
+            continue;
+        }
+        let copy = to.join(below);
+        copy_file(&file, &copy)?;
+        if student_crates::is_source(&file) {
+            fs::write(&copy, without_unit_tests(&fs::read_to_string(&file)?))?;
+            File::options().write(true).open(copy)?.set_modified(file.metadata()?.modified()?)?;
+        }
+    }
+    Ok(())
 }
 
 /// A self-check builds with these copies, whatever its student does to the manifests.

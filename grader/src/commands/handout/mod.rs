@@ -3,7 +3,10 @@
 mod check;
 mod deadlines;
 mod files;
+mod lock_file;
+mod manifests;
 mod new_points;
+mod readme;
 mod runs;
 mod stage;
 mod update;
@@ -29,6 +32,7 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
         Some(folder) if args.update => update_from(&project, folder, &parts)?,
         Some(folder) => {
             let file_count = files::write(&project, folder, &Stage::of(parts))?;
+            lock_file::resolve(&project, folder);
             remark!("handout {file_count} files in {}", folder.display());
         }
         None => {}
@@ -68,5 +72,5 @@ fn update_from(source: &Path, folder: &Path, parts: &BTreeSet<String>) -> Result
     } else {
         files::copy_hand_out(source, new.path())?;
     }
-    update::update(new.path(), folder)
+    update::update(source, new.path(), folder)
 }

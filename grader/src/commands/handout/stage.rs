@@ -7,13 +7,12 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use super::manifests;
 use crate::build::binding;
 use crate::error::{GradeError, Indented};
 use crate::lab::points::{self, Grading, part_of};
-use crate::lab::{STAGE_FILE, optional, student_crates};
-use crate::support::files::{files_below, remove_folder, write_bytes};
-
-const MANIFEST: &str = "tests/Cargo.toml";
+use crate::lab::{STAGE_FILE, optional, student_crates, test_crates};
+use crate::support::files::{remove_folder, write_bytes};
 
 /// The parts of a hand-out.
 pub(super) struct Stage {
@@ -44,18 +43,13 @@ impl Stage {
 
 /// The parts of the project's points file that are not hidden.
 pub(super) fn public_parts(project: &Path) -> Result<BTreeSet<String>, GradeError> {
-    let sources = project.join("tests/src");
-    let files = files_below(&sources).map_err(GradeError::not_written(&sources))?;
-    let text: String = files.iter().filter_map(|file| fs::read_to_string(file).ok()).collect();
-    let code: String = text.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
-    let words: BTreeSet<&str> = code.split(|it: char| !it.is_alphanumeric() && it != '_').collect();
     let grading = Grading::of_project(project)?;
-    let mut parts = grading.optional_parts();
-    // A hidden part may have the name of an optional one.
-    let unused = &optional::parts(|_| true) - &parts;
-    let is_public = |part: &str| words.contains(part) && !unused.contains(part);
-    for name in grading.test_names().filter(|name| is_public(part_of(name))) {
-        if !optional::has(&name) && name.split("::").any(|word| !words.contains(word)) {
+    // A hidden part may have the name of an optional one, so only its tests tell them apart.
+    let mut public = grading.optional_parts();
+    public.extend(test_crates::main_tests().map(|test| part_of(test).to_owned()));
+    let mut parts = BTreeSet::new();
+    for name in grading.test_names().filter(|name| public.contains(part_of(name))) {
+        if !optional::has(&name) && test_crates::main_tests().all(|test| test != name) {
             return Err(GradeError::Config {
                 what: format!("`{name}` is not a public test, and its part is public"),
                 facts: Indented(format!("students would find it in {}", points::FILE)),
@@ -82,46 +76,30 @@ pub(super) fn write_points(
     write_bytes(limited.as_bytes(), &path)
 }
 
-/// Makes `cargo test` in `folder` build the optional parts that have points there. Students can name others
-/// only in a whole hand-out whose course has chosen none.
-pub(super) fn limit_optional_parts(folder: &Path, stage: &Stage) -> Result<(), GradeError> {
-    let has_any = !Grading::of_project(folder)?.optional_parts().is_empty();
-    if has_any {
-        replace(&folder.join(MANIFEST), "\ndefault = [", "\ndefault = [\"extensions\", ")?;
-    }
-    if has_any || !stage.is_whole {
+/// Makes `cargo test` in `folder` build and run only the parts in `grading`, which is its points file.
+/// Returns the students' crates that they run.
+pub(super) fn limit_battery(
+    folder: &Path,
+    stage: &Stage,
+    grading: &Grading,
+) -> Result<Vec<&'static str>, GradeError> {
+    // The hidden tests of an instructor who grades in a whole hand-out may run any crate.
+    let is_run = |krate: &&str| {
+        stage.is_whole || grading.test_names().any(|test| grading.can_run(&test, krate))
+    };
+    let crates = Vec::from_iter(student_crates::names().filter(is_run));
+    let has_lab_5 = !grading.optional_parts().is_empty();
+    manifests::limit_battery(folder, &crates, has_lab_5)?;
+    write_bytes(binding::of_hand_out(&crates).as_bytes(), &folder.join(binding::FILE))?;
+    // Students can name an optional part only in a whole hand-out whose course has chosen none.
+    if has_lab_5 || !stage.is_whole {
         remove_folder(&folder.join(optional::POINTS_FOLDER))?;
     }
-    Ok(())
-}
-
-/// Makes `cargo test` in `folder` run only the tests that have points there.
-pub(super) fn limit_tests(folder: &Path) -> Result<(), GradeError> {
-    let code = r#"const POINTS: Option<&str> = Some(include_str!("../grading.toml"));"#;
-    binding::replace_constant(folder, "POINTS", code)
-        .map_err(GradeError::not_written(folder.join(binding::FILE)))
+    Ok(crates)
 }
 
 /// Notes that the hand-out in `folder` has only `parts`, for its next update.
 pub(super) fn write_parts(folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
     let names: String = parts.iter().map(|part| format!("{part}\n")).collect();
     write_bytes(names.as_bytes(), &folder.join(STAGE_FILE))
-}
-
-/// Makes `cargo test` in `folder` compile only the students' crates that its tests run.
-pub(super) fn limit_crates(folder: &Path) -> Result<(), GradeError> {
-    let grading = Grading::of_project(folder)?;
-    for krate in student_crates::names() {
-        if !grading.test_names().any(|test| grading.can_run(&test, krate)) {
-            let comment = format!("\n# No part of this stage runs {krate}.");
-            replace(&folder.join(MANIFEST), &format!("\n{krate}.workspace = true"), &comment)?;
-            replace(&folder.join(binding::FILE), &format!("without = \"{krate}\""), "true")?;
-        }
-    }
-    Ok(())
-}
-
-fn replace(path: &Path, from: &str, to: &str) -> Result<(), GradeError> {
-    let text = fs::read_to_string(path).map_err(GradeError::not_written(path))?;
-    write_bytes(text.replace(from, to).as_bytes(), path)
 }

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::{files, new_points};
+use lab_record::places::{FRAMEWORK_FOLDER, has_framework_folder};
+
+use super::{files, lock_file, new_points};
 use crate::build::compat::{log_crate, new_names};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
@@ -17,14 +19,38 @@ use crate::support::print::{remark, some_of};
 /// The folder in the hand-out for the files of before each update.
 const KEPT: &str = ".before-update";
 /// Students change these, and nothing in a grading depends on them.
-const SETTINGS: [&str; 3] = [".gitignore", ".vscode", own_scenarios::FILE];
+const SETTINGS: [&str; 5] =
+    [".devcontainer", ".gitignore", ".ignore", ".vscode", own_scenarios::FILE];
 /// The file in a student's crate with which `cargo test` finds the battery from there.
 const CARGO_SETTINGS: &str = ".cargo/config.toml";
-/// Earlier releases handed these out. A student would go on reading them.
-const RETIRED: [&str; 2] = ["docs/battery-4.md", "docs/debugging.md"];
+/// Hand-outs up to release 0.7.0 had these. In a later one, such a file is the student's own.
+const RETIRED: &[&str] = &[
+    "CHANGELOG.md",
+    "docs/battery-4.md",
+    "docs/debugging.md",
+    "docs/decisions.md",
+    "docs/design/lateness.md",
+    "docs/results.md",
+    "docs/stability.md",
+    "docs/submissions.md",
+    "grader/Cargo.toml",
+    "grader/build.rs",
+    "grader/help",
+    "grader/mutants",
+    "grader/src",
+    "harness",
+    "serve/Cargo.toml",
+    "serve/page",
+    "serve/src",
+    "serve/tests",
+    "tests/crates",
+    "tests/mutants",
+    "tests/picture",
+    "tests/record",
+];
 
-/// Makes the hand-out in `folder` like the one in `new`.
-pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
+/// Makes the hand-out in `folder` like the one in `new`, which comes from the lab in `source`.
+pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), GradeError> {
     let below = |root: &Path, place: &Path| -> BTreeSet<PathBuf> {
         let files = if place.is_file() {
             vec![place.to_owned()]
@@ -41,14 +67,18 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
 
     // A source that the lab no longer has can keep it from compiling.
     let mut paths = below(new, new);
-    for place in files::framework().chain([STAGE_FILE.to_owned()]).chain(RETIRED.map(str::to_owned))
-    {
+    let retired = if has_framework_folder(folder) { &[] } else { RETIRED };
+    let others = retired.iter().chain(&[STAGE_FILE]).map(|&place| place.to_owned());
+    for place in files::framework().chain(others) {
         paths.extend(below(folder, &folder.join(place)));
     }
+    paths.remove(Path::new(lock_file::NAME));
     let all_kept = folder.join(KEPT);
     let kept = all_kept.join((last_number_in(&all_kept) + 1).to_string());
     let news = news(new, folder, &kept);
-    let changed: Vec<&PathBuf> = paths.iter().filter(is_framework).filter(differs).collect();
+    let mut changed: Vec<&PathBuf> = paths.iter().filter(is_framework).filter(differs).collect();
+    // Removals come first, so that an interrupted update still finds the retired files.
+    changed.sort_by_key(|path| new.join(path).exists());
     for path in &changed {
         let (from, to) = (new.join(path), folder.join(path));
         if to.exists() {
@@ -62,7 +92,8 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
             remove_empty_folders_around(&to);
         }
     }
-    let count = changed.len() + update_crates(new, folder, &kept)?;
+    let mut count = changed.len() + update_crates(new, folder, &kept)?;
+    count += update_lock_file(source, new, folder, &kept)?;
     remark!("handout {} changed in {}", counted(count, "file"), folder.display());
     news.iter().for_each(|line| remark!("{line}"));
     if kept.exists() {
@@ -81,6 +112,27 @@ pub(super) fn update(new: &Path, folder: &Path) -> Result<(), GradeError> {
     Ok(())
 }
 
+/// Gives `folder` the versions of `new`, for its own manifests. Returns the number of changed files.
+fn update_lock_file(
+    source: &Path,
+    new: &Path,
+    folder: &Path,
+    kept: &Path,
+) -> Result<usize, GradeError> {
+    let [from, to, old] = [new, folder, kept].map(|root| root.join(lock_file::NAME));
+    if to.exists() {
+        move_to(&to, &old)?;
+    }
+    fs::copy(from, &to).map_err(GradeError::not_written(&to))?;
+    lock_file::resolve(source, folder);
+    if fs::read(&old).ok() != fs::read(&to).ok() {
+        return Ok(1);
+    }
+    move_to(&old, &to)?;
+    remove_empty_folders_around(&old);
+    Ok(0)
+}
+
 fn remove_empty_folders_around(file: &Path) {
     for folder in file.ancestors().skip(1) {
         if fs::remove_dir(folder).is_err() {
@@ -94,6 +146,9 @@ fn news(new: &Path, folder: &Path, kept: &Path) -> Vec<String> {
     let [before, after] =
         [folder, new].map(|root| fs::read_to_string(root.join(points::FILE)).unwrap_or_default());
     let mut lines = new_points::describe(&before, &after, &kept.join(points::FILE));
+    if !has_framework_folder(folder) {
+        lines.push(format!("moves   the grader and the harness into `{FRAMEWORK_FOLDER}/`"));
+    }
     for krate in student_crates::names() {
         if new.join(krate).exists() && !folder.join(krate).exists() {
             lines.push(format!("adds    the crate `{krate}`"));

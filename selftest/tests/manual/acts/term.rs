@@ -122,13 +122,13 @@ impl Term {
     fn fail_as_unwritten(&self, page: &str, part: &str) {
         let command = self.act.quote(page, &format!("cargo test {part}"));
         let said = self.ann.run(&*command).exits_with(101).has_run(tests_of(part));
-        said.says("not implemented yet").says(" 0 passed;").does_not_say("\nwarning");
+        said.says("\nnext    write `").says(" 0 passed;").does_not_say("\nwarning");
     }
 
     /// `due` are the parts of this deadline, and `out` all parts so far.
     fn test_at_home(&self, due: &str, out: &str) {
         let Term { act, ann, .. } = self;
-        let of_part = act.quote("handout/README.md", "cargo test").with("1A", name(due));
+        let of_part = act.quote("handout/README.md", "cargo test").with("{part}", name(due));
         ann.run(&*of_part).succeeds_cleanly().has_run(tests_of(name(due)));
         let example = out.contains("2A").then_some("my::leader_comes_back");
         let all = act.quote("README.md", "cargo test");
@@ -149,7 +149,7 @@ impl Term {
                 .succeeds_cleanly()
                 .gives(points_of(out));
         } else {
-            let grade = act.quote("handout/README.md", "./grade.sh 1A").with("1A", due);
+            let grade = act.quote("handout/README.md", "./grade.sh {part}").with("{part}", due);
             ann.run(&*grade).succeeds_cleanly().gives(points_of(due));
         }
     }
