@@ -1,9 +1,12 @@
 //! `handout --update` gives a hand-out the present framework, and keeps the work of its student.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
-use crate::handout::{handout, handout_with, project};
+use crate::common::run;
+use crate::handout::{CRATES, files, handout, handout_with, project};
 
 fn parts(folder: &Path) -> Vec<String> {
     let points = fs::read_to_string(folder.join("tests/grading.toml")).expect("the points");
@@ -61,25 +64,91 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
     );
 }
 
+/// Whether an update must leave this file of a hand-out as it is.
+fn is_of_student(path: &str) -> bool {
+    let settings = [".gitignore", ".vscode", "tests/my_scenarios.rs"];
+    CRATES.iter().chain(&settings).any(|place| Path::new(path).starts_with(place))
+}
+
 #[test]
-fn an_update_leaves_no_page_or_folder_that_the_lab_has_given_up() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let old = folder.path();
-    assert_eq!(handout(project(), old).code, 0);
-    fs::create_dir_all(old.join("harness/src/rules/tests")).expect("a folder");
-    for file in ["harness/src/rules/tests/mod.rs", "docs/debugging.md", "docs/my-notes.md"] {
-        fs::write(old.join(file), "text").expect("a file");
+fn the_hand_out_of_each_release_becomes_a_present_one() {
+    let releases = fs::read_dir(project().join("grader/tests/releases")).expect("the releases");
+    let mut archives =
+        Vec::from_iter(releases.flatten().map(|it| it.path().join("handout.tar.gz")));
+    archives.retain(|it| it.exists());
+    assert!(6 <= archives.len(), "{archives:?}");
+    for archive in archives {
+        let [old, fresh] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+        let (old, fresh, release) = (old.path(), fresh.path(), archive.display());
+        let mut tar = Command::new("tar");
+        tar.arg("-xf").arg(&archive).current_dir(old);
+        assert_eq!(run(tar).code, 0);
+        let own =
+            ["docs/my-notes.md", "framework/notes.md", "grader/notes.md", "tests/tests/my.rs"];
+        for name in own.iter().chain(&["raft/src/mine.rs", "harness/src/mine.rs"]) {
+            fs::create_dir_all(old.join(name).parent().expect("a folder")).expect("a folder");
+            fs::write(old.join(name), "//! Work of weeks.\n").expect("a file");
+        }
+        let before = contents(old);
+        let stage = fs::read_to_string(old.join(".stage")).unwrap_or_default();
+        let stage = Vec::from_iter(stage.split_whitespace());
+        assert_eq!(handout_with(project(), fresh, &stage).code, 0);
+
+        let said = handout_with(fresh, old, &["--update"]);
+        assert!(said.code == 0 && !said.err.contains("out of date"), "{release}: {}", said.err);
+
+        let mut after = contents(old);
+        for (path, bytes) in &before {
+            let kept = after.get(&format!(".before-update/1/{path}"));
+            let stays = is_of_student(path) && !path.ends_with("Cargo.toml");
+            let is_there = after.get(path) == Some(bytes) || (!stays && kept == Some(bytes));
+            assert!(is_there, "{release}: {path} is lost");
+        }
+        own.iter().for_each(|name| assert!(after.remove(*name).is_some(), "{release}: {name}"));
+        let mut expected = contents(fresh);
+        for all in [&mut after, &mut expected] {
+            // The lock file depends on the student's manifests.
+            all.retain(|path, _| !is_of_student(path) && path != "Cargo.lock");
+            all.retain(|path, _| !path.starts_with(".before-update/"));
+        }
+        let differs = |path: &&String| after.get(*path) != expected.get(*path);
+        let others = Vec::from_iter(after.keys().chain(expected.keys()).filter(differs));
+        assert!(others.is_empty(), "{release} differs from a fresh hand-out in {others:?}");
+        assert!(!old.join("harness").exists(), "{release}: an empty folder is left");
+
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["tree", "--offline", "--locked"]).current_dir(old);
+        let said = run(cargo);
+        assert_eq!((said.code, said.err.as_str()), (0, ""), "{release}");
     }
+}
 
-    assert_eq!(handout_with(project(), old, &["--update"]).code, 0);
+fn contents(folder: &Path) -> BTreeMap<String, Vec<u8>> {
+    let with_bytes = |path: String| (path.clone(), fs::read(folder.join(path)).expect("a file"));
+    files(folder).into_iter().map(with_bytes).collect()
+}
 
-    let paths = [
-        "harness/src/rules",
-        "docs/debugging.md",
-        "docs/my-notes.md",
-        ".before-update/1/docs/debugging.md",
-    ];
-    assert_eq!(paths.map(|path| old.join(path).exists()), [false, false, true, true]);
+#[test]
+fn a_student_may_use_the_names_that_the_lab_has_given_up() {
+    let folder = tempfile::tempdir().expect("a folder");
+    assert_eq!(handout(project(), folder.path()).code, 0);
+    let own = ["CHANGELOG.md", "harness/src/lib.rs"].map(|name| folder.path().join(name));
+    fs::create_dir_all(folder.path().join("harness/src")).expect("a folder");
+    own.iter().for_each(|file| fs::write(file, "mine").expect("a file"));
+
+    let said = handout_with(project(), folder.path(), &["--update"]);
+
+    assert!(said.err.contains(" 0 files changed"), "{}", said.err);
+    assert!(own.iter().all(|file| file.exists()) && !folder.path().join(".before-update").exists());
+}
+
+#[test]
+fn an_update_says_if_cargo_cannot_refresh_the_lock_file() {
+    let folder = tempfile::tempdir().expect("a folder");
+    assert_eq!(handout(project(), folder.path()).code, 0);
+    fs::write(folder.path().join("raft/Cargo.toml"), "[package").expect("a file");
+    let said = handout_with(project(), folder.path(), &["--update"]);
+    assert!(said.code == 0 && said.err.contains("`Cargo.lock` may be out of date"), "{}", said.err);
 }
 
 #[test]

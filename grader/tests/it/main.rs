@@ -17,6 +17,7 @@ mod decisions;
 mod drawing;
 mod ended_early;
 mod handout;
+mod handout_contents;
 mod handout_update;
 mod hidden;
 mod imports;
