@@ -99,6 +99,14 @@ END
     exec "$program" "$@"
 fi
 
+# An installed grader with exactly these sources saves the build. A `raftlab` that only calls this script
+# must not be asked again.
+installed=$(command -v raftlab)
+case "$1 $installed" in
+"--has-sources-of "*) echo no && exit ;;
+"$1 /"*) [ "$("$installed" --has-sources-of "$root" 2>/dev/null </dev/null)" = yes ] && exec "$installed" "$@" ;;
+esac
+
 # Cargo shows its progress only the first time. After that, there is nothing to build.
 quiet=--quiet
 if [ ! -e "$root/target/.grader-built" ]; then

@@ -23,7 +23,16 @@ use crate::lab::version;
 use crate::support::interrupt;
 use crate::support::print::{remark, say};
 
+/// With this flag and a folder, `grade.sh` asks an installed program whether it can skip its own build.
+const HAS_SOURCES_OF: &str = "--has-sources-of";
+
 pub(crate) fn run() -> u8 {
+    if let [_, flag, workspace] = &words()[..]
+        && flag == HAS_SOURCES_OF
+    {
+        say!("{}", if installed::has_sources_of(workspace.as_ref()) { "yes" } else { "no" });
+        return exit_code::ALL_PASSED;
+    }
     let matches = Cli::command().bin_name(installed::command()).try_get_matches_from(words());
     let done = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => call(cli),

@@ -1,11 +1,12 @@
 //! The installed program, `raftlab`. It carries the lab, and unpacks it into the user's cache folder.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 use crate::error::GradeError;
-use crate::lab::points;
-use crate::lab::version::VERSION;
+use crate::lab::version::{self, VERSION};
+use crate::lab::{layout, points};
 use crate::support::files::set_mode;
 
 /// The files of the lab, as `build.rs` has packed them.
@@ -43,7 +44,27 @@ pub(crate) fn unpacked() -> Result<PathBuf, GradeError> {
     BUNDLE.unpack_in(&folder).map_err(|source| GradeError::NoCache { folder, source })
 }
 
+/// Whether this program is the one that `grade.sh` would build in `workspace`.
+pub(crate) fn has_sources_of(workspace: &Path) -> bool {
+    BUNDLE.has_sources_of(workspace)
+}
+
 impl Bundle {
+    fn has_sources_of(&self, workspace: &Path) -> bool {
+        // The hash in `--version` covers only the framework.
+        let mut folders = layout::framework_folders();
+        folders.insert("grader");
+        let files = self.files.iter().map(|(name, bytes)| (Path::new(name), *bytes));
+        let own: BTreeMap<PathBuf, String> = files
+            .filter(|(path, _)| folders.iter().any(|it| path.starts_with(it)))
+            .filter(|(path, _)| version::is_compiled(path))
+            .map(|(path, bytes)| (path.to_owned(), version::as_handed_out(path, bytes)))
+            .collect();
+        !own.is_empty()
+            && version::of_workspace(workspace).is_some_and(|it| it == VERSION)
+            && own == version::sources(workspace, folders)
+    }
+
     /// Writes the files that are missing or changed, so that a cleaner of caches does no harm.
     fn unpack_in(&self, cache: &Path) -> io::Result<PathBuf> {
         let lab = cache.join(format!("{VERSION}-{}", self.hash));
@@ -68,6 +89,43 @@ mod tests {
     use std::os::unix::fs::MetadataExt;
 
     use super::*;
+
+    #[test]
+    fn it_has_the_sources_of_its_hand_out_until_one_of_them_changes() {
+        let files: &[(&str, &[u8])] = &[
+            ("grader/src/lib.rs", b"mod a;\n#[cfg(test)]\nmod tests;\n"),
+            ("grader/src/tests.rs", b"#[test]"),
+            ("harness/src/lib.rs", b"mod b;\n"),
+            ("raft/src/lib.rs", b"the reference"),
+        ];
+        let manifest = format!("workspace.package.version = '{VERSION}'");
+        let fits = |files, change: Option<(&str, &str)>| {
+            let folder = tempfile::tempdir().expect("a folder");
+            let hand_out = [
+                ("Cargo.toml", manifest.as_str()),
+                ("framework/grader/src/lib.rs", "mod a;\r\n"),
+                ("framework/grader/src/.DS_Store", ""),
+                ("framework/harness/src/lib.rs", "mod b;\n"),
+                ("raft/src/lib.rs", "a student's"),
+            ];
+            for (name, text) in hand_out.into_iter().chain(change) {
+                let path = folder.path().join(name);
+                fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
+                fs::write(path, text).expect("a file");
+            }
+            Bundle { hash: "1", files }.has_sources_of(folder.path())
+        };
+        assert!(fits(files, None));
+        assert!(!fits(&[], None), "a program that carries no lab cannot tell");
+        for change in [
+            ("Cargo.toml", "workspace.package.version = '9.9.9'"),
+            ("framework/grader/src/lib.rs", "mod c;\n"),
+            ("framework/harness/src/lib.rs", "mod c;\n"),
+            ("tests/src/more.rs", ""),
+        ] {
+            assert!(!fits(files, Some(change)), "{change:?}");
+        }
+    }
 
     #[test]
     fn a_second_call_only_replaces_damaged_files() {

@@ -146,6 +146,32 @@ fn sh_can_run_a_script_with_crlf() {
 }
 
 #[test]
+fn the_script_builds_no_grader_if_the_installed_one_has_its_sources() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let bin = folder.path().join("bin");
+    fs::create_dir(&bin).expect("a folder");
+    fs::copy(project().join("grade.sh"), folder.path().join("grade.sh")).expect("the script");
+    let path = format!("{}:{}", bin.display(), std::env::var("PATH").expect("a PATH"));
+    for (answer, is_used) in [
+        ("echo yes", true),
+        ("echo no", false),
+        ("echo 'error: unexpected argument' >&2; exit 3", false),
+        ("sh grade.sh \"$@\"", false),
+    ] {
+        let script = format!(
+            "#!/bin/sh\nif [ \"$1\" = --has-sources-of ]; then {answer}; else echo \"ran $*\"; fi\n"
+        );
+        // Another process writes the program, so no other test's child can hold it open.
+        let mut shell = Command::new("sh");
+        let install = "printf %s \"$0\" >bin/raftlab && chmod +x bin/raftlab && sh grade.sh 2A";
+        shell.args(["-c", install, &script]).current_dir(&folder).env("PATH", &path);
+        let said = run(shell);
+        let seen = (said.out == "ran 2A\n", said.err.contains("build   the grader"));
+        assert_eq!(seen, (is_used, !is_used), "{answer}: {}{}", said.out, said.err);
+    }
+}
+
+#[test]
 fn many_jobs_work_with_few_open_files() {
     let note = "allows 64 open files (`ulimit -Hn`), so the grader runs 2 jobs at once";
     for (limit, is_noted) in [("ulimit -Sn 64", false), ("ulimit -n 64", true)] {

@@ -37,6 +37,8 @@ impl Outside {
         raftlab("--version")?;
         raftlab("handout lab")?;
         cmd!(sh, "test -x lab/grade.sh").run()?;
+        let installed = folder.join(&program).with_file_name("");
+        uses_installed_grader(&shell::at(&sh, "lab"), &installed)?;
         sh.create_dir("class/ann")?;
         cmd!(sh, "cp -r {project}/raft {project}/kvraft class/ann").run()?;
         raftlab("class 2A --clock virtual --runs 2 --out results")?;
@@ -46,6 +48,14 @@ impl Outside {
         ensure!(names == "class\nlab\nresults", "the program has left other files:\n{names}");
         Ok(())
     }
+}
+
+/// The `grade.sh` of the hand-out `lab` builds no grader if `folder` on the PATH has the program.
+fn uses_installed_grader(lab: &Shell, folder: &Path) -> Result<()> {
+    shell::prepend_path(lab, folder)?;
+    find("^raftlab ", &cmd!(lab, "./grade.sh --version").read_expecting(&[0])?)?;
+    ensure!(!lab.path_exists("target"), "the hand-out has built a grader of its own");
+    Ok(())
 }
 
 pub(crate) fn program(sh: &Shell) -> Result<()> {
