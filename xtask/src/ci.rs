@@ -3,7 +3,7 @@
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::checks::{bans, course, lint, pictures, releases};
+use crate::checks::{bans, course, hand_out, lint, pictures, releases};
 use crate::setup::Toolset;
 use crate::{implementations, shell, steps};
 
@@ -46,6 +46,7 @@ pub(crate) const STEPS: &[Step] = &[
         test(sh, "--quiet --no-run --test battery")?;
         Ok(cmd!(sh, "./grade.sh handout --check").run()?)
     }),
+    Step::new("solutions::cargo", "the usual cargo commands in a hand-out", hand_out::cargo),
     Step::new("solutions::released", "each release's reference passes", |sh| {
         releases::references(sh, &[])
     }),

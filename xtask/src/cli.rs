@@ -13,7 +13,7 @@ What to run after a change of:
   a checker or a targeted test       validate RULE; if a checker is stricter, validate labN
   a fault generator                  validate labN, soak PART --runs 100, bench search
   the text or the causes of reports  validate reports, reports tuning, reports several
-  a skeleton or the hand-out         ci solutions::handout
+  a skeleton or the hand-out         ci solutions::handout solutions::cargo
   a command or a sample in the docs  ci manual
   the grader                         ci grader; for the sandbox or the intake, release grader::corpus
   lab 5                              validate lab5

@@ -15,7 +15,7 @@ use crate::shell::root;
 pub(crate) enum Toolset {
     /// For `check`: the linters. Needs node and Python 3.11
     Check,
-    /// For `ci`: also Chromium and archivers, and actionlint if micromamba is installed
+    /// For `ci`: also Chromium and archivers, and actionlint and nextest if micromamba is installed
     Ci,
     /// For `bench`: perf, wrk and etcd. Needs micromamba
     Bench,
@@ -49,6 +49,7 @@ pub(crate) enum Tool {
 }
 
 pub(crate) const ACTIONLINT: Tool = Tool::Conda("actionlint");
+pub(crate) const NEXTEST: Tool = Tool::Conda("cargo-nextest");
 pub(crate) const PERF: Tool = Tool::Program("perf", "linux-perf");
 pub(crate) const CROSS_RUST: Tool =
     Tool::Rust("1.96.0", &["aarch64-apple-darwin", "x86_64-pc-windows-msvc"]);
@@ -109,7 +110,7 @@ impl Toolset {
     pub(crate) fn install(self, sh: &Shell) -> Result<()> {
         let mut missing = self.tools();
         if matches!(self, Self::Ci | Self::Release) && is_on_path(sh, "micromamba") {
-            missing.push(ACTIONLINT);
+            missing.extend([ACTIONLINT, NEXTEST]);
         }
         missing.retain(|tool| !tool.is_installed(sh));
         install_packages(sh, &missing)?;

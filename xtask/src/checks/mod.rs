@@ -2,6 +2,7 @@
 
 pub(crate) mod bans;
 pub(crate) mod course;
+pub(crate) mod hand_out;
 pub(crate) mod install;
 pub(crate) mod killed;
 pub(crate) mod lab5;

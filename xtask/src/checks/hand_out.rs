@@ -1,0 +1,111 @@
+//! Uses a fresh and an updated hand-out as any Rust project: under git, with the usual cargo commands.
+
+use anyhow::{Result, ensure};
+use xshell::{Shell, cmd};
+
+use crate::setup::NEXTEST;
+use crate::shell::{self, ExitCodes, edit, find, root};
+use crate::workspace;
+
+/// The exit codes of a failed test, under `cargo test` and under nextest.
+const FAILED: i32 = 101;
+const FAILED_IN_NEXTEST: i32 = 100;
+/// The first failure that a student sees must fit one screen.
+const FIRST_FAILURE_LINES_MAX: usize = 40;
+const OWN_TEST: &str = "\n#[test]\nfn my_own_test() {\n    assert_eq!(\"right\", \"wrong\");\n}\n";
+
+pub(crate) fn cargo(sh: &Shell) -> Result<()> {
+    cmd!(sh, "cargo test --quiet --no-run --test battery").run()?;
+    let folder = shell::empty_folder(sh, "target/cargo-commands")?;
+    let [fresh, updated] = ["fresh", "updated"].map(|name| folder.join(name));
+
+    cmd!(sh, "./grade.sh handout {fresh} 2A").run()?;
+    workspace::share_build_with_hand_out(&fresh)?;
+    use_as_student(&shell::at(sh, &fresh))?;
+
+    let lab = shell::at(sh, sh.create_dir(&updated)?);
+    let archive = root().join("grader/tests/releases/0.7.0/handout.tar.gz");
+    cmd!(lab, "tar -x --touch -f {archive}").run()?;
+    cmd!(sh, "./grade.sh handout {updated} --update").run()?;
+    // The framework has the same sources. With older times, cargo keeps its build.
+    let framework =
+        ["framework", "labapi", "labgob", "labrpc", "labrt", "tests/src", "tests/extensions"];
+    cmd!(lab, "find {framework...} -type f -exec touch -t 200001010000 '{}' +").run()?;
+    cmd!(lab, "mv {fresh}/target .").run()?;
+    use_as_student(&lab)
+}
+
+fn use_as_student(lab: &Shell) -> Result<()> {
+    cmd!(lab, "git init --quiet").run()?;
+    cmd!(lab, "git add --all").run()?;
+
+    cmd!(lab, "sh .devcontainer/setup.sh").read_expecting(&[0])?;
+    fails_briefly(lab)?;
+    lab.set_var("RUSTDOCFLAGS", "-D warnings");
+    // The docs of all dependencies would take minutes.
+    for command in
+        ["build --locked", "check", "fmt --check", "clippy --all-targets", "doc --no-deps"]
+    {
+        let output = cmd!(lab, "cargo").args(command.split(' ')).read_expecting(&[0])?;
+        ensure!(!output.contains("warning"), "`cargo {command}` warns:\n{output}");
+    }
+    // Git has each file in its index, so only a second column shows a change.
+    let status = cmd!(lab, "git status --porcelain").read()?;
+    let changed = Vec::from_iter(status.lines().filter(|line| !line.starts_with("A  ")));
+    ensure!(changed.is_empty(), "cargo has changed the hand-out: {changed:?}");
+
+    runs_own_tests(lab)?;
+    blames_the_lab_for_its_own_panic(lab)
+}
+
+/// After the set-up script, the skeleton's tests need no build, and name the function to write.
+fn fails_briefly(lab: &Shell) -> Result<()> {
+    for command in ["test", "test 2A", "test 2a", "test initial_election"] {
+        let output = cmd!(lab, "cargo").args(command.split(' ')).read_expecting(&[FAILED])?;
+        let is_warm = command != "test" || !output.contains("Compiling");
+        let lines = output.lines().filter(|line| !line.contains("Compiling"));
+        ensure!(
+            is_warm && lines.count() <= FIRST_FAILURE_LINES_MAX,
+            "`cargo {command}`:\n{output}"
+        );
+        find(r"^next    write `state` at raft/src/raft.rs:.*\nerror: test failed", &output)?;
+    }
+    let output = cmd!(lab, "cargo test -p raft").read_expecting(&[0])?;
+    ensure!(!output.contains("Compiling"), "`-p raft` does not reuse the build:\n{output}");
+    Ok(())
+}
+
+/// With a correct Raft, the result of the student's own test decides each command.
+fn runs_own_tests(lab: &Shell) -> Result<()> {
+    let reference = root().join("raft/src");
+    lab.remove_path("raft/src")?;
+    cmd!(lab, "cp -r {reference} raft").run()?;
+    lab.write_file("raft/src/lib.rs", lab.read_file("raft/src/lib.rs")? + OWN_TEST)?;
+
+    let mut commands = vec![("test", FAILED), ("test my_own_test", FAILED)];
+    if NEXTEST.is_installed(lab) {
+        commands.push(("nextest run", FAILED_IN_NEXTEST));
+    } else {
+        let why = "nextest is not installed; with micromamba, `cargo xtask setup` installs it";
+        ensure!(lab.var_os("CI").is_none(), why);
+        println!("note: {why}");
+    }
+    for (command, code) in &commands {
+        let output = cmd!(lab, "cargo").args(command.split(' ')).read_expecting(&[*code])?;
+        find(r"my_own_test \.\.\. FAILED", &output)?;
+    }
+    edit(lab, "raft/src/lib.rs", "\"wrong\"", "\"right\"")?;
+    for (command, _) in &commands {
+        let output = cmd!(lab, "cargo").args(command.split(' ')).read_expecting(&[0])?;
+        find(r"my_own_test \.\.\. ok|PASS .* my_own_test", &output)?;
+    }
+    Ok(())
+}
+
+/// A scenario that names a server which does not exist makes the harness panic.
+fn blames_the_lab_for_its_own_panic(lab: &Shell) -> Result<()> {
+    edit(lab, "tests/my_scenarios.rs", "cluster.disconnect(first);", "cluster.crash(first + 9);")?;
+    let output = cmd!(lab, "cargo test --test battery my::").read_expecting(&[FAILED])?;
+    find("the battery itself has panicked", &output)?;
+    find("at framework/harness/", &output).map(drop)
+}
