@@ -46,7 +46,7 @@ fn table(grading: &Grading) -> String {
 }
 
 fn link_to_guide(part: &str) -> String {
-    match LETTERS.iter().find(|letter| lab_of(part) == Some(letter.lab.into())) {
+    match LETTERS.iter().find(|letter| lab_of(part) == Some(letter.lab)) {
         _ if part == "2A" => "[student guide](docs/student-guide.md)".to_owned(),
         Some(letter) => format!("[lab {0}](docs/lab{0}.md)", letter.lab),
         None => String::new(),
