@@ -28,6 +28,7 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
         "raft/src/raft.rs",
         "raft/src/mine.rs",
         "raft/Cargo.toml",
+        "raft/.cargo/config.toml",
         "notes.txt",
         ".gitignore",
         "tests/my_scenarios.rs",
@@ -68,6 +69,7 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
 fn is_of_student(path: &str) -> bool {
     let settings = [".gitignore", ".vscode", "tests/my_scenarios.rs"];
     CRATES.iter().chain(&settings).any(|place| Path::new(path).starts_with(place))
+        && !path.ends_with(".cargo/config.toml")
 }
 
 #[test]

@@ -90,9 +90,11 @@ fn runs_own_tests(lab: &Shell) -> Result<()> {
         ensure!(lab.var_os("CI").is_none(), why);
         println!("note: {why}");
     }
-    for (command, code) in &commands {
-        let output = cmd!(lab, "cargo").args(command.split(' ')).read_expecting(&[*code])?;
-        find(r"my_own_test \.\.\. FAILED", &output)?;
+    for folder in [lab, &shell::at(lab, "raft")] {
+        for (command, code) in &commands {
+            let output = cmd!(folder, "cargo").args(command.split(' ')).read_expecting(&[*code])?;
+            find(r"my_own_test \.\.\. FAILED", &output)?;
+        }
     }
     edit(lab, "raft/src/lib.rs", "\"wrong\"", "\"right\"")?;
     for (command, _) in &commands {

@@ -164,9 +164,12 @@ fn update_crates(new: &Path, folder: &Path, kept: &Path) -> Result<usize, GradeE
     let (sources, mut count) = (sources_in(folder).unwrap_or_default(), 0);
     for krate in student_crates::names() {
         let settings = Path::new(krate).join(CARGO_SETTINGS);
-        if new.join(&settings).exists() && !folder.join(&settings).exists() {
-            let to = folder.join(&settings);
-            copy(&new.join(&settings), &to).map_err(GradeError::not_written(to))?;
+        let [from, to] = [new, folder].map(|root| root.join(&settings));
+        if is_missing_or_outdated(&to, &from) {
+            if to.exists() {
+                move_to(&to, &kept.join(&settings))?;
+            }
+            copy(&from, &to).map_err(GradeError::not_written(to))?;
             count += 1;
         }
         let manifest = Path::new(krate).join("Cargo.toml");
@@ -184,4 +187,11 @@ fn update_crates(new: &Path, folder: &Path, kept: &Path) -> Result<usize, GradeE
         count += 1;
     }
     Ok(count)
+}
+
+/// Whether the settings in `file` need to become those in `new`. The lab's own begin with the same comment.
+fn is_missing_or_outdated(file: &Path, new: &Path) -> bool {
+    let Ok(new) = fs::read_to_string(new) else { return false };
+    let Ok(old) = fs::read_to_string(file) else { return !file.exists() };
+    old.lines().next() == new.lines().next() && old.lines().ne(new.lines())
 }
