@@ -7,7 +7,7 @@
 //! ```
 //!
 //! The battery checks all rules while a scenario runs, and makes a picture if it fails. `src/scenarios/`
-//! has more examples, and `cargo doc --open -p lab-harness` shows everything that you can call.
+//! has more examples, and `cargo doc --open --no-deps -p lab-harness` shows everything that you can call.
 
 use lab_harness::Test;
 use lab_harness::cluster::{Lab, Net};

@@ -98,7 +98,10 @@ pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), Gra
     news.iter().for_each(|line| remark!("{line}"));
     if kept.exists() {
         write_bytes(b"*\n", &all_kept.join(".gitignore"))?;
-        remark!("kept    the files of before in `{}`", kept.display());
+        remark!(
+            "kept    each replaced or removed file in `{}`; if you had changed or added one, it is there",
+            kept.display()
+        );
     }
     let manifests = student_crates::names().map(|krate| Path::new(krate).join("Cargo.toml"));
     let others: Vec<String> =
