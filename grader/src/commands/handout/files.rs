@@ -86,7 +86,8 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     stage::write_points(folder, stage, &public)?;
     let grading = Grading::of_project(folder)?;
     let crates = stage::limit_battery(folder, stage, &grading)?;
-    manifests::write_root(project, folder, &crates)?;
+    let members = project.join(SKELETONS).join("workspace.toml");
+    manifests::write_root(project, &members, folder, &crates)?;
     keep_originals(folder)?;
     readme::fill_in(folder, &grading, stage.is_whole)?;
     if !stage.is_whole {

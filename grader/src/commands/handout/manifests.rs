@@ -6,7 +6,6 @@ use std::path::Path;
 use lab_record::places::in_hand_out;
 use toml_edit::{Array, DocumentMut, Item, TableLike, table, value};
 
-use super::files::SKELETONS;
 use crate::error::GradeError;
 use crate::lab::student_crates;
 use crate::support::files::write_bytes;
@@ -15,10 +14,16 @@ pub(super) const NAME: &str = "Cargo.toml";
 /// The package with the battery.
 pub(super) const OF_BATTERY: &str = "tests/Cargo.toml";
 
-/// Writes the root manifest. A plain `cargo test` then runs the battery, and the unit tests of `crates`.
-pub(super) fn write_root(project: &Path, folder: &Path, crates: &[&str]) -> Result<(), GradeError> {
+/// Writes the root manifest, with the members in the file `members`. A plain `cargo test` then runs the
+/// battery, and the unit tests of `crates`.
+pub(super) fn write_root(
+    project: &Path,
+    members: &Path,
+    folder: &Path,
+    crates: &[&str],
+) -> Result<(), GradeError> {
     let mut manifest = read(&project.join(NAME))?;
-    let members = read(&project.join(SKELETONS).join("workspace.toml"))?;
+    let members = read(members)?;
     if let Some(workspace) = manifest.get_mut("workspace").and_then(Item::as_table_mut) {
         workspace.remove("exclude");
         let own = members.get("workspace").and_then(Item::as_table);
