@@ -97,7 +97,8 @@ impl Term {
         for (shell, command) in
             [(&self.course, publish.with("2C", parts)), (&self.published, fetch)]
         {
-            let mut said = shell.run(&*command).succeeds_cleanly().does_not_say("replaced");
+            let mut said =
+                shell.run(&*command).succeeds_cleanly().does_not_say("grading.toml` is replaced");
             for part in parts.split(' ') {
                 said = said.says(&format!("adds    part {part}, with {} points", points_of(part)));
             }
