@@ -162,7 +162,10 @@ impl Said {
     pub(crate) fn tests(&self) -> BTreeSet<String> {
         let lines = self.text.lines().filter(|line| !line.ends_with("ignored"));
         let names = lines.filter_map(|line| line.strip_prefix("test ")?.split(' ').next());
-        names.filter(|name| name.contains("::")).map(str::to_owned).collect()
+        // A solution may have unit tests too, whose names begin with a module.
+        let is_part = |it: &str| it == "my" || it.starts_with(|first: char| first.is_ascii_digit());
+        let is_of_battery = |name: &&str| name.split_once("::").is_some_and(|(it, _)| is_part(it));
+        names.filter(is_of_battery).map(str::to_owned).collect()
     }
 
     #[track_caller]
