@@ -1,9 +1,9 @@
 //! The state that survives a crash.
 
 use std::fmt;
-use std::panic::Location;
 use std::sync::Arc;
 
+use labrt_host::Place;
 use labrt_host::point;
 use parking_lot::Mutex;
 
@@ -85,7 +85,7 @@ impl Persister {
     /// ```
     #[track_caller]
     pub fn save(&self, state: &[u8], snapshot: &[u8]) {
-        let place = Location::caller();
+        let place = Place::caller();
         if !point(place) {
             return; // The thread is being ended: its server has crashed.
         }

@@ -2,8 +2,8 @@
 
 use std::any::Any;
 use std::io;
-use std::panic::Location;
 
+use labrt_host::Place;
 use labrt_host::dispatch::{self, Current};
 
 pub use labrt_host::sleep;
@@ -57,7 +57,7 @@ impl Builder {
         self,
         f: impl FnOnce() -> T + Send + 'static,
     ) -> io::Result<JoinHandle<T>> {
-        labrt_host::thread::spawn(self.name, Location::caller(), f)
+        labrt_host::thread::spawn(self.name, Place::caller(), f)
     }
 }
 
@@ -70,7 +70,7 @@ pub fn yield_now() {
             thread.check();
             std::thread::yield_now();
         }
-        Current::Virtual(engine) => engine.yield_now(Location::caller()),
+        Current::Virtual(engine) => engine.yield_now(Place::caller()),
     }
 }
 

@@ -1,10 +1,9 @@
 //! A timer that can be reset and stopped.
 
 use std::fmt;
-use std::panic::Location;
 use std::sync::{Arc, Weak};
 
-use labrt_host::{event, point};
+use labrt_host::{Place, event, point};
 use parking_lot::Mutex;
 
 use crate::channel::{Receiver, Sender, unbounded};
@@ -83,7 +82,7 @@ impl Timer {
 
     #[track_caller]
     fn set(&self, duration: Option<Duration>) -> bool {
-        if !point(Location::caller()) {
+        if !point(Place::caller()) {
             return false; // The thread is dead, and must have no effect.
         }
         let mut setting = self.setting.lock();

@@ -1,7 +1,6 @@
 //! Shows variables of lab code in the picture of a run.
 
 use std::fmt::Debug;
-use std::panic::Location;
 
 /// Shows values in the picture's table of this server, from this moment until the next `watch!` of the
 /// same name.
@@ -36,5 +35,5 @@ macro_rules! watch {
 #[doc(hidden)]
 #[track_caller]
 pub fn __watch(name: &'static str, value: &dyn Debug) {
-    labrt_host::watch::variable(name, value, Location::caller());
+    labrt_host::watch::variable(name, value, labrt_host::Place::caller());
 }

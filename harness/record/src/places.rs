@@ -3,7 +3,6 @@
 //! In the project, the harness is the folder `harness` and the crates in it. A hand-out has that folder
 //! in [`FRAMEWORK_FOLDER`]. In a registry, each of the crates is a folder `lab-NAME-VERSION`.
 
-use std::panic::Location;
 use std::path::Path;
 
 /// The crates that students write.
@@ -45,12 +44,6 @@ pub fn is_of_submission(file: &str) -> bool {
             || begins_in_battery(rest)
     };
     !(0..folders.len()).any(|first| is_of_lab(&folders[first..]))
-}
-
-/// The place as `file:line`, if it is in the submission.
-pub fn line_of(place: &Location<'_>) -> Option<String> {
-    is_of_submission(place.file())
-        .then(|| format!("{}:{}", place.file().replace('\\', "/"), place.line()))
 }
 
 /// Whether two files are below the same folder `src`.

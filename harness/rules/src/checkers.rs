@@ -1,7 +1,6 @@
 //! Attaches the checks to a cluster. All events of the cluster come in here.
 
 use std::collections::BTreeMap;
-use std::panic::Location;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,7 +8,7 @@ use lab_messages::{GroupIndex, Members, Party, Transit, sender};
 use labapi::{Persister, SaveChange, SaveObserver};
 use labrpc_host::{Cause, Stage};
 use labrt_host::oneshot::oneshot;
-use labrt_host::{Machine, Operation, now};
+use labrt_host::{Machine, Operation, Place, now};
 use parking_lot::Mutex;
 
 use crate::observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
@@ -150,7 +149,7 @@ impl Checkers {
         labrt_host::event::after(limit, move || {
             checkers.shared.cluster.lock().observations.occasions.end_wait(number)
         });
-        completion.wait(Operation::Host, Location::caller())
+        completion.wait(Operation::Host, Place::caller())
     }
 
     /// The scenario is about to call `kill` of `server`.

@@ -7,9 +7,11 @@
 #![forbid(unsafe_code)]
 
 mod drawing;
+mod lines;
 mod recording;
 
 pub use drawing::draw;
+pub use lines::line_of;
 pub use recording::{
     Action, Call, Deed, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry, Stimulus,
     Thread, Trace, WaitEnd,

@@ -14,12 +14,12 @@ use crate::dispatch::{Current, current};
 /// Outside a run.
 ///
 /// ```
-/// use labrt_host::{Operation, RunConfig, event, now, oneshot, run};
-/// use std::{panic::Location, time::Duration};
+/// use labrt_host::{Operation, Place, RunConfig, event, now, oneshot, run};
+/// use std::time::Duration;
 /// run(&RunConfig::virtual_time(1), || {
 ///     let (completer, completion) = oneshot::oneshot();
 ///     event::after(Duration::from_secs(3), move || completer.complete("later"));
-///     assert_eq!(completion.wait(Operation::Host, Location::caller()), Some("later"));
+///     assert_eq!(completion.wait(Operation::Host, Place::caller()), Some("later"));
 ///     assert!(Duration::from_secs(3) <= now());
 /// })
 /// .unwrap();

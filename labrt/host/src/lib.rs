@@ -44,6 +44,7 @@ mod operation;
 mod outcome;
 mod panic_hook;
 mod panics;
+mod place;
 pub mod random;
 pub mod real;
 mod run;
@@ -61,9 +62,7 @@ pub use failure::{Failure, FailureKind, Finding, FindingKind};
 pub use machine::{Machine, Stalls};
 pub use operation::Operation;
 pub use outcome::{Outcome, RunReport};
+pub use place::{Place, SourceLine};
 pub use run::{fail, run, stop};
 pub use seeded_inputs::SeededInputs;
 pub use wait::{check, is_alive, point, sleep};
-
-/// A place in the source code.
-pub type Place = &'static std::panic::Location<'static>;

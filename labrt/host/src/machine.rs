@@ -1,11 +1,11 @@
 //! Failure domains: threads that live and die together.
 
 use std::fmt;
-use std::panic::Location;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::{Relaxed, SeqCst};
 use std::time::Duration;
 
+use crate::Place;
 use crate::dispatch::{Current, OUTSIDE, current};
 use crate::domain::Domain;
 use crate::operation::Operation;
@@ -66,14 +66,14 @@ impl Machine {
         name: impl Into<String>,
         body: impl FnOnce() -> T + Send + 'static,
     ) -> JoinHandle<T> {
-        spawn_on(&self.0, Some(name.into().into()), Location::caller(), body)
+        spawn_on(&self.0, Some(name.into().into()), Place::caller(), body)
     }
 
     /// Starts a lab thread that nobody joins. This is cheaper than [`Machine::spawn`], and an
     /// [`crate::event`] may call it.
     #[track_caller]
     pub fn dispatch(&self, name: &'static str, body: impl FnOnce() + Send + 'static) {
-        let (domain, name, place) = (&self.0, name.into(), Location::caller());
+        let (domain, name, place) = (&self.0, name.into(), Place::caller());
         match current() {
             Current::Outside => panic!("{OUTSIDE}"),
             Current::Real(thread) => {
@@ -93,7 +93,7 @@ impl Machine {
         name: &'static str,
         body: impl FnOnce() -> T + Send + 'static,
     ) -> Option<T> {
-        let place = Location::caller();
+        let place = Place::caller();
         let thread = spawn_on(&self.0, Some(name.into()), place, body);
         let answer = thread.wait(Operation::Host, place).ok();
         if answer.is_none() && !self.is_crashed() && is_alive() {
@@ -116,8 +116,8 @@ impl Machine {
             // The run is over, so the destructors cannot affect anything.
             Current::Outside => drop(value),
             _ if !self.is_crashed() => self.dispatch("discard", move || drop(value)),
-            Current::Real(thread) => real::discard(&thread.run, value, Location::caller()),
-            Current::Virtual(engine) => engine.discard(Box::new(value), Location::caller()),
+            Current::Real(thread) => real::discard(&thread.run, value, Place::caller()),
+            Current::Virtual(engine) => engine.discard(Box::new(value), Place::caller()),
         }
     }
 
@@ -128,7 +128,7 @@ impl Machine {
         match current() {
             Current::Outside => panic!("{OUTSIDE}"),
             Current::Real(_) => real::crash(&self.0),
-            Current::Virtual(engine) => engine.crash(&self.0, Location::caller()),
+            Current::Virtual(engine) => engine.crash(&self.0, Place::caller()),
         }
     }
 

@@ -1,7 +1,6 @@
 //! Runs a program under a configuration.
 
-use std::panic::Location;
-
+use crate::Place;
 use crate::config::{Clock, RunConfig};
 use crate::dispatch::{Current, current};
 use crate::engine;
@@ -40,8 +39,8 @@ pub fn run<T: Send + 'static>(
     // The engines know nothing about the type of the result, so they are compiled only once.
     let (main, value) = keeping_result(main);
     let Outcome { result, findings, report } = match config.clock {
-        Clock::Virtual => engine::run::run(config, main, Location::caller()),
-        Clock::Real => RealRun::start(config, main, Location::caller()),
+        Clock::Virtual => engine::run::run(config, main, Place::caller()),
+        Clock::Real => RealRun::start(config, main, Place::caller()),
     };
     let result = match (result, value.lock().take()) {
         (Err(failure), _) => Err(failure),

@@ -4,7 +4,6 @@ use std::any::Any;
 use std::borrow::Cow;
 use std::fmt;
 use std::io;
-use std::panic::Location;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
@@ -119,7 +118,7 @@ impl<T: Send + 'static> JoinHandle<T> {
     /// If the thread panicked, or if its machine crashed first.
     #[track_caller]
     pub fn join(self) -> Result<T, Box<dyn Any + Send>> {
-        self.wait(Operation::Join, Location::caller())
+        self.wait(Operation::Join, Place::caller())
     }
 
     /// Like [`JoinHandle::join`]. Reports show this wait as `operation` at `place`.

@@ -251,7 +251,7 @@ pub fn choose(count: usize) -> usize {
 /// this.
 #[track_caller]
 pub fn sleep(duration: Duration) {
-    let place = std::panic::Location::caller();
+    let place = Place::caller();
     if let Some(engine) = engine() {
         return engine.sleep(duration, place);
     }

@@ -53,7 +53,7 @@ fn imports() -> Imports {
                 _ => break,
             }
         }
-        // Every file may use this alias. Any other name of `lib.rs` would close a circle.
+        // Every file may use this type. Any other name of `lib.rs` would close a circle.
         (module != *from && path != "crate::Place").then_some(module)
     };
     let imported = |(module, code): (&Module, &String)| {

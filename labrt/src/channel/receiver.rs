@@ -1,7 +1,6 @@
 //! The receiving end.
 
 use std::fmt;
-use std::panic::Location;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::SeqCst;
 
@@ -28,7 +27,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left.
     #[track_caller]
     pub fn recv(&self) -> Result<T, RecvError> {
-        self.receive(Patience::Endless, Location::caller()).map_err(|_| RecvError)
+        self.receive(Patience::Endless, Place::caller()).map_err(|_| RecvError)
     }
 
     /// Like [`Receiver::recv`], but waits for at most `timeout`.
@@ -37,7 +36,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left, or if the time is over.
     #[track_caller]
     pub fn recv_timeout(&self, timeout: Duration) -> Result<T, RecvTimeoutError> {
-        self.receive(patience_for(timeout), Location::caller())
+        self.receive(patience_for(timeout), Place::caller())
     }
 
     /// Like [`Receiver::recv`], but waits until `deadline` at the latest.
@@ -46,7 +45,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left, or if the time is over.
     #[track_caller]
     pub fn recv_deadline(&self, deadline: Instant) -> Result<T, RecvTimeoutError> {
-        self.receive(Patience::Until(deadline.nanos), Location::caller())
+        self.receive(Patience::Until(deadline.nanos), Place::caller())
     }
 
     /// Takes a message, if there is one. Never waits.
@@ -55,7 +54,7 @@ impl<T> Receiver<T> {
     /// If there is no message. The error says whether one can still come.
     #[track_caller]
     pub fn try_recv(&self) -> Result<T, TryRecvError> {
-        self.receive(Patience::None, Location::caller()).map_err(|error| match error {
+        self.receive(Patience::None, Place::caller()).map_err(|error| match error {
             RecvTimeoutError::Disconnected => TryRecvError::Disconnected,
             RecvTimeoutError::Timeout => TryRecvError::Empty,
         })
@@ -147,7 +146,7 @@ impl<T> Iterator for Iter<'_, T> {
     type Item = T;
     #[track_caller]
     fn next(&mut self) -> Option<T> {
-        self.receiver.receive(self.patience, Location::caller()).ok()
+        self.receiver.receive(self.patience, Place::caller()).ok()
     }
 }
 

@@ -1,7 +1,6 @@
 //! Waits for several receivers at the same time.
 
 use std::fmt;
-use std::panic::Location;
 
 use labrt_host::wait::{Patience, Waiter, choose};
 use labrt_host::{Operation, Place, real};
@@ -75,7 +74,7 @@ impl<'a> Select<'a> {
     #[track_caller]
     pub fn ready(&mut self) -> usize {
         assert!(self.len() != 0, "a Select without receivers would wait forever");
-        let place = Location::caller();
+        let place = Place::caller();
         loop {
             if let Some(index) = self.ready_with(Patience::Endless, place) {
                 return index;
@@ -89,7 +88,7 @@ impl<'a> Select<'a> {
     /// If the time is over.
     #[track_caller]
     pub fn ready_timeout(&mut self, timeout: Duration) -> Result<usize, ReadyTimeoutError> {
-        self.ready_with(patience_for(timeout), Location::caller()).ok_or(ReadyTimeoutError)
+        self.ready_with(patience_for(timeout), Place::caller()).ok_or(ReadyTimeoutError)
     }
 
     /// The index of a receiver that is ready now. Never waits.
@@ -98,7 +97,7 @@ impl<'a> Select<'a> {
     /// If no receiver is ready.
     #[track_caller]
     pub fn try_ready(&mut self) -> Result<usize, TryReadyError> {
-        self.ready_with(Patience::None, Location::caller()).ok_or(TryReadyError)
+        self.ready_with(Patience::None, Place::caller()).ok_or(TryReadyError)
     }
 
     fn ready_with(&self, patience: Patience, place: Place) -> Option<usize> {

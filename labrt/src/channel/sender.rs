@@ -1,7 +1,6 @@
 //! The sending end.
 
 use std::fmt;
-use std::panic::Location;
 use std::sync::Arc;
 
 use crossbeam_channel::{SendError, SendTimeoutError, TrySendError};
@@ -28,7 +27,7 @@ impl<T> Sender<T> {
     /// If all receivers are gone. The error contains the message.
     #[track_caller]
     pub fn send(&self, message: T) -> Result<(), SendError<T>> {
-        let sent = self.send_at(message, Patience::Endless, Location::caller());
+        let sent = self.send_at(message, Patience::Endless, Place::caller());
         sent.map_err(|error| SendError(error.into_inner()))
     }
 
@@ -38,7 +37,7 @@ impl<T> Sender<T> {
     /// If all receivers are gone, or if the time is over. The error contains the message.
     #[track_caller]
     pub fn send_timeout(&self, message: T, timeout: Duration) -> Result<(), SendTimeoutError<T>> {
-        self.send_at(message, patience_for(timeout), Location::caller())
+        self.send_at(message, patience_for(timeout), Place::caller())
     }
 
     /// Sends a message if there is room. Never waits.
@@ -47,7 +46,7 @@ impl<T> Sender<T> {
     /// If all receivers are gone, or if there is no room. The error contains the message.
     #[track_caller]
     pub fn try_send(&self, message: T) -> Result<(), TrySendError<T>> {
-        let sent = self.send_at(message, Patience::None, Location::caller());
+        let sent = self.send_at(message, Patience::None, Place::caller());
         sent.map_err(|error| match error {
             SendTimeoutError::Disconnected(message) => TrySendError::Disconnected(message),
             SendTimeoutError::Timeout(message) => TrySendError::Full(message),
@@ -73,7 +72,7 @@ impl<T> Sender<T> {
     /// Sends on an unbounded channel. This is no scheduling point, so an event may call it.
     pub(crate) fn push(&self, message: T) {
         match &self.0 {
-            Sending::Crossbeam(sender) => drop(sender.send(message, None, Location::caller())),
+            Sending::Crossbeam(sender) => drop(sender.send(message, None, Place::caller())),
             Sending::Queue(channel) => channel.push(message),
         }
     }

@@ -5,9 +5,8 @@
 //! The engine changes the order of threads, but does not reorder operations as weak memory would.
 
 use std::fmt;
-use std::panic::Location;
 
-use labrt_host::{dispatch, point};
+use labrt_host::{Place, dispatch, point};
 
 pub use std::sync::atomic::{Ordering, fence};
 
@@ -17,7 +16,7 @@ macro_rules! operations {
         $(#[$doc])*
         #[track_caller]
         pub fn $method(&self, $($argument: $type),*) $(-> $result)? {
-            point(Location::caller());
+            point(Place::caller());
             self.0.$method($($argument),*)
         }
     )*};
@@ -67,7 +66,7 @@ macro_rules! atomic {
                 success: Ordering,
                 failure: Ordering,
             ) -> Result<$value, $value> {
-                point(Location::caller());
+                point(Place::caller());
                 match dispatch::engine() {
                     // The hardware may fail without a reason, and the seed cannot decide that.
                     Some(_) => self.0.compare_exchange(expected, value, success, failure),

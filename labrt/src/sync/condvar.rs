@@ -1,7 +1,6 @@
 //! Waiting for a condition.
 
 use std::fmt;
-use std::panic::Location;
 
 use labrt_host::wait::{WaitQueue, is_alive, pause, point, watch_wait};
 use labrt_host::{Operation, Place, moment_after};
@@ -47,7 +46,7 @@ impl Condvar {
     /// Releases the lock, waits for a notification, and takes the lock again.
     #[track_caller]
     pub fn wait<T: ?Sized>(&self, guard: &mut MutexGuard<'_, T>) {
-        self.wait_at(guard, None, Location::caller(), None);
+        self.wait_at(guard, None, Place::caller(), None);
     }
 
     /// Like [`Condvar::wait`], but waits for at most `timeout`.
@@ -58,7 +57,7 @@ impl Condvar {
         timeout: Duration,
     ) -> WaitTimeoutResult {
         let deadline = moment_after(timeout);
-        WaitTimeoutResult(!self.wait_at(guard, deadline, Location::caller(), None))
+        WaitTimeoutResult(!self.wait_at(guard, deadline, Place::caller(), None))
     }
 
     /// Like [`Condvar::wait`], but waits until `deadline` at the latest.
@@ -69,7 +68,7 @@ impl Condvar {
         deadline: Instant,
     ) -> WaitTimeoutResult {
         let deadline = Some(deadline.nanos);
-        WaitTimeoutResult(!self.wait_at(guard, deadline, Location::caller(), None))
+        WaitTimeoutResult(!self.wait_at(guard, deadline, Place::caller(), None))
     }
 
     /// Waits while `condition` returns `true`. Calls it with the lock held, before and after each
@@ -82,7 +81,7 @@ impl Condvar {
         guard: &mut MutexGuard<'_, T>,
         condition: impl FnMut(&mut T) -> bool,
     ) {
-        self.wait_while_at(guard, condition, None, Location::caller());
+        self.wait_while_at(guard, condition, None, Place::caller());
     }
 
     /// Like [`Condvar::wait_while`], but waits for at most `timeout`.
@@ -94,19 +93,19 @@ impl Condvar {
         timeout: Duration,
     ) -> WaitTimeoutResult {
         let deadline = moment_after(timeout);
-        WaitTimeoutResult(self.wait_while_at(guard, condition, deadline, Location::caller()))
+        WaitTimeoutResult(self.wait_while_at(guard, condition, deadline, Place::caller()))
     }
 
     /// Wakes one waiting thread. Returns whether there was one.
     #[track_caller]
     pub fn notify_one(&self) -> bool {
-        point(Location::caller()) && self.0.lock().wake_one()
+        point(Place::caller()) && self.0.lock().wake_one()
     }
 
     /// Wakes all waiting threads. Returns how many there were.
     #[track_caller]
     pub fn notify_all(&self) -> usize {
-        if point(Location::caller()) { self.0.lock().wake_all() } else { 0 }
+        if point(Place::caller()) { self.0.lock().wake_all() } else { 0 }
     }
 
     /// Waits for a notification, or until `deadline`. Returns whether there was a notification.

@@ -1,10 +1,9 @@
 //! Mutual exclusion.
 
 use std::fmt;
-use std::panic::Location;
 
-use labrt_host::Operation;
 use labrt_host::engine::lock::LockCell;
+use labrt_host::{Operation, Place};
 
 use super::guard::Guard;
 
@@ -42,14 +41,14 @@ impl<T: ?Sized> Mutex<T> {
     /// Takes the lock. Waits while another thread holds it.
     #[track_caller]
     pub fn lock(&self) -> MutexGuard<'_, T> {
-        let (place, real) = (Location::caller(), &self.real);
+        let (place, real) = (Place::caller(), &self.real);
         Guard::lock(&self.cell, Operation::Lock, place, || real.try_lock(), || real.lock())
     }
 
     /// Takes the lock if it is free. Never waits.
     #[track_caller]
     pub fn try_lock(&self) -> Option<MutexGuard<'_, T>> {
-        Guard::try_lock(&self.cell, Operation::Lock, Location::caller(), || self.real.try_lock())
+        Guard::try_lock(&self.cell, Operation::Lock, Place::caller(), || self.real.try_lock())
     }
 
     /// The value, without locking: `&mut self` proves that no other thread can use it.

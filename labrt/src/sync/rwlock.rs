@@ -1,10 +1,9 @@
 //! A lock for many readers or one writer.
 
 use std::fmt;
-use std::panic::Location;
 
-use labrt_host::Operation;
 use labrt_host::engine::lock::LockCell;
+use labrt_host::{Operation, Place};
 
 use super::guard::Guard;
 
@@ -45,27 +44,27 @@ impl<T: ?Sized> RwLock<T> {
     /// Takes the lock to read. Waits while a writer holds it or waits for it.
     #[track_caller]
     pub fn read(&self) -> RwLockReadGuard<'_, T> {
-        let (place, real) = (Location::caller(), &self.real);
+        let (place, real) = (Place::caller(), &self.real);
         Guard::lock(&self.cell, Operation::Read, place, || real.try_read(), || real.read())
     }
 
     /// Takes the lock to write. Waits while another thread holds it.
     #[track_caller]
     pub fn write(&self) -> RwLockWriteGuard<'_, T> {
-        let (place, real) = (Location::caller(), &self.real);
+        let (place, real) = (Place::caller(), &self.real);
         Guard::lock(&self.cell, Operation::Write, place, || real.try_write(), || real.write())
     }
 
     /// Takes the lock to read, if that is possible now. Never waits.
     #[track_caller]
     pub fn try_read(&self) -> Option<RwLockReadGuard<'_, T>> {
-        Guard::try_lock(&self.cell, Operation::Read, Location::caller(), || self.real.try_read())
+        Guard::try_lock(&self.cell, Operation::Read, Place::caller(), || self.real.try_read())
     }
 
     /// Takes the lock to write, if that is possible now. Never waits.
     #[track_caller]
     pub fn try_write(&self) -> Option<RwLockWriteGuard<'_, T>> {
-        Guard::try_lock(&self.cell, Operation::Write, Location::caller(), || self.real.try_write())
+        Guard::try_lock(&self.cell, Operation::Write, Place::caller(), || self.real.try_write())
     }
 
     /// The value, without locking: `&mut self` proves that no other thread can use it.

@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
-use lab_record::places::line_of;
 use lab_rules::voters::in_words;
 use lab_rules::{Act, Breach, Violation, VotersAnswer, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus, Thread};
+use lab_trace::{Action, Call, Deed, Stimulus, Thread, line_of};
 use labapi::{SaveChange, State};
 
 use super::scene::{Line, Scene, Strength};

@@ -1,8 +1,8 @@
 //! The things that the runtime has noticed: a forgotten notify, and a wait under a lock.
 
 use lab_messages::Party;
-use lab_record::places::line_of;
 use lab_rules::seconds;
+use lab_trace::line_of;
 use labrt_host::FindingKind;
 
 use super::scene::{Scene, Strength};

@@ -4,9 +4,8 @@
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Label, Party};
-use lab_record::places::line_of;
 use lab_rules::{counted, seconds};
-use lab_trace::{Action, Call, Deed, Operation, Query, Stimulus};
+use lab_trace::{Action, Call, Deed, Operation, Query, Stimulus, line_of};
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
 use super::scene::{Scene, Strength};

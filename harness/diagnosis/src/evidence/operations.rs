@@ -6,9 +6,9 @@ use lab_cluster::ClientRequest;
 use lab_history::Action;
 use lab_history::versions::Request;
 use lab_messages::{GroupIndex, Party};
-use lab_record::places::{are_of_one_crate, line_of};
+use lab_record::places::are_of_one_crate;
 use lab_rules::{Act, Breach, Violation, counted, seconds};
-use lab_trace::{Call, Deed, Operation};
+use lab_trace::{Call, Deed, Operation, line_of};
 use labrt_host::Operation as Wait;
 
 use super::scene::{Line, Scene, Strength};
@@ -331,7 +331,7 @@ impl<'a> Scene<'a> {
     fn last_line_of_handler(&self, call: &Call) -> Option<String> {
         let first = self.handling_line(call).source?;
         let places = &self.trace.threads.all.get(&call.handler?)?.places;
-        let mut lines = places.iter().filter_map(|place| line_of(place));
+        let mut lines = places.iter().filter_map(|place| line_of(*place));
         lines.rfind(|line| are_of_one_crate(line, &first))
     }
 

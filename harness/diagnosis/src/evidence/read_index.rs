@@ -1,9 +1,8 @@
 //! The trail of a read without the log that is stale, or that gets no index.
 
 use lab_messages::{GroupIndex, Party};
-use lab_record::places::line_of;
 use lab_rules::{Breach, OpenRead, counted, seconds};
-use lab_trace::{Action, Call};
+use lab_trace::{Action, Call, line_of};
 
 use super::scene::{Scene, Strength};
 

@@ -4,9 +4,8 @@
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
-use lab_record::places::line_of;
 use lab_rules::{counted, seconds};
-use lab_trace::{Action, Call, Deed, Gap, Stimulus};
+use lab_trace::{Action, Call, Deed, Gap, Stimulus, line_of};
 use labapi::SaveChange;
 use labrt_host::watch::ThreadReport;
 

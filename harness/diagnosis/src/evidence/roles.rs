@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use lab_messages::{Party, Rpc};
-use lab_record::places::line_of;
 use lab_rules::seconds;
-use lab_trace::{Action, Call, Deed, Stimulus};
+use lab_trace::{Action, Call, Deed, Stimulus, line_of};
 use labapi::SaveChange;
 
 use super::scene::{Scene, Strength};

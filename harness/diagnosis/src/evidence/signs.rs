@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use lab_messages::{Party, Reply, Rpc};
-use lab_record::places::{are_of_one_crate, line_of};
+use lab_record::places::are_of_one_crate;
 use lab_rules::{Breach, Violation, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus};
+use lab_trace::{Action, Call, Deed, Stimulus, line_of};
 use labapi::SaveChange;
 
 use super::acts::RECENTLY;

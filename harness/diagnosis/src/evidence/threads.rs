@@ -4,9 +4,8 @@
 use std::time::Duration;
 
 use lab_messages::Party;
-use lab_record::places::line_of;
 use lab_rules::seconds;
-use lab_trace::{Call, Thread, WaitEnd};
+use lab_trace::{Call, Thread, WaitEnd, line_of};
 use labrt_host::Operation;
 use labrt_host::watch::ThreadReport;
 

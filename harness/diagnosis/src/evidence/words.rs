@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
 use lab_record::Link;
-use lab_record::places::line_of;
 use lab_rules::seconds;
-use lab_trace::{Call, Stimulus};
+use lab_trace::{Call, Stimulus, line_of};
 
 use super::scene::{Line, Scene};
 

@@ -1,12 +1,12 @@
 //! The calls between servers and clients: requests, replies, and lost messages.
 
 use lab_picture::{Kind, micros};
-use lab_record::places::line_of;
 use labrpc_host::{Cause, Stage};
 
 use super::events::{Arrows, Drawing};
 use super::lane::Round;
 use super::words::{Description, Happening, Repeats};
+use crate::lines::line_of;
 use crate::recording::Call;
 
 /// Requests with the same content are one event if less than this time lies between them, in

@@ -1,11 +1,11 @@
 //! The events that the submission adds itself: the lines of its log, and its variables.
 
 use lab_picture::Kind;
-use lab_record::places::line_of;
 use labrt_host::watch::{Action, JournalEntry, name_of_row};
 
 use super::events::Drawing;
 use super::words::Happening;
+use crate::lines::line_of;
 
 const TEXT_CHARS_MAX: usize = 400;
 

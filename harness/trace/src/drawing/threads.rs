@@ -1,7 +1,5 @@
 //! The threads that wait for each other's locks when a run fails.
 
-use std::panic::Location;
-
 use lab_picture::{Place, Thread};
 use labrt_host::watch::ThreadReport;
 use labrt_host::{Failure, FailureKind};
@@ -47,7 +45,7 @@ pub(super) fn threads(failure: &Failure) -> Vec<Thread> {
         Thread {
             name: format!("{} of {machine}", report.name),
             more,
-            holds: report.holds.iter().map(|taken_at| place(taken_at)).collect(),
+            holds: report.holds.iter().map(|taken_at| place(*taken_at)).collect(),
             waits: report.waits.as_ref().map_or("can run", |wait| wait.operation.verb()).to_owned(),
             waits_at: report.waits.as_ref().map(|wait| place(wait.place)),
             needs: needed.map(|(place, _)| place).collect(),
@@ -56,6 +54,6 @@ pub(super) fn threads(failure: &Failure) -> Vec<Thread> {
     shown.iter().map(thread).collect()
 }
 
-fn place(place: &Location<'_>) -> Place {
+fn place(place: labrt_host::Place) -> Place {
     Place { line: format!("{}:{}", place.file(), place.line()), source: String::new() }
 }

@@ -3,7 +3,6 @@
 use lab_cluster::{Event, ServerEvent};
 use lab_messages::{Party, ServerId};
 use lab_picture::{Kind, Picture, Standing, micros};
-use lab_record::places::line_of;
 use lab_rules::Role;
 use labapi::{SaveChange, Started};
 use labrt_host::{Failure, Place};
@@ -11,6 +10,7 @@ use labrt_host::{Failure, Place};
 use super::events::Drawing;
 use super::threads::threads;
 use super::words::Happening;
+use crate::lines::line_of;
 use crate::recording::{Entry, Trace};
 
 /// The picture of a run that was recorded for one, and that has ended with `failure`.

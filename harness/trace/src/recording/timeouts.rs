@@ -28,7 +28,7 @@ impl Timeouts {
     }
 
     pub(super) fn runs_out(&mut self, place: Place, length: Duration) {
-        let Some(waits) = self.0.get_mut(place) else { return };
+        let Some(waits) = self.0.get_mut(&place) else { return };
         waits.timeout_count += 1;
         waits.length = waits.length.max(length);
         waits.length_min = Some(waits.length_min.map_or(length, |it| it.min(length)));
@@ -59,7 +59,7 @@ mod tests {
 
     /// Four waits at one line. Those with a length in milliseconds run out.
     fn run(lengths: &[u64]) -> Timeouts {
-        let (mut timeouts, place) = (Timeouts::default(), std::panic::Location::caller());
+        let (mut timeouts, place) = (Timeouts::default(), Place::caller());
         (0..4).for_each(|_| timeouts.begins(place));
         lengths.iter().for_each(|it| timeouts.runs_out(place, Duration::from_millis(*it)));
         timeouts

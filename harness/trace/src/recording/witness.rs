@@ -5,7 +5,6 @@ use std::time::Duration;
 use lab_cluster::{Event, ServerEvent};
 use lab_messages::{AppendArgs, EntryId, Party, Request, Rpc, Transit, sender};
 use lab_record::Variables;
-use lab_record::places::line_of;
 use labrpc_host::Stage;
 use labrt_host::watch::{self, JournalEntry, position};
 use labrt_host::{Place, now};
@@ -14,6 +13,7 @@ use smallvec::SmallVec;
 use super::call::{Body, Call};
 use super::threads::{Context, News};
 use super::trace::{Action, Deed, Entry, Operation, Query, SentEntry, Trace};
+use crate::lines::line_of;
 
 /// A trace with more bytes of messages keeps only what a picture needs, and gives no trail.
 const BYTES_MAX: usize = 64 << 20;
@@ -67,7 +67,7 @@ impl Trace {
 
     /// The first line of the submission that this thread has passed.
     pub fn line_of_thread(&self, thread: u64) -> Option<String> {
-        self.threads.all.get(&thread)?.places.iter().find_map(|place| line_of(place))
+        self.threads.all.get(&thread)?.places.iter().find_map(|place| line_of(*place))
     }
 
     pub(crate) fn see(&mut self, event: Event) {
@@ -216,7 +216,7 @@ impl Trace {
             _ => EntryId::default(),
         };
         let player = if from == Party::Test { sender(message.bytes()) } else { None };
-        let sender = self.context().map(|it| Context { place: message.place(), ..it });
+        let sender = self.context().map(|it| Context { place: Place::Rust(message.place()), ..it });
         if let Some(sender) = sender {
             self.threads.begins_call(sender.thread, place);
         }
@@ -239,7 +239,7 @@ impl Trace {
             terms,
             request,
             sent: transit.event.at,
-            place: message.place(),
+            place: Place::Rust(message.place()),
             sender,
             arrived: None,
             original: None,

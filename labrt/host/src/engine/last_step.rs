@@ -3,6 +3,7 @@
 //! The safety net stops a thread and reads its stack. Without the net, the watchdog has only this.
 
 use std::panic::Location;
+use std::ptr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicPtr, AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
@@ -11,14 +12,16 @@ use parking_lot::Mutex;
 
 use super::task::{Name, Task};
 use super::task_id::NOBODY;
-use crate::Place;
 use crate::domain::Domain;
+use crate::place::{Place, SourceLine};
 use crate::thread_report::place_name;
 
 /// Only the OS thread of the run writes it. Its parts fit together while that thread stands still.
 pub(crate) struct LastStep {
     running: AtomicU32,
-    place: AtomicPtr<Location<'static>>,
+    /// At most one of these two is not null.
+    location: AtomicPtr<Location<'static>>,
+    line: AtomicPtr<SourceLine>,
     nanos: AtomicU64,
     /// The name, the domain and the origin of each task, by its index.
     tasks: Mutex<Vec<(Name, Arc<Domain>, Place)>>,
@@ -37,7 +40,8 @@ impl LastStep {
     pub(crate) fn new() -> Self {
         Self {
             running: AtomicU32::new(NOBODY),
-            place: AtomicPtr::default(),
+            location: AtomicPtr::default(),
+            line: AtomicPtr::default(),
             nanos: AtomicU64::new(0),
             tasks: Mutex::default(),
         }
@@ -55,7 +59,12 @@ impl LastStep {
 
     pub(crate) fn note_step(&self, running: u32, place: Place, nanos: u64) {
         self.running.store(running, Relaxed);
-        self.place.store(std::ptr::from_ref(place).cast_mut(), Relaxed);
+        let (location, line) = match place {
+            Place::Rust(location) => (ptr::from_ref(location), ptr::null()),
+            Place::Guest(line) => (ptr::null(), ptr::from_ref(line)),
+        };
+        self.location.store(location.cast_mut(), Relaxed);
+        self.line.store(line.cast_mut(), Relaxed);
         self.nanos.store(nanos, Relaxed);
     }
 
@@ -71,8 +80,10 @@ impl LastStep {
     pub(crate) fn running(&self) -> Option<Running> {
         let index = self.running.load(Relaxed) as usize;
         let (name, domain, spawned_at) = self.tasks.lock().get(index)?.clone();
-        // SAFETY: the pointer is null, or `note_step` made it of a `Place`, which lives forever.
-        let place: Place = unsafe { self.place.load(Relaxed).as_ref() }?;
+        // SAFETY: each pointer is null, or `note_step` made it of a `Place`, which lives forever.
+        let (location, line) =
+            unsafe { (self.location.load(Relaxed).as_ref(), self.line.load(Relaxed).as_ref()) };
+        let place = location.map(Place::Rust).or(line.map(Place::Guest))?;
         Some(Running {
             name: name.map_or_else(|| place_name(spawned_at), String::from),
             machine: domain.machine.clone(),

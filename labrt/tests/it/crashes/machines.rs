@@ -1,11 +1,10 @@
 //! A crashed machine starts nothing, and its callers get an error. A machine counts its steps.
 
-use std::panic::Location;
 use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
 
 use labrt::sync::Arc;
 use labrt::thread;
-use labrt_host::{Machine, Operation, RunConfig, event, oneshot, run};
+use labrt_host::{Machine, Operation, Place, RunConfig, event, oneshot, run};
 
 use super::common::{FOREVER, MILLI, everywhere};
 
@@ -54,7 +53,7 @@ fn a_call_to_a_machine_that_crashes_returns_an_error() {
         });
         let theirs = machine.clone();
         event::after(MILLI, move || theirs.crash());
-        assert_eq!(completion.wait(Operation::Rpc, Location::caller()), None, "no answer");
+        assert_eq!(completion.wait(Operation::Rpc, Place::caller()), None, "no answer");
     });
 }
 

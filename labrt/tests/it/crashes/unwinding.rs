@@ -1,13 +1,13 @@
 //! The code that runs on a dead machine: first its hooks, then destructors, which have no effect on
 //! living threads.
 
-use std::panic::{AssertUnwindSafe, Location, catch_unwind};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex as StdMutex;
 
 use labrt::channel::{Sender, unbounded};
 use labrt::sync::{Arc, Condvar, Mutex};
 use labrt::thread;
-use labrt_host::{Machine, Operation, RunConfig, event, oneshot, run};
+use labrt_host::{Machine, Operation, Place, RunConfig, event, oneshot, run};
 
 use super::common::{FOREVER, FROM_THE_GRAVE, MILLI, everywhere, succeeds};
 
@@ -65,7 +65,7 @@ fn a_destructor_of_a_killed_thread_answers_none() {
         });
         let theirs = machine.clone();
         event::after(MILLI, move || theirs.crash());
-        let answer = completion.wait(Operation::Rpc, Location::caller());
+        let answer = completion.wait(Operation::Rpc, Place::caller());
         assert_eq!(answer, None, "a killed thread's destructor gives no answer");
     });
 }
@@ -73,7 +73,7 @@ fn a_destructor_of_a_killed_thread_answers_none() {
 /// Waits for an answer that never comes, like the reply to a lost message.
 fn gives_up() -> Option<u32> {
     let (_completer, completion) = oneshot::oneshot();
-    completion.wait(Operation::Rpc, Location::caller())
+    completion.wait(Operation::Rpc, Place::caller())
 }
 
 /// A killed thread that returns from such a wait runs to its next operation, or to its end, without
@@ -102,7 +102,7 @@ fn a_wait_that_is_given_up_has_no_effect_after_it() {
         });
         thread::sleep(MILLI);
         machine.crash();
-        assert_eq!(completion.wait(Operation::Rpc, Location::caller()), None, "no answer");
+        assert_eq!(completion.wait(Operation::Rpc, Place::caller()), None, "no answer");
         assert!(from_machine.recv().is_err(), "a killed thread sends nothing");
         assert!(returns.join().is_err(), "nobody gets the result of a killed thread");
         assert!(answers.join().is_err() && sends.join().is_err() && waits_again.join().is_err());

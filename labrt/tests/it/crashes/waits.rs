@@ -1,12 +1,12 @@
 //! Crashes a machine in every kind of wait.
 
-use std::panic::{AssertUnwindSafe, Location};
+use std::panic::AssertUnwindSafe;
 
 use labrt::channel::{Select, bounded, unbounded};
 use labrt::sync::{Arc, Condvar, Mutex, RwLock};
 use labrt::thread;
 use labrt::time::Duration;
-use labrt_host::{Machine, Operation, oneshot};
+use labrt_host::{Machine, Operation, Place, oneshot};
 
 use super::common::{FOREVER, MILLI, eventually, everywhere};
 
@@ -71,7 +71,7 @@ fn in_every_wait() {
             }),
             ("oneshot", || {
                 let (_completer, completion) = oneshot::oneshot::<u32>();
-                completion.wait(Operation::Rpc, Location::caller());
+                completion.wait(Operation::Rpc, Place::caller());
             }),
             ("lock", || {
                 let lock = Arc::new(Mutex::new(()));

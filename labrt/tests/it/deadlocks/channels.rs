@@ -1,12 +1,10 @@
 //! Deadlocks with channels: a send under a lock that the only receiver needs, and a receive that
 //! gets no answer.
 
-use std::panic::Location;
-
 use labrt::channel::{Receiver, RecvTimeoutError, Sender, bounded, unbounded};
 use labrt::sync::{Arc, Mutex};
 use labrt::thread;
-use labrt_host::{FailureKind, Machine, Operation, RunConfig, event, oneshot, run};
+use labrt_host::{FailureKind, Machine, Operation, Place, RunConfig, event, oneshot, run};
 
 use super::common::{MILLI, SECOND, accepted, assert_cycle, deadlock, named};
 use crate::lines::Lines;
@@ -175,7 +173,7 @@ fn a_pool_that_shares_one_receiver_is_no_deadlock() {
         || {
             let (completer, reply) = oneshot::oneshot();
             event::after(SECOND * 3, move || completer.complete(()));
-            reply.wait(Operation::Rpc, Location::caller());
+            reply.wait(Operation::Rpc, Place::caller());
         },
         || {
             Machine::new("peer").call("answer", || thread::sleep(SECOND * 3));

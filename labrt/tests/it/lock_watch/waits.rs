@@ -1,11 +1,9 @@
 //! Every operation that may wait causes a finding if the thread holds a lock.
 
-use std::panic::Location;
-
 use labrt::channel::{Select, bounded, unbounded};
 use labrt::sync::{Arc, Condvar, Mutex};
 use labrt::thread;
-use labrt_host::{Machine, Operation, event, oneshot};
+use labrt_host::{Machine, Operation, Place, event, oneshot};
 
 use super::common::{MILLI, told};
 
@@ -141,7 +139,7 @@ fn a_remote_procedure_call() {
         at.next("locked");
         let _guard = lock.lock();
         at.next("waits");
-        let reply = completion.wait(Operation::Rpc, Location::caller());
+        let reply = completion.wait(Operation::Rpc, Place::caller());
         assert_eq!(reply, Some(5), "the reply");
     });
 }

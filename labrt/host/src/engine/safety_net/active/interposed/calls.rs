@@ -52,7 +52,6 @@ pub(super) fn record(engine: &Engine, call: &'static str, instead: &'static str)
 
 #[cfg(test)]
 mod tests {
-    use std::panic::Location;
     use std::time::{Duration, SystemTime};
 
     use super::*;
@@ -71,6 +70,6 @@ mod tests {
             assert!(clock_is_virtual());
             assert!(!engine.with(|_| clock_is_virtual()));
         });
-        run(&RunConfig::virtual_time(1), main, Location::caller()).unwrap();
+        run(&RunConfig::virtual_time(1), main, crate::Place::caller()).unwrap();
     }
 }

@@ -1,11 +1,12 @@
 //! std's clocks and `sleep` inside a virtual run: they use virtual time, and cause a finding.
 
 use std::ffi::c_int;
-use std::panic::{AssertUnwindSafe, Location, catch_unwind};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use super::calls;
 use super::system;
+use crate::Place;
 use crate::engine::state::{Engine, STEP_COST_NANOS};
 
 /// The time that std's clocks show when a run begins: a day in November 2023, 1000 seconds after
@@ -115,7 +116,7 @@ fn duration_of(time: libc::timespec) -> Duration {
 /// not pass on its caller; the finding names the lab code.
 fn sleep(engine: &Engine, duration: Duration) {
     calls::record(engine, SLEEP.0, SLEEP.1);
-    if catch_unwind(AssertUnwindSafe(|| engine.sleep(duration, Location::caller()))).is_err() {
+    if catch_unwind(AssertUnwindSafe(|| engine.sleep(duration, Place::caller()))).is_err() {
         engine.freeze();
     }
 }

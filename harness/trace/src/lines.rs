@@ -1,0 +1,10 @@
+//! Names the lines of a submission.
+
+use lab_record::places::is_of_submission;
+use labrt_host::Place;
+
+/// The place as `file:line`, if it is in the submission.
+pub fn line_of(place: Place) -> Option<String> {
+    is_of_submission(place.file())
+        .then(|| format!("{}:{}", place.file().replace('\\', "/"), place.line()))
+}
