@@ -1,10 +1,10 @@
 //! The state that survives a crash.
 
 use std::fmt;
+use std::panic::Location;
 use std::sync::Arc;
 
-use labrt_host::Place;
-use labrt_host::point;
+use labrt_host::{guest, point};
 use parking_lot::Mutex;
 
 /// The disk of one server: a Raft state and a snapshot, saved together.
@@ -85,7 +85,7 @@ impl Persister {
     /// ```
     #[track_caller]
     pub fn save(&self, state: &[u8], snapshot: &[u8]) {
-        let place = Place::caller();
+        let place = guest::place_of(Location::caller());
         if !point(place) {
             return; // The thread is being ended: its server has crashed.
         }

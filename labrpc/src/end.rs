@@ -73,6 +73,13 @@ impl ClientEnd {
     }
 }
 
+/// An end passes bytes on as they are.
+impl Transport for ClientEnd {
+    fn call(&self, method: MethodName, args: Vec<u8>, place: Place) -> Option<Vec<u8>> {
+        self.transport.call(method, args, place)
+    }
+}
+
 impl fmt::Debug for ClientEnd {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("ClientEnd").finish_non_exhaustive()

@@ -8,7 +8,7 @@ use labrt_host::{Failure, FailureKind, Finding};
 
 use crate::evidence::Explanation;
 use crate::hints::hint;
-use crate::locks::{rules_of_deadlock, waits_under_lock};
+use crate::locks::{rule_of_held_lock, rules_of_deadlock};
 use crate::reasons::{Aim, Guess, Reasons};
 
 /// A longer list is no advice.
@@ -144,8 +144,8 @@ impl Diagnosis {
             suspects.splice(..0, move_rules(violation.breach, test.rules));
         }
         let mut proven = violation.proven_rule();
-        if proven.is_none() && !violation.breach.is_safety() && waits_under_lock(failure) {
-            proven = Some("L4");
+        if proven.is_none() && !violation.breach.is_safety() {
+            proven = rule_of_held_lock(failure);
         }
         suspects.extend(proven);
         Self { symptom: violation.breach.symptom, proven, suspects, ..Self::default() }

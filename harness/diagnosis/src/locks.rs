@@ -3,17 +3,18 @@
 use labrt_host::watch::{ThreadReport, WaitReport};
 use labrt_host::{Failure, Operation};
 
-/// Checks L4: whether a thread of a server holds a lock that another thread needs, and waits for
-/// something other than a lock. Then the other thread is late, whatever else is wrong.
-pub(crate) fn waits_under_lock(failure: &Failure) -> bool {
-    use Operation::{Join, Receive, Rpc, Send, Sleep};
+/// Checks L4 and L6: whether a thread of a server holds a lock that another thread needs, and has ended,
+/// or waits for something other than a lock. Then the other thread is late, whatever else is wrong.
+pub(crate) fn rule_of_held_lock(failure: &Failure) -> Option<&'static str> {
+    use Operation::{Ended, Join, Receive, Rpc, Send, Sleep, Spin};
     let waits = failure.threads.iter().filter_map(|thread| thread.waits.as_ref());
     let for_locks = waits.filter(|wait| is_for_lock(wait));
     let holders: Vec<u64> = for_locks.flat_map(|wait| wait.needs_threads.clone()).collect();
-    failure.threads.iter().filter(|it| it.machine.is_some()).any(|thread| {
-        let operation = thread.waits.as_ref().map(|wait| wait.operation);
-        holders.contains(&thread.number)
-            && matches!(operation, Some(Join | Receive | Rpc | Send | Sleep))
+    let is_holder = |it: &&ThreadReport| it.machine.is_some() && holders.contains(&it.number);
+    failure.threads.iter().filter(is_holder).find_map(|it| match it.waits.as_ref()?.operation {
+        Join | Receive | Rpc | Send | Sleep | Spin => Some("L4"),
+        Ended => Some("L6"),
+        _ => None,
     })
 }
 

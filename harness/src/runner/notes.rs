@@ -21,7 +21,7 @@ pub(super) fn of_finding(finding: &Finding) -> Note {
     let rule = match kind {
         FindingKind::WaitUnderLock { .. } => "rule L4: ",
         FindingKind::ForgottenNotify { .. } => "rule S2: ",
-        FindingKind::ForeignCall { .. } => "",
+        FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => "",
     };
     let machine =
         machine.as_ref().map_or(String::new(), |machine| format!(" of machine '{machine}'"));

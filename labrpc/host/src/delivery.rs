@@ -89,6 +89,7 @@ impl Shared {
             }
         };
         if !server.offers(packet.method) {
+            let place = labrt_host::guest::place_of(place);
             labrt_host::fail(format!(
                 "RPC {} was called at {place}, and server `{}` has no such method\n\
                  it offers {}\n\

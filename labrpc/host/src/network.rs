@@ -287,6 +287,6 @@ impl Transport for End {
             // threads run.
             None => no_reply(Duration::from_micros(100), completer),
         }
-        completion.wait(Operation::Rpc, labrt_host::Place::Rust(place))
+        completion.wait(Operation::Rpc, labrt_host::guest::place_of(place))
     }
 }

@@ -165,6 +165,11 @@ pub enum FindingKind {
         /// Where, as `file:line`: the innermost frame outside std and the framework.
         place: String,
     },
+    /// A loop of a [guest](crate::guest) polls without a wait.
+    BusyLoop {
+        /// Where it begins.
+        place: Place,
+    },
 }
 
 /// The fact, without the rule.
@@ -180,6 +185,9 @@ impl fmt::Display for FindingKind {
                 "the condition of the Condvar wait at {waits_at} came true under the lock taken at {changed_at}, released at {}, and nobody notified the waiting thread",
                 Seconds(*since)
             ),
+            Self::BusyLoop { place } => {
+                write!(f, "the loop at {place} is busy: it goes on without a sleep or a wait")
+            }
             Self::ForeignCall { call, instead, place } => {
                 write!(f, "{call} at {place}: use {instead}")
             }
@@ -192,7 +200,7 @@ impl fmt::Display for Finding {
         match self.kind {
             FindingKind::WaitUnderLock { .. } => write!(f, "rule L4: ")?,
             FindingKind::ForgottenNotify { .. } => write!(f, "rule S2: ")?,
-            FindingKind::ForeignCall { .. } => {}
+            FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => {}
         }
         write!(f, "{} (thread '{}'", self.kind, self.thread)?;
         write!(f, "{}, at {}", of_machine(&self.machine), Seconds(self.at))?;

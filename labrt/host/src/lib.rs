@@ -9,6 +9,7 @@
 //! * [`event`] runs code later, [`oneshot`] passes one value, [`random`] has seeded numbers
 //! * [`Failure`] ends a run; a [`Finding`] does not
 //! * [`heap`] measures the memory that a run keeps
+//! * [`guest`] serves code of another language
 //!
 //! Underneath, [`dispatch`] says which clock a thread is under; [`engine`] is the virtual clock,
 //! and [`real`] the real one. `labrt` calls these two directly.
@@ -35,6 +36,7 @@ mod domain;
 pub mod engine;
 pub mod event;
 mod failure;
+pub mod guest;
 pub mod heap;
 mod journal;
 mod kill;

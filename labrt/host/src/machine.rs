@@ -73,7 +73,17 @@ impl Machine {
     /// [`crate::event`] may call it.
     #[track_caller]
     pub fn dispatch(&self, name: &'static str, body: impl FnOnce() + Send + 'static) {
-        let (domain, name, place) = (&self.0, name.into(), Place::caller());
+        self.dispatch_at(name, Place::caller(), body);
+    }
+
+    /// Like [`Machine::dispatch`]. Reports say that the thread was spawned at `place`.
+    pub fn dispatch_at(
+        &self,
+        name: &'static str,
+        place: Place,
+        body: impl FnOnce() + Send + 'static,
+    ) {
+        let (domain, name) = (&self.0, name.into());
         match current() {
             Current::Outside => panic!("{OUTSIDE}"),
             Current::Real(thread) => {

@@ -25,6 +25,10 @@ pub enum Operation {
     Host,
     /// The engine stalls the thread ([`crate::Machine::stall`]).
     Stall,
+    /// A loop polls without a wait ([`crate::guest::spin`]).
+    Spin,
+    /// The thread has ended while it held a lock without a guard.
+    Ended,
 }
 
 impl Operation {
@@ -42,6 +46,8 @@ impl Operation {
             Self::Rpc => "waits for an RPC reply",
             Self::Host => "waits for the host",
             Self::Stall => "is stalled",
+            Self::Spin => "is in a busy loop",
+            Self::Ended => "has ended without an unlock",
         }
     }
 }

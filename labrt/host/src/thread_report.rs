@@ -56,6 +56,9 @@ impl fmt::Display for ThreadReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "  '{}'{}", self.name, of_machine(&self.machine))?;
         match &self.waits {
+            Some(wait) if wait.operation == Operation::Ended => {
+                write!(f, " {} at {}", wait.operation.verb(), Seconds(wait.since))?;
+            }
             Some(wait) => {
                 write!(
                     f,

@@ -8,6 +8,7 @@ mod crashes;
 mod deadlocks;
 mod determinism;
 mod discard;
+mod guests;
 mod journal;
 mod limits;
 mod lines;

@@ -40,7 +40,7 @@ impl Scene<'_> {
 
                     self.tell_timeless(party, words, Some(waits));
                 }
-                FindingKind::ForeignCall { .. } => {}
+                FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => {}
             }
         }
     }

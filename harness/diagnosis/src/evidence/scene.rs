@@ -134,6 +134,7 @@ impl<'a> Scene<'a> {
         if breach.severity == Severity::Limit && violation.proven_rule().is_none() {
             self.note_findings();
             self.tell_ended_thread();
+            self.tell_lost_lock();
         }
     }
 

@@ -60,6 +60,25 @@ impl<'a> Scene<'a> {
         self.blame_line("if that thread must run as long as its server, look for a `return`, `break` or `?` that ends its loop");
     }
 
+    /// Tells of a thread that keeps others from a lock because it has ended, or is in a busy loop.
+    pub(super) fn tell_lost_lock(&mut self) {
+        let threads = &self.failure.threads;
+        let needed = || threads.iter().flat_map(|it| &it.waits).flat_map(|it| &it.needs_threads);
+        let lost = threads.iter().find_map(|thread| {
+            let wait = thread.waits.as_ref()?;
+            let is_lost = matches!(wait.operation, Operation::Ended | Operation::Spin)
+                && !thread.holds.is_empty()
+                && needed().any(|it| *it == thread.number);
+            is_lost.then_some((&thread.name, thread.machine.as_ref()?, wait))
+        });
+        if let Some((name, machine, wait)) = lost {
+            let verb = wait.operation.verb();
+            let words =
+                format!("thread '{name}' of {machine} holds a lock that another needs, and {verb}");
+            self.tell_timeless(Party::Test, words, line_of(wait.place));
+        }
+    }
+
     /// Tells where the threads of `make` have long waited on a server that does not answer a client.
     pub(super) fn tell_idle_threads(&mut self, server: Party) {
         let of_make: Vec<u64> = self.threads_of_make(server).map(|(number, _)| number).collect();

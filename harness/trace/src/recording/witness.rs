@@ -7,7 +7,7 @@ use lab_messages::{AppendArgs, EntryId, Party, Request, Rpc, Transit, sender};
 use lab_record::Variables;
 use labrpc_host::Stage;
 use labrt_host::watch::{self, JournalEntry, position};
-use labrt_host::{Place, now};
+use labrt_host::{Place, guest, now};
 use smallvec::SmallVec;
 
 use super::call::{Body, Call};
@@ -216,7 +216,8 @@ impl Trace {
             _ => EntryId::default(),
         };
         let player = if from == Party::Test { sender(message.bytes()) } else { None };
-        let sender = self.context().map(|it| Context { place: Place::Rust(message.place()), ..it });
+        let sender =
+            self.context().map(|it| Context { place: guest::place_of(message.place()), ..it });
         if let Some(sender) = sender {
             self.threads.begins_call(sender.thread, place);
         }
@@ -239,7 +240,7 @@ impl Trace {
             terms,
             request,
             sent: transit.event.at,
-            place: Place::Rust(message.place()),
+            place: guest::place_of(message.place()),
             sender,
             arrived: None,
             original: None,

@@ -7,7 +7,7 @@ use smallvec::smallvec;
 
 use super::current;
 pub use super::receivers::Receivers;
-use super::state::{Engine, State};
+use super::state::{Engine, State, Unlocking};
 use super::task::{Needs, RunState, Task};
 use super::task_id::{TaskWait, Tasks};
 use super::timers::Effect;
@@ -43,7 +43,7 @@ impl Engine {
 impl State {
     #[cold]
     fn note_wait_under_lock(&mut self, operation: Operation, waits_at: Place) {
-        if self.is_inert() {
+        if self.is_inert() || self.unlocking == Unlocking::ByAnybody {
             return;
         }
         let task = &self.tasks[self.running as usize];
@@ -100,8 +100,10 @@ impl State {
     pub(crate) fn look_for_a_cycle(&mut self, from: u32) {
         let Some(cycle) = self.find_cycle(from) else { return };
         let mut waits = cycle.iter().filter_map(|task| self.tasks[*task as usize].wait);
-        // Only a wait for a receiver may end through a task outside the cycle.
-        if waits.any(|wait| matches!(wait.needs, Needs::Receiver(_))) {
+        // With guards, only a wait for a receiver may end through a task outside the cycle.
+        if self.unlocking != Unlocking::ByHolder
+            || waits.any(|wait| matches!(wait.needs, Needs::Receiver(_)))
+        {
             let generation = self.tasks[from as usize].generation;
             let waiter = TaskWait { task: from, generation };
             self.timers.arm(self.now + CONFIRMATION_NANOS, Effect::ConfirmCycle(waiter));
@@ -216,6 +218,7 @@ impl State {
                     .into_iter()
                     .collect()
             }
+            Needs::Lock(..) if self.unlocking == Unlocking::ByAnybody => smallvec![],
             // SAFETY: as above.
             Needs::Lock(lock, operation) => unsafe { (*lock).blockers(self, operation) },
         }

@@ -22,7 +22,7 @@ const NEVER: u64 = 0;
 
 /// Lets its owner wait for a task's end.
 pub struct TaskHandle {
-    task: u32,
+    pub(super) task: u32,
     uid: u64,
 }
 
@@ -95,6 +95,7 @@ impl State {
             spawned_at: place,
             state: RunState::Runnable,
             place,
+            guest_place: None,
             wait: None,
             generation: 0,
             wake: Wake::Notified,

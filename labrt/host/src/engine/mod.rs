@@ -24,6 +24,7 @@ mod crash;
 pub(crate) mod current;
 pub mod deadlock;
 pub(crate) mod entropy;
+mod guest_lock;
 mod journal;
 mod last_step;
 pub(crate) mod lifecycle;

@@ -70,6 +70,8 @@ pub(crate) struct Task {
     pub(crate) state: RunState,
     /// Where it did its last operation.
     pub(crate) place: Place,
+    /// See [`crate::guest::at`].
+    pub(crate) guest_place: Option<Place>,
     pub(crate) wait: Option<Wait>,
     pub(crate) generation: u64,
     pub(crate) wake: Wake,

@@ -1,0 +1,78 @@
+//! Locks without guards: a thread may end while it holds one, and another thread may release it.
+
+use super::current;
+use super::lock_cell::{LockCell, LockState};
+use super::state::{Engine, State, Unlocking};
+use super::task::Needs;
+use super::task_id::{NOBODY, TaskWait, Wake};
+use crate::Place;
+use crate::operation::Operation;
+
+impl LockCell {
+    /// An open lock for [`LockCell::unlock`].
+    pub fn without_guards(engine: &Engine) -> Self {
+        engine.with(|s| s.unlocking = s.unlocking.max(Unlocking::ByHolderSoFar));
+        Self::new()
+    }
+
+    /// Releases the lock, whichever thread has taken it for `operation`. Returns `false` if none has.
+    /// This is no scheduling point.
+    pub fn unlock(&self, engine: &Engine, operation: Operation) -> bool {
+        let is_held = self.with(engine, |lock| {
+            engine.with(|s| {
+                let holder = match operation {
+                    Operation::Read if lock.readers.contains(&s.running) => s.running,
+                    Operation::Read => lock.readers.first().copied().unwrap_or(NOBODY),
+                    _ => lock.holder,
+                };
+                if holder != NOBODY && holder != s.running {
+                    self.take_from(lock, s, holder);
+                }
+                holder != NOBODY
+            })
+        });
+        if is_held {
+            self.release(engine);
+        }
+        is_held
+    }
+
+    /// The calling thread is about to end. If it holds the lock, a stand-in with its name keeps it.
+    pub fn outlive_caller(&self, engine: &Engine) {
+        let holding = engine.with(|s| {
+            let task = &s.tasks[s.running as usize];
+            let held = task.held.iter().find(|held| held.address == self.address())?;
+            Some((task.domain.clone(), task.name.clone(), task.spawned_at, held.place))
+        });
+        let Some((domain, name, spawned_at, place)) = holding else { return };
+        let stand_in = engine.spawn(domain, name, spawned_at, Box::new(move || keep_lock(place)));
+        if !engine.is_finished(&stand_in) {
+            self.with(engine, |lock| engine.with(|s| self.pass(lock, s, s.running, stand_in.task)));
+        }
+    }
+
+    fn take_from(&self, lock: &mut LockState, s: &mut State, holder: u32) {
+        s.unlocking = Unlocking::ByAnybody;
+        self.pass(lock, s, holder, s.running);
+        let task = &s.tasks[holder as usize];
+        if task.present_wait().is_some_and(|wait| wait.operation == Operation::Ended) {
+            s.wake(TaskWait { task: holder, generation: task.generation }, Wake::Notified);
+        }
+    }
+
+    fn pass(&self, lock: &mut LockState, s: &mut State, from: u32, to: u32) {
+        *lock.readers.iter_mut().find(|it| **it == from).unwrap_or(&mut lock.holder) = to;
+        let held = &mut s.tasks[from as usize].held;
+        if let Some(position) = held.iter().position(|held| held.address == self.address()) {
+            let passed = held.remove(position);
+            s.tasks[to as usize].held.push(passed);
+        }
+    }
+}
+
+fn keep_lock(taken_at: Place) {
+    let engine = current::get().expect("only an engine enters a task");
+    if engine.with(|s| !s.tasks[s.running as usize].held.is_empty()) {
+        engine.block(Operation::Ended, Needs::Anybody, taken_at, None);
+    }
+}

@@ -1,0 +1,50 @@
+//! For a host that runs code of another language on lab threads. Only works under the virtual clock.
+//!
+//! Such a *guest* has lines and stacks of its own. [`LockCell`](crate::engine::lock::LockCell) has the
+//! operations for locks that any thread may release.
+
+use std::panic::Location;
+use std::time::Duration;
+
+use crate::Place;
+use crate::clock::moment_after;
+use crate::dispatch::engine;
+use crate::engine::task::Needs;
+use crate::failure::{FailureKind, FindingKind};
+use crate::operation::Operation;
+
+/// Runs `call`, which is a save or an RPC for the guest's line `place`.
+pub fn at<R>(place: Place, call: impl FnOnce() -> R) -> R {
+    let set = |place| {
+        if let Some(engine) = engine() {
+            engine.with(|s| s.tasks[s.running as usize].guest_place = place);
+        }
+    };
+    set(Some(place));
+    let result = call();
+    set(None);
+    result
+}
+
+/// The place that reports show for a save or an RPC from `caller`.
+pub fn place_of(caller: &'static Location<'static>) -> Place {
+    let of_guest =
+        engine().and_then(|it| it.with(|s| s.tasks.get(s.running as usize)?.guest_place));
+    of_guest.unwrap_or(Place::Rust(caller))
+}
+
+/// Lets `time` pass in a loop that polls without a wait, and records a finding.
+pub fn spin(place: Place, time: Duration) {
+    if let Some(engine) = engine() {
+        engine.with(|s| s.add_finding(FindingKind::BusyLoop { place }, s.running));
+        engine.block(Operation::Spin, Needs::Anybody, place, moment_after(time));
+    }
+}
+
+/// Fails the run for a panic of the guest at `place`. Like [`crate::stop`], it returns.
+pub fn panicked(message: &str, place: Option<&str>, backtrace: String) {
+    let message = format!("{message}\nat {}", place.unwrap_or("a place unknown"));
+    if let Some(engine) = engine() {
+        engine.with(|s| s.fail(FailureKind::Panic, message, Some(backtrace)));
+    }
+}
