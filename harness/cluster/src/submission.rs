@@ -10,7 +10,7 @@ use labapi::{
     VersionedStore,
 };
 use labrpc::ClientEnd;
-use labrt::channel::Sender;
+use labrt::channel::bounded;
 
 /// A crate that students write. Its name is that of the variant, in lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,6 +41,7 @@ pub struct Submission {
     pub(crate) kv: Option<KvSubmission>,
     pub(crate) ctrler: Option<CtrlerSubmission>,
     pub(crate) shardkv: Option<ShardKvSubmission>,
+    pub(crate) serves_after_kill: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -87,26 +88,41 @@ pub(crate) type MakeRaft = fn(
     usize,
     Option<ServerSet>,
     Arc<Persister>,
-    Sender<ApplyMsg>,
-) -> Option<Arc<dyn Raft>>;
+) -> Option<(Arc<dyn Raft>, ApplyStream)>;
+/// The receiving end of an apply channel. Only the thread of the service reads it.
+pub(crate) type ApplyStream = Box<dyn Iterator<Item = ApplyMsg> + Send>;
 type MakeServer = fn(Vec<ClientEnd>, usize, Arc<Persister>, Option<usize>) -> Arc<dyn KvServer>;
 
 impl Submission {
     /// A submission with the Raft `R` and without a key/value service. It fails all tests of part
     /// 3.
     pub fn of<R: Raft>() -> Self {
-        let make_raft: MakeRaft = |peers, me, founders, persister, apply| {
-            Some(Arc::new(match founders {
+        Self::with_own_channel(|peers, me, founders, persister| {
+            let (apply, deliveries) = bounded(0);
+            let raft = match founders {
                 Some(founders) => R::make_with_voters(peers, me, founders, persister, apply)?,
                 None => R::make(peers, me, persister, apply),
-            }))
-        };
+            };
+            Some((Arc::new(raft), Box::new(std::iter::from_fn(move || deliveries.recv().ok()))))
+        })
+    }
+
+    /// Like [`Submission::of`], for a Raft whose apply channel is not one of `labrt`.
+    #[doc(hidden)]
+    pub fn with_own_channel(make_raft: MakeRaft) -> Self {
         Self { make_raft: Some(make_raft), ..Self::without_raft() }
     }
 
     /// A submission that has no Raft yet. It fails every test that needs one.
     pub fn without_raft() -> Self {
-        Self { make_raft: None, kvsrv: None, kv: None, ctrler: None, shardkv: None }
+        Self {
+            make_raft: None,
+            kvsrv: None,
+            kv: None,
+            ctrler: None,
+            shardkv: None,
+            serves_after_kill: true,
+        }
     }
 
     /// Adds lab 1, with the server `S`, the clerk `C` and the lock `L`. One of its tests needs
@@ -159,6 +175,12 @@ impl Submission {
         Self { shardkv: Some(shardkv), ..self }
     }
 
+    /// For servers that may assume that nobody calls them after `kill`. Faults only crash them.
+    #[doc(hidden)]
+    pub fn without_calls_after_kill(self) -> Self {
+        Self { serves_after_kill: false, ..self }
+    }
+
     /// Whether it has this crate.
     pub fn has(&self, krate: StudentCrate) -> bool {
         match krate {
@@ -186,11 +208,12 @@ impl Submission {
             kv: self.kv.filter(|_| is_kept(StudentCrate::KvRaft)),
             ctrler: self.ctrler.filter(|_| is_kept(StudentCrate::ShardCtrler)),
             shardkv: self.shardkv.filter(|_| is_kept(StudentCrate::ShardKv)),
+            ..self
         }
     }
 
     pub(crate) fn make_raft(&self) -> MakeRaft {
-        self.make_raft.unwrap_or(|_, _, _, _, _| {
+        self.make_raft.unwrap_or(|_, _, _, _| {
             labrt_host::fail(
                 "this battery was built without a Raft\n\
                  `Submission::of` in tests/tests/battery.rs binds one",

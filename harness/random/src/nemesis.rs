@@ -121,7 +121,8 @@ impl<K: GroupKind> Nemesis<K> {
             Fault::CrashAtSnapshot => self.crash_at_snapshot(target, random),
             Fault::Restart => self.restart(&[target]),
             Fault::RestartAll => self.restart(&self.group.everyone()),
-            Fault::Kill => self.kill(target, random),
+            Fault::Kill if self.group.allows_calls_after_kill() => self.kill(target, random),
+            Fault::Kill => self.restart(&[target]),
             Fault::Stall => self.stall(target, random),
         }
     }

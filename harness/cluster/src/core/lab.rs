@@ -87,7 +87,11 @@ impl Lab {
     #[doc(hidden)]
     pub fn begin(submission: Submission, referee: Arc<Referee>) -> Self {
         overload::watch(referee.overload.clone());
-        let lab = Self { submission, world: Arc::new(World::new(referee)), groups: Arc::default() };
+        let lab = Self {
+            submission,
+            world: Arc::new(World::new(referee, submission)),
+            groups: Arc::default(),
+        };
         let watched = lab.clone();
         thread::spawn(move || watched.watch_time());
         lab

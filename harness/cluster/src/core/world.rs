@@ -19,6 +19,7 @@ use rand::rngs::ChaCha8Rng;
 use super::events::Event;
 use super::referee::Referee;
 use super::steps::{Omission, Steps, TakenStep};
+use crate::submission::Submission;
 
 /// The shared part of a run. A [`Lab`](crate::Lab) and each [`Group`](crate::Group) have its
 /// methods.
@@ -28,12 +29,13 @@ pub struct World {
     pub(crate) checkers: Arc<RwLock<Vec<Checkers>>>,
     pub(crate) history: Mutex<History>,
     pub(crate) client_count: AtomicUsize,
+    serves_after_kill: bool,
     network: Network,
     random: Mutex<ChaCha8Rng>,
 }
 
 impl World {
-    pub(crate) fn new(referee: Arc<Referee>) -> Self {
+    pub(crate) fn new(referee: Arc<Referee>, submission: Submission) -> Self {
         let (network, directory) = (Network::new(), referee.directory.clone());
         let checkers: Arc<RwLock<Vec<Checkers>>> = Arc::default();
         if let Some(observer) = referee.observer.clone() {
@@ -62,6 +64,7 @@ impl World {
             directory,
             history: Mutex::default(),
             client_count: AtomicUsize::new(0),
+            serves_after_kill: submission.serves_after_kill,
             network,
             random: Mutex::new(random::stream("scenario")),
         }
@@ -76,6 +79,12 @@ impl World {
     #[doc(hidden)]
     pub fn referee(&self) -> &Referee {
         &self.referee
+    }
+
+    /// Whether a server may stay connected after `kill`.
+    #[doc(hidden)]
+    pub fn allows_calls_after_kill(&self) -> bool {
+        self.serves_after_kill
     }
 
     /// The operations of all clients so far.

@@ -11,7 +11,6 @@ use lab_rules::voters::ServerSet;
 use lab_rules::{Act, Breach, Check, ServerIncarnation, SnapshotSource, Violation, shown};
 use labapi::{ApplyMsg, Raft, State};
 use labrpc_host::Delay;
-use labrt::channel::{Receiver, bounded};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::now;
@@ -20,7 +19,7 @@ use parking_lot::Mutex;
 use crate::core::events::{AskedFor, ServerEvent};
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
-use crate::submission::Submission;
+use crate::submission::{ApplyStream, Submission};
 
 /// The delay of a message under the virtual clock. Without it, a command would be committed at the
 /// moment when a client gives it, and time would stand still while a client never waits.
@@ -63,10 +62,9 @@ impl GroupKind for Rafts {
             group.check(group.applied().begin_incarnation(who, &saved.snapshot()));
             let cluster = group.clone();
             move |peers, persister| {
-                let (apply, deliveries) = bounded(0);
                 let make_raft = cluster.shared.kind.submission.make_raft();
                 let founders = cluster.shared.kind.founders.clone();
-                let Some(raft) = make_raft(peers, server, founders, persister, apply) else {
+                let Some((raft, deliveries)) = make_raft(peers, server, founders, persister) else {
                     let expected = "a server whose voters can change";
                     cluster.fail(
                         Breach::NOT_WRITTEN,
@@ -82,7 +80,7 @@ impl GroupKind for Rafts {
                     has_delivered: false,
                     due_snapshots: VecDeque::new(),
                 };
-                (raft, services, Box::new(move || applier.run(&deliveries)))
+                (raft, services, Box::new(move || applier.run(deliveries)))
             }
         });
     }
@@ -256,8 +254,8 @@ struct Applier {
 
 impl Applier {
     /// Receives until the Raft closes the channel.
-    fn run(mut self, deliveries: &Receiver<ApplyMsg>) {
-        while let Ok(message) = deliveries.recv() {
+    fn run(mut self, deliveries: ApplyStream) {
+        for message in deliveries {
             let applied = self.apply(message);
             self.cluster.check(applied);
             self.has_delivered = true;
