@@ -46,9 +46,18 @@ pub fn is_of_submission(file: &str) -> bool {
     !(0..folders.len()).any(|first| is_of_lab(&folders[first..]))
 }
 
-/// Whether two files are below the same folder `src`.
+/// The languages whose lines a failure can quote: the extension of a file, and the keyword of a function.
+const LANGUAGES: [(&str, &str); 2] = [(".rs", "fn"), (".go", "func")];
+
+/// The keyword that begins a function in this file. `None` if the file is no source.
+pub(crate) fn function_keyword(file: &str) -> Option<&'static str> {
+    LANGUAGES.iter().find(|(extension, _)| file.ends_with(extension)).map(|(_, keyword)| *keyword)
+}
+
+/// Whether two files are below the same folder `src`, or else in the same top-level folder.
 pub fn are_of_one_crate(one: &str, other: &str) -> bool {
-    let [one, other] = [one, other].map(|file| file.rsplit_once("src").map(|(krate, _)| krate));
+    let [one, other] =
+        [one, other].map(|file| Some(file.rsplit_once("src").or_else(|| file.split_once('/'))?.0));
     one == other
 }
 

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::excerpt::Excerpt;
 use super::minor::Minor;
 use crate::Outcome;
+use crate::places::function_keyword;
 
 /// Everything that the lab says about a run that did not pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -150,14 +151,15 @@ impl Fact {
         Self { kind, words: words.into(), ..Self::default() }
     }
 
-    /// A fact about the first line of Rust code that its words name, as in "at raft/src/log.rs:7:9".
+    /// A fact about the first line of code that its words name, as in "at raft/src/log.rs:7:9".
     pub fn citing(kind: FactKind, words: &str) -> Self {
         let source = words.split_whitespace().find_map(|word| {
-            let (file, rest) = word.split_once(".rs:")?;
+            let mut splits = word.match_indices(':').map(|(at, _)| (&word[..at], &word[at + 1..]));
+            let (file, rest) = splits.find(|(file, _)| function_keyword(file).is_some())?;
             let line = rest.split(|symbol: char| !symbol.is_ascii_digit()).next()?;
             // A thread without a name is called `log.rs:7`, which is no path.
             let is_place = !line.is_empty() && file.contains(['/', '\\']);
-            is_place.then(|| format!("{}.rs:{line}", file.replace('\\', "/")))
+            is_place.then(|| format!("{}:{line}", file.replace('\\', "/")))
         });
         Self { source, ..Self::new(kind, words) }
     }

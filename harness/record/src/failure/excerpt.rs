@@ -5,6 +5,7 @@ use std::path::{Component, Path};
 use serde::{Deserialize, Serialize};
 
 use super::data::Failure;
+use crate::places::function_keyword;
 
 /// Most lines that a failure names take a lock, so the work comes after them.
 const LINES_BEFORE: usize = 1;
@@ -34,7 +35,8 @@ impl Excerpt {
         let (file, number) = place.rsplit_once(':')?;
         // A place may come from a submission, which must not choose files outside the project.
         let is_inside = Path::new(file).components().all(|it| matches!(it, Component::Normal(_)));
-        let text = (is_inside && file.ends_with(".rs")).then_some(file).and_then(read)?;
+        let keyword = function_keyword(file)?;
+        let text = is_inside.then_some(file).and_then(read)?;
         let all: Vec<&str> = text.lines().collect();
         let at = number.parse::<usize>().ok()?.checked_sub(1).filter(|at| *at < all.len())?;
         let first = at.saturating_sub(LINES_BEFORE);
@@ -47,7 +49,7 @@ impl Excerpt {
         };
         Some(Self {
             place: place.to_owned(),
-            function: all[..=at].iter().rev().find_map(|line| function_in(line)),
+            function: all[..=at].iter().rev().find_map(|line| function_in(line, keyword)),
             first: first + 1,
             lines: lines.iter().map(shown).collect(),
         })
@@ -60,9 +62,13 @@ impl Excerpt {
 }
 
 /// The name of the function that this line begins.
-fn function_in(line: &str) -> Option<String> {
+fn function_in(line: &str, keyword: &str) -> Option<String> {
     let code = line.split("//").next()?;
-    let name = code.split_whitespace().skip_while(|word| *word != "fn").nth(1)?;
+    let name = match code.strip_prefix(keyword).map(str::trim_start) {
+        // A method of Go has its receiver first. A closure never begins a line.
+        Some(rest) if rest.starts_with('(') => rest.split_once(')')?.1.trim_start(),
+        _ => code.split_whitespace().skip_while(|word| *word != keyword).nth(1)?,
+    };
     let name = name.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_').next()?;
     (!name.is_empty()).then(|| name.to_owned())
 }
@@ -85,5 +91,23 @@ impl Failure {
             // The lines after a placeholder mostly belong to the next function.
             excerpt.lines.truncate(number + 1 - excerpt.first);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_excerpt_names_its_function_in_either_language() {
+        let function = |place, first: &str| {
+            Excerpt::of(place, |_| Some(format!("{first}\n\tgo func(i int) bool {{")))
+                .map(|it| it.function)
+        };
+        for first in ["func get() {", "func (rf *Raft) get() {", "func(rf *Raft)get(){"] {
+            assert_eq!(function("raft/a.go:2", first), Some(Some("get".to_owned())), "{first}");
+        }
+        assert_eq!(function("raft/a.rs:2", "pub fn get() {"), Some(Some("get".to_owned())));
+        assert_eq!(function("secret.txt:2", "func get() {"), None);
     }
 }
