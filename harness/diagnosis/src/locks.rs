@@ -26,6 +26,9 @@ fn is_for_lock(wait: &WaitReport) -> bool {
 pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [&'static str] {
     let mut waits = cycle(failure);
     waits.retain(|(thread, _)| !thread.holds.is_empty());
+    // While a cycle is confirmed, another server may run into the same one.
+    let machine = waits.first().map(|(thread, _)| &thread.machine);
+    waits.retain(|(thread, _)| Some(&thread.machine) == machine);
     match (waits.iter().all(|(_, wait)| is_for_lock(wait)), waits.len()) {
         // The threads wait for each other without any lock.
         (_, 0) => &[],
