@@ -202,12 +202,14 @@ fn snapshot<'a>(fields: &Fields<'a>) -> Option<Request<'a>> {
 
 fn other<'a>(method: &'a str, fields: &Fields<'a>) -> OtherArgs<'a> {
     let has_all = |wanted: &[Field]| wanted.iter().all(|field| fields.has(*field));
+    let is_term = |name: &[u8]| name.ends_with(b"term") || name.ends_with(b"Term");
     let names_a_term =
-        fields.has(Field::Term) || fields.extras.iter().any(|(name, _)| name.ends_with(b"term"));
+        fields.has(Field::Term) || fields.extras.iter().any(|(name, _)| is_term(name));
+    let is_about_log = names_a_term || fields.has(Field::Entries) || fields.has(Field::Data);
     let reach = if has_all(&VOTE) || has_all(&APPEND) && !has_payload(fields) || has_all(&SNAPSHOT)
     {
         Reach::Everything
-    } else if fields.has(Field::PrevLogIndex) || names_a_term && has_payload(fields) {
+    } else if fields.has(Field::PrevLogIndex) || is_about_log && has_payload(fields) {
         Reach::Log
     } else if fields.has(Field::CandidateId) {
         Reach::Votes
