@@ -226,6 +226,9 @@ pub(crate) fn lost_acknowledgements(lab: &Lab) {
 
 /// A follower's reply to a snapshot arrives when `leader` has a newer one.
 fn acknowledge_snapshot_late(cluster: &Cluster, leader: usize) {
+    if cluster.leader_now(&[leader]).is_none() {
+        cluster.make_leader(leader);
+    }
     let follower = cluster.after(leader, 1);
     let replies = cluster.hold(move |message| {
         message.is_of(Direction::Reply, Kind::InstallSnapshot, leader)

@@ -131,6 +131,11 @@ impl ScriptedPeers {
                 "a leader was elected and replicated without them",
             )
         };
+        if samples.has_extras_in(Kind::AppendEntries) {
+            // If such a field is a timestamp, the sample must not have the newest. A server could take
+            // all its copies, and then be blamed for their order.
+            cluster.sleep_ms(500);
+        }
         let base = cluster.settle_after(index, &wiretap);
         let hidden_count = base.index.saturating_sub(cluster.applied().max_index());
         cluster.connect_only(&[]);
@@ -342,7 +347,12 @@ impl ScriptedPeers {
         let is_new = self.last_applied() < last.index;
         let request =
             self.samples.snapshot(self.reelection().term_in_message(term), leader, last, data)?;
-        let reply = Reply::read(&self.send(request)?);
+        let mut reply = Reply::read(&self.send(request.clone())?);
+        // A reply of an older term acknowledges nothing: the server may only have adopted the new one.
+        if reply.term.is_some_and(|told| 0 < told && told < self.reelection().term_in_message(term))
+        {
+            reply = Reply::read(&self.send(request)?);
+        }
         let told_term = self.reelection().term_in_script(reply.term.unwrap_or_default());
         let own = self.true_term(told_term);
         let yes = own <= term && reply.success != Some(false);

@@ -99,8 +99,9 @@ impl Observations {
             Content::Snapshot { .. } if call.term < term => Ok(()),
             Content::Snapshot { is_whole, .. } => {
                 self.servers[server].known_state.act(Role::Follower, call.term);
-                // The reply to one piece does not say whether the earlier pieces had arrived.
-                if !is_whole || reply.success == Some(false) {
+                // The reply to one piece does not say whether the earlier pieces had arrived. A reply
+                // with the old term may mean that the server has only adopted the new one.
+                if !is_whole || term < call.term || reply.success == Some(false) {
                     return Ok(());
                 }
                 self.check_aside(self.check_snapshot_saved(server, call));
