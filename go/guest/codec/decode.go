@@ -1,0 +1,119 @@
+package codec
+
+import (
+	"bytes"
+	"encoding"
+	"encoding/gob"
+	"math"
+	"reflect"
+)
+
+func (c *Codec) decode(r *reader, p *plan, v reflect.Value) {
+	if r.peek() == markNil {
+		r.at++
+		return
+	}
+	switch p.kind {
+	case reflect.Bool:
+		if (r.head() != 0) != p.Negated {
+			v.SetBool(true)
+		}
+	case reflect.Int:
+		if n := int64(r.head()) - p.Offset; n != 0 {
+			v.SetInt(n)
+		}
+	case reflect.Uint:
+		if n := r.head() - uint64(p.Offset); n != 0 {
+			v.SetUint(n)
+		}
+	case reflect.Float64:
+		if bits := r.head(); bits != 0 {
+			v.SetFloat(math.Float64frombits(bits))
+		}
+	case reflect.String:
+		if text := r.bytes(); len(text) > 0 {
+			v.SetString(string(text))
+		}
+	case kindBytes:
+		if data := r.bytes(); len(data) > 0 {
+			v.SetBytes(data)
+		}
+	case kindMarshaler:
+		unmarshal(r.bytes(), v)
+	case reflect.Pointer:
+		if v.IsNil() {
+			v.Set(reflect.New(p.elem.typ))
+		}
+		c.decode(r, p.elem, v.Elem())
+	case reflect.Interface:
+		v.Set(c.decodeInterface(r))
+	case reflect.Slice, reflect.Array:
+		n := int(r.head())
+		if p.kind == reflect.Slice && n > 0 {
+			v.Set(reflect.MakeSlice(p.typ, n, n))
+		}
+		for i := range n {
+			c.decode(r, p.elem, v.Index(i))
+		}
+	case reflect.Map:
+		if v.IsNil() {
+			v.Set(reflect.MakeMap(p.typ))
+		}
+		for range r.head() {
+			v.SetMapIndex(c.decodeNew(r, p.key), c.decodeNew(r, p.elem))
+		}
+	case reflect.Struct:
+		for position := range int(r.head()) {
+			if field := p.field(position, r.bytes()); field != nil {
+				c.decode(r, field, v.Field(field.index))
+			} else {
+				r.skip()
+			}
+		}
+	}
+}
+
+// field finds a field by its name, because the sender may have used another struct.
+func (p *plan) field(likely int, name []byte) *plan {
+	if likely < len(p.fields) && p.fields[likely].Name == string(name) {
+		return p.fields[likely]
+	}
+	for _, field := range p.fields {
+		if field.Name == string(name) {
+			return field
+		}
+	}
+	return nil
+}
+
+func (c *Codec) decodeNew(r *reader, p *plan) reflect.Value {
+	v := reflect.New(p.typ).Elem()
+	c.decode(r, p, v)
+	return v
+}
+
+func (c *Codec) decodeInterface(r *reader) reflect.Value {
+	if r.peek() == markFixArray|2 {
+		r.at++
+		return c.decodeNew(r, c.registered(r.bytes()))
+	}
+	data, isTyped := bytes.CutPrefix(r.bytes(), []byte(typedPrefix))
+	if !isTyped {
+		return reflect.ValueOf(string(data))
+	}
+	r.at -= len(data)
+	return c.decodeNew(r, c.registered(r.bytes()))
+}
+
+func unmarshal(data []byte, v reflect.Value) {
+	var err error
+	switch target := v.Addr().Interface().(type) {
+	case gob.GobDecoder:
+		err = target.GobDecode(data)
+	case encoding.BinaryUnmarshaler:
+		err = target.UnmarshalBinary(data)
+	}
+	if err != nil {
+		panic(err)
+	}
+}

@@ -1,0 +1,107 @@
+package codec
+
+import (
+	"bytes"
+	"encoding"
+	"encoding/binary"
+	"encoding/gob"
+	"math"
+	"reflect"
+	"slices"
+)
+
+// The battery compares commands as bytes. This prefix tells those of other types from strings.
+const typedPrefix = "\xc1\xfeGo\xff\xc1"
+
+func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
+	switch p.kind {
+	case reflect.Bool:
+		if v.Bool() != p.Negated {
+			return append(out, markTrue)
+		}
+		return append(out, markFalse)
+	case reflect.Int:
+		return appendInt(out, v.Int()+p.Offset)
+	case reflect.Uint:
+		return appendUint(out, v.Uint()+uint64(p.Offset))
+	case reflect.Float64:
+		return binary.BigEndian.AppendUint64(append(out, markFloat64), math.Float64bits(v.Float()))
+	case reflect.String:
+		return appendString(out, v.String())
+	case kindBytes:
+		return appendBytes(out, v.Bytes())
+	case kindMarshaler:
+		return appendBytes(out, marshal(v))
+	case reflect.Pointer:
+		if v.IsNil() {
+			return append(out, markNil)
+		}
+		return c.encode(out, p.elem, v.Elem())
+	case reflect.Interface:
+		return c.encodeInterface(out, v.Interface())
+	case reflect.Slice, reflect.Array:
+		out = appendLength(out, v.Len(), markFixArray, markArray32)
+		for i := range v.Len() {
+			out = c.encode(out, p.elem, v.Index(i))
+		}
+		return out
+	case reflect.Map:
+		return c.encodeMap(out, p, v)
+	case reflect.Struct:
+		out = appendLength(out, len(p.fields), markFixMap, markMap32)
+		for _, field := range p.fields {
+			out = c.encode(append(out, field.label...), field, v.Field(field.index))
+		}
+		return out
+	}
+	panic("gob: cannot encode type " + p.typ.String())
+}
+
+func (c *Codec) encodeInterface(out []byte, value any) []byte {
+	switch value := value.(type) {
+	case nil:
+		return append(out, markNil)
+	case string:
+		return appendBytes(out, value)
+	}
+	v := reflect.ValueOf(value)
+	p := c.concrete(v.Type())
+	if c.StringCommands {
+		// The battery takes a command without bytes for a no-op entry.
+		return c.encode(append(append(out, markFixArray|2), p.label...), p, v)
+	}
+	out = append(out, markBin32, 0, 0, 0, 0)
+	start := len(out)
+	out = c.encode(append(append(out, typedPrefix...), p.label...), p, v)
+	binary.BigEndian.PutUint32(out[start-4:], uint32(len(out)-start))
+	return out
+}
+
+// The pairs are sorted, so that equal commands have equal bytes.
+func (c *Codec) encodeMap(out []byte, p *plan, v reflect.Value) []byte {
+	if v.IsNil() {
+		return append(out, markNil)
+	}
+	var pairs [][]byte
+	for pair := v.MapRange(); pair.Next(); {
+		pairs = append(pairs, c.encode(c.encode(nil, p.key, pair.Key()), p.elem, pair.Value()))
+	}
+	slices.SortFunc(pairs, bytes.Compare)
+	return append(appendLength(out, len(pairs), markFixMap, markMap32), bytes.Join(pairs, nil)...)
+}
+
+func marshal(v reflect.Value) (data []byte) {
+	pointer := reflect.New(v.Type())
+	pointer.Elem().Set(v)
+	var err error
+	switch value := pointer.Interface().(type) {
+	case gob.GobEncoder:
+		data, err = value.GobEncode()
+	case encoding.BinaryMarshaler:
+		data, err = value.MarshalBinary()
+	}
+	if err != nil {
+		panic(err)
+	}
+	return data
+}

@@ -1,0 +1,96 @@
+//go:build wasip1
+
+package lab
+
+import (
+	"reflect"
+	"runtime"
+
+	"raftlab/guest/host"
+	"raftlab/guest/labrpc"
+)
+
+// Setup has the arguments of a constructor.
+type Setup struct {
+	Peers            []*labrpc.ClientEnd
+	Me, MaxRaftState int
+	State, Snapshot  []byte
+}
+
+// Raft is a server of any edition. The methods that it lacks are nil.
+type Raft struct {
+	Start               func(command any) (index, term int, isLeader bool)
+	GetState            func() (term int, isLeader bool)
+	Snapshot            func(index int, data []byte)
+	CondInstallSnapshot func(term, index int, data []byte) bool
+	Kill                func()
+	// Receive waits for the apply channel.
+	Receive func() (message ApplyMsg, isOpen bool)
+}
+
+// ApplyMsg has the fields that the course's tests read.
+type ApplyMsg struct {
+	CommandValid, SnapshotValid               bool
+	Command                                   any
+	CommandIndex, SnapshotIndex, SnapshotTerm int
+	Snapshot                                  []byte
+}
+
+// Clerk is a client of the key/value service.
+type Clerk struct {
+	Get         func(key string) string
+	Put, Append func(key, value string)
+}
+
+// The generated files in the solution's packages set these.
+var (
+	MakeRaft, MakeServer func(Setup) Raft
+	MakeClerk            func([]*labrpc.ClientEnd) Clerk
+)
+
+var (
+	raft   Raft
+	clerks []Clerk
+	// The index of the last snapshot that CondInstallSnapshot has accepted.
+	installed int
+)
+
+// ApplyChannel makes the channel for Raft's constructor.
+func ApplyChannel[M any]() chan M {
+	channel := make(chan M)
+	runtime.LabApplyChannel = reflect.ValueOf(channel).UnsafePointer()
+	return channel
+}
+
+// receive returns the next message that the service must apply, or nothing if the channel is closed.
+func receive() {
+	for message, isOpen := raft.Receive(); isOpen; message, isOpen = raft.Receive() {
+		if message.SnapshotValid {
+			if accepts(message) {
+				host.PutInt(message.SnapshotIndex)
+				host.PutInt(message.SnapshotTerm)
+				host.PutBytes(message.Snapshot)
+				return
+			}
+		} else if message.CommandValid && !isCovered(message.CommandIndex) {
+			command, _ := message.Command.(string) // anything else is a no-op entry
+			host.PutInt(message.CommandIndex)
+			host.PutString(command)
+			return
+		}
+	}
+}
+
+func accepts(snapshot ApplyMsg) bool {
+	if raft.CondInstallSnapshot == nil {
+		return true
+	}
+	if !raft.CondInstallSnapshot(snapshot.SnapshotTerm, snapshot.SnapshotIndex, snapshot.Snapshot) {
+		return false
+	}
+	installed = snapshot.SnapshotIndex
+	return true
+}
+
+// With CondInstallSnapshot, the service must skip the commands that were already on their way.
+func isCovered(index int) bool { return 0 < index && index <= installed }

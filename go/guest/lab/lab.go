@@ -1,0 +1,96 @@
+//go:build wasip1
+
+// Package lab serves the host's calls, and has what the rewritten files of a solution use.
+// Each of them imports it, so it starts before them.
+package lab
+
+import (
+	"math/rand"
+	"runtime"
+
+	"raftlab/guest/host"
+	"raftlab/guest/labrpc"
+)
+
+// The first number of a call. See src/wasm/protocol.rs.
+const (
+	callHandler = iota
+	callMakeRaft
+	callStart
+	callGetState
+	callSnapshot
+	callKill
+	callReceive
+	callMakeServer
+	callMakeClerk
+	callGet
+	callPut
+	callAppend
+)
+
+func init() {
+	runtime.MemProfileRate = 0
+	// Without a seed, it would share its numbers with every map, and an added print could change them.
+	rand.Seed(rand.Int63())
+	runtime.LabStart(serve)
+}
+
+func serve() {
+	switch call := host.Int(0); call {
+	case callHandler:
+		host.PutBytes(labrpc.Handlers[host.String(0)](host.Bytes(1)))
+	case callMakeRaft:
+		labrpc.Codec.StringCommands = true
+		raft = MakeRaft(readSetup())
+	case callStart:
+		index, term, isLeader := raft.Start(host.String(0))
+		host.PutBool(isLeader)
+		host.PutInt(term)
+		host.PutInt(index)
+	case callGetState:
+		term, isLeader := raft.GetState()
+		host.PutBool(isLeader)
+		host.PutInt(term)
+	case callSnapshot:
+		raft.Snapshot(host.Int(1), host.Bytes(0))
+	case callKill:
+		if raft.Kill != nil {
+			raft.Kill()
+		}
+	case callReceive:
+		receive()
+	case callMakeServer:
+		raft = MakeServer(readSetup())
+	case callMakeClerk:
+		clerk := MakeClerk(readSetup().Peers)
+		host.PutInt(len(clerks))
+		clerks = append(clerks, clerk)
+	case callGet:
+		host.PutString(clerks[host.Int(1)].Get(host.String(0)))
+	case callPut:
+		clerks[host.Int(1)].Put(host.String(0), host.String(1))
+	case callAppend:
+		clerks[host.Int(1)].Append(host.String(0), host.String(1))
+	}
+}
+
+func readSetup() Setup {
+	return Setup{
+		Peers:        labrpc.Ends(host.Int(1), host.Int(2)),
+		Me:           host.Int(3),
+		MaxRaftState: host.Int(4),
+		State:        host.Bytes(0),
+		Snapshot:     host.Bytes(1),
+	}
+}
+
+// Save hands the contents of the solution's Persister to the host.
+func Save(state, snapshot []byte) {
+	host.PutBytes(state)
+	host.PutBytes(snapshot)
+	runtime.LabRequest(runtime.LabSave, 0)
+}
+
+// Seed takes the place of rand.Seed. In the course's tests, all servers share one generator, so
+// equal seeds do not give them equal timeouts.
+func Seed(int64) {}

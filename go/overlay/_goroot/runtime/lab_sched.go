@@ -1,0 +1,245 @@
+// Lets the host choose the goroutine that runs. Each goroutine of the solution has a lab thread
+// there, and enters Go's run queue only when that thread has its turn. The runtime's own goroutines,
+// such as the collector's, run unseen.
+
+package runtime
+
+import "unsafe"
+
+// LabOp is the reason why a goroutine returns control to the host. See src/wasm/protocol.rs.
+type LabOp uint32
+
+const (
+	labIdle LabOp = iota
+	labExit
+	labPark
+	labSleep
+	labSend
+	LabLock
+	LabReadLock
+	LabTryLock
+	LabTryReadLock
+	LabUnlock
+	LabReadUnlock
+	LabSpin
+	LabRPC
+	LabSave
+	LabField
+)
+
+// The argument of labPark and labSend.
+const (
+	labOnReceive = iota
+	labOnSend
+	labOnApply
+	labOnCond
+	labOnGoroutines
+)
+
+// The bits of a notification. Without labSpawned, the goroutine was woken.
+const (
+	labSpawned = 1 << iota
+	labByTimer
+)
+
+// The host's answers that name no goroutine.
+const (
+	labRunTimers = iota
+	labRunEntry
+)
+
+// labState is a field of each goroutine.
+type labState struct {
+	hasThread bool
+	parked    bool
+	applying  bool
+	waits     uint32
+}
+
+var (
+	// LabApplyChannel is the channel on which Raft sends to its service.
+	LabApplyChannel unsafe.Pointer
+	// LabRequests counts the requests of all goroutines.
+	LabRequests uint32
+
+	labEntry       func()
+	labEntering    bool
+	labSelectState uint64
+
+	// A goroutine that parks or ends can report that only after it has left the processor.
+	labPending struct {
+		op               LabOp
+		arg              int64
+		goroutine, place uint32
+	}
+)
+
+//go:wasmimport lab suspend
+func labSuspend(op uint32, arg int64, goroutine, place uint32, nextTimer int64) (next uint32)
+
+//go:wasmimport lab notify
+func labNotify(kind, goroutine, place uint32)
+
+// LabStart gives the calling goroutine to the host, and so all that it starts. Each call from the
+// host runs entry in a new goroutine.
+func LabStart(entry func()) {
+	// The collector must not show in a run. Otherwise its start would wait on a channel in a goroutine
+	// of the solution, and its scavenger would set timers.
+	gcBgMarkStartWorkers()
+	scavenger.parked = false
+	// Handlers are short goroutines, which would spend most of their time growing their stacks.
+	startingStackSize, debug.adaptivestackstart, debug.gcshrinkstackoff = 16<<10, 0, 1
+	// An endless recursion must reach Go's limit before wasmtime's, to get a traceback.
+	maxstacksize = 2 << 20
+	labEntry, labSelectState = entry, rand()
+	getg().lab.hasThread = true
+}
+
+// LabServe ends the start of the program. It does not return.
+func LabServe() {
+	labOnExit()
+	block()
+}
+
+// LabRequest returns when the lab thread of the caller has done op.
+func LabRequest(op LabOp, arg int64) {
+	gp := getg()
+	if !gp.lab.hasThread {
+		return
+	}
+	LabRequests++
+	if op == LabRPC || op == labSleep || op == labSend {
+		gp.lab.waits++
+	}
+	next := labSuspend(uint32(op), arg, labID(gp), labCallerPlace(0), timeSleepUntil())
+	if next != labID(gp) {
+		labEnqueue(next)
+		gopark(nil, nil, waitReasonIOWait, traceBlockGeneric, 1)
+	}
+}
+
+// LabWaits counts the calls, sleeps, sends and other waits of the calling goroutine.
+func LabWaits() uint32 { return getg().lab.waits }
+
+// LabFatal ends the program with a traceback.
+func LabFatal(message string) { fatal(message) }
+
+func labID(gp *g) uint32 { return uint32(uintptr(unsafe.Pointer(gp))) }
+
+func labEnqueue(next uint32) {
+	switch next {
+	case labRunTimers: // the scheduler does that anyway
+	case labRunEntry:
+		labEntering = true
+		go labEntry()
+	default:
+		gp := guintptr(next).ptr()
+		if readgstatus(gp) == _Gwaiting {
+			casgstatus(gp, _Gwaiting, _Grunnable)
+		}
+		runqput(getg().m.p.ptr(), gp, true)
+	}
+}
+
+// Only timers start or wake a goroutine while none is running.
+func labCause() uint32 {
+	if getg().m.curg == nil {
+		return labByTimer
+	}
+	return 0
+}
+
+func labSendKind(gp *g) int64 {
+	if gp.lab.applying {
+		return labOnApply
+	}
+	return labOnSend
+}
+
+// The edits in overlay/hooks.go call the functions below.
+
+//go:yeswritebarrierrec
+func labOnIdle() bool {
+	report := labPending
+	labPending.op, labPending.goroutine = labIdle, 0
+	labEnqueue(labSuspend(uint32(report.op), report.arg, report.goroutine, report.place, timeSleepUntil()))
+	return true
+}
+
+//go:yeswritebarrierrec
+func labOnSpawn(pp *p, gp *g, next bool) {
+	gp.lab = labState{hasThread: labEntering || labEntry != nil && !isSystemGoroutine(gp, false)}
+	if labEntering || !gp.lab.hasThread {
+		labEntering = false
+		runqput(pp, gp, next)
+		return
+	}
+	place := labFrameAt(gp.gopc).place
+	if place == 0 {
+		place = labFrameAt(gp.startpc + 1).place // a library has started it
+	}
+	labNotify(labSpawned|labCause(), labID(gp), place)
+}
+
+func labOnReady(pp *p, gp *g, next bool) {
+	if !gp.lab.parked {
+		runqput(pp, gp, next)
+		return
+	}
+	gp.lab.parked = false
+	// A timer that was due already has not made it wait.
+	if labPending.goroutine != labID(gp) {
+		gp.lab.waits++
+	}
+	labNotify(labCause(), labID(gp), 0)
+}
+
+//go:yeswritebarrierrec
+func labOnPark(reason waitReason) {
+	gp := getg()
+	if !gp.lab.hasThread {
+		return
+	}
+	switch reason {
+	case waitReasonChanReceive, waitReasonChanReceiveNilChan, waitReasonSelect, waitReasonSelectNoCases:
+		labPending.arg = labOnReceive
+	case waitReasonChanSend, waitReasonChanSendNilChan:
+		labPending.arg = labSendKind(gp)
+	case waitReasonSyncCondWait:
+		labPending.arg = labOnCond
+	case labWaitGroupReason, waitReasonSyncMutexLock, waitReasonSyncRWMutexLock, waitReasonSyncRWMutexRLock:
+		labPending.arg = labOnGoroutines
+	default:
+		return
+	}
+	gp.lab.parked = true
+	labPending.op, labPending.goroutine, labPending.place = labPark, labID(gp), labCallerPlace(0)
+}
+
+func labOnExit() {
+	if gp := getg(); gp.lab.hasThread {
+		gp.lab = labState{}
+		labPending.op, labPending.goroutine, labPending.place = labExit, labID(gp), 0
+	}
+}
+
+func labOnSleep(ns int64) bool {
+	if ns > 0 {
+		LabRequest(labSleep, ns)
+	}
+	return getg().lab.hasThread
+}
+
+//go:yeswritebarrierrec
+func labOnChanSend(c *hchan, block bool) {
+	if gp := getg(); block {
+		gp.lab.applying = c != nil && unsafe.Pointer(c) == LabApplyChannel
+		LabRequest(labSend, labSendKind(gp))
+	}
+}
+
+// The runtime's own generator also serves its caches, so an added print would change a select.
+func labSelectRand(n uint32) uint32 {
+	labSelectState = labSelectState*6364136223846793005 + 1442695040888963407
+	return uint32((labSelectState >> 32) * uint64(n) >> 32)
+}

@@ -1,0 +1,67 @@
+// Memo changes a log at random, and compares gob's bytes with and without the overlay's memo.
+package main
+
+import (
+	"bytes"
+	"encoding/gob"
+	"fmt"
+	"log"
+	"math"
+	"math/rand"
+)
+
+type op struct {
+	Key   string
+	Inner any
+}
+
+type list struct{ Items []int }
+
+type entry struct {
+	Term    int
+	Command any
+	Shared  *int
+}
+
+func encode(memoMin int, values ...any) []byte {
+	gob.LabMemoMin = memoMin
+	var buffer bytes.Buffer
+	encoder := gob.NewEncoder(&buffer)
+	for _, value := range values {
+		if err := encoder.Encode(value); err != nil {
+			log.Fatal(err)
+		}
+	}
+	return buffer.Bytes()
+}
+
+func main() {
+	gob.Register(op{})
+	gob.Register(list{})
+	random, shared := rand.New(rand.NewSource(1)), []int{0}
+	draw := func() entry {
+		key := fmt.Sprint(random.Intn(99))
+		commands := []any{nil, key, 7, op{key, nil}, op{key, list{}}, list{shared}}
+		return entry{random.Intn(3), commands[random.Intn(len(commands))], []*int{nil, nil, &shared[0]}[random.Intn(3)]}
+	}
+	entries := []entry{{}}
+	for step := range 20000 {
+		switch at := random.Intn(len(entries)); random.Intn(16) {
+		case 0:
+			entries = entries[at:]
+		case 1:
+			entries = entries[:at+1]
+		case 2, 3:
+			entries[at] = draw()
+		case 4:
+			shared[0]++
+		default:
+			entries = append(entries, draw())
+		}
+		// An earlier value may have described a type already.
+		before := draw()
+		if !bytes.Equal(encode(1, before, entries), encode(math.MaxInt, before, entries)) {
+			log.Fatalf("the bytes differ in step %d: %v", step, entries)
+		}
+	}
+}
