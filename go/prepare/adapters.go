@@ -1,0 +1,87 @@
+package main
+
+import (
+	"bytes"
+	_ "embed"
+	"go/types"
+	"go/version"
+	"path"
+	"text/template"
+)
+
+// The names of generated files begin with this.
+const adapterPrefix = "raftlab_adapter_"
+
+//go:embed adapters.tmpl
+var adapterTemplates string
+
+// adapters generates the files that call the solution, by their paths in the workspace. Most are inside
+// its packages, because the course's tester uses unexported fields too.
+func (s *solution) adapters(a *api) (map[string][]byte, error) {
+	param := func(name string, position int) string {
+		return types.TypeString(paramsOf(method(a.raft, name)).At(position).Type(), types.RelativeTo(s.raft.types))
+	}
+	templates := template.Must(template.New("").Funcs(template.FuncMap{"param": param}).Parse(adapterTemplates))
+	homes := map[string]*types.Package{"main": nil, "raft": s.raft.types, "persister": a.persister.Obj().Pkg()}
+	if s.service != nil {
+		homes["service"] = s.service.types
+	}
+	files, names := map[string][]byte{}, s.namesForAdapters(a)
+	for name, home := range homes {
+		var text bytes.Buffer
+		file := adapterPrefix + name + ".go"
+		if home != nil {
+			file = path.Join(home.Path(), file)
+			if err := templates.ExecuteTemplate(&text, "head", home.Name()); err != nil {
+				return nil, err
+			}
+		}
+		if err := templates.ExecuteTemplate(&text, name, names); err != nil {
+			return nil, err
+		}
+		files[file] = text.Bytes()
+	}
+	return files, nil
+}
+
+func (s *solution) namesForAdapters(a *api) map[string]any {
+	names := map[string]any{
+		"Raft":            a.raft.Obj().Name(),
+		"RaftPath":        s.raft.path,
+		"RaftHandlers":    handlers(a.raft),
+		"ApplyMsg":        a.applyMsg.Obj().Name(),
+		"ApplyMsgPath":    a.applyMsg.Obj().Pkg().Path(),
+		"Persister":       a.persister.Obj().Name(),
+		"PersisterPath":   a.persister.Obj().Pkg().Path(),
+		"State":           a.state.Name(),
+		"Snapshot":        a.snapshot.Name(),
+		"HasKill":         method(a.raft, "Kill") != nil,
+		"HasSnapshots":    a.hasSnapshots(),
+		"HasSnapshotTerm": member(a.applyMsg, "SnapshotTerm") != nil,
+		"HasCondInstall":  s.needsCondInstall(a),
+		"Settings":        s.settings(),
+	}
+	if s.service != nil {
+		names["Server"], names["ServicePath"] = a.server.Obj().Name(), s.service.path
+		names["ServerHandlers"], names["RaftField"] = handlers(a.server), a.raftField
+	}
+	return names
+}
+
+// needsCondInstall reports whether the service must call CondInstallSnapshot. A Raft may also call it
+// itself, or have kept it from an earlier edition, so its own tester decides if there is one.
+func (s *solution) needsCondInstall(a *api) bool {
+	function := method(a.raft, "CondInstallSnapshot")
+	if !endsWithBytes(function, 3) {
+		return false
+	}
+	return s.testerMentions("CondInstallSnapshot") || !s.testerMentions("SnapshotValid")
+}
+
+// settings returns the GODEBUG values. Go takes their defaults from the main module, which is not the solution's.
+func (s *solution) settings() []string {
+	if version.Compare(goVersion(), "go1.23") >= 0 && version.Compare("go"+s.module.Go, "go1.23") >= 0 {
+		return []string{"default=go1.23"} // it has the new timers, and rand.Seed still works
+	}
+	return nil
+}

@@ -1,0 +1,166 @@
+package main
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftlab/source"
+)
+
+// description is what the host must know about a solution. src/build/description.rs explains the fields.
+type description struct {
+	Root         string              `json:"root"`
+	Edition      int                 `json:"edition"`
+	Folders      []string            `json:"folders,omitempty"`
+	HasKill      bool                `json:"has_kill"`
+	HasSnapshots bool                `json:"has_snapshots"`
+	Unwritten    map[string]string   `json:"unwritten"`
+	Methods      []rpcMethod         `json:"methods,omitempty"`
+	Files        map[string][][2]int `json:"files"`
+	Environment  []string            `json:"environment,omitempty"`
+}
+
+func (s *solution) describe(a *api) *description {
+	d := &description{
+		Root:         s.root,
+		Edition:      s.edition(a),
+		HasKill:      method(a.raft, "Kill") != nil,
+		HasSnapshots: a.hasSnapshots(),
+		Unwritten:    s.unwritten(a),
+		Methods:      describeMethods(a.raft),
+		Files:        map[string][][2]int{},
+	}
+	if s.service != nil {
+		d.Methods = append(d.Methods, describeMethods(a.server)...)
+	}
+	for _, folder := range subfolders(s.root) {
+		if hasGoFiles(folder) {
+			d.Folders = append(d.Folders, filepath.Base(folder))
+		}
+	}
+	for _, p := range s.packages {
+		for _, f := range p.ownFiles() {
+			if !p.isLibrary() {
+				d.Files[f.name] = s.wrappers(f, a)
+				d.Environment = append(d.Environment, s.environment(f)...)
+			}
+		}
+	}
+	return d
+}
+
+// edition returns the year of the course. It only chooses names: the adapters look at the methods.
+func (s *solution) edition(a *api) int {
+	isRecent := filepath.Base(s.raft.folder) == "raft1"
+	switch {
+	case isRecent && (method(a.persister, "Checkpoint") != nil || method(a.raft, "Kill") == nil):
+		return 2026
+	case isRecent:
+		return 2025
+	case s.testerMentions("TestInitialElection3A"):
+		return 2024
+	case method(a.persister, "Save") != nil:
+		return 2023
+	case s.testerMentions("ingestSnap"):
+		return 2022
+	case a.hasSnapshots():
+		return 2021
+	}
+	return 2020
+}
+
+func (s *solution) testerMentions(name string) bool {
+	isIt := func(ident *ast.Ident) bool { return ident.Name == name }
+	return slices.ContainsFunc(s.raft.files, func(f *file) bool {
+		return f.isTester && slices.ContainsFunc(source.All[*ast.Ident](f.Syntax), isIt)
+	})
+}
+
+// unwritten returns the parts that are still as in the course's skeleton, each with the evidence.
+func (s *solution) unwritten(a *api) map[string]string {
+	var inRaft, inService []types.Object
+	uses := &inRaft
+	for _, p := range s.packages {
+		for _, f := range p.ownFiles() {
+			*uses = append(*uses, s.uses(f.Syntax)...)
+		}
+		if p == s.raft {
+			uses = &inService
+		}
+	}
+	ignoresLastParam := func(function *types.Func) bool {
+		if function == nil || paramsOf(function).Len() == 0 {
+			return false
+		}
+		return !slices.Contains(inRaft, types.Object(paramsOf(function).At(paramsOf(function).Len()-1)))
+	}
+	isSave := func(o types.Object) bool {
+		return slices.ContainsFunc(a.saves, func(save *types.Func) bool { return save.Name() == o.Name() })
+	}
+	isAboutSnapshots := func(o types.Object) bool { return strings.Contains(strings.ToLower(o.Name()), "snapshot") }
+
+	parts := map[string]string{}
+	if !slices.ContainsFunc(describeMethods(a.raft), func(m rpcMethod) bool { return len(m.Fields)+len(m.Unexported) > 0 }) {
+		parts["2A"] = "no RPC message has a field"
+	}
+	if ignoresLastParam(method(a.raft, "Start")) {
+		parts["2B"] = "`Start` does not use its command"
+	}
+	if !slices.ContainsFunc(inRaft, isSave) {
+		parts["2C"] = "Raft never saves its state"
+	}
+	if a.hasSnapshots() && ignoresLastParam(method(a.raft, "Snapshot")) {
+		parts["2D"] = "`Snapshot` does not use its data"
+	}
+	if s.service != nil && !slices.ContainsFunc(inService, isFrom(labrpcPath, "Call")) {
+		parts["3A"] = "the clerk calls no server"
+	}
+	if s.service != nil && !slices.ContainsFunc(inService, isAboutSnapshots) {
+		parts["3B"] = "the service does not use snapshots"
+	}
+	return parts
+}
+
+// wrappers returns the first and last lines of the functions that only lock, call or save. Their
+// callers say more in a report.
+func (s *solution) wrappers(f *file, a *api) [][2]int {
+	const statementsMax = 3
+	lines := [][2]int{}
+	for _, function := range f.functions() {
+		name, uses := strings.ToLower(function.Name.Name), s.uses(function.Body)
+		locks := slices.ContainsFunc(uses, isFrom("sync", "Lock", "RLock"))
+		unlocks := slices.ContainsFunc(uses, isFrom("sync", "Unlock", "RUnlock"))
+		wrapsLock := locks != unlocks && strings.Contains(name, "lock")
+		wrapsCall := !locks && len(function.Body.List) <= statementsMax &&
+			slices.ContainsFunc(uses, isFrom(labrpcPath, "Call")) && isStraight(function)
+		wrapsSave := !locks && strings.HasPrefix(name, "persist") && isStraight(function) ||
+			function.Recv != nil && slices.Contains(s.uses(function.Recv), types.Object(a.persister.Obj()))
+		if wrapsLock || wrapsCall || wrapsSave {
+			lines = append(lines, [2]int{s.fset.Position(function.Pos()).Line, s.fset.Position(function.End()).Line})
+		}
+	}
+	return lines
+}
+
+func isStraight(function *ast.FuncDecl) bool {
+	return len(source.All[*ast.ForStmt](function))+len(source.All[*ast.GoStmt](function)) == 0
+}
+
+// environment returns the names of the variables that the solution reads, as far as they are constant.
+func (s *solution) environment(f *file) []string {
+	var names []string
+	for _, call := range source.All[*ast.CallExpr](f.Syntax) {
+		function, ok := call.Fun.(*ast.SelectorExpr)
+		if !ok || !isFrom("os", "Getenv", "LookupEnv")(s.info.Uses[function.Sel]) {
+			continue
+		}
+		if value := s.info.Types[call.Args[0]].Value; value != nil {
+			names = append(names, constant.StringVal(value))
+		}
+	}
+	return names
+}

@@ -1,0 +1,262 @@
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/build"
+	"go/importer"
+	"go/scanner"
+	"go/token"
+	"go/types"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftlab/source"
+)
+
+const errorsMax = 10
+
+// solution is the Raft package, perhaps the service, and the user's packages that they import.
+type solution struct {
+	// The folder that has the Raft package.
+	root   string
+	goroot string
+	module *module
+	fset   *token.FileSet
+	info   *types.Info
+	// Each comes after those that it imports.
+	packages      []*pkg
+	raft, service *pkg
+	byPath        map[string]*pkg
+}
+
+type pkg struct {
+	// Its import path in the copy.
+	path   string
+	folder string
+	files  []*file
+	types  *types.Package
+}
+
+type file struct {
+	*source.File
+	// Its path from the root.
+	name     string
+	isTester bool
+	// Whether the copy does not need it.
+	isDropped bool
+	// The path in the copy for each of its imports.
+	imports map[*ast.ImportSpec]string
+}
+
+func load(folder string, withService bool) (*solution, error) {
+	raftFolder, err := locate(folder)
+	if err != nil {
+		return nil, err
+	}
+	s := &solution{
+		root:   filepath.Dir(raftFolder),
+		goroot: build.Default.GOROOT,
+		fset:   token.NewFileSet(),
+		byPath: map[string]*pkg{},
+	}
+	if s.module, err = readModule(raftFolder); err != nil {
+		return nil, err
+	}
+	if s.raft, err = s.parse(raftFolder); err == nil && withService {
+		s.service, err = s.parse(filepath.Join(s.root, "kvraft"))
+	}
+	return s, err
+}
+
+func (s *solution) parse(folder string) (*pkg, error) {
+	p := &pkg{path: path.Join(copyModule, s.relative(folder)), folder: folder}
+	if known := s.byPath[p.path]; known != nil {
+		return known, nil
+	}
+	s.byPath[p.path] = p
+	if err := s.parseFiles(p); err != nil {
+		return nil, err
+	}
+	for _, f := range p.files {
+		for _, spec := range f.Syntax.Imports {
+			resolved, imported := s.resolve(importPathOf(spec), folder)
+			f.imports[spec] = resolved
+			if imported != "" && !f.isTester {
+				if _, err := s.parse(imported); err != nil {
+					return nil, err
+				}
+			}
+		}
+	}
+	s.packages = append(s.packages, p)
+	return p, nil
+}
+
+func importPathOf(spec *ast.ImportSpec) string { return strings.Trim(spec.Path.Value, "\"`") }
+
+func (s *solution) parseFiles(p *pkg) error {
+	entries, err := os.ReadDir(p.folder)
+	if err != nil {
+		return problemf("compile", "%v", err)
+	}
+	target := build.Default
+	target.GOOS, target.GOARCH, target.CgoEnabled = "wasip1", "wasm", false
+	var testerFiles []*file
+	for _, entry := range entries {
+		base := entry.Name()
+		if filepath.Ext(base) != ".go" || entry.IsDir() {
+			continue
+		}
+		if matches, err := target.MatchFile(p.folder, base); !matches && err == nil {
+			continue
+		}
+		f := &file{name: path.Join(s.relative(p.folder), base), imports: map[*ast.ImportSpec]string{}}
+		f.File, err = source.Parse(s.fset, filepath.Join(p.folder, base), f.name)
+		if strings.HasSuffix(base, "_test.go") && (err != nil || strings.HasSuffix(f.Syntax.Name.Name, "_test")) {
+			continue
+		}
+		if err != nil {
+			var text strings.Builder
+			scanner.PrintError(&text, err)
+			return problemf("compile", "%s", &text)
+		}
+		if f.isTester = isTester(f); f.isTester {
+			testerFiles = append(testerFiles, f)
+		} else {
+			p.files = append(p.files, f)
+		}
+	}
+	// If both declare a name, the error then belongs to the tester, and does not count.
+	p.files = append(p.files, testerFiles...)
+	return nil
+}
+
+// ownFiles returns the files that are not part of the course's tester.
+func (p *pkg) ownFiles() []*file {
+	return slices.DeleteFunc(slices.Clone(p.files), func(f *file) bool { return f.isTester })
+}
+
+// isLibrary reports whether the user has not written it. Reports show neither its locks nor its lines.
+func (p *pkg) isLibrary() bool {
+	base := path.Base(p.path)
+	return base == "labgob" || base == testerFolder || strings.Contains(p.path, "/vendored/")
+}
+
+// externalImports lists the imported packages that are not copied.
+func (s *solution) externalImports() []string {
+	paths := []string{labPath}
+	for _, p := range s.packages {
+		for _, f := range p.ownFiles() {
+			for _, resolved := range f.imports {
+				if s.byPath[resolved] == nil {
+					paths = append(paths, resolved)
+				}
+			}
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+type importerFunc func(string) (*types.Package, error)
+
+func (f importerFunc) Import(path string) (*types.Package, error) { return f(path) }
+
+// check runs the type checker. exports has the compiled file of each external package.
+func (s *solution) check(exports map[string]string) error {
+	s.info = &types.Info{
+		Types:     map[ast.Expr]types.TypeAndValue{},
+		Defs:      map[*ast.Ident]types.Object{},
+		Uses:      map[*ast.Ident]types.Object{},
+		Implicits: map[ast.Node]types.Object{},
+	}
+	external := importer.ForCompiler(s.fset, "gc", func(path string) (io.ReadCloser, error) {
+		return os.Open(exports[path])
+	})
+	for _, p := range s.packages {
+		if messages := s.checkPackage(p, external); len(messages) > 0 {
+			return problemf("compile", "%s", strings.Join(messages[:min(len(messages), errorsMax)], "\n"))
+		}
+	}
+	return nil
+}
+
+// checkPackage returns the errors outside the tester, whose imports are not loaded.
+func (s *solution) checkPackage(p *pkg, external types.Importer) (messages []string) {
+	var syntax []*ast.File
+	for _, f := range p.files {
+		syntax = append(syntax, f.Syntax)
+	}
+	config := types.Config{
+		Sizes: types.SizesFor("gc", "wasm"),
+		Importer: importerFunc(func(importPath string) (*types.Package, error) {
+			resolved, _ := s.resolve(importPath, p.folder)
+			if own := s.byPath[resolved]; own == nil {
+				return external.Import(resolved)
+			} else if own.types != nil {
+				return own.types, nil
+			}
+			return nil, fmt.Errorf("import cycle")
+		}),
+		Error: func(err error) {
+			// The compiler reports soft errors, and a tab begins the continuation of another one.
+			if e, ok := err.(types.Error); ok && !e.Soft && !strings.HasPrefix(e.Msg, "\t") {
+				if slices.ContainsFunc(p.ownFiles(), func(f *file) bool { return f.has(e.Pos) }) {
+					messages = append(messages, e.Error())
+				}
+			}
+		},
+	}
+	p.types, _ = config.Check(p.path, s.fset, syntax, s.info)
+	return messages
+}
+
+func (f *file) has(pos token.Pos) bool { return f.Syntax.FileStart <= pos && pos <= f.Syntax.FileEnd }
+
+// functions returns the declared functions that have a body.
+func (f *file) functions() []*ast.FuncDecl {
+	var found []*ast.FuncDecl
+	for _, decl := range f.Syntax.Decls {
+		if function, ok := decl.(*ast.FuncDecl); ok && function.Body != nil {
+			found = append(found, function)
+		}
+	}
+	return found
+}
+
+// declaration returns the source of a function, or nil if the solution does not have it.
+func (s *solution) declaration(function *types.Func) (*file, *ast.FuncDecl) {
+	for _, p := range s.packages {
+		for _, f := range p.files {
+			for _, decl := range f.functions() {
+				if s.info.Defs[decl.Name] == function {
+					return f, decl
+				}
+			}
+		}
+	}
+	return nil, nil
+}
+
+// uses returns the objects that the identifiers in node refer to.
+func (s *solution) uses(node ast.Node) []types.Object {
+	var objects []types.Object
+	for _, ident := range source.All[*ast.Ident](node) {
+		if object := s.info.Uses[ident]; object != nil {
+			objects = append(objects, object)
+		}
+	}
+	return objects
+}
+
+// isFrom returns a test for the objects of a package that have one of these names.
+func isFrom(packagePath string, names ...string) func(types.Object) bool {
+	return func(o types.Object) bool {
+		return o != nil && o.Pkg() != nil && o.Pkg().Path() == packagePath && slices.Contains(names, o.Name())
+	}
+}

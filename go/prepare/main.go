@@ -1,0 +1,71 @@
+// Prepare compiles one package of a solution to wasm, and describes it for the host.
+//
+//	prepare FOLDER raft|kvraft WORK
+//
+// It rewrites a copy in WORK, builds WORK/solution.wasm, and prints the description or the problem as JSON.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+)
+
+// A problem is an error that the host can give advice for. See src/build/description.rs.
+type problem struct {
+	Kind    string `json:"kind"`
+	Message string `json:"message"`
+}
+
+func (p *problem) Error() string { return p.Message }
+
+func problemf(kind, format string, args ...any) error {
+	return &problem{kind, fmt.Sprintf(format, args...)}
+}
+
+func main() {
+	if len(os.Args) != 4 {
+		log.Fatal("usage: prepare FOLDER raft|kvraft WORK")
+	}
+	described, err := prepare(os.Args[1], os.Args[2] == "kvraft", os.Args[3])
+	result := map[string]any{"Ok": described}
+	if err != nil {
+		failure := &problem{"machine", err.Error()}
+		errors.As(err, &failure)
+		result = map[string]any{"Err": failure}
+	}
+	if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func prepare(folder string, withService bool, work string) (*description, error) {
+	s, err := load(folder, withService)
+	if err != nil {
+		return nil, err
+	}
+	w, err := newWorkspace(work, s)
+	if err != nil {
+		return nil, err
+	}
+	exports, err := w.exports(s.externalImports())
+	if err != nil {
+		return nil, err
+	}
+	if err := s.check(exports); err != nil {
+		return nil, err
+	}
+	api, err := s.findAPI()
+	if err != nil {
+		return nil, err
+	}
+	s.dropTester(api.persister.Obj().Pkg().Scope().Lookup("MakePersister"))
+	s.rewrite(api)
+	files, err := s.adapters(api)
+	if err != nil {
+		return nil, err
+	}
+	return s.describe(api), w.build(s, files)
+}

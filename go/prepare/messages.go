@@ -1,0 +1,71 @@
+package main
+
+import (
+	"go/types"
+)
+
+// The battery finds the paper's fields down to this depth.
+const depthMax = 3
+
+type rpcMethod struct {
+	Service    string     `json:"service"`
+	Name       string     `json:"name"`
+	Fields     []rpcField `json:"fields,omitempty"`
+	Unexported []string   `json:"unexported,omitempty"`
+}
+
+type rpcField struct {
+	// For example "args.Entries.Term".
+	Path string `json:"path"`
+	Kind string `json:"kind"`
+}
+
+func describeMethods(server *types.Named) []rpcMethod {
+	var methods []rpcMethod
+	for _, handler := range handlers(server) {
+		m := rpcMethod{Service: server.Obj().Name(), Name: handler.Name()}
+		m.addFields("args", paramsOf(handler).At(0).Type(), 1)
+		m.addFields("reply", paramsOf(handler).At(1).Type(), 1)
+		methods = append(methods, m)
+	}
+	return methods
+}
+
+func (m *rpcMethod) addFields(parent string, of types.Type, depth int) {
+	if depth > depthMax {
+		return
+	}
+	for _, field := range fieldsOf(of) {
+		path := parent + "." + field.Name()
+		if !field.Exported() {
+			if _, isOwn := below(field.Pkg().Path(), copyModule); isOwn {
+				m.Unexported = append(m.Unexported, path)
+			}
+			continue
+		}
+		kind, inner := kindOf(field.Type())
+		m.Fields = append(m.Fields, rpcField{path, kind})
+		m.addFields(path, inner, depth+1)
+	}
+}
+
+// kindOf also returns the type whose fields continue the path.
+func kindOf(t types.Type) (string, types.Type) {
+	switch under := pointee(t).Underlying().(type) {
+	case *types.Basic:
+		if under.Info()&types.IsInteger != 0 {
+			return "integer", t
+		}
+		if under.Info()&types.IsBoolean != 0 {
+			return "boolean", t
+		}
+	case *types.Interface:
+		return "interface", t
+	case *types.Slice:
+		if isBytes(under) {
+			return "bytes", t
+		}
+		return "list", under.Elem()
+	}
+	return "other", t
+}

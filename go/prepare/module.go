@@ -1,0 +1,109 @@
+package main
+
+import (
+	"encoding/json"
+	"go/build"
+	"path"
+	"path/filepath"
+	"strings"
+)
+
+const (
+	// The module of the rewritten copy. gob saves it with each command, so it is as short as the course's.
+	copyModule = "course"
+	labPath    = "raftlab/guest/lab"
+	labrpcPath = "raftlab/guest/labrpc"
+)
+
+type moduleVersion struct{ Path, Version string }
+
+// module is the solution's go.mod.
+type module struct {
+	folder  string
+	Module  moduleVersion
+	Go      string
+	Require []moduleVersion
+	Replace []struct{ Old, New moduleVersion }
+}
+
+// readModule reads the go.mod that applies to folder. Go's own defaults stand in for a missing one.
+func readModule(folder string) (*module, error) {
+	for at := folder; at != filepath.Dir(at); at = filepath.Dir(at) {
+		if exists(at, "go.mod") {
+			text, err := runGo("", "mod", "edit", "-json", filepath.Join(at, "go.mod"))
+			if err != nil {
+				return nil, problemf("compile", "%v", err)
+			}
+			found := &module{folder: at, Go: "1.16"}
+			return found, json.Unmarshal(text, found)
+		}
+	}
+	return &module{folder: filepath.Dir(folder), Go: "1.21"}, nil
+}
+
+func below(importPath, prefix string) (rest string, ok bool) {
+	return strings.CutPrefix(importPath+"/", prefix+"/")
+}
+
+// folderOf returns the folder of an imported package, or "" if Go must find it elsewhere.
+func (s *solution) folderOf(importPath, importer string) string {
+	if build.IsLocalImport(importPath) {
+		return filepath.Join(importer, importPath)
+	}
+	if s.isStandard(importPath) {
+		return ""
+	}
+	m := s.module
+	candidates := []string{filepath.Join(m.folder, "vendor", importPath)}
+	if rest, ok := below(importPath, m.Module.Path); ok {
+		candidates = append(candidates, filepath.Join(m.folder, rest))
+	}
+	for _, replace := range m.Replace {
+		if rest, ok := below(importPath, replace.Old.Path); ok && filepath.IsAbs(replace.New.Path) {
+			candidates = append(candidates, filepath.Join(replace.New.Path, rest))
+		} else if ok && replace.New.Version == "" {
+			candidates = append(candidates, filepath.Join(m.folder, replace.New.Path, rest))
+		}
+	}
+	// In a GOPATH, or if go.mod is lost, only the end of the path tells the folder.
+	for rest := importPath; rest != "" && !m.requires(importPath); _, rest, _ = strings.Cut(rest, "/") {
+		candidates = append(candidates, filepath.Join(s.root, rest))
+	}
+	for _, candidate := range candidates {
+		if candidate != importer && hasGoFiles(candidate) {
+			return candidate
+		}
+	}
+	return ""
+}
+
+func (m *module) requires(importPath string) bool {
+	for _, required := range m.Require {
+		if _, ok := below(importPath, required.Path); ok {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *solution) isStandard(importPath string) bool {
+	return hasGoFiles(filepath.Join(s.goroot, "src", importPath))
+}
+
+// relative returns the place of a folder in the copy. Reports use the same path.
+func (s *solution) relative(folder string) string {
+	relative, _ := filepath.Rel(s.root, folder) // both are absolute
+	// Go gives a folder `vendor` a meaning of its own.
+	return strings.NewReplacer("..", "up", "vendor/", "vendored/").Replace(filepath.ToSlash(relative))
+}
+
+// resolve returns the path under which the copy imports a package, and its folder if it is copied too.
+func (s *solution) resolve(importPath, importer string) (resolved, folder string) {
+	if path.Base(importPath) == "labrpc" {
+		return labrpcPath, ""
+	}
+	if folder = s.folderOf(importPath, importer); folder == "" {
+		return importPath, ""
+	}
+	return path.Join(copyModule, s.relative(folder)), folder
+}

@@ -1,0 +1,55 @@
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"slices"
+	"strconv"
+)
+
+// rewrite connects the copy to the host: its imports, locks, loops and saves.
+func (s *solution) rewrite(a *api) {
+	loops := &loopRewriter{solution: s}
+	for _, p := range s.packages {
+		for _, f := range p.files {
+			for spec, resolved := range f.imports {
+				f.Replace(spec.Path, strconv.Quote(resolved))
+			}
+			f.Insert(f.Syntax.Name.End(), fmt.Sprintf("; import _lab %q", labPath))
+			f.Insert(f.Syntax.FileEnd, "\nvar _ _lab.Loop\n")
+			if slices.ContainsFunc(s.uses(f.Syntax), isFrom("time", "LoadLocation")) {
+				f.Insert(f.Syntax.Name.End(), `; import _ "time/tzdata"`) // the machine's files are out of reach
+			}
+			if !p.isLibrary() && !f.isTester {
+				s.replaceStandardNames(f, a.persister.Obj())
+				loops.rewrite(f, f.Syntax, 0)
+			}
+		}
+	}
+	for _, save := range a.saves {
+		f, decl := s.declaration(save)
+		// The first deferred call runs last, after the Persister's own lock is released.
+		f.Insert(decl.Body.Lbrace+1, "defer "+decl.Recv.List[0].Names[0].Name+".labSave();")
+	}
+}
+
+func (s *solution) replaceStandardNames(f *file, persister types.Object) {
+	ast.Inspect(f.Syntax, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.TypeSpec:
+			return s.info.Defs[node.Name] != persister
+		case *ast.SelectorExpr:
+			object := s.info.Uses[node.Sel]
+			// The declaration at the end keeps the import in use.
+			if isFrom("sync", "Mutex", "RWMutex")(object) {
+				f.Replace(node.X, "_lab")
+				f.Insert(f.Syntax.FileEnd, "var _ *"+f.Text(node)+"\n")
+			} else if isFrom("math/rand", "Seed")(object) && object == object.Pkg().Scope().Lookup("Seed") {
+				f.Replace(node.X, "_lab")
+				f.Insert(f.Syntax.FileEnd, "var _ = "+f.Text(node)+"\n")
+			}
+		}
+		return true
+	})
+}
