@@ -4,7 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The only places that may have `unsafe` code. Each block needs a reason.
-const UNSAFE_ALLOWED: [&str; 9] = [
+const UNSAFE_ALLOWED: [&str; 10] = [
+    "go/src/wasm/engine.rs",
     "labgob/src/byte.rs",
     "labrt/host/src/dispatch.rs",
     "labrt/host/src/engine/",

@@ -1,0 +1,217 @@
+//! Runs a goroutine on a lab thread: each of its requests becomes an operation of that thread. So the seed
+//! decides which goroutine runs, and the lab's reports about threads show Go lines.
+
+use std::panic::Location;
+use std::sync::{Arc, LazyLock};
+use std::time::Duration;
+
+use labapi::Persister;
+use labrpc::Transport;
+use labrt_host::wait::{self, Waiter};
+use labrt_host::{
+    Operation, Place, SourceLine, event, guest, moment, moment_after, point, thread, watch,
+};
+
+use super::process::{Process, engine};
+use super::program::Program;
+use crate::wasm::protocol::{
+    Call, Goroutine, NEW_GOROUTINE, Notification, Request, Step, TIMERS, Values,
+};
+
+/// Go promises only that a sleep or a timer takes at least its time. A loop with a sleep of some
+/// nanoseconds would take hours to simulate.
+const TIMER_RESOLUTION: Duration = Duration::from_millis(1);
+/// The pauses of a busy loop grow by this much, up to the maximum.
+const PAUSE_STEP: Duration = Duration::from_micros(200);
+const PAUSE_MAX: Duration = Duration::from_millis(5);
+
+/// The origin of a goroutine that has no line of the solution.
+static IN_LIBRARY: LazyLock<SourceLine> =
+    LazyLock::new(|| SourceLine { file: "library/go".to_owned(), line: 0 });
+
+/// The host's state of one goroutine.
+#[derive(Default)]
+struct Locals {
+    /// The mutexes that it has locked and not unlocked, each with the line.
+    held: Vec<(usize, Place)>,
+    /// The pause of a busy loop, which waits for a moment without locks.
+    due_pause: Option<(Place, Duration)>,
+}
+
+impl Process {
+    /// Starts a process on the caller's machine, and initialises its packages.
+    pub(super) fn boot(persister: Arc<Persister>) -> Arc<Self> {
+        let process = Self::new(persister);
+        process.run(NEW_GOROUTINE, Values::default());
+        process
+    }
+
+    /// Calls the solution in a new goroutine, on the calling thread.
+    pub(super) fn call(self: &Arc<Self>, call: Call, mut arguments: Values) -> Values {
+        arguments.numbers.insert(0, call as i64);
+        self.run(NEW_GOROUTINE, arguments)
+    }
+
+    /// The calling thread is `goroutine` until that ends. Returns its results.
+    fn run(self: &Arc<Self>, mut goroutine: Goroutine, mut input: Values) -> Values {
+        let mut locals = Locals::default();
+        let origin = watch::position().expect("only a lab thread runs a goroutine").place;
+        loop {
+            let Some(mut step) = self.step(goroutine, input) else {
+                // The engine ends this thread at its next scheduling point.
+                point(origin);
+                return Values::default();
+            };
+            goroutine = step.goroutine;
+            self.set_alarm(step.next_timer);
+            self.pass_on(std::mem::take(&mut step.notifications));
+            if let Request::Exit = step.request {
+                locals
+                    .held
+                    .iter()
+                    .for_each(|(number, _)| self.mutex(*number).outlive_caller(engine()));
+                return step.output;
+            }
+            input = self.serve(step.place.unwrap_or(origin), step, &mut locals);
+        }
+    }
+
+    fn serve(&self, place: Place, step: Step, Locals { held, due_pause }: &mut Locals) -> Values {
+        let Step { request, goroutine, mut output, .. } = step;
+        match request {
+            Request::Idle | Request::Exit => unreachable!("a running goroutine has made a request"),
+            Request::Park { operation, is_apply } => {
+                wait::watch_wait(operation, place);
+                while let Some(waiter) = self.waiter_for(goroutine) {
+                    waiter.wait(operation, place, None, is_apply.then_some(&self.apply_receivers));
+                }
+            }
+            Request::Sleep(time) => {
+                wait::may_wait(Operation::Sleep, place);
+                Waiter::new().wait(
+                    Operation::Sleep,
+                    place,
+                    moment_after(time.max(TIMER_RESOLUTION)),
+                    None,
+                );
+            }
+            Request::Send { is_apply } => {
+                point(place);
+                // The service may be busy, even if it is ready this time.
+                if is_apply {
+                    wait::watch_wait(Operation::Send, place);
+                }
+                wait::stall(place);
+            }
+            Request::Lock(number, operation) => {
+                self.mutex(number).lock(engine(), operation, place);
+                held.push((number, place));
+            }
+            Request::TryLock(number, operation) => {
+                let has_it = self.mutex(number).try_lock(engine(), operation, place);
+                held.extend(has_it.then_some((number, place)));
+                return Values::new(&[has_it.into()], []);
+            }
+            Request::Unlock(number, operation) => {
+                let was_locked = self.mutex(number).unlock(engine(), operation);
+                // A deferred unlock has the last line of its function, which says nothing.
+                let own = held.iter().rposition(|(it, _)| *it == number);
+                point(own.map_or(place, |position| held.remove(position).1));
+                if held.is_empty()
+                    && let Some((place, pause)) = due_pause.take()
+                {
+                    guest::spin(place, pause);
+                }
+                return Values::new(&[was_locked.into()], []);
+            }
+            Request::Spin(count) => {
+                let pause = (PAUSE_STEP * count).min(PAUSE_MAX);
+                // If the last pause is still due, the loop never unlocks.
+                if held.is_empty() || due_pause.replace((place, pause)).is_some() {
+                    guest::spin(place, pause);
+                }
+            }
+            Request::Rpc(end) => {
+                let (args, method) =
+                    (output.take_bytes(0), Program::get().method(&output.take_text(1)));
+                let end = self.ends.lock().get(end).cloned();
+                let call = || Transport::call(&end?, method, args, Location::caller());
+                return Values::new(&[], guest::at(place, call));
+            }
+            Request::Save => {
+                guest::at(place, || {
+                    self.persister.save(&output.take_bytes(0), &output.take_bytes(1))
+                });
+            }
+            Request::Field => {
+                if let Some((role, field)) = Program::get().spec.mapping.at(&output.take_text(0)) {
+                    return Values::new(
+                        &[field.offset, field.is_negated.into()],
+                        [role.wire_name().into()],
+                    );
+                }
+            }
+        }
+        Values::default()
+    }
+
+    /// Wakes and starts the threads of the goroutines that the caller's step has woken and started.
+    fn pass_on(self: &Arc<Self>, mut notifications: Vec<Notification>) {
+        // Other threads may run at a spawn, and the trail must see each wake-up before its effects.
+        notifications.sort_by_key(|it| it.is_spawn && !it.is_by_timer);
+        for notification in notifications {
+            let process = self.clone();
+            let Notification { goroutine, place, .. } = notification;
+            if notification.is_by_timer {
+                // Go runs due timers whenever it switches, but the caller is not their cause.
+                event::after(Duration::ZERO, move || process.pass_on_from_timer(notification));
+            } else if notification.is_spawn {
+                let body = move || drop(process.run(goroutine, Values::default()));
+                thread::spawn(None, place.unwrap_or(Place::Guest(&IN_LIBRARY)), body)
+                    .expect("a run gives threads");
+            } else {
+                self.wake(goroutine);
+            }
+        }
+    }
+
+    fn pass_on_from_timer(
+        self: &Arc<Self>,
+        Notification { goroutine, is_spawn, place, .. }: Notification,
+    ) {
+        if !is_spawn {
+            return self.wake(goroutine);
+        }
+        let process = self.clone();
+        let body = move || drop(process.run(goroutine, Values::default()));
+        self.machine.dispatch_at(
+            "time.AfterFunc",
+            place.unwrap_or(Place::Guest(&IN_LIBRARY)),
+            body,
+        );
+    }
+
+    fn set_alarm(self: &Arc<Self>, next_timer: Option<u64>) {
+        let Some(next_timer) = next_timer else { return };
+        let mut alarm = self.alarm.lock();
+        let due = next_timer.max(alarm.last + TIMER_RESOLUTION.as_nanos() as u64);
+        if alarm.due.is_none_or(|set| due < set) {
+            alarm.due = Some(due);
+            let process = self.clone();
+            event::after(Duration::from_nanos(due.saturating_sub(moment())), move || {
+                process.ring(due)
+            });
+        }
+    }
+
+    fn ring(self: &Arc<Self>, due: u64) {
+        // An event cannot be cancelled, so an earlier alarm may have replaced this one.
+        if self.alarm.lock().due.take_if(|set| *set == due).is_none() {
+            return;
+        }
+        let Some(step) = self.step(TIMERS, Values::default()) else { return };
+        self.alarm.lock().last = moment();
+        self.set_alarm(step.next_timer);
+        step.notifications.into_iter().for_each(|it| self.pass_on_from_timer(it));
+    }
+}

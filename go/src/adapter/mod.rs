@@ -1,0 +1,13 @@
+//! Makes a Go program a submission of the battery: each server is an instance, and each goroutine has a
+//! lab thread.
+
+mod goroutine;
+mod kv;
+mod process;
+mod program;
+mod raft;
+mod traceback;
+
+pub(crate) use kv::Clerk;
+pub(crate) use program::{NEEDS_SNAPSHOTS, Program, Spec};
+pub(crate) use raft::Server;

@@ -1,0 +1,135 @@
+//! The state that the goroutines of one instance share.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use labapi::Persister;
+use labrpc::ClientEnd;
+use labrt_host::engine::Engine;
+use labrt_host::engine::deadlock::Receivers;
+use labrt_host::engine::lock::LockCell;
+use labrt_host::wait::Waiter;
+use labrt_host::{Machine, guest, moment, watch};
+use parking_lot::Mutex;
+
+use super::program::Program;
+use super::traceback::Traceback;
+use crate::wasm::Instance;
+use crate::wasm::protocol::{Goroutine, Request, Step, Values};
+
+const LINE_BYTES_MAX: usize = 1 << 16;
+
+/// A Go process on a simulated machine. No thread waits while it holds one of these locks.
+pub(super) struct Process {
+    pub(super) machine: Machine,
+    pub(super) persister: Arc<Persister>,
+    pub(super) ends: Mutex<Vec<ClientEnd>>,
+    /// Lets the engine find a deadlock through the apply channel.
+    pub(super) apply_receivers: Receivers,
+    pub(super) alarm: Mutex<Alarm>,
+    /// `None` after a crash or a panic.
+    instance: Mutex<Option<Instance>>,
+    /// The goroutines that wait in Go's runtime. Their lab threads may not wait yet.
+    parked: Mutex<BTreeMap<Goroutine, Option<Waiter>>>,
+    mutexes: Mutex<BTreeMap<usize, Arc<LockCell>>>,
+    unfinished_line: Mutex<Vec<u8>>,
+}
+
+/// The event that runs Go's timers.
+#[derive(Default)]
+pub(super) struct Alarm {
+    pub(super) due: Option<u64>,
+    pub(super) last: u64,
+}
+
+pub(super) fn engine() -> &'static Engine {
+    labrt_host::dispatch::engine().expect("Go runs only under the virtual clock")
+}
+
+impl Process {
+    /// A process on the caller's machine. It lives as long as that machine.
+    pub(super) fn new(persister: Arc<Persister>) -> Arc<Self> {
+        let process = Arc::new(Self {
+            machine: Machine::current().expect("the battery calls a submission on a machine"),
+            persister,
+            ends: Mutex::default(),
+            apply_receivers: Receivers::default(),
+            alarm: Mutex::default(),
+            instance: Mutex::new(Some(Program::get().start())),
+            parked: Mutex::default(),
+            mutexes: Mutex::default(),
+            unfinished_line: Mutex::default(),
+        });
+        let kept = process.clone();
+        process.machine.on_crash(move || *kept.instance.lock() = None);
+        process
+    }
+
+    /// Adds ends for the guest. Returns the number of the first, and their count.
+    pub(super) fn add_ends(&self, new: Vec<ClientEnd>) -> [i64; 2] {
+        let mut ends = self.ends.lock();
+        let range = [ends.len() as i64, new.len() as i64];
+        ends.extend(new);
+        range
+    }
+
+    /// Runs the guest until its next request. `None` if the process has ended, and with it its machine
+    /// or the run.
+    pub(super) fn step(&self, goroutine: Goroutine, input: Values) -> Option<Step> {
+        let step = self.instance.lock().as_mut()?.step(goroutine, input, moment());
+        if let Some(end) = &step.end {
+            *self.instance.lock() = None;
+            self.fail(&String::from_utf8_lossy(&step.printed), end);
+            return None;
+        }
+        self.log(&step.printed);
+        if let Request::Park { .. } = step.request {
+            self.parked.lock().insert(step.goroutine, None);
+        }
+        Some(step)
+    }
+
+    fn fail(&self, printed: &str, end: &wasmtime::Error) {
+        let Some(traceback) = Traceback::find(printed, &Program::get().spec.description) else {
+            // Go reports all faults of the solution itself, so the blame is the lab's or the machine's.
+            eprintln!("{printed}wasmtime: {end:#}");
+            std::process::exit(crate::error::FRAMEWORK_ERROR.into());
+        };
+        self.log(traceback.earlier.as_bytes());
+        guest::panicked(&traceback.message, traceback.place(), traceback.in_lines());
+    }
+
+    fn log(&self, printed: &[u8]) {
+        if printed.is_empty() || !watch::has_journal() {
+            return;
+        }
+        let mut line = self.unfinished_line.lock();
+        for piece in printed.split_inclusive(|byte| *byte == b'\n') {
+            line.extend(piece);
+            if piece.ends_with(b"\n") || LINE_BYTES_MAX < line.len() {
+                watch::log(
+                    console::strip_ansi_codes(String::from_utf8_lossy(&line).trim_end())
+                        .into_owned(),
+                    None,
+                );
+                line.clear();
+            }
+        }
+    }
+
+    /// The next wait of the calling thread, unless Go has woken its `goroutine` already.
+    pub(super) fn waiter_for(&self, goroutine: Goroutine) -> Option<Waiter> {
+        Some(self.parked.lock().get_mut(&goroutine)?.insert(Waiter::new()).clone())
+    }
+
+    pub(super) fn wake(&self, goroutine: Goroutine) {
+        if let Some(Some(waiter)) = self.parked.lock().remove(&goroutine) {
+            waiter.wake();
+        }
+    }
+
+    pub(super) fn mutex(&self, number: usize) -> Arc<LockCell> {
+        let new = || Arc::new(LockCell::without_guards(engine()));
+        self.mutexes.lock().entry(number).or_insert_with(new).clone()
+    }
+}

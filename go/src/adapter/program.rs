@@ -1,0 +1,118 @@
+//! The one Go program that a worker tests. The battery's constructors have no argument for it.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::OnceLock;
+
+use labrpc::MethodName;
+use labrt_host::{Place, SourceLine};
+use parking_lot::Mutex;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
+use serde::{Deserialize, Serialize};
+
+use crate::build::Description;
+use crate::fields::Mapping;
+use crate::wasm::{Compiler, Environment, Instance, Module};
+
+/// The exit code of a worker whose test needs snapshots, which the solution does not have.
+pub(crate) const NEEDS_SNAPSHOTS: i32 = 77;
+
+/// With the default, a small heap would be collected all the time.
+const GC_SETTINGS: [&str; 2] = ["GOGC=200", "GOMEMLIMIT=768MiB"];
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct Spec {
+    pub(crate) code: PathBuf,
+    pub(crate) compiler: Compiler,
+    pub(crate) description: Description,
+    pub(crate) mapping: Mapping,
+    /// Whether a test may ask for snapshots.
+    pub(crate) has_snapshots: bool,
+}
+
+pub(crate) struct Program {
+    pub(crate) spec: &'static Spec,
+    /// The methods of each service.
+    pub(super) services: BTreeMap<&'static str, Vec<&'static str>>,
+    module: Module,
+    variables: Vec<String>,
+    lines: Mutex<BTreeMap<(&'static str, u32), &'static SourceLine>>,
+}
+
+static PROGRAM: OnceLock<Program> = OnceLock::new();
+
+impl Program {
+    pub(crate) fn load(spec: Spec) -> wasmtime::Result<&'static Self> {
+        let spec = &*Box::leak(Box::new(spec));
+        let mut services = BTreeMap::<&str, Vec<&str>>::new();
+        for method in &spec.description.methods {
+            services.entry(&method.service).or_default().push(&method.name);
+        }
+        let own = spec.description.environment.iter();
+        let own = own.filter_map(|name| Some(format!("{name}={}", std::env::var(name).ok()?)));
+        let variables = GC_SETTINGS.map(String::from).into_iter().chain(own).collect();
+        let module = Module::load(&spec.code, spec.compiler)?;
+        Ok(PROGRAM.get_or_init(|| Self {
+            spec,
+            services,
+            module,
+            variables,
+            lines: Mutex::default(),
+        }))
+    }
+
+    pub(super) fn get() -> &'static Self {
+        PROGRAM.get().expect("a worker loads its program first")
+    }
+
+    pub(super) fn start(&'static self) -> Instance {
+        const SECOND: u64 = 1_000_000_000;
+        // Solutions seed their timeouts from the clock, so a fixed date would repeat its luck in every
+        // run. The offset fills the digits that virtual time leaves at 0.
+        let date = labrt_host::random::stream("date")
+            .random_range(1_600_000_000 * SECOND..1_900_000_000 * SECOND);
+        let mut random = ChaCha8Rng::seed_from_u64(labrt::rand::random());
+        let date_nanos = date + random.random_range(0..100);
+        let place = |file: &str, line| Self::get().place(file, line);
+        Instance::new(
+            &self.module,
+            Environment { variables: &self.variables, date_nanos, random, place },
+        )
+    }
+
+    fn place(&self, compiled: &str, line: u32) -> Option<Place> {
+        let description = &self.spec.description;
+        let (file, wrappers) = description.files.get_key_value(description.own_file(compiled)?)?;
+        if wrappers.iter().any(|(first, last)| (first..=last).contains(&&line)) {
+            return None;
+        }
+        let new = || &*Box::leak(Box::new(SourceLine { file: file.clone(), line }));
+        Some(Place::Guest(self.lines.lock().entry((file, line)).or_insert_with(new)))
+    }
+
+    /// The method that a call names as `Service.Method`.
+    pub(super) fn method(&self, name: &str) -> MethodName {
+        let (service, method) = name.rsplit_once('.').unwrap_or(("", name));
+        let known = self
+            .spec
+            .description
+            .methods
+            .iter()
+            .find(|it| it.service == service && it.name == method);
+        match known {
+            Some(known) => MethodName { service: &known.service, method: &known.name },
+            // The network ends the run when such a call reaches a server.
+            None => {
+                MethodName { service: service.to_owned().leak(), method: method.to_owned().leak() }
+            }
+        }
+    }
+
+    /// Ends the worker if the solution has no snapshots. Only a run shows whether its test needs them.
+    pub(super) fn require_snapshots(&self) {
+        if !self.spec.has_snapshots {
+            std::process::exit(NEEDS_SNAPSHOTS);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! A Go server as a `labapi::Raft`.
+
+use std::sync::Arc;
+
+use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
+use labrpc::{ClientEnd, Service};
+use labrt::channel::Sender;
+
+use super::process::Process;
+use super::program::Program;
+use crate::wasm::protocol::{Call, Values};
+
+/// A Raft, or a key/value server with its Raft.
+#[derive(Clone)]
+pub(crate) struct Server(Arc<Process>);
+
+impl Server {
+    pub(crate) fn raft(peers: Vec<ClientEnd>, me: usize, persister: Arc<Persister>) -> Self {
+        Self::new(Call::MakeRaft, peers, me, persister, None)
+    }
+
+    pub(super) fn new(
+        constructor: Call,
+        peers: Vec<ClientEnd>,
+        me: usize,
+        persister: Arc<Persister>,
+        snapshot_above: Option<usize>,
+    ) -> Self {
+        let saved = [persister.raft_state(), persister.snapshot()];
+        let process = Process::boot(persister);
+        let [first, count] = process.add_ends(peers);
+        let max_raft_state = snapshot_above.map_or(-1, |bytes| bytes as i64);
+        process.call(constructor, Values::new(&[first, count, me as i64, max_raft_state], saved));
+        Self(process)
+    }
+
+    /// Receives from Go's own apply channel, so a `select` or a `close` on it works as usual.
+    pub(crate) fn applied(&self) -> impl Iterator<Item = ApplyMsg> + Send + use<> {
+        let process = self.0.clone();
+        std::iter::from_fn(move || {
+            process.apply_receivers.note_caller();
+            let mut message = process.call(Call::Receive, Values::default());
+            let data = message.take_bytes(0);
+            match message.numbers[..] {
+                [index] => Some(ApplyMsg::Command { index: index as u64, command: data }),
+                [index, term] => {
+                    Some(ApplyMsg::Snapshot { index: unsigned(index), term: unsigned(term), data })
+                }
+                _ => None,
+            }
+        })
+    }
+}
+
+/// Some solutions say -1 for "none".
+fn unsigned(number: i64) -> u64 {
+    u64::try_from(number).unwrap_or(0)
+}
+
+impl Raft for Server {
+    fn make(_: Vec<ClientEnd>, _: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
+        unreachable!("a submission with its own apply channel has another constructor")
+    }
+
+    fn services(&self) -> Vec<Service> {
+        let service = |(&name, methods): (&&'static str, &'static Vec<&str>)| {
+            let process = self.0.clone();
+            Service::__new(name, methods, move |method, args| {
+                let request = Values::new(&[], [[name, method].join(".").into(), args.to_vec()]);
+                Ok(process.call(Call::Handler, request).take_bytes(0))
+            })
+        };
+        Program::get().services.iter().map(service).collect()
+    }
+
+    fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader> {
+        match self.0.call(Call::Start, Values::new(&[], [command])).numbers[..] {
+            [1, term, index] => Ok(Started { index: unsigned(index), term: unsigned(term) }),
+            _ => Err(NotLeader),
+        }
+    }
+
+    fn state(&self) -> State {
+        let answer = self.0.call(Call::GetState, Values::default());
+        State { is_leader: answer.number(0) == 1, term: unsigned(answer.number(1)) }
+    }
+
+    fn snapshot(&self, index: u64, data: Vec<u8>) {
+        Program::get().require_snapshots();
+        self.0.call(Call::Snapshot, Values::new(&[index as i64], [data]));
+    }
+
+    fn kill(&self) {
+        self.0.call(Call::Kill, Values::default());
+    }
+}

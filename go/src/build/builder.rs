@@ -1,0 +1,123 @@
+//! Compiles a package of the solution to wasm, and that to machine code.
+
+use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use tempfile::TempDir;
+
+use super::description::{Description, Problem};
+use super::toolchain::{Toolchain, output};
+use crate::error::Error;
+use crate::wasm::Compiler;
+
+/// Each edit of a solution leaves about 20 MB of machine code.
+const CACHED_MAX: usize = 12;
+/// A work folder of this age belongs to a command that was killed.
+const ABANDONED: Duration = Duration::from_secs(7 * 24 * 3600);
+
+/// Each has a module of its own, so that a broken service does not stop the tests of Raft.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Package {
+    Raft,
+    KvRaft,
+}
+
+impl Package {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Raft => "raft",
+            Self::KvRaft => "kvraft",
+        }
+    }
+}
+
+pub(crate) struct Builder {
+    pub(crate) go: Toolchain,
+    prepare: PathBuf,
+    cache: PathBuf,
+}
+
+/// A package as wasm.
+pub(crate) struct Built {
+    pub(crate) description: Description,
+    /// Each command has its own, so that an edit and a second command do not disturb a long run.
+    pub(crate) folder: TempDir,
+}
+
+impl Builder {
+    /// Builds `prepare` from `sources`. Only the user's own Go can read the packages that it compiles.
+    pub(crate) fn new(sources: &Path, cache: &Path) -> Result<Self, Error> {
+        let go = Toolchain::find()?;
+        for folder in ["work", "code"].map(|name| cache.join(name)) {
+            fs::create_dir_all(&folder).map_err(Error::at(&folder))?;
+        }
+        let prepare = cache.join(format!("prepare-{}", go.version));
+        let mut build = go.command("go");
+        build.current_dir(sources).args(["build", "-o"]).arg(&prepare).arg("./prepare");
+        output(&mut build).map_err(|why| {
+            Error::toolchain(format!("{} cannot build the lab's own Go code: {why}", go.version))
+        })?;
+        Ok(Self { go, prepare, cache: cache.to_owned() })
+    }
+
+    pub(crate) fn wasm(&self, solution: &Path, package: Package) -> Result<Built, Error> {
+        let work = self.cache.join("work");
+        let folder = TempDir::with_prefix_in(package.name(), &work).map_err(Error::at(&work))?;
+        let mut prepare = self.go.command(&self.prepare);
+        prepare.arg(solution).arg(package.name()).arg(folder.path());
+        let answer: Result<Description, Problem> = output(&mut prepare)
+            .and_then(|json| serde_json::from_str(&json).map_err(|error| error.to_string()))
+            .map_err(|why| Error::machine(format!("the reader of Go sources has failed: {why}")))?;
+        Ok(Built { description: answer?, folder })
+    }
+
+    /// Returns the file with the machine code, and its compiler. That is the optimising one if its code
+    /// is in the cache.
+    pub(crate) fn machine_code(
+        &self,
+        built: &Built,
+        wanted: Compiler,
+    ) -> Result<(PathBuf, Compiler), Error> {
+        let [wasm, own] =
+            ["solution.wasm", "solution.cwasm"].map(|it| built.folder.path().join(it));
+        let wasm = fs::read(&wasm).map_err(Error::at(&wasm))?;
+        let failed = |error| Error::machine(format!("wasmtime cannot compile here: {error:#}"));
+        let cached = |compiler: Compiler| {
+            let mut hasher = DefaultHasher::new();
+            (&wasm, compiler.engine().map_err(failed)?.precompile_compatibility_hash())
+                .hash(&mut hasher);
+            Ok::<_, Error>(
+                self.cache.join(format!("code/{compiler:?}-{:016x}.cwasm", hasher.finish())),
+            )
+        };
+        for compiler in [Compiler::Optimising, wanted] {
+            if fs::hard_link(cached(compiler)?, &own).is_ok() {
+                return Ok((own, compiler));
+            }
+        }
+        let code = wanted.engine().and_then(|it| it.precompile_module(&wasm)).map_err(failed)?;
+        fs::write(&own, code).map_err(Error::at(&own))?;
+        let _ = fs::hard_link(&own, cached(wanted)?); // the cache only saves time
+        self.clean_up();
+        Ok((own, wanted))
+    }
+
+    fn clean_up(&self) {
+        let by_age = |folder: &str| {
+            let entries = fs::read_dir(self.cache.join(folder)).into_iter().flatten().flatten();
+            let age = |it: &fs::DirEntry| it.metadata().ok()?.modified().ok()?.elapsed().ok();
+            let mut aged = Vec::from_iter(entries.filter_map(|it| Some((age(&it)?, it.path()))));
+            aged.sort();
+            aged.into_iter()
+        };
+        // Another command may remove them first.
+        for (_, file) in by_age("code").skip(CACHED_MAX) {
+            let _ = fs::remove_file(file);
+        }
+        for (_, folder) in by_age("work").filter(|(age, _)| ABANDONED < *age) {
+            let _ = fs::remove_dir_all(folder);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! The answer of `prepare`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+use crate::error::Error;
+
+/// The facts that Go's type checker has found in a solution.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Description {
+    /// The folder that has the packages. The paths of files begin there.
+    pub(crate) root: PathBuf,
+    /// The year of the course.
+    pub(crate) edition: u32,
+    /// The folders with Go files in `root`.
+    pub(crate) folders: Vec<String>,
+    pub(crate) has_kill: bool,
+    /// Whether Raft has the snapshot interface of 2021 and later.
+    pub(crate) has_snapshots: bool,
+    /// The parts that are not written yet, each with the evidence.
+    pub(crate) unwritten: BTreeMap<String, String>,
+    pub(crate) methods: Vec<Method>,
+    /// The user's own files. Each has the first and last lines of the functions that only lock, call or save.
+    pub(crate) files: BTreeMap<String, Vec<(u32, u32)>>,
+    /// The environment variables that the code reads.
+    pub(crate) environment: BTreeSet<String>,
+}
+
+/// An RPC handler.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Method {
+    pub(crate) service: String,
+    pub(crate) name: String,
+    pub(crate) fields: Vec<Field>,
+    /// The paths of the fields that gob does not send.
+    pub(crate) unexported: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Field {
+    /// For example `args.Entries.Term`, or `reply.Success`.
+    pub(crate) path: String,
+    pub(crate) kind: FieldKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum FieldKind {
+    Integer,
+    Boolean,
+    Bytes,
+    Interface,
+    List,
+    Other,
+}
+
+impl Method {
+    /// The list whose elements have `field`.
+    pub(crate) fn list_around(&self, field: &Field) -> Option<&Field> {
+        let is_around = |it: &&Field| field.path.starts_with(&format!("{}.", it.path));
+        self.fields.iter().filter(|it| it.kind == FieldKind::List).find(is_around)
+    }
+}
+
+impl Description {
+    /// The path from `root` of a file in a traceback, if it is one of the user's.
+    pub(crate) fn own_file<'a>(&self, compiled: &'a str) -> Option<&'a str> {
+        compiled.strip_prefix("course@v0.0.0/").filter(|file| self.files.contains_key(*file))
+    }
+
+    pub(crate) fn read_source(&self, file: &str) -> Option<String> {
+        self.files.get(file)?;
+        Some(std::fs::read_to_string(self.root.join(file)).ok()?.replace('\t', "    "))
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(tag = "kind", content = "message", rename_all = "snake_case")]
+pub(super) enum Problem {
+    Folder(String),
+    Compile(String),
+    Module(String),
+    Interface(String),
+    Toolchain(String),
+    Machine(String),
+}
+
+impl From<Problem> for Error {
+    fn from(problem: Problem) -> Self {
+        match problem {
+            Problem::Folder(why) => Error::usage(
+                why,
+                "the same command with the folder of one solution, such as ~/6.5840",
+            ),
+            Problem::Compile(errors) => Error::build(
+                format!("the solution does not compile\n{errors}"),
+                "go build        in the folder of that package",
+            ),
+            Problem::Module(imports) => Error::build(
+                format!("a module is missing, and this command downloads nothing\n{imports}"),
+                "go mod tidy        in that folder, then the same command again",
+            ),
+            Problem::Interface(why) => Error::build(
+                format!("the solution does not have the interface of MIT's lab\n{why}"),
+                "the same command when the signatures are those of the course's skeleton",
+            ),
+            Problem::Toolchain(why) => {
+                Error::toolchain(format!("the runtime of this Go release is not supported\n{why}"))
+            }
+            Problem::Machine(why) => Error::machine(why),
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Runs the selected tests in parallel, and prints their failures by cause.
+
+use std::cmp::Reverse;
+use std::num::NonZeroUsize;
+
+use lab_record::{Finding, counted};
+use lab_tests::Test;
+use parking_lot::Mutex;
+use rayon::prelude::*;
+
+use super::solution::Solution;
+use crate::error::{DOES_NOT_COMPILE, Error, PASSED};
+use crate::report::{self, Cause, FailedRun, Progress, Severity, Tally, say};
+use crate::run::{RunResult, cost, is_randomized};
+
+/// Drawn seeds are small, because people copy them.
+const SEED_LIMIT: u64 = 1_000_000;
+/// Only the first causes get their whole evidence. A replay shows that of the others.
+const DETAILED_MAX: usize = 3;
+
+pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
+    let jobs = solution.cli.jobs.map_or(0, NonZeroUsize::get);
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build();
+    let pool =
+        pool.map_err(|error| Error::machine(format!("no thread can be started: {error}")))?;
+    let mut tally = pool.install(|| run_all(solution))?;
+    solution.skipped.iter().for_each(|(test, reason)| tally.skip(test, reason));
+    let causes = tally.causes();
+    let is_detailed =
+        |it: &&Cause<'_>| it.severity == causes[0].severity && it.severity != Severity::LabOnly;
+    let detailed = Vec::from_iter(causes.iter().filter(is_detailed).take(DETAILED_MAX));
+    let texts: Result<Vec<String>, Error> = report::during("the pictures", || {
+        pool.install(|| {
+            detailed.par_iter().map(|cause| in_detail(solution, cause.example)).collect()
+        })
+    });
+    texts?.iter().for_each(say);
+    report::print_table(&tally, solution.edition);
+    for (note, test) in &tally.notes {
+        say(format!("note    {}", solution.wording(test).text(note)));
+    }
+    report::print_causes(&tally, &causes, |run| solution.present(run.test, run.seed, &run.failure));
+    let code = tally.exit_code();
+    Ok(if code == PASSED && solution.is_service_broken { DOES_NOT_COMPILE } else { code })
+}
+
+fn run_all(solution: &Solution<'_>) -> Result<Tally, Error> {
+    let Solution { cli, tests, .. } = solution;
+    if tests.is_empty() {
+        return Ok(Tally::default());
+    }
+    let first = cli.seed.unwrap_or_else(|| labrt_host::random::unseeded() % SEED_LIMIT);
+    let runs = u64::from(cli.runs.get());
+    let seeds =
+        if runs == 1 { format!("seed {first}") } else { format!("{runs} seeds from {first}") };
+    say(format!("run     {}, {seeds}", counted(tests.len(), "test", "tests")));
+    let (tally, progress) =
+        (Mutex::new(Tally::default()), Progress::new(tests.len() as u64 * runs));
+    let run_tests = |tests: &[&'static Test]| -> Result<(), Error> {
+        let all = (0..runs)
+            .flat_map(|run| tests.iter().map(move |test| (*test, first.wrapping_add(run))));
+        all.par_bridge().try_for_each(|(test, seed)| {
+            let subject = solution.subject(test);
+            // A later picture would repeat all trials, and the shrinking too.
+            let result = if is_randomized(test) {
+                subject.run_with_picture(test.name, seed)?
+            } else {
+                subject.run(test.name, seed)?
+            };
+            let is_first_failure = tally.lock().add(test, seed, result);
+            // A long stress run may be interrupted before its summary.
+            if is_first_failure && 1 < runs {
+                progress.interject(format!("failed  {}", cli.replay_command(test.name, seed)));
+            }
+            progress.advance(test.name);
+            Ok(())
+        })
+    };
+    let (elections, mut later): (Vec<&Test>, Vec<_>) =
+        tests.iter().partition(|test| test.part == "2A");
+    // With the longest runs first, no core is idle at the end.
+    later.sort_by_key(|test| Reverse(cost(test)));
+    run_tests(&elections)?;
+    if 1 < elections.len() && tally.lock().has_only_failures() {
+        later.iter().for_each(|test| tally.lock().skip(test, "no election test passes yet"));
+    } else {
+        run_tests(&later)?;
+    }
+    Ok(tally.into_inner())
+}
+
+fn in_detail(solution: &Solution<'_>, run: &FailedRun) -> Result<String, Error> {
+    let FailedRun { test, seed, event_hash, .. } = *run;
+    let mut text = format!("\n{}", solution.present(test, seed, &run.failure));
+    let Some(hash) = event_hash else { return Ok(text) };
+    let mut picture = run.picture.clone();
+    if picture.is_none()
+        && let RunResult::Finished(again) =
+            solution.subject(test).run_with_picture(test.name, seed)?
+        && again.event_hash == event_hash
+    {
+        picture = again.picture;
+    }
+    let finding = Finding { picture, event_hash, ..Finding::not_passed(run.failure.clone()) };
+    if let Some((_, file)) = solution.write_picture(test, seed, &finding)? {
+        text += &format!("\npicture {}", file.display());
+    }
+    Ok(format!("{text}\nversion event hash {hash:016x}"))
+}

@@ -1,0 +1,64 @@
+//! Repeats one run, and shows what happened in it.
+
+use lab_picture::View;
+
+use super::solution::Solution;
+use crate::error::{Error, NOT_REPRODUCED, NOTHING_SELECTED, PASSED};
+use crate::report::{Severity, say};
+use crate::run::RunResult;
+
+const LINES_MAX: usize = 60;
+/// The width of the trace in a file or a pipe.
+const WIDTH: usize = 240;
+
+pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
+    let skipped = |reason: &str| {
+        say(format!("skipped {reason}"));
+        Ok(NOTHING_SELECTED)
+    };
+    if let Some((_, reason)) = solution.skipped.first() {
+        return skipped(reason);
+    }
+    let (cli, test) = (solution.cli, solution.tests[0]);
+    let finding = match solution.subject(test).run_with_picture(test.name, seed)? {
+        RunResult::Finished(finding) => finding,
+        RunResult::Skipped(reason) => return skipped(reason),
+    };
+    let hash = finding.event_hash.map_or("none".to_owned(), |hash| format!("{hash:016x}"));
+    if let Some(expected) = cli.expect.filter(|it| Some(*it) != finding.event_hash) {
+        say(format!(
+            "{} did not reproduce: the event hash is {hash}, and not {expected:016x}",
+            test.name
+        ));
+        say("means   the sources, the Go release or the lab differ from those of the earlier run");
+        return Ok(NOT_REPRODUCED);
+    }
+    let written = solution.write_picture(test, seed, &finding)?;
+    if let Some((picture, _)) = &written {
+        let view = View {
+            width: console::Term::stdout()
+                .size_checked()
+                .map_or(WIDTH, |(_, columns)| columns.into()),
+            lines_max: (!cli.all).then_some(LINES_MAX),
+            every_message: cli.all,
+            server: None,
+            term: None,
+            index: None,
+            is_colored: console::colors_enabled(),
+        };
+        crate::report::say_styled(format!("\n{}", lab_picture::trace(picture, &view)));
+    }
+    match &finding.failure {
+        Some(failure) => say(solution.present(test, seed, failure)),
+        None => {
+            say(format!("{} passed", test.name));
+            finding
+                .notes
+                .iter()
+                .for_each(|it| say(format!("note    {}", solution.wording(test).text(&it.gist()))));
+        }
+    }
+    written.iter().for_each(|(_, file)| say(format!("picture {}", file.display())));
+    say(format!("version event hash {hash}"));
+    Ok(finding.failure.as_ref().map_or(PASSED, |it| Severity::of(it).exit_code()))
+}

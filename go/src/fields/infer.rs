@@ -1,0 +1,187 @@
+//! Chooses a field for each role, by type, spelling and behaviour.
+//!
+//! A field with the paper's name is trusted, as in a Rust submission: a wrong value there is a bug. Any
+//! other field must have had the right values, and no rival. A role without a field only turns checks off.
+
+use std::collections::BTreeMap;
+
+use super::mapping::{Mapping, MethodMapping, Source};
+use super::observation::{Observations, Sample};
+use super::role::{Role, Rpc, Spelling};
+use crate::build::{Field, FieldKind, Method};
+
+/// With fewer leaders, terms and indexes are too much alike to tell fields apart.
+const ROUNDS_MIN: usize = 3;
+/// The share of right values that confirms a near spelling.
+const MOSTLY: f64 = 0.7;
+
+pub(crate) fn infer(methods: &[Method], run: &Observations) -> Mapping {
+    let all = Vec::from_iter(methods.iter().map(|method| {
+        let samples = run.samples.iter().filter(|it| it.method == method.name).collect();
+        Evidence { method, samples, run }
+    }));
+    let is_shifted = all.iter().any(Evidence::has_shifted_log);
+    let mut mapping = Mapping::default();
+    for evidence in &all {
+        let rpc = evidence.rpc();
+        // An exported helper can have the signature of a handler.
+        let has_rival =
+            rpc == Rpc::Other || all.iter().any(|it| it.rpc() == rpc && !it.samples.is_empty());
+        if !evidence.samples.is_empty() || !has_rival {
+            let Method { service, name, .. } = evidence.method.clone();
+            mapping.0.insert(
+                name,
+                MethodMapping { service, rpc, fields: evidence.assign(rpc, is_shifted) },
+            );
+        }
+    }
+    mapping
+}
+
+struct Evidence<'a> {
+    method: &'a Method,
+    samples: Vec<&'a Sample>,
+    run: &'a Observations,
+}
+
+impl Evidence<'_> {
+    fn rpc(&self) -> Rpc {
+        let Self { method, samples, run } = self;
+        let name = method.name.to_lowercase();
+        let has = |role: Role| role.candidates(method).next().is_some();
+        // Only a request for a vote can be the first message of a run.
+        let asks_first = run.samples.first().is_some_and(|it| it.method == method.name);
+        let has_entries = samples.iter().any(|it| run.first_entry(it, method).is_some());
+        let has_snapshot = samples.iter().any(|it| run.has_snapshot(it, method));
+        match (asks_first, has_entries, has_snapshot) {
+            (true, false, false) => Rpc::Vote,
+            (false, true, false) => Rpc::Append,
+            (false, false, true) => Rpc::Snapshot,
+            (false, false, false) if name.contains("vote") => Rpc::Vote,
+            (false, false, false) if has(Role::Data) && name.contains("snap") => Rpc::Snapshot,
+            (false, false, false) if has(Role::Entries) && !name.contains("snap") => Rpc::Append,
+            (false, false, false) => Rpc::Other,
+            _ => Rpc::Mixed,
+        }
+    }
+
+    /// Whether the indexes in this message differ from those on the apply channel.
+    fn has_shifted_log(&self) -> bool {
+        self.assign(self.rpc(), false).get(&Role::PrevLogIndex).is_some_and(|it| it.offset != 0)
+    }
+
+    fn assign(&self, rpc: Rpc, is_shifted: bool) -> BTreeMap<Role, Source> {
+        let mut fields = BTreeMap::<Role, Source>::new();
+        // The last round comes twice, because a rival may have found its own role meanwhile.
+        for spelling in [Spelling::Exact, Spelling::Near, Spelling::Other, Spelling::Other] {
+            for &role in rpc.roles() {
+                let fitting = Vec::from_iter(
+                    role.candidates(self.method)
+                        .filter(|it| role.spelling_of(&it.path) == spelling)
+                        .filter(|it| fields.values().all(|taken| taken.path != it.path))
+                        .filter_map(|it| self.source(role, it, is_shifted)),
+                );
+                if let Some(source) = self.without_rival(role, fitting) {
+                    fields.entry(role).or_insert(source);
+                }
+            }
+        }
+        fields
+    }
+
+    fn without_rival(&self, role: Role, mut fitting: Vec<Source>) -> Option<Source> {
+        if 1 < fitting.len() {
+            fitting.retain(|it| it.is_plain() && self.agreement(role, it) == Some(1.0));
+        }
+        if fitting.len() == 1 { fitting.pop() } else { None }
+    }
+
+    /// The way in which `field` can have `role`.
+    fn source(&self, role: Role, field: &Field, is_shifted: bool) -> Option<Source> {
+        let (plain, spelling) = (Source::plain(&field.path), role.spelling_of(&field.path));
+        if role == Role::Entries {
+            let mut commands = Role::EntryCommand.candidates(self.method);
+            let has_command = commands
+                .any(|it| self.method.list_around(it).is_some_and(|it| it.path == field.path));
+            return (has_command || spelling == Spelling::Exact).then_some(plain);
+        }
+        if matches!(role, Role::EntryCommand | Role::Data) {
+            return self.holds_payload(field).then_some(plain);
+        }
+        if ROUNDS_MIN <= self.run.rounds && (role != Role::Done || spelling == Spelling::Exact) {
+            let is_always_right =
+                |it: &Source| self.agreement(role, it) == Some(1.0) && self.is_telling(role);
+            if let Some(confirmed) = readings(role, field).into_iter().find(is_always_right) {
+                return Some(confirmed);
+            }
+        }
+        let is_plausible = self.agreement(role, &plain).is_none_or(|share| MOSTLY <= share);
+        let is_trusted = match spelling {
+            // Its name does not say how it counts.
+            _ if is_shifted && role.is_index() => false,
+            // Solutions often declare such a field, and never set it.
+            Spelling::Exact if role.is_optional() => is_plausible,
+            Spelling::Exact => true,
+            Spelling::Near => is_plausible,
+            Spelling::Other => false,
+        };
+        is_trusted.then_some(plain)
+    }
+
+    /// Whether it has carried the commands or the snapshot. True if the run has none of them.
+    fn holds_payload(&self, field: &Field) -> bool {
+        let Self { method, samples, run } = self;
+        let is_payload = |bytes: &[u8]| {
+            run.commands.contains_key(bytes)
+                || run.snapshot.as_ref().is_some_and(|it| it.1 == bytes)
+        };
+        let mut loaded = samples.iter().filter(|it| match field.kind {
+            FieldKind::Bytes => run.has_snapshot(it, method),
+            _ => run.first_entry(it, method).is_some(),
+        });
+        loaded.all(|it| it.value(&field.path).and_then(|it| it.as_bytes()).is_some_and(is_payload))
+    }
+
+    /// Whether a field that is never set, or always true, would have had a wrong value.
+    fn is_telling(&self, role: Role) -> bool {
+        let refutes = |value| {
+            let mut expected =
+                self.samples.iter().filter_map(|it| self.run.expected(role, it, self.method));
+            expected.any(|range| !range.contains(&value))
+        };
+        refutes(0) && (role.kind() != FieldKind::Boolean || refutes(1))
+    }
+
+    /// The share of the samples in which `source` has the right value. `None` if no sample tells.
+    fn agreement(&self, role: Role, source: &Source) -> Option<f64> {
+        let is_right = |sample: &&Sample| {
+            let value = sample.value(&source.path)?;
+            let number = match value.as_bool() {
+                Some(flag) => u64::from(flag != source.is_negated),
+                // The battery reads a negative number as 0.
+                None => u64::try_from(value.as_i64()?.saturating_add(source.offset)).unwrap_or(0),
+            };
+            Some(self.run.expected(role, sample, self.method)?.contains(&number))
+        };
+        let results = Vec::from_iter(self.samples.iter().filter_map(is_right));
+        let right_count = results.iter().filter(|it| **it).count();
+        (!results.is_empty()).then(|| right_count as f64 / results.len() as f64)
+    }
+}
+
+/// The ways to read a field, the simplest first.
+fn readings(role: Role, field: &Field) -> Vec<Source> {
+    let plain = || Source::plain(&field.path);
+    let mut readings = vec![plain()];
+    if role.is_index() {
+        readings.extend([1, -1].map(|offset| Source { offset, ..plain() }));
+    }
+    // A flag such as `IsStale` also agrees with every sample, but is false for other refusals.
+    let name = field.path.to_lowercase();
+    if role.kind() == FieldKind::Boolean
+        && ["reject", "refus", "deni", "deny", "fail"].iter().any(|it| name.contains(it))
+    {
+        readings.push(Source { is_negated: true, ..plain() });
+    }
+    readings
+}

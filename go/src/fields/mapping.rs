@@ -1,0 +1,114 @@
+//! Which Go field has which role.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::role::{Role, Rpc, Spelling};
+
+/// The mapping of each method of Raft that is in use.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Mapping(pub(super) BTreeMap<String, MethodMapping>);
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct MethodMapping {
+    pub(super) service: String,
+    pub(super) rpc: Rpc,
+    pub(super) fields: BTreeMap<Role, Source>,
+}
+
+/// How to compute the paper's value from a Go field.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Source {
+    pub(super) path: String,
+    pub(crate) offset: i64,
+    pub(crate) is_negated: bool,
+}
+
+impl Source {
+    pub(super) fn plain(path: &str) -> Self {
+        Self { path: path.to_owned(), offset: 0, is_negated: false }
+    }
+
+    pub(super) fn is_plain(&self) -> bool {
+        self.offset == 0 && !self.is_negated
+    }
+}
+
+/// As in the mapping file.
+impl fmt::Display for Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (_side, name) = self.path.split_once('.').unwrap_or_default();
+        match self.offset {
+            _ if self.is_negated => write!(f, "!{name}"),
+            0 => write!(f, "{name}"),
+            offset => write!(f, "{name}{offset:+}"),
+        }
+    }
+}
+
+impl MethodMapping {
+    fn missing(&self) -> Vec<String> {
+        let is_missing = |role: &&Role| !role.is_optional() && !self.fields.contains_key(role);
+        let roles = if self.rpc == Rpc::Other { &[] } else { self.rpc.roles() };
+        roles.iter().filter(is_missing).map(Role::to_string).collect()
+    }
+
+    fn is_readable(&self) -> bool {
+        self.rpc != Rpc::Mixed && self.missing().is_empty()
+    }
+}
+
+impl Mapping {
+    /// The role of the field at a path such as `Raft.RequestVote.args.Term`.
+    pub(crate) fn at(&self, full_path: &str) -> Option<(Role, &Source)> {
+        let (service, rest) = full_path.split_once('.')?;
+        let (method, path) = rest.split_once('.')?;
+        let method = self.0.get(method).filter(|it| it.service == service)?;
+        method.fields.iter().find(|(_, it)| it.path == path).map(|(role, it)| (*role, it))
+    }
+
+    /// Whether the battery can read and write RequestVote and AppendEntries.
+    pub(crate) fn has_figure2(&self) -> bool {
+        let has = |rpc| self.0.values().any(|it| it.rpc == rpc && it.is_readable());
+        has(Rpc::Vote) && has(Rpc::Append)
+    }
+
+    pub(crate) fn is_complete(&self) -> bool {
+        self.has_figure2() && self.0.values().all(MethodMapping::is_readable)
+    }
+
+    /// The Go expression for a field of the paper, if all messages have the same.
+    pub(crate) fn go_name(&self, wire_name: &str) -> Option<String> {
+        let all = self.0.values().flat_map(|it| &it.fields);
+        let mut names = all.filter(|(role, _)| role.wire_name() == wire_name).map(|(_, source)| {
+            let name = source.path.rsplit('.').next().unwrap_or_default();
+            Source { path: format!(".{name}"), ..*source }.to_string()
+        });
+        let first = names.next()?;
+        names.all(|name| name == first).then_some(first)
+    }
+
+    /// A line for each method, with its differences from the paper.
+    pub(crate) fn in_lines(&self) -> Vec<String> {
+        let line = |(name, method): (&String, &MethodMapping)| {
+            let differing = method.fields.iter().filter(|(role, it)| {
+                !it.is_plain() || role.spelling_of(&it.path) != Spelling::Exact
+            });
+            let mut facts =
+                Vec::from_iter(differing.map(|(role, it)| format!("{role} = \"{it}\"")));
+            match method.rpc {
+                Rpc::Mixed => facts.push("it carries several kinds of messages".to_owned()),
+                Rpc::Other => facts.push("it has no entries, vote or snapshot".to_owned()),
+                _ if !method.is_readable() => {
+                    facts.push(format!("not found: {}", method.missing().join(", ")))
+                }
+                _ if facts.is_empty() => facts.push("the paper's names".to_owned()),
+                _ => {}
+            }
+            format!("[{name}] {}", facts.join(", "))
+        };
+        self.0.iter().map(line).collect()
+    }
+}

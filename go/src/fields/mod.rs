@@ -1,0 +1,16 @@
+//! Finds the fields of the Raft paper in a solution's messages. The guest sends them under the paper's
+//! names, which switches the battery's message checks on.
+
+mod file;
+mod infer;
+mod mapping;
+mod observation;
+mod role;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use file::FILE_NAME;
+pub(crate) use infer::infer;
+pub(crate) use mapping::Mapping;
+pub(crate) use observation::{Observations, Sample, ServerState, TICK};
+pub(crate) use role::is_wire_name;

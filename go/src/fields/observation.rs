@@ -1,0 +1,137 @@
+//! The messages of a calm run, and the values that the paper's fields must have had in them. Those values
+//! come only from `Start`, `GetState` and the apply channel.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use labapi::Started;
+use labgob::Value;
+
+use super::role::Role;
+use crate::build::Method;
+
+/// The time between two looks at the servers.
+pub(crate) const TICK: Duration = Duration::from_millis(10);
+/// A server may apply an entry this many ticks after its commit.
+const APPLY_TICKS: usize = 30;
+
+#[derive(Clone, Copy, Default)]
+pub(crate) struct ServerState {
+    pub(crate) term: u64,
+    pub(crate) is_leader: bool,
+    pub(crate) applied: u64,
+    pub(crate) is_isolated: bool,
+}
+
+/// The first call with these arguments between two servers.
+#[derive(Clone, Default)]
+pub(crate) struct Sample {
+    pub(crate) method: &'static str,
+    pub(crate) from: usize,
+    pub(crate) to: usize,
+    /// The number of looks before it.
+    pub(crate) tick: usize,
+    pub(crate) args: Vec<u8>,
+    pub(crate) reply: Option<Vec<u8>>,
+    /// Whether the probe has repeated it in a later term.
+    pub(crate) is_stale: bool,
+}
+
+#[derive(Default)]
+pub(crate) struct Observations {
+    pub(crate) samples: Vec<Sample>,
+    pub(crate) ticks: Vec<[ServerState; 3]>,
+    pub(crate) commands: BTreeMap<Vec<u8>, Started>,
+    /// The last index and the bytes of the one snapshot.
+    pub(crate) snapshot: Option<(u64, Vec<u8>)>,
+    /// The number of leaders that have committed their commands.
+    pub(crate) rounds: usize,
+}
+
+impl Sample {
+    /// The value at a path. In a list, the path goes on in the first element.
+    pub(super) fn value(&self, path: &str) -> Option<Value<'_>> {
+        let (side, names) = path.split_once('.')?;
+        let message = Value::new(if side == "args" { &self.args } else { self.reply.as_ref()? });
+        names.split('.').try_fold(message, |value, name| match value.elements() {
+            Some(mut elements) => elements.next()?.field(name),
+            None => value.field(name),
+        })
+    }
+
+    fn bytes<'a>(&'a self, role: Role, method: &'a Method) -> impl Iterator<Item = &'a [u8]> {
+        role.candidates(method).filter_map(|field| self.value(&field.path)?.as_bytes())
+    }
+}
+
+impl Observations {
+    /// The states of a server from just before a sample until some ticks after it.
+    fn states(
+        &self,
+        server: usize,
+        sample: &Sample,
+        after: usize,
+    ) -> Option<(ServerState, ServerState)> {
+        let before =
+            sample.tick.checked_sub(2).map_or(ServerState::default(), |it| self.ticks[it][server]);
+        Some((before, self.ticks.get(sample.tick + after)?[server]))
+    }
+
+    fn term_at(&self, index: u64) -> Option<u64> {
+        let started = self.commands.values().find(|it| it.index == index);
+        if index == 0 { Some(0) } else { Some(started?.term) }
+    }
+
+    pub(super) fn first_entry(&self, sample: &Sample, method: &Method) -> Option<Started> {
+        sample.bytes(Role::EntryCommand, method).find_map(|it| self.commands.get(it)).copied()
+    }
+
+    pub(super) fn has_snapshot(&self, sample: &Sample, method: &Method) -> bool {
+        let Some((_, data)) = &self.snapshot else { return false };
+        sample.bytes(Role::Data, method).any(|it| it == data)
+    }
+
+    /// The values that a field with this role can have in `sample`, if the run shows them. True is 1.
+    pub(super) fn expected(
+        &self,
+        role: Role,
+        sample: &Sample,
+        method: &Method,
+    ) -> Option<RangeInclusive<u64>> {
+        let exactly = |value: u64| Some(value..=value);
+        let (sender, sender_next) = self.states(sample.from, sample, 2)?;
+        let (receiver, receiver_next) = self.states(sample.to, sample, 2)?;
+        let entry = self.first_entry(sample, method);
+        let snapshot = || Some(self.snapshot.as_ref()?.0);
+        match role {
+            Role::ReplyTerm => Some(receiver.term..=receiver_next.term),
+            Role::VoteGranted | Role::Success if sample.is_stale => exactly(0),
+            _ if sample.is_stale => None,
+            // With one server isolated, the winner has needed this vote.
+            Role::VoteGranted if !sender.is_leader && sender_next.is_leader => {
+                self.ticks[sample.tick].iter().any(|it| it.is_isolated).then_some(1..=1)
+            }
+            Role::Success if sender.is_leader && sender.term == receiver.term => {
+                (entry?.index == receiver.applied + 1 && sender.term == receiver_next.term)
+                    .then_some(1..=1)
+            }
+            Role::Term => Some(sender.term..=sender_next.term),
+            Role::CandidateId | Role::LeaderId => exactly(sample.from as u64),
+            // Elections begin when all entries are applied.
+            Role::LastLogIndex => exactly(sender.applied),
+            Role::LastLogTerm => exactly(self.term_at(sender.applied)?),
+            Role::PrevLogIndex => exactly(entry?.index.checked_sub(1)?),
+            Role::PrevLogTerm => exactly(self.term_at(entry?.index.checked_sub(1)?)?),
+            Role::LeaderCommit => {
+                Some(sender.applied..=self.states(sample.from, sample, APPLY_TICKS)?.1.applied)
+            }
+            Role::EntryTerm => exactly(entry?.term),
+            Role::EntryIndex => exactly(entry?.index),
+            Role::LastIncludedIndex => exactly(snapshot()?),
+            Role::LastIncludedTerm => exactly(self.term_at(snapshot()?)?),
+            Role::Done if self.has_snapshot(sample, method) => exactly(1),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,123 @@
+//! Sorts failures by how much they matter to somebody who has followed MIT's instructions, and not ours.
+
+use lab_harness::rules;
+use lab_record::{FactKind, Failure, MinorKind, Outcome};
+use lab_tests::Breach;
+
+use crate::error::{FAILED, FRAMEWORK_ERROR, INCONCLUSIVE, PASSED};
+
+/// The most important comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Severity {
+    Bug,
+    Risk,
+    FrameworkError,
+    Inconclusive,
+    LabOnly,
+}
+
+impl Severity {
+    pub(crate) fn of(failure: &Failure) -> Self {
+        match (failure.outcome, failure.minor.as_ref().map(|it| it.kind)) {
+            (Outcome::FrameworkError, _) => Self::FrameworkError,
+            (Outcome::Inconclusive, _) => Self::Inconclusive,
+            _ if failure.symptom == Breach::NOT_REACHED.symptom => Self::Inconclusive,
+            _ if own_demand(failure).is_some() => Self::LabOnly,
+            (_, Some(_)) => Self::Risk,
+            (_, None) => Self::Bug,
+        }
+    }
+
+    pub(crate) fn exit_code(self) -> u8 {
+        match self {
+            Self::Bug | Self::Risk => FAILED,
+            Self::FrameworkError => FRAMEWORK_ERROR,
+            Self::Inconclusive => INCONCLUSIVE,
+            Self::LabOnly => PASSED,
+        }
+    }
+
+    pub(super) fn heading(self) -> &'static str {
+        match self {
+            Self::Bug => "Bugs with observable harm",
+            Self::Risk => "Risks: a rule is broken, but these runs showed no harm",
+            Self::FrameworkError => "Errors of the lab itself",
+            Self::Inconclusive => "Inconclusive: these runs have neither passed nor shown a bug",
+            Self::LabOnly => "Demands of this lab alone: they do not change the exit code",
+        }
+    }
+}
+
+/// The beginnings of the extreme parameters of the tests `wide_world` that only ask for speed or room.
+const EXTREME: [&str; 7] = [
+    "round trips",
+    "slow replies",
+    "message times",
+    "batches",
+    "requests of",
+    "a service that",
+    "a command every",
+];
+
+/// Why a failure counts only in this lab, if it does.
+pub(super) fn own_demand(failure: &Failure) -> Option<&'static str> {
+    let has_setting = |start: &str| {
+        failure.facts.iter().any(|it| it.kind == FactKind::Setting && it.words.starts_with(start))
+    };
+    let breach = Breach::all().find(|it| it.symptom == failure.symptom);
+    let is_limit = breach.is_some_and(|it| !it.is_safety());
+    // Without its slow network, a run may fail for another reason, so shrinking cannot always prove it.
+    let is_extreme = has_setting("the seed drew a run with round trips")
+        || EXTREME.iter().any(|it| has_setting(&format!("only with {it}")));
+    let is_full = failure.outcome == Outcome::Aborted
+        || failure.facts.iter().any(|it| it.words == "fatal error: out of memory");
+    if !failure.outcome.is_failure() {
+        None
+    } else if failure.test == "2R::single_server" || has_setting("the seed drew 1 server") {
+        Some("MIT's tests never run a cluster of one server")
+    } else if failure.test == "2X::snapshot_again" || has_setting("only with snapshots that are") {
+        Some("MIT's tests never pass an old index to `Snapshot`")
+    } else if failure.test == "2X::kill_ends_threads" {
+        Some("MIT's tests do not look at a server after `Kill`")
+    } else if is_limit && is_extreme || is_full && failure.test.ends_with("::wide_world") {
+        Some("MIT's tests demand no progress under such extreme parameters")
+    } else if failure.minor.as_ref().is_some_and(|it| it.kind == MinorKind::Limit)
+        || failure.symptom == Breach::SCRIPT_MISFIT.symptom
+    {
+        Some("MIT's tests do not have this limit")
+    } else if failure.minor.is_some()
+        && breach.is_some_and(|it| it.severity == rules::Severity::Letter)
+    {
+        Some("this deviates from the paper, but it has no known harm, and MIT's tests accept it")
+    } else {
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lab_record::Fact;
+
+    use super::*;
+
+    fn severity(breach: Breach, setting: &str) -> Severity {
+        let facts = vec![Fact::new(FactKind::Setting, setting)];
+        Severity::of(&Failure {
+            facts,
+            ..Failure::new("2R::wide_world", Outcome::Fail, breach.symptom)
+        })
+    }
+
+    #[test]
+    fn extreme_parameters_excuse_only_a_lack_of_progress() {
+        let slow = "only with round trips of up to 220ms";
+        assert_eq!(severity(Breach::TEST_TOO_LONG, slow), Severity::LabOnly);
+        assert_eq!(severity(Breach::COMMAND_LOST, slow), Severity::Bug);
+        assert_eq!(severity(Breach::TEST_TOO_LONG, "only with 4 servers"), Severity::Bug);
+    }
+
+    #[test]
+    fn a_missed_precondition_is_neither_a_pass_nor_a_bug() {
+        assert_eq!(severity(Breach::NOT_REACHED, "").exit_code(), INCONCLUSIVE);
+    }
+}

@@ -1,0 +1,141 @@
+//! The end of the output: a table of the parts, and the causes of the failures.
+
+use std::collections::BTreeMap;
+
+use console::style;
+use lab_record::{FactKind, Failure, counted};
+use lab_tests::{TESTS, Test};
+
+use super::severity::{Severity, own_demand};
+use super::tally::{Cause, FailedRun, Tally};
+use super::terminal::{say, say_styled};
+use crate::edition::Edition;
+use crate::error::PASSED;
+
+const NAMES_MAX: usize = 4;
+const FACTS_MAX: usize = 2;
+
+pub(crate) fn print_table(tally: &Tally, edition: Edition) {
+    let parts = || TESTS.chunk_by(|a, b| a.part == b.part);
+    if 0 < tally.run_count() {
+        say("\npart  yours    runs  passed    bugs   risks  lab only  no verdict");
+        parts().filter_map(|tests| row(tally, tests, edition)).for_each(say);
+    }
+    let mut skipped = BTreeMap::<&str, Vec<&str>>::new();
+    let reason = |test: &Test| tally.tests.get(test.name)?.skipped_because.as_deref();
+    for tests in parts() {
+        for (test, why) in tests.iter().filter_map(|test| Some((test, reason(test)?))) {
+            let is_whole_part = tests.iter().all(|other| reason(other) == Some(why));
+            skipped.entry(why).or_default().push(if is_whole_part { test.part } else { test.name });
+        }
+    }
+    for (why, mut names) in skipped {
+        names.dedup();
+        say(format!("skipped {}, because {why}", names.join(", ")));
+    }
+}
+
+fn row(tally: &Tally, tests: &[Test], edition: Edition) -> Option<String> {
+    let part = tests.first()?.part;
+    let counts = || tests.iter().filter_map(|test| tally.tests.get(test.name));
+    let runs: u64 = counts().map(|it| it.runs).sum();
+    let passed: u64 = counts().map(|it| it.passed).sum();
+    let [bugs, risks, lab_only] =
+        [Severity::Bug, Severity::Risk, Severity::LabOnly].map(|severity| {
+            let failures = tally
+                .failures
+                .iter()
+                .filter(|(way, run)| way.0 == severity && run.test.part == part);
+            failures.map(|(_, run)| run.count).sum::<u64>()
+        });
+    let rest = runs - passed - bugs - risks - lab_only;
+    let own = edition.name_of(part).unwrap_or("-".to_owned());
+    (0 < runs).then(|| {
+        format!("{part:6}{own:5}{runs:8}{passed:8}{bugs:8}{risks:8}{lab_only:10}{rest:12}")
+    })
+}
+
+/// `present` gives a failure the form in which the user reads it.
+pub(crate) fn print_causes(
+    tally: &Tally,
+    causes: &[Cause<'_>],
+    present: impl Fn(&FailedRun) -> Failure,
+) {
+    for group in causes.chunk_by(|a, b| a.severity == b.severity) {
+        say_styled(format!("\n{}", style(group[0].severity.heading()).bold()));
+        for (number, cause) in (1..).zip(group) {
+            say(format!("{number:2}. {}", in_brief(tally, cause, &present).join("\n    ")));
+        }
+    }
+    let count = |severity| causes.iter().filter(|it| it.severity == severity).count();
+    let (bugs, risks, runs) = (count(Severity::Bug), count(Severity::Risk), tally.run_count());
+    let in_runs = counted(runs, "run", "runs");
+    say(match (runs, bugs + risks) {
+        (0, _) => "result  no test was run".to_owned(),
+        (_, 0) if tally.exit_code() != PASSED => "\nresult  some runs have no verdict".to_owned(),
+        (_, 0) => {
+            format!("\nresult  no bug and no risk found in {in_runs}; --runs N tries more seeds")
+        }
+        _ => format!(
+            "\nresult  {} and {} found in {in_runs}",
+            counted(bugs, "bug", "bugs"),
+            counted(risks, "risk", "risks")
+        ),
+    });
+}
+
+fn title(failure: &Failure) -> String {
+    let rule = failure.rule().map(|rule| format!(" (rule {rule})")).unwrap_or_default();
+    format!("{}{rule}", failure.symptom)
+}
+
+fn in_brief(
+    tally: &Tally,
+    cause: &Cause<'_>,
+    present: impl Fn(&FailedRun) -> Failure,
+) -> Vec<String> {
+    let failure = present(cause.example);
+    let mut lines = vec![title(&failure)];
+    match own_demand(&cause.example.failure) {
+        Some(demand) => lines.push(demand.to_owned()),
+        None => {
+            let facts = failure.facts.iter().filter(|it| {
+                it.kind != FactKind::Setting && !it.words.starts_with(&failure.symptom)
+            });
+            lines.extend(facts.take(FACTS_MAX).map(|it| it.words.trim().to_owned()));
+        }
+    }
+    if let Some(excerpt) = failure.code.first() {
+        let function =
+            excerpt.function.as_ref().map(|it| format!(", in `{it}`")).unwrap_or_default();
+        lines.push(format!("seen at {}{function}", excerpt.place));
+    }
+    for run in &cause.consequences {
+        lines.push(format!(
+            "also    {} [{}, seed {}]",
+            title(&present(run)),
+            run.test.name,
+            run.seed
+        ));
+    }
+    lines.push(format!("tests   {}", failed_tests(tally, cause)));
+    lines.push(format!("replay  {}", failure.replay));
+    lines
+}
+
+fn failed_tests(tally: &Tally, cause: &Cause<'_>) -> String {
+    let mut counts = BTreeMap::<&str, u64>::new();
+    for run in &cause.members {
+        *counts.entry(run.test.name).or_default() += run.count;
+    }
+    let mut names = Vec::from_iter(counts.iter().take(NAMES_MAX).map(|(test, count)| {
+        match tally.tests[test].runs {
+            1 => (*test).to_owned(),
+            runs => format!("{test} ({count} of {runs} runs)"),
+        }
+    }));
+    if NAMES_MAX < counts.len() {
+        names.push(format!("and {} more", counts.len() - NAMES_MAX));
+    }
+    names.join(", ")
+}

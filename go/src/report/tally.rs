@@ -1,0 +1,137 @@
+//! Counts the runs of a command, and keeps an example of each way to fail.
+
+use std::collections::BTreeMap;
+
+use lab_record::{Failure, Note};
+use lab_tests::Test;
+
+use super::severity::Severity;
+use crate::error::{NOTHING_SELECTED, PASSED};
+use crate::run::{RunResult, is_randomized};
+
+#[derive(Default)]
+pub(crate) struct Tally {
+    pub(super) tests: BTreeMap<&'static str, Counts>,
+    pub(super) failures: BTreeMap<Way, FailedRun>,
+    /// The notes that no test turns into a failure, each with a test that has it.
+    pub(crate) notes: BTreeMap<String, &'static Test>,
+}
+
+/// The severity, the test, the symptom, and the line of a panic or else the proven rule.
+type Way = (Severity, &'static str, String, Option<String>);
+
+#[derive(Default)]
+pub(super) struct Counts {
+    pub(super) runs: u64,
+    pub(super) passed: u64,
+    pub(super) skipped_because: Option<String>,
+}
+
+/// The run with the lowest seed among those that fail in one way.
+pub(crate) struct FailedRun {
+    pub(crate) test: &'static Test,
+    pub(crate) seed: u64,
+    pub(crate) event_hash: Option<u64>,
+    /// As JSON, if the run was asked for it.
+    pub(crate) picture: Option<String>,
+    pub(crate) failure: Failure,
+    pub(super) count: u64,
+}
+
+/// The failures that one bug can explain.
+pub(crate) struct Cause<'a> {
+    pub(crate) severity: Severity,
+    pub(crate) example: &'a FailedRun,
+    pub(super) members: Vec<&'a FailedRun>,
+    /// An example of each other symptom.
+    pub(super) consequences: Vec<&'a FailedRun>,
+}
+
+impl Tally {
+    pub(crate) fn skip(&mut self, test: &Test, reason: &str) {
+        self.tests.entry(test.name).or_default().skipped_because = Some(reason.to_owned());
+    }
+
+    /// Returns whether this is the first failure of its test.
+    pub(crate) fn add(&mut self, test: &'static Test, seed: u64, result: RunResult) -> bool {
+        let finding = match result {
+            RunResult::Finished(finding) => finding,
+            RunResult::Skipped(reason) => {
+                self.skip(test, reason);
+                return false;
+            }
+        };
+        let is_kept = |note: &&Note| match note {
+            Note::Runtime { words, .. } => !words.starts_with("rule "),
+            note => matches!(note, Note::ChecksOff { .. }),
+        };
+        self.notes.extend(finding.notes.iter().filter(is_kept).map(|note| (note.gist(), test)));
+        let counts = self.tests.entry(test.name).or_default();
+        counts.runs += 1;
+        let Some(failure) = finding.failure else {
+            counts.passed += 1;
+            return false;
+        };
+        let line = failure.facts.first().and_then(|it| it.source.clone());
+        let way = (
+            Severity::of(&failure),
+            test.name,
+            failure.symptom.clone(),
+            line.or(failure.rule().map(str::to_owned)),
+        );
+        let mut run = FailedRun {
+            test,
+            seed,
+            event_hash: finding.event_hash,
+            picture: finding.picture,
+            failure,
+            count: 1,
+        };
+        if let Some(known) = self.failures.remove(&way) {
+            let count = known.count + 1;
+            run = FailedRun { count, ..std::cmp::min_by_key(known, run, |it| it.seed) };
+        }
+        self.failures.insert(way, run);
+        counts.runs - counts.passed == 1
+    }
+
+    pub(crate) fn has_only_failures(&self) -> bool {
+        self.tests.values().all(|it| it.passed == 0)
+    }
+
+    pub(super) fn run_count(&self) -> u64 {
+        self.tests.values().map(|it| it.runs).sum()
+    }
+
+    /// The most important come first.
+    pub(crate) fn causes(&self) -> Vec<Cause<'_>> {
+        let mut groups = BTreeMap::<_, Vec<&FailedRun>>::new();
+        for ((severity, ..), run) in &self.failures {
+            groups
+                .entry((*severity, super::severity::own_demand(&run.failure)))
+                .or_default()
+                .push(run);
+        }
+        let mut causes = Vec::new();
+        for ((severity, _), runs) in groups {
+            let failures = Vec::from_iter(runs.iter().map(|it| &it.failure));
+            // A randomized test takes longest to repeat.
+            let found = lab_record::causes(&failures, |it| is_randomized(runs[it].test));
+            causes.extend(found.into_iter().map(|cause| Cause {
+                severity,
+                example: runs[cause.example],
+                members: cause.members.iter().map(|it| runs[*it]).collect(),
+                consequences: cause.consequences.iter().map(|it| runs[it.example]).collect(),
+            }));
+        }
+        causes
+    }
+
+    pub(crate) fn exit_code(&self) -> u8 {
+        match self.failures.keys().next() {
+            Some((worst, ..)) => worst.exit_code(),
+            None if self.run_count() == 0 => NOTHING_SELECTED,
+            None => PASSED,
+        }
+    }
+}

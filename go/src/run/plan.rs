@@ -1,0 +1,95 @@
+//! Decides which tests apply to a solution.
+
+use lab_harness::Approach;
+use lab_tests::{TESTS, Test};
+
+use crate::build::{Description, Package};
+use crate::edition::Edition;
+use crate::error::Error;
+
+pub(crate) const NO_SNAPSHOTS: &str = "the solution has no snapshots that a test can ask for";
+pub(crate) const NO_MESSAGES: &str = "the test cannot read the messages that it needs";
+
+pub(crate) fn package_of(test: &Test) -> Package {
+    if test.part.starts_with('2') { Package::Raft } else { Package::KvRaft }
+}
+
+/// The tests of labs 2 and 3 that the words name: parts, full names, or names without their part.
+pub(crate) fn select(words: &[String], edition: Edition) -> Result<Vec<&'static Test>, Error> {
+    let all = TESTS.iter().filter(|test| test.part.starts_with(['2', '3']));
+    let names = |word: &String, test: &Test| {
+        test.name.split("::").chain([test.name]).any(|it| it.eq_ignore_ascii_case(word))
+    };
+    if let Some(word) = words.iter().find(|word| !all.clone().any(|test| names(word, test))) {
+        let mut parts = Vec::from_iter(all.clone().map(|test| edition.both_names(test.part)));
+        parts.dedup();
+        let mut why =
+            format!("there is no part and no test `{word}`\nthe parts are {}", parts.join(", "));
+        let similarity = |test: &Test| {
+            let bare = test.name.rsplit(':').next().unwrap_or_default();
+            let word = word.rsplit(':').next().unwrap_or_default().to_lowercase();
+            strsim::sorensen_dice(word.trim_start_matches("test"), &bare.replace('_', ""))
+        };
+        let nearest = all.max_by(|a, b| similarity(a).total_cmp(&similarity(b)));
+        if let Some(test) = nearest.filter(|it| 0.5 < similarity(it)) {
+            why += &format!("\nthe nearest test is {}", test.name);
+        }
+        return Err(Error::usage(
+            why,
+            "the same command with this lab's name of the part or the test",
+        ));
+    }
+    Ok(all.filter(|test| words.is_empty() || words.iter().any(|word| names(word, test))).collect())
+}
+
+/// Why the sources alone rule this test out.
+pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<String> {
+    let needed: &[&str] = match test.part {
+        "2A" => &["2A"],
+        "2B" => &["2A", "2B"],
+        "2C" | "2X" | "2R" => &["2A", "2B", "2C"],
+        "2D" => &["2A", "2B", "2C", "2D"],
+        "3B" => &["2A", "2B", "2C", "3A", "2D", "3B"],
+        _ => &["2A", "2B", "2C", "3A"],
+    };
+    let edition = Edition(solution.edition);
+    if let Some((part, evidence)) =
+        needed.iter().find_map(|it| solution.unwritten.get_key_value(*it))
+    {
+        return Some(format!("part {} is not written yet: {evidence}", edition.both_names(part)));
+    }
+    let reason = match (package_of(test), test.name) {
+        (Package::KvRaft, _) if !edition.has_our_service() => {
+            "the key/value service of this edition has another interface"
+        }
+        (Package::KvRaft, _) if !solution.folders.iter().any(|it| it == "kvraft") => {
+            "there is no folder kvraft"
+        }
+        _ if test.part == "2D" && !solution.has_snapshots => NO_SNAPSHOTS,
+        (_, "2X::kill_ends_threads") if !solution.has_kill => "this Raft has no `Kill`",
+        (_, "3X::steady_memory") => "the lab cannot measure Go's heap",
+        _ => return None,
+    };
+    Some(reason.to_owned())
+}
+
+pub(crate) fn is_randomized(test: &Test) -> bool {
+    matches!(test.approach, Approach::Random { .. })
+}
+
+/// The rough CPU time of a run, in units of a short test.
+pub(crate) fn cost(test: &Test) -> u64 {
+    match (test.approach, test.part) {
+        (Approach::Random { trials }, _) => 4 * u64::from(trials),
+        (_, "2C") if test.name.contains("reliable") => 20,
+        (_, "2C" | "2D") => 3,
+        _ if package_of(test) == Package::Raft => 1,
+        _ => 15,
+    }
+}
+
+/// Whether these runs take less time than the optimising compiler would.
+pub(crate) fn is_quick(tests: &[&Test], runs: u32) -> bool {
+    const COST_OF_COMPILER: u64 = 60;
+    tests.iter().copied().map(cost).sum::<u64>() * u64::from(runs) <= COST_OF_COMPILER
+}

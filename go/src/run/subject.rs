@@ -1,0 +1,154 @@
+//! Starts workers for one compiled package, and reads their results.
+
+use std::io::{self, Write};
+use std::path::PathBuf;
+use std::process::{Command, Output, Stdio};
+
+use lab_harness::rules::Breach;
+use lab_record::{Clock, Fact, FactKind, Failure, Finding, Order, Outcome, Record};
+use tempfile::TempDir;
+
+use super::plan::{NO_MESSAGES, NO_SNAPSHOTS};
+use super::worker;
+use crate::adapter::{NEEDS_SNAPSHOTS, Spec};
+use crate::error::{Error, FRAMEWORK_ERROR};
+use crate::fields::{Mapping, Observations, infer};
+
+const OUTPUT_LINES_MAX: usize = 12;
+
+/// A package under test.
+pub(crate) struct Subject {
+    pub(crate) spec: Spec,
+    folder: TempDir,
+}
+
+pub(crate) enum RunResult {
+    Finished(Box<Finding>),
+    /// The run has shown that its test does not apply.
+    Skipped(&'static str),
+}
+
+impl Subject {
+    /// `folder` has the machine code.
+    pub(crate) fn new(spec: Spec, folder: TempDir) -> Result<Self, Error> {
+        let subject = Self { spec, folder };
+        let file = subject.spec_file();
+        let json = serde_json::to_vec(&subject.spec).map_err(io::Error::from);
+        json.and_then(|json| std::fs::write(&file, json)).map_err(Error::at(&file))?;
+        Ok(subject)
+    }
+
+    pub(crate) fn with_mapping(self, mapping: Mapping) -> Result<Self, Error> {
+        Self::new(Spec { mapping, ..self.spec }, self.folder)
+    }
+
+    fn spec_file(&self) -> PathBuf {
+        self.folder.path().join("spec.json")
+    }
+
+    fn work(&self, order: Option<&Order>) -> Result<Output, Error> {
+        let run = || {
+            let mut command = Command::new(own_program()?);
+            command.env(worker::VARIABLE, self.spec_file()).env_remove(lab_record::VARIABLE);
+            command.envs(order.map(|_| (lab_record::VARIABLE, "stdio")));
+            let mut child = command
+                .stdin(Stdio::piped())
+                .stdout(Stdio::piped())
+                .stderr(Stdio::piped())
+                .spawn()?;
+            if let (Some(order), Some(mut stdin)) = (order, child.stdin.take()) {
+                let _ = stdin.write_all(order.to_lines().as_bytes()); // its output says why it has ended
+            }
+            child.wait_with_output()
+        };
+        run().map_err(|error| Error::machine(format!("no process can be started: {error}")))
+    }
+
+    pub(crate) fn infer_mapping(&self) -> Result<Mapping, Error> {
+        let output = self.work(None)?;
+        if output.status.code() == Some(FRAMEWORK_ERROR.into()) {
+            return Err(Error::machine(last_words(&output).join("\n")));
+        }
+        // If the solution has brought the probe down, the tests will show how.
+        let by_spelling = |_| infer(&self.spec.description.methods, &Observations::default());
+        Ok(serde_json::from_slice(&output.stdout).unwrap_or_else(by_spelling))
+    }
+
+    pub(crate) fn run(&self, test: &str, seed: u64) -> Result<RunResult, Error> {
+        self.answer(&order(test, seed))
+    }
+
+    pub(crate) fn run_with_picture(&self, test: &str, seed: u64) -> Result<RunResult, Error> {
+        let mut order = order(test, seed);
+        order.picture = true;
+        self.answer(&order)
+    }
+
+    fn answer(&self, order: &Order) -> Result<RunResult, Error> {
+        let output = self.work(Some(order))?;
+        let mut finding = match Record::parse(&output.stdout, order) {
+            Ok(record) => record.finding,
+            Err(_) if output.status.code() == Some(NEEDS_SNAPSHOTS) => {
+                return Ok(RunResult::Skipped(NO_SNAPSHOTS));
+            }
+            Err(_) => Finding::not_passed(of_dead_worker(&order.test, &output)),
+        };
+        if let Some(failure) = &mut finding.failure {
+            // The functions help to tell causes apart.
+            failure.quote(|file| self.spec.description.read_source(file));
+            let is = |breach: Breach| breach.symptom == failure.symptom;
+            // A test may also wait in vain for a message that it cannot recognise.
+            let has_missed_message = is(Breach::NOT_REACHED) && !self.spec.mapping.is_complete();
+            if is(Breach::UNREADABLE_MESSAGE) || is(Breach::UNREADABLE_VALUE) || has_missed_message
+            {
+                return Ok(RunResult::Skipped(NO_MESSAGES));
+            }
+            // The battery takes this crate for a part of the submission.
+            if failure
+                .facts
+                .iter()
+                .any(|it| it.words.starts_with("at src/") && it.words.contains(".rs:"))
+            {
+                let facts = failure.facts.clone();
+                finding = Finding::not_passed(Failure { facts, ..own_failure(&order.test) });
+            }
+        }
+        Ok(RunResult::Finished(Box::new(finding)))
+    }
+}
+
+fn own_program() -> io::Result<PathBuf> {
+    // This path stays valid if another copy of the lab builds its runner meanwhile.
+    if cfg!(target_os = "linux") { Ok("/proc/self/exe".into()) } else { std::env::current_exe() }
+}
+
+fn order(test: &str, seed: u64) -> Order {
+    // Go code cannot reach the pipe of the record, so there is nothing for a nonce to prove.
+    Order::new(String::new(), test.to_owned(), Clock::Virtual, seed)
+}
+
+fn last_words(output: &Output) -> Vec<String> {
+    let text = String::from_utf8_lossy(&output.stderr);
+    let earlier = text.lines().count().saturating_sub(OUTPUT_LINES_MAX);
+    text.lines().skip(earlier).map(str::to_owned).collect()
+}
+
+fn own_failure(test: &str) -> Failure {
+    let means = Some(
+        "this is a fault of the lab or the machine, and says nothing about your code".to_owned(),
+    );
+    Failure { means, ..Failure::new(test, Outcome::FrameworkError, "the run did not finish") }
+}
+
+fn of_dead_worker(test: &str, output: &Output) -> Failure {
+    let stuck = labrt_host::FailureKind::Stuck.title();
+    if let Some(line) =
+        String::from_utf8_lossy(&output.stderr).lines().find(|it| it.contains(stuck))
+    {
+        let facts = vec![Fact::new(FactKind::Seen, line)];
+        return Failure { facts, ..Failure::new(test, Outcome::Aborted, stuck) };
+    }
+    let facts =
+        vec![Fact::new(FactKind::Seen, format!("its process ended with {}", output.status))];
+    Failure { facts, output: last_words(output), ..own_failure(test) }
+}

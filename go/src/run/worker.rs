@@ -1,0 +1,51 @@
+//! The child process that runs Go code. With an order it is an ordinary battery, and without one it infers
+//! the field mapping.
+
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::Arc;
+
+use lab_tests::Submission;
+
+use super::probe;
+use crate::adapter::{Clerk, Program, Server};
+use crate::error::FRAMEWORK_ERROR;
+use crate::fields::infer;
+
+/// This variable makes the process a worker. It names the file with the `Spec`.
+pub(crate) const VARIABLE: &str = "RAFTLAB_GO_WORKER";
+
+/// The battery would install a logger of its own, and show wasmtime's lines as the solution's.
+struct NoLogger;
+
+impl log::Log for NoLogger {
+    fn enabled(&self, _: &log::Metadata<'_>) -> bool {
+        false
+    }
+    fn log(&self, _: &log::Record<'_>) {}
+    fn flush(&self) {}
+}
+
+pub(crate) fn main(spec: &Path) -> ExitCode {
+    log::set_logger(&NoLogger).expect("this is the first logger");
+    work(spec).unwrap_or_else(|error| {
+        eprintln!("the Go program cannot be loaded: {error:#}");
+        ExitCode::from(FRAMEWORK_ERROR)
+    })
+}
+
+fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
+    let spec = Program::load(serde_json::from_slice(&std::fs::read(spec)?)?)?.spec;
+    if std::env::var_os(lab_record::VARIABLE).is_none() {
+        let mapping = infer(&spec.description.methods, &probe::observe(spec.has_snapshots));
+        serde_json::to_writer(std::io::stdout(), &mapping)?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    let submission = Submission::with_own_channel(|peers, me, _, persister| {
+        let server = Server::raft(peers, me, persister);
+        let applied = server.applied();
+        Some((Arc::new(server), Box::new(applied)))
+    });
+    // MIT's tests disconnect a server before they kill it.
+    Ok(lab_tests::main(submission.with_kv::<Server, Clerk>().without_calls_after_kill()))
+}

@@ -1,0 +1,68 @@
+//! The settings of wasmtime, and the loaded program.
+
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use wasmtime::{Config, Engine, InstancePre, Linker, PoolingAllocationConfig, Result, Strategy};
+
+use super::state::State;
+use super::{imports, wasi};
+
+/// The memory limit of each server.
+const MEMORY_BYTES_MAX: usize = 1 << 30;
+/// No test has this many servers.
+const INSTANCES_MAX: u32 = 32;
+/// Go's own limit for a stack must come first, because only that gives a traceback.
+const STACK_BYTES: usize = 32 << 20;
+/// A restart clears this much of the old memory, which is faster than new page faults.
+const RESIDENT_BYTES: usize = 8 << 20;
+
+/// Both give the same runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Compiler {
+    /// Compiles several times faster, and its code runs half as fast.
+    Baseline,
+    Optimising,
+}
+
+impl Compiler {
+    fn config(self) -> Config {
+        let mut config = Config::new();
+        config
+            .async_support(true)
+            .max_wasm_stack(STACK_BYTES)
+            .async_stack_size(STACK_BYTES + (1 << 20));
+        // Go prints its own tracebacks.
+        config.wasm_backtrace(false).native_unwind_info(false).generate_address_map(false);
+        if self == Self::Baseline && cfg!(target_arch = "x86_64") {
+            config.strategy(Strategy::Winch);
+        }
+        config
+    }
+
+    /// An engine that only compiles.
+    pub(crate) fn engine(self) -> Result<Engine> {
+        Engine::new(&self.config())
+    }
+}
+
+/// A program that is ready to start.
+pub(crate) struct Module(pub(super) InstancePre<State>);
+
+impl Module {
+    /// Loads the machine code that the engine of `compiler` has made.
+    pub(crate) fn load(code: &Path, compiler: Compiler) -> Result<Self> {
+        let mut pool = PoolingAllocationConfig::new();
+        pool.total_memories(INSTANCES_MAX).total_tables(INSTANCES_MAX).total_stacks(INSTANCES_MAX);
+        pool.max_memory_size(MEMORY_BYTES_MAX).linear_memory_keep_resident(RESIDENT_BYTES);
+        // Each Go function has an entry in the table, and one in the instance.
+        pool.table_elements(1 << 18).max_core_instance_size(16 << 20);
+        let engine = Engine::new(compiler.config().allocation_strategy(pool))?;
+        // SAFETY: this program has written the file into its own build folder, and never changes it.
+        let module = unsafe { wasmtime::Module::deserialize_file(&engine, code) }?;
+        let mut linker = Linker::new(&engine);
+        wasi::add_to(&mut linker, &module)?;
+        imports::add_to(&mut linker)?;
+        Ok(Self(linker.instantiate_pre(&module)?))
+    }
+}

@@ -1,0 +1,77 @@
+//! The host's side of an instance, which the imported functions work on.
+
+use std::sync::Arc;
+
+use labrt_host::Place;
+use parking_lot::Mutex;
+use rand::rngs::ChaCha8Rng;
+use wasmtime::{Error, Memory, Result};
+
+use super::protocol::{Goroutine, Step, Values};
+
+/// Go's runtime refuses a monotonic clock that begins at 0.
+pub(super) const BOOT_NANOS: u64 = 1_000_000_000;
+
+/// Everything that a program can learn about its machine.
+pub(crate) struct Environment {
+    /// As `NAME=value`.
+    pub(crate) variables: &'static [String],
+    /// The Unix time at which the run began.
+    pub(crate) date_nanos: u64,
+    pub(crate) random: ChaCha8Rng,
+    /// The place for a file and a line of the program. `None` if reports should name its caller.
+    pub(crate) place: fn(&str, u32) -> Option<Place>,
+}
+
+/// The running program borrows its store, so the caller of a step can only reach this part.
+#[derive(Default)]
+pub(super) struct Exchange {
+    pub(super) next: Goroutine,
+    pub(super) input: Values,
+    pub(super) now_nanos: u64,
+    pub(super) step: Step,
+}
+
+pub(super) struct State {
+    pub(super) environment: Environment,
+    pub(super) exchange: Arc<Mutex<Exchange>>,
+    pub(super) memory: Option<Memory>,
+    /// The guest numbers them from 1.
+    pub(super) places: Vec<Place>,
+    pub(super) unread_hosts: &'static [u8],
+}
+
+impl State {
+    pub(super) fn place(&self, number: u32) -> Option<Place> {
+        self.places.get(number.checked_sub(1)? as usize).copied()
+    }
+}
+
+pub(super) type Caller<'a> = wasmtime::Caller<'a, State>;
+
+/// The memory of the guest. A wrong address ends the program.
+pub(super) struct GuestMemory<'a>(&'a mut [u8]);
+
+impl<'a> GuestMemory<'a> {
+    pub(super) fn with_state(caller: &'a mut Caller<'_>) -> (Self, &'a mut State) {
+        let Some(memory) = caller.data().memory else { return (Self(&mut []), caller.data_mut()) };
+        let (bytes, state) = memory.data_and_store_mut(caller);
+        (Self(bytes), state)
+    }
+
+    pub(super) fn slice(&mut self, address: u32, length: u32) -> Result<&mut [u8]> {
+        let range = address as usize..address as usize + length as usize;
+        self.0.get_mut(range).ok_or_else(|| Error::msg("an address is outside the memory"))
+    }
+
+    pub(super) fn write(&mut self, address: u32, bytes: &[u8]) -> Result<()> {
+        self.slice(address, bytes.len() as u32)?.copy_from_slice(bytes);
+        Ok(())
+    }
+
+    /// The address and the length in an `iovec`.
+    pub(super) fn buffer(&mut self, iovec: u32) -> Result<(u32, u32)> {
+        let (address, length) = self.slice(iovec, 8)?.split_at(4);
+        Ok((u32::from_le_bytes(address.try_into()?), u32::from_le_bytes(length.try_into()?)))
+    }
+}
