@@ -1,0 +1,140 @@
+//! Each planted bug is found, and the report leads to it.
+
+use crate::solution::{Output, Solution};
+
+#[track_caller]
+fn with_bug(old: &str, new: &str, tests: &str) -> Output {
+    Solution::correct()
+        .edit(old, new)
+        .run(tests)
+        .exits(1)
+        .lacks(".rs:")
+        .lacks("cargo")
+        .lacks("points")
+}
+
+/// The bug is the first statement of `store`, and the report must name its line.
+#[track_caller]
+fn in_store(statement: &str) -> Output {
+    let start = "entries []Entry) {";
+    let solution =
+        Solution::correct().edit(start, &format!("{start}\nif len(entries) > 0 {{ {statement} }}"));
+    solution
+        .run("basic_agree")
+        .exits(1)
+        .says("Bugs with observable harm")
+        .says(&solution.line_of(statement))
+}
+
+#[test]
+fn an_entry_of_an_old_term_is_committed_by_counting() {
+    with_bug(" && rf.termAt(index) == rf.currentTerm;", ";", "figure8_steps")
+        .says("(rule C1)")
+        .says("AppendEntries {Term: ")
+        .says("in `applyCommitted`");
+}
+
+#[test]
+fn a_vote_is_not_saved() {
+    with_bug("true\n\t\trf.persist()", "true", "crash_at_vote").says("P1").says("in `RequestVote`");
+}
+
+#[test]
+fn a_longer_log_counts_as_up_to_date() {
+    with_bug("args.LastLogTerm == lastTerm && ", "", "up_to_date").says("hint E6").says("Risks: ");
+}
+
+#[test]
+fn a_late_vote_counts() {
+    with_bug(" && rf.currentTerm == args.Term {", " {", "late_votes")
+        .says("a vote of an earlier term");
+}
+
+#[test]
+fn an_old_request_cuts_the_log() {
+    with_bug("rf.termAt(index) != entry.Term", "entry.Term > 0", "conflicts").says("A2");
+}
+
+#[test]
+fn a_snapshot_is_not_saved() {
+    with_bug("buffer.Bytes(), rf.snapshot)", "buffer.Bytes(), nil)", "snapshot_all_crash")
+        .says("from a wrong index after a restart");
+}
+
+#[test]
+fn a_retry_is_executed_twice() {
+    with_bug("op.Sequence <= s.", "op.Sequence < s.", "lost_replies")
+        .says("K3")
+        .says("kvraft/server.go:");
+}
+
+#[test]
+fn a_command_is_not_registered() {
+    with_bug("labgob.Register(Op{})", "", "3A::basic")
+        .says("type not registered for interface: kvraft.Op");
+}
+
+#[test]
+fn an_entry_is_applied_under_the_lock() {
+    with_bug(
+        "rf.mu.Unlock()\n\t\tapplyCh <- message\n\t\trf.mu.Lock()",
+        "applyCh <- message",
+        "2D",
+    )
+    .says("(rule L4)")
+    .says("sends on a channel at raft/raft.go:");
+}
+
+#[test]
+fn a_helper_locks_again() {
+    in_store("rf.mu.Lock(); _ = 0").says("deadlock").says("(rule L6)").says("in `store`");
+}
+
+#[test]
+fn a_handler_returns_without_an_unlock() {
+    let start = "*VoteReply) {\n\trf.mu.Lock()";
+    with_bug(&format!("{start}\n\tdefer rf.mu.Unlock()"), start, "initial_election")
+        .says("(rule L6)")
+        .says("has ended without an unlock")
+        .says("in `RequestVote`");
+}
+
+#[test]
+fn a_mutex_is_unlocked_twice() {
+    in_store("rf.mu.Unlock(); rf.mu.Unlock()").says("unlock of unlocked mutex");
+}
+
+#[test]
+fn an_index_is_out_of_range() {
+    in_store("_ = rf.log[first]")
+        .says("index out of range [1]")
+        .says("raft.(*Raft).AppendEntries at");
+}
+
+#[test]
+fn a_loop_never_ends() {
+    in_store("for first > 0 {}").says("busy loop").says("in `store`");
+}
+
+#[test]
+fn a_recursion_never_ends() {
+    in_store("rf.store(first, entries)").says("stack overflow");
+}
+
+#[test]
+fn memory_is_limited() {
+    in_store("rf.snapshot = make([]byte, 2<<30)").says("out of memory");
+}
+
+#[test]
+fn an_exit_is_no_pass() {
+    Solution::correct()
+        .with(
+            "raft/exit.go",
+            "package raft\nimport \"os\"\nfunc init() { println(\"goodbye\"); os.Exit(0) }",
+        )
+        .run("2A 2B")
+        .exits(1)
+        .says("the program calls os.Exit\n  goodbye\n  at raft/exit.go:3")
+        .says("skipped 2B, because no election test passes yet");
+}

@@ -1,0 +1,114 @@
+//! The correct solution passes in the layout of each edition.
+
+use crate::solution::Solution;
+
+/// It compiles only with the course's `labrpc`, and has a function that the solution may use.
+const TESTER: &str = r#"package raft
+import ("testing"; "math"; "6.5840/labrpc")
+type config struct { t *testing.T; network *labrpc.Network }
+func half(n int) int { return int(math.Floor(float64(n) / 2)) }
+"#;
+
+fn with_old_persister() -> Solution {
+    let save_state =
+        "package raft\nfunc (p *Persister) SaveRaftState(state []byte) { p.state = state }";
+    Solution::correct()
+        .with("raft/save.go", save_state)
+        .edit(") Save(", ") SaveStateAndSnapshot(")
+        .edit(
+            "rf.disk.Save(buffer.Bytes(), rf.snapshot)",
+            "if bytes.Equal(rf.snapshot, rf.disk.ReadSnapshot()) { rf.disk.SaveRaftState(buffer.Bytes()) \
+             } else { rf.disk.SaveStateAndSnapshot(buffer.Bytes(), rf.snapshot) }",
+        )
+}
+
+#[test]
+fn edition_2023() {
+    Solution::correct()
+        .with("raft/config.go", TESTER)
+        .edit("2*count > len(rf.peers)", "count > half(len(rf.peers))")
+        .run("2A 2B 2C 2D 2X 2R::scripted 2R::single_server unreliable_one_key snapshot_rpc lost_replies crash_before_reply")
+        .passes()
+        .says("the edition of 2023")
+        .says("all message checks are on")
+        .says("in 79 runs")
+        .lacks("busy");
+}
+
+#[test]
+fn edition_2021_installs_snapshots_when_the_service_asks() {
+    let conditional = "package raft
+        func (rf *Raft) CondInstallSnapshot(term, index int, data []byte) bool {
+            rf.mu.Lock()
+            defer rf.mu.Unlock()
+            if index <= rf.commitIndex { return false }
+            rf.compact(index, term, data)
+            rf.lastApplied = index
+            return true
+        }
+        func (rf *Raft) offer(args *SnapshotArgs) {
+            rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: args.Data, SnapshotIndex: args.LastIncludedIndex, SnapshotTerm: args.LastIncludedTerm}
+        }";
+    with_old_persister()
+        .with("raft/conditional.go", conditional)
+        .edit("6.5840", "6.824")
+        .edit("busy []bool", "busy []bool; applyCh chan ApplyMsg")
+        .edit("me: me,", "me: me, applyCh: applyCh,")
+        .edit("close(applyCh)", "")
+        .edit("rf.compact(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)", "go rf.offer(args)")
+        .edit("kv.restore(message.Snapshot)", "if !kv.consensus.CondInstallSnapshot(message.SnapshotTerm, message.SnapshotIndex, message.Snapshot) { return }; kv.restore(message.Snapshot)")
+        .run("2D snapshot_rpc")
+        .passes()
+        .says("the edition of 2021");
+}
+
+#[test]
+fn edition_2020_has_no_module_and_gets_no_snapshot_tests() {
+    with_old_persister()
+        .without("go.mod")
+        .edit("\"6.5840/", "\"../")
+        .edit(") Snapshot(", ") Discard(")
+        .run("persist1 2D old_snapshots one_vote")
+        .passes()
+        .says("the edition of 2020")
+        .says("skipped 2D, 2X::old_snapshots, because the solution has no snapshots")
+        .says("in 2 runs");
+}
+
+#[test]
+fn edition_2026_has_other_packages_and_no_kill() {
+    let annotations = "package tester\nimport \"example.org/viewer\"\n\
+        func Annotate(tag string) int64 { return viewer.Draw(tag) }";
+    Solution::correct()
+        .moved("kvraft/", "kvraft1/")
+        .moved("raft/persister.go", "tester1/persister.go")
+        .moved("raft/message.go", "raftapi/message.go")
+        .moved("raft/", "raft1/")
+        .edit("go 1.15", "go 1.23\nrequire example.org/viewer v1.0.0")
+        .with("tester1/annotation.go", annotations)
+        .with(
+            "raft1/server.go",
+            "package raft\nimport \"6.5840/tester1\"\ntype rfsrv struct{ tester.Daemon }",
+        )
+        .edit_in("tester1/", "package raft", "package tester")
+        .edit_in(
+            "raftapi/",
+            "package raft",
+            "package raftapi\ntype Raft interface{ GetState() (int, bool) }",
+        )
+        .edit_in(
+            "raft1/",
+            "\"6.5840/labrpc\"",
+            "\"6.5840/labrpc\"; \"6.5840/raftapi\"; \"6.5840/tester1\"",
+        )
+        .edit_in("raft1/", "ApplyMsg", "raftapi.ApplyMsg")
+        .edit_in("raft1/", "*Persister", "*tester.Persister")
+        .edit(") *Raft {", ") raftapi.Raft { tester.Annotate(\"start\")")
+        .edit(") Kill()", ") unused()")
+        .run("2A persist1 snapshot_install_crash kill_ends_threads 3A")
+        .passes()
+        .says("the edition of 2026")
+        .says("2C    3C")
+        .says("skipped 2X::kill_ends_threads")
+        .says("skipped 3A, because the key/value service of this edition has another interface");
+}

@@ -1,0 +1,72 @@
+//! The mapping follows from behaviour, and a doubt accuses nobody.
+
+use crate::solution::Solution;
+
+/// No name helps, and the messages count entries from 0.
+fn obscure() -> Solution {
+    let solution = Solution::correct()
+        .edit(
+            "rf.me, prev, rf.termAt(prev), rf.commitIndex,",
+            "rf.me, prev - 1, rf.termAt(prev), rf.commitIndex - 1,",
+        )
+        .edit("args.PrevLogIndex", "(args.PrevLogIndex + 1)")
+        .edit("args.LeaderCommit", "(args.LeaderCommit + 1)")
+        .edit("if reply.Success", "if !reply.Success")
+        .edit("reply.Success = true", "reply.Success = false")
+        .edit("isCurrent :=", "reply.Success = true; isCurrent :=");
+    let names = "PrevLogIndex=A PrevLogTerm=B LeaderCommit=C LastLogIndex=D LastLogTerm=E CandidateId=F \
+        LastIncludedIndex=G LastIncludedTerm=H VoteGranted=I Success=Rejected Data=Blob Entries=Batch Term=Epoch";
+    let pairs = names.split(' ').filter_map(|pair| pair.split_once('='));
+    pairs.fold(solution, |it, (old, new)| it.edit(old, new)).edit("SnapshotEpoch", "SnapshotTerm")
+}
+
+#[test]
+fn behaviour_tells_the_fields() {
+    obscure()
+        .run("conflicts vouched up_to_date one_vote partial_snapshot figure8_steps rejoin")
+        .passes()
+        .says(r#"prev_log_index = "A+1", prev_log_term = "B", leader_commit = "C+1""#)
+        .says(r#"success = "!Rejected""#)
+        .says("all message checks are on")
+        .lacks("skipped");
+}
+
+#[test]
+fn a_bug_shows_under_the_solutions_own_names() {
+    let solution = obscure().edit("rf.commit(last)", "rf.commit(rf.lastIndex())");
+    solution.run("vouched").exits(1).says("A5").says("{Epoch: ").says("A+1: ");
+}
+
+#[test]
+fn a_field_with_a_rival_is_left_to_the_user() {
+    let solution = Solution::correct()
+        .edit("LastLogTerm int", "LastLogTerm, Twin int")
+        .edit("rf.termAt(rf.lastIndex())}", "rf.termAt(rf.lastIndex()), rf.termAt(rf.lastIndex())}")
+        .edit("LastLogTerm", "Newest");
+    let tests = "rejoin persist2 up_to_date";
+    solution
+        .run(tests)
+        .passes()
+        .says("not found: last_log_term")
+        .says("some message checks are off")
+        .says("skipped 2X::up_to_date");
+    let solution = solution.with("raftlab-fields.toml", "[RequestVote]\nlast_log_term = 'Newest'");
+    solution.run(tests).passes().says("all message checks are on").lacks("skipped");
+    solution
+        .edit("'Newest'", "'Oldest'")
+        .run(tests)
+        .exits(3)
+        .says("raftlab-fields.toml: [RequestVote]");
+}
+
+#[test]
+fn a_missing_field_accuses_nobody() {
+    for key in ["RequestVote.candidate_id", "AppendBatch.entries", "InstallSnapshot.term"] {
+        let solution = obscure().with("raftlab-fields.toml", &format!("{key} = ''"));
+        solution
+            .run("rejoin snapshot_install snapshot_once")
+            .passes()
+            .says("skipped 2X::snapshot_once");
+        solution.run("snapshot_install --replay").passes().lacks("warning");
+    }
+}

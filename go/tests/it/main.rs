@@ -1,0 +1,9 @@
+//! Runs the command on edited copies of `fixtures/src`. Needs Go; `cargo xtask ci go` provides it.
+
+mod bugs;
+mod editions;
+mod errors;
+mod fields;
+mod habits;
+mod replay;
+mod solution;

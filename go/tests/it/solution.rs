@@ -1,0 +1,139 @@
+//! A copy of the correct solution, which a test edits and runs.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use tempfile::TempDir;
+
+pub(crate) struct Solution {
+    /// By their paths below `src`.
+    files: BTreeMap<String, String>,
+}
+
+pub(crate) struct Output {
+    pub(crate) text: String,
+    code: Option<i32>,
+}
+
+fn read_all(root: &Path) -> BTreeMap<String, String> {
+    let (mut files, mut paths) = (BTreeMap::new(), vec![root.to_owned()]);
+    while let Some(path) = paths.pop() {
+        if let Ok(entries) = fs::read_dir(&path) {
+            paths.extend(entries.map(|it| it.expect("an entry").path()));
+        } else {
+            let name = path.strip_prefix(root).expect("a file below").display().to_string();
+            files.insert(name, fs::read_to_string(path).expect("a text"));
+        }
+    }
+    files
+}
+
+impl Solution {
+    pub(crate) fn correct() -> Self {
+        Self { files: read_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/src")) }
+    }
+
+    /// Replaces `old` everywhere.
+    #[track_caller]
+    pub(crate) fn edit(self, old: &str, new: &str) -> Self {
+        self.edit_in("", old, new)
+    }
+
+    #[track_caller]
+    pub(crate) fn edit_in(mut self, path: &str, old: &str, new: &str) -> Self {
+        let texts = self
+            .files
+            .iter_mut()
+            .filter(|(name, text)| name.starts_with(path) && text.contains(old));
+        let texts = Vec::from_iter(texts);
+        assert!(!texts.is_empty(), "the solution has no `{old}`");
+        texts.into_iter().for_each(|(_, text)| *text = text.replace(old, new));
+        self
+    }
+
+    pub(crate) fn with(mut self, name: &str, text: &str) -> Self {
+        self.files.insert(name.to_owned(), text.to_owned());
+        self
+    }
+
+    pub(crate) fn without(mut self, path: &str) -> Self {
+        self.files.retain(|name, _| !name.starts_with(path));
+        self
+    }
+
+    pub(crate) fn moved(self, from: &str, to: &str) -> Self {
+        let moved = |name: String| {
+            name.strip_prefix(from).map_or(name.clone(), |rest| format!("{to}{rest}"))
+        };
+        Self { files: self.files.into_iter().map(|(name, text)| (moved(name), text)).collect() }
+    }
+
+    /// The first line with `code`, as `file:line`.
+    pub(crate) fn line_of(&self, code: &str) -> String {
+        let find = |(name, text): (&String, &String)| {
+            Some(format!("{name}:{}", text.lines().position(|line| line.contains(code))? + 1))
+        };
+        self.files.iter().find_map(find).expect(code)
+    }
+
+    pub(crate) fn run(&self, arguments: &str) -> Output {
+        self.run_with(arguments, &[])
+    }
+
+    /// Each run also checks that the user's folder stays as it was.
+    pub(crate) fn run_with(&self, arguments: &str, variables: &[(&str, &str)]) -> Output {
+        let home = TempDir::new().expect("a folder");
+        for (name, text) in &self.files {
+            let path = home.path().join("my lab/src").join(name);
+            fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
+            fs::write(path, text).expect("a file");
+        }
+        let before = read_all(home.path());
+        let output = Command::new(env!("CARGO_BIN_EXE_raftlab-go"))
+            .args(["my lab", "--seed=1", "--jobs=1"])
+            .args(arguments.split_whitespace())
+            .current_dir(&home)
+            .env("RAFTLAB_GO_SOURCES", env!("CARGO_MANIFEST_DIR"))
+            .env("RAFTLAB_GO_CACHE", env!("CARGO_TARGET_TMPDIR"))
+            .envs(variables.iter().copied())
+            .output()
+            .expect("the runner starts");
+        assert!(read_all(home.path()) == before, "the command has changed the user's files");
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        Output { text, code: output.status.code() }
+    }
+}
+
+impl Output {
+    #[track_caller]
+    pub(crate) fn exits(self, code: i32) -> Self {
+        assert_eq!(self.code, Some(code), "{}", self.text);
+        self
+    }
+
+    /// No run has failed, not even for a demand of this lab.
+    #[track_caller]
+    pub(crate) fn passes(self) -> Self {
+        self.exits(0).lacks("Demands of this lab")
+    }
+
+    #[track_caller]
+    pub(crate) fn says(self, words: &str) -> Self {
+        assert!(self.text.contains(words), "expected `{words}` in\n{}", self.text);
+        self
+    }
+
+    #[track_caller]
+    pub(crate) fn lacks(self, words: &str) -> Self {
+        assert!(!self.text.contains(words), "expected no `{words}` in\n{}", self.text);
+        self
+    }
+
+    /// The rest of the first line that begins with `label`.
+    #[track_caller]
+    pub(crate) fn after(&self, label: &str) -> &str {
+        self.text.lines().find_map(|line| line.strip_prefix(label)).expect(&self.text)
+    }
+}
