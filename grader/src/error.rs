@@ -55,6 +55,18 @@ pub(crate) enum GradeError {
     )]
     NoToolchain { source: io::Error },
     #[error(
+        "error[toolchain]: `go` cannot be started: {source}\n\
+         run     the same command with Go 1.22 or later on the PATH; see https://go.dev/dl\n\
+         means   no test was run; exit code 120"
+    )]
+    NoGo { source: io::Error },
+    #[error(
+        "error[battery]: the runner for Go does not build; see cargo's messages above\n\
+         run     the same command with a network and a C compiler: the first build needs both\n\
+         means   no test was run, and this says nothing about your code; exit code 121"
+    )]
+    NoGoRunner,
+    #[error(
         "error[battery]: cargo could not build the battery, and names no error in the code\n\
          {said}\n\
          run     cargo test --no-run -p lab-tests --test battery\n\

@@ -30,9 +30,10 @@ pub(crate) fn of_error(error: &GradeError) -> u8 {
         | GradeError::NotRead { .. } => USAGE,
         GradeError::Nothing { .. } | GradeError::NoMutant { .. } => NOTHING_SELECTED,
         GradeError::Compile(_) => DOES_NOT_COMPILE,
-        GradeError::NoToolchain { .. } => NO_TOOLCHAIN,
+        GradeError::NoToolchain { .. } | GradeError::NoGo { .. } => NO_TOOLCHAIN,
         GradeError::CargoFailed { .. }
         | GradeError::NoCache { .. }
+        | GradeError::NoGoRunner
         | GradeError::NoListing { .. }
         | GradeError::Framework { .. } => NO_BATTERY,
         GradeError::NoProcess(_) | GradeError::Sandbox { .. } => NO_PROCESS,

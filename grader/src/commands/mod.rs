@@ -3,6 +3,7 @@
 
 pub(crate) mod cli;
 mod decide;
+mod go;
 pub(crate) mod grade;
 pub(crate) mod handout;
 pub(crate) mod history;

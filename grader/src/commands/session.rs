@@ -8,6 +8,7 @@ use clap::{CommandFactory, FromArgMatches};
 
 use crate::commands::cli::{Cli, Command};
 use crate::commands::decide;
+use crate::commands::go;
 use crate::commands::grade;
 use crate::commands::handout;
 use crate::commands::history;
@@ -57,12 +58,12 @@ pub(crate) fn run() -> u8 {
     }
 }
 
-/// With `--out`, the word `decide` names a folder of submissions.
+/// With `--out`, the word `decide` or `go` names a folder of submissions.
 fn words() -> Vec<OsString> {
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let has_out = words.iter().any(|word| word.as_encoded_bytes().starts_with(b"--out"));
-    if has_out && words.get(1).is_some_and(|word| word == "decide") {
-        words[1] = "./decide".into();
+    if has_out && words.get(1).is_some_and(|word| word == "decide" || word == "go") {
+        words[1] = PathBuf::from(".").join(&words[1]).into();
     }
     words
 }
@@ -79,6 +80,7 @@ fn call(mut cli: Cli) -> Result<u8, GradeError> {
         Some(Command::Decide(args)) => decide::decide(&args),
         Some(Command::Undo(args)) => undo::undo(&args),
         Some(Command::History(args)) => history::history(&args),
+        Some(Command::Go(args)) => go::run(&args.place.workspace, &args.words),
         Some(Command::Replay(args)) => replay::replay(&args),
     }
 }

@@ -35,13 +35,18 @@ pub(crate) fn lab_around_here() -> Option<PathBuf> {
 
 /// The folder with the lab that this program carries.
 pub(crate) fn unpacked() -> Result<PathBuf, GradeError> {
+    let folder = cache_folder()?;
+    BUNDLE.unpack_in(&folder).map_err(|source| GradeError::NoCache { folder, source })
+}
+
+/// The lab's folder in the user's cache.
+pub(crate) fn cache_folder() -> Result<PathBuf, GradeError> {
     let named = env::var_os("XDG_CACHE_HOME").map(PathBuf::from).filter(|path| path.is_absolute());
     let Some(cache) = named.or_else(|| Some(env::home_dir()?.join(".cache"))) else {
         let why = "there is no home folder, in which the framework could be built";
         return Err(GradeError::usage(why, "the same command with XDG_CACHE_HOME=FOLDER"));
     };
-    let folder = cache.join("raftlab");
-    BUNDLE.unpack_in(&folder).map_err(|source| GradeError::NoCache { folder, source })
+    Ok(cache.join("raftlab"))
 }
 
 /// Whether this program is the one that `grade.sh` would build in `workspace`.

@@ -70,6 +70,7 @@ const FILES: &[(&str, Role)] = &[
     ("serve/src", HandOut),
     ("Cargo.toml", Instructor),
     ("docs", Instructor),
+    ("go", Instructor),
     ("handout", Instructor),
     ("selftest", Instructor),
     ("xtask", Instructor),

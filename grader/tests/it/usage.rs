@@ -280,3 +280,35 @@ fn grade_sh_and_the_grader_report_a_missing_toolchain() {
     assert_eq!(said.code, 120, "{}", said.err);
     assert!(said.err.starts_with("error[toolchain]: cargo cannot be started"), "{}", said.err);
 }
+
+/// The build of the runner takes minutes. Without cargo on the PATH, none can begin.
+#[test]
+fn the_go_command_answers_wrong_use_before_it_builds() {
+    let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    for (lab, word, code, expected) in [
+        (&*project, "--help", 0, "Usage: ./grade.sh go [OPTIONS]"),
+        (&project, "no-such-folder", 3, "`no-such-folder` is not a folder"),
+        (&project, ".", 120, "`go` cannot be started"),
+        (Path::new("."), ".", 3, "a hand-out cannot run Go solutions"),
+    ] {
+        let mut command = grader();
+        command
+            .args(["go", word])
+            .env("LAB_WORKSPACE", lab)
+            .env("PATH", "/nowhere")
+            .env_remove("CARGO");
+        let said = run(command);
+        assert_eq!(said.code, code, "{}", said.err);
+        assert!((said.out + &said.err).contains(expected), "{word}: {}", said.err);
+    }
+}
+
+#[test]
+fn with_out_the_word_go_names_a_folder_of_submissions() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut command = grader();
+    command.args(["go", "--out", "results"]).current_dir(&folder);
+    command.env("LAB_WORKSPACE", Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
+    let said = run(command);
+    assert!(said.err.contains("`./go`"), "{}", said.err);
+}

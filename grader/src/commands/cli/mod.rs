@@ -7,6 +7,7 @@ mod mutants;
 mod replay;
 mod stress;
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
@@ -56,6 +57,19 @@ pub(crate) enum Command {
     Decide(DecideArgs),
     Undo(UndoArgs),
     History(HistoryArgs),
+    Go(GoArgs),
+}
+
+/// Runs an unchanged Go solution of MIT's lab under the battery.
+#[derive(Debug, Args)]
+#[command(disable_help_flag = true)]
+pub(crate) struct GoArgs {
+    /// The runner reads these
+    #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+    pub(crate) words: Vec<OsString>,
+
+    #[command(flatten)]
+    pub(crate) place: PlaceArgs,
 }
 
 /// Applies your edits of DIR/decisions.csv to all tables, reports and gradebooks.
@@ -312,6 +326,7 @@ impl Cli {
             Some(Command::Merge(args)) => args.place.find_framework(),
             Some(Command::Mutants(args)) => args.place.find_framework(),
             Some(Command::Handout(args)) => args.place.find_framework(),
+            Some(Command::Go(args)) => args.place.find_framework(),
             Some(Command::Decide(_) | Command::Undo(_) | Command::History(_)) => Ok(()),
         }
     }
