@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, test, serve, grader, selftest, solutions, manual]
+        job: [lint, test, serve, grader, selftest, solutions, go, manual]
     name: ${{ matrix.job }}
     runs-on: ubuntu-latest
     timeout-minutes: 45

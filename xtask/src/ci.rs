@@ -3,7 +3,7 @@
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::checks::{bans, course, hand_out, lint, pictures, releases};
+use crate::checks::{bans, course, go, hand_out, lint, pictures, releases};
 use crate::setup::Toolset;
 use crate::{implementations, shell, steps};
 
@@ -52,6 +52,9 @@ pub(crate) const STEPS: &[Step] = &[
     }),
     Step::new("solutions::released-tests", "each release's tests still work", releases::tests),
     Step::new("solutions::other-rafts", "other Rafts pass one seed", implementations::one_seed),
+    Step::new("go::packages", "gofmt, go vet, and the tests of the Go packages", go::packages),
+    Step::new("go::command", "`./grade.sh go` with two releases of Go", go::command),
+    Step::new("go::runner", "its lints, and its verdicts on editions, habits and bugs", go::runner),
     Step::new("manual", "the commands and samples of the docs", |sh| {
         test(sh, "-p lab-selftest --test manual")
     }),

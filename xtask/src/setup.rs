@@ -15,7 +15,7 @@ use crate::shell::root;
 pub(crate) enum Toolset {
     /// For `check`: the linters. Needs node and Python 3.11
     Check,
-    /// For `ci`: also Chromium and archivers, and actionlint and nextest if micromamba is installed
+    /// For `ci`: also Chromium and archivers, and actionlint, nextest and Go if micromamba is installed
     Ci,
     /// For `bench`: perf, wrk and etcd. Needs micromamba
     Bench,
@@ -41,6 +41,8 @@ pub(crate) enum Tool {
     Conda(&'static str),
     /// A version of Rust from conda-forge, with the standard libraries of these targets.
     Rust(&'static str, &'static [&'static str]),
+    /// A release of Go from conda-forge. It stays off the PATH, so that no other check can need it.
+    Go(&'static str),
     NodeModules,
     CargoMutants,
     Nightly,
@@ -50,6 +52,8 @@ pub(crate) enum Tool {
 
 pub(crate) const ACTIONLINT: Tool = Tool::Conda("actionlint");
 pub(crate) const NEXTEST: Tool = Tool::Conda("cargo-nextest");
+pub(crate) const OLDEST_GO: Tool = Tool::Go("1.22");
+pub(crate) const NEWEST_GO: Tool = Tool::Go("1.26");
 pub(crate) const PERF: Tool = Tool::Program("perf", "linux-perf");
 pub(crate) const CROSS_RUST: Tool =
     Tool::Rust("1.96.0", &["aarch64-apple-darwin", "x86_64-pc-windows-msvc"]);
@@ -110,7 +114,7 @@ impl Toolset {
     pub(crate) fn install(self, sh: &Shell) -> Result<()> {
         let mut missing = self.tools();
         if matches!(self, Self::Ci | Self::Release) && is_on_path(sh, "micromamba") {
-            missing.extend([ACTIONLINT, NEXTEST]);
+            missing.extend([ACTIONLINT, NEXTEST, OLDEST_GO, NEWEST_GO]);
         }
         missing.retain(|tool| !tool.is_installed(sh));
         install_packages(sh, &missing)?;
@@ -144,6 +148,7 @@ impl Tool {
             Tool::Program(name, _) | Tool::Packages(name) | Tool::Conda(name) => name.to_owned(),
             Tool::Python(name, version) => format!("{name}-{version}"),
             Tool::Rust(version, _) => format!("rust-{version}"),
+            Tool::Go(version) => format!("go-{version}"),
             Tool::NodeModules => "xtask/js/node_modules".to_owned(),
             Tool::CargoMutants => format!("cargo-mutants {CARGO_MUTANTS}"),
             Tool::Nightly => "the nightly toolchain".to_owned(),
@@ -164,6 +169,7 @@ impl Tool {
             Tool::Packages(names) => succeeds(cmd!(sh, "dpkg -s").args(names.split(' '))),
             Tool::Python(name, version) => has_version(sh.cmd(name), version),
             Tool::Rust(..) => self.prefix().join("bin/rustc").exists(),
+            Tool::Go(_) => self.prefix().join("bin/go").exists(),
             Tool::NodeModules => succeeds(cmd!(sh, "cmp {NPM_LOCK} {NPM_STAMP}")),
             Tool::Nightly => succeeds(cmd!(sh, "rustup run nightly rustc --version")),
             Tool::Binfmt => sh.path_exists(format!("{BINFMT}/qemu-aarch64")),
@@ -193,6 +199,7 @@ impl Tool {
                 packages.extend(targets.iter().map(|it| format!("rust-std-{it}={version}")));
                 self.create_environment(sh, &packages)?;
             }
+            Tool::Go(version) => self.create_environment(sh, &[format!("go-nocgo={version}")])?,
             Tool::NodeModules => {
                 cmd!(sh, "npm ci --no-audit --no-fund --prefix xtask/js").run()?;
                 sh.copy_file(NPM_LOCK, NPM_STAMP)?;

@@ -7,6 +7,8 @@ use cargo_metadata::MetadataCommand;
 use tempfile::TempDir;
 use xshell::{Shell, cmd};
 
+use super::go;
+use crate::setup::NEWEST_GO;
 use crate::shell::{self, ExitCodes, find, root};
 
 /// A folder outside the project, with a repository of its last commit.
@@ -62,7 +64,8 @@ pub(crate) fn program(sh: &Shell) -> Result<()> {
     let outside = Outside::new(sh)?;
     let Outside { sh, url, .. } = &outside;
     cmd!(sh, "cargo install --quiet --debug --git {url} grader --root installed").run()?;
-    outside.try_program("installed/bin/raftlab")
+    outside.try_program("installed/bin/raftlab")?;
+    go::try_command(&go::with_go(sh, NEWEST_GO)?, &sh.current_dir().join("installed/bin/raftlab"))
 }
 
 pub(crate) fn archive(sh: &Shell) -> Result<()> {

@@ -2,6 +2,7 @@
 
 pub(crate) mod bans;
 pub(crate) mod course;
+pub(crate) mod go;
 pub(crate) mod hand_out;
 pub(crate) mod install;
 pub(crate) mod killed;

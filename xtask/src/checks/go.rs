@@ -1,0 +1,67 @@
+//! The runner for Go solutions, which is a workspace and a Go module of its own.
+
+use std::env;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use xshell::{Shell, cmd};
+
+use crate::setup::{NEWEST_GO, OLDEST_GO, Tool};
+use crate::shell::{self, ExitCodes, find, root};
+
+const SOLUTION: &str = "go/tests/fixtures/src";
+
+/// A copy of `sh` that finds this release of Go.
+pub(crate) fn with_go(sh: &Shell, go: Tool) -> Result<Shell> {
+    ensure!(
+        go.is_installed(sh),
+        "Go is not installed; with micromamba, `cargo xtask setup` installs it"
+    );
+    let sh = sh.clone();
+    shell::prepend_path(&sh, &go.prefix().join("bin"))?;
+    for (name, value) in [("CGO_ENABLED", "0"), ("GOROOT", ""), ("GOTOOLCHAIN", "local")] {
+        sh.set_var(name, value);
+    }
+    Ok(sh)
+}
+
+pub(crate) fn packages(sh: &Shell) -> Result<()> {
+    let sh = shell::at(&with_go(sh, NEWEST_GO)?, "go");
+    let unformatted = cmd!(sh, "gofmt -l .").read()?;
+    ensure!(unformatted.is_empty(), "run `gofmt -w go`; it would change\n{unformatted}");
+    cmd!(sh, "go vet ./...").run()?;
+    cmd!(shell::at(&sh, root().join(SOLUTION)), "go vet ./...").run()?;
+    // A test of the overlay vets the packages that need it.
+    Ok(cmd!(sh, "go test -count=1 ./...").run()?)
+}
+
+pub(crate) fn command(sh: &Shell) -> Result<()> {
+    for go in [NEWEST_GO, OLDEST_GO] {
+        try_command(&with_go(sh, go)?, Path::new("./grade.sh"))?;
+    }
+    Ok(())
+}
+
+/// `grader` is `grade.sh` or an installed program.
+pub(crate) fn try_command(sh: &Shell, grader: &Path) -> Result<()> {
+    let solution = root().join(SOLUTION);
+    let command = cmd!(sh, "{grader} go {solution} 2A 2B 2D::snapshot_install_crash --seed 1");
+    let output = command.env_remove("LAB_WORKSPACE").read_expecting(&[0])?;
+    println!("{}", find("^found .*", &output)?);
+    println!("{}", find("^result  no bug and no risk found in 14 runs", &output)?);
+    Ok(())
+}
+
+pub(crate) fn runner(sh: &Shell) -> Result<()> {
+    let sh = shell::at(&with_go(sh, NEWEST_GO)?, "go");
+    let in_home = || Some(env::home_dir()?.join(".cache"));
+    let cache = sh.var_os("XDG_CACHE_HOME").map(PathBuf::from).or_else(in_home);
+    sh.set_var("CARGO_TARGET_DIR", cache.context("there is no home folder")?.join("raftlab/go"));
+    cmd!(sh, "cargo fmt --check").run()?;
+    // Clippy compiles the tests, because `cargo clippy` would check all of wasmtime again.
+    let test = cmd!(sh, "cargo test --release --locked");
+    Ok(test
+        .env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver")
+        .env("CLIPPY_ARGS", "-Dwarnings")
+        .run()?)
+}
