@@ -5,5 +5,5 @@ import "embed"
 
 // Sources has their files.
 //
-//go:embed codec host lab labrpc
+//go:embed codec host lab labgob labrpc
 var Sources embed.FS

@@ -55,7 +55,7 @@ func (s *solution) describe(a *api) *description {
 
 // edition returns the year of the course. It only chooses names: the adapters look at the methods.
 func (s *solution) edition(a *api) int {
-	isRecent := filepath.Base(s.raft.folder) == "raft1"
+	isRecent := a.persister.Obj().Pkg().Name() == "tester"
 	switch {
 	case isRecent && (method(a.persister, "Checkpoint") != nil || method(a.raft, "Kill") == nil):
 		return 2026

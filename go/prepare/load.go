@@ -86,6 +86,9 @@ func (s *solution) parse(folder string) (*pkg, error) {
 		for _, spec := range f.Syntax.Imports {
 			resolved, imported := s.resolve(importPathOf(spec), folder)
 			f.imports[spec] = resolved
+			if base := path.Base(resolved); imported == "" && !f.isTester && (base == testerFolder || base == "raftapi") {
+				return nil, problemf("folder", "%s needs the course's folder `%s`, which is not in %s", f.name, base, s.root)
+			}
 			if imported != "" && !f.isTester {
 				if _, err := s.parse(imported); err != nil {
 					return nil, err
@@ -99,19 +102,11 @@ func (s *solution) parse(folder string) (*pkg, error) {
 
 func importPathOf(spec *ast.ImportSpec) string { return strings.Trim(spec.Path.Value, "\"`") }
 
-func (s *solution) parseFiles(p *pkg) error {
-	entries, err := os.ReadDir(p.folder)
-	if err != nil {
-		return problemf("compile", "%v", err)
-	}
+func (s *solution) parseFiles(p *pkg) (err error) {
 	target := build.Default
 	target.GOOS, target.GOARCH, target.CgoEnabled = "wasip1", "wasm", false
 	var testerFiles []*file
-	for _, entry := range entries {
-		base := entry.Name()
-		if filepath.Ext(base) != ".go" || entry.IsDir() {
-			continue
-		}
+	for _, base := range goFiles(p.folder) {
 		if matches, err := target.MatchFile(p.folder, base); !matches && err == nil {
 			continue
 		}

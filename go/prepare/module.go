@@ -12,6 +12,7 @@ const (
 	// The module of the rewritten copy. gob saves it with each command, so it is as short as the course's.
 	copyModule = "course"
 	labPath    = "raftlab/guest/lab"
+	labgobPath = "raftlab/guest/labgob"
 	labrpcPath = "raftlab/guest/labrpc"
 )
 
@@ -26,7 +27,8 @@ type module struct {
 	Replace []struct{ Old, New moduleVersion }
 }
 
-// readModule reads the go.mod that applies to folder. Go's own defaults stand in for a missing one.
+// readModule reads the go.mod that applies to folder. Without one, each iteration gets its own loop
+// variables, which suits code of any age.
 func readModule(folder string) (*module, error) {
 	for at := folder; at != filepath.Dir(at); at = filepath.Dir(at) {
 		if exists(at, "go.mod") {
@@ -38,7 +40,7 @@ func readModule(folder string) (*module, error) {
 			return found, json.Unmarshal(text, found)
 		}
 	}
-	return &module{folder: filepath.Dir(folder), Go: "1.21"}, nil
+	return &module{folder: filepath.Dir(folder), Go: "1.22"}, nil
 }
 
 func below(importPath, prefix string) (rest string, ok bool) {
@@ -102,7 +104,9 @@ func (s *solution) resolve(importPath, importer string) (resolved, folder string
 	if path.Base(importPath) == "labrpc" {
 		return labrpcPath, ""
 	}
-	if folder = s.folderOf(importPath, importer); folder == "" {
+	if folder = s.folderOf(importPath, importer); folder == "" && path.Base(importPath) == "labgob" {
+		return labgobPath, ""
+	} else if folder == "" {
 		return importPath, ""
 	}
 	return path.Join(copyModule, s.relative(folder)), folder

@@ -45,7 +45,7 @@ func (s *solution) replaceStandardNames(f *file, persister types.Object) {
 			if isFrom("sync", "Mutex", "RWMutex")(object) {
 				f.Replace(node.X, "_lab")
 				f.Insert(f.Syntax.FileEnd, "var _ *"+f.Text(node)+"\n")
-			} else if isFrom("math/rand", "Seed")(object) && object == object.Pkg().Scope().Lookup("Seed") {
+			} else if isFrom("math/rand", "Seed", "NewSource")(object) && object.Parent() == object.Pkg().Scope() {
 				f.Replace(node.X, "_lab")
 				f.Insert(f.Syntax.FileEnd, "var _ = "+f.Text(node)+"\n")
 			}

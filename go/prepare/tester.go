@@ -42,6 +42,7 @@ func (s *solution) dropTester(root types.Object) {
 			if f.isTester {
 				testerFiles = append(testerFiles, f)
 				s.indexDeclarations(f, declarations)
+				needed = append(needed, s.setUps(p, f)...)
 			} else {
 				needed = append(needed, s.uses(f.Syntax)...)
 			}
@@ -63,6 +64,19 @@ func (s *solution) dropTester(root types.Object) {
 	for _, f := range testerFiles {
 		s.keepOnly(f, isKept, isUsed)
 	}
+}
+
+// setUps returns the init functions that a user has added to the tester, to prepare the solution.
+func (s *solution) setUps(p *pkg, tester *file) (functions []types.Object) {
+	isOwn := func(o types.Object) bool {
+		return slices.ContainsFunc(p.ownFiles(), func(f *file) bool { return f.has(o.Pos()) })
+	}
+	for _, function := range tester.functions() {
+		if function.Recv == nil && function.Name.Name == "init" && slices.ContainsFunc(s.uses(function), isOwn) {
+			functions = append(functions, s.info.Defs[function.Name])
+		}
+	}
+	return functions
 }
 
 // indexDeclarations notes which declarations each object needs. A type needs its methods.

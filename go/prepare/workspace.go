@@ -47,7 +47,7 @@ func newWorkspace(folder string, s *solution) (w *workspace, err error) {
 		return nil, problemf("toolchain", "%v", err)
 	}
 	w.thirdParty = slices.DeleteFunc(s.externalImports(), func(importPath string) bool {
-		return importPath == labPath || importPath == labrpcPath || s.isStandard(importPath)
+		return path.Dir(importPath) == path.Dir(labPath) || s.isStandard(importPath)
 	})
 	files := w.moduleFiles()
 	err = fs.WalkDir(guest.Sources, ".", func(name string, entry fs.DirEntry, err error) error {

@@ -36,6 +36,7 @@ func init() {
 }
 
 func serve() {
+	salt = 0
 	switch call := host.Int(0); call {
 	case callHandler:
 		host.PutBytes(labrpc.Handlers[host.String(0)](host.Bytes(1)))
@@ -90,7 +91,3 @@ func Save(state, snapshot []byte) {
 	host.PutBytes(snapshot)
 	runtime.LabRequest(runtime.LabSave, 0)
 }
-
-// Seed takes the place of rand.Seed. In the course's tests, all servers share one generator, so
-// equal seeds do not give them equal timeouts.
-func Seed(int64) {}

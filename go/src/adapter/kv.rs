@@ -1,6 +1,7 @@
 //! The servers and clerks of a Go `kvraft`.
 
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use labapi::{KvClerk, KvServer, Persister, Raft, State};
 use labrpc::{ClientEnd, Service};
@@ -61,8 +62,10 @@ fn process_of_clerks() -> Arc<Process> {
 impl KvClerk for Clerk {
     fn make(servers: Vec<ClientEnd>) -> Self {
         let process = process_of_clerks();
-        let number =
-            process.call(Call::MakeClerk, Values::new(&process.add_ends(servers), [])).number(0);
+        let ends @ [first, _] = process.add_ends(servers);
+        // Some clerks take the current microsecond as their ID.
+        labrt_host::sleep(Duration::from_micros(5 * (1 + first as u64 % 199)));
+        let number = process.call(Call::MakeClerk, Values::new(&ends, [])).number(0);
         Self { process, number }
     }
 

@@ -1,7 +1,8 @@
 //! Chooses a field for each role, by type, spelling and behaviour.
 //!
-//! A field with the paper's name is trusted, as in a Rust submission: a wrong value there is a bug. Any
-//! other field must have had the right values, and no rival. A role without a field only turns checks off.
+//! A field with the paper's name is trusted, as in a Rust submission: a wrong value there is a bug, unless it is
+//! an index that is always off by one. Any other field must have had the right values, and no rival.
+//! A role without a field only turns checks off.
 
 use std::collections::BTreeMap;
 

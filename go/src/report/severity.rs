@@ -69,6 +69,13 @@ pub(super) fn own_demand(failure: &Failure) -> Option<&'static str> {
     // Without its slow network, a run may fail for another reason, so shrinking cannot always prove it.
     let is_extreme = has_setting("the seed drew a run with round trips")
         || EXTREME.iter().any(|it| has_setting(&format!("only with {it}")));
+    let has_copies = failure.test == "3X::late_duplicates"
+        || failure
+            .steps
+            .iter()
+            .any(|it| it.words.replace("arrives", "arrive").contains("arrive again"));
+    let is_about_duplicates = breach.is_some_and(|it| it.is_safety() && it.rules.contains(&"K3"))
+        && failure.earlier.is_empty();
     let is_full = failure.outcome == Outcome::Aborted
         || failure.facts.iter().any(|it| it.words == "fatal error: out of memory");
     if !failure.outcome.is_failure() {
@@ -79,6 +86,8 @@ pub(super) fn own_demand(failure: &Failure) -> Option<&'static str> {
         Some("MIT's tests never pass an old index to `Snapshot`")
     } else if failure.test == "2X::kill_ends_threads" {
         Some("MIT's tests do not look at a server after `Kill`")
+    } else if has_copies && is_about_duplicates {
+        Some("MIT's network never delivers a client's request twice, although a real one can")
     } else if is_limit && is_extreme || is_full && failure.test.ends_with("::wide_world") {
         Some("MIT's tests demand no progress under such extreme parameters")
     } else if failure.minor.as_ref().is_some_and(|it| it.kind == MinorKind::Limit)

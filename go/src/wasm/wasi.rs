@@ -1,7 +1,7 @@
 //! A simulated machine behind WASI. No function here makes a system call.
 //!
 //! The clock is virtual, and random numbers come from the seed. The only file is `/etc/hosts`, but a program
-//! can create one for its log: the text then counts as printed. Every other function fails.
+//! can open any other for writing: the text then counts as printed. Every other function fails.
 
 use std::io::Read;
 
@@ -20,6 +20,7 @@ const ROOT_FD: u32 = 3;
 const LOG_FD: u32 = 4;
 const HOSTS_FD: u32 = 5;
 const O_CREAT: u32 = 1;
+const RIGHT_TO_WRITE: u64 = 1 << 6;
 const CLOCK_REALTIME: u32 = 0;
 
 /// Go simulates listeners inside the program, but must be able to resolve their names.
@@ -35,7 +36,12 @@ pub(super) fn add_to(linker: &mut Linker<State>, module: &Module) -> Result<()> 
     for import in module.imports().filter(|it| it.module() == WASI) {
         let Some(signature) = import.ty().func().cloned() else { continue };
         let code = match import.name() {
-            "fd_close" | "fd_sync" | "path_create_directory" | "sched_yield" => SUCCESS,
+            "fd_close"
+            | "fd_filestat_set_size"
+            | "fd_seek"
+            | "fd_sync"
+            | "path_create_directory"
+            | "sched_yield" => SUCCESS,
             name if name.starts_with("path_") => ENOENT,
             _ => EBADF,
         };
@@ -142,7 +148,7 @@ fn path_open(
     path: u32,
     length: u32,
     flags: u32,
-    _rights: u64,
+    rights: u64,
     _inherited: u64,
     _fd_flags: u32,
     opened: u32,
@@ -151,7 +157,11 @@ fn path_open(
         caller.data_mut().unread_hosts = HOSTS;
         return answer(caller, opened, &HOSTS_FD.to_le_bytes());
     }
-    if flags & O_CREAT == 0 { Ok(ENOENT) } else { answer(caller, opened, &LOG_FD.to_le_bytes()) }
+    if flags & O_CREAT == 0 && rights & RIGHT_TO_WRITE == 0 {
+        Ok(ENOENT)
+    } else {
+        answer(caller, opened, &LOG_FD.to_le_bytes())
+    }
 }
 
 fn fd_read(mut caller: Caller<'_>, fd: u32, buffers: u32, _count: u32, read: u32) -> Result<i32> {

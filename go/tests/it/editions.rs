@@ -112,3 +112,18 @@ fn edition_2026_has_other_packages_and_no_kill() {
         .says("skipped 2X::kill_ends_threads")
         .says("skipped 3A, because the key/value service of this edition has another interface");
 }
+
+#[test]
+fn a_lone_folder_with_another_name() {
+    Solution::correct()
+        .without("lab")
+        .without("kvraft")
+        .without("go.mod")
+        .with("raft/raft_test.go", "package raft\nfunc init() { spread = 400 }")
+        .with("raft/spread.go", "package raft\nvar spread int")
+        .edit("rand.Intn(400)", "rand.Intn(spread)")
+        .moved("raft/", "Lab2/")
+        .run("2A persist1 3A")
+        .passes()
+        .says("there is no folder kvraft");
+}

@@ -8,7 +8,9 @@ use crate::solution::Solution;
 #[test]
 fn a_wrong_folder_or_part() {
     Solution::correct().without("raft/").run("").exits(3).says("has no folder `raft` or `raft1`");
-    let two = Solution::correct().moved("", "old/").with("new/raft/raft.go", "package raft");
+    let two = Solution::correct()
+        .moved("", "old/")
+        .with("new/raft/raft.go", "package raft; func Make() {}");
     two.run("").exits(3).says("several solutions").says("src/new/raft");
     Solution::correct().run("TestBackup2B").exits(3).says("the nearest test is 2B::backup");
 }

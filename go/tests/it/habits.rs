@@ -5,7 +5,8 @@ use crate::solution::Solution;
 #[test]
 fn ways_to_wait_and_to_lock() {
     let helpers = r#"package raft
-        import ("context"; "sync"; "time")
+        import ("context"; "math/rand"; "sync"; "time")
+        var source = rand.New(rand.NewSource(1))
         func pause(length time.Duration) {
             var done sync.WaitGroup
             done.Add(1)
@@ -26,6 +27,7 @@ fn ways_to_wait_and_to_lock() {
             "*VoteReply) {\n\trf.mu.Lock()\n\tdefer rf.mu.Unlock()",
             "*VoteReply) { rf.mu.Lock(); defer func() { go rf.mu.Unlock() }()",
         )
+        .edit("rand.Intn", "source.Intn")
         .edit("rf.deadline = ", "rand.Seed(time.Now().Unix()); rf.deadline = ")
         .run("2A 2B snapshot_install random_timeouts 2X::no_wait_under_lock")
         .passes()
@@ -58,6 +60,9 @@ fn log_files_and_listeners_reach_nothing() {
         func init() {
             must.Succeed(os.MkdirAll("logs/raft", 0o755))
             must.Succeed(os.WriteFile("logs/raft/1.log", []byte("into my file\n"), 0o644))
+            file, err := os.OpenFile("old.log", os.O_WRONLY, 0)
+            must.Succeed(err)
+            must.Succeed(file.Truncate(0))
             listener, err := net.Listen("tcp", "localhost:PORT")
             must.Succeed(err)
             go listener.Accept()
@@ -100,13 +105,15 @@ fn demands_of_this_lab_do_not_change_the_exit_code() {
             "isCurrent := rf.follows(args.Term)\n\treply.Term = rf.currentTerm",
             "reply.Term = rf.currentTerm; isCurrent := rf.follows(args.Term)",
         )
-        .run("kill_ends_threads single_server snapshot_again told_by_a_reply")
+        .edit("op.Sequence <= s.", "op.Sequence == s.")
+        .run("late_duplicates kill_ends_threads single_server snapshot_again told_by_a_reply")
         .exits(0)
         .says("Demands of this lab alone")
         .says("goroutines live on after `Kill` (rule S5)")
         .says("a cluster of one server")
         .says("an old index")
-        .says("no known harm");
+        .says("no known harm")
+        .says("request twice");
 }
 
 #[test]

@@ -59,7 +59,7 @@ type labState struct {
 var (
 	// LabApplyChannel is the channel on which Raft sends to its service.
 	LabApplyChannel unsafe.Pointer
-	// LabRequests counts the requests of all goroutines.
+	// LabRequests counts the requests and spawns of all goroutines.
 	LabRequests uint32
 
 	labEntry       func()
@@ -174,6 +174,7 @@ func labOnSpawn(pp *p, gp *g, next bool) {
 		runqput(pp, gp, next)
 		return
 	}
+	LabRequests++
 	place := labFrameAt(gp.gopc).place
 	if place == 0 {
 		place = labFrameAt(gp.startpc + 1).place // a library has started it
