@@ -30,7 +30,8 @@ pub(crate) fn packages(sh: &Shell) -> Result<()> {
     let unformatted = cmd!(sh, "gofmt -l .").read()?;
     ensure!(unformatted.is_empty(), "run `gofmt -w go`; it would change\n{unformatted}");
     cmd!(sh, "go vet ./...").run()?;
-    cmd!(shell::at(&sh, root().join(SOLUTION)), "go vet ./...").run()?;
+    let solution = shell::at(&sh, root().join(SOLUTION));
+    cmd!(solution, "go vet ./...").run()?;
     // A test of the overlay vets the packages that need it.
     Ok(cmd!(sh, "go test -count=1 ./...").run()?)
 }
