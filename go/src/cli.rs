@@ -7,10 +7,10 @@ use clap::Parser;
 
 /// Runs an unchanged Go solution of MIT's lab under the battery, in virtual time.
 ///
-/// It tests Raft of the editions 2020 to 2026, and kvraft up to 2024. It needs Go 1.22 or later, and never
+/// It tests Raft of the editions 2020 to 2026, and kvraft up to 2024. It needs Go 1.22 to 1.26, and never
 /// writes into FOLDER. docs/go.md has the details.
 #[derive(Debug, Parser)]
-#[command(bin_name = "./grade.sh go", verbatim_doc_comment, after_help = EXIT_CODES)]
+#[command(override_usage = "./grade.sh go [OPTIONS] <FOLDER> [PART]...", verbatim_doc_comment, after_help = EXIT_CODES)]
 pub(crate) struct Cli {
     /// Your copy of the course, or its folder `src`
     pub(crate) folder: PathBuf,
@@ -42,6 +42,10 @@ pub(crate) struct Cli {
     /// In a replay, show all events and messages
     #[arg(long, requires = "replay")]
     pub(crate) all: bool,
+
+    /// In a replay, list only your prints, each with its time and server
+    #[arg(long, requires = "replay", conflicts_with = "all")]
+    pub(crate) prints: bool,
 
     /// The event hash that the replay must have
     #[arg(long, value_name = "HASH", requires = "replay", value_parser = |it: &str| u64::from_str_radix(it, 16))]

@@ -1,6 +1,9 @@
 //! Repeats one run, and shows what happened in it.
 
-use lab_picture::View;
+use std::time::Duration;
+
+use lab_picture::{Kind, Picture, View};
+use lab_record::seconds;
 
 use super::solution::Solution;
 use crate::error::{Error, NOT_REPRODUCED, NOTHING_SELECTED, PASSED};
@@ -34,7 +37,11 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
         return Ok(NOT_REPRODUCED);
     }
     let written = solution.write_picture(test, seed, &finding)?;
-    if let Some((picture, _)) = &written {
+    if let Some((picture, _)) = &written
+        && cli.prints
+    {
+        list_prints(picture);
+    } else if let Some((picture, _)) = &written {
         let view = View {
             width: console::Term::stdout()
                 .size_checked()
@@ -61,4 +68,19 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     written.iter().for_each(|(_, file)| say(format!("picture {}", file.display())));
     say(format!("version event hash {hash}"));
     Ok(finding.failure.as_ref().map_or(PASSED, |it| Severity::of(it).exit_code()))
+}
+
+/// The columns of a trace cut long lines.
+fn list_prints(picture: &Picture) {
+    if 0 < picture.left_out {
+        say("note    the run is long, so earlier prints may be missing");
+    }
+    for event in picture.events.iter().filter(|it| it.kind == Kind::Print) {
+        let who = if event.lane < picture.servers {
+            format!("server {}", event.lane)
+        } else {
+            "a clerk".to_owned()
+        };
+        say(format!("{:>9}  {who}  {}", seconds(Duration::from_micros(event.at)), event.words));
+    }
 }

@@ -21,25 +21,45 @@ pub(crate) fn select(words: &[String], edition: Edition) -> Result<Vec<&'static 
         test.name.split("::").chain([test.name]).any(|it| it.eq_ignore_ascii_case(word))
     };
     if let Some(word) = words.iter().find(|word| !all.clone().any(|test| names(word, test))) {
-        let mut parts = Vec::from_iter(all.clone().map(|test| edition.both_names(test.part)));
-        parts.dedup();
-        let mut why =
-            format!("there is no part and no test `{word}`\nthe parts are {}", parts.join(", "));
-        let similarity = |test: &Test| {
-            let bare = test.name.rsplit(':').next().unwrap_or_default();
-            let word = word.rsplit(':').next().unwrap_or_default().to_lowercase();
-            strsim::sorensen_dice(word.trim_start_matches("test"), &bare.replace('_', ""))
-        };
-        let nearest = all.max_by(|a, b| similarity(a).total_cmp(&similarity(b)));
-        if let Some(test) = nearest.filter(|it| 0.5 < similarity(it)) {
-            why += &format!("\nthe nearest test is {}", test.name);
-        }
+        let why = unknown_name(word, &Vec::from_iter(all), edition);
         return Err(Error::usage(
             why,
             "the same command with this lab's name of the part or the test",
         ));
     }
     Ok(all.filter(|test| words.is_empty() || words.iter().any(|word| names(word, test))).collect())
+}
+
+fn unknown_name(word: &str, all: &[&Test], edition: Edition) -> String {
+    let mut lines = vec![format!("there is no part and no test `{word}`")];
+    for tests in all.chunk_by(|a, b| package_of(a) == package_of(b)) {
+        let mut parts = Vec::from_iter(tests.iter().map(|test| edition.both_names(test.part)));
+        parts.dedup();
+        lines.push(format!(
+            "the parts of {} are {}",
+            package_of(tests[0]).name(),
+            parts.join(", ")
+        ));
+    }
+    let (part, name) = word.split_once("::").unwrap_or(("", word));
+    let bare = |test: &Test| test.name.rsplit(':').next().unwrap_or_default();
+    let of_part = Vec::from_iter(
+        all.iter().filter(|it| it.part.eq_ignore_ascii_case(part)).map(|it| bare(it)),
+    );
+    // MIT's names have the form `TestBackup2B`.
+    let similarity = |test: &Test| {
+        strsim::sorensen_dice(
+            name.to_lowercase().trim_start_matches("test"),
+            &bare(test).replace('_', ""),
+        )
+    };
+    let nearest = all.iter().max_by(|a, b| similarity(a).total_cmp(&similarity(b)));
+    if !of_part.is_empty() {
+        lines.push(format!("part {part} has {}", of_part.join(", ")));
+    } else if let Some(test) = nearest.filter(|it| 0.5 < similarity(it)) {
+        lines.push(format!("the nearest test is {}", test.name));
+    }
+    lines.join("\n")
 }
 
 /// Why the sources alone rule this test out.

@@ -17,7 +17,7 @@ fn a_shrunk_failure_repeats_with_its_picture() {
 
 #[test]
 fn a_print_shows_in_the_trace_and_does_not_change_the_run() {
-    let test = "snapshot_install_unreliable_crash --replay --all";
+    let test = "snapshot_install_unreliable_crash --replay --prints";
     let silent = Solution::correct().run(test).passes().lacks("TRACE");
     let logger = r#"package raft
         import ("log"; "os")
@@ -25,7 +25,10 @@ fn a_print_shows_in_the_trace_and_does_not_change_the_run() {
     let talkative = Solution::correct()
         .with("raft/debug.go", logger)
         .edit("becomeLeader() {", "becomeLeader() { debug(rf.me)");
-    let output = talkative.run_with(test, &[("VERBOSE", "1")]).passes().says("elected map[");
+    let output = talkative
+        .run_with(test, &[("VERBOSE", "1")])
+        .passes()
+        .says(" s  server 1  elected map[1:1]");
     assert_eq!(output.after(HASH), silent.after(HASH));
 }
 
