@@ -7,7 +7,7 @@ use smallvec::smallvec;
 
 use super::current;
 pub use super::receivers::Receivers;
-use super::state::{Engine, State, Unlocking};
+use super::state::{Engine, State, Unlocker};
 use super::task::{Needs, RunState, Task};
 use super::task_id::{TaskWait, Tasks};
 use super::timers::Effect;
@@ -43,7 +43,7 @@ impl Engine {
 impl State {
     #[cold]
     fn note_wait_under_lock(&mut self, operation: Operation, waits_at: Place) {
-        if self.is_inert() || self.unlocking == Unlocking::ByAnybody {
+        if self.is_inert() || self.unlocker == Unlocker::Anybody {
             return;
         }
         let task = &self.tasks[self.running as usize];
@@ -101,7 +101,7 @@ impl State {
         let Some(cycle) = self.find_cycle(from) else { return };
         let mut waits = cycle.iter().filter_map(|task| self.tasks[*task as usize].wait);
         // With guards, only a wait for a receiver may end through a task outside the cycle.
-        if self.unlocking != Unlocking::ByHolder
+        if self.unlocker != Unlocker::Holder
             || waits.any(|wait| matches!(wait.needs, Needs::Receiver(_)))
         {
             let generation = self.tasks[from as usize].generation;
@@ -218,7 +218,7 @@ impl State {
                     .into_iter()
                     .collect()
             }
-            Needs::Lock(..) if self.unlocking == Unlocking::ByAnybody => smallvec![],
+            Needs::Lock(..) if self.unlocker == Unlocker::Anybody => smallvec![],
             // SAFETY: as above.
             Needs::Lock(lock, operation) => unsafe { (*lock).blockers(self, operation) },
         }

@@ -2,7 +2,7 @@
 
 use super::current;
 use super::lock_cell::{LockCell, LockState};
-use super::state::{Engine, State, Unlocking};
+use super::state::{Engine, State, Unlocker};
 use super::task::Needs;
 use super::task_id::{NOBODY, TaskWait, Wake};
 use crate::Place;
@@ -11,7 +11,7 @@ use crate::operation::Operation;
 impl LockCell {
     /// An open lock for [`LockCell::unlock`].
     pub fn without_guards(engine: &Engine) -> Self {
-        engine.with(|s| s.unlocking = s.unlocking.max(Unlocking::ByHolderSoFar));
+        engine.with(|s| s.unlocker = s.unlocker.max(Unlocker::HolderSoFar));
         Self::new()
     }
 
@@ -52,7 +52,7 @@ impl LockCell {
     }
 
     fn take_from(&self, lock: &mut LockState, s: &mut State, holder: u32) {
-        s.unlocking = Unlocking::ByAnybody;
+        s.unlocker = Unlocker::Anybody;
         self.pass(lock, s, holder, s.running);
         let task = &s.tasks[holder as usize];
         if task.present_wait().is_some_and(|wait| wait.operation == Operation::Ended) {

@@ -102,18 +102,18 @@ pub(crate) struct State {
     /// The findings about waits under locks that only one thread has taken so far: the address of each
     /// lock, the number of that thread, and the place in `findings`.
     pub(crate) private_waits: BTreeSet<(usize, u64, usize)>,
-    pub(crate) unlocking: Unlocking,
+    pub(crate) unlocker: Unlocker,
 }
 
 /// Which threads release the locks of a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Unlocking {
+pub(crate) enum Unlocker {
     /// Each lock has a guard.
-    ByHolder,
+    Holder,
     /// Another thread could, so a cycle of waits counts only if it lasts.
-    ByHolderSoFar,
+    HolderSoFar,
     /// Another thread has done it. So the holder of a lock is not known, and gets no blame.
-    ByAnybody,
+    Anybody,
 }
 
 /// See [`crate::watch::after_turns`].
@@ -158,7 +158,7 @@ impl Engine {
                 domain: Arc::new(Domain::of_run()),
                 machines: Vec::new(),
                 crashes: Vec::new(),
-                unlocking: Unlocking::ByHolder,
+                unlocker: Unlocker::Holder,
                 live: 0,
                 failure: None,
                 findings: Vec::new(),
