@@ -49,7 +49,8 @@ breaches! {
         "a server delivers an index that no entry has",
         hint "the first entry has index 1";
     DELIVERED_AGAIN: Harm, proves ["C3", "N4", "N8", "S2"], follows Actor,
-        "a server delivers an entry again";
+        "a server applies an entry that its service already has",
+        hint "last_applied never goes back: look at each line that sets it";
     COMMIT_WITHOUT_MAJORITY: Hazard of ["C2", "C5"], proves ["C2", "C5", "C6", "R1"], follows Actor,
         "a leader commits an entry that no majority has acknowledged",
         hint "count more than half of all servers, and each only for the entries that it has \

@@ -84,7 +84,7 @@ breaches! {
         hint "send AppendEntries only after more than half of `peers.len()` have voted in this \
               term, and count each voter once";
     TERM_FELL: Hazard of ["E3", "E10"], suggests ["E10", "E3", "L3"], follows Actor,
-        "a server goes back to an earlier term";
+        "a server acts in an earlier term than it has seen";
     TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"], follows Actor,
         "a server answers a request of a later term with its old term";
     DEPOSED_LEADER_SPEAKS: Letter of ["E3", "E10"], suggests ["E3", "E10", "R2"], follows Actor,

@@ -65,7 +65,7 @@ breaches! {
     SNAPSHOT_WENT_BACK: Hazard of ["N4", "N9"], suggests ["N4", "N9", "N2"], follows Actor,
         "a server that has received a snapshot replaces its own by an older one";
     SNAPSHOT_TERM: Hazard of ["N1", "N7"], suggests ["N7", "N1", "E6"], follows Actor,
-        "a server with a snapshot gets the term of an entry wrong";
+        "a server with a snapshot sends a wrong term for an entry, or votes for an older log";
     SNAPSHOT_CONTENT: Hazard of ["N1", "N2"], proves ["N1", "N2"], follows Actor,
         "a leader sends a snapshot with the index of another one";
     SNAPSHOT_SENT_AGAIN: Limit + own_limit, suggests ["N6"], follows Traffic,

@@ -5,7 +5,7 @@
 
 use crate::breach::{Rule, breaches, r};
 use crate::observations::{Binding, Observations, OpenCall, ServerIncarnation, SnapshotSource};
-use crate::{Breach, Check, Violation};
+use crate::{Breach, Check, Violation, counted};
 
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
@@ -36,7 +36,7 @@ breaches! {
         "a restarted server acts as a leader without an election",
         hint "always start as a follower, whatever the role was before the crash";
     TERM_FORGOTTEN: Hazard of ["P1", "P2"], suggests ["P1", "P2", "P3", "E10"], follows Actor,
-        "a restarted server acts in an earlier term than it has shown";
+        "a restarted server acts in an earlier term than it has seen";
     UNSAVED_TERM: Hazard of ["P1"] + unsaved, proves ["P1"], follows Actor,
         "a server sends a term that it has not saved";
     TERM_SAVED_LATE: Letter + unsaved, proves ["P1"], follows Actor,
@@ -80,7 +80,9 @@ impl Observations {
             },
             format!("server {server} to save term {term} before it shows it to others"),
             format!(
-                "it showed it with {how}: {number} terms so far, and {saves} saves that changed something"
+                "it showed it with {how}; it has made {} for {}",
+                counted(saves, "save", "saves"),
+                counted(number, "new term", "new terms")
             ),
         ))
     }
