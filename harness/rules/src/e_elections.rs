@@ -192,20 +192,19 @@ impl Observations {
         // A server that compares logs has refused a candidate like this one, unless its own log is
         // not what it should be.
         let is_worse = last.index < held.entry.index && last.term < held.entry.term;
-        let refused = if is_worse && !has_crashed { known.refused_log_at } else { None };
+        let compares_logs = is_worse && known.has_refused_older_log;
         // Entries of an earlier leader that it should have removed. With them, the vote is right.
         let tail = if is_worse { self.entries.tail(held.entry.index, voter) } else { None };
         let tail = tail.filter(|tail| !last.is_behind(*tail));
-        let breach = match refused {
-            _ if has_crashed => Breach::VOTE_AFTER_CRASH,
-            None if tail.is_none() => Breach::VOTE_FOR_STALE_LOG,
-            _ => Breach::VOTE_WITH_WRONG_LOG,
+        let breach = if has_crashed {
+            Breach::VOTE_AFTER_CRASH
+        } else if compares_logs || tail.is_some() {
+            Breach::VOTE_WITH_WRONG_LOG
+        } else {
+            Breach::VOTE_FOR_STALE_LOG
         };
-        let tail = tail.map_or(String::new(), |tail| {
-            format!(
-                "\nserver {voter} had {tail} before; if it kept that entry, its log ends with it"
-            )
-        });
+        let tail = tail
+            .map_or(String::new(), |tail| format!("\nserver {voter} had received {tail} before"));
         // The voter has probably lost its state in the same way.
         let has_forgotten = has_crashed && self.servers[*from].stood_again == Some(*term);
         let forgotten = if has_forgotten {
@@ -213,10 +212,6 @@ impl Observations {
         } else {
             String::new()
         };
-        let refused = refused.map_or(String::new(), |at| {
-            let at = seconds(at);
-            format!("\nit may compare logs, and have a wrong one: it refused an older one at {at}")
-        });
         Err(Violation::new(
             breach,
             format!(
@@ -224,13 +219,10 @@ impl Observations {
                 before_crash(has_crashed)
             ),
             format!(
-                "it voted in term {term} for server {from}, whose log ends at {last}{refused}{tail}\
-                 {forgotten}{}",
-                held.older_message(voter)
+                "it voted in term {term} for server {from}, whose log ends at {last}{tail}{forgotten}"
             ),
         )
         .recalling(held.moments(voter))
-        .recalling(known.refused_log_at.map(|at| Moment::Server(voter, at)))
         .suspecting(has_forgotten.then_some("P3")))
     }
 

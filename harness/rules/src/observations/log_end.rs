@@ -42,18 +42,15 @@ impl HeldEntry {
         times.map(move |at| Moment::Server(server, at))
     }
 
-    /// A line about the message after which `server` may have cut its log. Empty if there is none.
+    /// A line about entries that a former leader has sent to `server` since. Empty if there are none.
     pub(crate) fn older_message(&self, server: usize) -> String {
-        self.older.map_or(String::new(), |OlderMessage { index, at, old_term }| {
-            let at = seconds(at);
-            let came = match old_term {
-                None => format!("a message came that ends at index {index}"),
-                Some(term) => {
-                    format!("entries up to index {index} came from the old leader of term {term}")
-                }
-            };
-            format!("\nserver {server} may have cut its log at {at}: {came}")
-        })
+        let Some(OlderMessage { index, at, old_term: Some(term) }) = self.older else {
+            return String::new();
+        };
+        format!(
+            "\nat {}, server {server} got entries up to index {index} from the old leader of term {term}",
+            seconds(at)
+        )
     }
 
     /// If only entries of an old leader explain that the server has lost this entry, returns the

@@ -86,7 +86,7 @@ impl Observations {
                 let held = call.arrival.log_end.last();
                 let is_older = held.is_some_and(|held| last.is_behind(held.entry));
                 if is_older && term == call.term && !self.elections.has_voted(term, server) {
-                    self.servers[server].refused_log_at = Some(self.at);
+                    self.servers[server].has_refused_older_log = true;
                 }
                 Ok(())
             }

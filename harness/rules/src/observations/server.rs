@@ -42,8 +42,8 @@ pub(crate) struct Server {
     /// The last term for which it stood after a crash, although it had been in that term before. So
     /// it has forgotten the term.
     pub(crate) stood_again: Option<u64>,
-    /// When it last refused a candidate because of an older log.
-    pub(crate) refused_log_at: Option<Duration>,
+    /// Whether it has refused a candidate with an older log, although its vote was free.
+    pub(crate) has_refused_older_log: bool,
     /// The last term in which it got a late reply as a leader: a success, for an earlier term.
     pub(crate) late_reply: Option<LateReply>,
     /// The last vote that it got for an earlier term than its own.

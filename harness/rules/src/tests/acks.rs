@@ -63,7 +63,7 @@ fn lost_after_a_message_of_the_old_leader(entries: &[u64]) -> History {
 #[test]
 fn an_entry_that_gives_way_to_one_of_an_old_leader_is_named() {
     let found = lost_after_a_message_of_the_old_leader(&[1]).breaks(Breach::STALE_ENTRIES_STORED);
-    assert!(found.seen.contains("came from the old leader of term 1"), "{found}");
+    assert!(found.seen.contains("from the old leader of term 1"), "{found}");
     // A heartbeat has nothing to store.
     lost_after_a_message_of_the_old_leader(&[]).breaks(Breach::ENTRIES_LOST);
 }

@@ -362,6 +362,5 @@ fn a_server_that_refuses_an_old_log_and_later_votes_for_one_has_a_wrong_log() {
         h.save(2);
         h.vote(asked, 2, is_granted);
     }
-    let found = h.breaks(Breach::VOTE_WITH_WRONG_LOG);
-    assert!(found.seen.contains("it refused an older one"), "{found}");
+    h.breaks(Breach::VOTE_WITH_WRONG_LOG);
 }
