@@ -25,7 +25,7 @@ pub fn check_raft_logs(cluster: &Cluster, servers: &[usize], load: LogLoad, time
     // After a restart, the service forgets the snapshots that it has not handed over.
     let kept_count = 2 * (entries + load.lag) as usize;
     let most = 2000 + kept_count * (100 + 2 * load.command_bytes);
-    let why = format!("with a snapshot after every {}", counted(entries, "entry", "entries"));
+    let why = format!("with a snapshot interval of {}", counted(entries, "entry", "entries"));
     check_logs(cluster, &servers, most, time, Breach::LOG_TOO_LARGE, &why);
 }
 

@@ -115,3 +115,16 @@ fn a_failure_shows_the_limit_that_its_dimension_exceeds() {
     });
     assert!(by_chance.contains("only with") && !by_chance.contains("also passes"), "{by_chance}");
 }
+
+/// A failure joins these phrases into one sentence. Read each new line of the snapshot.
+#[test]
+fn each_parameter_fits_into_its_sentence() {
+    let mut lines = Vec::new();
+    for Dimension { values, words, .. } in dimensions::ALL {
+        let ordinary = words(values[0].0);
+        for (value, _) in &values[1..] {
+            lines.push(format!("only with {}: the same run passes with {ordinary}", words(*value)));
+        }
+    }
+    insta::assert_snapshot!(lines.join("\n"));
+}

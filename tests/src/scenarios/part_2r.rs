@@ -59,7 +59,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     let plan =
         Plan::draw(random, Features { snapshots: snapshots.is_some(), clients: false }, STEPS);
     let every = snapshots.map_or(String::new(), |it| {
-        format!(", a snapshot after every {}", counted(it.entries, "entry", "entries"))
+        format!(", a snapshot interval of {}", counted(it.entries, "entry", "entries"))
     });
     lab.describe_setup(format!(
         "the seed drew {}{every}, and commands up to {pause_ms} ms apart",

@@ -122,7 +122,8 @@ pub static SNAPSHOT_INTERVAL: Dimension = Dimension {
     values: &[(0, 35), (10, 30), (3, 15), (1, 8), (100, 12)],
     words: |entries| match entries {
         0 => "no snapshots".to_owned(),
-        _ => format!("a snapshot after every {}", counted(entries, "entry", "entries")),
+        1 => "a snapshot after each entry".to_owned(),
+        _ => format!("a snapshot after every {entries} entries"),
     },
 };
 
@@ -158,8 +159,7 @@ pub static UNEVEN_SNAPSHOTS: Dimension = Dimension {
     name: "uneven snapshots",
     values: &[(0, 70), (1, 30)],
     words: |is_uneven| {
-        let who = if is_uneven == 0 { "all services make" } else { "only server 0 makes" };
-        format!("{who} snapshots")
+        format!("snapshots on {}", if is_uneven == 0 { "all servers" } else { "server 0 alone" })
     },
 };
 
@@ -169,7 +169,7 @@ pub static SNAPSHOT_LIMIT: Dimension = Dimension {
     values: &[(0, 20), (1000, 35), (1, 12), (3000, 25), (10_000, 8)],
     words: |bytes| match bytes {
         0 => "no snapshots".to_owned(),
-        _ => format!("snapshots above {}", counted(bytes, "byte", "bytes")),
+        _ => format!("a snapshot threshold of {}", counted(bytes, "byte", "bytes")),
     },
 };
 
@@ -177,7 +177,7 @@ pub static SNAPSHOT_LIMIT: Dimension = Dimension {
 pub static CLERKS: Dimension = Dimension {
     name: "clerks",
     values: &[(1, 52), (4, 25), (40, 17), (300, 6)],
-    words: |count| format!("{} at once", counted(count, "clerk", "clerks")),
+    words: |count| counted(count, "clerk", "concurrent clerks"),
 };
 
 /// The keys that a batch writes.
