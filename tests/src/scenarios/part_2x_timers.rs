@@ -56,14 +56,28 @@ pub(crate) fn refused_candidates(lab: &Lab) {
         return part_2a::many_elections(lab);
     }
     let other = script.peer(2);
-    let nothing = EntryId::default();
     let limit = script.patience();
+    let granted_count = Cell::new(0);
+    let ask_with_empty_log = |term| {
+        let answer = script.ask_vote(term, other, EntryId::default());
+        granted_count.set(granted_count.get() + u64::from(answer.is_some_and(|it| it.yes)));
+        // A granted vote rightly restarts the timer. If votes keep it from running out, they are the bug.
+        if limit / 2 < Duration::from_millis(granted_count.get() * PAUSE_MS) {
+            script.fail(
+                Breach::VOTE_FOR_STALE_LOG,
+                format!(
+                    "server {} to vote only for a log that reaches {}",
+                    script.subject,
+                    script.base()
+                ),
+                format!("it voted in term {term} for server {other}, whose log is empty"),
+            );
+        }
+    };
     script.must_stand(
         limit,
         "vote requests of its own term, from candidates with older logs",
-        |term| {
-            script.ask_vote(term, other, nothing);
-        },
+        ask_with_empty_log,
     );
     script.must_stand(limit, "vote requests of lower terms", |_| {
         script.ask_vote(1, other, script.base());
@@ -74,7 +88,7 @@ pub(crate) fn refused_candidates(lab: &Lab) {
         "vote requests of higher and higher terms, from candidates with older logs",
         |term| {
             asked.set(asked.get() + 1);
-            script.ask_vote(term + asked.get(), other, nothing);
+            ask_with_empty_log(term + asked.get());
         },
     );
 }
