@@ -75,12 +75,6 @@ def behind(example: Failure, case: Case) -> Mistake | None:
     return mistake if any(best) else None
 
 
-def mended(case: Case) -> Case:
-    """The case without the mistake of its first cause."""
-    first = behind(report_of(case)["causes"][0]["example"], case)
-    return Case([it for it in case.mistakes if it is not first], case.crates)
-
-
 def shows_all(case: Case) -> bool:
     shown = [behind(cause["example"], case) for cause in report_of(case)["causes"]]
     return all(mistake in shown for mistake in case.mistakes)
@@ -113,15 +107,8 @@ def draw(seed: int) -> tuple[list[Case], list[Case], list[Case]]:
 
 def measure(seed: int) -> None:
     singles, pairs, triples = draw(seed)
-    cases = pairs + triples
-    grade([mended(case) for case in triples])
-    claimed = [report_of(case)["causes"][0]["points"] for case in cases]
-    won = [report_of(mended(case))["points"] - report_of(case)["points"] for case in cases]
-    is_kept = [claim <= gain + 0.01 for claim, gain in zip(claimed, won)]
-    print_share("pairs and triples in which fixing the first cause wins back what it claims", cases, is_kept)
-    publish("the points that these causes claim, and those that they win back", f"{sum(claimed):g} and {sum(won):g}")
-    print(f"    {claimed.count(0)} claim none")
     print_share("pairs in which both mistakes are a cause", pairs, [shows_all(case) for case in pairs])
     print(f"    in {sum(map(hides_one, pairs))} pairs, no failure at all shows one of the two")
+    print_share("triples in which each bug is a cause", triples, [shows_all(case) for case in triples])
     count = mean(len(report_of(case)["causes"]) for case in singles)
     publish(f"causes for a single bug, on average for {len(singles)} mutants", f"{count:.2f}")

@@ -41,11 +41,6 @@ fn price(costs: &[Cost<'_>]) -> String {
     format!("{points} in {}", counted(costs.len(), "test"))
 }
 
-/// The same for the tests that a cause does not claim.
-fn shared_price(costs: &[Cost<'_>]) -> String {
-    format!("{} that may also fail for another cause", price(costs))
-}
-
 /// The names of all parts, in order. A submission may have been graded without some of them.
 pub(crate) fn part_names<'a>(reports: impl IntoIterator<Item = &'a Report>) -> BTreeSet<&'a str> {
     reports.into_iter().flat_map(|report| &report.parts).map(|part| part.part.as_str()).collect()

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use super::document::{self, Block, Link};
-use super::{counted, late_penalty_text, number, price, shared_price, tally};
+use super::{counted, late_penalty_text, number, price, tally};
 use crate::results::{Cause, Cost, PartReport, Report, Status, TestReport};
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::Verdict;
@@ -87,7 +87,10 @@ fn missing_crates(report: &Report) -> Vec<Block> {
 
 fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
     let mut blocks = vec![
-        Block::Paragraph(format!("It {}. This is its clearest failure:", claim(cause))),
+        Block::Paragraph(format!(
+            "Its failures cost {}. This is the clearest one:",
+            price(&cause.costs)
+        )),
         Block::Code(cause.example.text.clone()),
     ];
     if let Some(PictureLink::Missing(why)) = &cause.example.picture {
@@ -106,28 +109,13 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
         let text = format!("{name}: {points}, {runs}, first with seed {seed} ({clock} clock)");
         (text, link("picture", first))
     };
-    let own = match cause.example.minor() {
+    let introduction = match cause.example.minor() {
         Some(_) => "It fails these tests, and the first ones pay its capped price:",
-        None => "These tests should pass when you have fixed it:",
+        None => "These tests failed for this cause:",
     };
-    let lists =
-        [(own, &cause.costs), ("These tests may also fail for another cause:", &cause.shared)];
-    for (words, costs) in lists.into_iter().filter(|(_, costs)| !costs.is_empty()) {
-        blocks.extend([
-            Block::Paragraph(words.to_owned()),
-            Block::List(costs.iter().map(line).collect()),
-        ]);
-    }
+    blocks.push(Block::Paragraph(introduction.to_owned()));
+    blocks.push(Block::List(cause.costs.iter().map(line).collect()));
     blocks
-}
-
-/// The price of a cause, in words that continue "it".
-fn claim(Cause { costs, shared, .. }: &Cause<'_>) -> String {
-    match (&costs[..], &shared[..]) {
-        (_, []) => format!("costs {}", price(costs)),
-        ([], _) => format!("shares {}", shared_price(shared)),
-        _ => format!("costs {}, and shares {}", price(costs), shared_price(shared)),
-    }
 }
 
 fn link(words: &'static str, run: &RunReport) -> Option<Link> {
@@ -175,7 +163,7 @@ pub(crate) fn summary(report: &Report) -> String {
         let _ = write!(text, "\n\n{}", report.message.trim_end());
     }
     for cause in report.causes() {
-        let _ = write!(text, "\n* {}; it {}", cause.title(), claim(&cause));
+        let _ = write!(text, "\n* {}; it costs {}", cause.title(), price(&cause.costs));
     }
     for warning in report.warnings() {
         let _ = write!(text, "\n* warning: {warning}");

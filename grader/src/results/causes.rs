@@ -15,10 +15,8 @@ pub(crate) struct Cause<'a> {
     title: String,
     /// The clearest failure. One that can have a picture is preferred.
     pub(crate) example: &'a RunReport,
-    /// The tests that should pass when it is mended.
+    /// The tests that have failed for it. Any of them may hide a second bug.
     pub(crate) costs: Vec<Cost<'a>>,
-    /// The tests that may also fail for another cause.
-    pub(crate) shared: Vec<Cost<'a>>,
     /// Its other symptoms: the title and the clearest failure of each.
     consequences: Vec<(String, &'a RunReport)>,
 }
@@ -39,8 +37,8 @@ impl Cost<'_> {
 }
 
 impl Cause<'_> {
-    fn all_points(&self) -> f64 {
-        Cost::sum(&self.costs) + Cost::sum(&self.shared)
+    fn points(&self) -> f64 {
+        Cost::sum(&self.costs)
     }
 
     /// For example `rule C1: a committed entry is lost`.
@@ -81,7 +79,7 @@ impl Report {
         };
         let mut causes = Vec::new();
         for cause in lab_record::causes(&failures, rank) {
-            let lab_record::Cause { title, members, own_tests, example, consequences } = cause;
+            let lab_record::Cause { title, members, example, consequences } = cause;
             let consequences =
                 consequences.into_iter().map(|it| (it.title, runs[it.example].first));
             let of_tests =
@@ -91,17 +89,14 @@ impl Report {
                 points: places.iter().map(|place| runs[*place].points).sum(),
                 ..runs[places[0]]
             };
-            let (costs, shared) =
-                of_tests.map(cost).partition(|it| own_tests.contains(&it.first.test));
             causes.push(Cause {
                 title,
                 example: runs[example].first,
-                costs,
-                shared,
+                costs: of_tests.map(cost).collect(),
                 consequences: consequences.collect(),
             });
         }
-        causes.sort_by(|one, other| other.all_points().total_cmp(&one.all_points()));
+        causes.sort_by(|one, other| other.points().total_cmp(&one.points()));
         causes.sort_by_key(|cause| cause.example.minor().is_some());
         causes
     }

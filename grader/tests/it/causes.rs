@@ -11,13 +11,12 @@ fn failures_with_one_rule_are_one_cause_with_their_shortest_text_and_its_picture
     let fixture = Fixture::new(&["passes", "loses_an_entry", "loses_an_entry_too"]);
     let said = fixture.run(&["--clock", "virtual"]);
     let beginning = "cause 1 of 2: rule C1: an entry is lost\n\
-                     costs   10 points in 1 test\n        \
-                     2A::loses_an_entry: 10 points, 2 of 2 runs\n\
-                     shared  5 points in 1 test that may also fail for another cause\n        \
+                     costs   15 points in 2 tests\n        \
+                     2A::loses_an_entry: 10 points, 2 of 2 runs\n        \
                      2A::loses_an_entry_too: 5 points, 1 of 2 runs\n\n\
                      2A::loses_an_entry FAIL  an entry is lost (rule C1)\n  a fact\nreplay  ";
     assert!(said.out.starts_with(beginning), "{}", said.out);
-    assert!(said.out.contains("cause 2 of 2: no agreement\nshared  5 points in"), "{}", said.out);
+    assert!(said.out.contains("cause 2 of 2: no agreement\ncosts   5 points in"), "{}", said.out);
 
     let read = |name| {
         fs::read_to_string(fixture.path(&format!("{REPORTS}/working tree/{name}"))).expect(name)

@@ -104,25 +104,6 @@ fn one_symptom_is_two_causes_only_if_it_leads_to_different_functions() {
 }
 
 #[test]
-fn a_cause_claims_no_test_that_may_hide_another_mistake() {
-    let with = |test, rule, circumstance_count| Failure {
-        circumstance_count,
-        ..of_test(test, Some(rule), &[rule])
-    };
-    let all = [
-        with("2A::a", "E7", 0),
-        with("2A::b", "E7", 0),
-        with("2C::restarts", "E7", 1),
-        with("2B::both", "E7", 0),
-        with("2B::both", "C2", 0),
-        with("2X::stricter", "E7", 0),
-    ];
-    let found = causes(&all.each_ref(), |_| ());
-    assert_eq!(Vec::from_iter(&found[0].own_tests), ["2A::a", "2A::b"]);
-    assert_eq!(found[1].own_tests.len(), 0, "its only test also fails for the first cause");
-}
-
-#[test]
 fn a_failure_quotes_only_rust_files_of_the_project() {
     let quoted = |words: &str| {
         let mut failure =
@@ -151,11 +132,10 @@ fn the_last_words_of_the_watchdog_become_the_headline() {
 }
 
 #[test]
-fn harm_comes_before_a_minor_cause_which_claims_all_its_tests() {
+fn harm_comes_before_a_minor_cause() {
     let minor = Some(Minor { kind: MinorKind::Latent, rules: Vec::new(), risk: String::new() });
     let habit = |test| Failure { minor: minor.clone(), ..of_test(test, Some("P1"), &["P1"]) };
     let all = [habit("2X::a"), habit("2R::b"), of_test("2C::c", None, &["C1", "P1"])];
     let found = causes(&all.each_ref(), |_| ());
-    let found = Vec::from_iter(found.iter().map(|it| Vec::from_iter(&it.own_tests)));
-    assert_eq!(found, [vec!["2C::c"], vec!["2R::b", "2X::a"]]);
+    assert_eq!(Vec::from_iter(found.into_iter().map(|it| it.members)), [vec![2], vec![0, 1]]);
 }

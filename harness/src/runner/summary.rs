@@ -16,17 +16,10 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
     let causes = causes(&failures, |_| ());
 
     let mut text = String::new();
-    for (number, Cause { title, members, own_tests, example, consequences }) in (1..).zip(&causes) {
+    for (number, Cause { title, members, example, consequences }) in (1..).zip(&causes) {
         let heading = format!("cause {number} of {}: {title}", causes.len());
-        let members = members.iter().map(|place| failures[*place]);
-        let (own, shared): (Vec<_>, Vec<_>) = members.partition(|it| own_tests.contains(&it.test));
-        let mut costs = format!("costs   {}\n", price(&own, battery));
-        if !shared.is_empty() {
-            costs += &format!(
-                "shared  {}; they may also fail for another cause\n",
-                price(&shared, battery)
-            );
-        }
+        let members = Vec::from_iter(members.iter().map(|place| failures[*place]));
+        let costs = format!("costs   {}\n", price(&members, battery));
         let also = |it: &Consequence| {
             format!(
                 "also    {} ({}); it may follow from this cause\n",

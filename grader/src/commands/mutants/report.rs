@@ -41,12 +41,15 @@ pub(super) fn scored(name: &str, runs: &[RunReport], grading: &Grading) -> Repor
 }
 
 fn of_cause(cause: &Cause<'_>) -> Value {
-    let tests = |costs: &[Cost<'_>]| Vec::from_iter(costs.iter().map(|it| it.first.test.clone()));
+    let name = |cost: &Cost<'_>| cost.first.test.clone();
+    let has_other_cause = |cost: &&Cost<'_>| {
+        cost.run_count < cost.test.runs.iter().filter(|run| run.verdict.is_failure()).count()
+    };
     json!({
         "title": cause.title(),
         "points": Cost::sum(&cause.costs),
-        "tests": tests(&cause.costs),
-        "shared": tests(&cause.shared),
+        "tests": Vec::from_iter(cause.costs.iter().map(name)),
+        "shared": Vec::from_iter(cause.costs.iter().filter(has_other_cause).map(name)),
         "example": cause.example.failure(),
     })
 }

@@ -4,7 +4,6 @@
 //! a cause itself.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 use super::data::Failure;
 use super::group::{Group, groups};
@@ -16,8 +15,6 @@ pub struct Cause {
     pub title: String,
     /// The places of its failures in the list, in order. Those of its consequences are among them.
     pub members: Vec<usize>,
-    /// The tests that should pass when it is mended. Its other tests may also fail for another cause.
-    pub own_tests: BTreeSet<String>,
     /// The place of the failure to show.
     pub example: usize,
     /// Its other symptoms.
@@ -55,11 +52,11 @@ pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<C
             None => found.push((group, Vec::new())),
         }
     }
-    found.iter().map(|(first, below)| Cause::new(first, below, failures)).collect()
+    found.iter().map(|(first, below)| Cause::new(first, below)).collect()
 }
 
 impl Cause {
-    fn new(first: &Group<'_>, below: &[&Group<'_>], failures: &[&Failure]) -> Self {
+    fn new(first: &Group<'_>, below: &[&Group<'_>]) -> Self {
         let mut members = first.places.clone();
         let mut consequences: Vec<Consequence> = Vec::new();
         for group in below {
@@ -72,46 +69,8 @@ impl Cause {
             }
         }
         members.sort_unstable();
-        let own_tests = own_tests(first, &members, failures);
-        Self {
-            title: title(first.clearest),
-            members,
-            own_tests,
-            example: first.example,
-            consequences,
-        }
+        Self { title: title(first.clearest), members, example: first.example, consequences }
     }
-}
-
-/// A run shows only one failure, so it may hide a second mistake. That is likely if it has more
-/// circumstances than the mistake needs, or if it belongs to another X or R part. Those parts fail for
-/// hazards too.
-fn own_tests(first: &Group<'_>, members: &[usize], failures: &[&Failure]) -> BTreeSet<String> {
-    let others = (0..failures.len()).filter(|place| members.binary_search(place).is_err());
-    let shared: BTreeSet<&str> = others.map(|place| failures[place].test.as_str()).collect();
-    // Minor failures share one price, so a split would give some of their tests none.
-    if first.is_minor() {
-        let tests = members.iter().map(|place| &failures[*place].test);
-        return tests.filter(|test| !shared.contains(test.as_str())).cloned().collect();
-    }
-    let is_own = |failure: &&Failure| {
-        let part = part_of(&failure.test);
-        let is_stricter = part.ends_with(['X', 'R']) && part != part_of(&first.clearest.test);
-        !shared.contains(failure.test.as_str())
-            && !is_stricter
-            && failure.circumstance_count <= first.clearest.circumstance_count
-    };
-    first
-        .places
-        .iter()
-        .map(|place| failures[*place])
-        .filter(is_own)
-        .map(|it| it.test.clone())
-        .collect()
-}
-
-fn part_of(test: &str) -> &str {
-    test.split_once("::").map_or(test, |(part, _)| part)
 }
 
 fn title(failure: &Failure) -> String {
