@@ -105,6 +105,7 @@ fn in_brief(
             lines.extend(facts.take(FACTS_MAX).map(|it| it.words.trim().to_owned()));
         }
     }
+    lines.extend(failure.origin.iter().map(|origin| format!("earlier {origin}")));
     if let Some(excerpt) = failure.code.first() {
         let function =
             excerpt.function.as_ref().map(|it| format!(", in `{it}`")).unwrap_or_default();

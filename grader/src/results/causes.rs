@@ -68,7 +68,7 @@ fn costs_of_runs(test: &TestReport) -> impl Iterator<Item = Cost<'_>> {
 }
 
 impl Report {
-    /// The causes of all failures, the most expensive one first. Minor ones come last.
+    /// The causes of all failures: harm first, then safety before liveness, and then the most expensive.
     pub(crate) fn causes(&self) -> Vec<Cause<'_>> {
         let runs: Vec<Cost<'_>> = self.tests().flat_map(costs_of_runs).collect();
         let failures: Vec<_> = runs.iter().map(|run| run.first.failure()).collect();
@@ -97,7 +97,7 @@ impl Report {
             });
         }
         causes.sort_by(|one, other| other.points().total_cmp(&one.points()));
-        causes.sort_by_key(|cause| cause.example.minor().is_some());
+        causes.sort_by_key(|it| (it.example.minor().is_some(), !it.example.failure().is_safety));
         causes
     }
 

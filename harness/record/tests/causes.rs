@@ -1,7 +1,7 @@
 //! Failures with one cause are one group, and other failures are not in it.
 
 use lab_record::{
-    Excerpt, Fact, FactKind, Failure, Minor, MinorKind, Outcome, RuleInWords, causes,
+    EarlierBreach, Excerpt, Fact, FactKind, Failure, Minor, MinorKind, Outcome, RuleInWords, causes,
 };
 
 fn failure(symptom: &str, broken: Option<&str>, guess: Option<&str>, fact_count: usize) -> Failure {
@@ -138,4 +138,36 @@ fn harm_comes_before_a_minor_cause() {
     let all = [habit("2X::a"), habit("2R::b"), of_test("2C::c", None, &["C1", "P1"])];
     let found = causes(&all.each_ref(), |_| ());
     assert_eq!(Vec::from_iter(found.into_iter().map(|it| it.members)), [vec![2], vec![0, 1]]);
+}
+
+#[test]
+fn safety_outranks_liveness_however_many_tests_hang() {
+    let hangs = |test| Failure { symptom: "it hangs".to_owned(), ..of_test(test, None, &["J7"]) };
+    for (is_safety, title) in [(true, "5R::unsafe"), (false, "it hangs")] {
+        let single = Failure { is_safety, ..of_test("5R::unsafe", None, &["J7"]) };
+        let found = causes(&[&hangs("5C::a"), &hangs("5C::b"), &single], |_| ());
+        assert_eq!(Vec::from_iter(found.iter().map(|it| &it.title)), [title]);
+    }
+}
+
+#[test]
+fn a_hang_of_raft_explains_a_hang_of_the_service_but_no_wrong_value() {
+    for (is_safety, count) in [(false, 1), (true, 2)] {
+        let service = Failure { is_safety, ..of_test("3A::a", None, &["K3"]) };
+        assert_eq!(causes(&[&of_test("2B::a", None, &["R3"]), &service], |_| ()).len(), count);
+    }
+}
+
+#[test]
+fn a_violation_is_not_listed_below_its_own_effect() {
+    let (unsaved, mut effect) =
+        (of_test("2X::unsaved", None, &["N2"]), of_test("2D::gap", None, &["N2"]));
+    let shown = |effect: &Failure| {
+        let cause = causes(&[effect, &unsaved], |_| ()).remove(0);
+        (cause.title, cause.consequences.len())
+    };
+    assert_eq!(shown(&effect), (effect.symptom.clone(), 1));
+    effect.origin = Some(unsaved.symptom.clone());
+    effect.earlier.push(EarlierBreach { symptom: unsaved.symptom.clone(), ..Default::default() });
+    assert_eq!(shown(&effect), (unsaved.symptom.clone(), 0));
 }

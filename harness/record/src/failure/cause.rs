@@ -30,16 +30,18 @@ pub struct Consequence {
     pub example: usize,
 }
 
-/// The causes of these failures: harm first, then those of the earlier labs, and then the clearest.
+/// The causes of these failures: harm first, then those of the earlier labs, then safety before
+/// liveness, and then the clearest.
 ///
-/// The example of a cause shows harm and proves its rule, if any does. Then the one with the lowest `rank` is
-/// preferred, then one with the most common guess, and then the one with the fewest circumstances.
+/// The example of a cause shows harm, violates safety and proves its rule, if any does. Then the one with
+/// the lowest `rank` is preferred, then one with the most common guess, and then the simplest.
 pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<Cause> {
     let mut groups = groups(failures, rank);
     groups.sort_by_key(|group| {
         (
             group.is_minor(),
             group.lab(),
+            !group.clearest.is_safety,
             group.clearest.broken.is_none(),
             group.likeliest().is_none(),
             Reverse(group.places.len()),
@@ -59,10 +61,14 @@ impl Cause {
     fn new(first: &Group<'_>, below: &[&Group<'_>]) -> Self {
         let mut members = first.places.clone();
         let mut consequences: Vec<Consequence> = Vec::new();
+        // A violation that came before the example's failure cannot be its consequence.
+        let Failure { symptom, earlier, .. } = first.clearest;
+        let is_shown =
+            |other: &str| other == symptom || earlier.iter().any(|it| it.symptom == other);
         for group in below {
             members.extend(&group.places);
             let title = title(group.clearest);
-            if group.clearest.symptom != first.clearest.symptom
+            if !is_shown(group.clearest.first_symptom())
                 && consequences.iter().all(|known| known.title != title)
             {
                 consequences.push(Consequence { title, example: group.example });
@@ -74,6 +80,8 @@ impl Cause {
 }
 
 fn title(failure: &Failure) -> String {
-    let symptom = &failure.symptom;
-    failure.rule().map_or_else(|| symptom.clone(), |rule| format!("rule {rule}: {symptom}"))
+    let symptom = failure.first_symptom();
+    let origin = failure.earlier.iter().find(|it| Some(&it.symptom) == failure.origin.as_ref());
+    let rule = origin.map_or(failure.rule(), |it| it.rule.as_deref());
+    rule.map_or_else(|| symptom.to_owned(), |rule| format!("rule {rule}: {symptom}"))
 }

@@ -19,6 +19,12 @@ pub struct Failure {
     pub symptom: String,
     /// The name of the symptoms that one mistake shows in turn, if this is one of them.
     pub family: Option<String>,
+    /// The symptom of the earlier violation from which it has followed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub origin: Option<String>,
+    /// Whether it began with a wrong step, and not with a lack of progress.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_safety: bool,
     /// The rule that the run proves to be broken.
     pub broken: Option<RuleInWords>,
     /// The reason why its points are capped. `None` if it costs them in full.
@@ -215,6 +221,11 @@ impl Failure {
         self.broken.as_ref().map(|rule| rule.id.as_str())
     }
 
+    /// The symptom of the earliest violation that has led to it, or else its own.
+    pub fn first_symptom(&self) -> &str {
+        self.origin.as_ref().unwrap_or(&self.symptom)
+    }
+
     /// The ID of the likeliest guess.
     pub fn first_guess(&self) -> Option<&str> {
         self.guesses.first().map(|rule| rule.id.as_str())
@@ -233,7 +244,8 @@ impl Failure {
         if let Some(Hint { rule, words }) = &mut self.hint {
             rule.iter_mut().chain([words]).for_each(&mut change);
         }
-        self.late.iter_mut().chain(&mut self.means).chain(&mut self.family).for_each(&mut change);
+        let optional = [&mut self.late, &mut self.means, &mut self.family, &mut self.origin];
+        optional.into_iter().flatten().for_each(&mut change);
         let lists = [
             &mut self.servers,
             &mut self.locks,

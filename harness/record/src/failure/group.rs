@@ -31,9 +31,10 @@ pub(super) fn groups<'a, R: Ord>(
     for (place, failure) in failures.iter().enumerate() {
         let key = match failure.rule().or(failure.first_guess()) {
             Some(rule) if founded.contains(rule) => Key::Rule(rule),
-            _ if failure.suspects.is_empty() => {
-                Key::Symptom(symptom_of(failure), function_of(failure).map(|(file, _)| file))
-            }
+            _ if failure.suspects.is_empty() => Key::Symptom(
+                symptom_of(failure),
+                functions_of(failure).next().map(|(file, _)| file),
+            ),
             _ => Key::Symptom(symptom_of(failure), None),
         };
         match keyed.iter_mut().find(|(known, _)| *known == key) {
@@ -54,10 +55,12 @@ fn symptom_of(failure: &Failure) -> &str {
     failure.family.as_ref().unwrap_or(&failure.symptom)
 }
 
-/// The file and the function to which it leads.
-fn function_of(failure: &Failure) -> Option<(&str, &str)> {
-    let excerpt = failure.code.first()?;
-    Some((excerpt.place.rsplit_once(':')?.0, excerpt.function.as_ref()?))
+/// The file and the function of each excerpt. The first is the one to which it leads.
+fn functions_of(failure: &Failure) -> impl Iterator<Item = (&str, &str)> {
+    failure
+        .code
+        .iter()
+        .filter_map(|it| Some((it.place.rsplit_once(':')?.0, it.function.as_deref()?)))
 }
 
 /// The number of its lab, with which the name of its test begins.
@@ -81,6 +84,7 @@ impl<'a> Group<'a> {
             let failure = failures[*place];
             (
                 failure.minor.is_some(),
+                !failure.is_safety,
                 failure.broken.is_none(),
                 rank(*place),
                 lab_of(failure),
@@ -120,7 +124,15 @@ impl<'a> Group<'a> {
     }
 
     fn functions(&self) -> BTreeSet<(&str, &str)> {
-        self.members.iter().filter_map(|failure| function_of(failure)).collect()
+        self.members.iter().filter_map(|failure| functions_of(failure).next()).collect()
+    }
+
+    /// An unproven guess may blame the last write, although the step after it was wrong.
+    fn quotes_any(&self, functions: &BTreeSet<(&str, &str)>) -> bool {
+        self.members
+            .iter()
+            .flat_map(|it| functions_of(it).take(2))
+            .any(|it| functions.contains(&it))
     }
 
     fn tests(&self) -> BTreeSet<&str> {
@@ -141,6 +153,10 @@ impl<'a> Group<'a> {
         if self.clearest.broken.is_some() || symptom_of(self.clearest) == Failure::UNWRITTEN {
             return false;
         }
+        // A lack of progress explains no wrong result.
+        if self.clearest.is_safety && !self.is_minor() && !clearer.clearest.is_safety {
+            return false;
+        }
         let suspects = self.suspects();
         if suspects.is_empty() {
             // A panic names its own line. A test that has missed its situation has only a hint.
@@ -148,8 +164,8 @@ impl<'a> Group<'a> {
         }
         let is_related = runs_on_it || !suspects.is_disjoint(&clearer.suspects());
         let is_founded = self.members.iter().any(|failure| founded_rule(failure).is_some());
-        let looks_the_same = self.symptoms().is_subset(&clearer.symptoms())
-            && !self.functions().is_disjoint(&clearer.functions());
+        let looks_the_same =
+            self.symptoms().is_subset(&clearer.symptoms()) && self.quotes_any(&clearer.functions());
         // With many seeds, a mistake now and then shows in an unusual way.
         let is_stray = self.tests().is_subset(&clearer.tests());
         is_related && (!is_founded || looks_the_same || is_stray)
