@@ -24,7 +24,13 @@ impl Picture {
         let mut known = BTreeSet::new();
         let places = of_facts.chain(self.events.iter().rev().map(|event| &event.source));
         let places = places.filter(|place| known.insert(*place)).take(EXCERPTS_MAX);
-        self.code = places.filter_map(|place| Excerpt::of(place, &read)).collect();
+        let excerpt = |place: &String| match &self.report {
+            Some(report) if report.focus.contains(place) => {
+                Excerpt::of_critical_section(place, &read)
+            }
+            _ => Excerpt::of(place, &read),
+        };
+        self.code = places.filter_map(excerpt).collect();
     }
 
     /// Does the same with the files in this folder.

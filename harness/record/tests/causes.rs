@@ -171,3 +171,21 @@ fn a_violation_is_not_listed_below_its_own_effect() {
     effect.earlier.push(EarlierBreach { symptom: unsaved.symptom.clone(), ..Default::default() });
     assert_eq!(shown(&effect), (unsaved.symptom.clone(), 0));
 }
+
+#[test]
+fn each_line_of_a_critical_section_is_quoted_once_and_the_focus_comes_first() {
+    let rest = "\n".repeat(20);
+    let source = format!(
+        "fn write() {{\nit.lock();\n\n\nbug();\ndrop(it);{rest}send();\n}}\nfn read() {{\nit.lock();\n}}"
+    );
+    let trail =
+        [2, 5, 26, 29].map(|line| Fact::citing(FactKind::Seen, &format!("raft/a.rs:{line}")));
+    let focus = vec!["raft/a.rs:2".to_owned()];
+    let mut failure = Failure { trail: trail.into(), focus, ..Failure::default() };
+    failure.quote(|_| Some(source.clone()));
+    assert_eq!(
+        Vec::from_iter(failure.code.iter().flat_map(|it| &it.function)),
+        ["write", "read", "write"]
+    );
+    assert_eq!(failure.to_string().matches("bug()").count(), 1, "{failure}");
+}

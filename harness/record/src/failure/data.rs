@@ -32,10 +32,12 @@ pub struct Failure {
     pub minor: Option<Minor>,
     /// The facts that contradict each other, one line each.
     pub facts: Vec<Fact>,
-    /// The events that led to it, each with its line of the submission. The last ones are closest
-    /// to the mistake.
+    /// The events that led to it, in their order, each with its line of the submission.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub trail: Vec<Fact>,
+    /// These lines, as `file:line`. The one that is closest to the bug comes first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub focus: Vec<String>,
     /// The source around the most telling of these lines. See [`Failure::quote`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub code: Vec<Excerpt>,
@@ -255,7 +257,7 @@ impl Failure {
             &mut self.output,
         ];
         lists.into_iter().flatten().for_each(&mut change);
-        self.suspects.iter_mut().for_each(&mut change);
+        self.suspects.iter_mut().chain(&mut self.focus).for_each(&mut change);
         for Excerpt { place, function, lines, .. } in &mut self.code {
             lines.iter_mut().chain([place]).chain(function).for_each(&mut change);
         }
@@ -290,6 +292,7 @@ impl Failure {
         self.output.truncate(LIST_MAX);
         self.suspects.truncate(LIST_MAX);
         self.trail.truncate(LIST_MAX);
+        self.focus.truncate(LIST_MAX);
         // The reader of a record quotes the sources itself.
         self.code.clear();
         let mut room = TEXT_BYTES_MAX;

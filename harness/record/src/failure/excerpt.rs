@@ -1,18 +1,21 @@
 //! The source code around a line that a failure names.
 
+use std::ops::Range;
 use std::path::{Component, Path};
 
 use serde::{Deserialize, Serialize};
 
+use super::critical_section;
 use super::data::Failure;
 use crate::places::function_keyword;
 
-/// Most lines that a failure names take a lock, so the work comes after them.
 const LINES_BEFORE: usize = 1;
 const LINES_AFTER: usize = 3;
 const CHARS_MAX: usize = 100;
 /// The text of a failure quotes at most this many places.
 const EXCERPTS_MAX: usize = 3;
+/// After this many lines, it quotes no third place.
+const ENOUGH_LINES: usize = 50;
 
 /// Some lines of a submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,6 +35,22 @@ impl Excerpt {
     /// The lines around `place`, which is `file:line`. `read` returns a file of the project, by its
     /// path from the project's root.
     pub fn of(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
+        Self::select(place, read, |all, _, at| {
+            at.saturating_sub(LINES_BEFORE)..all.len().min(at + 1 + LINES_AFTER)
+        })
+    }
+
+    /// The same for the whole critical section with that line.
+    pub fn of_critical_section(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
+        Self::select(place, read, critical_section::around)
+    }
+
+    /// `range` gets the lines of the file, the index at which the function begins, and that of `place`.
+    fn select(
+        place: &str,
+        read: impl Fn(&str) -> Option<String>,
+        range: fn(&[&str], usize, usize) -> Range<usize>,
+    ) -> Option<Self> {
         let (file, number) = place.rsplit_once(':')?;
         // A place may come from a submission, which must not choose files outside the project.
         let is_inside = Path::new(file).components().all(|it| matches!(it, Component::Normal(_)));
@@ -39,8 +58,10 @@ impl Excerpt {
         let text = is_inside.then_some(file).and_then(read)?;
         let all: Vec<&str> = text.lines().collect();
         let at = number.parse::<usize>().ok()?.checked_sub(1).filter(|at| *at < all.len())?;
-        let first = at.saturating_sub(LINES_BEFORE);
-        let lines = &all[first..all.len().min(at + 1 + LINES_AFTER)];
+        let head = (0..=at).rev().find_map(|it| Some((it, function_in(all[it], keyword)?)));
+        let (head, function) = head.unzip();
+        let range = range(&all, head.unwrap_or(at), at);
+        let (first, lines) = (range.start, &all[range]);
         let indentation = |line: &&str| line.chars().take_while(|it| it.is_whitespace()).count();
         let common = lines.iter().filter(|line| !line.trim().is_empty()).map(indentation).min();
         let shown = |line: &&str| {
@@ -49,7 +70,7 @@ impl Excerpt {
         };
         Some(Self {
             place: place.to_owned(),
-            function: all[..=at].iter().rev().find_map(|line| function_in(line, keyword)),
+            function,
             first: first + 1,
             lines: lines.iter().map(shown).collect(),
         })
@@ -58,6 +79,24 @@ impl Excerpt {
     /// The number of the line that it is about.
     pub fn number(&self) -> Option<usize> {
         self.place.rsplit_once(':')?.1.parse().ok()
+    }
+
+    /// The part of it that `shown` lacks. `None` if that has its own line.
+    fn without(mut self, shown: &Self) -> Option<Self> {
+        let [file, other_file] = [&self, shown].map(|it| it.place.rsplit_once(':').unzip().0);
+        if file != other_file {
+            return Some(self);
+        }
+        let (number, end) = (self.number()?, shown.first + shown.lines.len());
+        if number < shown.first {
+            self.lines.truncate(shown.first - self.first);
+        } else if number < end {
+            return None;
+        } else if self.first < end {
+            self.lines.drain(..end - self.first);
+            self.first = end;
+        }
+        Some(self)
     }
 }
 
@@ -74,14 +113,24 @@ fn function_in(line: &str, keyword: &str) -> Option<String> {
 }
 
 impl Failure {
-    /// Quotes the last lines that its facts and its trail name. `read` is as for [`Excerpt::of`].
+    /// Quotes the lines that its facts name, and the critical sections of its trail.
+    /// `read` is as for [`Excerpt::of`].
     pub fn quote(&mut self, read: impl Fn(&str) -> Option<String>) {
         self.code.clear();
-        let facts = self.facts.iter().chain(self.trail.iter().rev());
-        for place in facts.filter_map(|fact| fact.source.as_deref()) {
-            if self.code.len() < EXCERPTS_MAX && self.code.iter().all(|known| known.place != place)
+        let exact = self.facts.iter().filter_map(|it| Excerpt::of(it.source.as_ref()?, &read));
+        // The battery of an earlier release sends no `focus`.
+        let of_trail = self.trail.iter().rev().filter_map(|fact| fact.source.as_ref());
+        let sections = self
+            .focus
+            .iter()
+            .chain(of_trail)
+            .filter_map(|it| Excerpt::of_critical_section(it, &read));
+        for excerpt in exact.chain(sections) {
+            self.code.extend(self.code.iter().try_fold(excerpt, Excerpt::without));
+            let line_count: usize = self.code.iter().map(|it| it.lines.len()).sum();
+            if self.code.len() == EXCERPTS_MAX || 1 < self.code.len() && ENOUGH_LINES <= line_count
             {
-                self.code.extend(Excerpt::of(place, &read));
+                break;
             }
         }
         if self.is_unwritten()

@@ -2,6 +2,7 @@
 //! and only `words` turns them into text.
 
 mod cause;
+mod critical_section;
 mod data;
 mod excerpt;
 mod group;

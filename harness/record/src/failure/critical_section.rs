@@ -1,0 +1,104 @@
+//! Finds the critical section around a line of Rust or Go, from its braces and the names of its calls.
+//!
+//! The battery sees a lock, a save or a send, but the bug is in the lines between them.
+
+use std::ops::Range;
+
+const LINES_MAX: usize = 120;
+/// The lines after a release often act on the decision, so a rest of this length is shown too.
+const REST_MAX: usize = 10;
+
+/// The indexes of the lines from the last lock up to `at`, and on to the release of that lock. `head` is
+/// the first line of the function. One that takes no lock runs under its caller's, so all of it counts.
+pub(super) fn around(lines: &[&str], head: usize, at: usize) -> Range<usize> {
+    let end = end_of_function(lines, head).max(at);
+    let (first, last) = match (head..=at).rfind(|it| takes_lock(lines[*it])) {
+        Some(lock) => (lock.saturating_sub(1).max(head), release(lines, lock).max(at)),
+        None => (head, end),
+    };
+    let last = if end <= last + REST_MAX { end } else { last };
+    let first = first.max((at + REST_MAX).saturating_sub(LINES_MAX));
+    first..(last + 1).min(first + LINES_MAX)
+}
+
+/// The line that releases the lock on the main path, or ends its block.
+fn release(lines: &[&str], lock: usize) -> usize {
+    first_line(lines, lock, |line, depth| depth < 0 || depth == 0 && releases_lock(line))
+}
+
+fn end_of_function(lines: &[&str], head: usize) -> usize {
+    first_line(lines, head, |line, depth| depth <= 0 && code(line).contains('}'))
+}
+
+/// `is_it` gets each line from `first` on, and the number of blocks that are open after it.
+fn first_line(lines: &[&str], first: usize, is_it: impl Fn(&str, isize) -> bool) -> usize {
+    let mut depth = 0;
+    for (index, line) in lines.iter().enumerate().skip(first) {
+        let count = |brace| code(line).matches(brace).count().cast_signed();
+        depth += count('{') - count('}');
+        if is_it(line, depth) {
+            return index;
+        }
+    }
+    lines.len() - 1
+}
+
+fn takes_lock(line: &str) -> bool {
+    [".lock(", ".Lock(", ".RLock(", ".read()", ".write()"]
+        .iter()
+        .any(|call| code(line).contains(call))
+}
+
+fn releases_lock(line: &str) -> bool {
+    let code = code(line);
+    code.starts_with("drop(")
+        || code.to_lowercase().contains("unlock(") && !code.starts_with("defer ")
+}
+
+fn code(line: &str) -> &str {
+    line.split_once("//").map_or(line, |(code, _)| code).trim()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The lines of `text` are separated by `|`, and `HERE` marks one.
+    fn shown(text: &str) -> String {
+        let lines = Vec::from_iter(text.split('|'));
+        let at = lines.iter().position(|it| it.contains("HERE")).expect("a mark");
+        lines[around(&lines, 0, at)].join("|")
+    }
+
+    #[test]
+    fn a_section_ends_with_its_release_and_not_with_an_early_return() {
+        for section in [
+            "b|HERE.lock()|if old {|drop(it)|}|bug|drop(it)",
+            "b|mu.Lock()|bug|HERE|// mu.Unlock() }|c|mu.Unlock()",
+            "if ok {|HERE.Lock()|defer mu.Unlock()|bug|}",
+        ] {
+            let rest = "d|".repeat(REST_MAX);
+            assert_eq!(shown(&format!("fn f() {{|a|{section}|{rest}}}")), section);
+            assert_eq!(shown(&format!("fn f() {{|a|{section}|d|}}")), format!("{section}|d|}}"));
+        }
+    }
+
+    #[test]
+    fn a_send_shows_the_section_that_prepared_it() {
+        let function = "fn f() {|it.lock()|bug|drop(it)|HERE|}";
+        assert_eq!(shown(&format!("{function}|fn g() {{|}}")), function);
+    }
+
+    #[test]
+    fn a_helper_without_a_lock_is_shown_whole() {
+        let function = "fn f(|a: u8,|) {|bug|if a {|HERE|}|b|}";
+        assert_eq!(shown(&format!("{function}|fn g() {{|}}")), function);
+    }
+
+    #[test]
+    fn a_long_or_unbalanced_section_is_cut_and_keeps_its_line() {
+        let filler = "{|".repeat(200);
+        let text = shown(&format!("fn f() {{|it.lock()|{filler}HERE|{filler}"));
+        assert!(text.contains("HERE") && text.split('|').count() == LINES_MAX, "{text}");
+    }
+}
