@@ -34,6 +34,13 @@ impl ShownState {
         }
     }
 
+    /// The server shows that it does not lead. In lab 5, a leader can step down within its term.
+    pub fn deny_leading(&mut self) {
+        if self.role == Role::Leader {
+            self.role = Role::Follower;
+        }
+    }
+
     /// The server has returned this state to the harness.
     pub fn tell(&mut self, state: labapi::State) {
         self.seen.tell(state);

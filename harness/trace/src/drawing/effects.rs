@@ -35,13 +35,16 @@ impl Drawing<'_> {
             }
             Rpc::Append { term, prev, .. } => {
                 if std::mem::replace(&mut lane.led, term) != term {
-                    let servers = call.from.group().map_or(1, |it| self.trace.groups[it.0].len());
-                    let votes = (lane.votes.0 == term).then_some((lane.votes.1.len(), servers));
-                    what = Happening::Leads { term, votes, sends: span };
+                    // No message shows which voters a server counts, if they can change.
+                    let fixed = call.from.group().filter(|it| !self.latest_voters.contains_key(it));
+                    let voters = fixed.map(|it| self.trace.groups[it.0].len());
+                    let votes = (lane.votes.0 == term).then_some(lane.votes.1.len());
+                    what = Happening::Leads { term, votes: votes.zip(voters), sends: span };
                 }
                 self.add_leader_entries(from, prev, &call.terms());
             }
-            Rpc::PreVote | Rpc::Snapshot { .. } | Rpc::Other => {}
+            Rpc::PreVote => lane.shown.deny_leading(),
+            Rpc::Snapshot { .. } | Rpc::Other => {}
         }
         (what, span)
     }

@@ -234,9 +234,16 @@ impl<'a> Drawing<'a> {
         let shown = &mut self.lanes[server].shown;
         let before = *shown;
         shown.tell(state);
+        if !state.is_leader && state.term == shown.term {
+            shown.deny_leading();
+        }
         // A scenario may ask after every heartbeat.
         if (before.role, before.term) != (shown.role, shown.term) {
-            let leads = if state.is_leader { "leads" } else { "is in" };
+            let leads = match state.is_leader {
+                true => "leads",
+                false if before.term == state.term => "no longer leads",
+                false => "is in",
+            };
             self.say(server, format!("says: {leads} term {}", state.term), Kind::Step);
         }
     }

@@ -152,3 +152,16 @@ fn the_failure_marks_no_event_if_none_shows_the_act() {
         assert_eq!(marked(act), None, "{act:?}");
     }
 }
+
+#[test]
+fn a_leader_that_steps_down_in_its_term_is_drawn_as_a_follower() {
+    let mut drawing = of_three();
+    // The second answer is an outdated one.
+    for (term, is_leader) in [(2, true), (1, false), (2, true), (2, false)] {
+        drawing.state_returned(0, labapi::State { term, is_leader });
+    }
+    let events = drawing.picture().events;
+    let words = Vec::from_iter(events.iter().map(|it| &it.words));
+    assert_eq!(words, ["says: leads term 2", "says: no longer leads term 2"]);
+    assert_eq!(events[1].now.role, Some(lab_picture::Role::Follower));
+}
