@@ -63,7 +63,9 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
     let mut finding = Finding { picture, ..run.finding(order.clock) };
     if order.variables && run.verdict.is_failure() {
         let runner = Runner { battery, test: &test, submission, config: &config };
-        finding.variables = runner.trace_of(&run.trial, Purpose::Variables).into_variables();
+        let trace = runner.trace_of(&run.trial, Purpose::Variables);
+        let drawn = lab_trace::labels(&trace);
+        finding.variables = trace.into_variables().map(|it| lab_record::Variables { drawn, ..it });
     }
     finding
 }

@@ -10,7 +10,7 @@ mod drawing;
 mod lines;
 mod recording;
 
-pub use drawing::draw;
+pub use drawing::{draw, labels};
 pub use lines::line_of;
 pub use recording::{
     Action, Call, Deed, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry, Stimulus,

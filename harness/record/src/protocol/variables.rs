@@ -10,6 +10,9 @@ pub struct Variables {
     pub is_cut: bool,
     /// The changes, in order.
     pub changes: Vec<VariableChange>,
+    /// The last things that the picture of this trial says about each server: each `label`, and each new `role`.
+    #[serde(default)]
+    pub drawn: Vec<VariableChange>,
 }
 
 /// A variable of a server has a new value.

@@ -6,6 +6,7 @@ mod events;
 mod extensions;
 mod groups;
 mod journal;
+mod labels;
 mod lane;
 mod links;
 #[cfg(test)]
@@ -15,4 +16,5 @@ mod timeline;
 mod voters;
 mod words;
 
+pub use labels::labels;
 pub use timeline::draw;

@@ -29,7 +29,7 @@ pub enum Purpose {
     Trail,
     /// A picture shows everything, and the trail too.
     Picture,
-    /// An audit needs the values that the servers have shown.
+    /// An audit needs the values that the servers have shown, and the labels of the picture.
     Variables,
 }
 
@@ -37,7 +37,7 @@ impl Recorder {
     /// Catches the output of this process, until [`Recorder::end`].
     pub fn new(purpose: Purpose) -> Self {
         let trace = Trace {
-            timeline: (purpose == Purpose::Picture).then(Vec::new),
+            timeline: (purpose != Purpose::Trail).then(Vec::new),
             watched: (purpose == Purpose::Variables).then(Default::default),
             ..Trace::default()
         };

@@ -45,6 +45,6 @@ impl Watched {
                 value,
             })
         });
-        Variables { is_cut: self.is_cut, changes: changes.collect() }
+        Variables { is_cut: self.is_cut, changes: changes.collect(), drawn: Vec::new() }
     }
 }

@@ -35,7 +35,11 @@ impl Trace {
             watched.read(&entry);
         }
         if let watch::Action::Logs { .. } | watch::Action::Watches(..) = entry.action {
-            return self.push(Entry::Journal(Box::new(entry)));
+            // The probes of an audit are not part of the picture that it checks.
+            if self.watched.is_none() {
+                self.push(Entry::Journal(Box::new(entry)));
+            }
+            return;
         }
         if !self.is_whole() {
             return;
