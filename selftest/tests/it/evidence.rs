@@ -120,7 +120,7 @@ impl KvClerk for AppendsTwice {
 fn a_doubled_write_is_followed_through_the_log_to_the_clerk() {
     let submission = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, AppendsTwice>();
     let failure = failure("3A::basic", submission);
-    assert!(failure.to_string().contains("it is committed again at index"), "{failure}");
+    assert!(failure.to_string().contains("write is committed again at index"), "{failure}");
     let guesses: Vec<&str> = failure.guesses.iter().map(|guess| guess.id.as_str()).collect();
     assert_eq!(guesses, ["K7"], "the service has applied each request once: {failure}");
 }

@@ -96,7 +96,7 @@ impl<'a> Scene<'a> {
         } else if let Some(refusal) =
             requests.iter().rfind(|it| it.reply.is_some() && !it.is_accepted())
         {
-            self.tell_exchange("the last refused one is", refusal);
+            self.tell_exchange("the last refused vote request is", refusal);
             let asked = refusal.arrived.unwrap_or_default();
             if self.term_before(refusal.to, asked) < term {
                 let reason = format!(
@@ -106,7 +106,7 @@ impl<'a> Scene<'a> {
                 self.clue(&["E3", "E6"], Strength::Sign, &reason);
             }
         } else {
-            self.tell_exchange("the last one is", last);
+            self.tell_exchange("the last vote request is", last);
         }
     }
 
@@ -115,10 +115,8 @@ impl<'a> Scene<'a> {
         let Some(first) = self.candidacies(group).next() else { return };
         let is_twin = |call: &Call| call.from != first.from && call.sent < first.sent + AT_ONCE;
         if TIMEOUT_MAX < first.sent && self.candidacies(group).any(is_twin) {
-            let reason = format!(
-                "several servers first asked for votes at {}, which suggests a fixed pause",
-                seconds(first.sent)
-            );
+            let reason =
+                format!("several servers first asked for votes at {}", seconds(first.sent));
             self.clue(&["S1"], Strength::Strong, &reason);
         }
     }

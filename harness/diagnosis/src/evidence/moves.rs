@@ -179,7 +179,7 @@ impl<'a> Scene<'a> {
         };
         let shown = calls.iter().rfind(is_of_leader).unwrap_or(last);
         let words = format!(
-            "since then, these groups have made {} to each other, the last one at {}",
+            "since configuration {number}, {from} and {to} have made {} to each other, the last one at {}",
             counted(calls.len(), "call", "calls"),
             seconds(last.sent)
         );
@@ -271,7 +271,10 @@ impl<'a> Scene<'a> {
 
     fn explain_missing_calls(&mut self, step: &Move) {
         let (from, to) = (self.group_name(step.from), self.group_name(step.to));
-        let words = format!("{from} and {to} have not called each other since then");
+        let words = format!(
+            "{from} and {to} have not called each other since configuration {}",
+            step.number
+        );
         self.clue(&["M8", "M2"], Strength::Sign, &words);
 
         self.tell_timeless(Party::Test, words, None);

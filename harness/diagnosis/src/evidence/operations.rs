@@ -153,9 +153,7 @@ impl<'a> Scene<'a> {
                 self.clue(
                     &["G3"],
                     Strength::Strong,
-                    &format!(
-                        "only {name} has sent AppendEntries, so both answers are probably its own"
-                    ),
+                    &format!("only {name} has sent AppendEntries"),
                 );
             }
         }
@@ -291,8 +289,7 @@ impl<'a> Scene<'a> {
         if let Some(first) = answered.iter().find(|call| self.entry_during(call).is_some()) {
             let at = seconds(first.arrived.unwrap_or_default());
             words += &format!("; it did when it got this operation at {at}");
-            let reason =
-                format!("{name} seems to turn a repeated request away before it reaches the log");
+            let reason = format!("{name} answered a repeated request, and sent no entry for it");
             let rule = if operation.input().is_some() { "K3" } else { "G1" };
             self.clue(&[rule], Strength::Strong, &reason);
         }

@@ -56,7 +56,7 @@ impl<'a> Scene<'a> {
                 && self.had_leader(it.to, it.arrived).is_some()
         };
         if let Some(late) = self.calls().find(is_obeyed_late) {
-            self.tell_exchange("one that arrived late is", late);
+            self.tell_exchange("a vote request that arrived late is", late);
             let reason = format!(
                 "{} had just sent or taken AppendEntries, and answered with the candidate's term",
                 self.name(late.to)
@@ -96,7 +96,7 @@ impl<'a> Scene<'a> {
 
     /// The pre-vote has changed its voter, or one of the two servers had a leader.
     fn explain_answer_to_pre_vote(&mut self, call: &Call) {
-        self.tell_exchange(&format!("before that, {} had asked with", self.name(call.from)), call);
+        self.tell_exchange(&format!("{} asked with", self.name(call.from)), call);
         if self.has_changed_voter(call) {
             let reason =
                 format!("{} saved a new state while it handled a pre-vote", self.name(call.to));

@@ -46,9 +46,9 @@ impl<'a> Scene<'a> {
         let (holders, lacking): (Vec<Party>, Vec<Party>) =
             servers.iter().partition(|it| self.acknowledgement(journey, **it).is_some());
         let words = format!(
-            "{name} acts as the leader of term {term}; {} of its {} acknowledged index {index}",
-            holders.len(),
-            counted(servers.len(), "connected follower", "connected followers")
+            "{name} acts as the leader of term {term}, with {}; {} acknowledged index {index}",
+            counted(servers.len(), "connected follower", "connected followers"),
+            holders.len()
         );
         self.tell_timeless(leader, words, None);
         let announced = self.commit_of(group);
@@ -199,7 +199,8 @@ impl<'a> Scene<'a> {
             && Self::waits_for_news(wait.operation)
         {
             let words = format!(
-                "that thread of {name} took a lock twice before it waited, and another thread took one in between"
+                "thread '{}' of {name} took a lock twice before it waited, and another thread took one in between",
+                report.name
             );
             self.clue(&["S2"], Strength::Strong, &words);
             self.tell(server, gap.at, words, line_of(gap.second));
@@ -211,7 +212,7 @@ impl<'a> Scene<'a> {
     fn explain_uncommitted(&mut self, journey: Journey, holders: &[Party], announced: u64) {
         let acknowledgements = holders.iter().filter_map(|it| self.acknowledgement(journey, *it));
         let Some(last) = acknowledgements.max_by_key(|call| call.delivered) else { return };
-        self.tell_exchange("the last of them came for", last);
+        self.tell_exchange("the last acknowledgement came for", last);
         let name = self.name(journey.leader);
         let words =
             format!("{name} got that reply, and has sent no commit index above {announced}");
@@ -253,7 +254,7 @@ impl<'a> Scene<'a> {
             self.clue(&["R3", "S3", "N6"], Strength::Sign, &words);
             return match all.last() {
                 Some(last) => {
-                    self.tell_exchange(&format!("its last request to {name} is"), last);
+                    self.tell_exchange(&format!("the last request of {leader} to {name} is"), last);
                     self.tell_timeless(journey.leader, words, self.sending_line(last));
                 }
                 None => self.tell_timeless(
@@ -286,8 +287,7 @@ impl<'a> Scene<'a> {
     fn explain_refusals(&mut self, journey: Journey, refusals: &[&Call]) {
         let (last, leader) = (refusals[0], self.name(journey.leader));
         let name = self.name(last.to);
-        let count = counted(refusals.len(), "request", "requests");
-        self.tell_exchange(&format!("{name} has refused {count} in a row; the last one is"), last);
+        self.tell_exchange(&format!("the last request that {name} refused is"), last);
         let prev = |call: &&Call| match call.rpc {
             Rpc::Append { prev, .. } => Some(prev),
             _ => None,

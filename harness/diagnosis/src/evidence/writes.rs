@@ -54,7 +54,7 @@ impl<'a> Scene<'a> {
             [] => self.explain_uncommitted_write(write, &copies),
             [first, .., last] if is_doubled => self.explain_repetition(write, first, last),
             [.., last] => {
-                self.tell_copy("it is committed", last);
+                self.tell_copy("the write is committed", last);
                 if is_doubled || !self.explain_overwriting(&writes, write, last) {
                     self.explain_later_events(write, last, read, violation.breach);
                 }
@@ -151,7 +151,7 @@ impl<'a> Scene<'a> {
     /// The clerk has returned, and no committed entry has the write.
     fn explain_uncommitted_write(&mut self, write: &Operation, copies: &[Logged<'_>]) {
         match copies.last() {
-            Some(copy) => self.tell_copy("no message shows its commit; it was", *copy),
+            Some(copy) => self.tell_copy("no message shows a commit of the write; it was", *copy),
             None => self.tell_timeless(
                 Party::Test,
                 "no entry in the messages shows its key and value".to_owned(),
@@ -197,8 +197,8 @@ impl<'a> Scene<'a> {
 
     /// The write is committed twice, and has taken effect twice.
     fn explain_repetition(&mut self, write: &Operation, first: Logged<'_>, last: Logged<'_>) {
-        self.tell_copy("it is committed", first);
-        self.tell_copy("it is committed again", last);
+        self.tell_copy("the repeated write is committed", first);
+        self.tell_copy("the repeated write is committed again", last);
         let calls = self.calls_of(write);
         let is_sharded = !self.trace.configs.is_empty();
         let to_groups: Vec<&&Call> =
@@ -212,7 +212,7 @@ impl<'a> Scene<'a> {
                 "give an operation its number once, and send that number in each try",
             );
             self.tell_exchange("the clerk first sent", to_groups[0]);
-            return self.tell_exchange("later it sent", other);
+            return self.tell_exchange("later, the clerk sent", other);
         }
         let between = |at: Duration| first.entry.at < at && at < last.entry.at;
         let is_later = |it: &&Operation| it.client == write.client && between(it.called);
@@ -306,7 +306,7 @@ impl<'a> Scene<'a> {
                 && call.arrived.is_some_and(|at| at <= shard.entry.at)
         };
         if let Some(call) = self.calls().filter(is_transfer).max_by_key(|call| call.arrived) {
-            self.tell_exchange("the last call of another group before that is", call);
+            self.tell_exchange("another group called with", call);
         }
     }
 }
