@@ -32,6 +32,8 @@ pub struct Diagnosis {
     pub suspects: Vec<&'static str>,
     /// The events that led to it.
     pub trail: Vec<Fact>,
+    /// Their lines. The one that is closest to the bug comes first.
+    pub focus: Vec<String>,
     /// Advice for the proven rule, or else for the likeliest one.
     pub hint: Option<Hint>,
 }
@@ -106,7 +108,7 @@ impl Diagnosis {
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
         let evidence = trace.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
-        let Explanation { trail, clues, blame, advice } = evidence.unwrap_or_default();
+        let Explanation { trail, focus, clues, blame, advice } = evidence.unwrap_or_default();
         reasons.add_clues(clues, &mut diagnosis.suspects);
         // A test that gets no leader has provoked nothing yet.
         if violation.is_some_and(|it| !(it.breach.is_vague && it.breach.trail == Trail::Election)) {
@@ -118,7 +120,7 @@ impl Diagnosis {
             .retain(|it| violation.is_none() || proven == Some(it) || is_possible(it, notes));
         if let (None, Some(words)) = (proven, blame) {
             let hint = Some(Hint { rule: None, words: words.to_owned() });
-            return Self { trail, hint, ..diagnosis };
+            return Self { trail, focus, hint, ..diagnosis };
         }
         let mut candidates = diagnosis.suspects.clone();
         candidates.retain(|it| Some(*it) != proven);
@@ -126,7 +128,7 @@ impl Diagnosis {
         guesses.truncate(GUESSES_MAX);
         let likeliest = proven.or(guesses.first().map(|guess| guess.rule));
         let hint = hint(likeliest, shown.map(|it| it.breach), advice);
-        Self { guesses, trail, hint, ..diagnosis }
+        Self { guesses, trail, focus, hint, ..diagnosis }
     }
 
     fn replace_rules_of_fixed_voters(&mut self) {

@@ -69,6 +69,7 @@ impl Report<'_> {
             circumstance_count: circumstance_count(notes),
             facts,
             trail: self.diagnosis.trail.clone(),
+            focus: self.diagnosis.focus.clone(),
             earlier: notes.warnings.iter().map(earlier_breach).collect(),
             steps_left_out,
             steps: steps.map(|it| Step { at_us: micros(it.at), words: it.words.clone() }).collect(),

@@ -38,7 +38,7 @@ impl Scene<'_> {
                     );
                     self.clue(&["L4"], Strength::Strong, &words);
 
-                    self.tell_timeless(party, words, Some(waits));
+                    self.tell_final(party, words, Some(waits));
                 }
                 FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => {}
             }

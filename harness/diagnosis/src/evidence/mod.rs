@@ -31,6 +31,7 @@ mod scene;
 mod signs;
 mod stuck_voters;
 mod threads;
+mod timeline;
 mod transfers;
 mod votes;
 mod words;

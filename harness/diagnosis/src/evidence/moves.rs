@@ -80,7 +80,7 @@ impl<'a> Scene<'a> {
                 latest.number
             );
             self.clue(&["M11"], Strength::Strong, &words);
-            self.tell_timeless(client, words, None);
+            self.tell(client, last.at, words, None);
         }
         is_stale
     }
@@ -132,7 +132,7 @@ impl<'a> Scene<'a> {
             if query.got < latest { format!("; the latest is {latest}") } else { String::new() };
         let words =
             format!("{name} got configuration {} at {}{later}", query.got, seconds(query.at));
-        self.tell_timeless(query.by, words, None);
+        self.tell(query.by, query.at, words, None);
     }
 
     /// No move explains why the group is stuck.
@@ -179,9 +179,8 @@ impl<'a> Scene<'a> {
         };
         let shown = calls.iter().rfind(is_of_leader).unwrap_or(last);
         let words = format!(
-            "since configuration {number}, {from} and {to} have made {} to each other, the last one at {}",
-            counted(calls.len(), "call", "calls"),
-            seconds(last.sent)
+            "since configuration {number}, {from} and {to} have made {} to each other",
+            counted(calls.len(), "call", "calls")
         );
         self.tell_exchange(&format!("{words}; one of the last is"), shown);
         if self.at <= last.sent + RECENTLY {
@@ -277,7 +276,7 @@ impl<'a> Scene<'a> {
         );
         self.clue(&["M8", "M2"], Strength::Sign, &words);
 
-        self.tell_timeless(Party::Test, words, None);
+        self.tell_final(Party::Test, words, None);
         let is_transfer = |call: &&Call| {
             let is_of_shards = |party: Party| {
                 let label = party.group().and_then(|it| self.notes.groups[it.0].label);
@@ -294,7 +293,7 @@ impl<'a> Scene<'a> {
             seconds(other.sent)
         );
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
-            self.tell_timeless(other.from, words, Some(line));
+            self.tell(other.from, other.sent, words, Some(line));
         }
     }
 
@@ -314,7 +313,7 @@ impl<'a> Scene<'a> {
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"
             );
             self.clue(&["M8"], Strength::Strong, &words);
-            self.tell_timeless(leader, words, None);
+            self.tell(leader, elected.sent, words, None);
         }
     }
 }

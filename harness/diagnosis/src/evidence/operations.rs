@@ -379,6 +379,6 @@ impl<'a> Scene<'a> {
             self.clue(rules, strength, &format!("{words}, but the handler still waits"));
             self.tell_timeless(last.to, words, None);
         }
-        self.tell_timeless(last.to, waits, line_of(wait.place));
+        self.tell_final(last.to, waits, line_of(wait.place));
     }
 }

@@ -193,7 +193,7 @@ impl<'a> Scene<'a> {
         let (name, verb) = (self.name(server), wait.operation.verb());
         let words =
             format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
-        self.tell_timeless(server, words, line_of(wait.place));
+        self.tell_final(server, words, line_of(wait.place));
         let before_wait = |gap: &&Gap| gap.thread == report.number && since <= gap.at;
         if let Some(gap) = self.trace.threads.gaps.iter().rfind(before_wait)
             && Self::waits_for_news(wait.operation)
@@ -203,7 +203,7 @@ impl<'a> Scene<'a> {
                 report.name
             );
             self.clue(&["S2"], Strength::Strong, &words);
-            self.tell(server, gap.at, words, line_of(gap.second));
+            self.tell_final(server, words, line_of(gap.second));
         }
         since < wait.since || !Self::waits_for_news(wait.operation) || thread.is_none()
     }

@@ -79,7 +79,6 @@ impl Scene<'_> {
                 seconds(began)
             );
             self.clue(&["L5"], Strength::Strong, &words);
-            self.tell(deed.by, began, words, None);
         }
     }
 

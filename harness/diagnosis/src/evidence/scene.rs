@@ -12,11 +12,15 @@ use lab_trace::{Action, Call, Deed, Trace};
 use labrt_host::watch::ThreadReport;
 use labrt_host::{Failure, FailureKind, Finding};
 
+use super::timeline::Timeline;
+
 /// The result of the search.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Explanation {
-    /// The events that led to the failure. The last ones are closest to the mistake.
+    /// The events that led to the failure, in their order.
     pub(crate) trail: Vec<Fact>,
+    /// Their lines. The one that is closest to the bug comes first.
+    pub(crate) focus: Vec<String>,
     pub(crate) clues: Vec<Clue>,
 
     /// The hint if the trail ends at a line that explains the failure without any rule.
@@ -68,6 +72,7 @@ pub(super) struct Scene<'a> {
     /// The time of the breach.
     pub(super) at: Duration,
 
+    pub(super) timeline: Timeline,
     evidence: Explanation,
 }
 
@@ -84,8 +89,8 @@ impl Explanation {
             return None;
         }
         let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
-        let evidence = Explanation::default();
-        let mut scene = Scene { trace, notes, failure, findings, at, evidence };
+        let (timeline, evidence) = Default::default();
+        let mut scene = Scene { trace, notes, failure, findings, at, timeline, evidence };
         match violation {
             Some(violation) => scene.explain(violation),
             None if failure.kind == FailureKind::Panic => scene.explain_panic(),
@@ -93,7 +98,8 @@ impl Explanation {
             None => {}
         }
 
-        Some(scene.evidence)
+        let (trail, focus) = scene.timeline.finish();
+        Some(Self { trail, focus, ..scene.evidence })
     }
 }
 
@@ -158,25 +164,23 @@ impl<'a> Scene<'a> {
         words: String,
         line: impl Into<Line>,
     ) {
-        self.tell_timeless(party, words, line);
-        if let Some(fact) = self.evidence.trail.last_mut() {
-            fact.at_us = Some(micros(at));
-        }
+        let fact = Fact { at_us: Some(micros(at)), ..self.fact(party, words, line.into()) };
+        self.timeline.add(Some(at), fact);
     }
 
-    /// Adds a line that names no single event.
+    /// Adds a line that continues the last one, and names no single event.
     pub(super) fn tell_timeless(&mut self, party: Party, words: String, line: impl Into<Line>) {
-        let Line { source, link } = line.into();
-        let (server, client) = (self.lane(party), party.client());
+        self.timeline.add(None, self.fact(party, words, line.into()));
+    }
 
-        self.evidence.trail.retain(|known| known.words != words);
-        self.evidence.trail.push(Fact {
-            server,
-            client,
-            source,
-            link,
-            ..Fact::new(FactKind::Seen, words)
-        });
+    /// Adds a line about the state in which the run has ended.
+    pub(super) fn tell_final(&mut self, party: Party, words: String, line: impl Into<Line>) {
+        self.timeline.add(Some(Duration::MAX), self.fact(party, words, line.into()));
+    }
+
+    pub(super) fn fact(&self, party: Party, words: String, Line { source, link }: Line) -> Fact {
+        let (server, client) = (self.lane(party), party.client());
+        Fact { server, client, source, link, ..Fact::new(FactKind::Seen, words) }
     }
 
     pub(super) fn clue(&mut self, rules: &[&'static str], strength: Strength, reason: &str) {

@@ -56,7 +56,7 @@ impl<'a> Scene<'a> {
             self.name(server),
             seconds(at)
         );
-        self.tell(server, at, words, line_of(place));
+        self.tell_final(server, words, line_of(place));
         self.blame_line("if that thread must run as long as its server, look for a `return`, `break` or `?` that ends its loop");
     }
 
@@ -75,7 +75,7 @@ impl<'a> Scene<'a> {
             let verb = wait.operation.verb();
             let words =
                 format!("thread '{name}' of {machine} holds a lock that another needs, and {verb}");
-            self.tell_timeless(Party::Test, words, line_of(wait.place));
+            self.tell_final(Party::Test, words, line_of(wait.place));
         }
     }
 
@@ -126,7 +126,7 @@ impl<'a> Scene<'a> {
                 there.timeout_count,
                 there.count
             );
-            self.tell_timeless(Party::Test, words, Some(line));
+            self.tell_final(Party::Test, words, Some(line));
         }
     }
 
@@ -150,7 +150,7 @@ impl<'a> Scene<'a> {
                     thread.name,
                     self.name(party)
                 );
-                self.tell_timeless(party, words, line_of(wait.place));
+                self.tell_final(party, words, line_of(wait.place));
             }
         }
     }

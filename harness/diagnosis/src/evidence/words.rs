@@ -119,11 +119,8 @@ impl Scene<'_> {
                 let called = self.trace.threads.all.get(&thread);
                 let Some(called) = called.filter(|it| it.name != "make") else { return };
                 let words = format!("the test called `{}` of {name}", called.name);
-                return self.tell_timeless(
-                    server,
-                    words,
-                    Line::passed(self.trace.line_of_thread(thread)),
-                );
+                let line = Line::passed(self.trace.line_of_thread(thread));
+                return self.timeline.add(called.first_lock, self.fact(server, words, line));
             }
         };
         self.tell(server, at, format!("at {}, {words}", seconds(at)), line);

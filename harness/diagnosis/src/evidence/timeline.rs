@@ -1,0 +1,62 @@
+//! Collects the sentences of a trail in the order of the search, and returns them in the order of time.
+
+use std::time::Duration;
+
+use lab_record::Fact;
+
+#[derive(Default)]
+pub(super) struct Timeline {
+    sentences: Vec<(Duration, Fact)>,
+    /// The time of the sentence that was added last.
+    now: Duration,
+    /// The lines of the submission. The search comes closer to the bug with each one.
+    lines: Vec<String>,
+}
+
+impl Timeline {
+    /// A sentence without a time continues the one that was added before it.
+    pub(super) fn add(&mut self, at: Option<Duration>, fact: Fact) {
+        self.now = at.unwrap_or(self.now);
+        self.lines.extend(fact.source.clone());
+        if self.sentences.iter().all(|(_, known)| known.words != fact.words) {
+            self.sentences.push((self.now, fact));
+        }
+    }
+
+    /// Marks a line as the closest to the bug so far.
+    pub(super) fn focus_on(&mut self, line: Option<String>) {
+        self.lines.extend(line);
+    }
+
+    /// The sentences from the earliest on, and their lines from the closest on.
+    pub(super) fn finish(mut self) -> (Vec<Fact>, Vec<String>) {
+        self.sentences.sort_by_key(|(at, _)| *at);
+        let mut focus = Vec::new();
+        for line in self.lines.into_iter().rev() {
+            if !focus.contains(&line) {
+                focus.push(line);
+            }
+        }
+        (self.sentences.into_iter().map(|(_, fact)| fact).collect(), focus)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sentences_follow_the_time_and_lines_follow_the_search() {
+        let mut timeline = Timeline::default();
+        for (at, words) in
+            [(Some(9), "effect"), (Some(2), "cause"), (None, "remark"), (Some(2), "cause")]
+        {
+            let fact =
+                Fact { words: words.to_owned(), source: Some(words.to_owned()), ..Fact::default() };
+            timeline.add(at.map(Duration::from_secs), fact);
+        }
+        let (trail, focus) = timeline.finish();
+        assert_eq!(Vec::from_iter(trail.iter().map(|it| &it.words)), ["cause", "remark", "effect"]);
+        assert_eq!(focus, ["cause", "remark", "effect"]);
+    }
+}
