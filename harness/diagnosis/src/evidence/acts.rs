@@ -1,5 +1,5 @@
-//! The trail of a wrong step or a panic: the event that made its thread run, and the last event that
-//! changed the saved state.
+//! The trail of a wrong step or a panic: the event that made its thread run, and the step that last
+//! wrote the state on which it depends.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,6 +10,7 @@ use lab_rules::{Act, Breach, Violation, VotersAnswer, seconds};
 use lab_trace::{Action, Call, Deed, Stimulus, Thread, line_of};
 use labapi::{SaveChange, State};
 
+use super::last_write::{self, LastWrite, trigger_of};
 use super::scene::{Line, Scene, Strength};
 use super::words::span;
 
@@ -18,17 +19,10 @@ pub(super) const RECENTLY: Duration = Duration::from_secs(1);
 
 impl<'a> Scene<'a> {
     pub(super) fn explain_act(&mut self, server: Party, act: Act, violation: &Violation) {
-        let deed = self.deed_of(server, act).copied();
+        let deed = self.deed_of(server, act);
         let context = deed.and_then(|deed| deed.context);
-        let until = deed.map_or(self.at, |deed| deed.at);
-        let stimulus = match context.map(|context| context.stimulus) {
-            // A thread that polls acts on the messages that came while it slept.
-            timer @ (None | Some(Stimulus::Timer(..))) => {
-                self.last_message(server, until).or(timer)
-            }
-            known => known,
-        };
-        let term = deed.and_then(|deed| self.term_of(&deed));
+        let stimulus = self.trigger(server, deed);
+        let term = deed.and_then(|deed| self.term_of(deed));
         let is_about_term =
             [Breach::LEADS_OTHER_TERM, Breach::TWO_LEADERS].contains(&violation.breach);
         let earlier = match term.filter(|_| is_about_term) {
@@ -38,23 +32,22 @@ impl<'a> Scene<'a> {
         if let Some(earlier) = earlier.filter(|earlier| Some(*earlier) != stimulus) {
             self.tell_stimulus(server, earlier);
         }
-        let saved = if earlier.is_none() {
-            self.tell_last_save(server, until, stimulus, violation.breach)
-        } else {
-            None
-        };
-        if let Some(stimulus) = stimulus {
-            self.tell_stimulus(server, stimulus);
-            if let Some(deed) = &deed {
-                self.note_signs(stimulus, deed);
-            }
+        let last = self.relevant_write(server, deed, stimulus, violation.breach);
+        let suspect = last.write.filter(|_| last.is_lost() || !is_wrong_decision(violation.breach));
+        self.tell_write_and_restart(last);
+        // Any request can wake the applier, so it explains less than the write.
+        let is_applier = deed.is_some_and(|it| matches!(it.action, Action::Delivers(_)));
+        let stimulus =
+            stimulus.filter(|_| !(is_applier && suspect.is_some_and(|it| it.is_of_snapshot())));
+        if let Some(Deed { action: Action::Tells(_), at, .. }) = deed {
+            self.tell_call_of_test(server, *at);
+        }
+        self.tell_step(server, stimulus, deed);
+        if let Some(write) = suspect {
+            self.tell_step(server, write.trigger, Some(write.deed));
         }
         if let Some(deed) = deed {
-            if let Action::Tells(_) = deed.action {
-                self.tell_call_of_test(server, deed.at);
-            }
-            self.tell_deed(&deed);
-            self.note_role(&deed);
+            self.note_role(deed);
         }
         match (violation.breach, term, act) {
             (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
@@ -66,6 +59,7 @@ impl<'a> Scene<'a> {
                     format!("{} has restarted, and must remember its vote", self.name(server));
                 self.clue(&["P1"], Strength::Sign, &reason);
             }
+            (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(deed),
             _ => self.note_deliveries(server, violation),
         }
         if violation.breach.rules.contains(&"A2") || violation.breach == Breach::VOTE_AFTER_CRASH {
@@ -77,9 +71,51 @@ impl<'a> Scene<'a> {
             Stimulus::Test(thread) => Some(thread),
             Stimulus::Timer(..) => None,
         };
+        let saved = last.write.and_then(|it| it.trigger);
         let handlers = earlier.into_iter().chain(saved).chain(stimulus).filter_map(handler);
         let threads: Vec<u64> = handlers.chain(context.map(|context| context.thread)).collect();
         self.note_gaps(server, self.at, &threads);
+    }
+
+    fn trigger(&self, server: Party, deed: Option<&Deed>) -> Option<Stimulus> {
+        match deed.and_then(|deed| trigger_of(deed, self.trace)) {
+            None if deed.is_some_and(|it| it.context.is_some()) => None,
+            // A thread that polls acts on the messages that came while it slept.
+            timer @ (None | Some(Stimulus::Timer(..))) => {
+                self.last_message(server, deed.map_or(self.at, |deed| deed.at)).or(timer)
+            }
+            known => known,
+        }
+    }
+
+    /// Tells an action with its trigger. The handler of a message decides, and other threads only carry that
+    /// out. So its line comes first.
+    pub(super) fn tell_step(
+        &mut self,
+        server: Party,
+        trigger: Option<Stimulus>,
+        deed: Option<&Deed>,
+    ) {
+        trigger.into_iter().for_each(|it| self.tell_stimulus(server, it));
+        let Some(deed) = deed else { return };
+        self.tell_deed(deed);
+        let Some(trigger) = trigger else { return };
+        self.note_signs(trigger, deed);
+        self.timeline.focus_on(match trigger {
+            Stimulus::Request(call) => self.handling_line(&self.trace.calls[call]).source,
+            Stimulus::Reply(call) => self.resuming_line(&self.trace.calls[call]).source,
+            Stimulus::Test(thread) => self.trace.line_of_thread(thread),
+            Stimulus::Timer(..) => None,
+        });
+    }
+
+    /// Either of two servers that apply different commands can be the wrong one.
+    fn tell_first_delivery(&mut self, second: Option<&Deed>) {
+        let Some(second) = second else { return };
+        let is_same = |it: &&Deed| it.action == second.action && it.by.group() == second.by.group();
+        if let Some(first) = self.trace.deeds.iter().find(is_same) {
+            self.tell_step(first.by, self.trigger(first.by, Some(first)), Some(first));
+        }
     }
 
     /// A server claims to lead with `state`, or with a `start` that accepts a command.
@@ -138,6 +174,12 @@ impl<'a> Scene<'a> {
         let [report] = running[..] else { return };
         let Some(thread) = self.trace.threads.all.get(&report.number) else { return };
         let Some(party) = thread.machine.and_then(|it| self.trace.party_on(it)) else { return };
+        // A snapshot or a restart moves the indexes of a log, which is the usual way to a panic.
+        let mut last = LastWrite::of(last_write::State::Log, self.trace, self.deeds(party));
+        last.write.take_if(|it| !it.is_of_snapshot());
+        if !lab_record::Failure::is_placeholder(&failure.message) {
+            self.tell_write_and_restart(last);
+        }
         if let Stimulus::Timer(..) = thread.stimulus
             && let Some(message) = self.last_message(party, self.at)
         {
@@ -259,38 +301,37 @@ impl<'a> Scene<'a> {
         (self.term_before(server, at) < term).then_some(first)
     }
 
-    /// A wrong state often shows only later. The last save tells which event has made it.
-    fn tell_last_save(
-        &mut self,
+    /// The write before `deed` and its `trigger`, if that can explain the violation.
+    fn relevant_write(
+        &self,
         server: Party,
-        until: Duration,
-        shown: Option<Stimulus>,
+        deed: Option<&Deed>,
+        trigger: Option<Stimulus>,
         breach: Breach,
-    ) -> Option<Stimulus> {
-        let is_earlier_save = |deed: &&Deed| {
-            matches!(deed.action, Action::Saves(_))
-                && deed.at < until
-                && deed.context.is_some_and(|context| Some(context.stimulus) != shown)
+    ) -> LastWrite<'a> {
+        let Some(state) = last_write::State::behind(breach)
+            .filter(|_| !breach.is_missing_save || breach == Breach::SNAPSHOT_LOST)
+        else {
+            return LastWrite::default();
         };
-        let save = self.deeds(server).rfind(is_earlier_save);
-        // A wrong commit or delivery comes from variables that are not saved.
-        let is_about_saved_state =
-            !breach.rules.first().is_some_and(|it| it.starts_with('C')) || breach.is_vague;
-        if is_about_saved_state
-            && let Some(save) = save
-            && let Some(context) = save.context
-        {
-            self.tell_stimulus(server, context.stimulus);
-            self.note_signs(context.stimulus, save);
-            self.tell_deed(save);
+        let is_applier = deed.is_some_and(|it| matches!(it.action, Action::Delivers(_)));
+        let earlier =
+            self.deeds(server).take_while(|it| !deed.is_some_and(|deed| std::ptr::eq(*it, deed)));
+        let of_other_steps = earlier
+            .filter(|it| is_applier || trigger.is_none() || trigger_of(it, self.trace) != trigger);
+        let mut last = LastWrite::of(state, self.trace, of_other_steps);
+        if is_wrong_decision(breach) && state == last_write::State::Log && last.restart.is_none() {
+            // The facts already say what the log holds.
+            last.write.take_if(|it| !it.is_of_snapshot());
         }
-        // A scenario can restart a server at the very moment of a save, so only the order tells.
-        let is_shown = |deed: &&Deed| save.is_some_and(|save| std::ptr::eq(*deed, save));
-        let mut since_save = self.deeds(server).rev().take_while(|deed| !is_shown(deed));
-        if let Some(&Deed { at, .. }) = since_save.find(|deed| deed.action == Action::Restarts) {
-            self.tell_deed(&Deed { at, by: server, action: Action::Restarts, context: None });
+        last
+    }
+
+    fn tell_write_and_restart(&mut self, last: LastWrite<'_>) {
+        if let Some(write) = last.write {
+            self.tell_step(write.deed.by, write.trigger, Some(write.deed));
         }
-        Some(save?.context?.stimulus)
+        last.restart.into_iter().for_each(|it| self.tell_deed(it));
     }
 
     /// Whether all saves pass through one helper, whose line then says nothing about any of them.
@@ -344,5 +385,15 @@ impl<'a> Scene<'a> {
         };
         let words = format!("at {}, {} {words}", seconds(deed.at), self.name(deed.by));
         self.tell(deed.by, deed.at, words, line);
+    }
+}
+
+/// Whether the step that shows the violation has most likely decided wrongly on a correct state.
+fn is_wrong_decision(breach: Breach) -> bool {
+    match breach.rules.first().copied() {
+        Some("A1" | "A3" | "A4" | "E5" | "E6") => true,
+        Some("E10" | "N1" | "N2") => breach.is_proof,
+        Some("N4" | "N9") => breach != Breach::APPLIED_SET_BACK,
+        _ => false,
     }
 }

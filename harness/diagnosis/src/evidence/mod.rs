@@ -3,7 +3,7 @@
 //! The runner repeats a failed run, and `lab-trace` keeps what happens. A `scene` then picks the file for
 //! the symptom:
 //!
-//! * a wrong step: `acts`, `signs`, `roles` and `votes`
+//! * a wrong step: `acts`, `last_write`, `signs`, `roles` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
 //! * a wrong value: `writes` and `reads`
 //! * the subjects of lab 5: `pre_votes`, `transfers`, `read_index`, `wrong_voters` and `stuck_voters`
@@ -20,6 +20,7 @@
 mod acts;
 mod elections;
 mod findings;
+mod last_write;
 mod moves;
 mod operations;
 mod pre_votes;

@@ -156,10 +156,14 @@ impl<'a> Scene<'a> {
                 && Some(index) <= it.rpc.last()
                 && it.is_accepted()
         };
-        let Some(first) = self.calls().find(acknowledges) else { return };
+        let applied = self.deeds(leader).rfind(|it| it.action == Action::Delivers(index));
+        self.tell_deed(start);
+        self.tell_step(leader, applied.and_then(|it| Some(it.context?.stimulus)), applied);
         let peers = numbers(self.calls().filter(acknowledges).map(|it| it.to));
-        let words = format!("{name} got acknowledgements of index {index} from {peers:?}");
-        self.tell_timeless(leader, words, self.resuming_line(first));
+        if let Some(first) = self.calls().find(acknowledges) {
+            let words = format!("{name} got acknowledgements of index {index} from {peers:?}");
+            self.tell_timeless(leader, words, self.resuming_line(first));
+        }
         let voters = members(history.at(index));
         if voters.is_disjoint(&numbers([leader])) {
             self.clue(
