@@ -24,6 +24,8 @@ const OF_FIXED_VOTERS: [&str; 2] = ["E7", "C2"];
 pub struct Diagnosis {
     /// The visible effect.
     pub symptom: &'static str,
+    /// The earlier violation from which it has followed.
+    pub origin: Option<Breach>,
     /// The first rule that the run proves to be broken.
     pub proven: Option<&'static str>,
     /// Other rules that may be broken, the likeliest first.
@@ -50,10 +52,13 @@ impl Diagnosis {
         let after =
             |hazard: Option<&Violation>| Self::after(hazard, failure, findings, notes, test, trace);
         let own = after(None);
-        // A proven rule keeps its own trail and hint. An earlier hazard may be a second mistake. But
-        // an assertion in correct code can fail because of the damage that a hazard has done.
+        // An assertion in correct code can fail because of the damage that a hazard has done. Next to any
+        // other proof, a hazard may be a second bug.
         if own.proven.is_some() && failure.kind != FailureKind::Panic {
-            return own;
+            let Some(first) = hazards(notes).find(|it| leads_to_violation(it, notes)) else {
+                return own;
+            };
+            return Self { origin: Some(first.breach), proven: own.proven, ..after(Some(first)) };
         }
         // A harmless habit shows in most runs, so coming first is not enough to get the blame.
         let suspects = notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
@@ -64,7 +69,7 @@ impl Diagnosis {
                 && it.breach.rules.iter().any(|rule| suspects.contains(rule) || is_aim(rule))
         };
         if let Some(related) = provoked.or_else(|| hazards(notes).find(fits)) {
-            return after(Some(related));
+            return Self { origin: Some(related.breach), ..after(Some(related)) };
         }
         let has_own_reason = notes.has_clients || own.guesses.first().is_some_and(Guess::is_strong);
         match hazards(notes).next().filter(|_| !has_own_reason) {
@@ -89,7 +94,7 @@ impl Diagnosis {
             None => Self::of_runtime(failure, &mut reasons),
         };
         if let Some(hazard) = hazard {
-            if let Some(asserted) = diagnosis.proven {
+            if let Some(asserted) = diagnosis.proven.filter(|_| violation.is_none()) {
                 reasons.add_fact(asserted, "the assertion names it");
             }
             diagnosis.suspects.splice(..0, hazard.rules());
@@ -108,7 +113,13 @@ impl Diagnosis {
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
         let evidence = trace.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
-        let Explanation { trail, focus, clues, blame, advice } = evidence.unwrap_or_default();
+        let Explanation { trail, focus, clues, has_lost_write, blame, advice } =
+            evidence.unwrap_or_default();
+        let unsaved = missing_save(notes).filter(|_| has_lost_write && hazard.is_none());
+        if let Some((breach, rule)) = unsaved {
+            diagnosis.origin = Some(breach);
+            reasons.add_origin(rule);
+        }
         reasons.add_clues(clues, &mut diagnosis.suspects);
         // A test that gets no leader has provoked nothing yet.
         if violation.is_some_and(|it| !(it.breach.is_vague && it.breach.trail == Trail::Election)) {
@@ -126,7 +137,8 @@ impl Diagnosis {
         candidates.retain(|it| Some(*it) != proven);
         let mut guesses = reasons.guesses(&candidates);
         guesses.truncate(GUESSES_MAX);
-        let likeliest = proven.or(guesses.first().map(|guess| guess.rule));
+        let likeliest =
+            unsaved.map(|(_, rule)| rule).or(proven).or(guesses.first().map(|guess| guess.rule));
         let hint = hint(likeliest, shown.map(|it| it.breach), advice);
         Self { guesses, trail, focus, hint, ..diagnosis }
     }
@@ -197,6 +209,26 @@ fn hazards(notes: &Notes) -> impl Iterator<Item = &Violation> {
         }
     };
     notes.warnings.iter().filter(move |it| has_cause && has_effect(it.breach))
+}
+
+/// Whether the server that has failed made this earlier step, and its rule can cause the failure.
+fn leads_to_violation(hazard: &Violation, notes: &Notes) -> bool {
+    let server = |it: &Violation| it.act_in_run()?.server();
+    notes.violation.as_ref().is_some_and(|last| {
+        !hazard.breach.is_missing_save
+            && !notes.frequent_hazards.contains(&hazard.breach)
+            && server(hazard).is_some_and(|it| Some(it) == server(last))
+            && hazard.breach.rules.first().is_some_and(|it| last.breach.rules.contains(it))
+    })
+}
+
+/// The gravest missing save that can cause the failure, and the rule that explains both.
+fn missing_save(notes: &Notes) -> Option<(Breach, &'static str)> {
+    let rules = notes.violation.as_ref()?.breach.rules;
+    let unsaved = notes.warnings.iter().map(|it| it.breach).filter(|it| it.is_missing_save);
+    let related =
+        unsaved.filter_map(|it| Some((it, *it.rules.iter().find(|rule| rules.contains(rule))?)));
+    related.min_by_key(|(it, _)| it.severity != Severity::Hazard)
 }
 
 /// An assertion of a submission may begin with the ID of the rule that it checks.

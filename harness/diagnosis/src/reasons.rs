@@ -61,6 +61,16 @@ impl Reasons {
         self.add(Source::Symptom, rule, Strength::Sign, reason.to_owned());
     }
 
+    /// `rule` explains both the failure and the earlier violation from which it has followed.
+    pub(crate) fn add_origin(&mut self, rule: &'static str) {
+        self.add(
+            Source::Symptom,
+            rule,
+            Strength::Strong,
+            "the earlier facts point to it".to_owned(),
+        );
+    }
+
     /// `place` says where the text shows the violation.
     pub(crate) fn add_violation(
         &mut self,

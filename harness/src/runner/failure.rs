@@ -8,7 +8,7 @@ use lab_record::{
     Clock, EarlierBreach, Fact, FactKind, MissedLimit, Outcome as Verdict, Overload, RuleInWords,
     Step,
 };
-use lab_rules::{Breach, Violation, VoterHistory, rule, seconds};
+use lab_rules::{Breach, Severity, Violation, VoterHistory, rule, seconds};
 use labrt_host::{Failure, FailureKind, Finding};
 
 use super::notes;
@@ -66,11 +66,17 @@ impl Report<'_> {
         locks.extend(findings.map(|finding| notes::of_finding(finding).to_string()));
         let described = lab_record::Failure {
             family: self.breach().and_then(|it| it.family).map(|family| family.0.to_owned()),
+            origin: self.diagnosis.origin.map(|it| it.symptom.to_owned()),
+            is_safety: self.is_safety(),
             circumstance_count: circumstance_count(notes),
             facts,
             trail: self.diagnosis.trail.clone(),
             focus: self.diagnosis.focus.clone(),
-            earlier: notes.warnings.iter().map(earlier_breach).collect(),
+            earlier: notes
+                .warnings
+                .iter()
+                .map(|it| earlier_breach(it, self.diagnosis.origin))
+                .collect(),
             steps_left_out,
             steps: steps.map(|it| Step { at_us: micros(it.at), words: it.words.clone() }).collect(),
             shard: path.map_or(Vec::new(), |path| path.lines()),
@@ -115,6 +121,11 @@ impl Report<'_> {
         }
     }
 
+    fn is_safety(&self) -> bool {
+        let first = self.diagnosis.origin.or(self.breach());
+        first.is_some_and(|it| it.is_safety() && !it.is_own_limit && !it.rules.is_empty())
+    }
+
     /// The reason why there is no verdict.
     fn excuse(&self) -> Option<String> {
         match self.breach() {
@@ -156,11 +167,14 @@ fn circumstance_count(notes: &Notes) -> usize {
     kinds.into_iter().filter(|is_there| *is_there).count()
 }
 
-fn earlier_breach(warning: &Violation) -> EarlierBreach {
+fn earlier_breach(warning: &Violation, origin: Option<Breach>) -> EarlierBreach {
+    // The facts of a harmless deviation would only distract.
+    let is_unrelated =
+        warning.breach.severity == Severity::Letter && Some(warning.breach) != origin;
     EarlierBreach {
         symptom: warning.breach.symptom.to_owned(),
         rule: warning.proven_rule().map(str::to_owned),
-        facts: warning.facts(),
+        facts: if is_unrelated { Vec::new() } else { warning.facts() },
     }
 }
 

@@ -33,6 +33,7 @@ impl<'a> Scene<'a> {
             self.tell_stimulus(server, earlier);
         }
         let last = self.relevant_write(server, deed, stimulus, violation.breach);
+        self.evidence.has_lost_write = last.is_lost();
         let suspect = last.write.filter(|_| last.is_lost() || !is_wrong_decision(violation.breach));
         self.tell_write_and_restart(last);
         // Any request can wake the applier, so it explains less than the write.

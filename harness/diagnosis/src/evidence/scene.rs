@@ -22,6 +22,8 @@ pub(crate) struct Explanation {
     /// Their lines. The one that is closest to the bug comes first.
     pub(crate) focus: Vec<String>,
     pub(crate) clues: Vec<Clue>,
+    /// Whether the wrong state comes from a write that a crash has undone.
+    pub(crate) has_lost_write: bool,
 
     /// The hint if the trail ends at a line that explains the failure without any rule.
     pub(crate) blame: Option<&'static str>,
@@ -73,7 +75,7 @@ pub(super) struct Scene<'a> {
     pub(super) at: Duration,
 
     pub(super) timeline: Timeline,
-    evidence: Explanation,
+    pub(super) evidence: Explanation,
 }
 
 impl Explanation {
