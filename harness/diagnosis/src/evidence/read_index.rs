@@ -64,7 +64,17 @@ impl Scene<'_> {
         self.tell(delivery.by, delivery.at, words, None);
 
         let own_term = self.term_before(server, self.at);
-        if own_term < term && newest.sent <= delivery.at {
+        // A leader that is the only voter may send nothing, so only its commands show it.
+        let accepted = self
+            .trace
+            .deeds
+            .iter()
+            .rfind(|it| it.action == Action::Accepts(index) && it.at <= delivery.at);
+        let is_replaced = own_term < term
+            || newest.from == server
+                && accepted.is_some_and(|it| it.by != server && newest.sent < it.at);
+        if is_replaced && newest.sent <= delivery.at {
+            accepted.into_iter().for_each(|it| self.tell_deed(it));
             let is_later = |it: &Call| read.called <= it.sent && it.is_accepted();
             let peers = counted(self.repliers(server, read.called, is_later), "peer", "peers");
             let reason = format!(
@@ -76,17 +86,13 @@ impl Scene<'_> {
             let reason =
                 format!("index {index} was delivered before {name} began to lead term {term}");
             self.clue(&["F1"], Strength::Strong, &reason);
-        } else if newest.from == server {
-            self.clue(
-                &["F1"],
-                Strength::Sign,
-                &format!("no server has led a later term than {name}"),
-            );
-        } else {
+        } else if newest.from != server {
             self.clue(
                 &["F2"],
                 Strength::Strong,
-                &format!("{name} answered, and {leader} is the latest leader"),
+                &format!(
+                    "{name} answered, although {leader} has sent AppendEntries in term {term}"
+                ),
             );
             self.advise(
                 "F2",

@@ -53,7 +53,10 @@ impl<'a> Scene<'a> {
         match committed[..] {
             [] => self.explain_uncommitted_write(write, &copies),
             [first, .., last] if is_doubled => self.explain_repetition(write, first, last),
-            [.., last] => {
+            [first, ..] => {
+                // A copy that came after the answer cannot be the one that took effect.
+                let in_time = committed.iter().rfind(|it| Some(it.entry.at) <= write.returned);
+                let last = in_time.copied().unwrap_or(first);
                 self.tell_copy("the write is committed", last);
                 if is_doubled || !self.explain_overwriting(&writes, write, last) {
                     self.explain_later_events(write, last, read, violation.breach);
