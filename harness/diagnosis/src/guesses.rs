@@ -113,7 +113,7 @@ impl Diagnosis {
         // The trail of a panic or a deadlock belongs to its own thread.
         let shown = violation.and(hazard).or(violation);
         let evidence = trace.and_then(|it| Explanation::of(it, shown, (failure, findings), notes));
-        let Explanation { trail, focus, clues, has_lost_write, blame, advice } =
+        let Explanation { trail, focus, clues, obeyed, has_lost_write, blame, advice, .. } =
             evidence.unwrap_or_default();
         let unsaved = missing_save(notes).filter(|_| has_lost_write && hazard.is_none());
         if let Some((breach, rule)) = unsaved {
@@ -134,12 +134,22 @@ impl Diagnosis {
             return Self { trail, focus, hint, ..diagnosis };
         }
         let mut candidates = diagnosis.suspects.clone();
-        candidates.retain(|it| Some(*it) != proven);
+        candidates.retain(|it| Some(*it) != proven && !obeyed.contains(it));
         let mut guesses = reasons.guesses(&candidates);
         guesses.truncate(GUESSES_MAX);
-        let likeliest =
-            unsaved.map(|(_, rule)| rule).or(proven).or(guesses.first().map(|guess| guess.rule));
-        let hint = hint(likeliest, shown.map(|it| it.breach), advice);
+        let is_supported = |it: &&Guess| {
+            it.has_evidence
+                || shown.is_some_and(|shown| shown.breach.rules.first() == Some(&it.rule))
+        };
+        let likeliest = unsaved
+            .map(|(_, rule)| rule)
+            .or(proven)
+            .or(guesses.first().filter(is_supported).map(|it| it.rule));
+        // The advice for a vague symptom is about finding the rule.
+        let breach = shown.map(|it| it.breach).filter(|it| {
+            if it.is_vague { proven.is_none() } else { likeliest.is_some() || it.rules.is_empty() }
+        });
+        let hint = hint(likeliest, breach, advice);
         Self { guesses, trail, focus, hint, ..diagnosis }
     }
 

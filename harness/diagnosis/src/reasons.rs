@@ -26,6 +26,8 @@ pub struct Guess {
     pub rule: &'static str,
     /// It continues the word "because".
     pub reason: String,
+    /// Whether the run points to it, and not only the purpose of the test.
+    pub(crate) has_evidence: bool,
     strength: Strength,
     source_count: u32,
 }
@@ -140,6 +142,7 @@ impl Reasons {
         Some(Guess {
             rule,
             reason: best.reason.clone(),
+            has_evidence: sources.iter().any(|it| *it != Source::Test),
             strength,
             source_count: sources.len() as u32,
         })

@@ -36,7 +36,9 @@ breaches! {
     APPLIED_SET_BACK: Harm, suggests ["N4", "C3", "N8"], follows Actor,
         "a server delivers entries again after an old snapshot";
     REFUSED_BEHIND_SNAPSHOT: Limit, suggests ["N7", "B3", "A3"], follows Entry,
-        "no agreement: a follower refuses entries after one that its snapshot covers";
+        "no agreement: a follower refuses entries after one that its snapshot covers",
+        hint "a request that begins in your snapshot, or at its end, matches: skip the entries that \
+              the snapshot covers, or tell the leader where to continue";
     SNAPSHOT_WITHHELD: Limit, suggests ["N6", "N7", "B3", "R3"], follows Entry,
         "no agreement: a follower lacks entries that its leader's snapshot covers";
     SNAPSHOT_NOT_DELIVERED: Harm, suggests ["N8", "C3", "N3"], follows Actor,

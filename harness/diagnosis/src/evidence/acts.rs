@@ -47,7 +47,11 @@ impl<'a> Scene<'a> {
         if let Some(write) = suspect {
             self.tell_step(server, write.trigger, Some(write.deed));
         }
+        if suspect.is_some_and(|it| it.request.is_some() && it.is_of_snapshot()) {
+            self.evidence.obeyed.push("A2");
+        }
         if let Some(deed) = deed {
+            self.note_new_snapshot(stimulus, deed);
             self.note_role(deed);
         }
         match (violation.breach, term, act) {

@@ -229,6 +229,8 @@ impl<'a> Scene<'a> {
             span(silence)
         );
         if silence < TIMEOUT_MIN {
+            self.evidence.has_wrong_step = true;
+            self.timeline.focus_on(self.handling_line(heard).source);
             let was_candidate = self
                 .candidacies(group)
                 .any(|it| it.from == server && it.rpc.term() == heard.rpc.term());

@@ -264,7 +264,11 @@ impl<'a> Scene<'a> {
                 ),
             };
         };
+        if Some(journey.index) <= last.rpc.last() && 1 < recent.len() {
+            self.evidence.obeyed.push("R3");
+        }
         if !refusals.is_empty() {
+            self.evidence.has_wrong_step = self.at < refusals[0].sent + 2 * PATIENCE;
             return self.explain_refusals(journey, &refusals);
         }
         let count = recent.iter().filter(|call| Some(journey.index) <= call.rpc.last()).count();

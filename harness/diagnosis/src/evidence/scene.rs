@@ -22,6 +22,10 @@ pub(crate) struct Explanation {
     /// Their lines. The one that is closest to the bug comes first.
     pub(crate) focus: Vec<String>,
     pub(crate) clues: Vec<Clue>,
+    /// The rules that the steps of the trail have obeyed. Their hints would ask for what the code does.
+    pub(crate) obeyed: Vec<&'static str>,
+    /// Whether the trail ends at a thread that runs, and does the wrong thing. Idle ones explain nothing then.
+    pub(super) has_wrong_step: bool,
     /// Whether the wrong state comes from a write that a crash has undone.
     pub(crate) has_lost_write: bool,
 
@@ -139,7 +143,10 @@ impl<'a> Scene<'a> {
             self.note_early_steps(group);
         }
         self.tell_exceeded_timeouts();
-        if breach.severity == Severity::Limit && violation.proven_rule().is_none() {
+        if breach.severity == Severity::Limit
+            && violation.proven_rule().is_none()
+            && !self.evidence.has_wrong_step
+        {
             self.note_findings();
             self.tell_ended_thread();
             self.tell_lost_lock();

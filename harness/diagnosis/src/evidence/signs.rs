@@ -13,6 +13,9 @@ use super::acts::RECENTLY;
 use super::scene::{Scene, Strength};
 use super::words::{LATE, span};
 
+const ONE_APPLIER: &str =
+    "let one thread send both the entries and the snapshots on the apply channel";
+
 impl Scene<'_> {
     /// Notes the rules that are about the message after which `deed` happened.
     pub(super) fn note_signs(&mut self, stimulus: Stimulus, deed: &Deed) {
@@ -56,12 +59,25 @@ impl Scene<'_> {
     /// Whether no action of `server` before this time shows a commit of `index`.
     fn had_not_committed(&self, server: Party, index: u64, at: Duration) -> bool {
         self.deeds(server).take_while(|deed| deed.at < at).all(|deed| match deed.action {
-            Action::Delivers(delivered) => delivered < index,
+            Action::Delivers(delivered) | Action::DeliversSnapshot(delivered) => delivered < index,
             Action::Sends(call) | Action::Answers(call) => {
                 self.trace.calls[call].rpc.confirmed() < index
             }
             _ => true,
         })
+    }
+
+    /// A snapshot that was new when its handler took the lock has been rightly installed.
+    pub(super) fn note_new_snapshot(&mut self, trigger: Option<Stimulus>, deed: &Deed) {
+        if let (Some(Stimulus::Request(call)), Action::DeliversSnapshot(index)) =
+            (trigger, deed.action)
+            && let Some(handler) = self.trace.calls[call].handler
+            && let Some(locked) = self.trace.threads.all.get(&handler).and_then(|it| it.first_lock)
+            && self.had_not_committed(deed.by, index, locked)
+        {
+            self.evidence.obeyed.push("N4");
+            self.advise("N8", ONE_APPLIER);
+        }
     }
 
     fn note_request(&mut self, call: &Call, deed: &Deed) {
@@ -161,6 +177,7 @@ impl Scene<'_> {
                 Strength::Strong,
                 &format!("more than one thread of {name} delivers"),
             );
+            self.advise("C3", ONE_APPLIER);
         }
         self.note_snapshot_before_repetition(server, &deliveries);
         let has_got_one =

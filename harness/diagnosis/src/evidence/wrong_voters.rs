@@ -171,6 +171,10 @@ impl<'a> Scene<'a> {
                 Strength::Strong,
                 &format!("the voters at index {index} lack {name}"),
             );
+            self.advise(
+                "J7",
+                "count your own copy of an entry only while you are one of the voters",
+            );
         } else if let Some(newcomer) = peers.difference(&voters).next() {
             self.clue(
                 &["J5"],
