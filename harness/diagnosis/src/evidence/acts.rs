@@ -59,11 +59,6 @@ impl<'a> Scene<'a> {
             (Breach::COMMITTED_MISSING, Some(term), Act::Sent { .. }) => {
                 self.explain_missing_entry(server, term)
             }
-            (Breach::VOTE_FORGOTTEN, ..) => {
-                let reason =
-                    format!("{} has restarted, and must remember its vote", self.name(server));
-                self.clue(&["P1"], Strength::Sign, &reason);
-            }
             (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(deed),
             _ => self.note_deliveries(server, violation),
         }

@@ -140,7 +140,7 @@ impl<'a> Scene<'a> {
         self.tell_config(group);
         let (name, number) = (self.group_name(group), self.config_number(group));
         let reason = format!(
-            "{name} seems stuck, although configuration {number} moves no shard between it and another group"
+            "{name} has got configuration {number}, which moves no shard between it and another group"
         );
         self.clue(&["M10", "M2"], Strength::Sign, &reason);
         self.note_new_leader(group, Duration::ZERO);

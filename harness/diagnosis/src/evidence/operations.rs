@@ -100,13 +100,7 @@ impl<'a> Scene<'a> {
                 return;
             }
             self.explain_late_copy(operation);
-            if violation.breach == Breach::APPLIED_TWICE {
-                self.clue(
-                    &["K3"],
-                    Strength::Sign,
-                    "most doubled writes come from a repeated request",
-                );
-            }
+            self.note_retries(violation);
         }
         let Some(call) = last else { return };
         let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();

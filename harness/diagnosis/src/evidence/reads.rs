@@ -107,13 +107,10 @@ impl Scene<'_> {
         let time = copy.entry.at..read.returned.unwrap_or(self.at);
         // If no read has ever returned the write, it may never have been in the state.
         let was_never_read = [Breach::APPEND_LOST, Breach::APPEND_SKIPPED].contains(&breach);
-        let is_restored = !was_never_read && self.tell_restore(copy.group, time.clone());
-        self.explain_moves(write, copy, time.end);
-        if !is_restored && !self.notes.has_snapshots && self.trace.configs.is_empty() {
-            let reason = "the log has the write, so the state that answered may not follow the log";
-            self.clue(&["K5"], Strength::Sign, reason);
+        if !was_never_read {
+            self.tell_restore(copy.group, time.clone());
         }
-
+        self.explain_moves(write, copy, time.end);
         self.note_early_write(write, copy);
         if let Some(call) = self.calls_of(read).iter().rfind(|call| call.delivered.is_some()) {
             self.tell_exchange("the read is", call);

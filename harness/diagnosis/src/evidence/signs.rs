@@ -219,14 +219,14 @@ impl Scene<'_> {
         self.calls().any(|call| call.from == server && call.rpc == Rpc::Vote { term })
     }
 
-    /// Notes a thread of `server` that another one has overtaken between two critical sections.
-    /// It is a strong clue for one of the `threads` of the trail.
+    /// Notes one of the `threads` of the trail that another has overtaken between two critical sections.
     pub(super) fn note_gaps(&mut self, server: Party, until: Duration, threads: &[u64]) {
         let (trace, name) = (self.trace, self.name(server));
         let is_recent = |at: Duration| at <= until && until <= at + RECENTLY;
 
         for gap in trace.threads.gaps.iter().rev() {
             if is_recent(gap.at)
+                && threads.contains(&gap.thread)
                 && trace.party_on(gap.machine) == Some(server)
                 && let [Some(first), Some(second), Some(other)] =
                     [gap.first, gap.second, gap.other].map(line_of)
@@ -237,20 +237,15 @@ impl Scene<'_> {
                      thread took one at {other} in between",
                     seconds(gap.at)
                 );
-                let is_of_actor = threads.contains(&gap.thread);
-                self.clue(&["L3", "L2", "L5"], Strength::Sign, &words);
-                if is_of_actor {
-                    let rule =
-                        match trace.threads.all.get(&gap.thread).map(|thread| thread.stimulus) {
-                            _ if self.notes.groups.iter().all(|group| !group.has_raft) => "V3",
-                            Some(Stimulus::Reply(_)) => "L5",
-                            Some(Stimulus::Timer(..)) => "L2",
-                            _ => "L3",
-                        };
-                    self.clue(&[rule], Strength::Strong, &words);
-                    self.tell(server, gap.at, words, Some(first));
-                    return;
-                }
+                let rule = match trace.threads.all.get(&gap.thread).map(|thread| thread.stimulus) {
+                    _ if self.notes.groups.iter().all(|group| !group.has_raft) => "V3",
+                    Some(Stimulus::Reply(_)) => "L5",
+                    Some(Stimulus::Timer(..)) => "L2",
+                    _ => "L3",
+                };
+                self.clue(&[rule], Strength::Strong, &words);
+                self.tell(server, gap.at, words, Some(first));
+                return;
             }
         }
     }
