@@ -101,6 +101,15 @@ impl<'a> Scene<'a> {
         self.tell_deed(deed);
         let Some(trigger) = trigger else { return };
         self.note_signs(trigger, deed);
+        // A save of that handler shows which of its helpers has changed the state.
+        let saves =
+            self.deeds(server).filter(|it| it.action == Action::Saves(SaveChange::RaftState));
+        let save = saves.filter_map(|it| it.context).rfind(|it| it.stimulus == trigger);
+        if let (Some(save), Action::Delivers(_), false) =
+            (save, deed.action, self.saves_at_one_line())
+        {
+            self.timeline.focus_on(line_of(save.place));
+        }
         self.timeline.focus_on(match trigger {
             Stimulus::Request(call) => self.handling_line(&self.trace.calls[call]).source,
             Stimulus::Reply(call) => self.resuming_line(&self.trace.calls[call]).source,
@@ -394,6 +403,6 @@ fn is_wrong_decision(breach: Breach) -> bool {
         Some("A1" | "A3" | "A4" | "E5" | "E6") => true,
         Some("E10" | "N1" | "N2") => breach.is_proof,
         Some("N4" | "N9") => breach != Breach::APPLIED_SET_BACK,
-        _ => false,
+        _ => [Breach::VOTE_WITH_WRONG_LOG, Breach::VOTE_AFTER_CRASH].contains(&breach),
     }
 }
