@@ -34,6 +34,16 @@ impl<'a> Scene<'a> {
         }
         let last = self.relevant_write(server, deed, stimulus, violation.breach);
         self.evidence.has_lost_write = last.is_lost();
+        if let Some(lost) = last.write.filter(|_| last.is_lost()) {
+            if lost.is_of_snapshot() {
+                self.advise(
+                    "N2",
+                    "save the leader's snapshot itself, together with the log that it has cut",
+                );
+            } else {
+                self.advise("P1", "save each change before a request or a reply shows it");
+            }
+        }
         let suspect = last.write.filter(|_| last.is_lost() || !is_wrong_decision(violation.breach));
         self.tell_write_and_restart(last);
         // Any request can wake the applier, so it explains less than the write.
@@ -47,7 +57,9 @@ impl<'a> Scene<'a> {
         if let Some(write) = suspect {
             self.tell_step(server, write.trigger, Some(write.deed));
         }
-        if suspect.is_some_and(|it| it.request.is_some() && it.is_of_snapshot()) {
+        if suspect.is_some_and(|it| it.request.is_some() && it.is_of_snapshot())
+            || violation.breach == Breach::VOTE_WITH_WRONG_LOG && self.has_only_appended(server)
+        {
             self.evidence.obeyed.push("A2");
         }
         if let Some(deed) = deed {

@@ -1,6 +1,7 @@
 //! The trail of a read without the log that is stale, or that gets no index.
 
 use lab_messages::{GroupIndex, Party};
+use lab_rules::voters::members;
 use lab_rules::{Breach, OpenRead, counted, seconds};
 use lab_trace::{Action, Call, line_of};
 
@@ -81,7 +82,14 @@ impl Scene<'_> {
                 "{name} has shown no later term than {own_term}; its requests since the call have brought a success from {peers}"
             );
             self.clue(&["F2"], Strength::Strong, &reason);
-            self.tell_timeless(server, reason, None);
+            self.tell_final(server, reason, None);
+            let voters = self.notes.voters.get(&group).map(|it| members(it.at(index)));
+            if voters.is_some_and(|it| !it.contains(&read.server)) {
+                self.advise(
+                    "F2",
+                    "count only the present voters, and yourself only if you are one of them",
+                );
+            }
         } else if newest.from == server && delivery.at <= newest.sent {
             let reason =
                 format!("index {index} was delivered before {name} began to lead term {term}");

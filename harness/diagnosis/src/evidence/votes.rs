@@ -89,6 +89,17 @@ impl<'a> Scene<'a> {
         self.tell_timeless(server, words, None);
     }
 
+    /// Whether the last request that `server` has accepted or sent reaches as far as any before it. Then it had
+    /// nothing to cut.
+    pub(super) fn has_only_appended(&self, server: Party) -> bool {
+        let ends = Vec::from_iter(self.deeds(server).filter_map(|deed| match deed.action {
+            Action::Answers(call) if !self.trace.calls[call].is_accepted() => None,
+            Action::Answers(call) | Action::Sends(call) => self.trace.calls[call].rpc.last(),
+            _ => None,
+        }));
+        ends.last() == ends.iter().max()
+    }
+
     /// `server` leads `term`, and lacks a committed entry.
     pub(super) fn explain_missing_entry(&mut self, server: Party, term: u64) {
         let name = self.name(server);
