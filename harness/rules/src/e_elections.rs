@@ -336,7 +336,7 @@ impl Observations {
         Err(Violation::new(
             breach,
             format!(
-                "server {server} to lead term {term} with the votes of a majority of {all} servers"
+                "server {server} to lead term {term} only with the votes of a majority of {all} servers"
             ),
             format!("it acts as the leader ({how}) {votes}{late}"),
         )

@@ -138,8 +138,9 @@ fn follow(script: &ScriptedPeers, limit: Duration, missing: u64) {
                 format!("server {} to follow the leader of term {term}", script.subject),
                 format!(
                     "it stood for election after {}; they come {PAUSE_MS} ms apart, and \
-                     continue {missing} entries after its log",
-                    counted(heard, "heartbeat", "heartbeats")
+                     their previous index is {}",
+                    counted(heard, "heartbeat", "heartbeats"),
+                    prev.index
                 ),
             ),
         }
