@@ -259,6 +259,7 @@ fn locks(failure: &Failure, clock: Clock) -> Vec<String> {
     }
     let holding = failure.threads.iter().filter(|thread| !thread.holds.is_empty());
     let mut lines: Vec<_> = holding.map(|it| it.to_string().trim().to_owned()).collect();
+    lines.dedup();
     if lines.is_empty() {
         let cycle = if failure.kind == FailureKind::DeadlockCycle { "" } else { ", no cycle" };
         lines.push(format!("none held{cycle}"));
