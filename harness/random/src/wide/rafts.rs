@@ -63,10 +63,15 @@ impl RaftSubject {
         trial: Trial,
         make: impl FnOnce(usize, Option<Interval>) -> Cluster,
     ) -> Self {
+        Self::draw_around(lab, |snapshots| make(trial.size(lab, &SERVERS) as usize, snapshots))
+    }
+
+    /// `make` gets the drawn snapshots, and chooses the number of servers itself.
+    pub fn draw_around(lab: &Lab, make: impl FnOnce(Option<Interval>) -> Cluster) -> Self {
         let entries = lab.draw(&SNAPSHOT_INTERVAL);
         let snapshots = (0 < entries)
             .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });
-        let cluster = make(trial.size(lab, &SERVERS) as usize, snapshots);
+        let cluster = make(snapshots);
         let lag = ServiceLag {
             delivery_time: Duration::from_millis(lab.draw(&DELIVERY_TIME)),
             snapshot_entries: snapshots.map_or(0, |_| lab.draw(&SNAPSHOT_LAG)),

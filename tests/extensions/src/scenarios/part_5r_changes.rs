@@ -2,11 +2,9 @@
 //!
 //! The episodes of that world wait for a majority of all servers, so this test has its own.
 
-use lab_harness::cluster::Flag;
+use lab_harness::cluster::{Dimension, Flag};
 use lab_harness::random::wide::dimensions::{BATCH, FAULT_TIME, SIZE, UNEVEN_SNAPSHOTS};
-use lab_harness::random::wide::{
-    RaftSubject, Trial, dwell, has_budget, repeat_old_requests, round_trip,
-};
+use lab_harness::random::wide::{RaftSubject, dwell, has_budget, repeat_old_requests, round_trip};
 use lab_harness::random::{millis_up_to, pick};
 use lab_harness::rules::voters::{ServerSet, members};
 use lab_harness::rules::{Occasion, servers};
@@ -24,7 +22,12 @@ use crate::membership::stories::{
 use crate::membership::sweep::Stopped;
 use crate::reads::read_at_rivals;
 
-const PEERS_MAX: usize = 7;
+/// Voters and non-voters together, so large clusters are more likely than in the other tests.
+static SERVERS: Dimension = Dimension {
+    name: "servers",
+    values: &[(3, 17), (4, 20), (5, 29), (2, 2), (6, 14), (7, 18)],
+    words: |count| format!("{count} servers"),
+};
 
 /// Goal: no fault at any moment of any change forks the log, or keeps the next goal from settling.
 pub(crate) fn changes(lab: &Lab) {
@@ -64,8 +67,8 @@ fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
     lab.lift_time_limits();
     // A leader may need a snapshot that lists its newcomer, so each service must make some.
     lab.draw_up_to(&UNEVEN_SNAPSHOTS, 0);
-    let world = RaftSubject::draw_with(lab, Trial::Episodes, |servers, snapshots| {
-        let count = PEERS_MAX.min(servers + random.random_range(0..=2));
+    let world = RaftSubject::draw_around(lab, |snapshots| {
+        let count = lab.draw(&SERVERS) as usize;
         lab.cluster_with_voters(count, any_subset(count, random), snapshots)
     });
     lab.network().set_long_delays(false);
