@@ -10,11 +10,14 @@ use lab_rules::{Role, ShownState};
 use labapi::SaveChange;
 use labrt_host::now;
 
+use crate::extensions::Extensions;
+
 /// A change counts for this long. That is enough for an election and the first commits after it.
 const RECENT: Duration = Duration::from_secs(2);
 
 pub(crate) struct Group {
     pub(crate) members: Arc<Members>,
+    pub(crate) extensions: Extensions,
     servers: Vec<Server>,
     /// The latest term with a leader, and the highest commit index that a leader has announced.
     led_term: u64,
@@ -42,10 +45,12 @@ impl Group {
     pub(crate) fn new(members: Arc<Members>) -> Self {
         let flags = vec![false; members.len()];
         let server = Server { is_enabled: flags.clone(), is_cut: flags, ..Server::default() };
-        Self { servers: vec![server; members.len()], members, led_term: 0, commit: 0 }
+        let extensions = Extensions::new(members.len());
+        Self { servers: vec![server; members.len()], members, extensions, led_term: 0, commit: 0 }
     }
 
     pub(crate) fn see(&mut self, number: usize, event: &ServerEvent) {
+        self.extensions.see(number, event);
         let server = &mut self.servers[number];
         match *event {
             ServerEvent::Starts(_) => {
@@ -78,6 +83,7 @@ impl Group {
     }
 
     pub(crate) fn asks(&mut self, number: usize, rpc: Rpc) {
+        self.extensions.asks(number, rpc);
         let server = &mut self.servers[number];
         server.update(|shown| shown.ask(rpc));
         let (Some(term), Some(last)) = (rpc.term(), rpc.last()) else { return };
@@ -102,6 +108,7 @@ impl Group {
         if is_old || reply.success == Some(false) {
             return;
         }
+        self.extensions.follows(number);
         if rpc.is_snapshot() {
             server.change = Some((Circumstance::Installed, now()));
         }
@@ -127,6 +134,7 @@ impl Group {
             .with(change.map_or(Circumstance::Unchanged, |(change, _)| change))
             .with(self.log_of(server))
             .with(server.snapshot.unwrap_or(Circumstance::NoSnapshot));
+        let moment = self.extensions.add_circumstances(number, moment);
         // A scenario disconnects a server just before it crashes it, so its links say nothing then.
         if event == Circumstance::Crash { moment } else { moment.with(self.links_of(number)) }
     }

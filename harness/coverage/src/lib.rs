@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod extensions;
 mod group;
 mod meter;
 mod moves;

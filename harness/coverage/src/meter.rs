@@ -72,6 +72,10 @@ impl Trial {
                 if matches!(event, ServerEvent::Crashes) {
                     self.note(server, Circumstance::Crash);
                 }
+                let extensions = &self.groups[server.group.0].extensions;
+                if let Some(call) = extensions.call_of(server.number, &event) {
+                    self.note(server, call);
+                }
                 self.groups[server.group.0].see(server.number, &event);
             }
             Event::Cut(from, to) => {
@@ -92,11 +96,10 @@ impl Trial {
                 self.moves.add(&config);
                 self.groups.iter_mut().for_each(Group::see_configuration);
             }
-            Event::Founders(..)
-            | Event::Query { .. }
-            | Event::Step(_)
-            | Event::Warning(_)
-            | Event::Failure(_) => {}
+            Event::Founders(group, voters) => {
+                self.groups[group.0].extensions.begin_with(voters.into())
+            }
+            Event::Query { .. } | Event::Step(_) | Event::Warning(_) | Event::Failure(_) => {}
         }
     }
 
@@ -131,6 +134,9 @@ impl Trial {
             (Stage::ReplySent, _) => group.answers(to.number, rpc, &transit.reply()),
             (Stage::ReplyDelivered, Some(from)) if group.is_old_for(from.number, rpc) => {
                 self.note(from, Circumstance::OldReply);
+            }
+            (Stage::ReplyDelivered, Some(from)) if rpc == Rpc::PreVote => {
+                self.note(from, Circumstance::PreVoteReply);
             }
             (Stage::ReplyDelivered, Some(from)) => self.note(from, Circumstance::Reply),
             (Stage::RequestDispatched | Stage::DuplicateDispatched, _) => {

@@ -1,6 +1,6 @@
 //! The situations that a random run has reached.
 //!
-//! At each moment, one [`Circumstance`] of each [`Aspect`] holds for a server. A situation is a
+//! At each moment, at most one [`Circumstance`] of each [`Aspect`] holds for a server. A situation is a
 //! [`Combination`] of two or three of them, so nobody lists situations by hand.
 
 use std::collections::BTreeMap;
@@ -50,6 +50,10 @@ circumstances! {
         GroupRequest "another group's request arrives",
         GroupReply "another group's reply arrives",
         Crash "the server crashes",
+        PreVoteReply "a reply to its pre-vote arrives",
+        ReadCall "it is asked to confirm a read",
+        TransferCall "it is asked to hand over",
+        ChangeCall "it gets a new target configuration",
     }
     /// The role in which the server last acted.
     Role {
@@ -107,6 +111,33 @@ circumstances! {
     Configs {
         LatestConfig "that move is of the latest configuration",
         FurtherConfig "a further configuration follows that move",
+    }
+    /// Its pre-vote, until it sends another request or accepts a leader's.
+    PreVote {
+        PreVoting "it has begun a pre-vote",
+    }
+    /// Its calls of `confirm_read`.
+    Read {
+        ReadWaits "a read waits for its confirmation",
+    }
+    /// A leadership transfer of the past second, until the old leader follows another.
+    Transfer {
+        HandsOver "it is handing over its leadership",
+        TakesOver "it is the target of a leadership transfer",
+    }
+    /// The target configuration that it has accepted, until it applies it or follows another leader.
+    Target {
+        AddsVoter "it has begun to add a voter",
+        RemovesPeer "it has begun to remove a peer",
+        RemovesItself "it has begun to remove itself",
+    }
+    /// Its place in the latest applied configuration, if the voters can change.
+    Membership {
+        Voter "it is one of several voters",
+        OnlyVoter "it is the only voter",
+        JointVoter "it votes in a joint configuration",
+        NonVoter "it is a non-voter",
+        OutdatedVoters "it has not applied the latest change of the voters",
     }
 }
 
