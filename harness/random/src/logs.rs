@@ -6,6 +6,11 @@ use std::time::Duration;
 use lab_cluster::{Cluster, Group, GroupKind, Interval};
 use lab_rules::{Breach, Violation, counted};
 
+/// A smaller snapshot limit counts as this many bytes.
+pub(crate) const SNAPSHOT_LIMIT_MIN: usize = 1000;
+/// The log of a service may have this many times the snapshot limit.
+pub(crate) const LOG_FACTOR_MAX: usize = 8;
+
 /// The commands and snapshots of the services of a cluster of Rafts.
 #[derive(Clone, Copy)]
 pub struct LogLoad {
@@ -37,7 +42,14 @@ pub fn check_service_logs<K: GroupKind>(
     time: Duration,
 ) {
     let why = format!("with snapshots above {}", counted(above, "byte", "bytes"));
-    check_logs(group, servers, 8 * above.max(1000), time, Breach::LOG_NOT_TRIMMED, &why);
+    check_logs(
+        group,
+        servers,
+        LOG_FACTOR_MAX * above.max(SNAPSHOT_LIMIT_MIN),
+        time,
+        Breach::LOG_NOT_TRIMMED,
+        &why,
+    );
 }
 
 /// Within `time`, none of these servers may have more than `most` bytes of saved Raft state.

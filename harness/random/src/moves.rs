@@ -186,6 +186,10 @@ impl ShardNemesis {
         self.between.reconfigure(pick(random, CHANGES), id, random);
     }
 
+    pub(crate) fn recording(&self) -> &Recording {
+        &self.between.recording
+    }
+
     pub(crate) fn repeat_old_transfers(&self) {
         self.between.repeat_old_transfers();
     }

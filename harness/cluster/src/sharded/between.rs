@@ -27,6 +27,11 @@ pub struct Recording {
 }
 
 impl Recording {
+    /// Forgets the requests so far, and goes on recording.
+    pub fn clear(&self) {
+        self.requests.lock().clear();
+    }
+
     /// A copy that gets no later requests.
     pub fn so_far(&self) -> Self {
         let requests = Arc::new(Mutex::new(self.requests.lock().clone()));

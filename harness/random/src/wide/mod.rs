@@ -14,6 +14,7 @@ mod interlude;
 mod lasting;
 mod limits;
 mod rafts;
+mod restarts;
 mod schedules;
 mod script;
 mod service;

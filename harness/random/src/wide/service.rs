@@ -14,6 +14,7 @@ use super::lasting::{OUTAGE_MAX, fault_time};
 use super::limits::{
     check_service_logs, dwell, latency, patience, round_trip, set_latency, snapshot_above,
 };
+use super::restarts;
 use super::steps::{leader_of, say};
 use super::subject::{Clerk, Subject, Work};
 use super::trial::Trial;
@@ -42,7 +43,13 @@ pub fn run_service_as(lab: &Lab, trial: Trial) {
         }
         client
     });
-    trial.play(lab, &mut Service { cluster, clients });
+    let mut service = Service { cluster, clients };
+    trial.play(lab, &mut service);
+    if let Some(random) = &mut restarts::draw(lab, trial) {
+        let Service { cluster, mut clients } = service;
+        let work = |random: &mut Random| clients.check_progress(patience(lab), random);
+        restarts::play(&cluster, random, work, |_| {});
+    }
 }
 
 struct Service {

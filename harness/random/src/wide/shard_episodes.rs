@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use lab_cluster::{A, Background, Flag, KEYS, ShardGroup};
+use lab_rules::Occasion;
 use labapi::{GroupId, SHARD_COUNT, shard_of};
 use labrpc_host::Direction;
 use labrt::thread;
@@ -12,10 +13,11 @@ use rand::RngExt;
 use super::dimensions::CONFIGURATIONS;
 use super::lasting::{OUTAGE_MAX, fault_time, heal, take_majority_away};
 use super::limits::{draw_count, dwell, round_trip};
+use super::restarts;
 use super::shards::Shards;
 use super::steps::{leader_of, say};
 use super::subject::Subject;
-use crate::draw::{Random, pick};
+use crate::draw::{Random, other_than, pick};
 
 pub(super) fn play_one(shards: &mut Shards, group: &ShardGroup, random: &mut Random) {
     match random.random_range(0..9) {
@@ -187,6 +189,50 @@ fn serve_alone(shards: &mut Shards, random: &mut Random) {
     cluster.describe_phase("all faults end");
     others.into_iter().for_each(heal);
     cluster.mend();
+}
+
+/// A crash loop of one group, while a shard moves in and out. The requests of these moves arrive again
+/// during each recovery.
+pub(super) fn restart_between_moves(shards: &mut Shards, random: &mut Random) {
+    let (cluster, (staying_key, id, partner)) = (shards.cluster.clone(), draw_move(shards, random));
+    let (group, key) =
+        (cluster.group(id), KEYS[other_than(random, shard_of(staying_key), SHARD_COUNT)]);
+    let recording = shards.nemesis.recording().clone();
+    recording.clear();
+    let work = |random: &mut Random| {
+        let giver = shards.owner_of(key);
+        let receiver = if giver == id { partner } else { id };
+        shards.move_key(key, receiver);
+        if shards.features().snapshots && random.random_bool(0.7) {
+            cluster.describe_phase(&format!(
+                "groups {giver} and {receiver} are cut off from each other"
+            ));
+            cluster.cut(giver, receiver);
+            cluster.cut(receiver, giver);
+            snapshot_open_move(shards, group, staying_key);
+        }
+        let client = shards.clients.take();
+        let append = shards.clients.start_append(client, key);
+        shards.clients.finish(vec![append], shards.patience());
+    };
+    restarts::play(group, random, work, |random| {
+        restarts::repeat_during_replay(group, random, || cluster.repeat(&recording));
+    });
+}
+
+/// Writes `key` until `group` saves a snapshot, so that a restart takes it back into its open move. Then ends
+/// all cuts. The group need not serve before that (M13).
+fn snapshot_open_move(shards: &mut Shards, group: &ShardGroup, key: &'static str) {
+    const PUTS: u64 = 60;
+    thread::sleep(move_time(shards) / 2);
+    say(group, format!("a client writes key `{key}` up to {PUTS} times"));
+    let (client, stop) = (shards.clients.take(), Flag::default());
+    let puts = shards.clients.start_puts(client, key, PUTS, &stop);
+    group.wait_for_occasion(Occasion::Snapshot, None, 2 * move_time(shards));
+    stop.set();
+    shards.cluster.describe_phase("the groups reach each other again");
+    shards.cluster.mend();
+    shards.clients.finish(vec![puts], shards.patience());
 }
 
 /// All groups leave, and then one joins. It must serve new keys. MIT's lab lets it lose the old ones.

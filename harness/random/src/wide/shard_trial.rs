@@ -10,12 +10,12 @@ use rand::RngExt;
 use super::clients::Clients;
 use super::dimensions::{GROUP_SIZE, GROUPS, SIZE, UNEVEN_GROUPS};
 use super::limits::{check_service_logs, round_trip, set_latency, snapshot_above};
-use super::shard_episodes::{self, leave_and_return};
-use super::shard_schedules;
+use super::shard_episodes::{self, leave_and_return, restart_between_moves};
 use super::shards::Shards;
 use super::steps::say;
 use super::subject::{Clerk, Subject, Work};
 use super::trial::Trial;
+use super::{restarts, shard_schedules};
 use crate::draw::{Random, millis_up_to, pick};
 use crate::{Conditions, Features, MoveStep, ShardNemesis};
 
@@ -49,6 +49,8 @@ pub fn run_shards_as(lab: &Lab, trial: Trial) {
     trial.play(lab, &mut shards);
     if ends_empty && lab.begin_step().is_none() {
         leave_and_return(&mut shards);
+    } else if !ends_empty && let Some(random) = &mut restarts::draw(lab, trial) {
+        restart_between_moves(&mut shards, random);
     }
 }
 
