@@ -1,5 +1,6 @@
 //! Part 5R: lasting cuts of single links, in the wide world.
 
+use lab_harness::cluster::Flag;
 use lab_harness::messages::Kind;
 use lab_harness::random::wide::{RaftSubject, Trial, has_budget, repeat_old_requests, round_trip};
 use lab_harness::random::{millis_up_to, pick};
@@ -102,7 +103,11 @@ fn leave_any_majority(world: &RaftSubject, random: &mut Random) {
 /// All servers follow one leader. It must stay when old messages arrive, and when it loses a minority.
 fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
     let cluster = world.cluster();
-    let late_replies = random.random_bool(0.5).then(|| interrupt_election(cluster, random));
+    let late_replies = if random.random_bool(0.5) {
+        Some(interrupt_election(cluster, random))
+    } else {
+        random.random_bool(0.4).then(|| overlap_elections(cluster, random))
+    };
     thread::sleep(AFTERMATH);
     let tenure = Tenure::settle(cluster, world.patience());
     if let Some(replies) = late_replies {
@@ -140,12 +145,47 @@ fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
 fn interrupt_election(cluster: &Cluster, random: &mut Random) -> Late {
     let millis = random.random_range(400..1400);
     Cuts::around(cluster, cluster.leader_now(&cluster.everyone()).as_slice());
+    let late = hold_election_replies(cluster, millis);
+    heal(cluster);
+    late
+}
+
+/// The replies of one phase of an election arrive during a later phase. Returns the replies of the phases in between.
+fn overlap_elections(cluster: &Cluster, random: &mut Random) -> Late {
+    let (kind, requests) = pick(
+        random,
+        &[
+            (Kind::RequestVote, "vote requests"),
+            (Kind::RequestVote, "vote requests"),
+            (Kind::PreVote, "pre-votes"),
+        ],
+    );
+    let leader = cluster.leader_now(&cluster.everyone());
+    Cuts::around(cluster, leader.as_slice());
+    cluster.describe_phase(&format!("the first replies to {requests} are held"));
+    let is_over = Flag::default();
+    let first = cluster.hold({
+        let is_over = is_over.clone();
+        move |it| !is_over.is_set() && !it.is_request() && it.kind() == Some(kind)
+    });
+    cluster.wait_until(2 * SECOND, 20, || !first.list().is_empty());
+    thread::sleep(round_trip(cluster));
+    is_over.set();
+
+    let later = hold_election_replies(cluster, random.random_range(400..1400));
+    cluster.describe_phase("the first replies arrive");
+    drop(first);
+    heal(cluster);
+    later
+}
+
+/// Holds the replies to vote requests and pre-votes for `millis`, and waits as long.
+fn hold_election_replies(cluster: &Cluster, millis: u64) -> Late {
     cluster.describe_phase("the next replies to vote requests and pre-votes are held");
     let late = hold_next(cluster, millis, |it| {
         !it.is_request() && matches!(it.kind(), Some(Kind::PreVote | Kind::RequestVote))
     });
     cluster.sleep_ms(millis);
-    heal(cluster);
     late
 }
 
