@@ -16,6 +16,7 @@ mod deposal;
 mod links;
 mod membership;
 mod messages;
+mod overlaps;
 mod progress;
 mod reads;
 mod scenarios;

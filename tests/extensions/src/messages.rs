@@ -21,6 +21,11 @@ impl Late {
     pub(crate) fn release(self) {
         drop(self.0);
     }
+
+    /// Loses those that have not arrived yet.
+    pub(crate) fn lose(self) {
+        let _ = self.0.send(()); // After `HOLD_MAX`, nothing is held.
+    }
 }
 
 /// Holds the messages of the next `window_ms` for which `is_late` is true.
@@ -33,7 +38,10 @@ pub(crate) fn hold_next(
     let hold = cluster.hold(move |it| now() < until && is_late(it));
     let (cluster, (keep, released)) = (cluster.clone(), bounded(0));
     thread::spawn(move || {
-        let _ = released.recv_timeout(HOLD_MAX); // It returns when `keep` is dropped.
+        // The wait also ends when `keep` is dropped.
+        if released.recv_timeout(HOLD_MAX).is_ok() {
+            drop_all(&hold);
+        }
         if !hold.list().is_empty() {
             cluster.describe_phase("the held messages arrive");
         }

@@ -7,6 +7,7 @@ use lab_harness::random::Random;
 use lab_harness::rules::voters::{ServerSet, in_words};
 use lab_harness::rules::{Act, Breach, counted, seconds};
 use rand::RngExt;
+use rand::seq::SliceRandom;
 
 use super::goals::{Operator, Settled, outside_of};
 use crate::links::{Cuts, heal};
@@ -63,6 +64,15 @@ pub(crate) fn check_quorum_commits(
 /// `side` has just been cut off, and no safe step toward `goal` makes it a quorum. So it must neither win a
 /// new election nor deliver a new command.
 pub(crate) fn check_no_quorum(cluster: &Cluster, side: &[usize], goal: Option<&ServerSet>) {
+    check_no_quorum_for(cluster, side, goal, ELECTION_TIME);
+}
+
+fn check_no_quorum_for(
+    cluster: &Cluster,
+    side: &[usize],
+    goal: Option<&ServerSet>,
+    time: Duration,
+) {
     let (own, voters) = (ServerSet::from_iter(side.iter().copied()), in_words(&cluster.voters()));
     let reason = format!("that side is cut off, and is no quorum of {voters}");
     let others = outside_of(cluster, side);
@@ -75,7 +85,7 @@ pub(crate) fn check_no_quorum(cluster: &Cluster, side: &[usize], goal: Option<&S
         String::new()
     };
     let before = term_max(cluster, &cluster.everyone());
-    Operator::new(cluster, side, goal).work_until(ELECTION_TIME, |operator| {
+    Operator::new(cluster, side, goal).work_until(time, |operator| {
         if let Some(Tenure { leader, term }) = operator.leaders.iter().find(|it| before < it.term) {
             let expected = format!("no election among {own:?}: {reason}");
             let seen = format!("server {leader} leads term {term}, which began after the cut{rival}");
@@ -91,4 +101,34 @@ pub(crate) fn check_no_quorum(cluster: &Cluster, side: &[usize], goal: Option<&S
         }
         false
     });
+}
+
+/// A server that may count the wrong voters.
+pub(crate) struct Suspect {
+    pub(crate) server: usize,
+    /// The voter that it most likely does not count.
+    pub(crate) may_miss: usize,
+}
+
+/// Cuts `suspect` off with all non-voters, and with as many voters as are still no quorum. If it counts the
+/// voters of an earlier or an overwritten configuration, that side may look like one.
+pub(crate) fn probe_minority(
+    cluster: &Cluster,
+    settled: &Settled,
+    suspect: Suspect,
+    random: &mut Random,
+) {
+    let mut side = Vec::from_iter(settled.voters.clone());
+    side.shuffle(random);
+    // A leader on that side would keep the suspect from starting an election.
+    side.sort_by_key(|&it| {
+        (it != suspect.server, it == suspect.may_miss, it == settled.tenure.leader)
+    });
+    side.truncate(side.len() / 2);
+    side.extend(settled.spares(cluster));
+    if side.contains(&suspect.server) {
+        Cuts::split(cluster, &side);
+        check_no_quorum_for(cluster, &side, None, ELECTION_TIME * 3 / 5);
+        heal(cluster);
+    }
 }

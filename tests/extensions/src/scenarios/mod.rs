@@ -18,6 +18,7 @@ use rand::SeedableRng;
 
 use crate::background::Repeating;
 use crate::links::{Cuts, TWO_TIMEOUTS, heal};
+use crate::overlaps;
 use crate::progress::{AGREEMENT_LIMIT, check_majority_commits};
 use crate::tenure::Tenure;
 

@@ -10,8 +10,13 @@ use crate::deposal::{Way, depose_reader};
 use crate::reads::{Readers, check_reads_finish};
 use crate::transfers::{Load, check_hand_overs, outdate_transfer};
 
+const OVERLAP_ODDS: f64 = 0.15;
+
 /// Goal: no read is stale, and no transfer stops the cluster. Both work again after any fault.
 pub(crate) fn transfers_and_reads(lab: &Lab) {
+    if overlaps::is_drawn(OVERLAP_ODDS) {
+        return overlap_calls(lab);
+    }
     let trial = Trial::draw(lab);
     let mut world = RaftSubject::draw(lab, trial);
     lab.network().set_long_delays(false);
@@ -44,6 +49,16 @@ pub(crate) fn transfers_and_reads(lab: &Lab) {
             }
         }
     });
+}
+
+fn overlap_calls(lab: &Lab) {
+    let mut seeds = generator(lab);
+    overlaps::limit_parameters(lab);
+    let world = RaftSubject::draw(lab, Trial::Scenes);
+    lab.lift_time_limits();
+    lab.network().set_long_delays(false);
+    check_reads_finish(world.cluster(), world.patience());
+    overlaps::play_with_fixed_voters(&world, &mut seeds);
 }
 
 pub(super) fn start_reads(cluster: &Cluster, mut random: Random) -> Readers {

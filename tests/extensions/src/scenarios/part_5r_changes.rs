@@ -22,6 +22,8 @@ use crate::membership::stories::{
 use crate::membership::sweep::Stopped;
 use crate::reads::read_at_rivals;
 
+const OVERLAP_ODDS: f64 = 0.35;
+
 /// Voters and non-voters together, so large clusters are more likely than in the other tests.
 static SERVERS: Dimension = Dimension {
     name: "servers",
@@ -29,9 +31,17 @@ static SERVERS: Dimension = Dimension {
     words: |count| format!("{count} servers"),
 };
 
+/// Its first values with other weights. Four voters and a learner are enough for the overlaps.
+static FEW_SERVERS: Dimension = Dimension { values: &[(3, 10), (4, 45), (5, 45)], ..SERVERS };
+
 /// Goal: no fault at any moment of any change forks the log, or keeps the next goal from settling.
 pub(crate) fn changes(lab: &Lab) {
     let mut seeds = generator(lab);
+    if overlaps::is_drawn(OVERLAP_ODDS) {
+        overlaps::limit_parameters(lab);
+        lab.draw(&FEW_SERVERS);
+        return overlaps::play_with_changes(&draw_world(lab, &mut seeds), &mut seeds);
+    }
     let mut world = draw_world(lab, &mut seeds);
     let cluster = &world.cluster().clone();
     let _reads = read_at_rivals(cluster, SECOND / 10 + 2 * round_trip(lab));
