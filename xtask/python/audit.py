@@ -11,9 +11,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+import consistency
+import reasons  # noqa: F401 (it registers its claims)
 from claims import CLAIMS
 from figures import publish
-from truth import read_servers
+from truth import Server, read_servers
+
+# These reasons only refer to other lines of the failure, or to its test.
+NO_FACT = re.compile("the (?:facts above|earlier facts) |this test provokes it|the assertion names it")
 
 
 @dataclass
@@ -25,27 +30,32 @@ class Audit:
     # The facts that may be about the beginning of a long run, whose truth is not kept.
     unknown_count: int = 0
     false_facts: list[str] = field(default_factory=list)
+    # The reasons that state a fact, and those of them that no claim reads.
+    reason_count: int = 0
+    unread_reasons: list[str] = field(default_factory=list)
 
     def add(self, mutant: str, run: dict[str, Any]) -> None:
         self.failure_count += 1
         if run["variables"] is None:
             return
-        servers, before = read_servers(run["variables"]), self.fact_count
-        for group, text in passages(run["failure"]):
-            for pattern, check in CLAIMS:
-                for match in pattern.finditer(text):
-                    name = f"server {match['server']}"
-                    server = servers.get(f"{name} of {group}") or servers.get(name)
-                    if server is None or is_played(name, run["failure"]):
-                        continue
-                    is_true = check(server, match)
-                    if not is_true and run["variables"]["is_cut"]:
-                        self.unknown_count += 1
-                        continue
-                    self.fact_count += 1
-                    if not is_true:
-                        self.false_facts.append(f"{mutant}, {run['failure']['test']}, seed {run['seed']}: {match[0]}")
+        failure, variables = run["failure"], run["variables"]
+        servers, before = read_servers(variables), self.fact_count
+        compared = [
+            *sentences(failure, servers),
+            *consistency.parameters(failure, servers),
+            *consistency.picture(failure, variables.get("drawn", []), servers),
+        ]
+        known = [it for it in compared if it[1] or not variables["is_cut"]]
+        self.unknown_count += len(compared) - len(known)
+        for words, is_true in [*known, *consistency.times(failure)]:
+            self.fact_count += 1
+            if not is_true:
+                self.false_facts.append(f"{mutant}, {failure['test']}, seed {run['seed']}: {words}")
         self.audited_count += before < self.fact_count
+        for reason in {it["reason"] for it in failure["guesses"] if not NO_FACT.match(it["reason"])}:
+            self.reason_count += 1
+            if not any(pattern.search(reason) for pattern, _ in CLAIMS):
+                self.unread_reasons.append(reason)
 
     def errors(self, needs_facts: bool) -> list[str]:
         if needs_facts and not self.fact_count:
@@ -57,6 +67,16 @@ class Audit:
             f"The audit compared {self.fact_count:,} facts in {self.audited_count:,} of {self.failure_count:,} failures, "
             f"and found {len(self.false_facts)} false. It could not judge {self.unknown_count} more."
         )
+
+
+def sentences(failure: dict[str, Any], servers: dict[str, Server]) -> consistency.Judged:
+    for group, text in passages(failure):
+        for pattern, check in CLAIMS:
+            for match in pattern.finditer(text):
+                name = f"server {match['server']}"
+                server = servers.get(f"{name} of {group}") or servers.get(name)
+                if server and not is_played(name, failure) and (is_true := check(server, match)) is not None:
+                    yield match[0], is_true
 
 
 def is_played(name: str, failure: dict[str, Any]) -> bool:
@@ -98,6 +118,7 @@ def main() -> int:
         f"false facts in the {result.audited_count:,} of {result.failure_count:,} failures that the audit can read",
         f"{len(result.false_facts)} of {result.fact_count:,}; it could not judge {result.unknown_count} more",
     )
+    publish("reasons whose facts the audit cannot read", f"{len(result.unread_reasons)} of {result.reason_count}")
     errors = result.errors(needs_facts=not options.allow_no_facts)
     for error in errors:
         print(error, file=sys.stderr)

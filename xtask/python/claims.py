@@ -9,7 +9,8 @@ from collections.abc import Callable
 from truth import Server, scalars
 
 Match = re.Match[str]
-Check = Callable[[Server, Match], bool]
+# `None` if the mutant lacks the probe.
+Check = Callable[[Server, Match], bool | None]
 
 NAME = r"(?P<server>\d+(?: of (?:group \d+|the controller))?)\b"
 SERVER = rf"server {NAME}"
@@ -84,7 +85,7 @@ def has_answered_with_term(server: Server, match: Match) -> bool:
 
 
 @claim(rf"{SERVER},? (?:which )?ha[sd] shown {TERM}")
-def has_shown_term(server: Server, match: Match) -> bool:
+def has_shown_term(server: Server, match: Match) -> bool | None:
     return had_term(server, match) or has_answered_with_term(server, match)
 
 
@@ -95,7 +96,7 @@ def has_answered_leader(server: Server, match: Match) -> bool:
 
 
 @claim(rf"^{SERVER} [^\n]*, commit (?P<index>\d+) by its messages")
-def knows_of_commit(server: Server, match: Match) -> bool:
+def knows_of_commit(server: Server, match: Match) -> bool | None:
     told = [min(it.commit, it.last) for it in server.exchanges if it.is_accepted]
     return int(match["index"]) in told or had_commit(server, match)
 
@@ -193,7 +194,7 @@ def has_sent_step(server: Server, match: Match) -> bool:
 )
 def has_support(server: Server, match: Match) -> bool:
     def supports(peer: int) -> bool:
-        exchanges = server.cluster[f"server {peer}"].exchanges
+        exchanges = [exchange for it in server.cluster.values() if it.number == peer for exchange in it.exchanges]
         accepted = [it for it in exchanges if it.is_accepted and it.sender == int(match["server"])]
         if (index := number(match, "index")) is None:
             return any((it.method, it.term) == ("vote", int(match["term"])) for it in accepted)

@@ -87,6 +87,59 @@ class Facts(unittest.TestCase):
         self.assertFalse(is_printed_as("WrongGroup", '"Retry"'))
 
 
+def false_count(failure, drawn=()):
+    """Server 0 leads term 1 with one vote, and steps down. Later, server 1 leads term 2 without a message."""
+    changes = [
+        (1000, 1, "exchange", '(("vote", 1, 0, 0, 0, 0), 1, true)'),
+        (2000, 0, "state", "(Leader, 1, Some(0), 0, 0, 0)"),
+        (2000, 0, "sent", '("append", 1, 3, 0)'),
+        (9000, 0, "told", "(1, false)"),
+        (50000, 1, "start", "true"),
+        (90000, 1, "state", "(Leader, 2, Some(1), 0, 0, 0)"),
+    ]
+    variables = {"is_cut": False}
+    for key, rows in [("changes", changes), ("drawn", drawn)]:
+        variables[key] = [{"at_us": at, "server": f"server {it}", "name": name, "value": value} for at, it, name, value in rows]
+    failure = {"test": "5R::t", "facts": [], "earlier": [], "servers": [], "guesses": []} | failure
+    audit = Audit()
+    audit.add("J1a", {"seed": 1, "failure": failure, "variables": variables})
+    return len(audit.false_facts) if audit.fact_count else None
+
+
+class WholeRuns(unittest.TestCase):
+    def test_a_reason_must_hold(self):
+        for reason, true, false in [
+            ("no server has led a later term than server {}", 1, 0),
+            ("only server {} has sent AppendEntries", 0, 1),
+            ("server 0 has sent no request since {} s", 0.002, 0.0),
+            ("server 0 sent 2 requests for term 1, and got {} votes", 1, 2),
+            ("server 1 restarted at {} s", 0.05, 0.06),
+            ("server 0 has shown no later term than {}", 1, 0),
+            ("server 0 has stopped leading, and is still in term {}", 1, 2),
+        ]:
+            with self.subTest(reason):
+                self.assertEqual([false_count({"guesses": [{"reason": reason.format(it)}]}) for it in (true, false)], [0, 1])
+
+    def test_the_number_of_servers_is_that_of_the_run(self):
+        for line in ["only with {} servers: the same run passes with 3 servers", "the seed drew a run with {} servers"]:
+            self.assertEqual([false_count({"facts": [{"words": line.format(it)}]}) for it in (2, 5)], [0, 1])
+
+    def test_a_trail_follows_the_time(self):
+        trail = [{"words": "cause", "at_us": 1}, {"words": "remark"}, {"words": "effect", "at_us": 2}]
+        self.assertEqual([false_count({"trail": it}) for it in (trail, trail[::-1])], [0, 1])
+        for words, true, false in [
+            ("it leads since 2.0 s\nsince then, they have called, last at {} s", 3.0, 1.0),
+            ("it ended at 2.0 s\nthe write is committed at a place, first sent at {} s", 1.0, 3.0),
+        ]:
+            self.assertEqual([false_count({"trail": [{"words": words.format(it)}]}) for it in (true, false)], [0, 1])
+
+    def test_a_picture_has_the_real_votes_and_roles(self):
+        labels = [[(2000, 0, "label", f"leads term 1: {it} votes")] for it in ("2 of 2", "2 of 5", "3 of 2")]
+        self.assertEqual([false_count({}, it) for it in labels], [0, 1, 1])
+        roles = [(2000, 0, "role", "Leader"), (9000, 0, "role", "Follower")]
+        self.assertEqual([false_count({}, it) for it in (roles, roles[:1])], [0, 1])
+
+
 class Errors(unittest.TestCase):
     def test_a_false_fact_is_always_an_error(self):
         self.assertEqual(Audit(fact_count=9).errors(needs_facts=True), [])

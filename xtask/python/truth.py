@@ -36,6 +36,17 @@ class Exchange:
     is_accepted: bool
 
 
+@dataclass(frozen=True)
+class Request:
+    """A request for a vote or AppendEntries that a server has sent. Its repetitions are left out."""
+
+    at_us: int
+    method: str
+    term: int
+    last: int
+    commit: int
+
+
 def scalars(value: str) -> list[str]:
     return re.findall(SCALAR, value)
 
@@ -68,7 +79,10 @@ def is_printed_as(real: str, printed: str) -> bool:
 
 
 class Server:
-    def __init__(self) -> None:
+    def __init__(self, name: str) -> None:
+        self.number = int(name.split()[1])
+        self.group = name.partition(" of ")[2]
+        self.requests: list[Request] = []
         self.states: list[State] = []
         self.exchanges: list[Exchange] = []
         # Each new value of the other probes, such as `request` and `reply`, with its time.
@@ -78,6 +92,17 @@ class Server:
 
     def had(self, role: str | None = None, term: int | None = None) -> bool:
         return any(role in (None, it.role) and term in (None, it.term) for it in self.states)
+
+    def peers(self) -> "list[Server]":
+        return [it for it in self.cluster.values() if it is not self and it.group == self.group]
+
+    def last_led_term(self) -> int:
+        return max((it.term for it in self.states if it.role == "Leader"), default=0)
+
+    def vote_count(self, term: int) -> int:
+        """The number of peers that have granted it their vote."""
+        wanted = ("vote", term, self.number, True)
+        return sum(any((it.method, it.term, it.sender, it.is_accepted) == wanted for it in peer.exchanges) for peer in self.peers())
 
     def values(self, name: str, at_us: int | None = None) -> list[str]:
         values = self.messages[name]
@@ -93,7 +118,7 @@ class Server:
 
 def read_servers(variables: dict[str, Any]) -> dict[str, Server]:
     """Each server that has probes, by its name."""
-    servers: dict[str, Server] = defaultdict(Server)
+    servers = {name: Server(name) for name in sorted({it["server"] for it in variables["changes"]})}
     for change in variables["changes"]:
         server = servers[change["server"]]
         server.cluster = servers
@@ -101,6 +126,9 @@ def read_servers(variables: dict[str, Any]) -> dict[str, Server]:
             server.states.append(parse_state(change["at_us"], change["value"]))
         elif change["name"] == "exchange":
             server.exchanges.append(parse_exchange(change["value"]))
+        elif change["name"] == "sent":
+            method = change["value"].split('"')[1]
+            server.requests.append(Request(change["at_us"], method, *map(int, scalars(change["value"]))))
         else:
             server.messages[change["name"]].append((change["at_us"], change["value"]))
-    return dict(servers)
+    return servers
