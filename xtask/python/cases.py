@@ -1,6 +1,7 @@
 """Checks the reports about the mistakes in selftest/reports/cases.toml."""
 
 import json
+import re
 from typing import Any
 
 from audit import audit
@@ -12,7 +13,8 @@ def faults(case: dict[str, Any], report: Report) -> list[str]:
     examples = [cause["example"] for cause in report["causes"]]
     text = "\n\n".join(run["text"] for run in report["failures"] if run["failure"] in examples)
     found = [f"it lacks `{words}`" for words in case["says"] if words not in text]
-    found += [f"it has `{words}`" for words in case["never"] if words in text]
+    own_words = re.sub(r"(?m)^[ >]+\d+ \|.*", "", text)
+    found += [f"it has `{words}`" for words in case["never"] if words in own_words]
     if len(examples) != case["causes"]:
         found.append(f"it has {len(examples)} causes, not {case['causes']}")
     return [f"{case['name']}: {'; '.join(found)}\n{text}\n"] if found else []
@@ -20,11 +22,12 @@ def faults(case: dict[str, Any], report: Report) -> list[str]:
 
 def check() -> None:
     cases = read_toml(ROOT / "selftest/reports/cases.toml")["case"]
-    folder, reference = FOLDER / "cases", solution("reference")
+    folder = FOLDER / "cases"
     files = [folder / "reports" / f"{case['name']}.json" for case in cases]
     for tests in sorted({case["tests"] for case in cases}):
-        sources = {case["name"]: changed(reference, case["change"]) for case in cases if case["tests"] == tests}
-        seeds = max(case.get("seeds", 2) for case in cases if case["tests"] == tests)
+        same = [case for case in cases if case["tests"] == tests]
+        sources = {case["name"]: changed(solution(case.get("base", "reference")), case["change"]) for case in same}
+        seeds = max(case.get("seeds", 2) for case in same)
         if run_mutants(sources, folder, ["--tests", tests, "--seeds", str(seeds), "--audit"]) != 0:
             raise SystemExit(f"a case passes, or does not compile; see {folder / 'output.txt'}")
     facts = audit(files)
