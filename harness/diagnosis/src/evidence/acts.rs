@@ -33,17 +33,7 @@ impl<'a> Scene<'a> {
             self.tell_stimulus(server, earlier);
         }
         let last = self.relevant_write(server, deed, stimulus, violation.breach);
-        self.evidence.has_lost_write = last.is_lost();
-        if let Some(lost) = last.write.filter(|_| last.is_lost()) {
-            if lost.is_of_snapshot() {
-                self.advise(
-                    "N2",
-                    "save the leader's snapshot itself, together with the log that it has cut",
-                );
-            } else {
-                self.advise("P1", "save each change before a request or a reply shows it");
-            }
-        }
+        self.note_restart(last);
         let suspect = last.write.filter(|_| last.is_lost() || !is_wrong_decision(violation.breach));
         self.tell_write_and_restart(last);
         // Any request can wake the applier, so it explains less than the write.
@@ -70,6 +60,12 @@ impl<'a> Scene<'a> {
             (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
             (Breach::COMMITTED_MISSING, Some(term), Act::Sent { .. }) => {
                 self.explain_missing_entry(server, term)
+            }
+            (Breach::VOTE_FORGOTTEN, ..) => {
+                if let Some(at) = self.last_restart(server) {
+                    let reason = format!("{} restarted at {}", self.name(server), seconds(at));
+                    self.clue(&["P1"], Strength::Sign, &reason);
+                }
             }
             (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(deed),
             _ => self.note_deliveries(server, violation),
@@ -346,6 +342,23 @@ impl<'a> Scene<'a> {
             last.write.take_if(|it| !it.is_of_snapshot());
         }
         last
+    }
+
+    /// Chooses the advice about saving by what the server had saved before its crash.
+    fn note_restart(&mut self, last: LastWrite<'_>) {
+        let (Some(write), Some(_)) = (last.write, last.restart) else { return };
+        self.evidence.has_lost_write = last.is_lost();
+        let (rule, hint) = match (last.is_lost(), write.is_of_snapshot()) {
+            (true, true) => {
+                ("N2", "save the leader's snapshot itself, together with the log that it has cut")
+            }
+            (true, false) => ("P1", "save each change before a request or a reply shows it"),
+            (false, _) => (
+                "P1",
+                "check that the save in the trail comes after the change, and that a restart reads all of it back",
+            ),
+        };
+        self.advise(rule, hint);
     }
 
     fn tell_write_and_restart(&mut self, last: LastWrite<'_>) {
