@@ -64,6 +64,14 @@ impl Diagnosis {
         let suspects = notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
         let is_aim = |rule: &&str| test.is_aimed && test.rules.contains(rule);
         let provoked = hazards(notes).find(|it| it.breach.rules.first().is_some_and(is_aim));
+        let symptom = notes
+            .violation
+            .as_ref()
+            .map(|it| it.breach)
+            .filter(|it| it.is_safety() && !it.is_vague);
+        let has_same_rule = |it: &Violation| {
+            symptom.is_some_and(|last| last.rules.first() == it.breach.rules.first())
+        };
         let fits = |it: &&Violation| {
             !notes.frequent_hazards.contains(&it.breach)
                 && it.breach.rules.iter().any(|rule| suspects.contains(rule) || is_aim(rule))
@@ -73,7 +81,10 @@ impl Diagnosis {
         }
         let has_own_reason = notes.has_clients || own.guesses.first().is_some_and(Guess::is_strong);
         match hazards(notes).next().filter(|_| !has_own_reason) {
-            Some(other) => after(Some(&other.clone().unproven_if(true))),
+            Some(other) => Self {
+                origin: has_same_rule(other).then_some(other.breach),
+                ..after(Some(&other.clone().unproven_if(true)))
+            },
             None => own,
         }
     }
