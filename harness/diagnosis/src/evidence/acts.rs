@@ -1,18 +1,15 @@
 //! The trail of a wrong step or a panic: the event that made its thread run, and the step that last
 //! wrote the state on which it depends.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
-use lab_rules::voters::in_words;
-use lab_rules::{Act, Breach, Violation, VotersAnswer, seconds};
+use lab_rules::{Act, Breach, Violation, seconds};
 use lab_trace::{Action, Call, Deed, Stimulus, Thread, line_of};
-use labapi::{SaveChange, State};
+use labapi::SaveChange;
 
 use super::last_write::{self, LastWrite, trigger_of};
-use super::scene::{Line, Scene, Strength};
-use super::words::span;
+use super::scene::{Scene, Strength};
 
 /// Two critical sections matter for a breach if they are at most this much older. Stalls last long.
 pub(super) const RECENTLY: Duration = Duration::from_secs(1);
@@ -208,42 +205,6 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Tells which line has sent most of the recent requests, and why it ran last.
-    pub(super) fn explain_traffic(&mut self) {
-        const RECENT_COUNT: usize = 200;
-        let mut lines: BTreeMap<String, Vec<&Call>> = BTreeMap::new();
-        let recent: Vec<&Call> = self.calls().rev().take(RECENT_COUNT).collect();
-        for call in &recent {
-            if let Some(line) = self.sending_line(call) {
-                lines.entry(line).or_default().push(call);
-            }
-        }
-        let bytes =
-            |calls: &Vec<&Call>| calls.iter().map(|it| it.request.byte_count).sum::<usize>();
-        let Some(calls) = lines.into_values().max_by_key(bytes) else { return };
-        let Some(largest) = calls.iter().rev().max_by_key(|call| call.request.byte_count) else {
-            return;
-        };
-        if let Some(sender) = largest.sender {
-            self.tell_stimulus(largest.from, sender.stimulus);
-            let is_retry = |call: &&&Call| matches!(call.sender, Some(it) if matches!(it.stimulus, Stimulus::Reply(_)));
-            if calls.len() < 2 * calls.iter().filter(is_retry).count()
-                && largest.rpc.term().is_some()
-            {
-                let reason = "most of these requests leave as soon as an earlier call has ended";
-                self.clue(&["R3"], Strength::Sign, reason);
-            }
-        }
-        let time = span(calls[0].sent.saturating_sub(calls[calls.len() - 1].sent));
-        let words = format!(
-            "one line sent {} of the last {} requests within {time}",
-            calls.len(),
-            recent.len()
-        );
-        self.tell_exchange("a large one of the last requests is", largest);
-        self.tell_timeless(largest.from, words, self.sending_line(largest));
-    }
-
     pub(super) fn deed_of(&self, server: Party, act: Act) -> Option<&'a Deed> {
         let rpc = |deed: &Deed| match deed.action {
             Action::Sends(call) => Some(self.trace.calls[call].rpc),
@@ -366,59 +327,6 @@ impl<'a> Scene<'a> {
             self.tell_step(write.deed.by, write.trigger, Some(write.deed));
         }
         last.restart.into_iter().for_each(|it| self.tell_deed(it));
-    }
-
-    /// Whether all saves pass through one helper, whose line then says nothing about any of them.
-    fn saves_at_one_line(&self) -> bool {
-        let saves = self.trace.deeds.iter().filter(|deed| matches!(deed.action, Action::Saves(_)));
-        let places = saves.filter_map(|deed| Some(deed.context?.place));
-        places.clone().min() == places.max()
-    }
-
-    pub(super) fn tell_deed(&mut self, deed: &Deed) {
-        let mut line = deed.context.and_then(|context| line_of(context.place)).into();
-        if matches!(deed.action, Action::Saves(_)) && self.saves_at_one_line() {
-            line = Line::default();
-        }
-        let words = match deed.action {
-            Action::Sends(call) => {
-                let call = &self.trace.calls[call];
-                format!("sent {} to {}", call.request_in_words(), self.name(call.to))
-            }
-            Action::Answers(call) => {
-                let call = &self.trace.calls[call];
-                line = self.handling_line(call);
-                format!("answered {}", call.reply_in_words())
-            }
-            Action::Delivers(index) => format!("delivered index {index}"),
-            Action::DeliversSnapshot(index) => format!("delivered a snapshot up to index {index}"),
-            Action::Saves(SaveChange::RaftState) => "saved a new state".to_owned(),
-            Action::Saves(SaveChange::Snapshot) => "saved a new snapshot".to_owned(),
-            Action::Accepts(index) => format!("accepted a command for index {index}"),
-            Action::Tells(State { term, is_leader }) => {
-                if is_leader {
-                    format!("claimed to lead term {term}")
-                } else {
-                    format!("told the test that it is in term {term}")
-                }
-            }
-            Action::Transfers(to) => format!("was asked to hand over to server {to}"),
-            Action::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
-            Action::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
-            Action::AnswersGoal(goal, Ok(())) => {
-                format!("accepted the goal {:?}", self.trace.goals[goal])
-            }
-            Action::AnswersGoal(goal, Err(why)) => {
-                format!("declined the goal {:?} with {why:?}", self.trace.goals[goal])
-            }
-            Action::NamesVoters(answer, _) => {
-                let VotersAnswer { index, voters, .. } = &self.trace.voters[answer];
-                format!("named the voters {} for index {index}", in_words(voters))
-            }
-            Action::Restarts => "restarted".to_owned(),
-        };
-        let words = format!("at {}, {} {words}", seconds(deed.at), self.name(deed.by));
-        self.tell(deed.by, deed.at, words, line);
     }
 }
 

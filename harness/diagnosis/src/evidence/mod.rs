@@ -5,6 +5,7 @@
 //!
 //! * a wrong step: `acts`, `last_write`, `signs`, `roles` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
+//! * too many messages: `traffic`
 //! * a wrong value: `writes` and `reads`
 //! * the subjects of lab 5: `pre_votes`, `transfers`, `read_index`, `wrong_voters` and `stuck_voters`
 //! * any of these: `threads`
@@ -33,6 +34,7 @@ mod signs;
 mod stuck_voters;
 mod threads;
 mod timeline;
+mod traffic;
 mod transfers;
 mod votes;
 mod words;

@@ -1,11 +1,13 @@
-//! The words of a trail: parties, messages, and the events that made a thread run.
+//! The words of a trail: parties, messages, actions, and the events that made a thread run.
 
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
 use lab_record::Link;
-use lab_rules::seconds;
-use lab_trace::{Call, Stimulus, line_of};
+use lab_rules::voters::in_words;
+use lab_rules::{VotersAnswer, seconds};
+use lab_trace::{Action, Call, Deed, Stimulus, line_of};
+use labapi::{SaveChange, State};
 
 use super::scene::{Line, Scene};
 
@@ -124,5 +126,58 @@ impl Scene<'_> {
             }
         };
         self.tell(server, at, format!("at {}, {words}", seconds(at)), line);
+    }
+
+    /// Whether all saves pass through one helper, whose line then says nothing about any of them.
+    pub(super) fn saves_at_one_line(&self) -> bool {
+        let saves = self.trace.deeds.iter().filter(|deed| matches!(deed.action, Action::Saves(_)));
+        let places = saves.filter_map(|deed| Some(deed.context?.place));
+        places.clone().min() == places.max()
+    }
+
+    pub(super) fn tell_deed(&mut self, deed: &Deed) {
+        let mut line = deed.context.and_then(|context| line_of(context.place)).into();
+        if matches!(deed.action, Action::Saves(_)) && self.saves_at_one_line() {
+            line = Line::default();
+        }
+        let words = match deed.action {
+            Action::Sends(call) => {
+                let call = &self.trace.calls[call];
+                format!("sent {} to {}", call.request_in_words(), self.name(call.to))
+            }
+            Action::Answers(call) => {
+                let call = &self.trace.calls[call];
+                line = self.handling_line(call);
+                format!("answered {}", call.reply_in_words())
+            }
+            Action::Delivers(index) => format!("delivered index {index}"),
+            Action::DeliversSnapshot(index) => format!("delivered a snapshot up to index {index}"),
+            Action::Saves(SaveChange::RaftState) => "saved a new state".to_owned(),
+            Action::Saves(SaveChange::Snapshot) => "saved a new snapshot".to_owned(),
+            Action::Accepts(index) => format!("accepted a command for index {index}"),
+            Action::Tells(State { term, is_leader }) => {
+                if is_leader {
+                    format!("claimed to lead term {term}")
+                } else {
+                    format!("told the test that it is in term {term}")
+                }
+            }
+            Action::Transfers(to) => format!("was asked to hand over to server {to}"),
+            Action::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
+            Action::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
+            Action::AnswersGoal(goal, Ok(())) => {
+                format!("accepted the goal {:?}", self.trace.goals[goal])
+            }
+            Action::AnswersGoal(goal, Err(why)) => {
+                format!("declined the goal {:?} with {why:?}", self.trace.goals[goal])
+            }
+            Action::NamesVoters(answer, _) => {
+                let VotersAnswer { index, voters, .. } = &self.trace.voters[answer];
+                format!("named the voters {} for index {index}", in_words(voters))
+            }
+            Action::Restarts => "restarted".to_owned(),
+        };
+        let words = format!("at {}, {} {words}", seconds(deed.at), self.name(deed.by));
+        self.tell(deed.by, deed.at, words, line);
     }
 }

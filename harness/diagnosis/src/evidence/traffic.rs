@@ -1,0 +1,46 @@
+//! The trail of a server that sends too much.
+
+use std::collections::BTreeMap;
+
+use lab_trace::{Call, Stimulus};
+
+use super::scene::{Scene, Strength};
+use super::words::span;
+
+impl Scene<'_> {
+    /// Tells which line has sent most of the recent requests, and why it ran last.
+    pub(super) fn explain_traffic(&mut self) {
+        const RECENT_COUNT: usize = 200;
+        let mut lines: BTreeMap<String, Vec<&Call>> = BTreeMap::new();
+        let recent: Vec<&Call> = self.calls().rev().take(RECENT_COUNT).collect();
+        for call in &recent {
+            if let Some(line) = self.sending_line(call) {
+                lines.entry(line).or_default().push(call);
+            }
+        }
+        let bytes =
+            |calls: &Vec<&Call>| calls.iter().map(|it| it.request.byte_count).sum::<usize>();
+        let Some(calls) = lines.into_values().max_by_key(bytes) else { return };
+        let Some(largest) = calls.iter().rev().max_by_key(|call| call.request.byte_count) else {
+            return;
+        };
+        if let Some(sender) = largest.sender {
+            self.tell_stimulus(largest.from, sender.stimulus);
+            let is_retry = |call: &&&Call| matches!(call.sender, Some(it) if matches!(it.stimulus, Stimulus::Reply(_)));
+            if calls.len() < 2 * calls.iter().filter(is_retry).count()
+                && largest.rpc.term().is_some()
+            {
+                let reason = "most of these requests leave as soon as an earlier call has ended";
+                self.clue(&["R3"], Strength::Sign, reason);
+            }
+        }
+        let time = span(calls[0].sent.saturating_sub(calls[calls.len() - 1].sent));
+        let words = format!(
+            "one line sent {} of the last {} requests within {time}",
+            calls.len(),
+            recent.len()
+        );
+        self.tell_exchange("a large one of the last requests is", largest);
+        self.tell_timeless(largest.from, words, self.sending_line(largest));
+    }
+}
