@@ -9,14 +9,14 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 macro_rules! circumstances {
-    ($($(#[$doc:meta])+ $aspect:ident { $($name:ident $words:literal,)+ })+) => {
+    ($($(#[$doc:meta])+ $aspect:ident { $($name:ident $(= $bit:literal)? $words:literal,)+ })+) => {
         /// A question about a server. Its answers exclude each other.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Aspect { $($(#[$doc])+ $aspect,)+ }
 
         /// A fact about a server that any correct design shows.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum Circumstance { $($(#[doc = $words] $name,)+)+ }
+        pub enum Circumstance { $($(#[doc = $words] $name $(= $bit)?,)+)+ }
 
         impl Circumstance {
             /// All of them, aspect by aspect.
@@ -35,6 +35,7 @@ macro_rules! circumstances {
     };
 }
 
+// A record names each by its bit, and may come from the battery of an earlier release. So no bit moves.
 circumstances! {
     /// The event of this moment.
     Event {
@@ -50,14 +51,14 @@ circumstances! {
         GroupRequest "another group's request arrives",
         GroupReply "another group's reply arrives",
         Crash "the server crashes",
-        PreVoteReply "a reply to its pre-vote arrives",
+        PreVoteReply = 60 "a reply to its pre-vote arrives",
         ReadCall "it is asked to confirm a read",
         TransferCall "it is asked to hand over",
         ChangeCall "it gets a new target configuration",
     }
     /// The role in which the server last acted.
     Role {
-        Follows "it follows",
+        Follows = 12 "it follows",
         Stands "it is a candidate",
         LeadsWithoutCommit "it leads, and has announced no commit of its term",
         Leads "it leads, and has announced a commit of its term",
@@ -210,5 +211,17 @@ impl Coverage {
             later.map(move |second| Combination::from_iter([first, second]))
         });
         pairs.filter(|pair| !self.reached.contains_key(pair)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_released_bits_keep_their_meaning() {
+        let released = [Circumstance::Crash, Circumstance::Follows, Circumstance::FurtherConfig];
+        assert_eq!(released.map(|it| it as u32), [11, 12, 44]);
+        assert!(Circumstance::ALL.iter().all(|it| (*it as u32) < u64::BITS));
     }
 }
