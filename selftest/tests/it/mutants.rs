@@ -116,6 +116,23 @@ fn a_witness_shows_its_hazard_and_its_harm() {
 }
 
 #[test]
+fn a_report_begins_with_the_handler_that_made_the_wrong_state() {
+    let _turn = TURN.lock();
+    let folder = "target/results/first-steps";
+    for (mutant, test, function, hint) in [
+        ("N5b", "2X::partial_snapshot", "handle_install_snapshot", "N5"),
+        ("A5a", "2X::vouched", "handle_append_entries", "A5"),
+    ] {
+        grade(&["mutants", mutant, "--tests", test, "--reports", folder]);
+        let text = fs::read(root().join(folder).join(format!("{mutant}.json"))).expect("a report");
+        let report: serde_json::Value = serde_json::from_slice(&text).expect("JSON");
+        let example = &report["causes"][0]["example"];
+        assert_eq!(example["code"][0]["function"], function, "{example:#}");
+        assert_eq!(example["hint"]["rule"], hint, "{example:#}");
+    }
+}
+
+#[test]
 fn a_hazard_alone_is_no_harm() {
     let tests = "2X::one_vote,2X::stalled_threads";
     let out = grade(&["mutants", "E5a", "--only-harm", "--until", "over", "--tests", tests]);
