@@ -61,6 +61,8 @@ impl<'a> Round<'a> {
         self.step(1.0, Self::call_leader);
         self.step(0.35, Self::call_leader);
         self.calls.proceed(self.moment);
+        // After a transfer, the peer is a candidate or a leader that has only just won.
+        self.step(0.2, |it, random| it.calls.begin_any(it.calls.peer, random));
 
         let side = self.freeze.side();
         let is_split = self.step(0.85, |it, _| it.split(&side));
