@@ -8,6 +8,17 @@ use lab_harness::random::wide::{self, Trial};
 use lab_tests::{Submission, TESTS, Test, TestRun, Verdict, run_test};
 use labrt_host::RunConfig;
 
+const LAB_5_PHASES: &[Circumstance] = &[
+    ReadWaits,
+    HandsOver,
+    TakesOver,
+    AddsVoter,
+    RemovesPeer,
+    RemovesItself,
+    NonVoter,
+    OutdatedVoters,
+];
+
 fn run(scenario: fn(&Lab), trials: u32, measures_coverage: bool) -> TestRun {
     let reference = Submission::of::<raft::Raft>()
         .with_kv::<kvraft::KvServer, kvraft::Clerk>()
@@ -57,6 +68,9 @@ fn a_calm_run_has_no_fault_among_its_situations() {
     assert_eq!((coverage.trial_count, count(&coverage, &[Entries, Follows, Connected])), (3, 3));
     for fault in [Crash, Restarted, PartlyCut, OthersCut, PeerDown, Isolated, Snapshot, NoClient] {
         assert!(!has(&coverage, fault), "a calm run says that {}", fault.words());
+    }
+    for phase in LAB_5_PHASES.iter().chain(&[PreVoting, Voter]) {
+        assert!(!has(&coverage, *phase), "a run of lab 2 says that {}", phase.words());
     }
 }
 
@@ -113,4 +127,30 @@ fn scenes_bring_faults_to_open_moves() {
             (&[NoClient, Gives, FurtherConfig], 9),
         ],
     );
+}
+
+#[test]
+fn each_phase_of_lab_5_meets_the_events_of_the_other_features() {
+    const TRIALS: u32 = 48;
+    let changes = lab_extensions::TESTS.iter().find(|test| test.name == "5R::changes");
+    let test = Test { measures_coverage: true, ..*changes.expect("a test of the table") };
+    let test = test.with_approach(Approach::Random { trials: TRIALS });
+    let run = run_test(&test, Submission::of::<extended_raft::Raft>(), &RunConfig::virtual_time(1));
+    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    let coverage = run.coverage.expect("the test measures its coverage");
+
+    let events = [ReadCall, TransferCall, ChangeCall, VoteRequest, Snapshot, Crash];
+    let pairs = LAB_5_PHASES.iter().flat_map(|phase| events.map(|event| vec![*phase, event]));
+    // The reference sends a heartbeat before a snapshot, which ends the reads. Only leaders get targets.
+    let unlikely = [vec![ReadWaits, Snapshot], vec![NonVoter, ChangeCall]];
+    let further = [
+        vec![PreVoting, Snapshot],
+        vec![PreVoting, ReadCall],
+        vec![PreVoting, TakesOver],
+        vec![ReadCall, LeadsInVain, RemovesItself],
+        vec![ReadCall, LeadsInVain, HandsOver],
+    ];
+    let mut missed = Vec::from_iter(pairs.chain(further));
+    missed.retain(|point| !unlikely.contains(point) && count(&coverage, point) == 0);
+    assert!(missed.is_empty(), "none of {TRIALS} trials reaches {missed:?}");
 }
