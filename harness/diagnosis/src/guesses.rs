@@ -131,6 +131,16 @@ impl Diagnosis {
             diagnosis.origin = Some(breach);
             reasons.add_origin(rule);
         }
+        // A wrong step has few causes. If the trail rules out the usual one, the next takes its place.
+        if let Some(breach) = shown.map(|it| it.breach).filter(|it| it.is_safety() && !it.is_vague)
+            && let [usual, next, ..] = breach.rules
+            && obeyed.contains(usual)
+        {
+            reasons.add_fact(
+                next,
+                &format!("the facts above fit it, and the trail speaks against {usual}"),
+            );
+        }
         reasons.add_clues(clues, &mut diagnosis.suspects);
         // A test that gets no leader has provoked nothing yet.
         if violation.is_some_and(|it| !(it.breach.is_vague && it.breach.trail == Trail::Election)) {
