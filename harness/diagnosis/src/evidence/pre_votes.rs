@@ -112,6 +112,7 @@ impl<'a> Scene<'a> {
                 format!("{name} got that reply {time} after it had sent or taken AppendEntries");
             self.clue(&["Q2"], Strength::Strong, &reason);
             self.advise("Q2", "a pre-vote ends when you hear a leader; ignore its later replies");
+            self.timeline.focus_on(self.resuming_line(call).source);
         }
     }
 
