@@ -58,7 +58,10 @@ impl Diagnosis {
             let Some(first) = hazards(notes).find(|it| leads_to_violation(it, notes)) else {
                 return own;
             };
-            return Self { origin: Some(first.breach), proven: own.proven, ..after(Some(first)) };
+            let mut earlier = after(Some(first));
+            let proven = earlier.proven.or(own.proven);
+            earlier.guesses.retain(|it| Some(it.rule) != proven);
+            return Self { origin: Some(first.breach), proven, ..earlier };
         }
         // A harmless habit shows in most runs, so coming first is not enough to get the blame.
         let suspects = notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
