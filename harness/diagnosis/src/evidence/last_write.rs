@@ -123,7 +123,10 @@ pub(super) fn trigger_of(deed: &Deed, trace: &Trace) -> Option<Stimulus> {
                     && call.rpc.is_snapshot()
                     && call.arrived.is_some_and(|at| at <= deed.at)
             };
-            trace.calls.iter().rposition(brings_it).map(Stimulus::Request)
+            let recorded_at =
+                |call: &Call| if call.is_copy() { call.arrived } else { Some(call.sent) };
+            let end = trace.calls.partition_point(|call| recorded_at(call) <= Some(deed.at));
+            trace.calls[..end].iter().rposition(brings_it).map(Stimulus::Request)
         }
         // A service makes its own snapshots, whichever message has woken it.
         Action::Saves(SaveChange::Snapshot) => inherited.filter(
