@@ -122,6 +122,9 @@ impl Report<'_> {
     }
 
     fn is_safety(&self) -> bool {
+        if self.failure.kind == FailureKind::Panic {
+            return !lab_record::Failure::is_placeholder(&self.failure.message);
+        }
         let first = self.diagnosis.origin.or(self.breach());
         first.is_some_and(|it| it.is_safety() && !it.is_own_limit && !it.rules.is_empty())
     }
