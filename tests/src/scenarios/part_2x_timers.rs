@@ -82,6 +82,7 @@ pub(crate) fn refused_candidates(lab: &Lab) {
     script.must_stand(limit, "vote requests of lower terms", |_| {
         script.ask_vote(1, other, script.base());
     });
+    granted_count.set(0);
     let asked = Cell::new(0);
     script.must_stand(
         limit,
