@@ -164,8 +164,11 @@ impl<'a> Scene<'a> {
         };
         let refused: Vec<&Call> = self.calls().filter(is_futile).collect();
         if let [_, _, .., last] = refused[..] {
-            let words =
-                format!("{name} has refused at least {} requests since then", refused.len());
+            let words = format!(
+                "{name} has refused at least {} requests since {}",
+                refused.len(),
+                seconds(since)
+            );
             self.clue(&["E1"], Strength::Strong, &format!("{words}, and has asked for no vote"));
             return self.tell_exchange(&format!("{words}; the last one is"), last);
         }

@@ -46,9 +46,9 @@ impl<'a> Scene<'a> {
         let (holders, lacking): (Vec<Party>, Vec<Party>) =
             servers.iter().partition(|it| self.acknowledgement(journey, **it).is_some());
         let words = format!(
-            "{name} acts as the leader of term {term}, with {}; {} acknowledged index {index}",
+            "{name} acts as the leader of term {term}, with {}; index {index} has {}",
             counted(servers.len(), "connected follower", "connected followers"),
-            holders.len()
+            counted(holders.len(), "acknowledgement", "acknowledgements")
         );
         self.tell_timeless(leader, words, None);
         let announced = self.commit_of(group);
