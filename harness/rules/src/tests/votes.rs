@@ -139,7 +139,7 @@ fn a_leader_with_half_of_the_votes_is_named() {
     let found = h.breaks(Breach::LEADER_WITHOUT_VOTES);
     assert_eq!(
         &*found.expected,
-        "server 0 to lead term 1 with the votes of a majority of 4 servers"
+        "server 0 to lead term 1 only with the votes of a majority of 4 servers"
     );
     assert!(found.seen.ends_with("with the votes of servers 0 and 1"), "{found}");
 }
