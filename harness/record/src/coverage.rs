@@ -110,7 +110,7 @@ circumstances! {
     }
     /// The configurations after that move.
     Configs {
-        LatestConfig "that move is of the latest configuration",
+        LatestConfig "that move belongs to the latest configuration",
         FurtherConfig "a further configuration follows that move",
     }
     /// Its pre-vote, until it sends another request or accepts a leader's.
