@@ -29,7 +29,7 @@ impl Block {
     }
 
     pub(crate) fn act(&self) -> Option<&str> {
-        self.mark.strip_prefix("played in ")
+        self.mark.strip_prefix("tested in ")
     }
 
     /// The things that an act must play: each command without its comment, or else the whole text.
@@ -46,11 +46,11 @@ impl Block {
     }
 
     fn mistake(&self) -> Option<&'static str> {
-        let has_reason = self.mark.strip_prefix("not played: ").is_some_and(|it| !it.is_empty());
+        let has_reason = self.mark.strip_prefix("not tested: ").is_some_and(|it| !it.is_empty());
         match self.act() {
             Some(act) if !acts::NAMES.contains(&act) => Some("there is no such act"),
             None if !has_reason && !OF_FILES.contains(&self.language.as_str()) => {
-                Some("write <!-- played in ACT --> or <!-- not played: REASON --> above it")
+                Some("write <!-- tested in ACT --> or <!-- not tested: REASON --> above it")
             }
             _ => None,
         }
@@ -102,14 +102,14 @@ fn a_block_without_a_good_mark_is_found() {
     let is_wrong = |above: &str, language: &str| {
         parse("page", &format!("{above}\n```{language}\nls\n```\n"))[0].mistake().is_some()
     };
-    assert!(!is_wrong("<!-- played in term -->", "sh"));
-    assert!(!is_wrong("<!-- not played: it needs Slurm -->", "sh"));
+    assert!(!is_wrong("<!-- tested in term -->", "sh"));
+    assert!(!is_wrong("<!-- not tested: it needs Slurm -->", "sh"));
     assert!(!is_wrong("A manifest:", "toml"));
     for language in ["sh", "bash", "console", "text", ""] {
         assert!(is_wrong("Run this:", language), "a block of `{language}` needs a mark");
     }
-    assert!(is_wrong("<!-- played in nothing -->", "sh"));
-    assert!(is_wrong("<!-- not played:  -->", "sh"));
+    assert!(is_wrong("<!-- tested in nothing -->", "sh"));
+    assert!(is_wrong("<!-- not tested:  -->", "sh"));
 }
 
 #[test]
