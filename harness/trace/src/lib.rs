@@ -13,6 +13,6 @@ mod recording;
 pub use drawing::{draw, labels};
 pub use lines::line_of;
 pub use recording::{
-    Action, Call, Deed, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry, Stimulus,
-    Thread, Trace, WaitEnd,
+    ActionKind, Call, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry, ServerAction,
+    Thread, Trace, Trigger, WaitEnd,
 };

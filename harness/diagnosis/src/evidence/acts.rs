@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
 use lab_rules::{Act, Breach, Violation, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus, Thread, line_of};
+use lab_trace::{ActionKind, Call, ServerAction, Thread, Trigger, line_of};
 use labapi::SaveChange;
 
 use super::last_write::{self, LastWrite, trigger_of};
@@ -16,42 +16,42 @@ pub(super) const RECENTLY: Duration = Duration::from_secs(1);
 
 impl<'a> Scene<'a> {
     pub(super) fn explain_act(&mut self, server: Party, act: Act, violation: &Violation) {
-        let deed = self.deed_of(server, act);
-        let context = deed.and_then(|deed| deed.context);
-        let stimulus = self.trigger(server, deed);
-        let term = deed.and_then(|deed| self.term_of(deed));
+        let action = self.action_of(server, act);
+        let context = action.and_then(|action| action.context);
+        let trigger = self.trigger(server, action);
+        let term = action.and_then(|action| self.term_of(action));
         let is_about_term =
             [Breach::LEADS_OTHER_TERM, Breach::TWO_LEADERS].contains(&violation.breach);
         let earlier = match term.filter(|_| is_about_term) {
             Some(term) => self.first_message_of_term(server, term),
             None => None,
         };
-        if let Some(earlier) = earlier.filter(|earlier| Some(*earlier) != stimulus) {
-            self.tell_stimulus(server, earlier);
+        if let Some(earlier) = earlier.filter(|earlier| Some(*earlier) != trigger) {
+            self.tell_trigger(server, earlier);
         }
-        let last = self.relevant_write(server, deed, stimulus, violation.breach);
+        let last = self.relevant_write(server, action, trigger, violation.breach);
         self.note_restart(last);
         let suspect = last.write.filter(|_| last.is_lost() || !is_wrong_decision(violation.breach));
         self.tell_write_and_restart(last);
         // Any request can wake the applier, so it explains less than the write.
-        let is_applier = deed.is_some_and(|it| matches!(it.action, Action::Delivers(_)));
-        let stimulus =
-            stimulus.filter(|_| !(is_applier && suspect.is_some_and(|it| it.is_of_snapshot())));
-        if let Some(Deed { action: Action::Tells(_), at, .. }) = deed {
+        let is_applier = action.is_some_and(|it| matches!(it.kind, ActionKind::Delivers(_)));
+        let trigger =
+            trigger.filter(|_| !(is_applier && suspect.is_some_and(|it| it.is_of_snapshot())));
+        if let Some(ServerAction { kind: ActionKind::Tells(_), at, .. }) = action {
             self.tell_call_of_test(server, *at);
         }
-        self.tell_step(server, stimulus, deed);
+        self.tell_step(server, trigger, action);
         if let Some(write) = suspect {
-            self.tell_step(server, write.trigger, Some(write.deed));
+            self.tell_step(server, write.trigger, Some(write.action));
         }
         if suspect.is_some_and(|it| it.request.is_some() && it.is_of_snapshot())
             || violation.breach == Breach::VOTE_WITH_WRONG_LOG && self.has_only_appended(server)
         {
             self.evidence.obeyed.push("A2");
         }
-        if let Some(deed) = deed {
-            self.note_new_snapshot(stimulus, deed);
-            self.note_role(deed);
+        if let Some(action) = action {
+            self.note_new_snapshot(trigger, action);
+            self.note_role(action);
         }
         match (violation.breach, term, act) {
             (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
@@ -64,30 +64,30 @@ impl<'a> Scene<'a> {
                     self.clue(&["P1"], Strength::Sign, &reason);
                 }
             }
-            (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(deed),
+            (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(action),
             _ => self.note_deliveries(server, violation),
         }
         if violation.breach.rules.contains(&"A2") || violation.breach == Breach::VOTE_AFTER_CRASH {
             self.explain_shorter_request(server);
         }
-        let handler = |stimulus: Stimulus| match stimulus {
-            Stimulus::Request(call) => self.trace.calls[call].handler,
-            Stimulus::Reply(call) => Some(self.trace.calls[call].sender?.thread),
-            Stimulus::Test(thread) => Some(thread),
-            Stimulus::Timer(..) => None,
+        let handler = |trigger: Trigger| match trigger {
+            Trigger::Request(call) => self.trace.calls[call].handler,
+            Trigger::Reply(call) => Some(self.trace.calls[call].sender?.thread),
+            Trigger::Test(thread) => Some(thread),
+            Trigger::Timer(..) => None,
         };
         let saved = last.write.and_then(|it| it.trigger);
-        let handlers = earlier.into_iter().chain(saved).chain(stimulus).filter_map(handler);
+        let handlers = earlier.into_iter().chain(saved).chain(trigger).filter_map(handler);
         let threads: Vec<u64> = handlers.chain(context.map(|context| context.thread)).collect();
         self.note_gaps(server, self.at, &threads);
     }
 
-    fn trigger(&self, server: Party, deed: Option<&Deed>) -> Option<Stimulus> {
-        match deed.and_then(|deed| trigger_of(deed, self.trace)) {
-            None if deed.is_some_and(|it| it.context.is_some()) => None,
+    fn trigger(&self, server: Party, action: Option<&ServerAction>) -> Option<Trigger> {
+        match action.and_then(|action| trigger_of(action, self.trace)) {
+            None if action.is_some_and(|it| it.context.is_some()) => None,
             // A thread that polls acts on the messages that came while it slept.
-            timer @ (None | Some(Stimulus::Timer(..))) => {
-                self.last_message(server, deed.map_or(self.at, |deed| deed.at)).or(timer)
+            timer @ (None | Some(Trigger::Timer(..))) => {
+                self.last_message(server, action.map_or(self.at, |action| action.at)).or(timer)
             }
             known => known,
         }
@@ -98,36 +98,37 @@ impl<'a> Scene<'a> {
     pub(super) fn tell_step(
         &mut self,
         server: Party,
-        trigger: Option<Stimulus>,
-        deed: Option<&Deed>,
+        trigger: Option<Trigger>,
+        action: Option<&ServerAction>,
     ) {
-        trigger.into_iter().for_each(|it| self.tell_stimulus(server, it));
-        let Some(deed) = deed else { return };
-        self.tell_deed(deed);
+        trigger.into_iter().for_each(|it| self.tell_trigger(server, it));
+        let Some(action) = action else { return };
+        self.tell_action(action);
         let Some(trigger) = trigger else { return };
-        self.note_signs(trigger, deed);
+        self.note_signs(trigger, action);
         // A save of that handler shows which of its helpers has changed the state.
         let saves =
-            self.deeds(server).filter(|it| it.action == Action::Saves(SaveChange::RaftState));
-        let save = saves.filter_map(|it| it.context).rfind(|it| it.stimulus == trigger);
-        if let (Some(save), Action::Delivers(_), false) =
-            (save, deed.action, self.saves_at_one_line())
+            self.actions(server).filter(|it| it.kind == ActionKind::Saves(SaveChange::RaftState));
+        let save = saves.filter_map(|it| it.context).rfind(|it| it.trigger == trigger);
+        if let (Some(save), ActionKind::Delivers(_), false) =
+            (save, action.kind, self.saves_at_one_line())
         {
             self.timeline.focus_on(line_of(save.place));
         }
         self.timeline.focus_on(match trigger {
-            Stimulus::Request(call) => self.handling_line(&self.trace.calls[call]).source,
-            Stimulus::Reply(call) => self.resuming_line(&self.trace.calls[call]).source,
-            Stimulus::Test(thread) => self.trace.line_of_thread(thread),
-            Stimulus::Timer(..) => None,
+            Trigger::Request(call) => self.handling_line(&self.trace.calls[call]).source,
+            Trigger::Reply(call) => self.resuming_line(&self.trace.calls[call]).source,
+            Trigger::Test(thread) => self.trace.line_of_thread(thread),
+            Trigger::Timer(..) => None,
         });
     }
 
     /// Either of two servers that apply different commands can be the wrong one.
-    fn tell_first_delivery(&mut self, second: Option<&Deed>) {
+    fn tell_first_delivery(&mut self, second: Option<&ServerAction>) {
         let Some(second) = second else { return };
-        let is_same = |it: &&Deed| it.action == second.action && it.by.group() == second.by.group();
-        if let Some(first) = self.trace.deeds.iter().find(is_same) {
+        let is_same =
+            |it: &&ServerAction| it.kind == second.kind && it.by.group() == second.by.group();
+        if let Some(first) = self.trace.actions.iter().find(is_same) {
             self.tell_step(first.by, self.trigger(first.by, Some(first)), Some(first));
         }
     }
@@ -135,19 +136,20 @@ impl<'a> Scene<'a> {
     /// A server claims to lead with `state`, or with a `start` that accepts a command.
     fn tell_call_of_test(&mut self, server: Party, until: Duration) {
         let is_it = |(number, thread): &(&u64, &Thread)| {
-            thread.stimulus == Stimulus::Test(**number)
+            thread.trigger == Trigger::Test(**number)
                 && thread.machine.and_then(|it| self.trace.party_on(it)) == Some(server)
                 && thread.first_lock.is_some_and(|at| at <= until)
         };
         if let Some((number, _)) = self.trace.threads.all.iter().rfind(is_it) {
-            self.tell_stimulus(server, Stimulus::Test(*number));
+            self.tell_trigger(server, Trigger::Test(*number));
         }
     }
 
     /// For a violation that names no server: the last server that acted has shown it.
     pub(super) fn explain_last_act(&mut self, group: GroupIndex, violation: &Violation) {
-        let is_it = |deed: &&Deed| deed.at <= self.at && deed.by.group() == Some(group);
-        let Some(last) = self.trace.deeds.iter().rfind(is_it) else { return };
+        let is_it =
+            |action: &&ServerAction| action.at <= self.at && action.by.group() == Some(group);
+        let Some(last) = self.trace.actions.iter().rfind(is_it) else { return };
         if let Party::Server(id) = last.by
             && (self.notes.is_scripted || last.at == self.at)
         {
@@ -166,7 +168,7 @@ impl<'a> Scene<'a> {
         else {
             return;
         };
-        self.tell_stimulus(call.from, Stimulus::Reply(place));
+        self.tell_trigger(call.from, Trigger::Reply(place));
         if call.rpc.last().is_some() {
             self.clue(
                 &["R2"],
@@ -189,57 +191,60 @@ impl<'a> Scene<'a> {
         let Some(thread) = self.trace.threads.all.get(&report.number) else { return };
         let Some(party) = thread.machine.and_then(|it| self.trace.party_on(it)) else { return };
         // A snapshot or a restart moves the indexes of a log, which is the usual way to a panic.
-        let mut last = LastWrite::of(last_write::State::Log, self.trace, self.deeds(party));
+        let mut last = LastWrite::of(last_write::State::Log, self.trace, self.actions(party));
         last.write.take_if(|it| !it.is_of_snapshot());
         if !lab_record::Failure::is_placeholder(&failure.message) {
             self.tell_write_and_restart(last);
         }
-        if let Stimulus::Timer(..) = thread.stimulus
+        if let Trigger::Timer(..) = thread.trigger
             && let Some(message) = self.last_message(party, self.at)
         {
-            self.tell_stimulus(party, message);
+            self.tell_trigger(party, message);
         }
-        self.tell_stimulus(party, thread.stimulus);
+        self.tell_trigger(party, thread.trigger);
         if let Some(group) = party.group() {
             self.note_early_steps(group);
         }
     }
 
-    pub(super) fn deed_of(&self, server: Party, act: Act) -> Option<&'a Deed> {
-        let rpc = |deed: &Deed| match deed.action {
-            Action::Sends(call) => Some(self.trace.calls[call].rpc),
+    pub(super) fn action_of(&self, server: Party, act: Act) -> Option<&'a ServerAction> {
+        let rpc = |action: &ServerAction| match action.kind {
+            ActionKind::Sends(call) => Some(self.trace.calls[call].rpc),
             _ => None,
         };
-        let mut deeds = self.deeds(server);
+        let mut actions = self.actions(server);
         match act {
             // A scenario judges a scripted server some time after its last answer.
-            Act::Now(_) => deeds
-                .rfind(|deed| !matches!(deed.action, Action::Restarts | Action::NamesVoters(..)))
-                .filter(|deed| self.notes.is_scripted || self.at < deed.at + RECENTLY),
-            Act::Request(_) => deeds.rfind(|deed| rpc(deed).is_some()),
-            Act::Sent { index, .. } => deeds.rfind(|deed| match rpc(deed) {
+            Act::Now(_) => actions
+                .rfind(|action| {
+                    !matches!(action.kind, ActionKind::Restarts | ActionKind::NamesVoters(..))
+                })
+                .filter(|action| self.notes.is_scripted || self.at < action.at + RECENTLY),
+            Act::Request(_) => actions.rfind(|action| rpc(action).is_some()),
+            Act::Sent { index, .. } => actions.rfind(|action| match rpc(action) {
                 Some(Rpc::Append { prev, last, .. }) => prev < index && index <= last,
                 Some(Rpc::Snapshot { last, .. }) => index == last,
                 _ => false,
             }),
             Act::Election(_) => {
-                let leading = deeds.filter(|deed| rpc(deed).is_some_and(|it| it.last().is_some()));
-                leading.rev().max_by_key(|deed| rpc(deed).and_then(Rpc::term))
+                let leading =
+                    actions.filter(|action| rpc(action).is_some_and(|it| it.last().is_some()));
+                leading.rev().max_by_key(|action| rpc(action).and_then(Rpc::term))
             }
             Act::Applied { index, .. } => {
-                deeds.rfind(|deed| deed.action == Action::Delivers(index))
+                actions.rfind(|action| action.kind == ActionKind::Delivers(index))
             }
             Act::Snapshot(_) => {
-                deeds.rfind(|deed| deed.action == Action::Saves(SaveChange::Snapshot))
+                actions.rfind(|action| action.kind == ActionKind::Saves(SaveChange::Snapshot))
             }
             Act::Answer { .. } | Act::Nothing(_) => None,
         }
     }
 
-    fn term_of(&self, deed: &Deed) -> Option<u64> {
-        match deed.action {
-            Action::Sends(call) => self.trace.calls[call].rpc.term(),
-            Action::Tells(state) => Some(state.term),
+    fn term_of(&self, action: &ServerAction) -> Option<u64> {
+        match action.kind {
+            ActionKind::Sends(call) => self.trace.calls[call].rpc.term(),
+            ActionKind::Tells(state) => Some(state.term),
             _ => None,
         }
     }
@@ -248,15 +253,15 @@ impl<'a> Scene<'a> {
     fn messages_to(
         &self,
         server: Party,
-    ) -> impl Iterator<Item = (Duration, Stimulus, &'a Call)> + use<'a> {
+    ) -> impl Iterator<Item = (Duration, Trigger, &'a Call)> + use<'a> {
         self.trace.calls.iter().enumerate().filter_map(move |(place, call)| match server {
-            _ if call.to == server => Some((call.arrived?, Stimulus::Request(place), call)),
-            _ if call.from == server => Some((call.delivered?, Stimulus::Reply(place), call)),
+            _ if call.to == server => Some((call.arrived?, Trigger::Request(place), call)),
+            _ if call.from == server => Some((call.delivered?, Trigger::Reply(place), call)),
             _ => None,
         })
     }
 
-    fn last_message(&self, server: Party, until: Duration) -> Option<Stimulus> {
+    fn last_message(&self, server: Party, until: Duration) -> Option<Trigger> {
         /// Few threads poll less often.
         const PAUSE_MAX: Duration = Duration::from_millis(250);
         let since =
@@ -266,10 +271,10 @@ impl<'a> Scene<'a> {
     }
 
     /// The message that told `server` of this term, unless it began that term itself.
-    fn first_message_of_term(&self, server: Party, term: u64) -> Option<Stimulus> {
-        let has_term = |(at, stimulus, call): &(Duration, Stimulus, &Call)| {
-            let told = match stimulus {
-                Stimulus::Reply(_) => call.raft_reply().and_then(|reply| reply.term),
+    fn first_message_of_term(&self, server: Party, term: u64) -> Option<Trigger> {
+        let has_term = |(at, trigger, call): &(Duration, Trigger, &Call)| {
+            let told = match trigger {
+                Trigger::Reply(_) => call.raft_reply().and_then(|reply| reply.term),
                 _ => call.rpc.term(),
             };
             *at <= self.at && told == Some(term)
@@ -279,12 +284,12 @@ impl<'a> Scene<'a> {
         (self.term_before(server, at) < term).then_some(first)
     }
 
-    /// The write before `deed` and its `trigger`, if that can explain the violation.
+    /// The write before `action` and its `trigger`, if that can explain the violation.
     fn relevant_write(
         &self,
         server: Party,
-        deed: Option<&Deed>,
-        trigger: Option<Stimulus>,
+        action: Option<&ServerAction>,
+        trigger: Option<Trigger>,
         breach: Breach,
     ) -> LastWrite<'a> {
         let Some(state) = last_write::State::behind(breach)
@@ -292,9 +297,10 @@ impl<'a> Scene<'a> {
         else {
             return LastWrite::default();
         };
-        let is_applier = deed.is_some_and(|it| matches!(it.action, Action::Delivers(_)));
-        let earlier =
-            self.deeds(server).take_while(|it| !deed.is_some_and(|deed| std::ptr::eq(*it, deed)));
+        let is_applier = action.is_some_and(|it| matches!(it.kind, ActionKind::Delivers(_)));
+        let earlier = self
+            .actions(server)
+            .take_while(|it| !action.is_some_and(|action| std::ptr::eq(*it, action)));
         let of_other_steps = earlier
             .filter(|it| is_applier || trigger.is_none() || trigger_of(it, self.trace) != trigger);
         let mut last = LastWrite::of(state, self.trace, of_other_steps);
@@ -324,9 +330,9 @@ impl<'a> Scene<'a> {
 
     fn tell_write_and_restart(&mut self, last: LastWrite<'_>) {
         if let Some(write) = last.write {
-            self.tell_step(write.deed.by, write.trigger, Some(write.deed));
+            self.tell_step(write.action.by, write.trigger, Some(write.action));
         }
-        last.restart.into_iter().for_each(|it| self.tell_deed(it));
+        last.restart.into_iter().for_each(|it| self.tell_action(it));
     }
 }
 

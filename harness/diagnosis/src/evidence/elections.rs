@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
 use lab_rules::{counted, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus};
+use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 
 use super::scene::{Scene, Strength};
 use super::words::{AT_ONCE, span};
@@ -124,15 +124,16 @@ impl<'a> Scene<'a> {
     /// A server without peers sends nothing, so only its saves show its elections.
     fn explain_lone_server(&mut self, server: Party) {
         let name = self.name(server);
-        let is_save = |deed: &&Deed| matches!(deed.action, Action::Saves(_));
-        if let Some(save) = self.deeds(server).rfind(is_save)
+        let is_save = |action: &&ServerAction| matches!(action.kind, ActionKind::Saves(_));
+        if let Some(save) = self.actions(server).rfind(is_save)
             && let Some(context) = save.context
         {
-            self.tell_deed(&Deed { context: None, ..*save });
-            self.tell_stimulus(server, context.stimulus);
+            self.tell_action(&ServerAction { context: None, ..*save });
+            self.tell_trigger(server, context.trigger);
         }
         // Once it has accepted a command, its election is not the problem.
-        let has_led = self.deeds(server).any(|deed| matches!(deed.action, Action::Accepts(_)));
+        let has_led =
+            self.actions(server).any(|action| matches!(action.kind, ActionKind::Accepts(_)));
         let rule = if has_led { "C2" } else { "E7" };
         self.clue(
             &[rule],
@@ -223,7 +224,7 @@ impl<'a> Scene<'a> {
         let heard = self.trace.calls.iter().enumerate().filter(is_reason_to_wait);
         let Some((place, heard)) = heard.max_by_key(|(_, call)| call.arrived) else { return };
         let silence = stood.sent - heard.arrived.unwrap_or_default();
-        self.tell_stimulus(server, Stimulus::Request(place));
+        self.tell_trigger(server, Trigger::Request(place));
         let words =
             format!("{} later, at {}, {name} asked for votes", span(silence), seconds(stood.sent));
         self.tell(server, stood.sent, words, self.sending_line(stood));
@@ -291,11 +292,11 @@ impl<'a> Scene<'a> {
                 self.tell(heard.from, stuck.sent, words, self.sending_line(stuck));
             }
             None => {
-                let accepts = |deed: &&Deed| {
-                    matches!(deed.action, Action::Accepts(_))
-                        && (heard.sent..until).contains(&deed.at)
+                let accepts = |action: &&ServerAction| {
+                    matches!(action.kind, ActionKind::Accepts(_))
+                        && (heard.sent..until).contains(&action.at)
                 };
-                let accepted_count = self.deeds(heard.from).filter(accepts).count();
+                let accepted_count = self.actions(heard.from).filter(accepts).count();
                 if 1 < accepted_count && heard.delivered.is_some() {
                     let reason =
                         format!("{reason}, although `start` took {accepted_count} commands");

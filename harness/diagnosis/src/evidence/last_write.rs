@@ -2,7 +2,7 @@
 
 use lab_messages::{Party, Rpc};
 use lab_rules::Breach;
-use lab_trace::{Action, Call, Deed, Stimulus, Trace};
+use lab_trace::{ActionKind, Call, ServerAction, Trace, Trigger};
 use labapi::SaveChange;
 
 /// A part of the state of a server.
@@ -33,8 +33,8 @@ impl State {
 /// A step that changed a [`State`], or that should have changed it.
 #[derive(Clone, Copy)]
 pub(super) struct Write<'a> {
-    pub(super) deed: &'a Deed,
-    pub(super) trigger: Option<Stimulus>,
+    pub(super) action: &'a ServerAction,
+    pub(super) trigger: Option<Trigger>,
     /// The trigger, if it is a request.
     pub(super) request: Option<&'a Call>,
     is_saved: bool,
@@ -42,7 +42,7 @@ pub(super) struct Write<'a> {
 
 impl Write<'_> {
     pub(super) fn is_of_snapshot(&self) -> bool {
-        self.deed.action == Action::Saves(SaveChange::Snapshot)
+        self.action.kind == ActionKind::Saves(SaveChange::Snapshot)
             || self.request.is_some_and(|it| it.rpc.is_snapshot())
     }
 }
@@ -52,36 +52,36 @@ impl Write<'_> {
 pub(super) struct LastWrite<'a> {
     pub(super) write: Option<Write<'a>>,
     /// The last restart since then.
-    pub(super) restart: Option<&'a Deed>,
+    pub(super) restart: Option<&'a ServerAction>,
 }
 
 impl<'a> LastWrite<'a> {
-    /// `deeds` are those of one server, in their order.
+    /// `actions` are those of one server, in their order.
     pub(super) fn of(
         state: State,
         trace: &'a Trace,
-        deeds: impl Iterator<Item = &'a Deed>,
+        actions: impl Iterator<Item = &'a ServerAction>,
     ) -> Self {
         let (mut last, mut seen) = (Self::default(), Seen::default());
-        for deed in deeds {
-            let trigger = trigger_of(deed, trace);
+        for action in actions {
+            let trigger = trigger_of(action, trace);
             let request = match trigger {
-                Some(Stimulus::Request(call)) => Some(&trace.calls[call]),
+                Some(Trigger::Request(call)) => Some(&trace.calls[call]),
                 _ => None,
             };
             let step = Write {
-                deed,
+                action,
                 trigger,
                 request,
-                is_saved: matches!(deed.action, Action::DeliversSnapshot(_)),
+                is_saved: matches!(action.kind, ActionKind::DeliversSnapshot(_)),
             };
-            if deed.action == Action::Restarts {
-                last.restart = Some(deed);
+            if action.kind == ActionKind::Restarts {
+                last.restart = Some(action);
             } else if seen.is_write(state, &step, trace) && !last.goes_on_with(&step) {
                 last = Self { write: Some(step), restart: None };
             }
-            if let (Some(write), None, Action::Saves(change)) =
-                (&mut last.write, last.restart, deed.action)
+            if let (Some(write), None, ActionKind::Saves(change)) =
+                (&mut last.write, last.restart, action.kind)
             {
                 write.is_saved |= change == SaveChange::Snapshot || !write.is_of_snapshot();
             }
@@ -102,35 +102,40 @@ impl<'a> LastWrite<'a> {
     /// Whether `step` only saves the last write, or tells others of it.
     fn goes_on_with(&self, step: &Write<'_>) -> bool {
         let Some(write) = self.write else { return false };
-        match (write.deed.action, step.deed.action) {
-            (Action::DeliversSnapshot(_), Action::Saves(_)) if step.trigger.is_none() => true,
-            (_, Action::Sends(_) | Action::Answers(_) | Action::Saves(SaveChange::RaftState)) => {
-                write.trigger == step.trigger
+        match (write.action.kind, step.action.kind) {
+            (ActionKind::DeliversSnapshot(_), ActionKind::Saves(_)) if step.trigger.is_none() => {
+                true
             }
+            (
+                _,
+                ActionKind::Sends(_)
+                | ActionKind::Answers(_)
+                | ActionKind::Saves(SaveChange::RaftState),
+            ) => write.trigger == step.trigger,
             _ => false,
         }
     }
 }
 
-/// The event that has led to `deed`.
-pub(super) fn trigger_of(deed: &Deed, trace: &Trace) -> Option<Stimulus> {
-    let inherited = deed.context.map(|it| it.stimulus);
-    match deed.action {
-        Action::Answers(call) => Some(Stimulus::Request(call)),
-        Action::DeliversSnapshot(index) => {
+/// The event that has led to `action`.
+pub(super) fn trigger_of(action: &ServerAction, trace: &Trace) -> Option<Trigger> {
+    let inherited = action.context.map(|it| it.trigger);
+    match action.kind {
+        ActionKind::Answers(call) => Some(Trigger::Request(call)),
+        ActionKind::DeliversSnapshot(index) => {
             let brings_it = |call: &Call| {
-                (call.to, call.rpc.last()) == (deed.by, Some(index))
+                (call.to, call.rpc.last()) == (action.by, Some(index))
                     && call.rpc.is_snapshot()
-                    && call.arrived.is_some_and(|at| at <= deed.at)
+                    && call.arrived.is_some_and(|at| at <= action.at)
             };
             let recorded_at =
                 |call: &Call| if call.is_copy() { call.arrived } else { Some(call.sent) };
-            let end = trace.calls.partition_point(|call| recorded_at(call) <= Some(deed.at));
-            trace.calls[..end].iter().rposition(brings_it).map(Stimulus::Request)
+            let end = trace.calls.partition_point(|call| recorded_at(call) <= Some(action.at));
+            trace.calls[..end].iter().rposition(brings_it).map(Trigger::Request)
         }
         // A service makes its own snapshots, whichever message has woken it.
-        Action::Saves(SaveChange::Snapshot) => inherited.filter(
-            |it| matches!(it, Stimulus::Request(call) if trace.calls[*call].rpc.is_snapshot()),
+        ActionKind::Saves(SaveChange::Snapshot) => inherited.filter(
+            |it| matches!(it, Trigger::Request(call) if trace.calls[*call].rpc.is_snapshot()),
         ),
         _ => inherited,
     }
@@ -152,40 +157,40 @@ impl Seen {
         let is_accepted = step.request.is_some_and(Call::is_accepted);
         let has_entries = rpc.last().is_some() && !rpc.is_heartbeat();
         let is_news = has_entries && is_accepted && self.acknowledged < (rpc.term(), rpc.last());
-        let is_command = matches!(step.trigger, Some(Stimulus::Test(_)))
+        let is_command = matches!(step.trigger, Some(Trigger::Test(_)))
             || step.request.is_some_and(|call| matches!(call.from, Party::Client(_)));
-        match (state, step.deed.action) {
-            (State::TermAndVote, Action::Sends(call)) => trace.calls[call].rpc.is_vote(),
-            (State::TermAndVote, Action::Answers(_)) => {
+        match (state, step.action.kind) {
+            (State::TermAndVote, ActionKind::Sends(call)) => trace.calls[call].rpc.is_vote(),
+            (State::TermAndVote, ActionKind::Answers(_)) => {
                 self.term < rpc.term() || rpc.is_vote() && is_accepted
             }
-            (State::TermAndVote, Action::Saves(_)) if has_entries => self.term != rpc.term(),
-            (State::TermAndVote, Action::Saves(change)) => {
+            (State::TermAndVote, ActionKind::Saves(_)) if has_entries => self.term != rpc.term(),
+            (State::TermAndVote, ActionKind::Saves(change)) => {
                 change == SaveChange::RaftState && !is_command
             }
-            (State::Log, Action::Saves(_)) if rpc.is_heartbeat() => rpc.term() <= self.term,
-            (State::Log, Action::Saves(_)) if has_entries || is_command => true,
-            (State::Log, Action::Answers(_)) => is_news,
-            (State::Applied, Action::DeliversSnapshot(_)) => true,
-            (_, Action::Saves(_)) => step.is_of_snapshot(),
-            (_, Action::Answers(_)) => is_news && rpc.is_snapshot(),
+            (State::Log, ActionKind::Saves(_)) if rpc.is_heartbeat() => rpc.term() <= self.term,
+            (State::Log, ActionKind::Saves(_)) if has_entries || is_command => true,
+            (State::Log, ActionKind::Answers(_)) => is_news,
+            (State::Applied, ActionKind::DeliversSnapshot(_)) => true,
+            (_, ActionKind::Saves(_)) => step.is_of_snapshot(),
+            (_, ActionKind::Answers(_)) => is_news && rpc.is_snapshot(),
             _ => false,
         }
     }
 
     fn add(&mut self, step: &Write<'_>, trace: &Trace) {
-        match step.deed.action {
-            Action::Sends(call) => self.term = self.term.max(trace.calls[call].rpc.term()),
-            Action::Answers(call) => {
+        match step.action.kind {
+            ActionKind::Sends(call) => self.term = self.term.max(trace.calls[call].rpc.term()),
+            ActionKind::Answers(call) => {
                 let call = &trace.calls[call];
                 self.term = self.term.max(call.rpc.term());
                 if call.is_accepted() && call.rpc.last().is_some() {
                     self.acknowledged = self.acknowledged.max((call.rpc.term(), call.rpc.last()));
                 }
             }
-            Action::Delivers(_) => self.applied_count += 1,
-            Action::Restarts | Action::DeliversSnapshot(_) => self.applied_count = 0,
-            Action::Saves(_) if step.is_of_snapshot() => self.applied_count = 0,
+            ActionKind::Delivers(_) => self.applied_count += 1,
+            ActionKind::Restarts | ActionKind::DeliversSnapshot(_) => self.applied_count = 0,
+            ActionKind::Saves(_) if step.is_of_snapshot() => self.applied_count = 0,
             _ => {}
         }
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Label, Party};
 use lab_rules::{counted, seconds};
-use lab_trace::{Action, Call, Deed, Operation, Query, Stimulus, line_of};
+use lab_trace::{ActionKind, Call, Operation, Query, ServerAction, Trigger, line_of};
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
 use super::scene::{Scene, Strength};
@@ -203,14 +203,14 @@ impl<'a> Scene<'a> {
     /// Tells of a call that the receiver has put into its log, and answered without a wait.
     fn note_early_confirmation(&mut self, step: &Move, calls: &[&Call]) {
         let is_early = |call: &&&Call| {
-            let is_its_save = |deed: &Deed| {
-                matches!(deed.action, Action::Saves(_))
-                    && deed.context.map(|it| it.thread) == call.handler
+            let is_its_save = |action: &ServerAction| {
+                matches!(action.kind, ActionKind::Saves(_))
+                    && action.context.map(|it| it.thread) == call.handler
             };
             call.to.group() == Some(step.to)
                 && call.delivered.is_some()
                 && call.answered() < call.arrived.map(|at| at + AT_ONCE)
-                && self.deeds(call.to).any(is_its_save)
+                && self.actions(call.to).any(is_its_save)
         };
         if let Some(call) = calls.iter().rfind(is_early) {
             let words =
@@ -232,7 +232,7 @@ impl<'a> Scene<'a> {
         let Some((place, call)) = self.trace.calls.iter().enumerate().rfind(is_late) else {
             return;
         };
-        self.tell_stimulus(call.from, Stimulus::Reply(place));
+        self.tell_trigger(call.from, Trigger::Reply(place));
         let reason = format!(
             "the calls ended when {} got a reply from before this move",
             self.name(call.from)

@@ -8,7 +8,7 @@ use lab_history::versions::Request;
 use lab_messages::{GroupIndex, Party};
 use lab_record::places::are_of_one_crate;
 use lab_rules::{Act, Breach, Violation, counted, seconds};
-use lab_trace::{Call, Deed, Operation, line_of};
+use lab_trace::{Call, Operation, ServerAction, line_of};
 use labrt_host::Operation as Wait;
 
 use super::scene::{Line, Scene, Strength};
@@ -117,11 +117,11 @@ impl<'a> Scene<'a> {
             let words =
                 format!("{} sent no new entry while it handled this request", self.name(call.to));
             self.tell_timeless(call.to, words.clone(), None);
-            let is_its_save = |deed: &Deed| {
-                matches!(deed.action, lab_trace::Action::Saves(_))
-                    && deed.context.map(|it| it.thread) == call.handler
+            let is_its_save = |action: &ServerAction| {
+                matches!(action.kind, lab_trace::ActionKind::Saves(_))
+                    && action.context.map(|it| it.thread) == call.handler
             };
-            let has_started = self.deeds(call.to).any(is_its_save);
+            let has_started = self.actions(call.to).any(is_its_save);
             let rules: &[_] = match (is_read && !has_started, operation.input().is_some()) {
                 (true, true) => &["K1"],
                 (true, false) => &["G3"],

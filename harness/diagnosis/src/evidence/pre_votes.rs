@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lab_messages::{Field, Fields, GroupIndex, Party, Rpc};
 use lab_rules::{counted, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus};
+use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 use labapi::State;
 
 use super::elections::{TIMEOUT_MAX, TIMEOUT_MIN};
@@ -41,9 +41,9 @@ impl<'a> Scene<'a> {
                 && is_granted(it)
         };
         let last_grant = self.calls().filter(is_grant).max_by_key(|it| it.delivered);
-        let stimulus = stood.sender.map(|it| it.stimulus);
-        if let Some(stimulus) = stimulus {
-            self.tell_stimulus(server, stimulus);
+        let trigger = stood.sender.map(|it| it.trigger);
+        if let Some(trigger) = trigger {
+            self.tell_trigger(server, trigger);
         }
         let term = stood.rpc.term().unwrap_or_default();
         let words = format!("at {}, {name} asked for votes in term {term}", seconds(stood.sent));
@@ -66,7 +66,7 @@ impl<'a> Scene<'a> {
                 "Q2",
                 "while you have a leader, refuse a real vote too, before you look at its term",
             );
-        } else if let Some(Stimulus::Request(order)) = stimulus
+        } else if let Some(Trigger::Request(order)) = trigger
             && self.trace.calls[order].is_copy()
         {
             let reason =
@@ -119,8 +119,11 @@ impl<'a> Scene<'a> {
     /// The sender of `last` has lost its office, and nobody has stood for a later term.
     fn explain_resignation(&mut self, last: &Call) {
         let (name, term) = (self.name(last.from), last.rpc.term().unwrap_or_default());
-        let told = self.deeds(last.from).rfind(|deed| matches!(deed.action, Action::Tells(_)));
-        if told.is_some_and(|deed| deed.action == Action::Tells(State { term, is_leader: false })) {
+        let told =
+            self.actions(last.from).rfind(|action| matches!(action.kind, ActionKind::Tells(_)));
+        if told.is_some_and(|action| {
+            action.kind == ActionKind::Tells(State { term, is_leader: false })
+        }) {
             self.tell_exchange(&format!("the last request of {name} as a leader is"), last);
             let reason = format!("{name} has stopped leading, and is still in term {term}");
             self.clue(&["Q4"], Strength::Strong, &reason);
@@ -131,12 +134,13 @@ impl<'a> Scene<'a> {
 
     /// Whether `call` is a pre-vote whose handler has saved something new.
     fn has_changed_voter(&self, call: &Call) -> bool {
-        let is_of_handler =
-            |deed: &Deed| deed.context.is_some_and(|it| Some(it.thread) == call.handler);
+        let is_of_handler = |action: &ServerAction| {
+            action.context.is_some_and(|it| Some(it.thread) == call.handler)
+        };
         call.rpc == Rpc::PreVote
             && self
-                .deeds(call.to)
-                .any(|deed| matches!(deed.action, Action::Saves(_)) && is_of_handler(deed))
+                .actions(call.to)
+                .any(|action| matches!(action.kind, ActionKind::Saves(_)) && is_of_handler(action))
     }
 
     /// A majority is connected, and has applied nothing new.

@@ -3,7 +3,7 @@
 use lab_messages::{GroupIndex, Party};
 use lab_rules::voters::members;
 use lab_rules::{Breach, OpenRead, counted, seconds};
-use lab_trace::{Action, Call, line_of};
+use lab_trace::{ActionKind, Call, line_of};
 
 use super::scene::{Scene, Strength};
 
@@ -18,12 +18,12 @@ impl Scene<'_> {
             return self.tell_waiting_reads(group);
         }
         let Some(server) = server else { return };
-        let last = self.deeds(server).rev().find_map(|deed| match deed.action {
-            Action::Reads(_, Ok(_)) if breach == Breach::READS_DECLINED => None,
-            Action::Reads(read, _) => Some((deed, read)),
+        let last = self.actions(server).rev().find_map(|action| match action.kind {
+            ActionKind::Reads(_, Ok(_)) if breach == Breach::READS_DECLINED => None,
+            ActionKind::Reads(read, _) => Some((action, read)),
             _ => None,
         });
-        let Some((deed, read)) = last else { return };
+        let Some((action, read)) = last else { return };
         if breach == Breach::STALE_READ_INDEX {
             self.explain_stale_index(group, server, read);
         } else if breach == Breach::READ_NOT_CONFIRMED && self.servers(group).len() == 1 {
@@ -39,17 +39,18 @@ impl Scene<'_> {
             let reason = format!("{} has sent no entry of its term {term}", self.name(leader));
             self.clue(&["F1"], Strength::Strong, &reason);
         }
-        if let Some(context) = deed.context {
-            self.tell_stimulus(server, context.stimulus);
+        if let Some(context) = action.context {
+            self.tell_trigger(server, context.trigger);
         }
-        self.tell_deed(deed);
+        self.tell_action(action);
     }
 
     /// The missed command is that of a later leader (F2), or else `server` could have known of it (F1).
     fn explain_stale_index(&mut self, group: GroupIndex, server: Party, read: OpenRead) {
         let Some((index, by)) = read.newest else { return };
-        let mut deeds = self.deeds(self.servers(group)[by]);
-        let Some(delivery) = deeds.find(|deed| deed.action == Action::Delivers(index)) else {
+        let mut actions = self.actions(self.servers(group)[by]);
+        let Some(delivery) = actions.find(|action| action.kind == ActionKind::Delivers(index))
+        else {
             return;
         };
         let name = self.name(server);
@@ -68,14 +69,14 @@ impl Scene<'_> {
         // A leader that is the only voter may send nothing, so only its commands show it.
         let accepted = self
             .trace
-            .deeds
+            .actions
             .iter()
-            .rfind(|it| it.action == Action::Accepts(index) && it.at <= delivery.at);
+            .rfind(|it| it.kind == ActionKind::Accepts(index) && it.at <= delivery.at);
         let is_replaced = own_term < term
             || newest.from == server
                 && accepted.is_some_and(|it| it.by != server && newest.sent < it.at);
         if is_replaced && newest.sent <= delivery.at {
-            accepted.into_iter().for_each(|it| self.tell_deed(it));
+            accepted.into_iter().for_each(|it| self.tell_action(it));
             let is_later = |it: &Call| read.called <= it.sent && it.is_accepted();
             let peers = counted(self.repliers(server, read.called, is_later), "peer", "peers");
             let reason = format!(

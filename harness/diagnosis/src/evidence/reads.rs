@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
 use lab_rules::{Breach, seconds};
-use lab_trace::{Action, Call, Deed, Operation, Query};
+use lab_trace::{ActionKind, Call, Operation, Query, ServerAction};
 use labapi::shard_of;
 use labgob::Value;
 
@@ -177,28 +177,31 @@ impl Scene<'_> {
     /// Tells it if a server of `group` has got its state from a snapshot in this time, and has then
     /// led.
     pub(super) fn tell_restore(&mut self, group: GroupIndex, time: Range<Duration>) -> bool {
-        let has_led = |deed: &Deed| {
+        let has_led = |action: &ServerAction| {
             self.calls().any(|call| {
-                call.from == deed.by && deed.at < call.sent && call.rpc.last().is_some()
+                call.from == action.by && action.at < call.sent && call.rpc.last().is_some()
             })
         };
-        let restores = |deed: &&Deed| {
-            let is_restore = match deed.action {
-                Action::Restarts => self.notes.has_snapshots,
-                Action::Answers(call) => self.trace.calls[call].rpc.is_snapshot(),
+        let restores = |action: &&ServerAction| {
+            let is_restore = match action.kind {
+                ActionKind::Restarts => self.notes.has_snapshots,
+                ActionKind::Answers(call) => self.trace.calls[call].rpc.is_snapshot(),
                 _ => false,
             };
-            is_restore && deed.by.group() == Some(group) && time.contains(&deed.at) && has_led(deed)
+            is_restore
+                && action.by.group() == Some(group)
+                && time.contains(&action.at)
+                && has_led(action)
         };
-        let Some(deed) = self.trace.deeds.iter().find(restores) else { return false };
-        let how = if deed.action == Action::Restarts { "restarted" } else { "got a snapshot" };
+        let Some(action) = self.trace.actions.iter().find(restores) else { return false };
+        let how = if action.kind == ActionKind::Restarts { "restarted" } else { "got a snapshot" };
         let words = format!(
             "{} {how} after that write, at {}, and acted as a leader later",
-            self.name(deed.by),
-            seconds(deed.at)
+            self.name(action.by),
+            seconds(action.at)
         );
         self.clue(&["K8", "M9"], Strength::Sign, &words);
-        self.tell(deed.by, deed.at, words, None);
+        self.tell(action.by, action.at, words, None);
         true
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
 use lab_rules::{counted, seconds};
-use lab_trace::{Action, Call, Deed, Gap, Stimulus, line_of};
+use lab_trace::{ActionKind, Call, Gap, ServerAction, Trigger, line_of};
 use labapi::SaveChange;
 use labrt_host::watch::ThreadReport;
 
@@ -74,8 +74,8 @@ impl<'a> Scene<'a> {
         let requests =
             self.calls().filter(|call| call.from == leader && call.rpc.term() == Some(term));
         let elected = requests.clone().find(|call| call.rpc.last().is_some())?.sent;
-        let accepted = self.deeds(leader).filter_map(|deed| match deed.action {
-            Action::Accepts(index) if elected < deed.at => Some((index, deed.at)),
+        let accepted = self.actions(leader).filter_map(|action| match action.kind {
+            ActionKind::Accepts(index) if elected < action.at => Some((index, action.at)),
             _ => None,
         });
         let sent = requests.filter_map(|call| Some((call.rpc.last()?, call.sent)));
@@ -110,9 +110,10 @@ impl<'a> Scene<'a> {
     }
 
     /// The last delivery of `server` since its restart.
-    fn last_delivery(&self, server: Party) -> Option<&'a Deed> {
-        let deeds = self.deeds(server).rev().take_while(|deed| deed.action != Action::Restarts);
-        deeds.into_iter().find(|deed| index_of(deed).is_some())
+    fn last_delivery(&self, server: Party) -> Option<&'a ServerAction> {
+        let actions =
+            self.actions(server).rev().take_while(|action| action.kind != ActionKind::Restarts);
+        actions.into_iter().find(|action| index_of(action).is_some())
     }
 
     fn delivered(&self, server: Party) -> u64 {
@@ -126,8 +127,9 @@ impl<'a> Scene<'a> {
     fn explain_undelivered(&mut self, server: Party) -> bool {
         let restart = self.last_restart(server);
         // A service may have read its snapshot itself, so the first index after a restart is not known.
-        let before_restart = |deed: &&Deed| Some(deed.at) < restart && self.notes.has_snapshots;
-        let known = self.deeds(server).filter(before_restart).filter_map(index_of).max();
+        let before_restart =
+            |action: &&ServerAction| Some(action.at) < restart && self.notes.has_snapshots;
+        let known = self.actions(server).filter(before_restart).filter_map(index_of).max();
         let delivered = self.last_delivery(server).and_then(index_of).or(known).unwrap_or(0);
         let announces = |(_, call): &(usize, &Call)| {
             call.to == server
@@ -143,24 +145,25 @@ impl<'a> Scene<'a> {
         };
         let name = self.name(server);
         match (self.last_delivery(server), restart) {
-            (Some(last), _) => self.tell_deed(&Deed { context: None, ..*last }),
+            (Some(last), _) => self.tell_action(&ServerAction { context: None, ..*last }),
             (None, Some(at)) => {
                 self.tell(server, at, format!("{name} restarted at {}", seconds(at)), None)
             }
             (None, None) => {}
         }
         let woke = self.tell_applier(server, first.arrived.unwrap_or_default());
-        self.tell_stimulus(server, Stimulus::Request(place));
+        self.tell_trigger(server, Trigger::Request(place));
         let words = format!(
             "it has accepted {} with a commit beyond index {delivered}, and has delivered nothing beyond it",
             counted(news.len(), "request", "requests"),
         );
         self.tell_timeless(server, words, None);
         let index = first.rpc.confirmed();
-        let saves_it = |deed: &Deed| {
-            deed.action == Action::Saves(SaveChange::Snapshot) && first.arrived <= Some(deed.at)
+        let saves_it = |action: &ServerAction| {
+            action.kind == ActionKind::Saves(SaveChange::Snapshot)
+                && first.arrived <= Some(action.at)
         };
-        if first.rpc.is_snapshot() && !self.deeds(server).any(saves_it) {
+        if first.rpc.is_snapshot() && !self.actions(server).any(saves_it) {
             let reason =
                 format!("{name} has answered a snapshot up to index {index}, and saved none");
             self.clue(&["N4"], Strength::Strong, &reason);
@@ -178,7 +181,7 @@ impl<'a> Scene<'a> {
     /// Tells where the thread that delivers waits. Returns whether it may have run after `since`.
     fn tell_applier(&mut self, server: Party, since: Duration) -> bool {
         // All servers run the same code, so a delivery of any of them shows which thread that is.
-        let delivery = self.trace.deeds.iter().rfind(|deed| index_of(deed).is_some());
+        let delivery = self.trace.actions.iter().rfind(|action| index_of(action).is_some());
         let thread = delivery.and_then(|it| self.trace.threads.all.get(&it.context?.thread));
         let delivers = |report: &&ThreadReport| match thread {
             Some(thread) => thread.spawned_at == report.spawned_at,
@@ -360,9 +363,9 @@ impl<'a> Scene<'a> {
     }
 }
 
-fn index_of(deed: &Deed) -> Option<u64> {
-    match deed.action {
-        Action::Delivers(index) | Action::DeliversSnapshot(index) => Some(index),
+fn index_of(action: &ServerAction) -> Option<u64> {
+    match action.kind {
+        ActionKind::Delivers(index) | ActionKind::DeliversSnapshot(index) => Some(index),
         _ => None,
     }
 }

@@ -4,45 +4,46 @@ use std::time::Duration;
 
 use lab_messages::{Party, Rpc};
 use lab_rules::seconds;
-use lab_trace::{Action, Call, Deed, Stimulus, line_of};
+use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::SaveChange;
 
 use super::scene::{Scene, Strength};
 use super::words::AT_ONCE;
 
 impl Scene<'_> {
-    pub(super) fn note_role(&mut self, deed: &Deed) {
-        match deed.action {
-            Action::Sends(call) => match self.trace.calls[call].rpc {
-                Rpc::Vote { term } => self.note_late_candidate(deed, term),
-                Rpc::Append { term, .. } => self.note_restarted_leader(deed, term),
+    pub(super) fn note_role(&mut self, action: &ServerAction) {
+        match action.kind {
+            ActionKind::Sends(call) => match self.trace.calls[call].rpc {
+                Rpc::Vote { term } => self.note_late_candidate(action, term),
+                Rpc::Append { term, .. } => self.note_restarted_leader(action, term),
                 Rpc::Snapshot { .. } | Rpc::PreVote | Rpc::Other => {}
             },
-            Action::Delivers(index) => self.note_half(deed, index),
+            ActionKind::Delivers(index) => self.note_half(action, index),
 
             _ => {}
         }
-        self.note_split_save(deed.by);
+        self.note_split_save(action.by);
     }
 
     /// Notes a crash right after the save of a snapshot, if the code always saves its state after that.
     fn note_split_save(&mut self, server: Party) {
         let before_restart =
-            self.deeds(server).rev().skip_while(|deed| deed.action != Action::Restarts);
+            self.actions(server).rev().skip_while(|action| action.kind != ActionKind::Restarts);
         let last_save =
-            before_restart.map(|deed| deed.action).find(|it| matches!(it, Action::Saves(_)));
+            before_restart.map(|action| action.kind).find(|it| matches!(it, ActionKind::Saves(_)));
         let Some(group) =
-            server.group().filter(|_| last_save == Some(Action::Saves(SaveChange::Snapshot)))
+            server.group().filter(|_| last_save == Some(ActionKind::Saves(SaveChange::Snapshot)))
         else {
             return;
         };
-        let thread = |deed: &Deed| deed.context.map(|it| it.thread);
+        let thread = |action: &ServerAction| action.context.map(|it| it.thread);
         for other in self.servers(group) {
-            let deeds: Vec<&Deed> = self.deeds(other).collect();
-            let mut pairs =
-                deeds.windows(2).filter(|it| it[0].action == Action::Saves(SaveChange::Snapshot));
-            let is_split = |it: &[&Deed]| {
-                it[1].action == Action::Saves(SaveChange::RaftState)
+            let actions: Vec<&ServerAction> = self.actions(other).collect();
+            let mut pairs = actions
+                .windows(2)
+                .filter(|it| it[0].kind == ActionKind::Saves(SaveChange::Snapshot));
+            let is_split = |it: &[&ServerAction]| {
+                it[1].kind == ActionKind::Saves(SaveChange::RaftState)
                     && thread(it[0]) == thread(it[1])
                     && it[1].at < it[0].at + AT_ONCE
             };
@@ -62,53 +63,55 @@ impl Scene<'_> {
     }
 
     /// Notes a request for a vote whose timer ran out before another server began that term.
-    fn note_late_candidate(&mut self, deed: &Deed, term: u64) {
-        let Some(Stimulus::Timer(_, began)) = deed.context.map(|it| it.stimulus) else { return };
-        let tells_term = |call: &&Call| call.to == deed.by && call.rpc.term() == Some(term);
+    fn note_late_candidate(&mut self, action: &ServerAction, term: u64) {
+        let Some(Trigger::Timer(_, began)) = action.context.map(|it| it.trigger) else { return };
+        let tells_term = |call: &&Call| call.to == action.by && call.rpc.term() == Some(term);
         let Some(told) = self.calls().filter(tells_term).filter_map(|it| it.answered()).min()
         else {
             return;
         };
         let has_stood = |call: &Call| {
-            (call.from, call.rpc) == (deed.by, Rpc::Vote { term }) && call.sent <= told
+            (call.from, call.rpc) == (action.by, Rpc::Vote { term }) && call.sent <= told
         };
-        if began < told && told < deed.at && !self.calls().any(has_stood) {
+        if began < told && told < action.at && !self.calls().any(has_stood) {
             let words = format!(
                 "the timer for this request of {} ran out at {}, and it has answered a request of term {term} since",
-                self.name(deed.by),
+                self.name(action.by),
                 seconds(began)
             );
             self.clue(&["L5"], Strength::Strong, &words);
         }
     }
 
-    fn note_restarted_leader(&mut self, deed: &Deed, term: u64) {
-        let Some(restart) = self.last_restart(deed.by).filter(|at| *at <= deed.at) else { return };
+    fn note_restarted_leader(&mut self, action: &ServerAction, term: u64) {
+        let Some(restart) = self.last_restart(action.by).filter(|at| *at <= action.at) else {
+            return;
+        };
         let stands =
-            |call: &Call| call.from == deed.by && call.rpc.is_vote() && restart <= call.sent;
-        let needs_votes = deed
+            |call: &Call| call.from == action.by && call.rpc.is_vote() && restart <= call.sent;
+        let needs_votes = action
             .by
             .group()
             .is_some_and(|group| self.has_fixed_voters(group) && 1 < self.servers(group).len());
         if needs_votes && !self.calls().any(stands) {
             let reason = format!(
                 "{} sent AppendEntries in term {term}, and has asked for no vote since its restart",
-                self.name(deed.by)
+                self.name(action.by)
             );
             self.clue(&["P2"], Strength::Strong, &reason);
         }
     }
 
     /// Notes a leader that delivers an entry which exactly half of the servers hold.
-    fn note_half(&mut self, deed: &Deed, index: u64) {
-        let Some(group) = deed.by.group().filter(|it| self.has_fixed_voters(*it)) else { return };
-        let brings_it = |call: &Call| call.to == deed.by && Some(index) <= call.rpc.last();
+    fn note_half(&mut self, action: &ServerAction, index: u64) {
+        let Some(group) = action.by.group().filter(|it| self.has_fixed_voters(*it)) else { return };
+        let brings_it = |call: &Call| call.to == action.by && Some(index) <= call.rpc.last();
         let (holders, all) =
-            (self.holder_count(deed.by, index, deed.at), self.servers(group).len());
+            (self.holder_count(action.by, index, action.at), self.servers(group).len());
         if self.quorum(group).is_tied_by(holders) && !self.calls().any(brings_it) {
             let reason = format!(
                 "{} can count {holders} of {all} servers for index {index}, which is exactly half",
-                self.name(deed.by)
+                self.name(action.by)
             );
             self.clue(&["C2"], Strength::Strong, &reason);
         }

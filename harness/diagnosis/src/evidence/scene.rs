@@ -8,7 +8,7 @@ use lab_record::evidence::{Standing, micros};
 use lab_record::places::is_of_submission;
 use lab_record::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};
-use lab_trace::{Action, Call, Deed, Trace};
+use lab_trace::{ActionKind, Call, ServerAction, Trace};
 use labrt_host::watch::ThreadReport;
 use labrt_host::{Failure, FailureKind, Finding};
 
@@ -246,26 +246,26 @@ impl<'a> Scene<'a> {
     }
 
     /// The actions of `server` up to the breach.
-    pub(super) fn deeds(
+    pub(super) fn actions(
         &self,
         server: Party,
-    ) -> impl DoubleEndedIterator<Item = &'a Deed> + use<'a> {
+    ) -> impl DoubleEndedIterator<Item = &'a ServerAction> + use<'a> {
         let at = self.at;
-        self.trace.deeds.iter().filter(move |deed| deed.by == server && deed.at <= at)
+        self.trace.actions.iter().filter(move |action| action.by == server && action.at <= at)
     }
 
     pub(super) fn last_restart(&self, server: Party) -> Option<Duration> {
-        Some(self.deeds(server).rfind(|deed| deed.action == Action::Restarts)?.at)
+        Some(self.actions(server).rfind(|action| action.kind == ActionKind::Restarts)?.at)
     }
 
     /// The highest term in the messages that `server` had sent before this time.
     pub(super) fn term_before(&self, server: Party, at: Duration) -> u64 {
-        let term = |deed: &Deed| match deed.action {
-            Action::Sends(call) => self.trace.calls[call].rpc.term(),
-            Action::Answers(call) => self.trace.calls[call].raft_reply()?.term,
+        let term = |action: &ServerAction| match action.kind {
+            ActionKind::Sends(call) => self.trace.calls[call].rpc.term(),
+            ActionKind::Answers(call) => self.trace.calls[call].raft_reply()?.term,
             _ => None,
         };
-        self.deeds(server).take_while(|deed| deed.at < at).filter_map(term).max().unwrap_or(0)
+        self.actions(server).take_while(|action| action.at < at).filter_map(term).max().unwrap_or(0)
     }
 
     /// The connected server that has led the latest term, and that term. `None` if it has been in a

@@ -6,7 +6,7 @@ use std::time::Duration;
 use lab_messages::{Party, Reply, Rpc};
 use lab_record::places::are_of_one_crate;
 use lab_rules::{Breach, Violation, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus, line_of};
+use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::SaveChange;
 
 use super::acts::RECENTLY;
@@ -17,21 +17,21 @@ const ONE_APPLIER: &str =
     "let one thread send both the entries and the snapshots on the apply channel";
 
 impl Scene<'_> {
-    /// Notes the rules that are about the message after which `deed` happened.
-    pub(super) fn note_signs(&mut self, stimulus: Stimulus, deed: &Deed) {
-        match stimulus {
-            Stimulus::Request(call) => self.note_request(&self.trace.calls[call], deed),
-            Stimulus::Reply(call) => self.note_reply(&self.trace.calls[call], deed),
-            Stimulus::Timer(..) | Stimulus::Test(_) => {}
+    /// Notes the rules that are about the message after which `action` happened.
+    pub(super) fn note_signs(&mut self, trigger: Trigger, action: &ServerAction) {
+        match trigger {
+            Trigger::Request(call) => self.note_request(&self.trace.calls[call], action),
+            Trigger::Reply(call) => self.note_reply(&self.trace.calls[call], action),
+            Trigger::Timer(..) | Trigger::Test(_) => {}
         }
     }
 
-    fn note_reply(&mut self, call: &Call, deed: &Deed) {
+    fn note_reply(&mut self, call: &Call, action: &ServerAction) {
         let (Some(term), Some(at)) = (call.rpc.term(), call.delivered) else { return };
-        let own = self.term_before(deed.by, at);
-        let committed = match deed.action {
-            Action::Delivers(index) => index,
-            Action::Sends(sent) => self.trace.calls[sent].rpc.confirmed(),
+        let own = self.term_before(action.by, at);
+        let committed = match action.kind {
+            ActionKind::Delivers(index) => index,
+            ActionKind::Sends(sent) => self.trace.calls[sent].rpc.confirmed(),
             _ => 0,
         };
         let (rules, strength, what): (&[_], _, _) = match call.rpc.last() {
@@ -44,7 +44,7 @@ impl Scene<'_> {
                     format!("had shown term {own}, and got a reply to a request of term {term}"),
                 )
             }
-            Some(last) if last < committed && self.had_not_committed(deed.by, committed, at) => {
+            Some(last) if last < committed && self.had_not_committed(action.by, committed, at) => {
                 let what = format!(
                     "got a reply about the entries up to {last}, and then committed index {committed}"
                 );
@@ -53,14 +53,16 @@ impl Scene<'_> {
 
             _ => return,
         };
-        self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(deed.by)));
+        self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(action.by)));
     }
 
     /// Whether no action of `server` before this time shows a commit of `index`.
     fn had_not_committed(&self, server: Party, index: u64, at: Duration) -> bool {
-        self.deeds(server).take_while(|deed| deed.at < at).all(|deed| match deed.action {
-            Action::Delivers(delivered) | Action::DeliversSnapshot(delivered) => delivered < index,
-            Action::Sends(call) | Action::Answers(call) => {
+        self.actions(server).take_while(|action| action.at < at).all(|action| match action.kind {
+            ActionKind::Delivers(delivered) | ActionKind::DeliversSnapshot(delivered) => {
+                delivered < index
+            }
+            ActionKind::Sends(call) | ActionKind::Answers(call) => {
                 self.trace.calls[call].rpc.confirmed() < index
             }
             _ => true,
@@ -68,27 +70,27 @@ impl Scene<'_> {
     }
 
     /// A snapshot that was new when its handler took the lock has been rightly installed.
-    pub(super) fn note_new_snapshot(&mut self, trigger: Option<Stimulus>, deed: &Deed) {
-        if let (Some(Stimulus::Request(call)), Action::DeliversSnapshot(index)) =
-            (trigger, deed.action)
+    pub(super) fn note_new_snapshot(&mut self, trigger: Option<Trigger>, action: &ServerAction) {
+        if let (Some(Trigger::Request(call)), ActionKind::DeliversSnapshot(index)) =
+            (trigger, action.kind)
             && let Some(handler) = self.trace.calls[call].handler
             && let Some(locked) = self.trace.threads.all.get(&handler).and_then(|it| it.first_lock)
-            && self.had_not_committed(deed.by, index, locked)
+            && self.had_not_committed(action.by, index, locked)
         {
             self.evidence.obeyed.push("N4");
             self.advise("N8", ONE_APPLIER);
         }
     }
 
-    fn note_request(&mut self, call: &Call, deed: &Deed) {
+    fn note_request(&mut self, call: &Call, action: &ServerAction) {
         use Strength::{Sign, Strong};
         let (Some(term), Some(at)) = (call.rpc.term(), call.arrived) else { return };
-        let own = self.term_before(deed.by, at);
+        let own = self.term_before(action.by, at);
         let answered_in = call.raft_reply().and_then(|reply| reply.term);
         let is_refused = call.reply.is_some() && !call.is_accepted();
-        let delivers = matches!(deed.action, Action::Delivers(_));
-        let changes = delivers || matches!(deed.action, Action::Saves(_));
-        let (rules, strength, what): (&[_], _, _) = match (call.rpc, deed.action) {
+        let delivers = matches!(action.kind, ActionKind::Delivers(_));
+        let changes = delivers || matches!(action.kind, ActionKind::Saves(_));
+        let (rules, strength, what): (&[_], _, _) = match (call.rpc, action.kind) {
             _ if term < own && is_refused && changes => (
                 &["A6"],
                 Strong,
@@ -106,8 +108,8 @@ impl Scene<'_> {
                 Sign,
                 format!("had shown term {own}, and got a request of term {term}"),
             ),
-            (Rpc::Vote { .. }, Action::Answers(_))
-                if call.is_accepted() && self.has_stood(deed.by, term) =>
+            (Rpc::Vote { .. }, ActionKind::Answers(_))
+                if call.is_accepted() && self.has_stood(action.by, term) =>
             {
                 (
                     &["E8"],
@@ -126,15 +128,19 @@ impl Scene<'_> {
                 let rules: &[_] = if rpc.is_heartbeat() { &["A1", "A6"] } else { &["A6"] };
                 (rules, Strong, "refused a request, and then delivered an entry".to_owned())
             }
-            (Rpc::Append { prev, .. }, Action::Answers(_)) if self.has_older_entry(call, prev) => (
-                &["A4"],
-                Sign,
-                format!(
-                    "got a request after index {prev}, which it had last seen in a request of an earlier term"
-                ),
-            ),
+            (Rpc::Append { prev, .. }, ActionKind::Answers(_))
+                if self.has_older_entry(call, prev) =>
+            {
+                (
+                    &["A4"],
+                    Sign,
+                    format!(
+                        "got a request after index {prev}, which it had last seen in a request of an earlier term"
+                    ),
+                )
+            }
             (rpc, _) if rpc.is_heartbeat() => (&["A1", "A5"], Sign, "got a heartbeat".to_owned()),
-            (Rpc::Append { prev, last, .. }, Action::Delivers(index))
+            (Rpc::Append { prev, last, .. }, ActionKind::Delivers(index))
                 if prev < index && index <= last =>
             {
                 (
@@ -150,7 +156,7 @@ impl Scene<'_> {
             ),
             _ => return,
         };
-        self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(deed.by)));
+        self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(action.by)));
     }
 
     /// Whether the receiver of `call` has last accepted or sent `index` in an earlier term.
@@ -165,12 +171,12 @@ impl Scene<'_> {
     /// Notes the clues in the deliveries of `server` since its restart.
     pub(super) fn note_deliveries(&mut self, server: Party, violation: &Violation) {
         let (name, restart) = (self.name(server), self.last_restart(server));
-        let is_delivery = |deed: &&Deed| {
-            restart < Some(deed.at)
-                && matches!(deed.action, Action::Delivers(_) | Action::DeliversSnapshot(_))
+        let is_delivery = |action: &&ServerAction| {
+            restart < Some(action.at)
+                && matches!(action.kind, ActionKind::Delivers(_) | ActionKind::DeliversSnapshot(_))
         };
-        let deliveries: Vec<&Deed> = self.deeds(server).filter(is_delivery).collect();
-        let threads = deliveries.iter().filter_map(|deed| Some(deed.context?.thread));
+        let deliveries: Vec<&ServerAction> = self.actions(server).filter(is_delivery).collect();
+        let threads = deliveries.iter().filter_map(|action| Some(action.context?.thread));
         if violation.breach.rules.contains(&"S2") && threads.clone().min() != threads.max() {
             self.clue(
                 &["S2"],
@@ -193,22 +199,23 @@ impl Scene<'_> {
     }
 
     /// Notes a snapshot of the service after which the `deliveries` have gone back.
-    fn note_snapshot_before_repetition(&mut self, server: Party, deliveries: &[&Deed]) {
+    fn note_snapshot_before_repetition(&mut self, server: Party, deliveries: &[&ServerAction]) {
         let [.., earlier, before, last] = deliveries else { return };
-        let (Action::Delivers(expected), Action::Delivers(index)) = (before.action, last.action)
+        let (ActionKind::Delivers(expected), ActionKind::Delivers(index)) =
+            (before.kind, last.kind)
         else {
             return;
         };
-        let is_of_leader = |stimulus| matches!(stimulus, Stimulus::Request(call) if self.trace.calls[call].rpc.is_snapshot());
-        let is_of_service = |deed: &&Deed| {
-            deed.action == Action::Saves(SaveChange::Snapshot)
-                && earlier.at <= deed.at
-                && !deed.context.is_some_and(|it| is_of_leader(it.stimulus))
+        let is_of_leader = |trigger| matches!(trigger, Trigger::Request(call) if self.trace.calls[call].rpc.is_snapshot());
+        let is_of_service = |action: &&ServerAction| {
+            action.kind == ActionKind::Saves(SaveChange::Snapshot)
+                && earlier.at <= action.at
+                && !action.context.is_some_and(|it| is_of_leader(it.trigger))
         };
         if index <= expected
-            && let Some(save) = self.deeds(server).rfind(is_of_service)
+            && let Some(save) = self.actions(server).rfind(is_of_service)
         {
-            self.tell_deed(save);
+            self.tell_action(save);
             let reason =
                 format!("the service of {} had just handed over a snapshot", self.name(server));
             self.clue(&["N9"], Strength::Strong, &reason);
@@ -237,10 +244,10 @@ impl Scene<'_> {
                      thread took one at {other} in between",
                     seconds(gap.at)
                 );
-                let rule = match trace.threads.all.get(&gap.thread).map(|thread| thread.stimulus) {
+                let rule = match trace.threads.all.get(&gap.thread).map(|thread| thread.trigger) {
                     _ if self.notes.groups.iter().all(|group| !group.has_raft) => "V3",
-                    Some(Stimulus::Reply(_)) => "L5",
-                    Some(Stimulus::Timer(..)) => "L2",
+                    Some(Trigger::Reply(_)) => "L5",
+                    Some(Trigger::Timer(..)) => "L2",
                     _ => "L3",
                 };
                 self.clue(&[rule], Strength::Strong, &words);

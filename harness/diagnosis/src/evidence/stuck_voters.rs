@@ -6,7 +6,7 @@
 use lab_messages::{Field, Fields, GroupIndex, Party, Rpc};
 use lab_rules::voters::{in_words, is_quorum, members};
 use lab_rules::{VoterHistory, seconds};
-use lab_trace::{Action, Call};
+use lab_trace::{ActionKind, Call};
 
 use super::elections::TIMEOUT_MAX;
 use super::scene::{Scene, Strength};
@@ -17,8 +17,8 @@ impl<'a> Scene<'a> {
     pub(super) fn explain_stuck_voters(&mut self, group: GroupIndex) {
         let Some(history) = self.notes.voters.get(&group) else { return };
         let claim = |server: Party| {
-            let last = self.deeds(server).rev().find_map(|deed| match deed.action {
-                Action::Tells(state) => Some(state),
+            let last = self.actions(server).rev().find_map(|action| match action.kind {
+                ActionKind::Tells(state) => Some(state),
                 _ => None,
             })?;
             (last.is_leader && self.is_serving(server)).then_some((last.term, server))
@@ -49,9 +49,11 @@ impl<'a> Scene<'a> {
             return;
         }
         let answer =
-            self.deeds(leader).rfind(|deed| matches!(deed.action, Action::AnswersGoal(..)));
-        let Some(answer) = answer.filter(|deed| self.at < deed.at + TIMEOUT_MAX) else { return };
-        self.tell_deed(answer);
+            self.actions(leader).rfind(|action| matches!(action.kind, ActionKind::AnswersGoal(..)));
+        let Some(answer) = answer.filter(|action| self.at < action.at + TIMEOUT_MAX) else {
+            return;
+        };
+        self.tell_action(answer);
         let name = self.name(leader);
         if let Some(step) = history.steps().last().filter(|it| 1 < it.voters.sets.len()) {
             let reason = format!("the voters have been joint since {}", seconds(step.at));
@@ -60,7 +62,7 @@ impl<'a> Scene<'a> {
                 "J3",
                 "each leader that finds a committed joint state in its log appends the new set",
             );
-        } else if let Action::AnswersGoal(_, Err(_)) = answer.action {
+        } else if let ActionKind::AnswersGoal(_, Err(_)) = answer.kind {
             self.clue(&["J1"], Strength::Strong, &format!("{name} still declines the goal"));
             self.advise(
                 "J1",

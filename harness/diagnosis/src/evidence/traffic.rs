@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lab_trace::{Call, Stimulus};
+use lab_trace::{Call, Trigger};
 
 use super::scene::{Scene, Strength};
 use super::words::span;
@@ -25,8 +25,8 @@ impl Scene<'_> {
             return;
         };
         if let Some(sender) = largest.sender {
-            self.tell_stimulus(largest.from, sender.stimulus);
-            let is_retry = |call: &&&Call| matches!(call.sender, Some(it) if matches!(it.stimulus, Stimulus::Reply(_)));
+            self.tell_trigger(largest.from, sender.trigger);
+            let is_retry = |call: &&&Call| matches!(call.sender, Some(it) if matches!(it.trigger, Trigger::Reply(_)));
             if calls.len() < 2 * calls.iter().filter(is_retry).count()
                 && largest.rpc.term().is_some()
             {

@@ -2,7 +2,7 @@
 
 use lab_messages::{GroupIndex, Rpc};
 use lab_rules::{counted, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus};
+use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 
 use super::elections::TIMEOUT_MAX;
 use super::scene::{Line, Scene, Strength};
@@ -10,11 +10,13 @@ use super::scene::{Line, Scene, Strength};
 impl Scene<'_> {
     /// Follows the last transfer to the step that did not happen.
     pub(super) fn follow_transfer(&mut self) {
-        let with_target = |deed: &Deed| match deed.action {
-            Action::Transfers(to) => Some((*deed, *self.servers(deed.by.group()?).get(to)?)),
+        let with_target = |action: &ServerAction| match action.kind {
+            ActionKind::Transfers(to) => {
+                Some((*action, *self.servers(action.by.group()?).get(to)?))
+            }
             _ => None,
         };
-        let Some((asked, target)) = self.trace.deeds.iter().rev().find_map(with_target) else {
+        let Some((asked, target)) = self.trace.actions.iter().rev().find_map(with_target) else {
             return;
         };
         self.tell_transfer(&asked);
@@ -42,10 +44,10 @@ impl Scene<'_> {
             return;
         };
         if let Some(sender) = first.sender {
-            if let Stimulus::Request(order) = sender.stimulus {
+            if let Trigger::Request(order) = sender.trigger {
                 self.tell_order(&self.trace.calls[order]);
             }
-            self.tell_stimulus(target, sender.stimulus);
+            self.tell_trigger(target, sender.trigger);
         }
         if first.rpc == Rpc::PreVote {
             let words = format!("at {}, {name} began with a pre-vote", seconds(first.sent));
@@ -60,8 +62,8 @@ impl Scene<'_> {
 
     /// Tells if the leader has sent `order` before the target had acknowledged its last command.
     fn tell_order(&mut self, order: &Call) {
-        let accepted = self.deeds(order.from).rev().find_map(|deed| match deed.action {
-            Action::Accepts(index) if deed.at <= order.sent => Some(index),
+        let accepted = self.actions(order.from).rev().find_map(|action| match action.kind {
+            ActionKind::Accepts(index) if action.at <= order.sent => Some(index),
             _ => None,
         });
         let is_acknowledged = |it: &&Call| {
@@ -87,7 +89,8 @@ impl Scene<'_> {
     /// Returns whether the leader still sends, and has accepted nothing since a transfer long ago.
     pub(super) fn explain_endless_transfer(&mut self, group: GroupIndex) -> bool {
         let Some((leader, _)) = self.leader(group) else { return false };
-        let asked = self.deeds(leader).rfind(|deed| matches!(deed.action, Action::Transfers(_)));
+        let asked =
+            self.actions(leader).rfind(|action| matches!(action.kind, ActionKind::Transfers(_)));
         let still_sends = |it: &Call| {
             it.from == leader && it.rpc.last().is_some() && self.at < it.sent + TIMEOUT_MAX
         };
@@ -106,7 +109,7 @@ impl Scene<'_> {
         true
     }
 
-    fn tell_transfer(&mut self, asked: &Deed) {
+    fn tell_transfer(&mut self, asked: &ServerAction) {
         let line = asked.context.and_then(|it| self.trace.line_of_thread(it.thread));
         let words = format!(
             "at {}, the test called `transfer_leadership` of {}",
@@ -116,8 +119,8 @@ impl Scene<'_> {
         self.tell(asked.by, asked.at, words, Line::passed(line));
     }
 
-    fn accepted_since(&self, asked: &Deed) -> usize {
-        let later = self.deeds(asked.by).filter(|deed| asked.at < deed.at);
-        later.filter(|deed| matches!(deed.action, Action::Accepts(_))).count()
+    fn accepted_since(&self, asked: &ServerAction) -> usize {
+        let later = self.actions(asked.by).filter(|action| asked.at < action.at);
+        later.filter(|action| matches!(action.kind, ActionKind::Accepts(_))).count()
     }
 }

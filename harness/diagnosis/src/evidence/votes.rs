@@ -2,7 +2,7 @@
 
 use lab_messages::{Party, Rpc};
 use lab_rules::counted;
-use lab_trace::{Action, Call, Stimulus};
+use lab_trace::{ActionKind, Call, Trigger};
 use labapi::SaveChange;
 
 use super::scene::{Scene, Strength};
@@ -59,14 +59,14 @@ impl<'a> Scene<'a> {
     /// later ones. A correct follower changes nothing then, so no restart is to blame.
     pub(super) fn explain_shorter_request(&mut self, server: Party) {
         let (mut held, mut found) = ((0, 0), None);
-        for deed in self.deeds(server) {
-            match (deed.action, deed.context.map(|it| it.stimulus)) {
-                (Action::Answers(place), _) if self.trace.calls[place].is_accepted() => {
+        for action in self.actions(server) {
+            match (action.kind, action.context.map(|it| it.trigger)) {
+                (ActionKind::Answers(place), _) if self.trace.calls[place].is_accepted() => {
                     if let Rpc::Append { term, last, .. } = self.trace.calls[place].rpc {
                         held = held.max((term, last));
                     }
                 }
-                (Action::Saves(SaveChange::RaftState), Some(Stimulus::Request(place))) => {
+                (ActionKind::Saves(SaveChange::RaftState), Some(Trigger::Request(place))) => {
                     if let Rpc::Append { term, last, .. } = self.trace.calls[place].rpc
                         && term == held.0
                         && last < held.1
@@ -75,12 +75,12 @@ impl<'a> Scene<'a> {
                     }
                 }
                 // It may have lost entries in the crash, and get them again.
-                (Action::Restarts, _) => held = (0, 0),
+                (ActionKind::Restarts, _) => held = (0, 0),
                 _ => {}
             }
         }
         let Some((place, last, acknowledged)) = found else { return };
-        self.tell_stimulus(server, Stimulus::Request(place));
+        self.tell_trigger(server, Trigger::Request(place));
         let words = format!(
             "{} had acknowledged index {acknowledged} in that term, and saved a new state after a request that ends at index {last}",
             self.name(server)
@@ -92,9 +92,11 @@ impl<'a> Scene<'a> {
     /// Whether the last request that `server` has accepted or sent reaches as far as any before it. Then it had
     /// nothing to cut.
     pub(super) fn has_only_appended(&self, server: Party) -> bool {
-        let ends = Vec::from_iter(self.deeds(server).filter_map(|deed| match deed.action {
-            Action::Answers(call) if !self.trace.calls[call].is_accepted() => None,
-            Action::Answers(call) | Action::Sends(call) => self.trace.calls[call].rpc.last(),
+        let ends = Vec::from_iter(self.actions(server).filter_map(|action| match action.kind {
+            ActionKind::Answers(call) if !self.trace.calls[call].is_accepted() => None,
+            ActionKind::Answers(call) | ActionKind::Sends(call) => {
+                self.trace.calls[call].rpc.last()
+            }
             _ => None,
         }));
         ends.last() == ends.iter().max()

@@ -6,7 +6,7 @@ use lab_messages::{GroupIndex, Party};
 use lab_record::Link;
 use lab_rules::voters::in_words;
 use lab_rules::{VotersAnswer, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus, line_of};
+use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::{SaveChange, State};
 
 use super::scene::{Line, Scene};
@@ -82,10 +82,10 @@ impl Scene<'_> {
     }
 
     /// Tells the event that made a thread of `server` run.
-    pub(super) fn tell_stimulus(&mut self, server: Party, stimulus: Stimulus) {
+    pub(super) fn tell_trigger(&mut self, server: Party, trigger: Trigger) {
         let name = self.name(server);
-        let (at, words, line) = match stimulus {
-            Stimulus::Request(call) => {
+        let (at, words, line) = match trigger {
+            Trigger::Request(call) => {
                 let call = &self.trace.calls[call];
                 let at = call.arrived.unwrap_or(call.sent);
                 let mut words =
@@ -98,7 +98,7 @@ impl Scene<'_> {
                 }
                 (at, words, self.handling_line(call))
             }
-            Stimulus::Reply(call) => {
+            Trigger::Reply(call) => {
                 let call = &self.trace.calls[call];
                 let (peer, request) = (self.name(call.to), call.request_in_words());
                 let Some(at) = call.delivered else {
@@ -114,10 +114,10 @@ impl Scene<'_> {
                 );
                 (at, words, self.resuming_line(call))
             }
-            Stimulus::Timer(place, at) => {
+            Trigger::Timer(place, at) => {
                 (at, format!("a timer of {name} ran out"), line_of(place).into())
             }
-            Stimulus::Test(thread) => {
+            Trigger::Test(thread) => {
                 let called = self.trace.threads.all.get(&thread);
                 let Some(called) = called.filter(|it| it.name != "make") else { return };
                 let words = format!("the test called `{}` of {name}", called.name);
@@ -130,54 +130,57 @@ impl Scene<'_> {
 
     /// Whether all saves pass through one helper, whose line then says nothing about any of them.
     pub(super) fn saves_at_one_line(&self) -> bool {
-        let saves = self.trace.deeds.iter().filter(|deed| matches!(deed.action, Action::Saves(_)));
-        let places = saves.filter_map(|deed| Some(deed.context?.place));
+        let saves =
+            self.trace.actions.iter().filter(|action| matches!(action.kind, ActionKind::Saves(_)));
+        let places = saves.filter_map(|action| Some(action.context?.place));
         places.clone().min() == places.max()
     }
 
-    pub(super) fn tell_deed(&mut self, deed: &Deed) {
-        let mut line = deed.context.and_then(|context| line_of(context.place)).into();
-        if matches!(deed.action, Action::Saves(_)) && self.saves_at_one_line() {
+    pub(super) fn tell_action(&mut self, action: &ServerAction) {
+        let mut line = action.context.and_then(|context| line_of(context.place)).into();
+        if matches!(action.kind, ActionKind::Saves(_)) && self.saves_at_one_line() {
             line = Line::default();
         }
-        let words = match deed.action {
-            Action::Sends(call) => {
+        let words = match action.kind {
+            ActionKind::Sends(call) => {
                 let call = &self.trace.calls[call];
                 format!("sent {} to {}", call.request_in_words(), self.name(call.to))
             }
-            Action::Answers(call) => {
+            ActionKind::Answers(call) => {
                 let call = &self.trace.calls[call];
                 line = self.handling_line(call);
                 format!("answered {}", call.reply_in_words())
             }
-            Action::Delivers(index) => format!("delivered index {index}"),
-            Action::DeliversSnapshot(index) => format!("delivered a snapshot up to index {index}"),
-            Action::Saves(SaveChange::RaftState) => "saved a new state".to_owned(),
-            Action::Saves(SaveChange::Snapshot) => "saved a new snapshot".to_owned(),
-            Action::Accepts(index) => format!("accepted a command for index {index}"),
-            Action::Tells(State { term, is_leader }) => {
+            ActionKind::Delivers(index) => format!("delivered index {index}"),
+            ActionKind::DeliversSnapshot(index) => {
+                format!("delivered a snapshot up to index {index}")
+            }
+            ActionKind::Saves(SaveChange::RaftState) => "saved a new state".to_owned(),
+            ActionKind::Saves(SaveChange::Snapshot) => "saved a new snapshot".to_owned(),
+            ActionKind::Accepts(index) => format!("accepted a command for index {index}"),
+            ActionKind::Tells(State { term, is_leader }) => {
                 if is_leader {
                     format!("claimed to lead term {term}")
                 } else {
                     format!("told the test that it is in term {term}")
                 }
             }
-            Action::Transfers(to) => format!("was asked to hand over to server {to}"),
-            Action::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
-            Action::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
-            Action::AnswersGoal(goal, Ok(())) => {
+            ActionKind::Transfers(to) => format!("was asked to hand over to server {to}"),
+            ActionKind::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
+            ActionKind::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
+            ActionKind::AnswersGoal(goal, Ok(())) => {
                 format!("accepted the goal {:?}", self.trace.goals[goal])
             }
-            Action::AnswersGoal(goal, Err(why)) => {
+            ActionKind::AnswersGoal(goal, Err(why)) => {
                 format!("declined the goal {:?} with {why:?}", self.trace.goals[goal])
             }
-            Action::NamesVoters(answer, _) => {
+            ActionKind::NamesVoters(answer, _) => {
                 let VotersAnswer { index, voters, .. } = &self.trace.voters[answer];
                 format!("named the voters {} for index {index}", in_words(voters))
             }
-            Action::Restarts => "restarted".to_owned(),
+            ActionKind::Restarts => "restarted".to_owned(),
         };
-        let words = format!("at {}, {} {words}", seconds(deed.at), self.name(deed.by));
-        self.tell(deed.by, deed.at, words, line);
+        let words = format!("at {}, {} {words}", seconds(action.at), self.name(action.by));
+        self.tell(action.by, action.at, words, line);
     }
 }

@@ -4,7 +4,7 @@ use lab_cluster::AskedFor;
 use lab_messages::{GroupIndex, Party, Rpc};
 use lab_rules::voters::{ServerSet, members};
 use lab_rules::{Act, VotersAnswer, seconds};
-use lab_trace::{Action, Call, Deed, Stimulus};
+use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 use labapi::SaveChange;
 
 use super::scene::{Scene, Strength};
@@ -20,7 +20,7 @@ impl<'a> Scene<'a> {
             }
             (None, Act::Applied { index, .. }) => self.explain_lone_commit(group, index),
             (None, _) => {
-                self.deed_of(server, act).into_iter().for_each(|deed| self.tell_deed(deed))
+                self.action_of(server, act).into_iter().for_each(|action| self.tell_action(action))
             }
         }
     }
@@ -29,39 +29,43 @@ impl<'a> Scene<'a> {
     pub(super) fn named_voters(
         &self,
         server: Party,
-    ) -> impl DoubleEndedIterator<Item = (&'a Deed, &'a VotersAnswer, AskedFor)> + use<'a> {
+    ) -> impl DoubleEndedIterator<Item = (&'a ServerAction, &'a VotersAnswer, AskedFor)> + use<'a>
+    {
         let trace = self.trace;
-        self.deeds(server).filter_map(|deed| match deed.action {
-            Action::NamesVoters(place, asked_for) => Some((deed, &trace.voters[place], asked_for)),
+        self.actions(server).filter_map(|action| match action.kind {
+            ActionKind::NamesVoters(place, asked_for) => {
+                Some((action, &trace.voters[place], asked_for))
+            }
             _ => None,
         })
     }
 
     /// The last goal that `server` has accepted.
-    pub(super) fn last_goal(&self, server: Party) -> Option<(&'a Deed, &'a ServerSet)> {
-        self.deeds(server).rev().find_map(|deed| match deed.action {
-            Action::AnswersGoal(place, Ok(())) => Some((deed, &self.trace.goals[place])),
+    pub(super) fn last_goal(&self, server: Party) -> Option<(&'a ServerAction, &'a ServerSet)> {
+        self.actions(server).rev().find_map(|action| match action.kind {
+            ActionKind::AnswersGoal(place, Ok(())) => Some((action, &self.trace.goals[place])),
             _ => None,
         })
     }
 
     /// Either of two answers can be the wrong one, so the trail tells where both have come from.
     fn explain_named_voters(&mut self, group: GroupIndex, server: Party, wrong: &VotersAnswer) {
-        let Some((deed, _, asked_for)) = self.named_voters(server).next_back() else { return };
+        let Some((action, _, asked_for)) = self.named_voters(server).next_back() else { return };
         let all = self.servers(group).into_iter().flat_map(|it| self.named_voters(it));
         let other = all
             .filter(|(_, it, _)| it.index == wrong.index && it.voters != wrong.voters)
-            .min_by_key(|(deed, ..)| deed.at);
+            .min_by_key(|(action, ..)| action.at);
         let name = self.name(server);
         if let Some((first, ..)) = other {
-            self.tell_deed(first);
+            self.tell_action(first);
         }
         match asked_for {
             AskedFor::OwnSnapshot => {
-                if let Some(save) =
-                    self.deeds(server).rfind(|it| it.action == Action::Saves(SaveChange::Snapshot))
+                if let Some(save) = self
+                    .actions(server)
+                    .rfind(|it| it.kind == ActionKind::Saves(SaveChange::Snapshot))
                 {
-                    self.tell_deed(save);
+                    self.tell_action(save);
                 }
                 let reason =
                     format!("the answer of {name} changed when its service made a snapshot");
@@ -83,11 +87,11 @@ impl<'a> Scene<'a> {
                 } else if let Some((goal, _)) = self.last_goal(server)
                     && self.last_restart(server) < Some(goal.at)
                 {
-                    self.tell_deed(goal);
+                    self.tell_action(goal);
                 }
             }
         }
-        self.tell_deed(deed);
+        self.tell_action(action);
     }
 
     /// Tells the last event after which `server` had to find its voters again: a restart, a leader's snapshot,
@@ -99,24 +103,25 @@ impl<'a> Scene<'a> {
             let mut sent = self.trace.entries.range((group, prev + 1, 0)..=(group, last, term));
             sent.any(|(_, entry)| entry.by == server && entry.latest_term < term)
         };
-        let is_reset = |deed: &&Deed| match (deed.action, deed.context.map(|it| it.stimulus)) {
-            (Action::Restarts, _) => true,
-            (Action::Saves(_), Some(Stimulus::Request(place))) => {
-                let call = &self.trace.calls[place];
-                matches!(call.rpc, Rpc::Snapshot { .. }) || replaces_own_entry(call)
-            }
-            _ => false,
-        };
-        let Some(reset) = self.deeds(server).rfind(is_reset) else { return };
+        let is_reset =
+            |action: &&ServerAction| match (action.kind, action.context.map(|it| it.trigger)) {
+                (ActionKind::Restarts, _) => true,
+                (ActionKind::Saves(_), Some(Trigger::Request(place))) => {
+                    let call = &self.trace.calls[place];
+                    matches!(call.rpc, Rpc::Snapshot { .. }) || replaces_own_entry(call)
+                }
+                _ => false,
+            };
+        let Some(reset) = self.actions(server).rfind(is_reset) else { return };
         if let Some(context) = reset.context {
-            self.tell_stimulus(server, context.stimulus);
+            self.tell_trigger(server, context.trigger);
         }
-        if reset.action == Action::Saves(SaveChange::Snapshot) {
+        if reset.kind == ActionKind::Saves(SaveChange::Snapshot) {
             let reason =
                 format!("{} installed a snapshot at {}", self.name(server), seconds(reset.at));
             self.clue(&["J4"], Strength::Sign, &reason);
         }
-        self.tell_deed(reset);
+        self.tell_action(reset);
     }
 
     /// `server` should not have won `term`.
@@ -142,13 +147,14 @@ impl<'a> Scene<'a> {
 
     /// A leader without a quorum has committed the command at `index`.
     fn explain_lone_commit(&mut self, group: GroupIndex, index: u64) {
-        let is_start =
-            |deed: &&Deed| deed.by.group() == Some(group) && deed.action == Action::Accepts(index);
-        let Some(start) = self.trace.deeds.iter().rfind(is_start) else { return };
+        let is_start = |action: &&ServerAction| {
+            action.by.group() == Some(group) && action.kind == ActionKind::Accepts(index)
+        };
+        let Some(start) = self.trace.actions.iter().rfind(is_start) else { return };
         let Some(history) = self.notes.voters.get(&group) else { return };
         let (leader, name) = (start.by, self.name(start.by));
         if let Some((goal, _)) = self.last_goal(leader) {
-            self.tell_deed(goal);
+            self.tell_action(goal);
         }
         let acknowledges = |it: &&Call| {
             it.from == leader
@@ -156,9 +162,9 @@ impl<'a> Scene<'a> {
                 && Some(index) <= it.rpc.last()
                 && it.is_accepted()
         };
-        let applied = self.deeds(leader).rfind(|it| it.action == Action::Delivers(index));
-        self.tell_deed(start);
-        self.tell_step(leader, applied.and_then(|it| Some(it.context?.stimulus)), applied);
+        let applied = self.actions(leader).rfind(|it| it.kind == ActionKind::Delivers(index));
+        self.tell_action(start);
+        self.tell_step(leader, applied.and_then(|it| Some(it.context?.trigger)), applied);
         let peers = numbers(self.calls().filter(acknowledges).map(|it| it.to));
         if let Some(first) = self.calls().find(acknowledges) {
             let words = format!("{name} got acknowledgements of index {index} from {peers:?}");

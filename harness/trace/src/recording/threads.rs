@@ -16,7 +16,7 @@ const PLACES_MAX: usize = 4;
 /// The event from outside a server that made one of its threads run. A thread passes it on to the
 /// threads that it starts or wakes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stimulus {
+pub enum Trigger {
     /// The number is a place in the trace's calls.
     Request(usize),
     /// The call has ended, with or without a reply.
@@ -32,7 +32,7 @@ pub enum Stimulus {
 pub struct Context {
     pub thread: u64,
     pub place: Place,
-    pub stimulus: Stimulus,
+    pub trigger: Trigger,
 }
 
 /// The way in which a wait for a channel or a condition has ended.
@@ -55,7 +55,7 @@ pub struct Thread {
     /// Whether `make` has started it. Such a thread mostly runs as long as its server.
     pub is_of_make: bool,
     /// The reason why it runs.
-    pub stimulus: Stimulus,
+    pub trigger: Trigger,
     /// Its last line in its own crate, and the time at which it was there.
     pub last_step: Option<(Place, Duration)>,
     /// The beginning of its last wait.
@@ -120,7 +120,7 @@ impl Thread {
 impl Threads {
     pub(crate) fn context(&self, position: Position) -> Option<Context> {
         let Position { thread, place, .. } = position;
-        Some(Context { thread, place, stimulus: self.all.get(&thread)?.stimulus })
+        Some(Context { thread, place, trigger: self.all.get(&thread)?.trigger })
     }
 
     pub(crate) fn begins_call(&mut self, thread: u64, call: usize) {
@@ -133,7 +133,7 @@ impl Threads {
         if let Some(thread) = self.all.get_mut(&thread)
             && let Some(call) = thread.calling
         {
-            thread.stimulus = Stimulus::Reply(call);
+            thread.trigger = Trigger::Reply(call);
             thread.is_resuming = true;
             thread.last_lock = None;
         }
@@ -191,10 +191,10 @@ impl Threads {
     fn spawns(&mut self, by: Option<Position>, new: Position, name: &str) -> Option<News> {
         let handles = self.arriving.take().filter(|(_, method)| *method == name);
         let parent = by.filter(|by| by.machine == new.machine).and_then(|by| self.context(by));
-        let stimulus = match (handles, parent) {
-            (Some((call, _)), _) => Stimulus::Request(call),
-            (None, Some(parent)) => parent.stimulus,
-            (None, None) => Stimulus::Test(new.thread),
+        let trigger = match (handles, parent) {
+            (Some((call, _)), _) => Trigger::Request(call),
+            (None, Some(parent)) => parent.trigger,
+            (None, None) => Trigger::Test(new.thread),
         };
         let thread = Thread {
             name: name.to_owned(),
@@ -205,7 +205,7 @@ impl Threads {
             waited_since: None,
             wait_end: None,
             own_lock: None,
-            stimulus,
+            trigger,
             places: SmallVec::new(),
             first_lock: None,
             last_lock: None,
@@ -242,7 +242,7 @@ impl Threads {
         let lock = self.all[&from.thread].own_lock.unwrap_or(from.place);
         if let Some(receiver) = self.all.get_mut(&to.thread) {
             receiver.wait_end = Some(WaitEnd::Woken(from.thread, at, lock));
-            receiver.stimulus = context.stimulus;
+            receiver.trigger = context.trigger;
             receiver.sender = is_channel.then_some(context);
         }
         if let Some(sender) = self.all.get_mut(&from.thread).filter(|_| is_channel) {
@@ -252,7 +252,7 @@ impl Threads {
 
     fn times_out(&mut self, woken: Position, operation: Operation, at: Duration) {
         let Some(thread) = self.all.get_mut(&woken.thread) else { return };
-        thread.stimulus = Stimulus::Timer(woken.place, at);
+        thread.trigger = Trigger::Timer(woken.place, at);
         if is_for_news(operation)
             && let Some(since) = thread.waited_since
         {

@@ -38,7 +38,7 @@ pub struct Trace {
     /// The places in `calls`, by the network's number of the call.
     pub(crate) numbers: BTreeMap<u64, SmallVec<[usize; 1]>>,
     /// The actions of all servers, in order.
-    pub deeds: Vec<Deed>,
+    pub actions: Vec<ServerAction>,
     /// Each entry that a leader has sent, by its group, index and term.
     pub entries: BTreeMap<(GroupIndex, u64, u64), SentEntry>,
     /// The operations of all clients, in the order of their calls.
@@ -73,20 +73,20 @@ pub(crate) enum Entry {
 
 /// An action of a server.
 #[derive(Clone, Copy)]
-pub struct Deed {
+pub struct ServerAction {
     /// Its time.
     pub at: Duration,
     /// The server.
     pub by: Party,
     /// The action.
-    pub action: Action,
+    pub kind: ActionKind,
     /// The thread that did it, if that is known.
     pub context: Option<Context>,
 }
 
-/// The kind of a [`Deed`].
+/// The kind of a [`ServerAction`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
+pub enum ActionKind {
     /// The number is a place in [`Trace::calls`].
     Sends(usize),
     /// It replies to the call at this place.

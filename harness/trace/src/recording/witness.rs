@@ -12,7 +12,7 @@ use smallvec::SmallVec;
 
 use super::call::{Body, Call};
 use super::threads::{Context, News};
-use super::trace::{Action, Deed, Entry, Operation, Query, SentEntry, Trace};
+use super::trace::{ActionKind, Entry, Operation, Query, SentEntry, ServerAction, Trace};
 use crate::lines::line_of;
 
 /// A trace with more bytes of messages keeps only what a picture needs, and gives no trail.
@@ -102,41 +102,45 @@ impl Trace {
     fn see_server(&mut self, server: Party, event: &ServerEvent) -> Option<Place> {
         // The thread of a service has just received the delivery.
         let delivering = || self.threads.all.get(&position()?.thread)?.sender;
-        let (action, context) = match *event {
+        let (kind, context) = match *event {
             ServerEvent::Starts(machine) => {
                 let is_first = !self.machines.values().any(|known| *known == server);
                 self.machines.insert(machine, server);
                 if is_first {
                     return None;
                 }
-                (Action::Restarts, None)
+                (ActionKind::Restarts, None)
             }
-            ServerEvent::Tells(state) => (Action::Tells(state), None),
-            ServerEvent::Accepts(started) => (Action::Accepts(started.index), None),
-            ServerEvent::Saves(change) => (Action::Saves(change), self.context()),
+            ServerEvent::Tells(state) => (ActionKind::Tells(state), None),
+            ServerEvent::Accepts(started) => (ActionKind::Accepts(started.index), None),
+            ServerEvent::Saves(change) => (ActionKind::Saves(change), self.context()),
             ServerEvent::Delivers(index, _) | ServerEvent::DeliversNoEntry(index) => {
-                (Action::Delivers(index), delivering())
+                (ActionKind::Delivers(index), delivering())
             }
-            ServerEvent::DeliversSnapshot(index) => (Action::DeliversSnapshot(index), delivering()),
-            ServerEvent::TransferBegins(to) => (Action::Transfers(to), self.context()),
-            ServerEvent::ReadEnds(read, answer) => (Action::Reads(read, answer), self.context()),
+            ServerEvent::DeliversSnapshot(index) => {
+                (ActionKind::DeliversSnapshot(index), delivering())
+            }
+            ServerEvent::TransferBegins(to) => (ActionKind::Transfers(to), self.context()),
+            ServerEvent::ReadEnds(read, answer) => {
+                (ActionKind::Reads(read, answer), self.context())
+            }
             ServerEvent::AnswersGoal(ref goal, answer) => {
                 self.goals.push(goal.clone());
-                (Action::AnswersGoal(self.goals.len() - 1, answer), self.context())
+                (ActionKind::AnswersGoal(self.goals.len() - 1, answer), self.context())
             }
             ServerEvent::NamesVoters(ref answer, asked_for) => {
                 self.voters.push(answer.clone());
-                (Action::NamesVoters(self.voters.len() - 1, asked_for), self.context())
+                (ActionKind::NamesVoters(self.voters.len() - 1, asked_for), self.context())
             }
             _ => return None,
         };
-        self.add(server, action, context);
+        self.add(server, kind, context);
         Some(context?.place)
     }
 
-    fn add(&mut self, by: Party, action: Action, context: Option<Context>) {
+    fn add(&mut self, by: Party, kind: ActionKind, context: Option<Context>) {
         if self.is_whole() {
-            self.deeds.push(Deed { at: now(), by, action, context });
+            self.actions.push(ServerAction { at: now(), by, kind, context });
         }
     }
 
@@ -197,7 +201,7 @@ impl Trace {
         self.byte_count += body.len();
         self.calls[place].reply = Some((transit.event.at, body));
         self.calls[place].answer = Some(transit.reply());
-        self.add(self.calls[place].to, Action::Answers(place), self.context());
+        self.add(self.calls[place].to, ActionKind::Answers(place), self.context());
     }
 
     fn sends(&mut self, transit: &Transit<'_>) {
@@ -254,7 +258,7 @@ impl Trace {
             delivered: None,
             resumed_at: None,
         });
-        self.add(from, Action::Sends(place), sender);
+        self.add(from, ActionKind::Sends(place), sender);
     }
 
     /// Keeps the entries of a request, and returns their terms as a [`Call`] has them.
