@@ -8,13 +8,13 @@ use lab_rules::{Act, Breach, Violation, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Thread, Trigger, line_of};
 use labapi::SaveChange;
 
+use super::failed_run::{FailedRun, Strength};
 use super::last_write::{self, LastWrite, trigger_of};
-use super::scene::{Scene, Strength};
 
 /// Two critical sections matter for a breach if they are at most this much older. Stalls last long.
 pub(super) const RECENTLY: Duration = Duration::from_secs(1);
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     pub(super) fn explain_act(&mut self, server: Party, act: Act, violation: &Violation) {
         let action = self.action_of(server, act);
         let context = action.and_then(|action| action.context);

@@ -6,14 +6,14 @@ use lab_messages::{GroupIndex, Party};
 use lab_rules::{counted, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::{AT_ONCE, span};
 
 /// Every sensible election timeout is between these two.
 pub(super) const TIMEOUT_MIN: Duration = Duration::from_millis(150);
 pub(super) const TIMEOUT_MAX: Duration = Duration::from_secs(2);
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     pub(super) fn candidacies(
         &self,
         group: GroupIndex,

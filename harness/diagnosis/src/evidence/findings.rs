@@ -5,9 +5,9 @@ use lab_rules::seconds;
 use lab_trace::line_of;
 use labrt_host::FindingKind;
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 
-impl Scene<'_> {
+impl FailedRun<'_> {
     /// Adds what the runtime has noticed. It can explain any missed limit.
     pub(super) fn note_findings(&mut self) {
         for finding in self.findings {

@@ -1,6 +1,6 @@
 //! Follows a failure back to the lines of the submission that led to it.
 //!
-//! The runner repeats a failed run, and `lab-trace` keeps what happens. A `scene` then picks the file for
+//! The runner repeats a failed run, and `lab-trace` keeps what happens. A `run` then picks the file for
 //! the symptom:
 //!
 //! * a wrong step: `acts`, `last_write`, `signs`, `roles` and `votes`
@@ -15,11 +15,12 @@
 //!
 //! Nothing here decides a verdict or proves a rule.
 //!
-//! `Scene` and its clues are frozen, because all these files extend that one type. Fix a wrong clue, but add
+//! `FailedRun` and its clues are frozen, because all these files extend that one type. Fix a wrong clue, but add
 //! no new one. Give a new kind of trail its own type, which reads the trace.
 
 mod acts;
 mod elections;
+mod failed_run;
 mod findings;
 mod last_write;
 mod moves;
@@ -29,7 +30,6 @@ mod read_index;
 mod reads;
 mod replication;
 mod roles;
-mod scene;
 mod signs;
 mod stuck_voters;
 mod threads;
@@ -41,4 +41,4 @@ mod words;
 mod writes;
 mod wrong_voters;
 
-pub(crate) use scene::{Clue, Explanation, Strength};
+pub(crate) use failed_run::{Clue, Explanation, Strength};

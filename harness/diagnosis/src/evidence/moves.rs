@@ -8,7 +8,7 @@ use lab_rules::{counted, seconds};
 use lab_trace::{ActionKind, Call, Operation, Query, ServerAction, Trigger, line_of};
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::{AT_ONCE, LATE};
 
 /// Calls between two groups still go on if the last one is at most this old.
@@ -23,7 +23,7 @@ pub(super) struct Move {
     pub(super) to: GroupIndex,
 }
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     pub(super) fn group_with(&self, id: GroupId) -> Option<GroupIndex> {
         Some(self.notes.groups.iter().find(|it| it.label == Some(Label::Shards(id)))?.group)
     }

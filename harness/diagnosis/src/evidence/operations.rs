@@ -11,14 +11,14 @@ use lab_rules::{Act, Breach, Violation, counted, seconds};
 use lab_trace::{Call, Operation, ServerAction, line_of};
 use labrt_host::Operation as Wait;
 
-use super::scene::{Line, Scene, Strength};
+use super::failed_run::{FailedRun, Line, Strength};
 use super::words::{AT_ONCE, span};
 use super::writes::written;
 
 /// A handler or a clerk that has done nothing for this long is stuck.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     /// The operation that has missed the limit.
     pub(super) fn waiting_operation(&self, violation: &Violation) -> Option<&'a Operation> {
         violation.limit?;

@@ -9,10 +9,10 @@ use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 use labapi::State;
 
 use super::elections::{TIMEOUT_MAX, TIMEOUT_MIN};
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::span;
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     /// `server` has raised its term without a majority, or has lost its office to a server that has.
     pub(super) fn explain_disruption(&mut self, group: GroupIndex, server: Option<Party>) {
         let Some(server) = server else { return };

@@ -5,9 +5,9 @@ use lab_rules::voters::members;
 use lab_rules::{Breach, OpenRead, counted, seconds};
 use lab_trace::{ActionKind, Call, line_of};
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 
-impl Scene<'_> {
+impl FailedRun<'_> {
     pub(super) fn explain_read(
         &mut self,
         group: GroupIndex,

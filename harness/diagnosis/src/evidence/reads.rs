@@ -10,11 +10,11 @@ use lab_trace::{ActionKind, Call, Operation, Query, ServerAction};
 use labapi::shard_of;
 use labgob::Value;
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::span;
 use super::writes::{Logged, contains, written};
 
-impl Scene<'_> {
+impl FailedRun<'_> {
     /// Notes an answer to a read that its server could not give yet, or no longer. Returns whether it is
     /// one.
     pub(super) fn note_early_answer(&mut self, read: &Operation, call: &Call) -> bool {

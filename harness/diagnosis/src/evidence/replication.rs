@@ -9,7 +9,7 @@ use lab_trace::{ActionKind, Call, Gap, ServerAction, Trigger, line_of};
 use labapi::SaveChange;
 use labrt_host::watch::ThreadReport;
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::{LATE, span};
 
 /// A server that has known of a commit for this long should have delivered it.
@@ -25,7 +25,7 @@ struct Journey {
     since: Duration,
 }
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     pub(super) fn follow_entry(&mut self, group: GroupIndex) {
         let mut servers = self.servers(group);
         servers.retain(|server| self.notes.is_scripted || self.is_connected(*server));

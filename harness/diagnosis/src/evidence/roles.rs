@@ -7,10 +7,10 @@ use lab_rules::seconds;
 use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::SaveChange;
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::AT_ONCE;
 
-impl Scene<'_> {
+impl FailedRun<'_> {
     pub(super) fn note_role(&mut self, action: &ServerAction) {
         match action.kind {
             ActionKind::Sends(call) => match self.trace.calls[call].rpc {

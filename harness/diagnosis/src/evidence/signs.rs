@@ -10,13 +10,13 @@ use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::SaveChange;
 
 use super::acts::RECENTLY;
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::{LATE, span};
 
 const ONE_APPLIER: &str =
     "let one thread send both the entries and the snapshots on the apply channel";
 
-impl Scene<'_> {
+impl FailedRun<'_> {
     /// Notes the rules that are about the message after which `action` happened.
     pub(super) fn note_signs(&mut self, trigger: Trigger, action: &ServerAction) {
         match trigger {

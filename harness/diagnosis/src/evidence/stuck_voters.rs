@@ -9,11 +9,11 @@ use lab_rules::{VoterHistory, seconds};
 use lab_trace::{ActionKind, Call};
 
 use super::elections::TIMEOUT_MAX;
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::span;
 use super::wrong_voters::numbers;
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     pub(super) fn explain_stuck_voters(&mut self, group: GroupIndex) {
         let Some(history) = self.notes.voters.get(&group) else { return };
         let claim = |server: Party| {

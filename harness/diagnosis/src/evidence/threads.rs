@@ -9,13 +9,13 @@ use lab_trace::{Call, Thread, WaitEnd, line_of};
 use labrt_host::Operation;
 use labrt_host::watch::ThreadReport;
 
-use super::scene::{Line, Scene};
+use super::failed_run::{FailedRun, Line};
 use super::words::span;
 
 /// A thread that has waited for this long takes no part in the work.
 const LONG: Duration = Duration::from_secs(2);
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     /// The threads that `make` has started in the last incarnation of `server`, with their numbers.
     fn threads_of_make(&self, server: Party) -> impl Iterator<Item = (u64, &'a Thread)> + use<'a> {
         let machine = self.trace.machine_of(server);

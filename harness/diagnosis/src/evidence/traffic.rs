@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use lab_trace::{Call, Trigger};
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::span;
 
-impl Scene<'_> {
+impl FailedRun<'_> {
     /// Tells which line has sent most of the recent requests, and why it ran last.
     pub(super) fn explain_traffic(&mut self) {
         const RECENT_COUNT: usize = 200;

@@ -5,9 +5,9 @@ use lab_rules::{counted, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 
 use super::elections::TIMEOUT_MAX;
-use super::scene::{Line, Scene, Strength};
+use super::failed_run::{FailedRun, Line, Strength};
 
-impl Scene<'_> {
+impl FailedRun<'_> {
     /// Follows the last transfer to the step that did not happen.
     pub(super) fn follow_transfer(&mut self) {
         let with_target = |action: &ServerAction| match action.kind {

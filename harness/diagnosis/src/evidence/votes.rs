@@ -5,9 +5,9 @@ use lab_rules::counted;
 use lab_trace::{ActionKind, Call, Trigger};
 use labapi::SaveChange;
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     /// The granted votes of this term that have reached `candidate`, one for each voter.
     pub(super) fn votes_for(&self, candidate: Party, term: u64) -> Vec<&'a Call> {
         let is_vote = |call: &&Call| {

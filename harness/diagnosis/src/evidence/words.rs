@@ -9,7 +9,7 @@ use lab_rules::{VotersAnswer, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::{SaveChange, State};
 
-use super::scene::{Line, Scene};
+use super::failed_run::{FailedRun, Line};
 
 /// No entry is committed in less time.
 pub(super) const AT_ONCE: Duration = Duration::from_millis(1);
@@ -27,7 +27,7 @@ pub(super) fn span(time: Duration) -> String {
     }
 }
 
-impl Scene<'_> {
+impl FailedRun<'_> {
     pub(super) fn name(&self, party: Party) -> String {
         match party {
             Party::Server(id) => self.notes.groups[id.group.0].names[id.number].clone(),

@@ -8,7 +8,7 @@ use lab_messages::{GroupIndex, Party};
 use lab_rules::{Breach, Violation, counted, seconds};
 use lab_trace::{Call, Operation, SentEntry};
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 use super::words::{AT_ONCE, span};
 
 /// A command is at most this much longer than the request that it was made of.
@@ -25,7 +25,7 @@ pub(super) struct Logged<'a> {
     is_transfer: bool,
 }
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     /// Returns whether it has found the write that `read` is wrong about.
     pub(super) fn follow_writes(&mut self, read: &Operation, violation: &Violation) -> bool {
         let Some(key) = read.input().map(|input| &input.key) else { return false };

@@ -7,9 +7,9 @@ use lab_rules::{Act, VotersAnswer, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 use labapi::SaveChange;
 
-use super::scene::{Scene, Strength};
+use super::failed_run::{FailedRun, Strength};
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     pub(super) fn explain_wrong_voters(&mut self, group: GroupIndex, act: Option<Act>) {
         let Some((act, number)) = act.and_then(|act| Some((act, act.server()?))) else { return };
         let server = self.servers(group)[number];

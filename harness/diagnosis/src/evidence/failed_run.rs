@@ -70,7 +70,7 @@ impl From<Option<String>> for Line {
     }
 }
 
-pub(super) struct Scene<'a> {
+pub(super) struct FailedRun<'a> {
     pub(super) trace: &'a Trace,
     pub(super) notes: &'a Notes,
     pub(super) failure: &'a Failure,
@@ -96,20 +96,20 @@ impl Explanation {
         }
         let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
         let (timeline, evidence) = Default::default();
-        let mut scene = Scene { trace, notes, failure, findings, at, timeline, evidence };
+        let mut run = FailedRun { trace, notes, failure, findings, at, timeline, evidence };
         match violation {
-            Some(violation) => scene.explain(violation),
-            None if failure.kind == FailureKind::Panic => scene.explain_panic(),
-            None if failure.kind == FailureKind::StepLimit => scene.explain_traffic(),
+            Some(violation) => run.explain(violation),
+            None if failure.kind == FailureKind::Panic => run.explain_panic(),
+            None if failure.kind == FailureKind::StepLimit => run.explain_traffic(),
             None => {}
         }
 
-        let (trail, focus) = scene.timeline.finish();
-        Some(Self { trail, focus, ..scene.evidence })
+        let (trail, focus) = run.timeline.finish();
+        Some(Self { trail, focus, ..run.evidence })
     }
 }
 
-impl<'a> Scene<'a> {
+impl<'a> FailedRun<'a> {
     fn explain(&mut self, violation: &Violation) {
         let breach = violation.breach;
         let group = violation.group.as_ref().map_or(GroupIndex(0), |members| members.group);
