@@ -13,7 +13,7 @@ use lab_record::coverage::Circumstance::{Crash, Follows, Heartbeat};
 use lab_record::coverage::{Combination, Coverage};
 use lab_record::{
     Clock, Fact, FactKind, Failure, Figures, Finding, Minor, MinorKind, Note, Order, Ordered,
-    Outcome, Overload, Record, RuleInWords,
+    Outcome, Overload, Record, RuleText,
 };
 
 #[path = "support/escapes.rs"]
@@ -306,7 +306,7 @@ fn failed(symptom: &str, rule: Option<&str>, facts: &[&str]) -> Finding {
     };
     let text = "what is committed is applied without new traffic".to_owned();
     Finding::not_passed(Failure {
-        broken: rule.map(|id| RuleInWords { id: id.to_owned(), text, reason: None }),
+        broken: rule.map(|id| RuleText { id: id.to_owned(), text, reason: None }),
         facts: facts.iter().map(|words| Fact::new(kind(words), *words)).collect(),
         ..Failure::new("", Outcome::Fail, symptom)
     })

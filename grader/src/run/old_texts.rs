@@ -1,7 +1,7 @@
 //! Reads the failures and notes in the logs of releases up to 0.3.1, which have only words. No other
 //! file may look into such a text.
 
-use lab_record::{Fact, FactKind, Failure, Note, RuleInWords};
+use lab_record::{Fact, FactKind, Failure, Note, RuleText};
 
 use super::verdict::Verdict;
 
@@ -17,14 +17,11 @@ pub(super) fn failure(test: &str, verdict: Verdict, text: &str, rule: Option<&st
         let of_line = after_label(text, &format!("broken  {id} "));
         let text = of_line.or(of_headline).unwrap_or_default().to_owned();
         symptom = of_headline.or(symptom.strip_suffix(&format!(" (rule {id})"))).unwrap_or(symptom);
-        broken = Some(RuleInWords { id: id.to_owned(), text, reason: None });
+        broken = Some(RuleText { id: id.to_owned(), text, reason: None });
     }
     let guess = after_label(text, "look at ").and_then(|line| line.split_once(' '));
-    let guess = guess.map(|(id, text)| RuleInWords {
-        id: id.to_owned(),
-        text: text.to_owned(),
-        reason: None,
-    });
+    let guess =
+        guess.map(|(id, text)| RuleText { id: id.to_owned(), text: text.to_owned(), reason: None });
     Failure {
         broken,
         facts: lines.map_while(|line| line.strip_prefix("  ")).map(fact).collect(),

@@ -144,7 +144,7 @@ fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement 
     let printed = clean(&String::from_utf8_lossy(&ended.output.shortened()));
     if let (RunEnd::ByItself(_), RecordError::Unfinished(_), Some(failure)) =
         (&ended.end, error, &mut judgement.failure)
-        && failure.take_last_words(&printed).is_some()
+        && failure.take_last_output(&printed).is_some()
     {
         failure.facts.insert(0, setting(run));
         failure.output.clear();

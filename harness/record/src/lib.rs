@@ -40,8 +40,8 @@ mod protocol;
 pub mod system;
 
 pub use failure::{
-    Cause, Consequence, DEFAULT_MINOR_CAP, EarlierBreach, Excerpt, Fact, FactKind, Failure, Hint,
-    Link, Minor, MinorKind, Note, RuleInWords, Step, busy_loop_notice, causes, counted, seconds,
+    Cause, Consequence, DEFAULT_MINOR_CAP, EarlierViolation, Excerpt, Fact, FactKind, Failure,
+    Hint, Link, Minor, MinorKind, Note, RuleText, Step, busy_loop_notice, causes, counted, seconds,
     shared_caps,
 };
 pub use letters::{LETTERS, Letter};

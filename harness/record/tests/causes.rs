@@ -1,11 +1,11 @@
 //! Failures with one cause are one group, and other failures are not in it.
 
 use lab_record::{
-    EarlierBreach, Excerpt, Fact, FactKind, Failure, Minor, MinorKind, Outcome, RuleInWords, causes,
+    EarlierViolation, Excerpt, Fact, FactKind, Failure, Minor, MinorKind, Outcome, RuleText, causes,
 };
 
 fn failure(symptom: &str, broken: Option<&str>, guess: Option<&str>, fact_count: usize) -> Failure {
-    let rule = |id: &str| RuleInWords { id: id.to_owned(), ..RuleInWords::default() };
+    let rule = |id: &str| RuleText { id: id.to_owned(), ..RuleText::default() };
     Failure {
         broken: broken.map(rule),
         guesses: guess.map(rule).into_iter().collect(),
@@ -123,10 +123,10 @@ fn a_failure_quotes_only_rust_files_of_the_project() {
 #[test]
 fn the_last_words_of_the_watchdog_become_the_headline() {
     let mut failure = Failure::new("2A::x", Outcome::Aborted, "signal 6");
-    assert_eq!(failure.take_last_words("seed 7 under the Virtual clock: all is well"), None);
+    assert_eq!(failure.take_last_output("seed 7 under the Virtual clock: all is well"), None);
     assert_eq!(failure.symptom, "signal 6");
     let output = "a line\nseed 7 under the Virtual clock: a lab thread reaches no scheduling point\n  it is at raft/src/a.rs:3, in f\n";
-    assert_eq!(failure.take_last_words(output), Some("a line\n".len()));
+    assert_eq!(failure.take_last_output(output), Some("a line\n".len()));
     assert_eq!(failure.symptom, "a thread loops or waits outside labrt");
     assert_eq!(failure.facts[1].source.as_deref(), Some("raft/src/a.rs:3"));
 }
@@ -168,7 +168,9 @@ fn a_violation_is_not_listed_below_its_own_effect() {
     };
     assert_eq!(shown(&effect), (effect.symptom.clone(), 1));
     effect.origin = Some(unsaved.symptom.clone());
-    effect.earlier.push(EarlierBreach { symptom: unsaved.symptom.clone(), ..Default::default() });
+    effect
+        .earlier
+        .push(EarlierViolation { symptom: unsaved.symptom.clone(), ..Default::default() });
     assert_eq!(shown(&effect), (unsaved.symptom.clone(), 0));
 }
 

@@ -5,7 +5,7 @@ use lab_diagnosis::Diagnosis;
 use lab_picture::{Standing, micros};
 use lab_record::places::is_of_submission;
 use lab_record::{
-    Clock, EarlierBreach, Fact, FactKind, MissedLimit, Outcome as Verdict, Overload, RuleInWords,
+    Clock, EarlierViolation, Fact, FactKind, MissedLimit, Outcome as Verdict, Overload, RuleText,
     Step,
 };
 use lab_rules::{Breach, Severity, Violation, VoterHistory, rule, seconds};
@@ -75,7 +75,7 @@ impl Report<'_> {
             earlier: notes
                 .warnings
                 .iter()
-                .map(|it| earlier_breach(it, self.diagnosis.origin))
+                .map(|it| earlier_violation(it, self.diagnosis.origin))
                 .collect(),
             steps_left_out,
             steps: steps.map(|it| Step { at_us: micros(it.at), words: it.words.clone() }).collect(),
@@ -144,7 +144,7 @@ impl Report<'_> {
         let Diagnosis { proven, guesses, suspects, hint, .. } = &self.diagnosis;
         // A reader compares these with the facts, so the IDs alone would not help.
         let in_words = |id: &str, reason: Option<String>| {
-            Some(RuleInWords { id: id.to_owned(), text: rule(id)?.text.to_owned(), reason })
+            Some(RuleText { id: id.to_owned(), text: rule(id)?.text.to_owned(), reason })
         };
 
         lab_record::Failure {
@@ -170,11 +170,11 @@ fn circumstance_count(notes: &Notes) -> usize {
     kinds.into_iter().filter(|is_there| *is_there).count()
 }
 
-fn earlier_breach(warning: &Violation, origin: Option<Breach>) -> EarlierBreach {
+fn earlier_violation(warning: &Violation, origin: Option<Breach>) -> EarlierViolation {
     // The facts of a harmless deviation would only distract.
     let is_unrelated =
         warning.breach.severity == Severity::Letter && Some(warning.breach) != origin;
-    EarlierBreach {
+    EarlierViolation {
         symptom: warning.breach.symptom.to_owned(),
         rule: warning.proven_rule().map(str::to_owned),
         facts: if is_unrelated { Vec::new() } else { warning.facts() },

@@ -81,7 +81,7 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
         }
         _ => {
             let mut failure = aborted(format!("its process ended early: {status}"));
-            if let Some(message) = failure.take_last_words(&output) {
+            if let Some(message) = failure.take_last_output(&output) {
                 failure.quote(read_source);
                 printed.truncate(message.min(printed.len()));
             } else if is_memory_fault(status) {

@@ -7,7 +7,7 @@ use std::ops::Deref;
 use std::path::{Path, PathBuf};
 
 use crate::pages::{Block, blocks};
-use crate::shell::Said;
+use crate::shell::Output;
 
 /// A line of a sample that stands for any number of lines.
 const GAP: &str = "...";
@@ -90,14 +90,14 @@ impl Act {
 
     /// The sample of `page` with this `beginning` must be a part of the real output.
     #[track_caller]
-    pub(crate) fn compare(&self, page: &str, beginning: &str, said: &Said) {
+    pub(crate) fn compare(&self, page: &str, beginning: &str, said: &Output) {
         let sample = self.quote(page, beginning);
         assert!(shows(&sample, &said.text), "the sample of {page} is not in\n{said}");
     }
 
     /// The same for output whose numbers differ each time.
     #[track_caller]
-    pub(crate) fn compare_words(&self, page: &str, beginning: &str, said: &Said) {
+    pub(crate) fn compare_words(&self, page: &str, beginning: &str, said: &Output) {
         let words = |text: &str| text.replace(|it: char| it.is_ascii_digit(), "");
         let sample = self.quote(page, beginning);
         assert!(

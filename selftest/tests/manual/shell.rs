@@ -42,11 +42,11 @@ impl Shell {
         command
     }
 
-    pub(crate) fn run(&self, script: impl AsRef<str>) -> Said {
+    pub(crate) fn run(&self, script: impl AsRef<str>) -> Output {
         let (script, began) = (script.as_ref(), Instant::now());
         let output = self.command(script).output().expect("bash runs");
         println!("{:6.1} s  {script}", began.elapsed().as_secs_f64());
-        Said {
+        Output {
             command: format!("{}$ {script}", self.folder.display()),
             code: output.status.code(),
             text: String::from_utf8_lossy(&output.stdout).into_owned(),
@@ -106,19 +106,19 @@ impl Drop for Running {
 }
 
 /// The result of a command. Its text has stdout and stderr, as a terminal shows them.
-pub(crate) struct Said {
+pub(crate) struct Output {
     command: String,
     code: Option<i32>,
     pub(crate) text: String,
 }
 
-impl fmt::Display for Said {
+impl fmt::Display for Output {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{}\n{}[exit code {:?}]", self.command, self.text, self.code)
     }
 }
 
-impl Said {
+impl Output {
     #[track_caller]
     pub(crate) fn exits_with(self, code: i32) -> Self {
         assert_eq!(self.code, Some(code), "the exit code of\n{self}");

@@ -7,7 +7,7 @@ use lab_rules::{counted, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 
 use super::failed_run::{FailedRun, Strength};
-use super::words::{AT_ONCE, span};
+use super::text::{AT_ONCE, span};
 
 /// Every sensible election timeout is between these two.
 pub(super) const TIMEOUT_MIN: Duration = Duration::from_millis(150);

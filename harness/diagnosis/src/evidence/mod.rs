@@ -32,12 +32,12 @@ mod replication;
 mod roles;
 mod signs;
 mod stuck_voters;
+mod text;
 mod threads;
 mod timeline;
 mod traffic;
 mod transfers;
 mod votes;
-mod words;
 mod writes;
 mod wrong_voters;
 

@@ -9,7 +9,7 @@ use lab_trace::{ActionKind, Call, Operation, Query, ServerAction, Trigger, line_
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
 use super::failed_run::{FailedRun, Strength};
-use super::words::{AT_ONCE, LATE};
+use super::text::{AT_ONCE, LATE};
 
 /// Calls between two groups still go on if the last one is at most this old.
 const RECENTLY: Duration = Duration::from_secs(2);

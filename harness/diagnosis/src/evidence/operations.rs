@@ -12,7 +12,7 @@ use lab_trace::{Call, Operation, ServerAction, line_of};
 use labrt_host::Operation as Wait;
 
 use super::failed_run::{FailedRun, Line, Strength};
-use super::words::{AT_ONCE, span};
+use super::text::{AT_ONCE, span};
 use super::writes::written;
 
 /// A handler or a clerk that has done nothing for this long is stuck.

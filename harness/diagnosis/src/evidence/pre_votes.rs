@@ -10,7 +10,7 @@ use labapi::State;
 
 use super::elections::{TIMEOUT_MAX, TIMEOUT_MIN};
 use super::failed_run::{FailedRun, Strength};
-use super::words::span;
+use super::text::span;
 
 impl<'a> FailedRun<'a> {
     /// `server` has raised its term without a majority, or has lost its office to a server that has.

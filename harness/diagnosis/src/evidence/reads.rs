@@ -11,7 +11,7 @@ use labapi::shard_of;
 use labgob::Value;
 
 use super::failed_run::{FailedRun, Strength};
-use super::words::span;
+use super::text::span;
 use super::writes::{Logged, contains, written};
 
 impl FailedRun<'_> {

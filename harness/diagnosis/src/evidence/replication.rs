@@ -10,7 +10,7 @@ use labapi::SaveChange;
 use labrt_host::watch::ThreadReport;
 
 use super::failed_run::{FailedRun, Strength};
-use super::words::{LATE, span};
+use super::text::{LATE, span};
 
 /// A server that has known of a commit for this long should have delivered it.
 const PATIENCE: Duration = Duration::from_millis(400);

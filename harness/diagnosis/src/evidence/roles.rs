@@ -8,7 +8,7 @@ use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::SaveChange;
 
 use super::failed_run::{FailedRun, Strength};
-use super::words::AT_ONCE;
+use super::text::AT_ONCE;
 
 impl FailedRun<'_> {
     pub(super) fn note_role(&mut self, action: &ServerAction) {

@@ -11,7 +11,7 @@ use labapi::SaveChange;
 
 use super::acts::RECENTLY;
 use super::failed_run::{FailedRun, Strength};
-use super::words::{LATE, span};
+use super::text::{LATE, span};
 
 const ONE_APPLIER: &str =
     "let one thread send both the entries and the snapshots on the apply channel";

@@ -10,7 +10,7 @@ use lab_trace::{ActionKind, Call};
 
 use super::elections::TIMEOUT_MAX;
 use super::failed_run::{FailedRun, Strength};
-use super::words::span;
+use super::text::span;
 use super::wrong_voters::numbers;
 
 impl<'a> FailedRun<'a> {

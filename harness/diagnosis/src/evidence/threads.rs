@@ -10,7 +10,7 @@ use labrt_host::Operation;
 use labrt_host::watch::ThreadReport;
 
 use super::failed_run::{FailedRun, Line};
-use super::words::span;
+use super::text::span;
 
 /// A thread that has waited for this long takes no part in the work.
 const LONG: Duration = Duration::from_secs(2);

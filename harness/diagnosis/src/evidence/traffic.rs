@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lab_trace::{Call, Trigger};
 
 use super::failed_run::{FailedRun, Strength};
-use super::words::span;
+use super::text::span;
 
 impl FailedRun<'_> {
     /// Tells which line has sent most of the recent requests, and why it ran last.

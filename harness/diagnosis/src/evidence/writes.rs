@@ -9,7 +9,7 @@ use lab_rules::{Breach, Violation, counted, seconds};
 use lab_trace::{Call, Operation, SentEntry};
 
 use super::failed_run::{FailedRun, Strength};
-use super::words::{AT_ONCE, span};
+use super::text::{AT_ONCE, span};
 
 /// A command is at most this much longer than the request that it was made of.
 const WRAPPING_BYTES_MAX: usize = 24;

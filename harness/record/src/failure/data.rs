@@ -26,7 +26,7 @@ pub struct Failure {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_safety: bool,
     /// The rule that the run proves to be broken.
-    pub broken: Option<RuleInWords>,
+    pub broken: Option<RuleText>,
     /// The reason why its points are capped. `None` if it costs them in full.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minor: Option<Minor>,
@@ -42,7 +42,7 @@ pub struct Failure {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub code: Vec<Excerpt>,
     /// The breaches of the same run that did not fail it.
-    pub earlier: Vec<EarlierBreach>,
+    pub earlier: Vec<EarlierViolation>,
     /// The number of drawn steps before those in `steps`.
     pub steps_left_out: usize,
     /// The last drawn steps of a random run.
@@ -63,7 +63,7 @@ pub struct Failure {
     /// Why a missed limit counts under the real clock.
     pub late: Option<String>,
     /// Other rules that may be broken, the likeliest first.
-    pub guesses: Vec<RuleInWords>,
+    pub guesses: Vec<RuleText>,
     /// The IDs of all rules whose breach can have this symptom. They tell which failures belong
     /// together, and no text shows them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -83,7 +83,7 @@ pub struct Failure {
 
 /// A rule of the student guide.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RuleInWords {
+pub struct RuleText {
     /// Its ID, such as `C4`.
     pub id: String,
     /// Its sentence.
@@ -175,7 +175,7 @@ impl Fact {
 
 /// A breach that was only a warning.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EarlierBreach {
+pub struct EarlierViolation {
     /// Its visible effect.
     pub symptom: String,
     /// The ID of the rule that it proves to be broken.
@@ -237,7 +237,7 @@ impl Failure {
     pub fn change_texts(&mut self, mut change: impl FnMut(&mut String)) {
         let Self { test, symptom, broken, facts, earlier, steps, shard, replay, .. } = self;
         [test, symptom, replay].into_iter().for_each(&mut change);
-        for RuleInWords { id, text, reason } in broken.iter_mut().chain(&mut self.guesses) {
+        for RuleText { id, text, reason } in broken.iter_mut().chain(&mut self.guesses) {
             [id, text].into_iter().chain(reason).for_each(&mut change);
         }
         if let Some(Minor { rules, risk, .. }) = &mut self.minor {
@@ -263,7 +263,7 @@ impl Failure {
         }
         steps.iter_mut().for_each(|step| change(&mut step.words));
         let mut all_facts: Vec<&mut Fact> = self.trail.iter_mut().chain(facts).collect();
-        for EarlierBreach { symptom, rule, facts } in earlier {
+        for EarlierViolation { symptom, rule, facts } in earlier {
             rule.iter_mut().chain([symptom]).for_each(&mut change);
             all_facts.extend(facts);
         }

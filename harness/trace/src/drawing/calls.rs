@@ -5,7 +5,7 @@ use labrpc_host::{Cause, Stage};
 
 use super::events::{Arrows, Drawing};
 use super::lane::Round;
-use super::words::{Description, Happening, Repeats};
+use super::text::{Description, Happening, Repeats};
 use crate::lines::line_of;
 use crate::recording::Call;
 
@@ -161,10 +161,10 @@ impl<'a> Drawing<'a> {
 /// Whether a server changes its role with this request.
 fn is_turning_point(request: &Happening) -> bool {
     match request {
-        Happening::Played { request, .. } => is_turning_point(request),
+        Happening::Scripted { request, .. } => is_turning_point(request),
         other => matches!(
             other,
-            Happening::AsksForPreVotes | Happening::Stands { .. } | Happening::Leads { .. }
+            Happening::AsksForPreVotes | Happening::StartsElection { .. } | Happening::Leads { .. }
         ),
     }
 }

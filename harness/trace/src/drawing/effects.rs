@@ -5,7 +5,7 @@ use lab_picture::Kind;
 
 use super::events::Drawing;
 use super::groups::number;
-use super::words::{Happening, Refusal, Span};
+use super::text::{Happening, Refusal, Span};
 use crate::recording::Call;
 
 /// An event, and the entries that it is about.
@@ -18,7 +18,7 @@ impl Drawing<'_> {
         let (mut what, span) = asked(call);
         if let Some(player) = call.player {
             let term = if let Rpc::Append { term, .. } = call.rpc { Some(term) } else { None };
-            return (Happening::Played { player, request: Box::new(what), term }, span);
+            return (Happening::Scripted { player, request: Box::new(what), term }, span);
         }
         let (from, own) = (self.lane_of(call.from), number(call.from));
         let lane = &mut self.lanes[from];
@@ -142,7 +142,7 @@ impl Drawing<'_> {
 fn asked(call: &Call) -> Effect {
     match call.rpc {
         Rpc::PreVote => (Happening::AsksForPreVotes, None),
-        Rpc::Vote { term } => (Happening::Stands { term }, None),
+        Rpc::Vote { term } => (Happening::StartsElection { term }, None),
         Rpc::Append { prev, last, .. } => {
             let span = (prev < last).then_some((prev + 1, last));
             (span.map_or(Happening::Heartbeat, Happening::Sends), span)

@@ -11,7 +11,7 @@ use labrt_host::{Failure, FailureKind};
 
 use super::lane::Lane;
 use super::links::Links;
-use super::words::{Description, Happening, Repeats};
+use super::text::{Description, Happening, Repeats};
 use crate::recording::{Body, Trace};
 
 /// The same refusal is one event within this time, in microseconds.
@@ -103,7 +103,7 @@ impl<'a> Drawing<'a> {
 
     /// Adds an event that is only words, and returns its place.
     pub(super) fn say(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
-        self.push(lane, Happening::Said(words.into()), kind)
+        self.push(lane, Happening::Message(words.into()), kind)
     }
 
     /// The words of the event at `place`.

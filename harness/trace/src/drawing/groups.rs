@@ -5,7 +5,7 @@ use lab_picture::{Group, Kind};
 use lab_rules::Role;
 
 use super::events::Drawing;
-use super::words::Happening;
+use super::text::Happening;
 use crate::recording::Call;
 
 /// A longer reply is given by its size, because it probably has a shard in it.
@@ -55,7 +55,7 @@ impl<'a> Drawing<'a> {
     /// The event of a request to another group.
     pub(super) fn call_to_group(&self, call: &Call) -> Option<Happening> {
         let (group, method) = (self.called_group(call)?, call.method);
-        Some(Happening::Said(format!("calls {method} of {group}")))
+        Some(Happening::Message(format!("calls {method} of {group}")))
     }
 
     /// The event of an answer to another group. It is quiet if it is one of the controller, or a
@@ -68,7 +68,7 @@ impl<'a> Drawing<'a> {
         let matters = group != Label::Controller
             && (is_long || self.lanes[self.lane_of(call.to)].shown.role == Role::Leader);
         let words = format!("answers {}: {reply}", call.method);
-        Some((Happening::Said(words), if matters { Kind::Step } else { Kind::Quiet }))
+        Some((Happening::Message(words), if matters { Kind::Step } else { Kind::Quiet }))
     }
 }
 

@@ -4,7 +4,7 @@ use lab_picture::Kind;
 use labrt_host::watch::{Action, JournalEntry, name_of_row};
 
 use super::events::Drawing;
-use super::words::Happening;
+use super::text::Happening;
 use crate::lines::line_of;
 
 const TEXT_CHARS_MAX: usize = 400;
@@ -40,7 +40,7 @@ impl Drawing<'_> {
     /// Adds an event that is never the one that broke a rule, and does not divide a series of others.
     pub(super) fn say_aside(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
         let (latest, last_event) = (self.lanes[lane].latest, self.lanes[lane].last_event);
-        let place = self.push(lane, Happening::Said(words.into()), kind);
+        let place = self.push(lane, Happening::Message(words.into()), kind);
         self.lanes[lane].latest = latest;
         // Later events must not join one that is before a line that the reader sees.
         if kind == Kind::Quiet {

@@ -11,10 +11,10 @@ mod lane;
 mod links;
 #[cfg(test)]
 mod tests;
+mod text;
 mod threads;
 mod timeline;
 mod voters;
-mod words;
 
 pub use labels::labels;
 pub use timeline::draw;

@@ -11,7 +11,7 @@ use lab_rules::{Act, Breach, Violation};
 use super::events::Drawing;
 use super::lane::Lane;
 use super::links::Links;
-use super::words::{Happening, Refusal};
+use super::text::{Happening, Refusal};
 use crate::recording::Trace;
 
 fn members(group: usize, offset: usize) -> Members {

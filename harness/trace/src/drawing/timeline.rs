@@ -8,8 +8,8 @@ use labapi::{SaveChange, Started};
 use labrt_host::{Failure, Place};
 
 use super::events::Drawing;
+use super::text::Happening;
 use super::threads::threads;
-use super::words::Happening;
 use crate::lines::line_of;
 use crate::recording::{Entry, Trace};
 

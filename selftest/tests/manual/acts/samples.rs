@@ -7,7 +7,7 @@ use lab_mutants::{Catalogue, apply};
 use crate::act::Act;
 use crate::course;
 use crate::pages::project;
-use crate::shell::{Said, Shell};
+use crate::shell::{Output, Shell};
 
 pub(super) const NAME: &str = "samples";
 
@@ -63,7 +63,7 @@ fn each_sample_is_real_output() {
     act.end();
 }
 
-fn failure(lab: &Shell, test: &str) -> Said {
+fn failure(lab: &Shell, test: &str) -> Output {
     lab.run(format!("cargo test --test battery {test}")).exits_with(101)
 }
 

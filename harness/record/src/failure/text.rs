@@ -4,7 +4,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::data::{Fact, FactKind, Failure, Hint, Link, RuleInWords};
+use super::data::{Fact, FactKind, Failure, Hint, Link, RuleText};
 use super::excerpt::Excerpt;
 use super::minor::Minor;
 use crate::Letter;
@@ -32,7 +32,7 @@ fn labelled(label: &str, lines: impl IntoIterator<Item = impl fmt::Display>) -> 
     labels.zip(lines).map(|(label, line)| format!("{label:7} {line}")).collect()
 }
 
-impl fmt::Display for RuleInWords {
+impl fmt::Display for RuleText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.id, self.text)
     }
@@ -74,7 +74,7 @@ impl Excerpt {
     }
 }
 
-impl RuleInWords {
+impl RuleText {
     fn in_lines(&self) -> impl Iterator<Item = String> {
         let reason = self.reason.iter().map(|reason| format!("  because {reason}"));
         std::iter::once(self.to_string()).chain(reason)
@@ -143,7 +143,7 @@ impl fmt::Display for Failure {
         lines.extend(self.remarks.iter().map(|remark| format!("note    {remark}")));
         lines.extend(labelled("late", &self.late));
         lines.extend(labelled("broken", &self.broken));
-        lines.extend(labelled("look at", self.guesses.iter().flat_map(RuleInWords::in_lines)));
+        lines.extend(labelled("look at", self.guesses.iter().flat_map(RuleText::in_lines)));
         lines.extend(self.hint.iter().map(ToString::to_string));
         lines.extend(labelled("minor", self.minor.iter().flat_map(Minor::in_lines)));
         lines.extend(labelled("output", &self.output));

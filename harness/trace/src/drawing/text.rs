@@ -8,7 +8,7 @@ pub(super) type Span = (u64, u64);
 /// An event. Numbers of servers are those within their group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Happening {
-    Stands {
+    StartsElection {
         term: u64,
     },
     AsksForPreVotes,
@@ -30,7 +30,7 @@ pub(super) enum Happening {
         server: Option<usize>,
     },
     /// The scenario sends a request in the name of a server. `term` is that of an AppendEntries.
-    Played {
+    Scripted {
         player: usize,
         request: Box<Happening>,
         term: Option<u64>,
@@ -74,7 +74,7 @@ pub(super) enum Happening {
     /// The event has the indexes.
     Applies,
     /// An event that the drawing never merges or looks into, such as a fault or a printed line.
-    Said(String),
+    Message(String),
 }
 
 /// The reason for a refusal, as far as the drawing shows it.
@@ -145,7 +145,7 @@ impl Description {
 impl fmt::Display for Happening {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Stands { term } => write!(f, "stands for term {term}"),
+            Self::StartsElection { term } => write!(f, "stands for term {term}"),
             Self::AsksForPreVotes => write!(f, "asks who would vote for it"),
             Self::Leads { term, votes, sends } => {
                 let votes = optional(*votes, |(count, all)| format!(": {count} of {all} votes"));
@@ -160,7 +160,7 @@ impl fmt::Display for Happening {
                 let server = optional(*server, |server| format!(" of {server}"));
                 write!(f, "{client}calls {method}{server}")
             }
-            Self::Played { player, request, term } => {
+            Self::Scripted { player, request, term } => {
                 let term = optional(*term, |term| format!(" of term {term}"));
                 write!(f, "as server {player}: {request}{term}")
             }
@@ -188,7 +188,7 @@ impl fmt::Display for Happening {
             }
             Self::NewEntries => write!(f, "new entry"),
             Self::Applies => write!(f, "applies"),
-            Self::Said(words) => f.write_str(words),
+            Self::Message(words) => f.write_str(words),
         }
     }
 }

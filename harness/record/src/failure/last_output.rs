@@ -21,7 +21,7 @@ impl Failure {
     /// facts. Returns where the message begins.
     ///
     /// A submission can print the same text. That changes no verdict.
-    pub fn take_last_words(&mut self, output: &str) -> Option<usize> {
+    pub fn take_last_output(&mut self, output: &str) -> Option<usize> {
         const CLOCK: &str = " under the Virtual clock: ";
         let (before, message) = output.rsplit_once(CLOCK)?;
         let (_, symptom) = SYMPTOMS.iter().find(|(title, _)| message.starts_with(title))?;
