@@ -16,7 +16,7 @@ use crate::raft::wiretap::{RecordedMessage, Wiretap};
 pub type PlayedEntry = (u64, Command);
 
 /// A method, and the bytes of its argument.
-type PlayedRequest = (MethodName, Vec<u8>);
+type ScriptedRequest = (MethodName, Vec<u8>);
 
 /// One request of each kind.
 pub(crate) struct Samples {
@@ -75,7 +75,7 @@ impl Samples {
         [&self.vote, &self.append].iter().any(|it| it.kind == kind && it.has_extras())
     }
 
-    pub(crate) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> PlayedRequest {
+    pub(crate) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> ScriptedRequest {
         let numbers = [
             (Field::Term, term),
             (Field::CandidateId, candidate as u64),
@@ -93,7 +93,7 @@ impl Samples {
         prev: EntryId,
         entries: &[PlayedEntry],
         commit: u64,
-    ) -> Option<PlayedRequest> {
+    ) -> Option<ScriptedRequest> {
         let sample = sample_entry(&self.append.bytes)?;
         let entries = (prev.index + 1..).zip(entries);
         let entries: Vec<_> = entries
@@ -119,7 +119,7 @@ impl Samples {
         leader: usize,
         last: EntryId,
         data: &[u8],
-    ) -> Option<PlayedRequest> {
+    ) -> Option<ScriptedRequest> {
         let sample = self.snapshot.as_ref()?;
         let numbers = [
             (Field::Term, term),

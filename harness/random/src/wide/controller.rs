@@ -155,7 +155,7 @@ impl Subject for Controller {
     }
 
     /// A change takes effect, but its clerk hears nothing while the other client goes on.
-    fn own_episode(&mut self, cluster: &CtrlerCluster, random: &mut Random) {
+    fn own_phase(&mut self, cluster: &CtrlerCluster, random: &mut Random) {
         let Some(number) = self.resting.as_ref().map(|owner| owner.admin.number) else { return };
         let name = format!("client {number}");
         say(cluster, format!("all replies to {name} are lost"));

@@ -1,6 +1,6 @@
 //! The wide world: random runs in which the seed also draws sizes, rates and durations.
 //!
-//! A trial is a few *episodes*, such as a lasting fault or an idle time (`episodes`), or a few *fault
+//! A trial is a few *episodes*, such as a lasting fault or an idle time (`phases`), or a few *fault
 //! schedules*, in which faults, clients and moves meet (`script`, `schedules`). The same generators serve
 //! every lab. A lab only says how its servers get work, and how they show progress (`subject`).
 //! [`dimensions`] lists the numbers that the seed draws.
@@ -8,23 +8,23 @@
 mod clients;
 mod controller;
 pub mod dimensions;
-mod episodes;
-mod habits;
 mod interlude;
 mod lasting;
 mod limits;
+mod phases;
 mod rafts;
 mod restarts;
 mod schedules;
 mod script;
 mod service;
-mod shard_episodes;
+mod shard_phases;
 mod shard_schedules;
 mod shard_trial;
 mod shards;
 mod steps;
 mod subject;
 mod trial;
+mod workloads;
 
 pub use controller::{run_controller, run_controller_as};
 pub use interlude::Boundary;

@@ -305,7 +305,7 @@ impl Subject for RaftSubject {
         self.cluster.check_catches_up_in_silence(self.patience() + reply_time * round_trips);
     }
 
-    fn own_episode(&mut self, _: &Cluster, random: &mut Random) {
+    fn own_phase(&mut self, _: &Cluster, random: &mut Random) {
         match random.random_range(0..4) {
             0 if !has_large_requests(&self.cluster) => self.stream(),
             1 => self.busy_service(random),

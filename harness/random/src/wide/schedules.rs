@@ -7,12 +7,12 @@ use lab_rules::Occasion;
 use labrt::thread;
 use rand::{RngExt, SeedableRng};
 
-use super::habits::{self, Habit, LULL};
 use super::interlude::{Boundary, Interlude};
 use super::limits::{dwell, has_budget, round_trip};
-use super::script::{Beat, FaultSchedule};
+use super::script::{FaultSchedule, ScheduleStep};
 use super::steps::{repeat_old_requests, say};
 use super::subject::Subject;
+use super::workloads::{self, ClientWorkload, LULL};
 use crate::Nemesis;
 use crate::draw::Random;
 use crate::plan::{Fault, OCCASION_LIMIT, Step, Target};
@@ -56,40 +56,40 @@ struct Stage<'a, S: Subject> {
 impl<S: Subject> Stage<'_, S> {
     fn play(&mut self, schedule: &FaultSchedule, random: &mut Random) {
         self.nemesis.impose(&schedule.conditions);
-        for beat in &schedule.beats {
-            self.play_beat(beat);
-            if beat.is_checked && self.group.begin_step().is_none() {
+        for step in &schedule.steps {
+            self.play_step(step);
+            if step.is_checked && self.group.begin_step().is_none() {
                 self.group.describe_step("all faults end, and all servers must catch up");
                 self.nemesis.heal();
                 self.subject.check_followers();
             }
-            if beat.is_checked {
+            if step.is_checked {
                 self.nemesis.impose(&schedule.conditions);
             }
         }
         self.nemesis.heal();
         self.group.network().set_duplicates(None);
         self.subject.keep_schedule();
-        if let Some(habit) = schedule.lull
+        if let Some(workload) = schedule.lull
             && self.group.begin_step().is_none()
         {
-            self.lull(habit, random);
+            self.lull(workload, random);
         }
     }
 
-    fn play_beat(&mut self, beat: &Beat) {
+    fn play_step(&mut self, step: &ScheduleStep) {
         // Each step has its own random numbers, so it keeps its choices when others are left out.
-        let mut seeds = Random::seed_from_u64(beat.seed);
+        let mut seeds = Random::seed_from_u64(step.seed);
         let [moves, before, after, copies] =
             &mut [(); 4].map(|()| Random::seed_from_u64(seeds.random()));
-        if let Some(strain) = &beat.strain {
+        if let Some(strain) = &step.strain {
             self.take(strain);
         }
-        self.subject.begin_beat(moves);
-        self.begin_habit(beat.habits[0], before);
-        let mut last = self.take(&beat.fault).then_some(&beat.fault);
-        self.begin_habit(beat.habits[1], after);
-        if let Some(sequel) = &beat.sequel {
+        self.subject.begin_step(moves);
+        self.begin_workload(step.workloads[0], before);
+        let mut last = self.take(&step.fault).then_some(&step.fault);
+        self.begin_workload(step.workloads[1], after);
+        if let Some(sequel) = &step.sequel {
             if let Some(step) = last {
                 self.await_effect(step);
                 thread::sleep(sequel.pause);
@@ -108,7 +108,7 @@ impl<S: Subject> Stage<'_, S> {
             repeat_old_requests(self.group, copies);
         }
         if last.is_some() {
-            thread::sleep(beat.rest);
+            thread::sleep(step.rest);
         }
         self.repair();
     }
@@ -121,9 +121,9 @@ impl<S: Subject> Stage<'_, S> {
         count < group.taken_count()
     }
 
-    fn begin_habit(&mut self, habit: Habit, random: &mut Random) {
+    fn begin_workload(&mut self, workload: ClientWorkload, random: &mut Random) {
         if self.group.begin_step().is_none() {
-            habits::begin(habit, self.subject, self.group, random);
+            workloads::begin(workload, self.subject, self.group, random);
         }
     }
 
@@ -151,11 +151,11 @@ impl<S: Subject> Stage<'_, S> {
 
     /// Nothing disturbs the group for a long time, but its move may stay open. A log can only shrink
     /// when its leader commits an entry of its own, so its limit holds only if it has grown meanwhile.
-    fn lull(&mut self, habit: Habit, random: &mut Random) {
+    fn lull(&mut self, workload: ClientWorkload, random: &mut Random) {
         let group = self.group;
         let largest = || group.all().map(|server| group.raft_state_bytes(server)).max();
         say(group, "a quiet time begins");
-        habits::begin(habit, self.subject, group, random);
+        workloads::begin(workload, self.subject, group, random);
         let before = largest().unwrap_or_default();
         dwell(group, LULL);
         if before + GROWTH_BYTES_MIN < largest().unwrap_or_default() {

@@ -9,31 +9,31 @@ use std::time::Duration;
 use lab_rules::Occasion;
 use rand::RngExt;
 
-use super::habits::{HABITS, Habit};
+use super::workloads::{ClientWorkload, WORKLOADS};
 use crate::conditions::Conditions;
 use crate::draw::{Random, millis_up_to, pick};
 use crate::plan::Fault::{self, *};
 use crate::plan::Target::{self, *};
 use crate::plan::{Features, OCCASION_LIMIT, Step};
 
-const BEATS: usize = 4;
+const STEPS: usize = 4;
 /// Clients cause most occasions at once, or not at all.
 const SHORT_PATIENCE: Duration = Duration::from_millis(250);
 
 pub(super) struct FaultSchedule {
     pub(super) conditions: Conditions,
-    pub(super) beats: Vec<Beat>,
+    pub(super) steps: Vec<ScheduleStep>,
     /// The habit during a long quiet time at the end, if there is one.
-    pub(super) lull: Option<Habit>,
+    pub(super) lull: Option<ClientWorkload>,
     /// Decides the group, and its moves.
     pub(super) seed: u64,
 }
 
-pub(super) struct Beat {
+pub(super) struct ScheduleStep {
     /// A fault that leaves the leader in office.
     pub(super) strain: Option<Step>,
     /// The clients that begin before the fault, and those that begin after it.
-    pub(super) habits: [Habit; 2],
+    pub(super) workloads: [ClientWorkload; 2],
     pub(super) fault: Step,
     /// A second fault, mostly at the moment when the group has found a new leader.
     pub(super) sequel: Option<Sequel>,
@@ -120,26 +120,26 @@ const FOLLOWER_SEQUELS: &[(Fault, Target)] = &[
 impl FaultSchedule {
     pub(super) fn draw(random: &mut Random, features: Features) -> Self {
         let has_clients = !features.clients || random.random_bool(0.8);
-        let habits = if has_clients { HABITS } else { &[Habit::Nobody] };
+        let workloads = if has_clients { WORKLOADS } else { &[ClientWorkload::Nobody] };
         let has_lull = random.random_bool(0.25) && features.clients && features.snapshots;
         // A client of a service does not see whether a follower keeps up.
         let spares_leader = !features.clients && random.random_bool(0.35);
         Self {
             conditions: Conditions::draw(random),
-            beats: (0..BEATS)
-                .map(|_| Beat::draw(random, features, habits, spares_leader))
+            steps: (0..STEPS)
+                .map(|_| ScheduleStep::draw(random, features, workloads, spares_leader))
                 .collect(),
-            lull: has_lull.then(|| pick(random, &[Habit::Nobody, Habit::Poller])),
+            lull: has_lull.then(|| pick(random, &[ClientWorkload::Nobody, ClientWorkload::Poller])),
             seed: random.random(),
         }
     }
 }
 
-impl Beat {
+impl ScheduleStep {
     fn draw(
         random: &mut Random,
         features: Features,
-        habits: &[Habit],
+        workloads: &[ClientWorkload],
         spares_leader: bool,
     ) -> Self {
         let (faults, sequels) =
@@ -150,13 +150,13 @@ impl Beat {
             draw_step(random, features, faults, occasion)
         };
         // One kind of client can hide the effect of another, so many beats have only one.
-        let [first, second] = [(); 2].map(|()| pick(random, habits));
-        let habits = pick(
+        let [first, second] = [(); 2].map(|()| pick(random, workloads));
+        let workloads = pick(
             random,
             &[
-                [first, Habit::Nobody],
-                [first, Habit::Nobody],
-                [Habit::Nobody, second],
+                [first, ClientWorkload::Nobody],
+                [first, ClientWorkload::Nobody],
+                [ClientWorkload::Nobody, second],
                 [first, second],
             ],
         );
@@ -168,7 +168,7 @@ impl Beat {
         };
         Self {
             strain: random.random_bool(0.6).then_some(strain),
-            habits,
+            workloads,
             fault: draw_step(random, faults, if spares_leader { 0.0 } else { 0.6 }),
             sequel: random.random_bool(0.6).then_some(sequel),
             rest: millis_up_to(random, 400),

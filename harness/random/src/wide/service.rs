@@ -90,7 +90,7 @@ impl Subject for Service {
 
     /// A write takes effect, but its clerk hears nothing for a long time. Much can happen before its
     /// retry gets an answer.
-    fn own_episode(&mut self, cluster: &KvCluster, random: &mut Random) {
+    fn own_phase(&mut self, cluster: &KvCluster, random: &mut Random) {
         let client = self.clients.take();
         let (number, name) = (client.number, format!("client {}", client.number));
         say(cluster, format!("all replies to {name} are lost"));

@@ -1,4 +1,4 @@
-//! The wide world of the sharded service. Its own episodes are in `shard_episodes`.
+//! The wide world of the sharded service. Its own episodes are in `shard_phases`.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use rand::RngExt;
 use super::clients::Clients;
 use super::dimensions::{GROUP_SIZE, GROUPS, SIZE, UNEVEN_GROUPS};
 use super::limits::{check_service_logs, round_trip, set_latency, snapshot_above};
-use super::shard_episodes::{self, leave_and_return, restart_between_moves};
+use super::shard_phases::{self, leave_and_return, restart_between_moves};
 use super::shards::Shards;
 use super::steps::say;
 use super::subject::{Clerk, Subject, Work};
@@ -116,8 +116,8 @@ impl Subject for Shards {
         self.nemesis.heal();
     }
 
-    fn own_episode(&mut self, group: &ShardGroup, random: &mut Random) {
-        shard_episodes::play_one(self, group, random);
+    fn own_phase(&mut self, group: &ShardGroup, random: &mut Random) {
+        shard_phases::play_one(self, group, random);
     }
 
     fn start_client(&mut self, clerk: Clerk, work: Work) -> Option<usize> {
@@ -144,8 +144,8 @@ impl Subject for Shards {
         shard_schedules::open(self, random)
     }
 
-    fn begin_beat(&mut self, random: &mut Random) {
-        shard_schedules::begin_beat(self, random);
+    fn begin_step(&mut self, random: &mut Random) {
+        shard_schedules::begin_step(self, random);
     }
 
     fn keep_schedule(&self) {

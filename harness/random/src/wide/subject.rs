@@ -70,7 +70,7 @@ pub(super) trait Subject {
     }
 
     /// An episode that only this lab has. It ends all its faults.
-    fn own_episode(&mut self, group: &Group<Self::Kind>, random: &mut Random);
+    fn own_phase(&mut self, group: &Group<Self::Kind>, random: &mut Random);
 
     /// Starts a client in the background, until [`Subject::end_work`]. Returns its number, if the lab
     /// has clients.
@@ -91,7 +91,7 @@ pub(super) trait Subject {
     }
 
     /// A beat begins, and the lab may add a move.
-    fn begin_beat(&mut self, _: &mut Random) {}
+    fn begin_step(&mut self, _: &mut Random) {}
 
     /// All cuts have just ended, but those that keep a move open must stay.
     fn keep_schedule(&self) {}

@@ -6,10 +6,10 @@ use labrt_host::{Clock, clock};
 use super::dimensions::{GROUPS, SERVERS};
 use super::interlude::Interlude;
 use super::subject::Subject;
-use super::{episodes, schedules};
+use super::{phases, schedules};
 
 /// Episodes cost several times as much, so both kinds get about the same CPU time.
-const SCENES_OF_1000: u32 = 780;
+const SCHEDULES_OF_1000: u32 = 780;
 
 /// A kind of trial.
 #[derive(Clone, Copy, Debug)]
@@ -23,7 +23,7 @@ pub enum Trial {
 impl Trial {
     /// Under the real clock a trial has no fault schedules, because their moments would not repeat.
     pub fn draw(lab: &Lab) -> Self {
-        if clock() == Some(Clock::Virtual) && lab.chance(SCENES_OF_1000) {
+        if clock() == Some(Clock::Virtual) && lab.chance(SCHEDULES_OF_1000) {
             Self::Scenes
         } else {
             Self::Episodes
@@ -51,7 +51,7 @@ impl Trial {
         interlude: Interlude<'_, S>,
     ) {
         match self {
-            Self::Episodes => episodes::play(lab, subject, interlude),
+            Self::Episodes => phases::play(lab, subject, interlude),
             Self::Scenes => schedules::play(lab, subject, interlude),
         }
     }

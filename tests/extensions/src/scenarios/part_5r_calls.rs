@@ -44,7 +44,7 @@ pub(crate) fn transfers_and_reads(lab: &Lab) {
                     && has_budget(lab)
                     && !has_large_requests(lab)
                 {
-                    own_episode(world, random);
+                    own_phase(world, random);
                 }
             }
         }
@@ -87,7 +87,7 @@ pub(super) fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeatin
 }
 
 /// Faults alone seldom leave two leaders at once, and they excuse each failed transfer.
-fn own_episode(world: &RaftSubject, random: &mut Random) {
+fn own_phase(world: &RaftSubject, random: &mut Random) {
     let cluster = world.cluster();
     match random.random_range(0..8) {
         0..4 if 3 <= cluster.len() => {

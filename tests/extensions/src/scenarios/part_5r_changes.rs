@@ -47,15 +47,15 @@ pub(crate) fn changes(lab: &Lab) {
     let _reads = read_at_rivals(cluster, SECOND / 10 + 2 * round_trip(lab));
     // The first goal may reach a leader that has no entry yet.
     let mut goal = draw_goal(cluster, &mut seeds);
-    let episode_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
-    for _ in (0..episode_count).take_while(|_| has_budget(lab)) {
+    let phase_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
+    for _ in (0..phase_count).take_while(|_| has_budget(lab)) {
         // Each episode has its own random numbers, so it keeps its choices when others are left out.
         let random = &mut Random::seed_from_u64(seeds.random());
         let settled = settle_goal(cluster, &goal, world.patience());
         lab.network().keep_copies(10);
         let (has_reads, own) = (random.random_bool(0.25), Random::seed_from_u64(random.random()));
         let readers = (has_reads && lab.begin_step().is_none()).then(|| start_reads(cluster, own));
-        play_episode(&mut world, &settled, random);
+        play_phase(&mut world, &settled, random);
         heal(cluster);
         if random.random_bool(0.3) {
             repeat_old_requests(lab, random);
@@ -86,7 +86,7 @@ fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
     world
 }
 
-fn play_episode(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
+fn play_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     let (cluster, limit) = (&world.cluster().clone(), world.patience());
     match random.random_range(0..11) {
         0..4 => interrupt_changes(cluster, random),

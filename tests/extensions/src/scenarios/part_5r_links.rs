@@ -30,8 +30,8 @@ pub(crate) fn links(lab: &Lab) {
         (random.random_bool(odds) && lab.begin_step().is_none()).then_some(random)
     };
 
-    let episode_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
-    for _ in (0..episode_count).take_while(|_| has_budget(lab)) {
+    let phase_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
+    for _ in (0..phase_count).take_while(|_| has_budget(lab)) {
         lab.network().keep_copies(10);
         if let Some(random) = &mut step(0.5) {
             world.storm_with_work(4, random);

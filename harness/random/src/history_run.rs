@@ -12,7 +12,7 @@ use crate::model::Model;
 
 const EVENTS: usize = 80;
 
-struct Play<'a> {
+struct HistoryRun<'a> {
     script: &'a ScriptedPeers,
     leaders: &'a [Leader],
     /// The entries that the real cluster has committed before the history.
@@ -32,7 +32,7 @@ pub fn play_history(script: &ScriptedPeers, has_snapshots: bool) {
     let History { leaders, events } =
         script.with_random(|random| History::draw(random, &log, term, EVENTS, has_snapshots));
     let model = Model::new(script.subject, script.base().term, &log);
-    let mut play = Play { script, leaders: &leaders, base, model, seen_until: now() };
+    let mut play = HistoryRun { script, leaders: &leaders, base, model, seen_until: now() };
 
     let last = leaders.len() - 1;
     for (_, command) in play.entries(last, log.len(), leaders[last].log.len()) {
@@ -46,7 +46,7 @@ pub fn play_history(script: &ScriptedPeers, has_snapshots: bool) {
     play.catch_up(last);
 }
 
-impl Play<'_> {
+impl HistoryRun<'_> {
     fn check(&self, check: Check) {
         self.script.check(check.map_err(|violation| violation.by(Act::Now(self.script.subject))));
     }

@@ -15,7 +15,7 @@ use super::steps::{hold_some_replies, leader_of, repeat_old_requests, say};
 use super::subject::Subject;
 use crate::draw::{Random, millis_up_to, other_than, pick, some};
 
-const EPISODES: usize = 4;
+const PHASES: usize = 4;
 const STORM_STEPS: usize = 5;
 /// The network keeps this many requests of each method in each episode, and repeats them later.
 const COPIES: usize = 14;
@@ -25,7 +25,7 @@ const READ_BYTES_MAX: usize = 2_000_000;
 const REPEATS_WITH_REQUESTS: u64 = 70;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Episode {
+enum Phase {
     /// A few steps of the other random runs.
     Storm,
     Minority,
@@ -37,21 +37,21 @@ enum Episode {
     Own,
 }
 
-const KINDS: &[Episode] = &[
-    Episode::Storm,
-    Episode::Storm,
-    Episode::Minority,
-    Episode::Minority,
-    Episode::Minority,
-    Episode::Minority,
-    Episode::Outage,
-    Episode::Flapping,
-    Episode::Comeback,
-    Episode::Idle,
-    Episode::Batch,
-    Episode::Own,
-    Episode::Own,
-    Episode::Own,
+const KINDS: &[Phase] = &[
+    Phase::Storm,
+    Phase::Storm,
+    Phase::Minority,
+    Phase::Minority,
+    Phase::Minority,
+    Phase::Minority,
+    Phase::Outage,
+    Phase::Flapping,
+    Phase::Comeback,
+    Phase::Idle,
+    Phase::Batch,
+    Phase::Own,
+    Phase::Own,
+    Phase::Own,
 ];
 
 /// Plays the episodes of one trial.
@@ -66,24 +66,24 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<
         subject.check_progress(&first, &first.everyone(), random);
     }
 
-    let episodes = if has_large_requests(lab) {
+    let phases = if has_large_requests(lab) {
         // Each save and each snapshot copies these requests, so such a trial is short.
-        vec![pick(random, &[Episode::Minority, Episode::Minority, Episode::Batch])]
+        vec![pick(random, &[Phase::Minority, Phase::Minority, Phase::Batch])]
     } else {
-        some(random, KINDS, EPISODES)
+        some(random, KINDS, PHASES)
     };
-    for episode in episodes {
+    for phase in phases {
         // Each episode has its own seed, so it keeps its choices when others are left out.
         let random = &mut Random::seed_from_u64(random.random());
-        if episode != Episode::Storm && lab.begin_step().is_some() {
+        if phase != Phase::Storm && lab.begin_step().is_some() {
             continue;
         }
         let group = subject.choose_group(random);
         lab.network().keep_copies(COPIES);
         interlude(Boundary::Before, subject, random);
-        play_one(episode, subject, &group, random);
+        play_one(phase, subject, &group, random);
         subject.end_work();
-        if episode == Episode::Idle || random.random_bool(0.3) {
+        if phase == Phase::Idle || random.random_bool(0.3) {
             repeat_old_requests(lab, random);
         }
         subject.check_progress(&group, &group.everyone(), random);
@@ -100,31 +100,31 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<
 }
 
 fn play_one<S: Subject>(
-    episode: Episode,
+    phase: Phase,
     subject: &mut S,
     group: &Group<S::Kind>,
     random: &mut Random,
 ) {
-    match episode {
-        Episode::Storm => {
+    match phase {
+        Phase::Storm => {
             subject.begin_work(random);
             subject.storm(group, STORM_STEPS, random);
             // They would go on for the rest of the trial, and double its cost.
             group.network().set_duplicates(None);
         }
-        Episode::Minority if 3 <= group.len() => lose_minority(subject, group, random),
-        Episode::Minority | Episode::Outage => lose_majority(subject, group, random),
-        Episode::Flapping => flap(subject, group, random),
-        Episode::Comeback => come_back(subject, group, random),
-        Episode::Idle => {
+        Phase::Minority if 3 <= group.len() => lose_minority(subject, group, random),
+        Phase::Minority | Phase::Outage => lose_majority(subject, group, random),
+        Phase::Flapping => flap(subject, group, random),
+        Phase::Comeback => come_back(subject, group, random),
+        Phase::Idle => {
             say(group, "no client does anything");
             dwell(group, Duration::from_millis(group.draw(&IDLE_TIME)));
         }
-        Episode::Batch => {
+        Phase::Batch => {
             subject.stir(group, random);
             subject.check_batch(group, &group.everyone(), random);
         }
-        Episode::Own => subject.own_episode(group, random),
+        Phase::Own => subject.own_phase(group, random),
     }
 }
 

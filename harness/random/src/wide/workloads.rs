@@ -20,7 +20,7 @@ const ELECTION_TIME: Duration = Duration::from_millis(1500);
 pub(super) const LULL: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Habit {
+pub(super) enum ClientWorkload {
     Nobody,
     /// One write.
     Writer,
@@ -40,29 +40,29 @@ pub(super) enum Habit {
     Poller,
 }
 
-pub(super) const HABITS: &[Habit] = &[
-    Habit::Nobody,
-    Habit::Writer,
-    Habit::Writer,
-    Habit::Burst,
-    Habit::Burst,
-    Habit::Rivals,
-    Habit::Steady,
-    Habit::Reader,
-    Habit::Handover,
-    Habit::Handover,
-    Habit::Handover,
-    Habit::Unanswered,
+pub(super) const WORKLOADS: &[ClientWorkload] = &[
+    ClientWorkload::Nobody,
+    ClientWorkload::Writer,
+    ClientWorkload::Writer,
+    ClientWorkload::Burst,
+    ClientWorkload::Burst,
+    ClientWorkload::Rivals,
+    ClientWorkload::Steady,
+    ClientWorkload::Reader,
+    ClientWorkload::Handover,
+    ClientWorkload::Handover,
+    ClientWorkload::Handover,
+    ClientWorkload::Unanswered,
 ];
 
-/// Starts clients with `habit`. They end by themselves when their requests do.
+/// Starts clients with `workload`. They end by themselves when their requests do.
 pub(super) fn begin<S: Subject>(
-    habit: Habit,
+    workload: ClientWorkload,
     subject: &mut S,
     group: &Group<S::Kind>,
     random: &mut Random,
 ) {
-    if habit == Habit::Nobody || WAITING_MAX <= subject.busy_count() {
+    if workload == ClientWorkload::Nobody || WAITING_MAX <= subject.busy_count() {
         return;
     }
     let (count, clerk) =
@@ -74,31 +74,31 @@ pub(super) fn begin<S: Subject>(
         number
     };
     let at_once = Pace { count, reads: 0.0, pause_ms: 0, time: Duration::from_secs(1) };
-    match habit {
-        Habit::Nobody => {}
-        Habit::Writer => drop(start(clerk, "writes once", Pace { count: 1, ..at_once })),
-        Habit::Burst => drop(start(clerk, "writes without a pause", at_once)),
-        Habit::Rivals => {
+    match workload {
+        ClientWorkload::Nobody => {}
+        ClientWorkload::Writer => drop(start(clerk, "writes once", Pace { count: 1, ..at_once })),
+        ClientWorkload::Burst => drop(start(clerk, "writes without a pause", at_once)),
+        ClientWorkload::Rivals => {
             for clerk in [Clerk::Regular, clerk] {
                 let pace = Pace { count: count.min(8), reads: 0.4, ..at_once };
                 start(clerk, "reads and writes without a pause", pace);
             }
         }
-        Habit::Steady => {
+        ClientWorkload::Steady => {
             start(
                 clerk,
                 "reads and writes",
                 Pace { count: 12, reads: 0.4, pause_ms: 200, ..at_once },
             );
         }
-        Habit::Reader => {
+        ClientWorkload::Reader => {
             start(clerk, "only reads", Pace { count: 12, reads: 1.0, pause_ms: 200, ..at_once });
         }
-        Habit::Poller => {
+        ClientWorkload::Poller => {
             let pace = Pace { count: 300, reads: 1.0, pause_ms: 60, time: LULL };
             start(clerk, "only reads", pace);
         }
-        Habit::Unanswered => {
+        ClientWorkload::Unanswered => {
             if let Some(number) = start(clerk, "writes once", Pace { count: 1, ..at_once }) {
                 group.describe_step("the replies of the group to it are lost");
                 let name = format!("client {number}");
@@ -107,7 +107,7 @@ pub(super) fn begin<S: Subject>(
             let pace = Pace { count: 3, reads: 0.3, pause_ms: 200, ..at_once };
             start(Clerk::Regular, "reads and writes", pace);
         }
-        Habit::Handover => hand_over(subject, group),
+        ClientWorkload::Handover => hand_over(subject, group),
     }
 }
 
