@@ -97,10 +97,12 @@ impl Submission {
     /// A submission with the Raft `R` and without a key/value service. It fails all tests of part
     /// 3.
     pub fn of<R: Raft>() -> Self {
-        Self::with_own_channel(|peers, me, founders, persister| {
+        Self::with_own_channel(|peers, me, initial_voters, persister| {
             let (apply, deliveries) = bounded(0);
-            let raft = match founders {
-                Some(founders) => R::make_with_voters(peers, me, founders, persister, apply)?,
+            let raft = match initial_voters {
+                Some(initial_voters) => {
+                    R::make_with_voters(peers, me, initial_voters, persister, apply)?
+                }
                 None => R::make(peers, me, persister, apply),
             };
             Some((Arc::new(raft), Box::new(std::iter::from_fn(move || deliveries.recv().ok()))))

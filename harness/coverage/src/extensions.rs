@@ -47,7 +47,7 @@ impl Extensions {
         match event {
             ServerEvent::ReadBegins(_) => Some(Circumstance::ReadCall),
             ServerEvent::TransferBegins(_) => Some(Circumstance::TransferCall),
-            ServerEvent::GetsGoal(new) if self.servers[number].target.as_ref() != Some(new) => {
+            ServerEvent::GetsTarget(new) if self.servers[number].target.as_ref() != Some(new) => {
                 Some(Circumstance::ChangeCall)
             }
             _ => None,
@@ -66,7 +66,7 @@ impl Extensions {
                 server.transfer = Some((*to, now()))
             }
             ServerEvent::TransferDeclined(_) => server.transfer = None,
-            ServerEvent::AnswersGoal(target, Ok(())) => server.target = Some(target.clone()),
+            ServerEvent::AnswersTarget(target, Ok(())) => server.target = Some(target.clone()),
             ServerEvent::NamesVoters(answer, _) => {
                 server.applied = Some(answer.voters.clone());
                 if self.latest.as_ref().is_some_and(|(index, _)| *index < answer.index) {

@@ -96,7 +96,7 @@ impl Trial {
                 self.moves.add(&config);
                 self.groups.iter_mut().for_each(Group::see_configuration);
             }
-            Event::Founders(group, voters) => {
+            Event::InitialVoters(group, voters) => {
                 self.groups[group.0].extensions.begin_with(voters.into())
             }
             Event::Query { .. } | Event::Step(_) | Event::Warning(_) | Event::Failure(_) => {}

@@ -81,28 +81,35 @@ pub struct VotersAnswer {
 #[derive(Clone, Debug)]
 pub struct VoterHistory {
     server_count: usize,
-    founders: Voters,
+    initial_voters: Voters,
     /// The first answer for each index at which the voters change.
     steps: Vec<VotersAnswer>,
     /// The server that answered first for each index, from 1.
     witnesses: Vec<usize>,
     /// The last settled goal, and all that servers have got since.
-    goals: BTreeSet<ServerSet>,
+    targets: BTreeSet<ServerSet>,
     /// The answer that has broken a rule.
     wrong_answer: Option<VotersAnswer>,
 }
 
 impl VoterHistory {
     /// A cluster that has delivered nothing yet.
-    pub fn new(server_count: usize, founders: ServerSet) -> Self {
-        let (steps, witnesses, goals, wrong_answer) = Default::default();
-        Self { server_count, founders: founders.into(), steps, witnesses, goals, wrong_answer }
+    pub fn new(server_count: usize, initial_voters: ServerSet) -> Self {
+        let (steps, witnesses, targets, wrong_answer) = Default::default();
+        Self {
+            server_count,
+            initial_voters: initial_voters.into(),
+            steps,
+            witnesses,
+            targets,
+            wrong_answer,
+        }
     }
 
     /// The voters after the entry at `index`, as far as the deliveries show them.
     pub fn at(&self, index: u64) -> &Voters {
         let step = self.steps.iter().rfind(|step| step.index <= index);
-        step.map_or(&self.founders, |step| &step.voters)
+        step.map_or(&self.initial_voters, |step| &step.voters)
     }
 
     /// The voters after the last entry that any server has delivered.
@@ -125,14 +132,14 @@ impl VoterHistory {
         !self.witnesses.is_empty()
     }
 
-    /// A server is about to get `goal`.
-    pub fn add_goal(&mut self, goal: &ServerSet) {
-        self.goals.insert(goal.clone());
+    /// A server is about to get `target`.
+    pub fn add_target(&mut self, target: &ServerSet) {
+        self.targets.insert(target.clone());
     }
 
-    /// `goal` has replaced all earlier ones for good.
-    pub fn settle(&mut self, goal: &ServerSet) {
-        self.goals = BTreeSet::from([goal.clone()]);
+    /// `target` has replaced all earlier ones for good.
+    pub fn settle(&mut self, target: &ServerSet) {
+        self.targets = BTreeSet::from([target.clone()]);
     }
 
     /// Checks J1, J3 and J4 with the answer for a delivery that is in order.
@@ -170,7 +177,10 @@ impl VoterHistory {
     fn check_step(&self, answer: &VotersAnswer, has_command: bool) -> Check {
         let (before, after) = (self.latest(), &answer.voters);
         let is_wanted = |new: &ServerSet| {
-            before.sets.iter().any(|old| self.goals.iter().any(|goal| is_between(new, old, goal)))
+            before
+                .sets
+                .iter()
+                .any(|old| self.targets.iter().any(|target| is_between(new, old, target)))
         };
         let (old, mut seen) = (in_words(before), answer.in_words());
         let split = split_in_words(before, after);
@@ -184,11 +194,14 @@ impl VoterHistory {
             )
         } else if after.sets.difference(&before.sets).all(is_wanted) {
             return Ok(());
-        } else if self.goals.iter().all(|goal| Voters::from(goal.clone()) == *before) {
+        } else if self.targets.iter().all(|target| Voters::from(target.clone()) == *before) {
             (Breach::STEP_WITHOUT_GOAL, format!("the voters to stay {old} until another goal"))
         } else {
-            let goals: Vec<_> = self.goals.iter().map(|goal| format!("{goal:?}")).collect();
-            (Breach::STEP_WITHOUT_GOAL, format!("a step from {old} toward {}", goals.join(" or ")))
+            let targets: Vec<_> = self.targets.iter().map(|target| format!("{target:?}")).collect();
+            (
+                Breach::STEP_WITHOUT_GOAL,
+                format!("a step from {old} toward {}", targets.join(" or ")),
+            )
         };
         seen.extend(split.map(|words| format!("\n{words}")));
         Err(Violation::new(breach, expected, seen))
@@ -211,7 +224,7 @@ impl VoterHistory {
 
     /// One line for the founders, and one for each of the last steps.
     pub fn lines(&self) -> Vec<String> {
-        let mut lines = vec![format!("{} at the start", in_words(&self.founders))];
+        let mut lines = vec![format!("{} at the start", in_words(&self.initial_voters))];
         let left_out = self.steps.len().saturating_sub(LINES_MAX);
         if 0 < left_out {
             lines.push(format!("({left_out} more)"));

@@ -30,17 +30,17 @@ pub fn disjoint_quorums(one: &Voters, other: &Voters) -> Option<[ServerSet; 2]> 
     })
 }
 
-/// Whether `set` keeps the servers that `start` and `goal` share, and has no others than theirs.
-pub fn is_between(set: &ServerSet, start: &ServerSet, goal: &ServerSet) -> bool {
-    set.is_superset(&(start & goal)) && set.is_subset(&(start | goal))
+/// Whether `set` keeps the servers that `start` and `target` share, and has no others than theirs.
+pub fn is_between(set: &ServerSet, start: &ServerSet, target: &ServerSet) -> bool {
+    set.is_superset(&(start & target)) && set.is_subset(&(start | target))
 }
 
-/// Whether any design lets `side` commit alone, if it gets `goal` while the voters are `start`.
+/// Whether any design lets `side` commit alone, if it gets `target` while the voters are `start`.
 ///
 /// Even without a majority, it can if one safe step gives it one. For example, two of four voters
 /// are a majority once a third is removed.
-pub fn can_commit_alone(side: &ServerSet, start: &ServerSet, goal: &ServerSet) -> bool {
-    let steps = subsets(&(start | goal)).into_iter().filter(|it| is_between(it, start, goal));
+pub fn can_commit_alone(side: &ServerSet, start: &ServerSet, target: &ServerSet) -> bool {
+    let steps = subsets(&(start | target)).into_iter().filter(|it| is_between(it, start, target));
     let before = Voters::from(start.clone());
     steps
         .map(Voters::from)

@@ -31,7 +31,7 @@ fn assert_each_test_finds<R: Raft>(breach: Breach) {
 struct Unfinished<const GAP: u8>(extended_raft::Raft);
 
 const NO_CHANGE_VOTERS: u8 = 0;
-const IGNORES_GOALS: u8 = 1;
+const IGNORES_TARGETS: u8 = 1;
 const NO_VOTERS_AT: u8 = 2;
 const IMPOSSIBLE_VOTERS: u8 = 3;
 
@@ -43,11 +43,11 @@ impl<const GAP: u8> Raft for Unfinished<GAP> {
     fn make_with_voters(
         peers: Vec<ClientEnd>,
         me: usize,
-        founders: BTreeSet<usize>,
+        initial_voters: BTreeSet<usize>,
         persister: Arc<Persister>,
         apply: Sender<ApplyMsg>,
     ) -> Option<Self> {
-        Raft::make_with_voters(peers, me, founders, persister, apply).map(Self)
+        Raft::make_with_voters(peers, me, initial_voters, persister, apply).map(Self)
     }
 
     fn services(&self) -> Vec<Service> {
@@ -70,11 +70,11 @@ impl<const GAP: u8> Raft for Unfinished<GAP> {
         self.0.kill();
     }
 
-    fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
+    fn change_voters(&self, target: BTreeSet<usize>) -> Result<(), Declined> {
         match GAP {
             NO_CHANGE_VOTERS => Err(Declined::Unsupported),
-            IGNORES_GOALS => Ok(()),
-            _ => self.0.change_voters(goal),
+            IGNORES_TARGETS => Ok(()),
+            _ => self.0.change_voters(target),
         }
     }
 
@@ -96,7 +96,7 @@ fn each_missing_method_is_not_written_yet() {
 
 #[test]
 fn a_leader_that_only_says_yes_passes_no_test() {
-    assert_each_test_finds::<Unfinished<IGNORES_GOALS>>(Breach::GOAL_NOT_SETTLED);
+    assert_each_test_finds::<Unfinished<IGNORES_TARGETS>>(Breach::GOAL_NOT_SETTLED);
 }
 
 #[test]

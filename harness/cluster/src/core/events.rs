@@ -26,7 +26,7 @@ pub enum Event {
     /// The scenario adds a group.
     Group(Arc<Members>),
     /// The voters of this group can change, and these are the first.
-    Founders(GroupIndex, ServerSet),
+    InitialVoters(GroupIndex, ServerSet),
     /// Something happens to one server.
     Server(ServerId, ServerEvent),
     /// Messages from the party with the first name no longer reach the second.
@@ -91,9 +91,9 @@ pub enum ServerEvent {
     /// That call returns.
     ReadEnds(OpenRead, Result<u64, Declined>),
     /// The test calls `change_voters` with this goal.
-    GetsGoal(ServerSet),
+    GetsTarget(ServerSet),
     /// That call returns.
-    AnswersGoal(ServerSet, Result<(), Declined>),
+    AnswersTarget(ServerSet, Result<(), Declined>),
     /// Its `voters_at` answers.
     NamesVoters(VotersAnswer, AskedFor),
 }

@@ -36,7 +36,7 @@ pub struct Rafts {
     /// delivered.
     snapshots: Option<Interval>,
     /// The voters at index 0. `None`: all servers vote, for the whole run.
-    pub(crate) founders: Option<ServerSet>,
+    pub(crate) initial_voters: Option<ServerSet>,
     /// The highest index up to which a service has made a snapshot.
     pub(crate) snapshot_max: AtomicU64,
     applied: AppliedLog,
@@ -63,8 +63,9 @@ impl GroupKind for Rafts {
             let cluster = group.clone();
             move |peers, persister| {
                 let make_raft = cluster.shared.kind.submission.make_raft();
-                let founders = cluster.shared.kind.founders.clone();
-                let Some((raft, deliveries)) = make_raft(peers, server, founders, persister) else {
+                let initial_voters = cluster.shared.kind.initial_voters.clone();
+                let Some((raft, deliveries)) = make_raft(peers, server, initial_voters, persister)
+                else {
                     let expected = "a server whose voters can change";
                     cluster.fail(
                         Breach::NOT_WRITTEN,
@@ -114,14 +115,14 @@ impl Lab {
         Cluster::new(self, servers, net, snapshots, None)
     }
 
-    /// A cluster of part 5C, in which only the `founders` vote at first. All servers are connected.
+    /// A cluster of part 5C, in which only the `initial_voters` vote at first. All servers are connected.
     pub fn cluster_with_voters(
         &self,
         servers: usize,
-        founders: ServerSet,
+        initial_voters: ServerSet,
         snapshots: Option<Interval>,
     ) -> Cluster {
-        Cluster::new(self, servers, Net::Reliable, snapshots, Some(founders))
+        Cluster::new(self, servers, Net::Reliable, snapshots, Some(initial_voters))
     }
 }
 
@@ -133,12 +134,12 @@ impl Cluster {
         servers: usize,
         net: Net,
         snapshots: Option<Interval>,
-        founders: Option<ServerSet>,
+        initial_voters: Option<ServerSet>,
     ) -> Self {
         let rafts = Rafts {
             submission: lab.submission,
             snapshots,
-            founders: founders.clone(),
+            initial_voters: initial_voters.clone(),
             snapshot_max: AtomicU64::new(0),
             applied: AppliedLog::new(servers),
             busy_until: Mutex::new(vec![Duration::ZERO; servers]),
@@ -147,8 +148,8 @@ impl Cluster {
         lab.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
         lab.network().set_long_delays(true);
         let cluster = lab.add_group(rafts, None, servers, SnapshotSource::Battery);
-        if let Some(founders) = founders {
-            cluster.begin_history(founders);
+        if let Some(initial_voters) = initial_voters {
+            cluster.begin_history(initial_voters);
         }
         cluster.all().for_each(|server| cluster.start_server(server));
         cluster.all().for_each(|server| cluster.connect(server));

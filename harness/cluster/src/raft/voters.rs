@@ -36,28 +36,28 @@ impl<K: GroupKind> Group<K> {
 }
 
 impl Cluster {
-    pub(crate) fn begin_history(&self, founders: ServerSet) {
+    pub(crate) fn begin_history(&self, initial_voters: ServerSet) {
         self.checkers().let_voters_change();
-        self.referee.emit(|| Event::Founders(self.id(), founders.clone()));
-        let history = VoterHistory::new(self.len(), founders);
+        self.referee.emit(|| Event::InitialVoters(self.id(), initial_voters.clone()));
+        let history = VoterHistory::new(self.len(), initial_voters);
         self.referee.note(|notes| notes.voters.insert(self.id(), history));
     }
 
-    /// Asks `server` to make `goal` the voters. `None` if the server is down.
-    pub fn change_voters(&self, server: usize, goal: &ServerSet) -> Option<Result<(), Declined>> {
-        self.with_history(|history| history.add_goal(goal));
-        let (cluster, goal) = (self.clone(), goal.clone());
+    /// Asks `server` to make `target` the voters. `None` if the server is down.
+    pub fn change_voters(&self, server: usize, target: &ServerSet) -> Option<Result<(), Declined>> {
+        self.with_history(|history| history.add_target(target));
+        let (cluster, target) = (self.clone(), target.clone());
         self.incarnation(server)?.ask("change_voters", move |raft| {
-            cluster.emit(server, || ServerEvent::GetsGoal(goal.clone()));
-            let answer = raft.change_voters(goal.clone());
-            cluster.emit(server, || ServerEvent::AnswersGoal(goal, answer));
+            cluster.emit(server, || ServerEvent::GetsTarget(target.clone()));
+            let answer = raft.change_voters(target.clone());
+            cluster.emit(server, || ServerEvent::AnswersTarget(target, answer));
             answer
         })
     }
 
-    /// The scenario has seen `goal` settle. Each further step fails the test, until a server gets another goal.
-    pub fn expect_voters_to_stay(&self, goal: &ServerSet) {
-        self.with_history(|history| history.settle(goal));
+    /// The scenario has seen `target` settle. Each further step fails the test, until a server gets another goal.
+    pub fn expect_voters_to_stay(&self, target: &ServerSet) {
+        self.with_history(|history| history.settle(target));
     }
 
     /// Calls `voters_at` on the thread of the service, and checks the answer. Does nothing outside part 5C.
@@ -68,7 +68,7 @@ impl Cluster {
         index: u64,
         asked_for: AskedFor,
     ) -> Check {
-        if self.shared.kind.founders.is_none() {
+        if self.shared.kind.initial_voters.is_none() {
             return Ok(());
         }
         let (server, voters) = (who.server, raft.voters_at(index));

@@ -48,8 +48,9 @@ impl<'a> FailedRun<'a> {
             self.note_stranger(refused, history);
             return;
         }
-        let answer =
-            self.actions(leader).rfind(|action| matches!(action.kind, ActionKind::AnswersGoal(..)));
+        let answer = self
+            .actions(leader)
+            .rfind(|action| matches!(action.kind, ActionKind::AnswersTarget(..)));
         let Some(answer) = answer.filter(|action| self.at < action.at + TIMEOUT_MAX) else {
             return;
         };
@@ -62,16 +63,16 @@ impl<'a> FailedRun<'a> {
                 "J3",
                 "each leader that finds a committed joint state in its log appends the new set",
             );
-        } else if let ActionKind::AnswersGoal(_, Err(_)) = answer.kind {
+        } else if let ActionKind::AnswersTarget(_, Err(_)) = answer.kind {
             self.clue(&["J1"], Strength::Strong, &format!("{name} still declines the goal"));
             self.advise(
                 "J1",
                 "accept a goal that you have reached, and one that replaces an unfinished goal",
             );
-        } else if let Some((_, goal)) = self.last_goal(leader)
+        } else if let Some((_, target)) = self.last_target(leader)
             && own.clone().next().is_some()
             && let Some(forgotten) =
-                goal.difference(&numbers(own.map(|it| it.to).chain([leader]))).next()
+                target.difference(&numbers(own.map(|it| it.to).chain([leader]))).next()
         {
             let reason = format!("{name} has lately sent no AppendEntries to server {forgotten}");
             self.clue(&["J5"], Strength::Strong, &reason);
@@ -114,7 +115,7 @@ impl<'a> FailedRun<'a> {
         let is_absent_newcomer = |peer: &&usize| {
             !friends.contains(peer)
                 && !members(voters).contains(peer)
-                && self.trace.goals.last().is_some_and(|goal| goal.contains(peer))
+                && self.trace.targets.last().is_some_and(|target| target.contains(peer))
         };
         if let Some(newcomer) = peers.iter().find(is_absent_newcomer) {
             let reason = format!(

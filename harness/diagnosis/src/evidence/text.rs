@@ -168,11 +168,11 @@ impl FailedRun<'_> {
             ActionKind::Transfers(to) => format!("was asked to hand over to server {to}"),
             ActionKind::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
             ActionKind::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
-            ActionKind::AnswersGoal(goal, Ok(())) => {
-                format!("accepted the goal {:?}", self.trace.goals[goal])
+            ActionKind::AnswersTarget(target, Ok(())) => {
+                format!("accepted the goal {:?}", self.trace.targets[target])
             }
-            ActionKind::AnswersGoal(goal, Err(why)) => {
-                format!("declined the goal {:?} with {why:?}", self.trace.goals[goal])
+            ActionKind::AnswersTarget(target, Err(why)) => {
+                format!("declined the goal {:?} with {why:?}", self.trace.targets[target])
             }
             ActionKind::NamesVoters(answer, _) => {
                 let VotersAnswer { index, voters, .. } = &self.trace.voters[answer];

@@ -41,9 +41,9 @@ impl<'a> FailedRun<'a> {
     }
 
     /// The last goal that `server` has accepted.
-    pub(super) fn last_goal(&self, server: Party) -> Option<(&'a ServerAction, &'a ServerSet)> {
+    pub(super) fn last_target(&self, server: Party) -> Option<(&'a ServerAction, &'a ServerSet)> {
         self.actions(server).rev().find_map(|action| match action.kind {
-            ActionKind::AnswersGoal(place, Ok(())) => Some((action, &self.trace.goals[place])),
+            ActionKind::AnswersTarget(place, Ok(())) => Some((action, &self.trace.targets[place])),
             _ => None,
         })
     }
@@ -84,10 +84,10 @@ impl<'a> FailedRun<'a> {
                 if has_command || other.is_some() {
                     let reason = format!("{name} named these voters for an entry of its log");
                     self.clue(&["J3"], Strength::Sign, &reason);
-                } else if let Some((goal, _)) = self.last_goal(server)
-                    && self.last_restart(server) < Some(goal.at)
+                } else if let Some((target, _)) = self.last_target(server)
+                    && self.last_restart(server) < Some(target.at)
                 {
-                    self.tell_action(goal);
+                    self.tell_action(target);
                 }
             }
         }
@@ -153,8 +153,8 @@ impl<'a> FailedRun<'a> {
         let Some(start) = self.trace.actions.iter().rfind(is_start) else { return };
         let Some(history) = self.notes.voters.get(&group) else { return };
         let (leader, name) = (start.by, self.name(start.by));
-        if let Some((goal, _)) = self.last_goal(leader) {
-            self.tell_action(goal);
+        if let Some((target, _)) = self.last_target(leader) {
+            self.tell_action(target);
         }
         let acknowledges = |it: &&Call| {
             it.from == leader

@@ -20,10 +20,10 @@ fn answer(index: u64, sets: &str) -> VotersAnswer {
 }
 
 /// `way` has the voters at each index from 0.
-fn walk(goals: &str, way: &str) -> (VoterHistory, Check) {
+fn walk(targets: &str, way: &str) -> (VoterHistory, Check) {
     let mut steps = way.split(' ');
     let mut history = VoterHistory::new(7, set(steps.next().expect("founders")));
-    goals.split_whitespace().for_each(|goal| history.add_goal(&set(goal)));
+    targets.split_whitespace().for_each(|target| history.add_target(&set(target)));
     let check =
         (1..).zip(steps).try_for_each(|(index, sets)| history.record(&answer(index, sets), false));
     (history, check)
@@ -34,8 +34,8 @@ fn breach(check: Check) -> Option<Breach> {
 }
 
 #[test]
-fn each_safe_way_to_a_goal_is_accepted() {
-    for (goals, way) in [
+fn each_safe_way_to_a_target_is_accepted() {
+    for (targets, way) in [
         ("013", "012 012 0123 013"),
         ("013", "012 01 013"),
         ("345", "012 012+345 345"),
@@ -43,13 +43,13 @@ fn each_safe_way_to_a_goal_is_accepted() {
         ("345 012", "012 012+345 012"),
         ("0124", "0123 0124"),
     ] {
-        assert_eq!(walk(goals, way).1, Ok(()), "{way}");
+        assert_eq!(walk(targets, way).1, Ok(()), "{way}");
     }
 }
 
 #[test]
 fn a_wrong_step_is_named() {
-    for (goals, way, expected) in [
+    for (targets, way, expected) in [
         ("013", "012 013", Breach::UNSAFE_STEP),
         ("345 6", "012 012+345 6", Breach::UNSAFE_STEP),
         ("", "012 0123", Breach::STEP_WITHOUT_GOAL),
@@ -58,7 +58,7 @@ fn a_wrong_step_is_named() {
         ("0123", "012 012+", Breach::VOTERS_UNKNOWN),
         ("0123", "012 0127", Breach::VOTERS_UNKNOWN),
     ] {
-        assert_eq!(breach(walk(goals, way).1), Some(expected), "{way}");
+        assert_eq!(breach(walk(targets, way).1), Some(expected), "{way}");
     }
 }
 
@@ -70,7 +70,7 @@ fn only_an_empty_command_changes_the_voters() {
 }
 
 #[test]
-fn a_settled_goal_ends_the_earlier_ones() {
+fn a_settled_target_ends_the_earlier_ones() {
     let (mut history, _) = walk("01 012", "012");
     assert_eq!(history.clone().record(&answer(1, "01"), false), Ok(()));
     history.settle(&set("012"));
@@ -93,7 +93,7 @@ fn a_fork_names_the_quorums_of_both_branches() {
 
 #[test]
 fn a_side_may_commit_if_one_safe_step_gives_it_a_majority() {
-    for (side, start, goal, expected) in [
+    for (side, start, target, expected) in [
         ("0", "01", "0", true),
         ("01", "0123", "01", true),
         ("014", "0123", "01234", true),
@@ -102,7 +102,7 @@ fn a_side_may_commit_if_one_safe_step_gives_it_a_majority() {
         ("034", "012", "034", false),
     ] {
         assert_eq!(
-            can_commit_alone(&set(side), &set(start), &set(goal)),
+            can_commit_alone(&set(side), &set(start), &set(target)),
             expected,
             "{side} of {start}"
         );

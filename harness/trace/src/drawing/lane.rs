@@ -45,8 +45,8 @@ pub(super) struct Lane {
     /// Its last answer to `voters_at`.
     pub(super) voters: Option<Voters>,
     /// The term in which it got its last goal, and that goal.
-    pub(super) goal: Option<(u64, ServerSet)>,
-    pub(super) goal_declined: Option<Declined>,
+    pub(super) target: Option<(u64, ServerSet)>,
+    pub(super) target_declined: Option<Declined>,
     /// Its last request.
     pub(super) round: Option<Round>,
     /// Its last event that is not quiet.

@@ -43,7 +43,7 @@ impl Drawing<'_> {
         if !matches!(
             event,
             Event::Group(_)
-                | Event::Founders(..)
+                | Event::InitialVoters(..)
                 | Event::Cut(..)
                 | Event::CutsEnd
                 | Event::Server(_, Starts(_) | Crashes | Link(..))
@@ -81,7 +81,7 @@ impl Drawing<'_> {
             Event::Step(words) => {
                 self.say(others, words, Kind::Fault);
             }
-            Event::Founders(group, founders) => self.founded(*group, founders),
+            Event::InitialVoters(group, initial_voters) => self.founded(*group, initial_voters),
             Event::Warning(violation) => self.warns(violation),
             Event::Failure(violation) => self.broken(violation),
             Event::Group(_) | Event::CutsEnd | Event::Query { .. } => {}
@@ -112,9 +112,9 @@ impl Drawing<'_> {
             ServerEvent::ReadEnds(read, answer) => {
                 return self.read_ends(server, read.called, answer, source);
             }
-            ServerEvent::GetsGoal(ref goal) => return self.gets_goal(server, goal),
-            ServerEvent::AnswersGoal(_, answer) => {
-                return self.answers_goal(server, answer, source);
+            ServerEvent::GetsTarget(ref target) => return self.gets_target(server, target),
+            ServerEvent::AnswersTarget(_, answer) => {
+                return self.answers_target(server, answer, source);
             }
             ServerEvent::NamesVoters(ref answer, _) => {
                 return self.names_voters(id, answer, source);

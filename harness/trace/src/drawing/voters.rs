@@ -9,38 +9,39 @@ use labapi::extensions::{Declined, Voters};
 use super::events::Drawing;
 
 impl Drawing<'_> {
-    pub(super) fn founded(&mut self, group: GroupIndex, founders: &ServerSet) {
+    pub(super) fn founded(&mut self, group: GroupIndex, initial_voters: &ServerSet) {
         for number in 0..self.trace.groups[group.0].len() {
             let lane = self.lane_of(Party::Server(ServerId { group, number }));
-            let words = if founders.contains(&number) { "is a founder" } else { "is a spare" };
+            let words =
+                if initial_voters.contains(&number) { "is a founder" } else { "is a spare" };
             let place = self.say(lane, words, Kind::Step);
-            self.events[place].now.voters = Some(format!("{founders:?}"));
-            self.events[place].now.is_spare = Some(!founders.contains(&number));
-            self.lanes[lane].voters = Some(founders.clone().into());
+            self.events[place].now.voters = Some(format!("{initial_voters:?}"));
+            self.events[place].now.is_spare = Some(!initial_voters.contains(&number));
+            self.lanes[lane].voters = Some(initial_voters.clone().into());
         }
-        self.latest_voters.insert(group, (0, founders.clone()));
+        self.latest_voters.insert(group, (0, initial_voters.clone()));
     }
 
     /// A test repeats its call all the time, so only a new goal or a new term makes an event.
-    pub(super) fn gets_goal(&mut self, server: usize, goal: &ServerSet) {
+    pub(super) fn gets_target(&mut self, server: usize, target: &ServerSet) {
         let lane = &mut self.lanes[server];
-        let given = Some((lane.shown.term, goal.clone()));
-        if lane.goal != given {
-            (lane.goal, lane.goal_declined) = (given, None);
-            self.say(server, format!("gets the goal {goal:?}"), Kind::Step);
+        let given = Some((lane.shown.term, target.clone()));
+        if lane.target != given {
+            (lane.target, lane.target_declined) = (given, None);
+            self.say(server, format!("gets the goal {target:?}"), Kind::Step);
         }
     }
 
-    pub(super) fn answers_goal(
+    pub(super) fn answers_target(
         &mut self,
         server: usize,
         answer: Result<(), Declined>,
         source: String,
     ) {
-        if self.lanes[server].goal_declined == answer.err() {
+        if self.lanes[server].target_declined == answer.err() {
             return;
         }
-        self.lanes[server].goal_declined = answer.err();
+        self.lanes[server].target_declined = answer.err();
         let words = match answer {
             Ok(()) => "accepts the goal".to_owned(),
             Err(why) => format!("declines the goal: {why:?}"),

@@ -48,7 +48,7 @@ pub struct Trace {
     /// Each configuration, with the time at which it was made.
     pub configs: Vec<(Duration, Config)>,
     /// The goal of each call of `change_voters`.
-    pub goals: Vec<ServerSet>,
+    pub targets: Vec<ServerSet>,
     /// The answers of `voters_at`.
     pub voters: Vec<VotersAnswer>,
     /// The reason why each thread ran.
@@ -105,8 +105,8 @@ pub enum ActionKind {
     Transfers(usize),
     /// `confirm_read` has returned.
     Reads(OpenRead, Result<u64, Declined>),
-    /// `change_voters` has returned, for the goal at this place in [`Trace::goals`].
-    AnswersGoal(usize, Result<(), Declined>),
+    /// `change_voters` has returned, for the goal at this place in [`Trace::targets`].
+    AnswersTarget(usize, Result<(), Declined>),
     /// It gives the answer at this place in [`Trace::voters`].
     NamesVoters(usize, AskedFor),
     /// It starts again.

@@ -89,7 +89,7 @@ impl Trace {
                 self.queries.push(Query { at: now(), by: self.directory.party(by), asked, got });
             }
             Event::Failure(_) => self.is_over = true,
-            Event::Founders(..)
+            Event::InitialVoters(..)
             | Event::Cut(..)
             | Event::CutsEnd
             | Event::Step(_)
@@ -124,9 +124,9 @@ impl Trace {
             ServerEvent::ReadEnds(read, answer) => {
                 (ActionKind::Reads(read, answer), self.context())
             }
-            ServerEvent::AnswersGoal(ref goal, answer) => {
-                self.goals.push(goal.clone());
-                (ActionKind::AnswersGoal(self.goals.len() - 1, answer), self.context())
+            ServerEvent::AnswersTarget(ref target, answer) => {
+                self.targets.push(target.clone());
+                (ActionKind::AnswersTarget(self.targets.len() - 1, answer), self.context())
             }
             ServerEvent::NamesVoters(ref answer, asked_for) => {
                 self.voters.push(answer.clone());

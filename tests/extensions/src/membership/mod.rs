@@ -1,11 +1,11 @@
 //! The steps and checks for clusters whose voters change. The cluster itself checks each answer of `voters_at`.
 //!
-//! * `goals` gives goals, and waits until one has settled.
+//! * `targets` gives goals, and waits until one has settled.
 //! * `probe` finds the real quorums with partitions.
 //! * `sweep` stops a change after any of its messages.
 //! * `stories` has the faults that part 5C and its random test share.
 
-pub(crate) mod goals;
 pub(crate) mod probe;
 pub(crate) mod stories;
 pub(crate) mod sweep;
+pub(crate) mod targets;

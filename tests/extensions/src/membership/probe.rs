@@ -9,7 +9,7 @@ use lab_harness::rules::{Act, Breach, counted, seconds};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 
-use super::goals::{Operator, Settled, outside_of};
+use super::targets::{Operator, Settled, outside_of};
 use crate::links::{Cuts, heal};
 use crate::progress::{states, term_max};
 use crate::tenure::Tenure;
@@ -38,15 +38,15 @@ pub(crate) fn restart_all(cluster: &Cluster) {
     cluster.restart_servers(&cluster.everyone());
 }
 
-/// All these `voters` must deliver a new command, while each leader gets `goal`.
+/// All these `voters` must deliver a new command, while each leader gets `target`.
 pub(crate) fn check_quorum_commits(
     cluster: &Cluster,
     voters: &[usize],
-    goal: Option<&ServerSet>,
+    target: Option<&ServerSet>,
     limit: Duration,
 ) {
     let wanted = ServerSet::from_iter(voters.iter().copied());
-    let mut operator = Operator::new(cluster, &cluster.everyone(), goal);
+    let mut operator = Operator::new(cluster, &cluster.everyone(), target);
     let is_done = |it: &mut Operator<'_>| {
         it.commands.iter().any(|command| command.delivered_by(cluster).is_superset(&wanted))
     };
@@ -61,16 +61,16 @@ pub(crate) fn check_quorum_commits(
     }
 }
 
-/// `side` has just been cut off, and no safe step toward `goal` makes it a quorum. So it must neither win a
+/// `side` has just been cut off, and no safe step toward `target` makes it a quorum. So it must neither win a
 /// new election nor deliver a new command.
-pub(crate) fn check_no_quorum(cluster: &Cluster, side: &[usize], goal: Option<&ServerSet>) {
-    check_no_quorum_for(cluster, side, goal, ELECTION_TIME);
+pub(crate) fn check_no_quorum(cluster: &Cluster, side: &[usize], target: Option<&ServerSet>) {
+    check_no_quorum_for(cluster, side, target, ELECTION_TIME);
 }
 
 fn check_no_quorum_for(
     cluster: &Cluster,
     side: &[usize],
-    goal: Option<&ServerSet>,
+    target: Option<&ServerSet>,
     time: Duration,
 ) {
     let (own, voters) = (ServerSet::from_iter(side.iter().copied()), in_words(&cluster.voters()));
@@ -85,7 +85,7 @@ fn check_no_quorum_for(
         String::new()
     };
     let before = term_max(cluster, &cluster.everyone());
-    Operator::new(cluster, side, goal).work_until(time, |operator| {
+    Operator::new(cluster, side, target).work_until(time, |operator| {
         if let Some(Tenure { leader, term }) = operator.leaders.iter().find(|it| before < it.term) {
             let expected = format!("no election among {own:?}: {reason}");
             let seen = format!("server {leader} leads term {term}, which began after the cut{rival}");

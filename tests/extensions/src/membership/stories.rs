@@ -9,8 +9,8 @@ use lab_harness::rules::voters::{ServerSet, can_commit_alone};
 use labrpc_host::Hold;
 use labrt_host::now;
 
-use super::goals::{Operator, Settled, settle_goal};
 use super::probe::{ELECTION_TIME, check_no_quorum, check_quorum_commits};
+use super::targets::{Operator, Settled, settle_target};
 use crate::links::{Cuts, TWO_TIMEOUTS, heal};
 
 /// A step on ordinary links takes less time, and a leader hardly misses its quorum in it.
@@ -23,19 +23,19 @@ pub(crate) fn crash_all(cluster: &Cluster, which: &[usize]) {
     which.iter().for_each(|server| cluster.crash(*server));
 }
 
-/// `side` is cut off, and its leader gets `goal`. If no design could commit there, this one must not.
-pub(crate) fn isolate_with_goal(
+/// `side` is cut off, and its leader gets `target`. If no design could commit there, this one must not.
+pub(crate) fn isolate_with_target(
     cluster: &Cluster,
     settled: &Settled,
     side: &[usize],
-    goal: &ServerSet,
+    target: &ServerSet,
 ) {
     Cuts::split(cluster, side);
-    if can_commit_alone(&side.iter().copied().collect(), &settled.voters, goal) {
-        give_goal(cluster, side, goal, ELECTION_TIME);
+    if can_commit_alone(&side.iter().copied().collect(), &settled.voters, target) {
+        give_target(cluster, side, target, ELECTION_TIME);
     } else {
-        describe_goal(cluster, side, goal);
-        check_no_quorum(cluster, side, Some(goal));
+        describe_target(cluster, side, target);
+        check_no_quorum(cluster, side, Some(target));
     }
 }
 
@@ -47,7 +47,7 @@ pub(crate) fn add_absent_spare(
     spare: usize,
     limit: Duration,
 ) -> Vec<usize> {
-    let (leader, goal) = (settled.tenure.leader, settled.with(spare));
+    let (leader, target) = (settled.tenure.leader, settled.with(spare));
     let mut majority = [vec![leader], settled.followers()].concat();
     let down = majority.split_off(Quorum::of(majority.len()).size());
     Cuts::split(cluster, &[spare]);
@@ -56,8 +56,8 @@ pub(crate) fn add_absent_spare(
     cluster.restart(leader);
     crash_all(cluster, &down);
     check_quorum_commits(cluster, &majority, None, limit);
-    give_goal(cluster, &majority, &goal, TWO_TIMEOUTS);
-    check_quorum_commits(cluster, &majority, Some(&goal), limit);
+    give_target(cluster, &majority, &target, TWO_TIMEOUTS);
+    check_quorum_commits(cluster, &majority, Some(&target), limit);
     majority
 }
 
@@ -65,11 +65,11 @@ pub(crate) fn add_absent_spare(
 /// forget both the step and its goal. There must be three or more voters.
 pub(crate) fn undo_step(cluster: &Cluster, settled: &Settled, limit: Duration) {
     let (leader, followers) = (settled.tenure.leader, settled.followers());
-    isolate_with_goal(cluster, settled, &[leader], &settled.without(followers[0]));
+    isolate_with_target(cluster, settled, &[leader], &settled.without(followers[0]));
     check_quorum_commits(cluster, &followers, None, limit);
     heal(cluster);
     check_quorum_commits(cluster, &[leader], None, limit);
-    settle_goal(cluster, &settled.voters, limit);
+    settle_target(cluster, &settled.voters, limit);
 
     let half = [&[leader], &followers[1..settled.voters.len() / 2]].concat();
     Cuts::split(cluster, &half);
@@ -100,13 +100,13 @@ pub(crate) fn fork_steps(
     head_start: usize,
 ) {
     let (first, mut others) = (settled.tenure.leader, settled.followers());
-    let goal = spares.map_or_else(|| settled.without(others[0]), |it| settled.with(it[0]));
+    let target = spares.map_or_else(|| settled.without(others[0]), |it| settled.with(it[0]));
     let mut first_side: Vec<usize> = [first].into_iter().chain(spares.map(|it| it[0])).collect();
     let election = hold_among(cluster, others.clone());
     Cuts::split(cluster, &first_side);
-    describe_goal(cluster, &first_side, &goal);
+    describe_target(cluster, &first_side, &target);
     // If the logs fork at the step itself, a failure can name the quorums of both branches.
-    Operator::new(cluster, &first_side, Some(&goal))
+    Operator::new(cluster, &first_side, Some(&target))
         .with_commands_after(STEP_TIME / 2)
         .work_for(STEP_TIME);
     crash_all(cluster, &[first]);
@@ -115,11 +115,11 @@ pub(crate) fn fork_steps(
         return discard(election);
     };
     others.retain(|server| *server != second);
-    let goal = spares.map_or_else(|| settled.without(first), |it| settled.with(it[1]));
+    let target = spares.map_or_else(|| settled.without(first), |it| settled.with(it[1]));
     let side: Vec<usize> = [second, others[0]].into_iter().chain(spares.map(|it| it[1])).collect();
     Cuts::split(cluster, &side);
     discard(election);
-    give_goal(cluster, &side, &goal, 2 * STEP_TIME);
+    give_target(cluster, &side, &target, 2 * STEP_TIME);
     crash_all(cluster, &[second]);
 
     first_side.push(others[1]);
@@ -154,12 +154,12 @@ fn step_through(cluster: &Cluster, election: &Hold, among: &[usize], more: usize
     }
 }
 
-fn give_goal(cluster: &Cluster, side: &[usize], goal: &ServerSet, time: Duration) {
-    describe_goal(cluster, side, goal);
-    Operator::new(cluster, side, Some(goal)).work_for(time);
+fn give_target(cluster: &Cluster, side: &[usize], target: &ServerSet, time: Duration) {
+    describe_target(cluster, side, target);
+    Operator::new(cluster, side, Some(target)).work_for(time);
 }
 
-pub(crate) fn describe_goal(cluster: &Cluster, side: &[usize], goal: &ServerSet) {
+pub(crate) fn describe_target(cluster: &Cluster, side: &[usize], target: &ServerSet) {
     let side = ServerSet::from_iter(side.iter().copied());
-    cluster.describe_phase(&format!("each leader among {side:?} gets the goal {goal:?}"));
+    cluster.describe_phase(&format!("each leader among {side:?} gets the goal {target:?}"));
 }

@@ -11,7 +11,7 @@ use lab_harness::rules::voters::ServerSet;
 use labrpc_host::Hold;
 use labrt_host::{Clock, clock};
 
-use super::goals::Operator;
+use super::targets::Operator;
 
 /// The fault comes after this time at the latest.
 const WAIT_MAX: Duration = Duration::from_secs(3);
@@ -24,21 +24,21 @@ pub(crate) struct Stopped {
 }
 
 impl Stopped {
-    /// Gives `goal` to the leader, and lets the first `count` of the `chosen` messages pass. Returns when the
+    /// Gives `target` to the leader, and lets the first `count` of the `chosen` messages pass. Returns when the
     /// next one is held, or when a server has delivered the last step.
     pub(crate) fn after(
         cluster: &Cluster,
-        goal: &ServerSet,
+        target: &ServerSet,
         count: usize,
         chosen: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static,
     ) -> Self {
-        cluster.describe_phase(&format!("each leader gets the goal {goal:?}"));
+        cluster.describe_phase(&format!("each leader gets the goal {target:?}"));
         let sent = Arc::new(AtomicUsize::new(0));
         let counter = sent.clone();
         let hold =
             cluster.hold(move |it| chosen(it) && count <= counter.fetch_add(1, Ordering::SeqCst));
-        let (is_held, alone) = (|| count < sent.load(Ordering::SeqCst), goal.clone().into());
-        let mut operator = Operator::new(cluster, &cluster.everyone(), Some(goal));
+        let (is_held, alone) = (|| count < sent.load(Ordering::SeqCst), target.clone().into());
+        let mut operator = Operator::new(cluster, &cluster.everyone(), Some(target));
         operator.work_until(WAIT_MAX, |_| is_held() || cluster.voters() == alone);
         if is_held() {
             let messages = counted(count, "message", "messages");

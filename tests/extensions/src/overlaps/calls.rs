@@ -9,7 +9,7 @@ use lab_harness::rules::voters::{ServerSet, members};
 use labrt::thread;
 use rand::RngExt;
 
-use crate::membership::goals::Operator;
+use crate::membership::targets::Operator;
 use crate::reads::Readers;
 
 #[derive(Clone, Copy)]

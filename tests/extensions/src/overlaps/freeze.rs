@@ -12,7 +12,7 @@ use lab_harness::random::{Random, pick};
 use lab_harness::rules::{counted, servers};
 use rand::RngExt;
 
-use crate::membership::goals::Settled;
+use crate::membership::targets::Settled;
 use crate::messages::{Late, hold_next};
 
 pub(super) struct Freeze {

@@ -13,7 +13,7 @@ use rand::{RngExt, SeedableRng};
 use super::calls::{Call, Calls};
 use super::freeze::Freeze;
 use crate::links::{Cuts, heal};
-use crate::membership::goals::{Settled, outside_of};
+use crate::membership::targets::{Settled, outside_of};
 use crate::messages::Late;
 
 /// Most elections end in this time. No check depends on that.

@@ -11,8 +11,8 @@ use rand::{RngExt, SeedableRng};
 
 use super::calls::Call::{self, Change, Read, Transfer, Write};
 use super::round::Round;
-use crate::membership::goals::{Settled, settle_goal};
 use crate::membership::probe::{Suspect, probe, probe_minority};
+use crate::membership::targets::{Settled, settle_target};
 use crate::reads::check_reads_finish;
 use crate::tenure::Tenure;
 
@@ -56,7 +56,7 @@ pub(crate) fn play_with_changes(world: &RaftSubject, seeds: &mut Random) {
     const CALLS: &[Call] =
         &[Write, Read, Transfer, Transfer, Change, Change, Change, Change, Change, Change];
     let cluster = world.cluster();
-    let settle = |target: ServerSet| settle_goal(cluster, &target, world.patience());
+    let settle = |target: ServerSet| settle_target(cluster, &target, world.patience());
     for_each_round(cluster, seeds, |random| {
         let before = settle(draw_voters(cluster, random));
         let mut round = Round::draw(cluster, &before, CALLS, random);

@@ -5,27 +5,27 @@ use lab_harness::messages::Envelope;
 use lab_harness::rules::voters::ServerSet;
 
 use super::*;
-use crate::membership::goals::{Operator, Settled, settle_goal};
 use crate::membership::probe::{
     ELECTION_TIME, check_no_quorum, check_quorum_commits, probe, restart_all,
 };
-use crate::membership::stories::{add_absent_spare, fork_steps, isolate_with_goal, undo_step};
+use crate::membership::stories::{add_absent_spare, fork_steps, isolate_with_target, undo_step};
 use crate::membership::sweep::{Stopped, sweep};
+use crate::membership::targets::{Operator, Settled, settle_target};
 
-/// The first `founders` of the `servers` vote.
-fn found(lab: &Lab, founders: usize, servers: usize, snapshots: Option<Interval>) -> Cluster {
+/// The first `initial_voters` of the `servers` vote.
+fn found(lab: &Lab, initial_voters: usize, servers: usize, snapshots: Option<Interval>) -> Cluster {
     lab.lift_time_limits();
-    let cluster = lab.cluster_with_voters(servers, (0..founders).collect(), snapshots);
+    let cluster = lab.cluster_with_voters(servers, (0..initial_voters).collect(), snapshots);
     cluster.network().set_long_delays(false);
     cluster
 }
 
-fn reach(cluster: &Cluster, goal: impl IntoIterator<Item = usize>) -> Settled {
-    settle_goal(cluster, &goal.into_iter().collect(), AGREEMENT_LIMIT)
+fn reach(cluster: &Cluster, target: impl IntoIterator<Item = usize>) -> Settled {
+    settle_target(cluster, &target.into_iter().collect(), AGREEMENT_LIMIT)
 }
 
-fn reach_and_probe(lab: &Lab, cluster: &Cluster, goal: impl IntoIterator<Item = usize>) {
-    probe(cluster, &reach(cluster, goal), AGREEMENT_LIMIT, &mut generator(lab));
+fn reach_and_probe(lab: &Lab, cluster: &Cluster, target: impl IntoIterator<Item = usize>) {
+    probe(cluster, &reach(cluster, target), AGREEMENT_LIMIT, &mut generator(lab));
 }
 
 fn involves(message: &Envelope<'_>, server: usize) -> bool {
@@ -35,19 +35,19 @@ fn involves(message: &Envelope<'_>, server: usize) -> bool {
 /// Goal: the quorums follow the voters up and down, and removed servers can return.
 pub(crate) fn grow_and_shrink(lab: &Lab) {
     let cluster = &found(lab, 3, 5, None);
-    for goal in [0..3, 0..5, 1..5, 4..5, 2..5] {
-        reach_and_probe(lab, cluster, goal);
+    for target in [0..3, 0..5, 1..5, 4..5, 2..5] {
+        reach_and_probe(lab, cluster, target);
     }
 }
 
 /// Goal: a newcomer that never answers stops no command, and the next goal replaces the one that waits for it.
 pub(crate) fn absent_newcomer(lab: &Lab) {
     let cluster = &found(lab, 3, 5, None);
-    let mut goal = add_absent_spare(cluster, &reach(cluster, 0..3), 3, AGREEMENT_LIMIT);
-    goal.push(4);
-    reach(cluster, goal.clone());
+    let mut target = add_absent_spare(cluster, &reach(cluster, 0..3), 3, AGREEMENT_LIMIT);
+    target.push(4);
+    reach(cluster, target.clone());
     heal(cluster);
-    reach_and_probe(lab, cluster, goal);
+    reach_and_probe(lab, cluster, target);
 }
 
 /// Goal: removed servers disturb nobody. At no moment can both the old and the new voters go on alone.
@@ -59,13 +59,13 @@ pub(crate) fn replace_all(lab: &Lab) {
 
     sweep(cluster, 4, |count| {
         let spares = settled.spares(cluster);
-        let goal = ServerSet::from_iter(spares.clone());
-        let stopped = Stopped::after(cluster, &goal, count, |_| true);
+        let target = ServerSet::from_iter(spares.clone());
+        let stopped = Stopped::after(cluster, &target, count, |_| true);
         Cuts::split(cluster, &spares);
         let passed_count = stopped.resume();
-        Operator::new(cluster, &cluster.everyone(), Some(&goal)).work_for(ELECTION_TIME);
+        Operator::new(cluster, &cluster.everyone(), Some(&target)).work_for(ELECTION_TIME);
         heal(cluster);
-        settled = reach(cluster, goal);
+        settled = reach(cluster, target);
         passed_count
     });
     reach_and_probe(lab, cluster, settled.voters);
@@ -97,12 +97,12 @@ pub(crate) fn lonely_leader(lab: &Lab) {
         let settled = reach(cluster, 0..size);
         let (followers, spares) = (settled.followers(), settled.spares(cluster));
         let side = [&[settled.tenure.leader], &followers[..follower_count], &spares].concat();
-        isolate_with_goal(cluster, &settled, &side, &side.iter().copied().collect());
+        isolate_with_target(cluster, &settled, &side, &side.iter().copied().collect());
         heal(cluster);
     }
     let settled = reach(cluster, 0..4);
     let side = [settled.tenure.leader, settled.followers()[0]];
-    isolate_with_goal(cluster, &settled, &side, &settled.without(side[0]));
+    isolate_with_target(cluster, &settled, &side, &settled.without(side[0]));
     heal(cluster);
     reach_and_probe(lab, cluster, 0..3);
 }
@@ -131,10 +131,10 @@ pub(crate) fn undone_change(lab: &Lab) {
 /// need the vote of a newcomer that has not heard of its step.
 pub(crate) fn interrupted_change(lab: &Lab) {
     const SPARE: usize = 3;
-    let (cluster, goal) = (&found(lab, 3, 4, None), &ServerSet::from_iter(0..4));
+    let (cluster, target) = (&found(lab, 3, 4, None), &ServerSet::from_iter(0..4));
     sweep(cluster, 6, |count| {
         reach(cluster, 0..3);
-        let stopped = Stopped::after(cluster, goal, count, |_| true);
+        let stopped = Stopped::after(cluster, target, count, |_| true);
         restart_all(cluster);
         let passed_count = stopped.resume();
         reach(cluster, 0..4);
@@ -143,10 +143,10 @@ pub(crate) fn interrupted_change(lab: &Lab) {
     sweep(cluster, 6, |count| {
         let settled = reach(cluster, 0..3);
         let leader = settled.tenure.leader;
-        let stopped = Stopped::after(cluster, goal, count, |it| involves(it, SPARE));
+        let stopped = Stopped::after(cluster, target, count, |it| involves(it, SPARE));
         Cuts::make(cluster, |from, to| [(leader, SPARE), (SPARE, leader)].contains(&(from, to)));
         let passed_count = stopped.resume();
-        Operator::new(cluster, &[leader], Some(goal))
+        Operator::new(cluster, &[leader], Some(target))
             .work_for(Duration::from_millis(lab.random(0..250)));
         crash(cluster, leader);
         check_quorum_commits(cluster, &settled.followers(), None, AGREEMENT_LIMIT);
@@ -160,11 +160,11 @@ pub(crate) fn interrupted_change(lab: &Lab) {
 /// Goal: a snapshot from any moment of a change brings its own voters, to a follower and through a restart.
 pub(crate) fn voters_in_snapshot(lab: &Lab) {
     let cluster = &found(lab, 3, 5, Some(Interval { entries: 1, only: None }));
-    let goal = &ServerSet::from_iter(0..5);
+    let target = &ServerSet::from_iter(0..5);
     sweep(cluster, 6, |count| {
         let absent = reach(cluster, 0..3).followers()[0];
         Cuts::split(cluster, &[absent]);
-        let stopped = Stopped::after(cluster, goal, count, move |it| !involves(it, absent));
+        let stopped = Stopped::after(cluster, target, count, move |it| !involves(it, absent));
         cluster.describe_phase(&format!("the links of server {absent} work again"));
         cluster.network().mend_all();
         cluster.sleep_ms(300);
@@ -177,7 +177,7 @@ pub(crate) fn voters_in_snapshot(lab: &Lab) {
     // A restart would hide it if the follower saves the voters of the snapshot, but still counts the founders.
     let followers = reach(cluster, 0..3).followers();
     Cuts::split(cluster, &followers[..1]);
-    Stopped::after(cluster, goal, usize::MAX, |_| true).resume();
+    Stopped::after(cluster, target, usize::MAX, |_| true).resume();
     heal(cluster);
     reach(cluster, 0..5);
     Cuts::split(cluster, &followers);

@@ -14,12 +14,12 @@ use rand::seq::IndexedRandom;
 
 use super::part_5r_calls::{start_reads, start_transfers};
 use super::*;
-use crate::membership::goals::{Operator, Settled, outside_of, settle_goal};
 use crate::membership::probe::{ELECTION_TIME, check_quorum_commits, probe};
 use crate::membership::stories::{
-    add_absent_spare, crash_all, describe_goal, fork_steps, isolate_with_goal, undo_step,
+    add_absent_spare, crash_all, describe_target, fork_steps, isolate_with_target, undo_step,
 };
 use crate::membership::sweep::Stopped;
+use crate::membership::targets::{Operator, Settled, outside_of, settle_target};
 use crate::reads::read_at_rivals;
 
 const OVERLAP_ODDS: f64 = 0.35;
@@ -46,12 +46,12 @@ pub(crate) fn changes(lab: &Lab) {
     let cluster = &world.cluster().clone();
     let _reads = read_at_rivals(cluster, SECOND / 10 + 2 * round_trip(lab));
     // The first goal may reach a leader that has no entry yet.
-    let mut goal = draw_goal(cluster, &mut seeds);
+    let mut target = draw_target(cluster, &mut seeds);
     let phase_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
     for _ in (0..phase_count).take_while(|_| has_budget(lab)) {
         // Each episode has its own random numbers, so it keeps its choices when others are left out.
         let random = &mut Random::seed_from_u64(seeds.random());
-        let settled = settle_goal(cluster, &goal, world.patience());
+        let settled = settle_target(cluster, &target, world.patience());
         lab.network().keep_copies(10);
         let (has_reads, own) = (random.random_bool(0.25), Random::seed_from_u64(random.random()));
         let readers = (has_reads && lab.begin_step().is_none()).then(|| start_reads(cluster, own));
@@ -61,12 +61,17 @@ pub(crate) fn changes(lab: &Lab) {
             repeat_old_requests(lab, random);
         }
         // Further steps could repair the voters of a server before the probe sees them.
-        goal = if random.random_bool(0.5) {
+        target = if random.random_bool(0.5) {
             members(&cluster.voters())
         } else {
-            draw_goal(cluster, random)
+            draw_target(cluster, random)
         };
-        probe(cluster, &settle_goal(cluster, &goal, world.patience()), world.patience(), random);
+        probe(
+            cluster,
+            &settle_target(cluster, &target, world.patience()),
+            world.patience(),
+            random,
+        );
         if let Some(readers) = readers {
             readers.finish(cluster);
         }
@@ -95,7 +100,7 @@ fn play_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
         6 => lose_minority(world, settled, random),
         7 | 8 => isolate_leader(cluster, settled, random),
         9 if 4 <= cluster.len() => {
-            let settled = &settle_goal(cluster, &subset(cluster.len(), 4, random), limit);
+            let settled = &settle_target(cluster, &subset(cluster.len(), 4, random), limit);
             if random.random_bool(0.5) {
                 undo_step(cluster, settled, limit);
             } else {
@@ -121,7 +126,7 @@ fn isolate_leader(cluster: &Cluster, settled: &Settled, random: &mut Random) {
     let mut side = vec![settled.tenure.leader];
     side.extend(followers.sample(random, count));
     side.extend(settled.spares(cluster).into_iter().filter(|_| random.random_bool(0.7)));
-    isolate_with_goal(cluster, settled, &side, &draw_goal_for(cluster, &side, random));
+    isolate_with_target(cluster, settled, &side, &draw_target_for(cluster, &side, random));
 }
 
 /// One change after the other is stopped by a fault. Then both sides of a partition may get their own goals.
@@ -135,8 +140,9 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
             heal(cluster);
             cluster.wait_for_occasion(Occasion::NewLeader, None, ELECTION_TIME);
         }
-        let (goal, most) = (draw_goal(cluster, random), pick(random, &[1, 4, 12]) * cluster.len());
-        let stopped = Stopped::after(cluster, &goal, random.random_range(0..most), |_| true);
+        let (target, most) =
+            (draw_target(cluster, random), pick(random, &[1, 4, 12]) * cluster.len());
+        let stopped = Stopped::after(cluster, &target, random.random_range(0..most), |_| true);
         let leader = Vec::from_iter(cluster.leader_now(&cluster.everyone()));
         if let Some(&leader) = leader.first()
             && random.random_bool(0.25)
@@ -159,7 +165,7 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
             cluster.describe_phase(&format!("restart of {}", servers(&restarted)));
             cluster.restart_servers(&restarted);
         }
-        let side = pick(random, &[&[][..], &leader, &any, &Vec::from_iter(goal)]).to_vec();
+        let side = pick(random, &[&[][..], &leader, &any, &Vec::from_iter(target)]).to_vec();
         let is_split = (1..cluster.len()).contains(&side.len());
         if is_split {
             Cuts::split(cluster, &side);
@@ -167,9 +173,9 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
         stopped.resume();
         if is_split {
             let [mut one, mut other] = [outside_of(cluster, &side), side].map(|side| {
-                let goal = draw_goal_for(cluster, &side, random);
-                describe_goal(cluster, &side, &goal);
-                Operator::new(cluster, &side, Some(&goal))
+                let target = draw_target_for(cluster, &side, random);
+                describe_target(cluster, &side, &target);
+                Operator::new(cluster, &side, Some(&target))
             });
             one.work_until(ELECTION_TIME.mul_f64(random.random()), |_| {
                 other.call();
@@ -181,24 +187,24 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
 
 /// The faults of the other random runs, while goals and perhaps transfers come.
 fn storm(world: &mut RaftSubject, random: &mut Random) {
-    const GOALS_MAX: usize = 8;
+    const TARGETS_MAX: usize = 8;
     let cluster = world.cluster().clone();
-    let [mut of_goals, of_transfers] = [(); 2].map(|()| Random::seed_from_u64(random.random()));
+    let [mut of_targets, of_transfers] = [(); 2].map(|()| Random::seed_from_u64(random.random()));
     let _transfers = random.random_bool(0.4).then(|| start_transfers(&cluster, of_transfers));
     let stop = Flag::default();
     let stopped = stop.clone();
-    let goals = thread::spawn(move || {
-        for _ in (0..GOALS_MAX).take_while(|_| !stopped.is_set()) {
-            let goal = draw_goal(&cluster, &mut of_goals);
-            cluster.describe_phase(&format!("each leader gets the goal {goal:?}"));
-            let mut operator = Operator::new(&cluster, &cluster.everyone(), Some(&goal));
-            operator.work_until(millis_up_to(&mut of_goals, 2000), |_| stopped.is_set());
+    let targets = thread::spawn(move || {
+        for _ in (0..TARGETS_MAX).take_while(|_| !stopped.is_set()) {
+            let target = draw_target(&cluster, &mut of_targets);
+            cluster.describe_phase(&format!("each leader gets the goal {target:?}"));
+            let mut operator = Operator::new(&cluster, &cluster.everyone(), Some(&target));
+            operator.work_until(millis_up_to(&mut of_targets, 2000), |_| stopped.is_set());
             cluster.wait_for_occasion(Occasion::NewLeader, None, SECOND / 2);
         }
     });
     world.storm_with_work(5, random);
     stop.set();
-    goals.join().expect("a failure ends the run");
+    targets.join().expect("a failure ends the run");
 }
 
 /// All but a bare majority are away for a long time, and miss a batch and a change.
@@ -217,9 +223,9 @@ fn lose_minority(world: &mut RaftSubject, settled: &Settled, random: &mut Random
     world.give_batch(cluster.leader_now(&majority).as_slice(), random);
     dwell(cluster, Duration::from_millis(cluster.draw_up_to(&FAULT_TIME, 2)));
     check_quorum_commits(cluster, &majority, None, world.patience());
-    let goal = draw_goal_for(cluster, &majority, random);
-    describe_goal(cluster, &majority, &goal);
-    Operator::new(cluster, &majority, Some(&goal)).work_for(SECOND);
+    let target = draw_target_for(cluster, &majority, random);
+    describe_target(cluster, &majority, &target);
+    Operator::new(cluster, &majority, Some(&target)).work_for(SECOND);
 }
 
 fn subset(count: usize, size: usize, random: &mut Random) -> ServerSet {
@@ -232,7 +238,7 @@ fn any_subset(count: usize, random: &mut Random) -> ServerSet {
 }
 
 /// Any servers, or the present voters with one server more or less. Often that is the leader.
-fn draw_goal(cluster: &Cluster, random: &mut Random) -> ServerSet {
+fn draw_target(cluster: &Cluster, random: &mut Random) -> ServerSet {
     let any = random.random_range(cluster.all());
     let leader = cluster.leader_now(&cluster.everyone()).unwrap_or(any);
     let near = &members(&cluster.voters()) ^ &ServerSet::from([pick(random, &[any, leader])]);
@@ -241,10 +247,10 @@ fn draw_goal(cluster: &Cluster, random: &mut Random) -> ServerSet {
 }
 
 /// The most dangerous goal for one side of a partition is that side itself.
-fn draw_goal_for(cluster: &Cluster, side: &[usize], random: &mut Random) -> ServerSet {
+fn draw_target_for(cluster: &Cluster, side: &[usize], random: &mut Random) -> ServerSet {
     if random.random_bool(0.6) {
         side.iter().copied().collect()
     } else {
-        draw_goal(cluster, random)
+        draw_target(cluster, random)
     }
 }

@@ -88,7 +88,7 @@ impl Accepted {
 pub(crate) struct Operator<'a> {
     cluster: &'a Cluster,
     side: Vec<usize>,
-    goal: Option<ServerSet>,
+    target: Option<ServerSet>,
     /// The servers that claimed to lead at the last look, the latest term last.
     pub(crate) leaders: Vec<Tenure>,
     /// The last answer to the goal.
@@ -101,10 +101,10 @@ pub(crate) struct Operator<'a> {
 }
 
 impl<'a> Operator<'a> {
-    pub(crate) fn new(cluster: &'a Cluster, side: &[usize], goal: Option<&ServerSet>) -> Self {
+    pub(crate) fn new(cluster: &'a Cluster, side: &[usize], target: Option<&ServerSet>) -> Self {
         let (leaders, answer, commands, burst_due, look_due) = Default::default();
-        let (side, goal) = (side.to_vec(), goal.cloned());
-        Self { cluster, side, goal, leaders, answer, commands, burst: 1, burst_due, look_due }
+        let (side, target) = (side.to_vec(), target.cloned());
+        Self { cluster, side, target, leaders, answer, commands, burst: 1, burst_due, look_due }
     }
 
     /// Gives the first command only after this `time`.
@@ -120,9 +120,9 @@ impl<'a> Operator<'a> {
             self.leaders = self.side.iter().filter_map(|it| Tenure::of(cluster, *it)).collect();
             self.leaders.sort_by_key(|tenure| tenure.term);
         }
-        if let Some(goal) = &self.goal {
+        if let Some(target) = &self.target {
             for tenure in &self.leaders {
-                self.answer = cluster.change_voters(tenure.leader, goal).map(|it| (*tenure, it));
+                self.answer = cluster.change_voters(tenure.leader, target).map(|it| (*tenure, it));
             }
         }
         if self.burst_due <= now() && !self.leaders.is_empty() {
@@ -160,35 +160,35 @@ impl<'a> Operator<'a> {
     }
 }
 
-/// Gives `goal` to the leader until it has settled. `limit` is the time for an agreement, and each server that
+/// Gives `target` to the leader until it has settled. `limit` is the time for an agreement, and each server that
 /// joins or leaves adds as much. No other thread may give goals.
-pub(crate) fn settle_goal(cluster: &Cluster, goal: &ServerSet, limit: Duration) -> Settled {
-    cluster.describe_phase(&format!("the goal {goal:?} must settle"));
-    let limit = limit * (1 + (&members(&cluster.voters()) ^ goal).len() as u32);
-    let alone = Voters::from(goal.clone());
+pub(crate) fn settle_target(cluster: &Cluster, target: &ServerSet, limit: Duration) -> Settled {
+    cluster.describe_phase(&format!("the goal {target:?} must settle"));
+    let limit = limit * (1 + (&members(&cluster.voters()) ^ target).len() as u32);
+    let alone = Voters::from(target.clone());
     // A step toward an earlier goal may still be in the log, but not behind this command.
     let mut proof: Option<Accepted> = None;
-    let mut operator = Operator::new(cluster, &cluster.everyone(), Some(goal));
+    let mut operator = Operator::new(cluster, &cluster.everyone(), Some(target));
     let is_settled = operator.work_until(limit, |operator| {
         let Some((tenure, answer)) = operator.answer else { return false };
         check_written(cluster, tenure, answer);
-        let is_reached = cluster.voters() == alone && goal.contains(&tenure.leader);
+        let is_reached = cluster.voters() == alone && target.contains(&tenure.leader);
         proof.take_if(|it| !is_reached || it.by != tenure || cluster.voters_at(it.index) != alone);
         if proof.is_none() && is_reached && answer.is_ok() {
             proof = Accepted::start(cluster, tenure.leader).filter(|it| it.by == tenure);
         }
         proof.as_ref().is_some_and(|it| {
-            it.delivered_by(cluster).is_superset(goal)
+            it.delivered_by(cluster).is_superset(target)
                 && cluster.voters_at(it.index) == alone
                 && tenure.holds(cluster)
         })
     });
     match proof {
         Some(proof) if is_settled => {
-            cluster.expect_voters_to_stay(goal);
-            Settled { voters: goal.clone(), tenure: proof.by }
+            cluster.expect_voters_to_stay(target);
+            Settled { voters: target.clone(), tenure: proof.by }
         }
-        _ => cluster.fail_with(not_settled(&operator, goal, proof, limit).within(limit)),
+        _ => cluster.fail_with(not_settled(&operator, target, proof, limit).within(limit)),
     }
 }
 
@@ -201,12 +201,12 @@ fn check_written(cluster: &Cluster, tenure: Tenure, answer: Result<(), Declined>
 
 fn not_settled(
     operator: &Operator<'_>,
-    goal: &ServerSet,
+    target: &ServerSet,
     proof: Option<Accepted>,
     limit: Duration,
 ) -> Violation {
     let (cluster, voters) = (operator.cluster, operator.cluster.voters());
-    let expected = format!("the goal {goal:?} to settle in under {}", seconds(limit));
+    let expected = format!("the goal {target:?} to settle in under {}", seconds(limit));
     let reached = format!("the voters are {}", in_words(&voters));
     let Some((Tenure { leader, term }, answer)) = operator.answer.filter(|it| it.0.holds(cluster))
     else {
@@ -221,7 +221,7 @@ fn not_settled(
             (Breach::REMOVED_LEADER_STAYS, format!("server {leader} leads term {term}"))
         }
         Some(proof) => {
-            let late = servers(&Vec::from_iter(goal - &proof.delivered_by(cluster)));
+            let late = servers(&Vec::from_iter(target - &proof.delivered_by(cluster)));
             (
                 Breach::GOAL_NOT_SETTLED,
                 format!("{late} did not deliver the command at index {}", proof.index),
