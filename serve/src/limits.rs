@@ -29,7 +29,7 @@ pub(crate) const LANE_BYTES_MAX: usize = 1 << 20;
 /// A request of at most this size does not count there, so heartbeats and votes always pass.
 pub(crate) const SMALL_REQUEST_BYTES: usize = 4 << 10;
 /// A request waits for room until this long after the last one entered or left.
-pub(crate) const LANE_PATIENCE: Duration = Duration::from_millis(250);
+pub(crate) const LANE_TIMEOUT: Duration = Duration::from_millis(250);
 /// The time for a connection, and again for the answer to its greeting.
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// A call fails if its peer is silent for this long. A clerk can then try two dead servers of five

@@ -21,10 +21,10 @@ const GRACE: Duration = Duration::from_secs(1);
 /// How long the grader's own threads may take to read the rest after a process has ended. On a
 /// machine with thousands of busy threads, a new one may wait half a minute for a core, and the
 /// record of a run that passed would be missing.
-const READ_PATIENCE: Duration = Duration::from_secs(300);
+const READ_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long the grader repeats its request if the system refuses a process or a thread. If hundreds
 /// of runs are active, some of them end soon.
-const START_PATIENCE: Duration = Duration::from_secs(60);
+const START_TIMEOUT: Duration = Duration::from_secs(60);
 /// The grader keeps this much of the beginning of the output, and as much of its end.
 const KEPT_BYTES: usize = 32 * 1024;
 /// The grader keeps this much of the private pipe: more than a record with a picture has, or the
@@ -118,7 +118,7 @@ pub(crate) fn again_while_refused<T>(mut start: impl FnMut() -> io::Result<T>) -
         let result = start();
         let is_refused =
             result.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock);
-        if !is_refused || START_PATIENCE < began.elapsed() || interrupted() {
+        if !is_refused || START_TIMEOUT < began.elapsed() || interrupted() {
             return result;
         }
         std::thread::sleep(LOOK);
@@ -268,7 +268,7 @@ pub(crate) fn supervise(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Resul
     // group can keep them open.
     while record.len() <= RECEIVED_BYTES_MAX {
         let is_whole = job.is_run && record.contains(&b'\n');
-        let patience = if is_whole { GRACE } else { READ_PATIENCE };
+        let patience = if is_whole { GRACE } else { READ_TIMEOUT };
         match lines.recv_timeout(patience.saturating_sub(ended.elapsed())) {
             Ok(line) => keep(&mut record, &line),
             Err(_) => break,

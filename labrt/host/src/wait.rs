@@ -27,36 +27,36 @@ const PAUSE: Duration = Duration::from_millis(1);
 
 /// How long an operation may wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Patience {
+pub enum Timeout {
     /// It must not wait.
-    None,
+    Zero,
     /// Until this [`moment`].
     Until(u64),
     /// Forever.
-    Endless,
+    Never,
 }
 
-impl Patience {
+impl Timeout {
     /// The moment at which it ends, if there is one.
     pub fn deadline(self) -> Option<u64> {
         match self {
             Self::Until(deadline) => Some(deadline),
-            Self::None | Self::Endless => None,
+            Self::Zero | Self::Never => None,
         }
     }
 
     /// How long the operation may still wait; `None` means forever.
     pub fn left(self) -> Option<Duration> {
         match self {
-            Self::None => Some(Duration::ZERO),
+            Self::Zero => Some(Duration::ZERO),
             Self::Until(deadline) => Some(Duration::from_nanos(deadline.saturating_sub(moment()))),
-            Self::Endless => None,
+            Self::Never => None,
         }
     }
 
     /// Whether the operation must not wait any longer.
     pub fn is_over(self) -> bool {
-        self == Self::None || self.deadline().is_some_and(|deadline| deadline <= moment())
+        self == Self::Zero || self.deadline().is_some_and(|deadline| deadline <= moment())
     }
 }
 

@@ -20,7 +20,7 @@ mod sender;
 
 use std::sync::Arc;
 
-use labrt_host::wait::{Patience, may_wait, pause};
+use labrt_host::wait::{Timeout, may_wait, pause};
 use labrt_host::{Clock, Operation, Place, point, real};
 
 use self::queue::Channel;
@@ -57,20 +57,20 @@ pub fn bounded<T>(capacity: usize) -> (Sender<T>, Receiver<T>) {
     (Sender(Sending::Queue(channel.clone())), Receiver(Receiving::Queue(channel)))
 }
 
-/// This timeout as a `Patience`. If it is too long for a `u64`, there is no deadline.
-fn patience_for(timeout: Duration) -> Patience {
-    labrt_host::moment_after(timeout).map_or(Patience::Endless, Patience::Until)
+/// This timeout as a `Timeout`. If it is too long for a `u64`, there is no deadline.
+fn timeout_after(timeout: Duration) -> Timeout {
+    labrt_host::moment_after(timeout).map_or(Timeout::Never, Timeout::Until)
 }
 
 /// A scheduling point before a receive or a select. Returns whether the caller is alive. If not,
 /// and if it was ready to wait, it has paused.
-fn begin_receive(patience: Patience, place: Place) -> bool {
-    if patience == Patience::None {
+fn begin_receive(timeout: Timeout, place: Place) -> bool {
+    if timeout == Timeout::Zero {
         return point(place);
     }
     let is_alive = may_wait(Operation::Receive, place);
     if !is_alive {
-        pause(patience.deadline());
+        pause(timeout.deadline());
     }
     is_alive
 }

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering::SeqCst;
 
 use crossbeam_channel::{RecvTimeoutError, SendTimeoutError};
 use labrt_host::engine::deadlock::Receivers;
-use labrt_host::wait::{Patience, WaitQueue, Waiter, may_wait, stall};
+use labrt_host::wait::{Timeout, WaitQueue, Waiter, may_wait, stall};
 use labrt_host::{Operation, Place, point};
 use parking_lot::Mutex;
 use scopeguard::{ScopeGuard, guard};
@@ -57,10 +57,10 @@ impl<T> Channel<T> {
     pub(super) fn send(
         &self,
         value: T,
-        patience: Patience,
+        timeout: Timeout,
         place: Place,
     ) -> Result<(), SendTimeoutError<T>> {
-        let is_alive = if self.capacity == usize::MAX || patience == Patience::None {
+        let is_alive = if self.capacity == usize::MAX || timeout == Timeout::Zero {
             point(place)
         } else {
             may_wait(Operation::Send, place)
@@ -78,7 +78,7 @@ impl<T> Channel<T> {
             0 => queue.receiving.wake_one(),
             capacity => queue.offers.len() < capacity,
         };
-        if !has_room && patience.is_over() {
+        if !has_room && timeout.is_over() {
             return Err(SendTimeoutError::Timeout(value));
         }
         if self.capacity != 0 {
@@ -96,7 +96,7 @@ impl<T> Channel<T> {
             drop(withdrawn);
         });
         // The wait ends when there is room, when the last receiver is gone, or at the deadline.
-        sender.wait(Operation::Send, place, patience.deadline(), Some(&self.receivers));
+        sender.wait(Operation::Send, place, timeout.deadline(), Some(&self.receivers));
         ScopeGuard::into_inner(withdraw);
 
         let mut queue = self.queue.lock();
@@ -109,7 +109,7 @@ impl<T> Channel<T> {
     }
 
     /// Receives a message, after the caller's scheduling point.
-    pub(super) fn receive(&self, patience: Patience, place: Place) -> Result<T, RecvTimeoutError> {
+    pub(super) fn receive(&self, timeout: Timeout, place: Place) -> Result<T, RecvTimeoutError> {
         loop {
             let mut queue = self.queue.lock();
             self.receivers.note_caller();
@@ -119,7 +119,7 @@ impl<T> Channel<T> {
             if queue.senders == 0 {
                 return Err(RecvTimeoutError::Disconnected);
             }
-            if patience.is_over() {
+            if timeout.is_over() {
                 return Err(RecvTimeoutError::Timeout);
             }
             let waiter = queue.receiving.enter();
@@ -131,7 +131,7 @@ impl<T> Channel<T> {
                     queue.receiving.wake_one();
                 }
             });
-            let is_woken = waiter.wait(Operation::Receive, place, patience.deadline(), None);
+            let is_woken = waiter.wait(Operation::Receive, place, timeout.deadline(), None);
             ScopeGuard::into_inner(pass_on);
             if !is_woken {
                 self.queue.lock().receiving.leave(&waiter);

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::SeqCst;
 
 use crossbeam_channel::{RecvError, RecvTimeoutError, TryRecvError};
-use labrt_host::wait::Patience;
+use labrt_host::wait::Timeout;
 use labrt_host::{Place, real};
 
 use super::queue::Channel;
-use super::{begin_receive, patience_for};
+use super::{begin_receive, timeout_after};
 use crate::time::{Duration, Instant};
 
 /// The receiving end of a channel. Clones are the same end: each message goes to one of them.
@@ -27,7 +27,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left.
     #[track_caller]
     pub fn recv(&self) -> Result<T, RecvError> {
-        self.receive(Patience::Endless, Place::caller()).map_err(|_| RecvError)
+        self.receive(Timeout::Never, Place::caller()).map_err(|_| RecvError)
     }
 
     /// Like [`Receiver::recv`], but waits for at most `timeout`.
@@ -36,7 +36,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left, or if the time is over.
     #[track_caller]
     pub fn recv_timeout(&self, timeout: Duration) -> Result<T, RecvTimeoutError> {
-        self.receive(patience_for(timeout), Place::caller())
+        self.receive(timeout_after(timeout), Place::caller())
     }
 
     /// Like [`Receiver::recv`], but waits until `deadline` at the latest.
@@ -45,7 +45,7 @@ impl<T> Receiver<T> {
     /// If all senders are gone and no message is left, or if the time is over.
     #[track_caller]
     pub fn recv_deadline(&self, deadline: Instant) -> Result<T, RecvTimeoutError> {
-        self.receive(Patience::Until(deadline.nanos), Place::caller())
+        self.receive(Timeout::Until(deadline.nanos), Place::caller())
     }
 
     /// Takes a message, if there is one. Never waits.
@@ -54,7 +54,7 @@ impl<T> Receiver<T> {
     /// If there is no message. The error says whether one can still come.
     #[track_caller]
     pub fn try_recv(&self) -> Result<T, TryRecvError> {
-        self.receive(Patience::None, Place::caller()).map_err(|error| match error {
+        self.receive(Timeout::Zero, Place::caller()).map_err(|error| match error {
             RecvTimeoutError::Disconnected => TryRecvError::Disconnected,
             RecvTimeoutError::Timeout => TryRecvError::Empty,
         })
@@ -62,12 +62,12 @@ impl<T> Receiver<T> {
 
     /// Waits for each message in turn, until all senders are gone.
     pub fn iter(&self) -> Iter<'_, T> {
-        Iter { receiver: self, patience: Patience::Endless }
+        Iter { receiver: self, timeout: Timeout::Never }
     }
 
     /// Takes the messages that are in the channel now. Never waits.
     pub fn try_iter(&self) -> TryIter<'_, T> {
-        Iter { receiver: self, patience: Patience::None }
+        Iter { receiver: self, timeout: Timeout::Zero }
     }
 
     /// How many messages are in the channel.
@@ -84,16 +84,16 @@ impl<T> Receiver<T> {
     }
 
     /// Receives a message. A dead thread receives nothing.
-    fn receive(&self, patience: Patience, place: Place) -> Result<T, RecvTimeoutError> {
-        if !begin_receive(patience, place) {
-            return Err(match patience {
-                Patience::None => RecvTimeoutError::Timeout,
+    fn receive(&self, timeout: Timeout, place: Place) -> Result<T, RecvTimeoutError> {
+        if !begin_receive(timeout, place) {
+            return Err(match timeout {
+                Timeout::Zero => RecvTimeoutError::Timeout,
                 _ => RecvTimeoutError::Disconnected,
             });
         }
         match &self.0 {
-            Receiving::Crossbeam(receiver) => receiver.receive(patience.left(), place),
-            Receiving::Queue(channel) => channel.receive(patience, place),
+            Receiving::Crossbeam(receiver) => receiver.receive(timeout.left(), place),
+            Receiving::Queue(channel) => channel.receive(timeout, place),
         }
     }
 
@@ -136,7 +136,7 @@ impl<T> fmt::Debug for Receiver<T> {
 #[derive(Debug)]
 pub struct Iter<'a, T> {
     receiver: &'a Receiver<T>,
-    patience: Patience,
+    timeout: Timeout,
 }
 
 /// See [`Receiver::try_iter`].
@@ -146,7 +146,7 @@ impl<T> Iterator for Iter<'_, T> {
     type Item = T;
     #[track_caller]
     fn next(&mut self) -> Option<T> {
-        self.receiver.receive(self.patience, Place::caller()).ok()
+        self.receiver.receive(self.timeout, Place::caller()).ok()
     }
 }
 

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use labrt_host::wait::{Patience, Waiter, choose};
+use labrt_host::wait::{Timeout, Waiter, choose};
 use labrt_host::{Operation, Place, real};
 
 use super::queue::Selectable;
 use super::receiver::Receiving;
-use super::{Receiver, begin_receive, patience_for};
+use super::{Receiver, begin_receive, timeout_after};
 use crate::time::Duration;
 
 pub use crossbeam_channel::{ReadyTimeoutError, TryReadyError};
@@ -76,7 +76,7 @@ impl<'a> Select<'a> {
         assert!(self.len() != 0, "a Select without receivers would wait forever");
         let place = Place::caller();
         loop {
-            if let Some(index) = self.ready_with(Patience::Endless, place) {
+            if let Some(index) = self.ready_with(Timeout::Never, place) {
                 return index;
             }
         }
@@ -88,7 +88,7 @@ impl<'a> Select<'a> {
     /// If the time is over.
     #[track_caller]
     pub fn ready_timeout(&mut self, timeout: Duration) -> Result<usize, ReadyTimeoutError> {
-        self.ready_with(patience_for(timeout), Place::caller()).ok_or(ReadyTimeoutError)
+        self.ready_with(timeout_after(timeout), Place::caller()).ok_or(ReadyTimeoutError)
     }
 
     /// The index of a receiver that is ready now. Never waits.
@@ -97,24 +97,24 @@ impl<'a> Select<'a> {
     /// If no receiver is ready.
     #[track_caller]
     pub fn try_ready(&mut self) -> Result<usize, TryReadyError> {
-        self.ready_with(Patience::None, Place::caller()).ok_or(TryReadyError)
+        self.ready_with(Timeout::Zero, Place::caller()).ok_or(TryReadyError)
     }
 
-    fn ready_with(&self, patience: Patience, place: Place) -> Option<usize> {
-        if !begin_receive(patience, place) {
+    fn ready_with(&self, timeout: Timeout, place: Place) -> Option<usize> {
+        if !begin_receive(timeout, place) {
             return None;
         }
         if self.crossbeams.is_empty() {
-            return self.ready_queue(patience, place);
+            return self.ready_queue(timeout, place);
         }
         if self.queues.is_empty() {
-            return self.ready_crossbeam(patience, place);
+            return self.ready_crossbeam(timeout, place);
         }
         loop {
-            let ready = self.ready_crossbeam(Patience::None, place);
-            let slice = patience.left().map_or(LOOK_EVERY, |left| left.min(LOOK_EVERY));
-            let ready = ready.or_else(|| self.ready_queue(patience_for(slice), place));
-            if ready.is_some() || patience.is_over() {
+            let ready = self.ready_crossbeam(Timeout::Zero, place);
+            let slice = timeout.left().map_or(LOOK_EVERY, |left| left.min(LOOK_EVERY));
+            let ready = ready.or_else(|| self.ready_queue(timeout_after(slice), place));
+            if ready.is_some() || timeout.is_over() {
                 return ready;
             }
         }
@@ -124,16 +124,16 @@ impl<'a> Select<'a> {
         self.crossbeams.len() + self.queues.len()
     }
 
-    fn ready_crossbeam(&self, patience: Patience, place: Place) -> Option<usize> {
+    fn ready_crossbeam(&self, timeout: Timeout, place: Place) -> Option<usize> {
         let mut select = crossbeam_channel::Select::new();
         for (_, receiver) in &self.crossbeams {
             receiver.add_to(&mut select);
         }
-        let position = real::channel::ready(select, patience.left(), place)?;
+        let position = real::channel::ready(select, timeout.left(), place)?;
         Some(self.crossbeams[position].0)
     }
 
-    fn ready_queue(&self, patience: Patience, place: Place) -> Option<usize> {
+    fn ready_queue(&self, timeout: Timeout, place: Place) -> Option<usize> {
         loop {
             let waiter = Waiter::new();
             let _forget = scopeguard::guard((), |()| {
@@ -144,10 +144,10 @@ impl<'a> Select<'a> {
             if !ready.is_empty() {
                 return Some(ready[choose(ready.len())]);
             }
-            if patience.is_over() {
+            if timeout.is_over() {
                 return None;
             }
-            waiter.wait(Operation::Receive, place, patience.deadline(), None);
+            waiter.wait(Operation::Receive, place, timeout.deadline(), None);
         }
     }
 }

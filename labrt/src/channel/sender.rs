@@ -4,11 +4,11 @@ use std::fmt;
 use std::sync::Arc;
 
 use crossbeam_channel::{SendError, SendTimeoutError, TrySendError};
-use labrt_host::wait::Patience;
+use labrt_host::wait::Timeout;
 use labrt_host::{Place, point, real};
 
-use super::patience_for;
 use super::queue::Channel;
+use super::timeout_after;
 use crate::time::Duration;
 
 /// The sending end of a channel. Clones are the same end.
@@ -27,7 +27,7 @@ impl<T> Sender<T> {
     /// If all receivers are gone. The error contains the message.
     #[track_caller]
     pub fn send(&self, message: T) -> Result<(), SendError<T>> {
-        let sent = self.send_at(message, Patience::Endless, Place::caller());
+        let sent = self.send_at(message, Timeout::Never, Place::caller());
         sent.map_err(|error| SendError(error.into_inner()))
     }
 
@@ -37,7 +37,7 @@ impl<T> Sender<T> {
     /// If all receivers are gone, or if the time is over. The error contains the message.
     #[track_caller]
     pub fn send_timeout(&self, message: T, timeout: Duration) -> Result<(), SendTimeoutError<T>> {
-        self.send_at(message, patience_for(timeout), Place::caller())
+        self.send_at(message, timeout_after(timeout), Place::caller())
     }
 
     /// Sends a message if there is room. Never waits.
@@ -46,7 +46,7 @@ impl<T> Sender<T> {
     /// If all receivers are gone, or if there is no room. The error contains the message.
     #[track_caller]
     pub fn try_send(&self, message: T) -> Result<(), TrySendError<T>> {
-        let sent = self.send_at(message, Patience::None, Place::caller());
+        let sent = self.send_at(message, Timeout::Zero, Place::caller());
         sent.map_err(|error| match error {
             SendTimeoutError::Disconnected(message) => TrySendError::Disconnected(message),
             SendTimeoutError::Timeout(message) => TrySendError::Full(message),
@@ -57,15 +57,15 @@ impl<T> Sender<T> {
     fn send_at(
         &self,
         message: T,
-        patience: Patience,
+        timeout: Timeout,
         place: Place,
     ) -> Result<(), SendTimeoutError<T>> {
         match &self.0 {
             Sending::Crossbeam(sender) if point(place) => {
-                sender.send(message, patience.left(), place)
+                sender.send(message, timeout.left(), place)
             }
             Sending::Crossbeam(_) => Ok(()),
-            Sending::Queue(channel) => channel.send(message, patience, place),
+            Sending::Queue(channel) => channel.send(message, timeout, place),
         }
     }
 

@@ -16,7 +16,7 @@ use crate::http::Client;
 /// search for an order easy.
 const OPERATIONS_PER_KEY_PAIR: usize = 200;
 /// After this long a client leaves its operation open, and begins the next.
-const PATIENCE: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The history of all clients.
 #[derive(Debug)]
@@ -86,7 +86,7 @@ impl CheckClient {
     pub(super) async fn operate(&mut self, input: KvInput) -> bool {
         let port = self.ports[rand::random_range(0..self.ports.len())];
         // Without a connection nothing is sent, so the history needs no open operation.
-        let Ok(Some(mut connection)) = timeout(PATIENCE, self.connection(port)).await else {
+        let Ok(Some(mut connection)) = timeout(TIMEOUT, self.connection(port)).await else {
             return false;
         };
         let path = format!("/kv/{}", input.key);
@@ -97,7 +97,7 @@ impl CheckClient {
         };
         let is_get = input.action == Action::Get;
         let operation = self.record.history.lock().call(self.number, input, self.record.now());
-        match timeout(PATIENCE, connection.send(method, &path, value)).await {
+        match timeout(TIMEOUT, connection.send(method, &path, value)).await {
             Ok(Ok((status, text))) if status.is_success() => {
                 let read = is_get.then_some(text);
                 self.record.history.lock().end(operation, read, self.record.now());

@@ -10,7 +10,7 @@ use std::time::Instant;
 use labrpc::MethodName;
 use parking_lot::{Condvar, Mutex};
 
-use crate::limits::{LANE_BYTES_MAX, LANE_PATIENCE, SMALL_REQUEST_BYTES};
+use crate::limits::{LANE_BYTES_MAX, LANE_TIMEOUT, SMALL_REQUEST_BYTES};
 
 #[derive(Debug, Default)]
 pub(super) struct Lanes {
@@ -49,7 +49,7 @@ impl Lanes {
                 *lane = Lane { bytes: lane.bytes + bytes, moved_at: Instant::now() };
                 return Some(Room { lanes: self, method, bytes });
             }
-            let deadline = *deadline.get_or_insert(lane.moved_at + LANE_PATIENCE);
+            let deadline = *deadline.get_or_insert(lane.moved_at + LANE_TIMEOUT);
             if self.freed.wait_until(&mut lanes, deadline).timed_out() {
                 return None;
             }

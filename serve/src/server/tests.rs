@@ -27,7 +27,7 @@ use crate::rpc::{Handler, Request};
 
 const SEEDS: std::ops::Range<u64> = 0..16;
 /// Only a broken program takes this long.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The number of crash points that all servers together still pass.
 struct Power(AtomicU32);
@@ -143,7 +143,7 @@ impl Life {
         let surroundings = Arc::new(Surroundings { me, peers, saves, recorder: None });
         let server = Arc::new(Server::start(&surroundings, persister, Some(500)));
         self.servers[usize::from(me)].get_or_init(|| Arc::clone(&server));
-        Arc::new(Service::new(server, surroundings, PATIENCE))
+        Arc::new(Service::new(server, surroundings, TIMEOUT))
     }
 
     fn start_all(&self) -> Vec<Arc<Service>> {

@@ -5,7 +5,7 @@ use super::*;
 
 const IS_FREE: &str = "no other client holds the lock";
 /// A client that must wait gets this long to make a mistake.
-const PATIENCE_MS: u64 = 2000;
+const TIMEOUT_MS: u64 = 2000;
 
 /// Goal: a client whose put comes second does not hold the lock. The first round creates the key.
 pub(crate) fn late_acquire(lab: &Lab) {
@@ -28,7 +28,7 @@ fn lose_race(locks: &Locks, fate: fn(HeldMessage)) {
         request.wait();
         fast = fast.begin_acquire().end(IS_FREE);
         fate(request);
-        locks.sleep_ms(PATIENCE_MS);
+        locks.sleep_ms(TIMEOUT_MS);
         fast.release();
         slow = waiting.end(IS_FREE);
         slow.release();
@@ -61,13 +61,13 @@ pub(crate) fn unconfirmed_release(lab: &Lab) {
     reply.wait();
     let acquiring = second.begin_acquire();
     // A release may need several puts. Then the second client gets the lock only later.
-    locks.wait_until(Duration::from_millis(PATIENCE_MS), 10, || acquiring.is_done());
+    locks.wait_until(Duration::from_millis(TIMEOUT_MS), 10, || acquiring.is_done());
     reply.lose();
     releasing.end("the network works again");
     let mut second = acquiring.end(IS_FREE);
 
     let waiting = third.begin_acquire();
-    locks.sleep_ms(PATIENCE_MS);
+    locks.sleep_ms(TIMEOUT_MS);
     second.release();
     waiting.end(IS_FREE).release();
 }
@@ -83,7 +83,7 @@ pub(crate) fn slow_holder(lab: &Lab) {
     lab.suspect("D4");
     let waiting = locks.lock("a").begin_acquire();
     let (before, began) = (locks.network().total_count(), now());
-    locks.sleep_ms(PATIENCE_MS);
+    locks.sleep_ms(TIMEOUT_MS);
     let (count, time) = (locks.network().total_count() - before, now() - began);
     let most = REQUESTS_A_SECOND * time.as_millis() as u64 / 1000;
     let what = format!("requests of a waiting client in {}", seconds(time));

@@ -7,7 +7,7 @@ use labrpc_host::Message;
 use super::*;
 
 /// The time limit for elections and messages that must happen.
-const PATIENCE: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Goal: votes for one candidacy do not count in the next one.
 pub(crate) fn late_votes(lab: &Lab) {
@@ -92,12 +92,12 @@ pub(crate) fn sent_then(lab: &Lab) {
     if first.is_none_or(|first| first.index != index + 1) {
         cluster.not_reached("a leader that stays in office while nothing disturbs it");
     }
-    if acks.wait(2, PATIENCE).is_none() {
+    if acks.wait(2, TIMEOUT).is_none() {
         // No limit: after one late heartbeat, another leader may have replaced this one.
         cluster.fail(
             Breach::NEVER_COMMITTED,
             "2 acknowledgements of one command",
-            format!("{} came within {}", acks.list().len(), seconds(PATIENCE)),
+            format!("{} came within {}", acks.list().len(), seconds(TIMEOUT)),
         );
     }
     cluster.sleep_ms(5);
@@ -217,8 +217,8 @@ fn hold_acknowledgements(cluster: &Cluster, leader: usize, follower: Option<usiz
 
 /// Waits for `count` messages, which must come.
 fn expect_held(cluster: &Cluster, hold: &Hold, count: usize, what: &str) -> Vec<Message<'static>> {
-    hold.wait(count, PATIENCE).unwrap_or_else(|| {
-        let seen = format!("{} came within {}", hold.list().len(), seconds(PATIENCE));
-        cluster.fail_after(PATIENCE, Breach::NO_LEADER, format!("{count} {what}"), seen)
+    hold.wait(count, TIMEOUT).unwrap_or_else(|| {
+        let seen = format!("{} came within {}", hold.list().len(), seconds(TIMEOUT));
+        cluster.fail_after(TIMEOUT, Breach::NO_LEADER, format!("{count} {what}"), seen)
     })
 }

@@ -5,7 +5,7 @@ use super::*;
 use lab_harness::rules::seconds;
 
 /// The time limit for a server without a leader to send a vote or pre-vote request (E9).
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Goal: when a leader is refused because of a later term, it adopts that term and steps down. If
 /// it hears from no leader then, it stands for election again. A server that adopts a leader's term
@@ -27,9 +27,9 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
         let mut leaders = states.filter(|(_, state)| state.is_leader);
         leaders.next().map(|(server, state)| (server, state.term))
     };
-    let Some((leader, later)) = cluster.wait_for(2 * PATIENCE, 20, leads) else {
+    let Some((leader, later)) = cluster.wait_for(2 * TIMEOUT, 20, leads) else {
         cluster.fail_after(
-            2 * PATIENCE,
+            2 * TIMEOUT,
             Breach::NO_LEADER,
             format!("servers {others:?} to elect one of themselves within 10 s"),
             "neither claims to lead",
@@ -52,7 +52,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     let deaf = cluster.hold(move |message| message.is_request() && message.called() == Some(old));
     discard(apart);
 
-    cluster.wait_until(PATIENCE, 10, || !told().is_empty());
+    cluster.wait_until(TIMEOUT, 10, || !told().is_empty());
     cluster.sleep_ms(20);
     let told = told();
     if let Some((_, hidden)) = told.iter().find(|(from, term)| *from == leader && *term < later) {
@@ -90,16 +90,16 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
             asked.set();
         }
     });
-    if !cluster.wait_until(PATIENCE, 20, || asks.is_set()) {
+    if !cluster.wait_until(TIMEOUT, 20, || asks.is_set()) {
         let late = Violation::new(
             Breach::NEVER_STANDS_AGAIN,
             format!(
                 "server {old}, which hears from no leader, to stand for election within {}",
-                seconds(PATIENCE)
+                seconds(TIMEOUT)
             ),
             "it led before, stepped down, and has sent no request in that time",
         );
-        cluster.report(late.within(PATIENCE).by(Act::Nothing(old)));
+        cluster.report(late.within(TIMEOUT).by(Act::Nothing(old)));
     }
     discard(deaf);
     let last = cluster.one_with_retry(&command(101), 3);

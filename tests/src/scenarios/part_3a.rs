@@ -22,7 +22,7 @@ pub(crate) fn unreliable_one_key(lab: &Lab) {
 ///
 /// Unlike in the classic test, the waiting read also has a limit of three seconds.
 pub(crate) fn one_partition(lab: &Lab) {
-    const PATIENCE: Duration = Duration::from_secs(1);
+    const TIMEOUT: Duration = Duration::from_secs(1);
     const AFTER_HEALING: Duration = Duration::from_secs(3);
     let cluster = lab.kv_cluster(KvSetup::BASIC);
     let mut main = cluster.client(&cluster.everyone());
@@ -45,7 +45,7 @@ pub(crate) fn one_partition(lab: &Lab) {
         client.get("1");
     });
     let why = "it reaches two servers of five";
-    put.check_waits(PATIENCE, why);
+    put.check_waits(TIMEOUT, why);
     get.check_waits(Duration::ZERO, why);
     of_majority.check_value("1", "14");
     of_majority.put("1", "16");

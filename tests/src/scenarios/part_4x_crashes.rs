@@ -89,7 +89,7 @@ fn sweep(lab: &Lab, setup: ShardedSetup, victim: Victim, crash: Crash) {
 /// Gives all shards to `receiver`, and lets this many messages of the move pass. The hold has the
 /// next ones. Calls to followers are not held, because most designs ignore them.
 fn move_up_to_step(cluster: &ShardedCluster, receiver: GroupId, step: usize) -> Hold {
-    const PATIENCE: Duration = Duration::from_millis(400);
+    const TIMEOUT: Duration = Duration::from_millis(400);
     let leaders = [A, B].map(|id| (id, cluster.group(id).leader()));
     // The followers then learn of an entry or of a commit clearly later than the other group does.
     [A, B].into_iter().for_each(|id| cluster.slow_down(id, Duration::from_millis(20)));
@@ -100,7 +100,7 @@ fn move_up_to_step(cluster: &ShardedCluster, receiver: GroupId, step: usize) -> 
     for _ in 0..step {
         let count = hold.list().len();
         hold.release_all();
-        hold.wait(count.max(1), PATIENCE);
+        hold.wait(count.max(1), TIMEOUT);
     }
     hold
 }

@@ -6,7 +6,7 @@ use labrt::time::Duration;
 
 use super::peers::{Overtaken, PlayResult, Reminder, ScriptedPeers};
 use super::reelection::START_MS;
-use super::requests::{Answer, INSTALL_PATIENCE};
+use super::requests::{Answer, INSTALL_TIMEOUT};
 use super::samples::PlayedEntry;
 
 /// The time for the delivery of a committed entry (C4).
@@ -39,7 +39,7 @@ impl ScriptedPeers {
             Ok(false) if self.base().index <= prev.index => None,
             answer => Some(answer),
         };
-        if self.wait_for(5 * INSTALL_PATIENCE, 20, is_settled).transpose()?.is_none() {
+        if self.wait_for(5 * INSTALL_TIMEOUT, 20, is_settled).transpose()?.is_none() {
             self.fail(
                 if self.has_restarted(self.subject) {
                     Breach::ENTRIES_FORGOTTEN

@@ -9,7 +9,7 @@ use super::requests::Answer;
 use crate::raft::wiretap::RecordedMessage;
 
 /// A server may take this many times as long as its longest wait while others send messages to it.
-const PATIENCE: u32 = 8;
+const TIMEOUT: u32 = 8;
 /// The pause between these messages.
 const PAUSE_MS: u64 = 20;
 
@@ -147,7 +147,7 @@ impl ScriptedPeers {
 
     /// The maximum time before the subject stands for election, with a wide margin.
     pub fn patience(&self) -> Duration {
-        self.waits(3).into_iter().max().unwrap_or_default() * PATIENCE
+        self.waits(3).into_iter().max().unwrap_or_default() * TIMEOUT
     }
 
     /// The subject hears from a leader once. Then `speak` sends it `others`, and gets the leader's

@@ -10,7 +10,7 @@ use super::reelection::Reelection;
 use super::samples::PlayedEntry;
 
 /// The time for a snapshot to reach the service. It is shorter than an election timeout.
-pub(crate) const INSTALL_PATIENCE: Duration = Duration::from_millis(100);
+pub(crate) const INSTALL_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// The reply of the subject to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -149,7 +149,7 @@ impl ScriptedPeers {
         let persister = self.incarnation(self.subject)?.persister.clone();
         // The snapshots of the battery's service grow with their index.
         let is_saved = || data.len() <= persister.snapshot_bytes();
-        self.wait_until(INSTALL_PATIENCE, 2, || is_saved() || !self.is_running(self.subject));
+        self.wait_until(INSTALL_TIMEOUT, 2, || is_saved() || !self.is_running(self.subject));
         (is_saved() || self.is_running(self.subject)).then_some(())
     }
 

@@ -16,7 +16,7 @@ use super::text::{AT_ONCE, span};
 use super::writes::written;
 
 /// A handler or a clerk that has done nothing for this long is stuck.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 
 impl<'a> FailedRun<'a> {
     /// The operation that has missed the limit.
@@ -25,7 +25,7 @@ impl<'a> FailedRun<'a> {
         let client = violation.waiting_client();
         let mut open = self.trace.operations.iter().filter(|it| it.returned.is_none());
         let oldest = open.find(|it| client.is_none_or(|client| client == it.client))?;
-        (oldest.called + PATIENCE / 2 < self.at).then_some(oldest)
+        (oldest.called + TIMEOUT / 2 < self.at).then_some(oldest)
     }
 
     /// The operation whose answer shows the violation.
@@ -200,7 +200,7 @@ impl<'a> FailedRun<'a> {
             }
             return self.tell_waits(client);
         };
-        if last.sent + PATIENCE < self.at {
+        if last.sent + TIMEOUT < self.at {
             return self.explain_last_call(operation, last);
         }
         let Some(group) = self.owner_of(operation).or(last.to.group()) else { return };
@@ -211,7 +211,7 @@ impl<'a> FailedRun<'a> {
                 answered,
             );
         }
-        let recent = calls.iter().filter(|call| self.at < call.sent + 2 * PATIENCE);
+        let recent = calls.iter().filter(|call| self.at < call.sent + 2 * TIMEOUT);
         let recent: Vec<&Call> =
             recent.copied().filter(|it| it.to.group() == Some(group)).collect();
         if recent.is_empty() {

@@ -13,7 +13,7 @@ use super::failed_run::{FailedRun, Strength};
 use super::text::{LATE, span};
 
 /// A server that has known of a commit for this long should have delivered it.
-const PATIENCE: Duration = Duration::from_millis(400);
+const TIMEOUT: Duration = Duration::from_millis(400);
 
 /// An entry on its way through a cluster.
 #[derive(Clone, Copy)]
@@ -80,7 +80,7 @@ impl<'a> FailedRun<'a> {
         });
         let sent = requests.filter_map(|call| Some((call.rpc.last()?, call.sent)));
         // The very last command may just not have had enough time.
-        let settled = accepted.chain(sent).filter(|(_, at)| *at + PATIENCE < self.at);
+        let settled = accepted.chain(sent).filter(|(_, at)| *at + TIMEOUT < self.at);
         let (index, since) = settled.min_by_key(|(index, at)| (std::cmp::Reverse(*index), *at))?;
         Some(Journey { leader, term, index, since })
     }
@@ -139,7 +139,7 @@ impl<'a> FailedRun<'a> {
         };
         let news: Vec<(usize, &Call)> =
             self.trace.calls.iter().enumerate().filter(announces).collect();
-        let Some(&(place, first)) = news.first().filter(|(_, it)| it.sent + PATIENCE < self.at)
+        let Some(&(place, first)) = news.first().filter(|(_, it)| it.sent + TIMEOUT < self.at)
         else {
             return false;
         };
@@ -186,7 +186,7 @@ impl<'a> FailedRun<'a> {
         let delivers = |report: &&ThreadReport| match thread {
             Some(thread) => thread.spawned_at == report.spawned_at,
             None => report.waits.as_ref().is_some_and(|wait| {
-                Self::waits_for_news(wait.operation) && wait.since + PATIENCE < self.at
+                Self::waits_for_news(wait.operation) && wait.since + TIMEOUT < self.at
             }),
         };
         let Some(report) = self.waiting_threads(server).into_iter().find(delivers) else {
@@ -251,7 +251,7 @@ impl<'a> FailedRun<'a> {
             all.iter().copied().filter(|it| it.delivered.is_some()).collect();
         let refusals: Vec<&Call> =
             answered.iter().rev().copied().take_while(|it| !it.is_accepted()).collect();
-        let Some(last) = recent.last().filter(|last| self.at < last.sent + 2 * PATIENCE) else {
+        let Some(last) = recent.last().filter(|last| self.at < last.sent + 2 * TIMEOUT) else {
             let words =
                 format!("{leader} has lately sent no AppendEntries and no snapshot to {name}");
             self.clue(&["R3", "S3", "N6"], Strength::Sign, &words);
@@ -271,7 +271,7 @@ impl<'a> FailedRun<'a> {
             self.evidence.obeyed.push("R3");
         }
         if !refusals.is_empty() {
-            self.evidence.has_wrong_step = self.at < refusals[0].sent + 2 * PATIENCE;
+            self.evidence.has_wrong_step = self.at < refusals[0].sent + 2 * TIMEOUT;
             return self.explain_refusals(journey, &refusals);
         }
         let count = recent.iter().filter(|call| Some(journey.index) <= call.rpc.last()).count();

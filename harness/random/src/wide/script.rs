@@ -18,7 +18,7 @@ use crate::plan::{Features, OCCASION_LIMIT, Step};
 
 const STEPS: usize = 4;
 /// Clients cause most occasions at once, or not at all.
-const SHORT_PATIENCE: Duration = Duration::from_millis(250);
+const SHORT_TIMEOUT: Duration = Duration::from_millis(250);
 
 pub(super) struct FaultSchedule {
     pub(super) conditions: Conditions,
@@ -203,11 +203,7 @@ fn draw_step(
     let reaction_ms = if occasion.is_some() { pick(random, &[0, 0, 4, 30]) } else { 60 };
     Step {
         occasion,
-        patience: if occasion.is_some_and(is_of_election) {
-            OCCASION_LIMIT
-        } else {
-            SHORT_PATIENCE
-        },
+        patience: if occasion.is_some_and(is_of_election) { OCCASION_LIMIT } else { SHORT_TIMEOUT },
         delay: millis_up_to(random, reaction_ms),
         heals: false,
         fault,

@@ -11,7 +11,7 @@ use crate::ShardNemesis;
 use crate::draw::{Random, pick};
 
 /// A failed trial should not go on for longer than this.
-const PATIENCE_MAX: Duration = Duration::from_secs(900);
+const TIMEOUT_MAX: Duration = Duration::from_secs(900);
 
 pub(super) struct Shards {
     pub(super) cluster: ShardedCluster,
@@ -46,7 +46,7 @@ impl Shards {
         let pieces = (SHARD_COUNT + self.clients.key_count()) as u32;
         let piece_time = Duration::from_millis(100) + 5 * round_trip(&self.cluster);
         let moves = self.cluster.config().number as u32 * pieces * piece_time;
-        (limits::patience(&self.cluster) + moves).min(PATIENCE_MAX)
+        (limits::patience(&self.cluster) + moves).min(TIMEOUT_MAX)
     }
 
     pub(super) fn other_than(&self, id: GroupId, random: &mut Random) -> GroupId {

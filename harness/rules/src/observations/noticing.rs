@@ -13,7 +13,7 @@ use crate::role::Role;
 /// A handler that takes this long waits for a majority that it cannot reach.
 const STUCK: Duration = Duration::from_millis(100);
 /// Handlers of students wait about this long at most.
-const HANDLER_PATIENCE: Duration = Duration::from_secs(2);
+const HANDLER_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Observations {
     pub(super) fn reach_if(&mut self, is_so: bool, situation: Situation) {
@@ -30,7 +30,7 @@ impl Observations {
         let known = &self.servers[server];
         let stuck_since =
             known.handlers.first().map(|(_, began)| *began).or(known.last_stuck_handler);
-        let waits = stuck_since.is_some_and(|began| self.at < began + HANDLER_PATIENCE);
+        let waits = stuck_since.is_some_and(|began| self.at < began + HANDLER_TIMEOUT);
         self.reach_if(has_led && waits, Situation::LeadsAgainWhileHandlerWaits);
     }
 
