@@ -18,7 +18,7 @@
 
 pub mod cluster;
 mod logging;
-mod price;
+mod penalty;
 mod runner;
 mod test;
 

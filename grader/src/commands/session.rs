@@ -39,9 +39,9 @@ pub(crate) fn run() -> u8 {
         Ok(cli) => call(cli),
         Err(answer) if answer.kind() == ErrorKind::DisplayVersion => print_version(),
         Err(answer) => {
-            let is_mistake = answer.use_stderr();
+            let is_error = answer.use_stderr();
             let _ = answer.print(); // if this fails, nobody reads the output
-            return if is_mistake { exit_code::USAGE } else { exit_code::ALL_PASSED };
+            return if is_error { exit_code::USAGE } else { exit_code::ALL_PASSED };
         }
     };
     match done {

@@ -11,7 +11,7 @@ use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::points::Grading;
 use crate::reports::progress::Progress;
-use crate::reports::{rates, situations, thousands};
+use crate::reports::{coverage, rates, thousands};
 use crate::results::{self, Entry, FILE, Head, Log, Reaches, Tally};
 use crate::run::plan::{Run, default_widths};
 use crate::run::pool::in_parallel;
@@ -98,9 +98,9 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
 
     let given = args.battery.battery.as_ref().map(|path| path.display().to_string());
     if args.situations {
-        print::out(situations::list(&results.reaches));
+        print::out(coverage::list(&results.reaches));
     }
-    print::out(situations::summary(&results.reaches));
+    print::out(coverage::summary(&results.reaches));
     print::out(rates::text(&results.tally, &tests, &head, given.as_deref(), Some(now)));
     trouble.map_or(Ok(()), Err)?;
     written?;

@@ -102,7 +102,7 @@ fn no_module_of_the_grader_uses_itself_through_others() {
 #[test]
 fn no_module_of_the_battery_uses_itself_through_others() {
     // The compiler keeps the crates of the harness apart.
-    assert_no_circle("../harness/src", ["price", "test"]);
+    assert_no_circle("../harness/src", ["penalty", "test"]);
     assert_no_circle("../harness/trace/src", ["drawing::calls", "recording"]);
     assert_no_circle("../harness/diagnosis/src", ["guesses", "evidence"]);
     assert_no_circle("../harness/random/src", ["nemesis", "plan"]);

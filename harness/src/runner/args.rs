@@ -40,7 +40,7 @@ pub(super) struct Args {
 /// Why no test is run.
 pub(super) enum NotRun {
     Help,
-    Mistake(String),
+    UsageError(String),
 }
 
 impl Args {
@@ -52,7 +52,7 @@ impl Args {
         args.seed = or_variable(args.seed, "LAB_SEED", "")?;
         libtest.test_threads = or_variable(libtest.test_threads, "RUST_TEST_THREADS", THREADS)?;
         if libtest.test_threads == Some(0) {
-            return Err(NotRun::Mistake(THREADS.to_owned()));
+            return Err(NotRun::UsageError(THREADS.to_owned()));
         }
         libtest.nocapture |= variable("RUST_TEST_NOCAPTURE").is_some_and(|value| value != "0");
         if variable("NO_COLOR").is_some() {
@@ -71,7 +71,7 @@ impl Args {
             Err(error) => {
                 let text = error.to_string();
                 let first_line = text.lines().next().unwrap_or_default();
-                Err(NotRun::Mistake(first_line.trim_start_matches("error: ").to_owned()))
+                Err(NotRun::UsageError(first_line.trim_start_matches("error: ").to_owned()))
             }
         }
     }
@@ -126,7 +126,7 @@ where
     let (None, Some(text)) = (&flag, variable(name)) else { return Ok(flag) };
     text.parse().map(Some).map_err(|error: T::Err| {
         let why = if hint.is_empty() { error.to_string() } else { hint.to_owned() };
-        NotRun::Mistake(format!("{name}: {why}"))
+        NotRun::UsageError(format!("{name}: {why}"))
     })
 }
 

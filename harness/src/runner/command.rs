@@ -32,7 +32,7 @@ pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
             let _ = io::stdout().write_all(Args::help().as_bytes()); // the reader may be `head`
             return ExitCode::from(PASSED);
         }
-        Err(NotRun::Mistake(error)) => {
+        Err(NotRun::UsageError(error)) => {
             eprintln!("error[usage]: {error}\nrun     cargo test --test battery -- --help");
             return ExitCode::from(USAGE);
         }

@@ -3,14 +3,14 @@
 
 use crate::broken::NeverReturns;
 use crate::broken_kv::{
-    Clerk, Mistake, NoRaft, Nothing, Repeats, SeparateMaps, Server, Slow, Stale, submission,
+    Bug, Clerk, NoRaft, Nothing, Repeats, SeparateMaps, Server, Slow, Stale, submission,
 };
 use lab_tests::{Breach, Submission, TESTS, TestRun, Verdict, run_test};
 use labapi::KvClerk;
 use labrpc::ClientEnd;
 use labrt_host::RunConfig;
 
-fn run<M: Mistake>(name: &str, seed: u64) -> TestRun {
+fn run<M: Bug>(name: &str, seed: u64) -> TestRun {
     let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
     let submission = submission::<NoRaft>().with_kv::<Server<M>, Clerk>();
     run_test(test, submission, &RunConfig::virtual_time(seed))
@@ -19,7 +19,7 @@ fn run<M: Mistake>(name: &str, seed: u64) -> TestRun {
 /// `M` must fail the test `name` by breaking `broken`, and the service without a mistake must pass
 /// it.
 #[track_caller]
-fn fails<M: Mistake>(name: &str, broken: Breach) -> TestRun {
+fn fails<M: Bug>(name: &str, broken: Breach) -> TestRun {
     let run_of_mistake = run::<M>(name, 7);
     assert_eq!(run_of_mistake.verdict, Verdict::Fail, "{}", run_of_mistake.text);
     let found = run_of_mistake.violation.as_ref().map(|violation| violation.breach);

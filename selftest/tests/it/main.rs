@@ -7,10 +7,11 @@ mod broken_kv;
 #[cfg(unix)]
 mod builds;
 mod catalogue;
+mod coverage_points;
 mod crates;
-mod demands;
 mod evidence;
 mod extensions;
+mod extreme_parameters;
 mod failures;
 mod features;
 mod guide;
@@ -29,14 +30,13 @@ mod no_groups;
 mod picture;
 mod random;
 mod reference;
+mod requirements;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod safety_net;
 mod sharding;
-mod situations;
 mod stakes;
 mod student_api;
 mod table;
 mod tidy;
 mod two_references;
 mod walls;
-mod wide_world;

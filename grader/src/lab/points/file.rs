@@ -9,8 +9,8 @@ use lab_record::Clock;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
+use super::errors::{fraction_in, nearest, place, wrong_at};
 use super::late::LatePolicy;
-use super::mistakes::{fraction_in, nearest, place, wrong_at};
 use crate::error::{GradeError, Indented};
 use crate::lab::{optional, own_scenarios, student_crates, test_crates};
 use crate::sandbox::Limits;

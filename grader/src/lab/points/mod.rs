@@ -1,9 +1,9 @@
 //! `tests/grading.toml`: points, weights, curves and limits, read and checked once.
 
 mod edit;
+mod errors;
 mod file;
 mod late;
-mod mistakes;
 
 pub(crate) use edit::with_parts;
 pub(crate) use file::{Curve, FILE, Grading, PerClock, RunLimits, part_of};

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::results::decision::{Decision, Ruling};
 use crate::students::intake::shown;
 use crate::students::lms::{Lateness, Style};
-use crate::students::roster::{self, Mistake, Table, encode};
+use crate::students::roster::{self, LineError, Table, encode};
 use crate::support::text::{decimal, folded, letters, without_formula};
 
 const HEADINGS: [&str; 8] =
@@ -63,9 +63,9 @@ impl Row {
     }
 }
 
-pub(super) fn read(bytes: &[u8]) -> Result<Vec<Row>, Mistake> {
+pub(super) fn read(bytes: &[u8]) -> Result<Vec<Row>, LineError> {
     let table = Table::read(bytes)?;
-    let wrong = |why: String| Err(Mistake(table.head.line, why));
+    let wrong = |why: String| Err(LineError(table.head.line, why));
     if !table.has("student") {
         return wrong(format!("the first row must have headings: {}", HEADINGS.join(",")));
     }
@@ -75,7 +75,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Vec<Row>, Mistake> {
             return wrong(format!("there are two columns `{}`", shown(heading)));
         }
     }
-    table.rows.iter().map(|it| row(&table, it).map_err(|why| Mistake(it.line, why))).collect()
+    table.rows.iter().map(|it| row(&table, it).map_err(|why| LineError(it.line, why))).collect()
 }
 
 fn row(table: &Table, row: &roster::Row) -> Result<Row, String> {

@@ -12,7 +12,7 @@ use crate::results::decision::{Decision, Ruling, Subject};
 use crate::results::ledger::{APPLIED, DECISIONS};
 use crate::results::report::Report;
 use crate::students::intake::shown;
-use crate::students::roster::Mistake;
+use crate::students::roster::LineError;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Decisions {
@@ -86,7 +86,7 @@ impl Decisions {
                 return Err(GradeError::NotRead { path: empty.path, why: error.to_string() });
             }
         };
-        let rows = file::read(&bytes).map_err(|Mistake(line, why)| empty.wrong(line, &why))?;
+        let rows = file::read(&bytes).map_err(|LineError(line, why)| empty.wrong(line, &why))?;
         Ok(Decisions { rows, bytes: Some(bytes), ..empty })
     }
 

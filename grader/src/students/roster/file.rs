@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
 use super::member::{self, Member};
-use super::table::{Mistake, Table};
+use super::table::{LineError, Table};
 use crate::error::{GradeError, Indented};
 use crate::students::intake::{Item, shown};
 use crate::students::lms::{Layout, Lms};
@@ -38,7 +38,7 @@ impl Roster {
     }
 
     pub(super) fn parse(path: &Path, bytes: Vec<u8>) -> Result<Self, GradeError> {
-        let wrong = |Mistake(line, fact)| GradeError::Config {
+        let wrong = |LineError(line, fact)| GradeError::Config {
             what: format!("`{}` is not a roster", path.display()),
             facts: Indented(format!("{}:{line}  {fact}", path.display())),
             mend: format!("mend line {line}"),

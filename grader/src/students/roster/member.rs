@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::table::{DAYS_LATE, Mistake, Table};
+use super::table::{DAYS_LATE, LineError, Table};
 use crate::students::intake::{folder_name, shown};
 use crate::students::lms::{Enrolment, Lateness, LatestUpload, Layout, Lms};
 use crate::support::text::{decimal, folded, letters};
@@ -97,7 +97,7 @@ pub(crate) fn plain_id(text: &str) -> String {
     id.parse::<u128>().map_or(id, |number| number.to_string())
 }
 
-pub(super) fn members(table: &Table, lms: Lms, layout: &Layout) -> Result<Vec<Member>, Mistake> {
+pub(super) fn members(table: &Table, lms: Lms, layout: &Layout) -> Result<Vec<Member>, LineError> {
     let mut members = Vec::new();
     for (at, row) in table.rows.iter().enumerate() {
         // Canvas has a row with the possible points, and no ID in it.
@@ -111,10 +111,10 @@ pub(super) fn members(table: &Table, lms: Lms, layout: &Layout) -> Result<Vec<Me
             if table.has(DAYS_LATE) && beyond.any(|cell| !cell.trim().is_empty()) {
                 let why = "it has more cells than there are headings; put quotes around a cell with \
                            a comma";
-                return Err(Mistake(row.line, why.to_owned()));
+                return Err(LineError(row.line, why.to_owned()));
             }
         }
-        members.push(member(table, lms, layout, at).map_err(|why| Mistake(row.line, why))?);
+        members.push(member(table, lms, layout, at).map_err(|why| LineError(row.line, why))?);
     }
     choose_ids(&mut members);
     check_distinct(table, &members, layout)?;
@@ -134,7 +134,7 @@ fn choose_ids(members: &mut [Member]) {
 }
 
 /// Rows with the same file are a group, if their IDs tell them apart.
-fn check_distinct(table: &Table, members: &[Member], layout: &Layout) -> Result<(), Mistake> {
+fn check_distinct(table: &Table, members: &[Member], layout: &Layout) -> Result<(), LineError> {
     let mut seen = BTreeMap::<(&str, Option<&String>), usize>::new();
     for member in members {
         let line = table.rows[member.row].line;
@@ -146,7 +146,7 @@ fn check_distinct(table: &Table, members: &[Member], layout: &Layout) -> Result<
                 "`{name}` is in it twice, first in line {earlier}; the members of a group need \
                  different IDs"
             );
-            return Err(Mistake(line, why));
+            return Err(LineError(line, why));
         }
     }
     Ok(())

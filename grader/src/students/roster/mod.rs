@@ -19,4 +19,4 @@ pub(crate) use file::Roster;
 pub(crate) use import::encode;
 pub(crate) use matching::Candidate;
 pub(crate) use member::{Cell, Member, plain_id};
-pub(crate) use table::{Mistake, Row, Table};
+pub(crate) use table::{LineError, Row, Table};

@@ -71,7 +71,7 @@ pub(crate) struct Row {
 }
 
 /// A line, and what is wrong with it.
-pub(crate) struct Mistake(pub(crate) usize, pub(crate) String);
+pub(crate) struct LineError(pub(crate) usize, pub(crate) String);
 
 impl Row {
     /// Empty if the table has no such column, or the row ends before it.
@@ -94,19 +94,21 @@ impl Row {
 }
 
 impl Table {
-    pub(crate) fn read(bytes: &[u8]) -> Result<Self, Mistake> {
+    pub(crate) fn read(bytes: &[u8]) -> Result<Self, LineError> {
         // Some programs for DOS end a file with Ctrl-Z.
         let text =
             decode(bytes).0.trim_end_matches('\x1a').replace("\r\n", "\n").replace('\r', "\n");
         if is_binary(&text) {
-            return Err(Mistake(1, "it is not text; save the spreadsheet as CSV".to_owned()));
+            return Err(LineError(1, "it is not text; save the spreadsheet as CSV".to_owned()));
         }
         let (separator, text) = match declared_separator(&text) {
             Some((separator, rest)) => (separator, rest),
             None => (likeliest_separator(&text), text.as_str()),
         };
         let mut rows = rows(&with_plain_quotes(text, separator)?, separator);
-        let Some(at) = head_among(&rows) else { return Err(Mistake(1, "it is empty".to_owned())) };
+        let Some(at) = head_among(&rows) else {
+            return Err(LineError(1, "it is empty".to_owned()));
+        };
         let head = rows.remove(at);
         rows.drain(..at);
         // Lists that were copied together repeat their headings.
@@ -199,12 +201,12 @@ fn rows(text: &str, separator: char) -> Vec<Row> {
 
 /// Refuses an open quote, because a CSV reader would take the next rows for a part of its cell. Also
 /// removes the blank in `ann, "Doe, Ann"`: in CSV, a quote only counts at the beginning of a cell.
-fn with_plain_quotes(text: &str, separator: char) -> Result<String, Mistake> {
+fn with_plain_quotes(text: &str, separator: char) -> Result<String, LineError> {
     let (mut plain, mut line) = (String::new(), 1);
     let mut symbols = text.chars().peekable();
     while symbols.peek().is_some() {
         let Some(cell) = next_cell(&mut symbols, separator) else {
-            return Err(Mistake(line, "a quote begins here and does not end".to_owned()));
+            return Err(LineError(line, "a quote begins here and does not end".to_owned()));
         };
         line += cell.matches('\n').count();
         plain.push_str(&cell);

@@ -17,7 +17,7 @@ use crate::idle::Behaviour;
 pub(crate) use crate::idle::submission;
 
 /// The mistakes of a service with one server.
-pub(crate) trait Mistake: Send + Sync + 'static {
+pub(crate) trait Bug: Send + Sync + 'static {
     /// How long an operation takes.
     const TAKES: Duration = Duration::ZERO;
     /// Whether the service applies a duplicate of a request again (K3).
@@ -30,29 +30,29 @@ pub(crate) trait Mistake: Send + Sync + 'static {
 
 /// Makes no mistake, as long as no message is lost and no server crashes.
 pub(crate) struct Nothing;
-impl Mistake for Nothing {}
+impl Bug for Nothing {}
 
 /// Applies each request as often as it arrives (K3).
 pub(crate) struct Repeats;
-impl Mistake for Repeats {
+impl Bug for Repeats {
     const REPEATS: bool = true;
 }
 
 /// Sometimes reads old values (K1).
 pub(crate) struct Stale;
-impl Mistake for Stale {
+impl Bug for Stale {
     const STALE: bool = true;
 }
 
 /// Every server has a map of its own (K1).
 pub(crate) struct SeparateMaps;
-impl Mistake for SeparateMaps {
+impl Bug for SeparateMaps {
     const ALONE: bool = true;
 }
 
 /// Is slow (K10).
 pub(crate) struct Slow;
-impl Mistake for Slow {
+impl Bug for Slow {
     const TAKES: Duration = Duration::from_millis(50);
 }
 
@@ -97,7 +97,7 @@ struct Map {
     count: u64,
 }
 
-impl<M: Mistake> Operations for Shared<M> {
+impl<M: Bug> Operations for Shared<M> {
     fn operate(&self, request: Request) -> Option<String> {
         if self.me != 0 && !M::ALONE {
             return None;
@@ -126,7 +126,7 @@ impl<M: Mistake> Operations for Shared<M> {
     }
 }
 
-impl<M: Mistake> KvServer for Server<M> {
+impl<M: Bug> KvServer for Server<M> {
     fn make(_: Vec<ClientEnd>, me: usize, _: Arc<Persister>, _: Option<usize>) -> Self {
         Self(Arc::new(Shared { me, map: Mutex::default(), mistake: PhantomData }))
     }
