@@ -14,10 +14,10 @@ pub(crate) enum GradeError {
     /// The points file is wrong, or does not match the battery.
     #[error(
         "error[config]: {what}\n{facts}\n\
-         run     {mend}, then the same command again\n\
+         run     {remedy}, then the same command again\n\
          means   nothing was graded and no result was changed; exit code 3"
     )]
-    Config { what: String, facts: Indented, mend: String },
+    Config { what: String, facts: Indented, remedy: String },
 
     #[error(
         "error[usage]: {why}\n\
@@ -115,10 +115,10 @@ pub(crate) enum GradeError {
     Mixed { one: PathBuf, other: PathBuf, differences: Indented, instead: &'static str },
     #[error(
         "error[conflict]: {what}\n{values}\n\
-         run     {mend}\n\
+         run     {remedy}\n\
          means   no result was changed; exit code 3"
     )]
-    Conflict { what: &'static str, values: Indented, mend: &'static str },
+    Conflict { what: &'static str, values: Indented, remedy: &'static str },
 
     #[error(
         "error[results]: `{}` cannot be read: {why}\n\
@@ -153,12 +153,12 @@ impl GradeError {
     pub(crate) fn if_conflicts(
         what: &'static str,
         values: &[String],
-        mend: &'static str,
+        remedy: &'static str,
     ) -> Result<(), Self> {
         if values.is_empty() {
             return Ok(());
         }
-        Err(GradeError::Conflict { what, values: Indented(values.join("\n")), mend })
+        Err(GradeError::Conflict { what, values: Indented(values.join("\n")), remedy })
     }
 
     /// For `map_err`: `path` cannot be written.

@@ -22,7 +22,7 @@ impl Severity {
             (Outcome::FrameworkError, _) => Self::FrameworkError,
             (Outcome::Inconclusive, _) => Self::Inconclusive,
             _ if failure.symptom == Breach::NOT_REACHED.symptom => Self::Inconclusive,
-            _ if own_demand(failure).is_some() => Self::LabOnly,
+            _ if own_requirement(failure).is_some() => Self::LabOnly,
             (_, Some(_)) => Self::Risk,
             (_, None) => Self::Bug,
         }
@@ -60,7 +60,7 @@ const EXTREME: [&str; 7] = [
 ];
 
 /// Why a failure counts only in this lab, if it does.
-pub(super) fn own_demand(failure: &Failure) -> Option<&'static str> {
+pub(super) fn own_requirement(failure: &Failure) -> Option<&'static str> {
     let has_setting = |start: &str| {
         failure.facts.iter().any(|it| it.kind == FactKind::Setting && it.words.starts_with(start))
     };

@@ -6,7 +6,7 @@ use console::style;
 use lab_record::{FactKind, Failure, counted};
 use lab_tests::{TESTS, Test};
 
-use super::severity::{Severity, own_demand};
+use super::severity::{Severity, own_requirement};
 use super::tally::{Cause, FailedRun, Tally};
 use super::terminal::{say, say_styled};
 use crate::edition::Edition;
@@ -96,8 +96,8 @@ fn in_brief(
 ) -> Vec<String> {
     let failure = present(cause.example);
     let mut lines = vec![title(&failure)];
-    match own_demand(&cause.example.failure) {
-        Some(demand) => lines.push(demand.to_owned()),
+    match own_requirement(&cause.example.failure) {
+        Some(requirement) => lines.push(requirement.to_owned()),
         None => {
             let facts = failure.facts.iter().filter(|it| {
                 it.kind != FactKind::Setting && !it.words.starts_with(&failure.symptom)

@@ -108,7 +108,7 @@ impl Tally {
         let mut groups = BTreeMap::<_, Vec<&FailedRun>>::new();
         for ((severity, ..), run) in &self.failures {
             groups
-                .entry((*severity, super::severity::own_demand(&run.failure)))
+                .entry((*severity, super::severity::own_requirement(&run.failure)))
                 .or_default()
                 .push(run);
         }

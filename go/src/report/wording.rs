@@ -8,7 +8,7 @@ use lab_record::{FactKind, Failure, MinorKind};
 use labrt_host::FailureKind;
 use regex_lite::{Captures, Regex};
 
-use super::severity::own_demand;
+use super::severity::own_requirement;
 use crate::fields::{Mapping, is_wire_name};
 
 const PHRASES: &[(&str, &str)] = &[
@@ -102,8 +102,8 @@ impl Wording<'_> {
             };
             failure.means = Some(format!("{why}; but {}", minor.risk));
         }
-        if let Some(demand) = own_demand(original) {
-            failure.means = Some(format!("only this lab demands it: {demand}"));
+        if let Some(requirement) = own_requirement(original) {
+            failure.means = Some(format!("only this lab demands it: {requirement}"));
         }
         failure.change_texts(|text| *text = self.text(text));
         if original.symptom == FailureKind::Panic.title() {

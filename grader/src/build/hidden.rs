@@ -22,9 +22,9 @@ pub(super) struct HiddenTests {
     root: String,
 }
 
-pub(super) fn wrong(folder: &Path, fact: String, mend: &str) -> GradeError {
+pub(super) fn wrong(folder: &Path, fact: String, remedy: &str) -> GradeError {
     let what = format!("the hidden tests in `{}` cannot be used", folder.display());
-    GradeError::Config { what, facts: Indented(fact), mend: mend.to_owned() }
+    GradeError::Config { what, facts: Indented(fact), remedy: remedy.to_owned() }
 }
 
 impl HiddenTests {
@@ -44,8 +44,8 @@ impl HiddenTests {
         let usual = ["mod.rs", "lib.rs"].into_iter().find(|name| files.contains_key(*name));
         let only = if files.len() == 1 { files.keys().next() } else { None };
         let Some(root) = usual.map(str::to_owned).or(only.cloned()) else {
-            let mend = "write `pub const TESTS: &[lab_harness::Test]` into it";
-            return Err(wrong(folder, "there is no file `mod.rs`".to_owned(), mend));
+            let remedy = "write `pub const TESTS: &[lab_harness::Test]` into it";
+            return Err(wrong(folder, "there is no file `mod.rs`".to_owned(), remedy));
         };
         Ok(HiddenTests { files, root })
     }

@@ -40,7 +40,7 @@ pub(crate) fn counted(count: impl Display, thing: &str) -> String {
 }
 
 /// For example `12 points in 3 tests`.
-fn price(costs: &[Cost<'_>]) -> String {
+fn penalty(costs: &[Cost<'_>]) -> String {
     let points = counted(number(Cost::sum(costs)), "point");
     format!("{points} in {}", counted(costs.len(), "test"))
 }

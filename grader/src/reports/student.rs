@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use super::document::{self, Block, Link};
-use super::{counted, late_penalty_text, number, price, tally};
+use super::{counted, late_penalty_text, number, penalty, tally};
 use crate::results::{Cause, Cost, PartReport, Report, Status, TestReport};
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::Verdict;
@@ -89,7 +89,7 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
     let mut blocks = vec![
         Block::Paragraph(format!(
             "Its failures cost {}. This is the clearest one:",
-            price(&cause.costs)
+            penalty(&cause.costs)
         )),
         Block::Code(cause.example.text.clone()),
     ];
@@ -163,7 +163,7 @@ pub(crate) fn summary(report: &Report) -> String {
         let _ = write!(text, "\n\n{}", report.message.trim_end());
     }
     for cause in report.causes() {
-        let _ = write!(text, "\n* {}; it costs {}", cause.title(), price(&cause.costs));
+        let _ = write!(text, "\n* {}; it costs {}", cause.title(), penalty(&cause.costs));
     }
     for warning in report.warnings() {
         let _ = write!(text, "\n* warning: {warning}");

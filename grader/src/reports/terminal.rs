@@ -5,7 +5,7 @@ use std::fmt::Write;
 use colored::Colorize;
 use lab_record::Note;
 
-use super::{counted, number, price, tally};
+use super::{counted, number, penalty, tally};
 use crate::results::{Cause, Cost, PartReport, Passes, Report, Score, TestReport};
 use crate::run::report::{PictureLink, wall_s};
 use crate::run::verdict::Verdict;
@@ -39,7 +39,7 @@ pub(crate) fn text(report: &Report) -> String {
 
 /// The tests and points that a cause costs, and its clearest failure.
 fn of_cause(cause: &Cause<'_>) -> String {
-    let mut text = format!("costs   {}\n{}", price(&cause.costs), of_tests(&cause.costs));
+    let mut text = format!("costs   {}\n{}", penalty(&cause.costs), of_tests(&cause.costs));
     for consequence in cause.consequences() {
         let _ = writeln!(text, "also    {consequence}; it may follow from this cause");
     }

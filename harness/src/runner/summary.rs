@@ -19,7 +19,7 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
     for (number, Cause { title, members, example, consequences }) in (1..).zip(&causes) {
         let heading = format!("cause {number} of {}: {title}", causes.len());
         let members = Vec::from_iter(members.iter().map(|place| failures[*place]));
-        let costs = format!("costs   {}\n", price(&members, battery));
+        let costs = format!("costs   {}\n", penalty(&members, battery));
         let also = |it: &Consequence| {
             format!(
                 "also    {} ({}); it may follow from this cause\n",
@@ -45,7 +45,7 @@ pub(super) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
     text + &unwritten.iter().find_map(|it| it.next_step()).map_or(String::new(), |it| it + "\n")
 }
 
-fn price(failures: &[&Failure], battery: Battery<'_>) -> String {
+fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {
     let sum = |is_minor: bool| -> Option<f64> {
         let failures = failures.iter().filter(|it| it.minor.is_some() == is_minor);
         failures.map(|it| (battery.points)(&it.test)).sum()

@@ -53,7 +53,7 @@ pub(super) fn public_parts(project: &Path) -> Result<BTreeSet<String>, GradeErro
             return Err(GradeError::Config {
                 what: format!("`{name}` is not a public test, and its part is public"),
                 facts: Indented(format!("students would find it in {}", points::FILE)),
-                mend: "give hidden tests a part of their own".to_owned(),
+                remedy: "give hidden tests a part of their own".to_owned(),
             });
         }
         parts.insert(part_of(&name).to_owned());

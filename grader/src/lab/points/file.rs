@@ -188,7 +188,7 @@ impl Grading {
         let text = std::fs::read_to_string(path).map_err(|source| GradeError::Config {
             what: format!("`{}` cannot be read", shown.display()),
             facts: Indented(source.to_string()),
-            mend: "put the file in its place, or name another with --grading FILE".to_owned(),
+            remedy: "put the file in its place, or name another with --grading FILE".to_owned(),
         })?;
         Grading::of_text(path, shown, text)
     }

@@ -41,7 +41,7 @@ impl Roster {
         let wrong = |LineError(line, fact)| GradeError::Config {
             what: format!("`{}` is not a roster", path.display()),
             facts: Indented(format!("{}:{line}  {fact}", path.display())),
-            mend: format!("mend line {line}"),
+            remedy: format!("mend line {line}"),
         };
         let table = Table::read(&bytes).map_err(wrong)?;
         let is_own = table.column(&["file", "filename", "submission"]) == Some(0);
@@ -113,7 +113,7 @@ impl Roster {
         Err(GradeError::Config {
             what: format!("`{path}` has no headings"),
             facts: Indented(format!("{path}:{line}  its first row names a submission")),
-            mend: "add a first row like `file,student_id,days_late`".to_owned(),
+            remedy: "add a first row like `file,student_id,days_late`".to_owned(),
         })
     }
 }

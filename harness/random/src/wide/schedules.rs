@@ -85,13 +85,13 @@ impl<S: Subject> Stage<'_, S> {
         if let Some(strain) = &step.strain {
             self.take(strain);
         }
-        self.subject.begin_step(moves);
+        self.subject.begin_schedule_step(moves);
         self.begin_workload(step.workloads[0], before);
         let mut last = self.take(&step.fault).then_some(&step.fault);
         self.begin_workload(step.workloads[1], after);
         if let Some(sequel) = &step.sequel {
-            if let Some(step) = last {
-                self.await_effect(step);
+            if let Some(fault) = last {
+                self.await_effect(fault);
                 thread::sleep(sequel.pause);
             }
             if sequel.heals {
@@ -99,8 +99,8 @@ impl<S: Subject> Stage<'_, S> {
             }
             last = self.take(&sequel.step).then_some(&sequel.step);
         }
-        if let Some(step) = last {
-            self.await_effect(step);
+        if let Some(fault) = last {
+            self.await_effect(fault);
         }
         // Old requests do most harm at a new leader, whose service may still be in an old state.
         if copies.random_bool(0.35) && self.group.begin_step().is_none() {

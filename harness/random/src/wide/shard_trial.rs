@@ -144,8 +144,8 @@ impl Subject for Shards {
         shard_schedules::open(self, random)
     }
 
-    fn begin_step(&mut self, random: &mut Random) {
-        shard_schedules::begin_step(self, random);
+    fn begin_schedule_step(&mut self, random: &mut Random) {
+        shard_schedules::begin_schedule_step(self, random);
     }
 
     fn keep_schedule(&self) {

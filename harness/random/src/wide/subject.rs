@@ -91,7 +91,7 @@ pub(super) trait Subject {
     }
 
     /// A beat begins, and the lab may add a move.
-    fn begin_step(&mut self, _: &mut Random) {}
+    fn begin_schedule_step(&mut self, _: &mut Random) {}
 
     /// All cuts have just ended, but those that keep a move open must stay.
     fn keep_schedule(&self) {}

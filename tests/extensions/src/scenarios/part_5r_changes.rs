@@ -147,11 +147,11 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
         if let Some(&leader) = leader.first()
             && random.random_bool(0.25)
         {
-            let target = random.random_range(cluster.all());
+            let successor = random.random_range(cluster.all());
             cluster.describe_phase(&format!(
-                "server {leader} is asked to hand over to server {target}"
+                "server {leader} is asked to hand over to server {successor}"
             ));
-            cluster.transfer_leadership(leader, target);
+            cluster.transfer_leadership(leader, successor);
             thread::sleep(millis_up_to(random, 100));
             if random.random_bool(0.5) {
                 // The lost transfer is the only fault, so the same leader may have to go on.

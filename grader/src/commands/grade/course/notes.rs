@@ -114,7 +114,7 @@ pub(super) fn no_match(
     }
     facts.extend(advice(sent.iter().map(|sent| &sent.upload)).into_iter().map(str::to_owned));
     let of_download = sent.iter().map(|sent| sent.upload.lms).find(|lms| *lms != Lms::None);
-    let mend = match of_download {
+    let remedy = match of_download {
         Some(lms) if lms != roster.lms => format!(
             "name {}'s export with --roster (docs/submissions.md says which one)",
             lms.platform().name()
@@ -124,6 +124,6 @@ pub(super) fn no_match(
     GradeError::Config {
         what: format!("no row of `{}` matches any upload", roster.path.display()),
         facts: Indented(facts.join("\n")),
-        mend,
+        remedy,
     }
 }
