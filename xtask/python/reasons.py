@@ -169,7 +169,7 @@ def is_alone(server: Server, _: Match) -> bool:
     return not server.peers()
 
 
-@claim(rf"the voters at {INDEX} lack {SERVER}", rf"the last delivered voters lack {SERVER}")
+@claim(rf"the voters at {INDEX} lack {SERVER}", rf"the last applied configuration lacks {SERVER}")
 def is_no_voter(server: Server, match: Match) -> bool:
     answers = [(int(scalars(it)[0]), it) for other in server.cluster.values() for it in other.values("voters")]
     index = number(match, "index")
@@ -197,7 +197,7 @@ def has_named_voters_of_entry(server: Server, _: Match) -> bool:
     return any(state.base < int(scalars(it)[0]) <= state.last for it in server.values("voters")[-1:] for state in server.states)
 
 
-@claim(rf"{INDEX} was delivered before {SERVER} began to lead {TERM}")
+@claim(rf"{INDEX} was applied before {SERVER} began to lead {TERM}")
 def was_applied_before_election(server: Server, match: Match) -> bool:
     elected = [it.at_us for it in server.states if (it.role, it.term) == ("Leader", int(match["term"]))]
     applied = [at for it in server.cluster.values() for at, index in it.messages["applied"] if index == match["index"]]

@@ -63,7 +63,7 @@ breaches! {
     STAND_IN_TERM: Letter, suggests ["N7", "A1"], follows Actor,
         "a heartbeat names a committed entry with another term";
     COMMIT_WENT_BACK: Harm, suggests ["A7", "C3", "S2"], follows Actor,
-        "a server delivers entries again after a message with a lower commit index";
+        "a server applies entries again after a message with a lower commit index";
 }
 
 impl Observations {

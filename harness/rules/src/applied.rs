@@ -88,7 +88,7 @@ impl AppliedLog {
             return Err(Violation::new(
                 Breach::OUT_OF_ORDER,
                 format!("index {} from server {server}, after index {last}", last + 1),
-                format!("it delivered index {index}, {}", shown(&command)),
+                format!("it applied index {index}, {}", shown(&command)),
             )
             .by(Act::Now(server)));
         }
@@ -142,7 +142,7 @@ impl AppliedLog {
         Err(Violation::new(
             Breach::STALE_SNAPSHOT,
             format!("server {} to go on after index {last}", who.server),
-            format!("it delivered a snapshot that ends at index {index}"),
+            format!("it applied a snapshot that ends at index {index}"),
         )
         .by(Act::Now(who.server)))
     }
@@ -160,7 +160,7 @@ impl AppliedLog {
         }
         let seen = match (made_for, index) {
             (Some(end), Some(index)) => {
-                format!("it delivered the snapshot for index {end} as one for index {index}")
+                format!("it applied the snapshot for index {end} as one for index {index}")
             }
             _ => format!("its {} bytes do not match any state of the service", data.len()),
         };
@@ -261,7 +261,7 @@ mod tests {
         assert_eq!(
             applied.last_applied_in(SECOND),
             Some(0),
-            "incarnation 2 has delivered nothing yet"
+            "incarnation 2 has applied nothing yet"
         );
         assert_eq!(applied.max_index(), 2);
     }

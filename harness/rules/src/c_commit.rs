@@ -15,8 +15,8 @@ pub(crate) const RULES: &[Rule] = &[
         "older entries are committed together with the first one of this term (Figure 8)"),
     r("C2", "an entry is committed only when a majority of all servers holds it",
         "count the leader once, and more than half of all servers"),
-    r("C3", "only committed entries are delivered, each exactly once, in index order, without gaps",
-        "one thread delivers, from last_applied + 1, and moves last_applied with each entry"),
+    r("C3", "only committed entries are applied, each exactly once, in index order, without gaps",
+        "use one applier thread: it starts at last_applied + 1, and advances last_applied with each entry"),
     r("C4", "what is committed is applied without waiting for new traffic",
         "every place that moves commit_index notifies the applier"),
     r("C5", "match index is a measurement, next index a guess",
@@ -44,9 +44,9 @@ breaches! {
     OTHER_THAN_SCRIPTED: Harm, fits ["A2", "A4", "A5", "A1", "A6", "N5", "P1"], follows Actor,
         "a server applies another command than its scripted leaders commit";
     OUT_OF_ORDER: Harm, proves ["C3", "S2", "N8", "N3"], follows Actor,
-        "a server delivers entries out of order";
+        "a server applies entries out of order";
     NO_SUCH_INDEX: Harm, proves ["C3"], follows Actor,
-        "a server delivers an index that no entry has",
+        "a server applies an index that no entry has",
         hint "the first entry has index 1";
     DELIVERED_AGAIN: Harm, proves ["C3", "N4", "N8", "S2"], follows Actor,
         "a server applies an entry that its service already has",
@@ -67,7 +67,7 @@ breaches! {
     APPLIED_UNCOMMITTED: Hazard of ["C2", "C3"], suggests ["C3", "C2", "C1"], follows Actor,
         "a server applies an entry that it cannot know to be committed";
     APPLIED_FROM_NOWHERE: Hazard of ["C3", "L1"], suggests ["C3", "L1"], follows Actor,
-        "a server delivers something that it never received";
+        "a server applies something that it never received";
     REFUSED_COMMAND_APPLIED: Hazard of ["C3", "C7"], proves ["C7", "C3"], follows Actor,
         "a server applies a command that its `start` has refused";
     REFUSED_BUT_COMMITTED: Harm, suggests ["C7"], follows Actor,
@@ -78,7 +78,7 @@ breaches! {
         "a server does not apply an entry that it can know to be committed", family NOT_APPLIED;
     CALL_HANGS: Limit, suggests ["C7", "L4", "S3"], follows Actor,
         "a call to a server does not return",
-        hint "`start`, `state` and `snapshot` wait for no reply, no commit and no delivery";
+        hint "`start`, `state` and `snapshot` must not wait for a reply, a commit or the apply channel";
     FOLLOWER_APPENDED: Hazard of ["C7", "P2"], suggests ["C7", "P2"], follows Actor,
         "a server names or applies an entry that no leader has accepted";
 }
@@ -155,9 +155,9 @@ impl Observations {
         Err(Violation::new(
             Breach::APPLIED_FROM_NOWHERE,
             format!(
-                "server {server} to deliver a snapshot that it received, or that its service made"
+                "server {server} to apply a snapshot that it received, or that its service made"
             ),
-            format!("it delivered one up to index {index}"),
+            format!("it applied one up to index {index}"),
         ))
     }
 

@@ -19,7 +19,7 @@ pub(crate) const RULES: &[Rule] = &[
 
 breaches! {
     STALE_READ_INDEX: Harm, fits ["F2", "F1"], follows Read,
-        "a read misses a command that was delivered before it";
+        "a read misses a command that was applied before it";
     READ_NOT_CONFIRMED: Limit, fits ["F1", "F2"], follows Read,
         "an undisturbed leader confirms no read";
     READS_DECLINED: Limit, suggests ["F1", "F2"], follows Read,
@@ -29,7 +29,7 @@ breaches! {
         "a read does not return",
         hint "decline the waiting reads when you stop leading, or after two seconds";
     READ_INDEX_NOT_DELIVERED: Limit, suggests ["F1", "C4"], follows Read,
-        "a server does not deliver the index of its read";
+        "a server does not apply the index of its read";
     READS_IN_LOG: Limit, suggests ["F3"], follows Read,
         "the log grows, although there are only reads";
 }
@@ -55,7 +55,7 @@ impl OpenRead {
         Err(Violation::new(
             Breach::STALE_READ_INDEX,
             format!(
-                "index {newest} or more: server {by} had delivered it before the read began at {}",
+                "index {newest} or more: server {by} had applied it before the read began at {}",
                 seconds(called)
             ),
             format!("`confirm_read` of server {server} returned index {index}"),

@@ -36,7 +36,7 @@ pub(crate) const RULES: &[Rule] = &[
 
 breaches! {
     VOTERS_UNKNOWN: Harm, suggests ["J3", "J4"], follows Voters,
-        "a server names no possible voters for an entry that it delivers",
+        "a server names no possible voters for an entry that it applies",
         hint "return the voters of the last step up to that index, or else those of your snapshot, or \
               else the founders";
     VOTERS_DIFFER: Harm, fits ["J3", "J4", "J2", "J1"], follows Voters,

@@ -13,9 +13,9 @@ pub(crate) const RULES: &[Rule] = &[
         "read and change the snapshot, its index and the log in one critical section"),
     r("N2", "state and snapshot are saved together",
         "call `save` once with both, and put the index where the log begins into the state"),
-    r("N3", "after a restart, delivery continues after the snapshot",
-        "start commit_index and last_applied at the snapshot's index, or deliver the snapshot \
-         first"),
+    r("N3", "after a restart, a server applies only the entries after its snapshot",
+        "start commit_index and last_applied at the snapshot's index, or send the snapshot on the apply \
+         channel first"),
     r("N4", "a snapshot older than what is applied is ignored",
         "install it only if its index is beyond your commit index"),
     r("N5", "the entries after a snapshot stay if, and only if, the log has its last entry",
@@ -24,17 +24,17 @@ pub(crate) const RULES: &[Rule] = &[
         "if next_index is not beyond the snapshot's index, send InstallSnapshot"),
     r("N7", "the snapshot's index and term count as the entry before the log",
         "at the snapshot's index, `term_at` returns the snapshot's term"),
-    r("N8", "a snapshot is delivered in order with the entries, without the lock",
+    r("N8", "a snapshot goes on the apply channel in order with the entries, without the lock",
         "after the snapshot, continue with the next entry"),
     r("N9", "`snapshot` may be called for any applied index, from the apply loop",
-        "hold no lock while you deliver, and ignore an index that is already gone from the log"),
+        "hold no lock while you send on the apply channel, and ignore an index that is already gone from the log"),
     r("N10", "the saved state stays small once snapshots are taken",
         "save the shorter log in `snapshot` itself"),
 ];
 
 breaches! {
     APPLIED_SET_BACK: Harm, suggests ["N4", "C3", "N8"], follows Actor,
-        "a server delivers entries again after an old snapshot";
+        "a server applies entries again after an old snapshot";
     REFUSED_BEHIND_SNAPSHOT: Limit, suggests ["N7", "B3", "A3"], follows Entry,
         "no agreement: a follower refuses entries after one that its snapshot covers",
         hint "a request that begins in your snapshot, or at its end, matches: skip the entries that \
@@ -42,23 +42,23 @@ breaches! {
     SNAPSHOT_WITHHELD: Limit, suggests ["N6", "N7", "B3", "R3"], follows Entry,
         "no agreement: a follower lacks entries that its leader's snapshot covers";
     SNAPSHOT_NOT_DELIVERED: Harm, suggests ["N8", "C3", "N3"], follows Actor,
-        "a server delivers the entries after a snapshot, but not the snapshot";
+        "a server applies the entries after a snapshot, but not the snapshot";
     SILENT_AFTER_RESTART: Limit, suggests ["N3", "C4", "N8"], follows Entry,
-        "a server delivers nothing after a restart with a snapshot", family NOT_APPLIED;
+        "a server applies nothing after a restart with a snapshot", family NOT_APPLIED;
     OUT_OF_ORDER_AFTER_RESTART: Harm, suggests ["N3", "N2", "C3", "N8"], follows Actor,
-        "a server delivers from a wrong index after a restart";
+        "a server starts to apply at a wrong index after a restart";
     LOG_MOVED_BY_SNAPSHOT: Hazard of ["C3", "N1"], suggests ["N1", "C3", "N2"], follows Actor,
         "entries have other indexes after a snapshot";
     WRONG_SNAPSHOT: Harm, suggests ["N1", "N2"], follows Actor,
-        "a server saves or delivers a snapshot that the service did not make for that index";
+        "a server saves or applies a snapshot that the service did not make for that index";
     STALE_SNAPSHOT: Hazard of ["N4", "N8"], suggests ["N4", "N8"], follows Actor,
-        "a server delivers a snapshot that is older than what it has applied";
+        "a server applies a snapshot that is older than its last applied entry";
     APPLIED_AFTER_RESTART: Hazard of ["C2", "N3"], suggests ["N3", "C2", "P2"], follows Actor,
         "a restarted server applies entries that it cannot know to be committed";
     OTHER_HISTORY_KEPT: Hazard of ["N5", "N7"], suggests ["N5", "N7", "A2", "A1"], follows Actor,
         "a follower claims entries that conflict with its snapshot";
     SNAPSHOT_IGNORED: Limit, suggests ["N8", "N4", "C4", "S2"], follows Entry,
-        "a server does not deliver a snapshot that it has acknowledged", family NOT_APPLIED;
+        "a server does not apply a snapshot that it has acknowledged", family NOT_APPLIED;
     SNAPSHOT_LOST: Hazard of ["N2", "P1"] + unsaved, proves ["N2", "P1"], follows Actor,
         "a server saves its state without its snapshot",
         hint "pass the present snapshot to each `save`, also after a restart";

@@ -14,7 +14,7 @@ use crate::{Breach, Check, Violation, seconds};
 pub(crate) const RULES: &[Rule] = &[
     r("S1", "elections and heartbeats have threads of their own, which check often",
         "sleep for a small part of the timeout between two checks"),
-    r("S2", "one thread delivers committed entries, woken by a condition variable",
+    r("S2", "one thread applies committed entries, woken by a condition variable",
         "each place that makes the condition true notifies the thread, under the same lock"),
     r("S3", "every RPC goes out in a thread of its own",
         "a call can take seconds: no other thread may wait for it, and a slow reply still counts"),

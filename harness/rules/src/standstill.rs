@@ -135,7 +135,7 @@ impl Standstill<'_> {
             |server: &usize| self.silent.contains(server) && 0 < first_snapshot(*server);
         let server = among.iter().copied().find(is_silent)?;
         let fact = format!(
-            "server {server} has delivered nothing since its restart with a snapshot up to index {}",
+            "server {server} has applied nothing since its restart with a snapshot up to index {}",
             first_snapshot(server)
         );
         Some((Breach::SILENT_AFTER_RESTART, fact))

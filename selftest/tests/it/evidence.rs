@@ -39,7 +39,7 @@ fn functions(failure: &Failure) -> Vec<&str> {
 fn a_hang_is_followed_to_the_request_that_should_have_led_to_a_delivery() {
     let failure = failure("2B::basic_agree", submission::<DeliversNothing<false>>());
     assert!(
-        failure.to_string().contains("with a commit beyond index 0, and has delivered nothing"),
+        failure.to_string().contains("with a commit beyond index 0, and has applied nothing"),
         "{failure}"
     );
     assert!(functions(&failure).contains(&"handle_append_entries"), "{failure}");

@@ -126,9 +126,9 @@ pub(crate) fn check_reads_finish(cluster: &Cluster, limit: Duration) {
         let is_excused = || !tenure.is_some_and(|it| it.holds(cluster));
         if !cluster.wait_until(limit, 20, || index <= applied() || is_excused()) {
             let expected = format!(
-                "server {server} to deliver index {index}, which its `confirm_read` returned"
+                "server {server} to apply index {index}, which its `confirm_read` returned"
             );
-            let seen = format!("it has delivered only up to index {}", applied());
+            let seen = format!("it has applied only up to index {}", applied());
             let violation = Violation::new(Breach::READ_INDEX_NOT_DELIVERED, expected, seen);
             cluster.fail_with(violation.within(limit).by(Act::Nothing(server)));
         }

@@ -302,8 +302,8 @@ impl Applier {
                 cluster.emit(server, || ServerEvent::DeliversNoEntry(index));
                 return Err(Violation::new(
                     Breach::NO_SUCH_INDEX,
-                    format!("server {server} to deliver entries of its log; the first index is 1"),
-                    format!("it delivered index {index}"),
+                    format!("server {server} to apply entries of its log; the first index is 1"),
+                    format!("it applied index {index}"),
                 )
                 .by(Act::Now(server)));
             }

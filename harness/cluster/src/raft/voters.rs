@@ -91,7 +91,7 @@ impl Cluster {
             return Ok(());
         }
         let expected =
-            format!("the voters at index {index}, which server {server} has just delivered");
+            format!("the voters at index {index}, which server {server} has just applied");
         let seen = "its `voters_at` returned `None`, and no service has made a later snapshot";
         let has_answered = self.with_history(|history| history.has_answers()) == Some(true);
         let breach = if has_answered { Breach::VOTERS_UNKNOWN } else { Breach::NOT_WRITTEN };

@@ -112,7 +112,7 @@ impl ScriptedPeers {
 
     /// The subject has acknowledged a snapshot up to `index`, so it must soon have applied that much.
     pub fn must_apply_snapshot(&self, index: u64) {
-        let expected = format!("server {} to deliver a snapshot up to index {index}", self.subject);
+        let expected = format!("server {} to apply a snapshot up to index {index}", self.subject);
         self.must_reach(index, Breach::SNAPSHOT_IGNORED, expected);
     }
 

@@ -62,7 +62,7 @@ impl FailedRun<'_> {
             seconds(newest.sent)
         );
         self.tell(newest.from, newest.sent, words, None);
-        let words = format!("index {index} was first delivered at {}", seconds(delivery.at));
+        let words = format!("index {index} was first applied at {}", seconds(delivery.at));
         self.tell(delivery.by, delivery.at, words, None);
 
         let own_term = self.term_before(server, self.at);
@@ -93,7 +93,7 @@ impl FailedRun<'_> {
             }
         } else if newest.from == server && delivery.at <= newest.sent {
             let reason =
-                format!("index {index} was delivered before {name} began to lead term {term}");
+                format!("index {index} was applied before {name} began to lead term {term}");
             self.clue(&["F1"], Strength::Strong, &reason);
         } else if newest.from != server {
             self.clue(

@@ -61,7 +61,7 @@ impl<'a> FailedRun<'a> {
             self.explain_unannounced(journey, *follower);
         } else if !self.notes.has_clients && self.delivered(leader) < index {
             let words = format!(
-                "{name} has announced commit index {announced}, and has not delivered index {index}"
+                "{name} has announced commit index {announced}, and has not applied index {index}"
             );
             self.clue(&["C4", "S2"], Strength::Sign, &words);
             self.tell_timeless(leader, words, None);
@@ -154,7 +154,7 @@ impl<'a> FailedRun<'a> {
         let woke = self.tell_applier(server, first.arrived.unwrap_or_default());
         self.tell_trigger(server, Trigger::Request(place));
         let words = format!(
-            "it has accepted {} with a commit beyond index {delivered}, and has delivered nothing beyond it",
+            "it has accepted {} with a commit beyond index {delivered}, and has applied nothing beyond it",
             counted(news.len(), "request", "requests"),
         );
         self.tell_timeless(server, words, None);
@@ -172,7 +172,7 @@ impl<'a> FailedRun<'a> {
             self.clue(&["A1", "A5", "C4"], Strength::Sign, &reason);
         }
         if !woke {
-            let reason = format!("nothing has woken the thread of {name} that delivers");
+            let reason = format!("nothing has woken the applier thread of {name}");
             self.clue(&["C4", "S2"], Strength::Sign, &reason);
         }
         true

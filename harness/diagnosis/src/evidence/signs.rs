@@ -126,7 +126,7 @@ impl FailedRun<'_> {
             }
             (rpc, _) if is_refused && delivers => {
                 let rules: &[_] = if rpc.is_heartbeat() { &["A1", "A6"] } else { &["A6"] };
-                (rules, Strong, "refused a request, and then delivered an entry".to_owned())
+                (rules, Strong, "refused a request, and then applied an entry".to_owned())
             }
             (Rpc::Append { prev, .. }, ActionKind::Answers(_))
                 if self.has_older_entry(call, prev) =>
@@ -146,7 +146,7 @@ impl FailedRun<'_> {
                 (
                     &["A2"],
                     Sign,
-                    format!("got an entry for index {index}, and then delivered that index"),
+                    format!("got an entry for index {index}, and then applied that index"),
                 )
             }
             _ if call.is_copy() || LATE < at - call.sent => (
@@ -181,7 +181,7 @@ impl FailedRun<'_> {
             self.clue(
                 &["S2"],
                 Strength::Strong,
-                &format!("more than one thread of {name} delivers"),
+                &format!("more than one thread of {name} sends on the apply channel"),
             );
             self.advise("C3", ONE_APPLIER);
         }

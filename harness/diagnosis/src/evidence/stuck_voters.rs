@@ -119,7 +119,7 @@ impl<'a> FailedRun<'a> {
         };
         if let Some(newcomer) = peers.iter().find(is_absent_newcomer) {
             let reason = format!(
-                "{name} asks server {newcomer} in vain, and the last delivered voters lack server {newcomer}"
+                "{name} asks server {newcomer} in vain, and the last applied configuration lacks server {newcomer}"
             );
             self.clue(&["J5"], Strength::Sign, &reason);
         } else if is_quorum(&friends, voters) {

@@ -151,9 +151,9 @@ impl FailedRun<'_> {
                 line = self.handling_line(call);
                 format!("answered {}", call.reply_in_words())
             }
-            ActionKind::Delivers(index) => format!("delivered index {index}"),
+            ActionKind::Delivers(index) => format!("applied index {index}"),
             ActionKind::DeliversSnapshot(index) => {
-                format!("delivered a snapshot up to index {index}")
+                format!("applied a snapshot up to index {index}")
             }
             ActionKind::Saves(SaveChange::RaftState) => "saved a new state".to_owned(),
             ActionKind::Saves(SaveChange::Snapshot) => "saved a new snapshot".to_owned(),

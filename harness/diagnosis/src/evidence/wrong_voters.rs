@@ -132,7 +132,7 @@ impl<'a> FailedRun<'a> {
             self.clue(
                 &["J3", "J7"],
                 Strength::Strong,
-                &format!("the last delivered voters lack {name}"),
+                &format!("the last applied configuration lacks {name}"),
             );
         }
         self.tell_last_reset(server);

@@ -132,7 +132,7 @@ impl Drawing<'_> {
             }
             ServerEvent::Stalls(true) => ("threads stalled".to_owned(), Kind::Fault),
             ServerEvent::Stalls(false) => ("threads run freely".to_owned(), Kind::Fault),
-            ServerEvent::DeliversNoEntry(index) => (format!("delivers index {index}"), Kind::Step),
+            ServerEvent::DeliversNoEntry(index) => (format!("applies index {index}"), Kind::Step),
             ServerEvent::DeliversSnapshot(index) => {
                 lane.apply(index);
                 (format!("applies snapshot up to {index}"), Kind::Step)

@@ -95,7 +95,7 @@ fn check_no_quorum_for(
             if let Some(&server) = command.delivered_by(cluster).first() {
                 let (index, at) = (command.index, seconds(command.at));
                 let expected = format!("no commit among {own:?}: {reason}");
-                let seen = format!("server {server} delivered index {index}, whose command came at {at}, after the cut{rival}");
+                let seen = format!("server {server} applied index {index}, whose command came at {at}, after the cut{rival}");
                 cluster.fail_by(Act::Applied { server, index }, Breach::NO_QUORUM_COMMITS, expected, seen);
             }
         }

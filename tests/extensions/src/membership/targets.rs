@@ -224,7 +224,7 @@ fn not_settled(
             let late = servers(&Vec::from_iter(target - &proof.delivered_by(cluster)));
             (
                 Breach::GOAL_NOT_SETTLED,
-                format!("{late} did not deliver the command at index {}", proof.index),
+                format!("{late} did not apply the command at index {}", proof.index),
             )
         }
         None => (
