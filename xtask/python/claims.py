@@ -58,7 +58,7 @@ def has_role_now(server: Server, match: Match) -> bool:
     return server.states[-1].role == match["role"].title()
 
 
-@claim(rf"{SERVER} stood for election(?: in {TERM})?")
+@claim(rf"{SERVER} started an election(?: in {TERM})?")
 def has_stood(server: Server, match: Match) -> bool:
     return server.had("Candidate", number(match, "term"))
 

@@ -27,7 +27,7 @@ def audit_of(words, is_cut=False, run=RUN):
 class Facts(unittest.TestCase):
     def test_a_true_sentence_is_accepted_and_its_false_twin_is_named(self):
         for true, false in [
-            ("server 0 stood for election in term 3", "server 0 has not stood for election for 10 s"),
+            ("server 0 started an election in term 3", "server 0 has not started an election for 10 s"),
             ("server 0 candidate, term 3", "server 0 follower, term 3"),
             ("server 0 acts as the leader of term 3", "server 0 leads term 3"),
             ("server 0 is in term 3", "server 0 is in term 4"),

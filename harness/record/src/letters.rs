@@ -28,7 +28,7 @@ pub const LETTERS: &[Letter] = &[
     Letter { initial: 'G', lab: 4, title: "The shard controller" },
     Letter { initial: 'M', lab: 4, title: "Moving shards" },
     Letter { initial: 'Q', lab: 5, title: "A stable leader" },
-    Letter { initial: 'T', lab: 5, title: "Transfer of the leadership" },
+    Letter { initial: 'T', lab: 5, title: "Leadership transfer" },
     Letter { initial: 'F', lab: 5, title: "Reads without the log" },
     Letter { initial: 'J', lab: 5, title: "Changes of the voters" },
 ];

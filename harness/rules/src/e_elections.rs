@@ -47,7 +47,7 @@ breaches! {
     VOTES_KEPT: Limit, suggests ["E3", "E6", "E5"], follows Election,
         "no leader is elected: a server refuses the only candidate", family NO_LEADER;
     LEADER_NOT_DEPOSED: Limit, suggests ["E3", "R2", "E10"], follows Actor,
-        "no agreement: a leader stays in office after it has met a server of a later term";
+        "no agreement: a leader does not step down after it has heard from a server in a later term";
     LEADER_OF_MINORITY: Harm, proves ["E7"], follows Actor,
         "a minority elects a leader";
     OLD_COPIES_COUNTED: Hazard of ["C2", "E12"], proves ["C2", "E12", "R1", "C5"], follows Actor,
@@ -111,7 +111,7 @@ breaches! {
         hint "a refused vote, a later term alone, or an AppendEntries of an old term does not \
               restart the timer";
     VOTE_WITHOUT_WAIT: Limit + own_limit, suggests ["E1", "E5"], follows Candidacy,
-        "a server stands for election right after it has voted",
+        "a server starts an election right after it has voted",
         hint "restart the election timer each time you grant a vote";
     NEVER_STANDS_AGAIN: Limit + own_limit, suggests ["E1", "E2", "S1"], follows Election,
         "a former leader does not ask for votes again",
@@ -119,7 +119,7 @@ breaches! {
     TIMEOUTS_NOT_RANDOM: Limit + own_limit, suggests ["E4", "S1"], follows Actor,
         "a server waits almost equally long before each election";
     LEADER_NOT_FOLLOWED: Limit + own_limit, suggests ["E11", "E1"], follows Candidacy,
-        "a server stands for election although it hears from its leader",
+        "a server starts an election although it hears from its leader",
         hint "on each AppendEntries of the current term, become a follower and restart the timer, \
               even if the logs do not match";
     TOO_MANY_IDLE_RPCS: Limit + own_limit, suggests ["E9", "R3"], follows Traffic,

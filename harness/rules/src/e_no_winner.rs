@@ -35,8 +35,8 @@ impl Observations {
         }
         if elections.iter().all(|(_, election)| 1 < election.losers().len()) {
             let fact = format!(
-                "{} stood for election in term {last}, and the two elections before had \
-                 several candidates too",
+                "{} started an election in term {last}, and the two elections before had several \
+                 candidates too",
                 servers(&latest.candidates())
             );
             return Some((Breach::VOTES_SPLIT, fact));
@@ -82,7 +82,7 @@ impl Observations {
         let (at, server) = election.candidates().into_iter().filter_map(stood).max()?;
         let at = seconds(at);
         Some(format!(
-            "server {server} stood for election in term {term} at {at}; no later candidate has reached a server"
+            "server {server} started an election in term {term} at {at}; no later candidate has reached a server"
         ))
     }
 

@@ -14,7 +14,7 @@ pub(crate) const RULES: &[Rule] = &[
         "count each peer once, and only its replies in your term to requests that you built after \
          the call; a lease counts from the request, and ends with a transfer"),
     r("F3", "reads add at most one entry in each term",
-        "confirm a read with heartbeats, not with an entry"),
+        "confirm a read with a round of heartbeats (ReadIndex), not with a log entry"),
 ];
 
 breaches! {

@@ -57,7 +57,7 @@ breaches! {
     GOAL_NOT_SETTLED: Limit, fits ["J1", "J3", "J5", "J6", "J7", "J4"], follows Majority,
         "a change of the voters does not finish";
     REMOVED_LEADER_STAYS: Limit, suggests ["J7"], follows Nothing,
-        "a leader stays in office after its removal",
+        "a leader does not step down after its removal",
         hint "become a follower when the step that removes you is committed";
 }
 

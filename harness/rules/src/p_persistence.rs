@@ -25,7 +25,7 @@ breaches! {
         "a restarted server votes twice in one term",
         hint "save the vote before the reply leaves, and read it back after a restart";
     STATE_FORGOTTEN: Hazard of ["P1", "P3"], suggests ["P1", "P3", "P2", "E5"], follows Actor,
-        "a server stands again in a term in which it voted before a crash";
+        "a server starts an election in a term in which it voted before a crash";
     VOTE_AFTER_CRASH: Hazard of ["E6", "P1"], suggests ["P1", "E6", "P2", "P3", "N7"],
         follows Actor,
         "a restarted server votes for a log that lacks entries which it has acknowledged";

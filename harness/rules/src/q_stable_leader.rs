@@ -6,8 +6,8 @@ use crate::breach::{Rule, breaches, r};
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
     r("Q1", "a server raises its term only after a majority has granted a pre-vote",
-        "a higher term deposes the leader, even if its owner cannot win; so before each election, \
-         ask whether you could win, and change no term, vote or timer of the others"),
+        "a higher term deposes the leader, even if the candidate cannot win; so first ask whether you \
+         could win (PreVote), without changing any peer's term, vote or timer"),
     r("Q2", "a server refuses candidates while it has a leader, and no longer",
         "refuse votes and pre-votes if you lead, or have heard your leader within the shortest \
          election timeout; after that time, forget the leader"),
@@ -15,8 +15,8 @@ pub(crate) const RULES: &[Rule] = &[
         "answer each pre-vote with your term, count a yes from an earlier term, and adopt the later \
          term of a refusal"),
     r("Q4", "a leader sends heartbeats as long as a majority replies, and no longer",
-        "note when each peer last replied, and step down if no majority has for a second; the \
-         leader counts itself"),
+        "note when each peer last replied, and step down if no majority has for a second (CheckQuorum); \
+         the leader counts itself"),
 ];
 
 breaches! {
@@ -26,7 +26,7 @@ breaches! {
         "the terms rise, although no server can win an election",
         hint "grant a pre-vote only for a log that would get your vote";
     LEADER_DISTURBED: Limit, fits ["Q2", "Q1", "Q4", "T1"], follows Disruption,
-        "a leader loses its office, although it reaches a majority";
+        "a leader is deposed, although it reaches a majority";
     MAJORITY_STUCK: Limit, fits ["Q4", "Q2", "Q3", "Q1", "T2"], follows Majority,
         "a connected majority does not apply new commands";
 }

@@ -5,8 +5,9 @@ use crate::breach::{Rule, breaches, r};
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
     r("T1", "the target of a transfer catches up, starts an election, and gets the votes",
-        "take no commands, wait until the target has your whole log, and tell it to stand once \
-         without a pre-vote; mark its vote requests, so that no server refuses them for Q2"),
+        "accept no commands, wait until the target has your whole log, and tell it to start one \
+         election without a pre-vote (TimeoutNow); mark its vote requests, so that no server refuses \
+         them for Q2"),
     r("T2", "a failed transfer ends",
         "take commands again after a second, and forget the transfer when you stop leading"),
 ];

@@ -183,7 +183,7 @@ fn mistakes_of_lab_5_are_caught_and_their_trails_show_them() {
     let bugs = [
         ("Q1f", "only 1 peer had granted"),
         ("Q1g", "has shown an entry of term"),
-        ("Q2a", "refused, and had sent or taken no AppendEntries"),
+        ("Q2a", "refused, and had sent or accepted no AppendEntries"),
         ("Q3a", "has got `vote_granted` from enough servers"),
         ("Q4a", "has got replies from 1 peer"),
         ("T1a", "began with a pre-vote"),

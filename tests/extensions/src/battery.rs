@@ -8,7 +8,7 @@ tests! {
         part_5a::far_behind "elections between servers of different terms" [Q3 Q2 Q1],
     }
     "5B" aimed: [Raft] {
-        part_5b::hand_over "transfers of the leadership" [T1 T2],
+        part_5b::hand_over "leadership transfers" [T1 T2],
         part_5b::lost_target "the target of a transfer is cut off" [T2 T1],
         part_5b::first_read "reads at a new leader" [F1 F2],
         part_5b::deposed_reader "reads at a leader that was replaced" [F2 F1],

@@ -65,7 +65,7 @@ pub(crate) fn crash_at_candidacy(lab: &Lab) {
         let term = script.next_candidacy(last);
         script.sleep_ms(1);
         script.restart_subject();
-        script.must_not_vote_again(term, other, "it stood for election itself, and then crashed");
+        script.must_not_vote_again(term, other, "it started an election itself, and then crashed");
     }
 }
 

@@ -18,7 +18,7 @@ pub(crate) fn late_votes(lab: &Lab) {
     let votes = hold_votes_after_getting_ahead(&cluster, candidate);
 
     // Both other servers vote for it, but it does not get the votes.
-    let held = expect_held(&cluster, &votes, 2, "votes for the only server that stands");
+    let held = expect_held(&cluster, &votes, 2, "votes for the only candidate");
     let term = held.iter().filter_map(request_term).max();
     let term = term.unwrap_or_default();
 
@@ -50,7 +50,7 @@ pub(crate) fn last_vote(lab: &Lab) {
 
     for _ in 0..rounds {
         let votes = hold_votes_after_getting_ahead(&cluster, candidate);
-        let held = expect_held(&cluster, &votes, 2, "votes for the only server that stands");
+        let held = expect_held(&cluster, &votes, 2, "votes for the only candidate");
         let message = cluster.reached(held.last(), "a vote");
         let term = cluster.reached(request_term(message), "a vote request with a term");
         // Another candidate of the next term has a short log. It needs no vote to show its term.
@@ -90,7 +90,7 @@ pub(crate) fn sent_then(lab: &Lab) {
     let acks = hold_acknowledgements(&cluster, leader, None);
     let first = cluster.start(leader, &command(101));
     if first.is_none_or(|first| first.index != index + 1) {
-        cluster.not_reached("a leader that stays in office while nothing disturbs it");
+        cluster.not_reached("a leader that keeps its leadership while nothing disturbs it");
     }
     if acks.wait(2, TIMEOUT).is_none() {
         // No limit: after one late heartbeat, another leader may have replaced this one.

@@ -241,7 +241,7 @@ fn acknowledge_snapshot_late(cluster: &Cluster, leader: usize) {
     let _ = replies.wait(1, Duration::from_secs(1));
     let started = cluster.start(leader, &cluster.random_command());
     let started =
-        cluster.reached(started, "a leader that stays in office while a follower catches up");
+        cluster.reached(started, "a leader that keeps its leadership while a follower catches up");
     cluster.sleep_ms(20);
     drop(replies);
     cluster.wait(started.index, 3, Some(started.term));

@@ -179,6 +179,6 @@ fn ask_while_standing(script: &ScriptedPeers, other: usize, played: &AtomicU64, 
             continue;
         }
         last = state.term;
-        script.must_not_vote_again(last, other, "it stood for election itself");
+        script.must_not_vote_again(last, other, "it started an election itself");
     }
 }

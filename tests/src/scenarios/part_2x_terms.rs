@@ -94,7 +94,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
         let late = Violation::new(
             Breach::NEVER_STANDS_AGAIN,
             format!(
-                "server {old}, which hears from no leader, to stand for election within {}",
+                "server {old}, which hears from no leader, to start an election within {}",
                 seconds(TIMEOUT)
             ),
             "it led before, stepped down, and has sent no request in that time",

@@ -40,7 +40,7 @@ pub(crate) fn random_timeouts(lab: &Lab) {
                 script.fail(
                     Breach::VOTE_WITHOUT_WAIT,
                     format!("server {} to wait again after it gave its vote", script.subject),
-                    format!("it stood right after its vote in term {voted_in}"),
+                    format!("it started an election right after its vote in term {voted_in}"),
                 );
             }
             voted_in += 100;
@@ -138,8 +138,8 @@ fn follow(script: &ScriptedPeers, limit: Duration, missing: u64) {
                 Breach::LEADER_NOT_FOLLOWED,
                 format!("server {} to follow the leader of term {term}", script.subject),
                 format!(
-                    "it stood for election after {}; they come {PAUSE_MS} ms apart, and \
-                     their previous index is {}",
+                    "it started an election after {}; they come {PAUSE_MS} ms apart, and their previous \
+                     index is {}",
                     counted(heard, "heartbeat", "heartbeats"),
                     prev.index
                 ),

@@ -103,7 +103,7 @@ pub(crate) fn deep_conflict(lab: &Lab) {
     let other = cluster.all().find(|server| ![lonely, leader].contains(server));
     cluster.make_leader(other.unwrap_or(leader));
     if last < first + ENTRIES {
-        cluster.not_reached("a leader that stays in office for two hundred commands");
+        cluster.not_reached("a leader that keeps its leadership for two hundred commands");
     }
 
     let wiretap = Wiretap::on(&cluster);

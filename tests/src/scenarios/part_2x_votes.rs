@@ -45,9 +45,9 @@ pub(crate) fn one_vote(lab: &Lab) {
         let first = if crash {
             script.crash(script.subject);
             script.restart_subject();
-            "it stood for election itself, and then crashed"
+            "it started an election itself, and then crashed"
         } else {
-            "it stood for election itself"
+            "it started an election itself"
         };
         script.must_not_vote_again(term, one, first);
     }

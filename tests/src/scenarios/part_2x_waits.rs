@@ -139,7 +139,7 @@ pub(crate) fn short_absences(lab: &Lab) {
             let violation = Violation::new(
                 Breach::SILENT_AFTER_ABSENCE,
                 format!(
-                    "leader {leader} to send to server {away} again before that stands for election"
+                    "leader {leader} to send to server {away} again before that server starts an election"
                 ),
                 format!(
                     "since {}, when both were connected again, it has sent it nothing",

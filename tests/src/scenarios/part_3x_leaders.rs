@@ -226,5 +226,5 @@ fn stay_with_leader(cluster: &KvCluster) {
         }
         return;
     }
-    cluster.not_reached("a leader that stays in office for eighty operations");
+    cluster.not_reached("a leader that keeps its leadership for eighty operations");
 }

@@ -198,6 +198,6 @@ mod tests {
         let leads = |term| State { term, is_leader: true };
         assert!(!is_elected_since(3, leads(3)), "its votes may have come before the cut");
         assert!(!is_elected_since(3, State { term: 7, is_leader: false }), "it has not won");
-        assert!(is_elected_since(3, leads(4)), "it stood for election when it was alone");
+        assert!(is_elected_since(3, leads(4)), "it started an election when it was alone");
     }
 }

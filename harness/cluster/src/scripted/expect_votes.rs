@@ -104,7 +104,7 @@ impl ScriptedPeers {
     pub fn next_candidacy(&self, term: u64) -> u64 {
         let stood = || self.wiretap.last_candidacy(self.subject).filter(|later| term < *later);
         let awaited = format!(
-            "server {}, which hears from no leader, to stand for election within 5 s",
+            "server {}, which hears from no leader, to start an election within 5 s",
             self.subject
         );
         self.reached(self.wait_for(Duration::from_secs(5), 1, stood), &awaited)

@@ -58,7 +58,7 @@ impl<'a> FailedRun<'a> {
         if let Some(late) = self.calls().find(is_obeyed_late) {
             self.tell_exchange("a vote request that arrived late is", late);
             let reason = format!(
-                "{} had just sent or taken AppendEntries, and answered with the candidate's term",
+                "{} had just sent or accepted AppendEntries, and answered with the candidate's term",
                 self.name(late.to)
             );
             self.clue(&["Q2"], Strength::Strong, &reason);
@@ -70,9 +70,9 @@ impl<'a> FailedRun<'a> {
             && self.trace.calls[order].is_copy()
         {
             let reason =
-                format!("{name} stood for election after an old request had arrived again");
+                format!("{name} started an election after an old request had arrived again");
             self.clue(&["T1"], Strength::Strong, &reason);
-            self.advise("T1", "ignore the order to stand if its term is over");
+            self.advise("T1", "ignore a TimeoutNow request from an earlier term");
         } else if self.calls().all(|it| it.rpc != Rpc::PreVote) {
             self.clue(&["Q1"], Strength::Strong, "no request of this run is named as a pre-vote");
         } else if let Some(grant) =
@@ -104,12 +104,12 @@ impl<'a> FailedRun<'a> {
         } else if let Some(time) = self.had_leader(call.to, call.arrived) {
             let (voter, time) = (self.name(call.to), span(time));
             let reason =
-                format!("{voter} granted it {time} after it had sent or taken AppendEntries");
+                format!("{voter} granted it {time} after it had sent or accepted AppendEntries");
             self.clue(&["Q2"], Strength::Strong, &reason);
         } else if let Some(time) = self.had_leader(call.from, call.delivered) {
             let (name, time) = (self.name(call.from), span(time));
             let reason =
-                format!("{name} got that reply {time} after it had sent or taken AppendEntries");
+                format!("{name} got that reply {time} after it had sent or accepted AppendEntries");
             self.clue(&["Q2"], Strength::Strong, &reason);
             self.advise("Q2", "a pre-vote ends when you hear a leader; ignore its later replies");
             self.timeline.focus_on(self.resuming_line(call).source);
@@ -230,7 +230,7 @@ impl<'a> FailedRun<'a> {
             );
         } else if TIMEOUT_MAX < silence {
             let reason = format!(
-                "{voter} refused, and had sent or taken no AppendEntries for {}",
+                "{voter} refused, and had sent or accepted no AppendEntries for {}",
                 span(silence)
             );
             self.clue(&["Q2"], Strength::Strong, &reason);

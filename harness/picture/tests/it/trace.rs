@@ -19,7 +19,7 @@ fn picture(servers: usize) -> Picture {
     };
     let term = |term, role| Change { term: Some(term), role, ..Change::default() };
     let stands =
-        push(400_000, 0, "stands for term 1", Kind::Step, None, term(1, Some(Role::Candidate)));
+        push(400_000, 0, "candidate in term 1", Kind::Step, None, term(1, Some(Role::Candidate)));
     for server in 1..servers {
         push(401_000, server, "votes for 0", Kind::Step, Some(stands), term(1, None));
     }

@@ -66,7 +66,7 @@ fn the_same_refusal_again_is_one_event() {
 #[test]
 fn a_message_is_lost_if_no_copy_arrives() {
     let mut drawing = of_three();
-    let sent = drawing.say(0, "stands for term 1", Kind::Step);
+    let sent = drawing.say(0, "candidate in term 1", Kind::Step);
     drawing.loses(sent, 1);
     drawing.loses(sent, 2);
     assert_eq!(drawing.events[sent].lost, [1, 2]);

@@ -145,8 +145,8 @@ impl Description {
 impl fmt::Display for Happening {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::StartsElection { term } => write!(f, "stands for term {term}"),
-            Self::AsksForPreVotes => write!(f, "asks who would vote for it"),
+            Self::StartsElection { term } => write!(f, "candidate in term {term}"),
+            Self::AsksForPreVotes => write!(f, "asks for pre-votes"),
             Self::Leads { term, votes, sends } => {
                 let votes = optional(*votes, |(count, all)| format!(": {count} of {all} votes"));
                 let sends = optional(*sends, |span| format!(", sends {}", range(span)));
