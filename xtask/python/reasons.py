@@ -182,7 +182,7 @@ def has_quorum(_: Server, match: Match) -> bool:
     return is_quorum(match["peers"], match["voters"])
 
 
-@claim(rf"{SERVER} still declines the goal")
+@claim(rf"{SERVER} still declines the target configuration")
 def declines_goal(server: Server, _: Match) -> bool:
     return any("Err" in it for it in server.values("goal")[-1:])
 

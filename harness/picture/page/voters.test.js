@@ -4,7 +4,7 @@ const {test} = require("node:test");
 const {prepare, momentAt} = require("./story.js");
 const {votingRows} = require("./voters.js");
 
-test("a removed server is a spare from that moment on, whatever it believes", () => {
+test("a removed server is a non-voter from that moment on, whatever it believes", () => {
   const founder = {voters: "{0, 1}", is_spare: false};
   const events = [{lane: 0, now: founder}, {lane: 1, now: founder}, {lane: 0, now: {voters: "{0}"}}, {lane: 1, now: {is_spare: true}}];
   const picture = {servers: 2, events};

@@ -30,7 +30,7 @@ pub const LETTERS: &[Letter] = &[
     Letter { initial: 'Q', lab: 5, title: "A stable leader" },
     Letter { initial: 'T', lab: 5, title: "Leadership transfer" },
     Letter { initial: 'F', lab: 5, title: "Reads without the log" },
-    Letter { initial: 'J', lab: 5, title: "Changes of the voters" },
+    Letter { initial: 'J', lab: 5, title: "Membership changes" },
 ];
 
 impl Letter {

@@ -8,8 +8,8 @@ use crate::{Act, Breach, Check, Moment, Violation, seconds};
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
     r("F1", "a leader with a majority confirms reads, once it has committed an entry of its term",
-        "append a blank entry when you win, let reads wait until it is committed, and return the \
-         commit index"),
+        "append a no-op entry when you win, let reads wait until it is committed, and return the commit \
+         index"),
     r("F2", "a majority confirms the leader after the read began",
         "count each peer once, and only its replies in your term to requests that you built after \
          the call; a lease counts from the request, and ends with a transfer"),

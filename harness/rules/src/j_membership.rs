@@ -14,40 +14,40 @@ use crate::{Breach, Check, Violation, seconds};
 
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
-    r("J1", "the voters move toward the goal in steps whose quorums intersect",
-        "add or remove one server, or use a joint state; take the next step when the last one is \
-         committed, and forget the goal when you stop leading"),
-    r("J2", "before a single-server step, a leader commits an entry of its term",
-        "take no step until your blank entry is committed; before that, an earlier leader with \
-         another step can still be elected"),
-    r("J3", "the voters follow the log, through cuts, restarts and changes of leader",
-        "count the voters of the last step in your log, and nobody else; look again after each \
-         append, deletion and restart"),
-    r("J4", "a snapshot has the voters of its index",
-        "save and send the voters at the snapshot's last entry, not the newest ones or the founders"),
-    r("J5", "a newcomer catches up before it counts",
+    r("J1", "consecutive configurations have intersecting quorums, and move toward the target",
+        "add or remove one server at a time, or use joint consensus; begin the next change when the \
+         last one is committed, and drop the target configuration when you stop leading"),
+    r("J2", "before a single-server change, a leader commits an entry of its term",
+        "append no configuration change until your no-op entry is committed; before that, an earlier \
+         leader with a different change can still be elected"),
+    r("J3", "a server uses the latest configuration in its log, also after truncation, restarts and leader changes",
+        "count only the voters of the latest configuration in your log; look it up again after each \
+         append, truncation and restart"),
+    r("J4", "a snapshot includes the configuration as of its last entry",
+        "save and send the voters at the snapshot's last entry, not the latest or the initial configuration"),
+    r("J5", "a new server catches up as a learner before it votes",
         "send it the log first, add it when it has acknowledged that, and count it only from then on"),
-    r("J6", "a server answers requests, even if its voters lack it or the sender",
-        "your log may lack the step that added you or the sender, so no handler looks at the voters"),
-    r("J7", "a removed server never counts itself; it leads and stands until its removal is committed",
-        "it may have the only log that can win, so let it stand without its own vote; step down once \
-         the step is committed"),
+    r("J6", "a server answers requests, even if it or the sender is not in its configuration",
+        "your log may lack the change that added you or the sender, so no handler looks at the voters"),
+    r("J7", "a removed server never counts itself; it may lead and start elections until its removal is committed",
+        "it may have the only log that can win, so let it start elections without counting its own \
+         vote; step down once the removal is committed"),
 ];
 
 breaches! {
     VOTERS_UNKNOWN: Harm, suggests ["J3", "J4"], follows Voters,
         "a server names no possible voters for an entry that it applies",
-        hint "return the voters of the last step up to that index, or else those of your snapshot, or \
-              else the founders";
+        hint "return the latest configuration up to that index, or else that of your snapshot, or else \
+              the initial configuration";
     VOTERS_DIFFER: Harm, fits ["J3", "J4", "J2", "J1"], follows Voters,
         "one index has two different sets of voters";
     STEP_WITH_COMMAND: Harm, suggests ["J3", "J4"], follows Voters,
         "the voters change at an entry that has a command",
-        hint "deliver a step as an empty command, and let `voters_at` ignore the steps after its index";
+        hint "apply a configuration change as an empty command, and let `voters_at` ignore the changes after its index";
     UNSAFE_STEP: Harm, suggests ["J1", "J3", "J4"], follows Voters,
-        "the quorums before and after a step do not intersect";
+        "the quorums before and after a configuration change do not intersect";
     STEP_WITHOUT_GOAL: Harm, suggests ["J1", "J3", "J4"], follows Voters,
-        "the voters change in a way that no current goal asks for";
+        "the voters change in a way that no current target configuration asks for";
     NO_QUORUM_COMMITS: Harm, fits ["J1", "J3", "J5", "J7", "J4"], follows Voters,
         "servers without a quorum commit a command";
     NO_QUORUM_ELECTS: Harm, fits ["J3", "J7", "J4"], follows Voters,
@@ -55,10 +55,10 @@ breaches! {
     QUORUM_STUCK: Limit, fits ["J3", "J5", "J6", "J7", "J4"], follows Majority,
         "a connected quorum does not apply new commands";
     GOAL_NOT_SETTLED: Limit, fits ["J1", "J3", "J5", "J6", "J7", "J4"], follows Majority,
-        "a change of the voters does not finish";
+        "a membership change does not finish";
     REMOVED_LEADER_STAYS: Limit, suggests ["J7"], follows Nothing,
         "a leader does not step down after its removal",
-        hint "become a follower when the step that removes you is committed";
+        hint "become a follower when the change that removes you is committed";
 }
 
 /// A failure lists only this many of the last steps.
@@ -195,12 +195,15 @@ impl VoterHistory {
         } else if after.sets.difference(&before.sets).all(is_wanted) {
             return Ok(());
         } else if self.targets.iter().all(|target| Voters::from(target.clone()) == *before) {
-            (Breach::STEP_WITHOUT_GOAL, format!("the voters to stay {old} until another goal"))
+            (
+                Breach::STEP_WITHOUT_GOAL,
+                format!("the voters to stay {old} until there is a new target configuration"),
+            )
         } else {
             let targets: Vec<_> = self.targets.iter().map(|target| format!("{target:?}")).collect();
             (
                 Breach::STEP_WITHOUT_GOAL,
-                format!("a step from {old} toward {}", targets.join(" or ")),
+                format!("a change from {old} toward {}", targets.join(" or ")),
             )
         };
         seen.extend(split.map(|words| format!("\n{words}")));

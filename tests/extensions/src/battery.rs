@@ -16,12 +16,12 @@ tests! {
     }
     "5C" sweeping: [Raft] {
         part_5c::grow_and_shrink "three voters become five, four, one and three" [J1 J3 J7],
-        part_5c::absent_newcomer "a newcomer that cannot be reached" [J5 J1],
-        part_5c::replace_all "three spares replace the founders" [J1 J7 J6],
+        part_5c::absent_newcomer "a learner that cannot be reached" [J5 J1],
+        part_5c::replace_all "three new servers replace the initial configuration" [J1 J7 J6],
         part_5c::remove_leader "a leader removes itself, and restarts" [J7 J3],
-        part_5c::lonely_leader "goals for a leader without a quorum" [J1 J5 J7],
-        part_5c::two_changes "two leaders take different steps" [J2 J1],
-        part_5c::undone_change "a later leader overwrites a step" [J3 J1],
+        part_5c::lonely_leader "membership changes at a leader without a quorum" [J1 J5 J7],
+        part_5c::two_changes "two leaders append different configuration changes" [J2 J1],
+        part_5c::undone_change "a later leader overwrites a configuration change" [J3 J1],
         part_5c::interrupted_change "crashes at any moment of a change" [J6 J3],
         part_5c::voters_in_snapshot "changes with a snapshot at every index" [J4 J3],
     }
@@ -32,6 +32,6 @@ tests! {
         part_5r_calls::transfers_and_reads "random faults, transfers and reads" [F1 F2 T1 T2],
     }
     "5R" wide::<24>: [Raft] {
-        part_5r_changes::changes "random faults and changes of the voters" [J1 J2 J3 J4 J5 J6 J7],
+        part_5r_changes::changes "random faults and membership changes" [J1 J2 J3 J4 J5 J6 J7],
     }
 }

@@ -38,7 +38,7 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     cluster.crash(fifth);
     discard(entries);
     if !has_entry {
-        cluster.not_reached("the second leader to accept a command, or to send a blank entry");
+        cluster.not_reached("the second leader to accept a command, or to send a no-op entry");
     }
 
     // (c) The first server returns. It or the second is elected, and sends the entry to a majority.

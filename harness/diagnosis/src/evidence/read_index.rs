@@ -32,7 +32,7 @@ impl FailedRun<'_> {
                 self.name(server)
             );
             self.clue(&["F2"], Strength::Strong, &reason);
-            self.advise("F2", "a single server is a majority: it commits its blank entry and confirms a read at once");
+            self.advise("F2", "a single server is a majority: it commits its no-op entry and confirms a read at once");
         } else if let Some((leader, term)) = self.leader(group)
             && self.trace.entries.keys().all(|(_, _, of)| *of != term)
         {

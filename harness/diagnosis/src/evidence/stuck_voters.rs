@@ -61,13 +61,17 @@ impl<'a> FailedRun<'a> {
             self.clue(&["J3"], Strength::Strong, &reason);
             self.advise(
                 "J3",
-                "each leader that finds a committed joint state in its log appends the new set",
+                "each leader that finds a committed joint configuration in its log appends the new configuration",
             );
         } else if let ActionKind::AnswersTarget(_, Err(_)) = answer.kind {
-            self.clue(&["J1"], Strength::Strong, &format!("{name} still declines the goal"));
+            self.clue(
+                &["J1"],
+                Strength::Strong,
+                &format!("{name} still declines the target configuration"),
+            );
             self.advise(
                 "J1",
-                "accept a goal that you have reached, and one that replaces an unfinished goal",
+                "accept a target configuration that you have already reached, and one that replaces an unfinished change",
             );
         } else if let Some((_, target)) = self.last_target(leader)
             && own.clone().next().is_some()
@@ -155,7 +159,11 @@ impl<'a> FailedRun<'a> {
             numbers([refused.from, refused.to]).difference(&members(voters)).next()
         {
             let source = named.map_or(
-                format!("{} knows the founders {}", self.name(refused.to), in_words(voters)),
+                format!(
+                    "{} knows the initial configuration {}",
+                    self.name(refused.to),
+                    in_words(voters)
+                ),
                 |it| it.in_words(),
             );
             self.clue(

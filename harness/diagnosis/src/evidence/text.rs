@@ -169,10 +169,13 @@ impl FailedRun<'_> {
             ActionKind::Reads(_, Ok(index)) => format!("confirmed a read with index {index}"),
             ActionKind::Reads(_, Err(why)) => format!("declined a read with {why:?}"),
             ActionKind::AnswersTarget(target, Ok(())) => {
-                format!("accepted the goal {:?}", self.trace.targets[target])
+                format!("accepted the target configuration {:?}", self.trace.targets[target])
             }
             ActionKind::AnswersTarget(target, Err(why)) => {
-                format!("declined the goal {:?} with {why:?}", self.trace.targets[target])
+                format!(
+                    "declined the target configuration {:?} with {why:?}",
+                    self.trace.targets[target]
+                )
             }
             ActionKind::NamesVoters(answer, _) => {
                 let VotersAnswer { index, voters, .. } = &self.trace.voters[answer];

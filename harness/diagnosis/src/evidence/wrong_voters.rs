@@ -206,7 +206,7 @@ impl<'a> FailedRun<'a> {
             let is_joint = 1 < history.at(index - 1).sets.len().max(step.voters.sets.len());
             let (rule, fact) = match history.steps()[..place].last() {
                 Some(last) if commit < last.index => {
-                    ("J1", format!("the step before it has index {}", last.index))
+                    ("J1", format!("the previous change has index {}", last.index))
                 }
                 _ if is_joint
                     || names_own_entry
@@ -218,7 +218,7 @@ impl<'a> FailedRun<'a> {
             };
             let (at, name) = (seconds(call.sent), self.name(call.from));
             let words = format!(
-                "at {at}, {name} sent the step at index {index} with commit index {commit}; {fact}"
+                "at {at}, {name} sent the configuration change at index {index} with commit index {commit}; {fact}"
             );
             self.clue(&[rule], Strength::Strong, &words);
             return self.tell(call.from, call.sent, words, None);

@@ -12,8 +12,11 @@ impl Drawing<'_> {
     pub(super) fn founded(&mut self, group: GroupIndex, initial_voters: &ServerSet) {
         for number in 0..self.trace.groups[group.0].len() {
             let lane = self.lane_of(Party::Server(ServerId { group, number }));
-            let words =
-                if initial_voters.contains(&number) { "is a founder" } else { "is a spare" };
+            let words = if initial_voters.contains(&number) {
+                "is an initial voter"
+            } else {
+                "is a non-voter"
+            };
             let place = self.say(lane, words, Kind::Step);
             self.events[place].now.voters = Some(format!("{initial_voters:?}"));
             self.events[place].now.is_spare = Some(!initial_voters.contains(&number));
@@ -28,7 +31,7 @@ impl Drawing<'_> {
         let given = Some((lane.shown.term, target.clone()));
         if lane.target != given {
             (lane.target, lane.target_declined) = (given, None);
-            self.say(server, format!("gets the goal {target:?}"), Kind::Step);
+            self.say(server, format!("gets the target {target:?}"), Kind::Step);
         }
     }
 
@@ -43,8 +46,8 @@ impl Drawing<'_> {
         }
         self.lanes[server].target_declined = answer.err();
         let words = match answer {
-            Ok(()) => "accepts the goal".to_owned(),
-            Err(why) => format!("declines the goal: {why:?}"),
+            Ok(()) => "accepts the target".to_owned(),
+            Err(why) => format!("declines the target: {why:?}"),
         };
         let place = self.say(server, words, Kind::Step);
         self.events[place].source = source;

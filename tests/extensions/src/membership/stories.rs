@@ -161,5 +161,7 @@ fn give_target(cluster: &Cluster, side: &[usize], target: &ServerSet, time: Dura
 
 pub(crate) fn describe_target(cluster: &Cluster, side: &[usize], target: &ServerSet) {
     let side = ServerSet::from_iter(side.iter().copied());
-    cluster.describe_phase(&format!("each leader among {side:?} gets the goal {target:?}"));
+    cluster.describe_phase(&format!(
+        "each leader among {side:?} gets the target configuration {target:?}"
+    ));
 }

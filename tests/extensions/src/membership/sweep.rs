@@ -32,7 +32,7 @@ impl Stopped {
         count: usize,
         chosen: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static,
     ) -> Self {
-        cluster.describe_phase(&format!("each leader gets the goal {target:?}"));
+        cluster.describe_phase(&format!("each leader gets the target configuration {target:?}"));
         let sent = Arc::new(AtomicUsize::new(0));
         let counter = sent.clone();
         let hold =

@@ -163,7 +163,7 @@ impl<'a> Operator<'a> {
 /// Gives `target` to the leader until it has settled. `limit` is the time for an agreement, and each server that
 /// joins or leaves adds as much. No other thread may give goals.
 pub(crate) fn settle_target(cluster: &Cluster, target: &ServerSet, limit: Duration) -> Settled {
-    cluster.describe_phase(&format!("the goal {target:?} must settle"));
+    cluster.describe_phase(&format!("the cluster must reach the target configuration {target:?}"));
     let limit = limit * (1 + (&members(&cluster.voters()) ^ target).len() as u32);
     let alone = Voters::from(target.clone());
     // A step toward an earlier goal may still be in the log, but not behind this command.
@@ -206,7 +206,10 @@ fn not_settled(
     limit: Duration,
 ) -> Violation {
     let (cluster, voters) = (operator.cluster, operator.cluster.voters());
-    let expected = format!("the goal {target:?} to settle in under {}", seconds(limit));
+    let expected = format!(
+        "the cluster to reach the target configuration {target:?} in under {}",
+        seconds(limit)
+    );
     let reached = format!("the voters are {}", in_words(&voters));
     let Some((Tenure { leader, term }, answer)) = operator.answer.filter(|it| it.0.holds(cluster))
     else {

@@ -196,7 +196,8 @@ fn storm(world: &mut RaftSubject, random: &mut Random) {
     let targets = thread::spawn(move || {
         for _ in (0..TARGETS_MAX).take_while(|_| !stopped.is_set()) {
             let target = draw_target(&cluster, &mut of_targets);
-            cluster.describe_phase(&format!("each leader gets the goal {target:?}"));
+            cluster
+                .describe_phase(&format!("each leader gets the target configuration {target:?}"));
             let mut operator = Operator::new(&cluster, &cluster.everyone(), Some(&target));
             operator.work_until(millis_up_to(&mut of_targets, 2000), |_| stopped.is_set());
             cluster.wait_for_occasion(Occasion::NewLeader, None, SECOND / 2);
