@@ -304,7 +304,7 @@ fn failed(symptom: &str, rule: Option<&str>, facts: &[&str]) -> Finding {
     let kind = |words: &str| {
         if words.starts_with("expected") { FactKind::Expected } else { FactKind::Seen }
     };
-    let text = "what is committed is applied without new traffic".to_owned();
+    let text = "committed entries are applied without new traffic".to_owned();
     Finding::not_passed(Failure {
         broken: rule.map(|id| RuleText { id: id.to_owned(), text, reason: None }),
         facts: facts.iter().map(|words| Fact::new(kind(words), *words)).collect(),

@@ -96,7 +96,7 @@ impl Wording<'_> {
         if let Some(minor) = failure.minor.take() {
             let why = match minor.kind {
                 MinorKind::Scripted => {
-                    "the test played the peers, and your own may never act like this"
+                    "the test used scripted peers, and your own servers may never act like them"
                 }
                 _ => "this run showed no harm",
             };

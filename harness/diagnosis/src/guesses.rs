@@ -141,7 +141,7 @@ impl Diagnosis {
         {
             reasons.add_fact(
                 next,
-                &format!("the facts above fit it, and the trail speaks against {usual}"),
+                &format!("the facts above fit it, and the trail is evidence against {usual}"),
             );
         }
         reasons.add_clues(clues, &mut diagnosis.suspects);
@@ -211,7 +211,8 @@ impl Diagnosis {
             }
             FailureKind::DeadlockCycle => {
                 let rules = rules_of_deadlock(failure);
-                let reason = "a channel without room is in the cycle, and acts like a second lock";
+                let reason =
+                    "a full or unbuffered channel is in the cycle, and acts like a second lock";
                 (rules.first().copied(), rules.get(1).map(|rule| (*rule, reason)))
             }
             FailureKind::StepLimit => (None, Some(("R3", "a thread takes steps without a pause"))),

@@ -87,7 +87,7 @@ impl Reasons {
         if !violation.breach.is_vague
             && let Some(first) = violation.breach.rules.first()
         {
-            self.add_fact(first, &format!("{place} are its usual symptom"));
+            self.add_fact(first, &format!("{place} are typical of a bug in this area"));
         }
         if let Some(suspect) = violation.suspect.filter(|suspect| Some(*suspect) != provoked) {
             self.add_fact(suspect, &reason);
@@ -112,7 +112,7 @@ impl Reasons {
                 Source::Test,
                 rule,
                 Strength::Sign,
-                format!("this test provokes it: {}", test.title),
+                format!("this test targets it: {}", test.title),
             );
         }
     }

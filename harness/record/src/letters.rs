@@ -14,7 +14,7 @@ pub struct Letter {
 /// All letters, in the order of the guide.
 pub const LETTERS: &[Letter] = &[
     Letter { initial: 'V', lab: 1, title: "A single server and its clerk" },
-    Letter { initial: 'D', lab: 1, title: "A lock on top of it" },
+    Letter { initial: 'D', lab: 1, title: "The distributed lock" },
     Letter { initial: 'L', lab: 2, title: "Locks" },
     Letter { initial: 'S', lab: 2, title: "Structure" },
     Letter { initial: 'E', lab: 2, title: "Elections" },
@@ -22,9 +22,9 @@ pub const LETTERS: &[Letter] = &[
     Letter { initial: 'C', lab: 2, title: "Commit and apply" },
     Letter { initial: 'R', lab: 2, title: "Replies at the leader" },
     Letter { initial: 'P', lab: 2, title: "Persistence" },
-    Letter { initial: 'B', lab: 2, title: "Finding the matching entry fast" },
+    Letter { initial: 'B', lab: 2, title: "Fast backtracking" },
     Letter { initial: 'N', lab: 2, title: "Snapshots" },
-    Letter { initial: 'K', lab: 3, title: "A service on top" },
+    Letter { initial: 'K', lab: 3, title: "The key/value service" },
     Letter { initial: 'G', lab: 4, title: "The shard controller" },
     Letter { initial: 'M', lab: 4, title: "Moving shards" },
     Letter { initial: 'Q', lab: 5, title: "A stable leader" },

@@ -10,19 +10,19 @@ use crate::{Breach, Check, Moment, Violation, before_crash, seconds, shown};
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
     r("A1", "a heartbeat is an ordinary AppendEntries",
-        "it needs the same checks, and it moves the commit index too"),
-    r("A2", "a follower cuts its log at the first entry that conflicts, only there, and adds all new entries",
-        "compare entry by entry: cut where the terms differ, add what is missing, and keep the rest"),
+        "run the same checks on a heartbeat, and let it advance the commit index too"),
+    r("A2", "a follower truncates its log only at the first conflicting entry, and appends all new entries",
+        "compare entry by entry: truncate where the terms differ, append what is missing, and keep the rest"),
     r("A3", "a previous index beyond the end of the log is a mismatch",
         "refuse the request, and report where the log ends"),
     r("A4", "the term of the previous entry must match, too",
         "another term at the same index is a mismatch"),
     r("A5", "the commit index follows the leader's, up to the last entry that the message covers",
-        "it is the smaller of leader_commit and prev_log_index + entries.len()"),
+        "advance commit_index to the smaller of leader_commit and prev_log_index + entries.len()"),
     r("A6", "a refused request changes nothing else",
         "reply immediately, append nothing, and commit nothing"),
     r("A7", "the commit index never goes back",
-        "a smaller leader_commit is only old, so ignore it"),
+        "a smaller leader_commit is stale, so ignore it"),
 ];
 
 breaches! {

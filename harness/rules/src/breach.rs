@@ -179,7 +179,7 @@ pub(crate) use breaches;
 
 breaches! {
     NOT_REACHED: Limit, suggests [], follows Nothing,
-        "the test did not reach its situation",
+        "the test did not reach its precondition",
         hint "a test earns its points only if it gets to its check; look at other failures first";
     NOT_WRITTEN: Harm, suggests [], follows Nothing,
         "a method of lab 5 is not written yet", family UNWRITTEN,

@@ -17,12 +17,12 @@ pub(crate) const RULES: &[Rule] = &[
         "count the leader once, and more than half of all servers"),
     r("C3", "only committed entries are applied, each exactly once, in index order, without gaps",
         "use one applier thread: it starts at last_applied + 1, and advances last_applied with each entry"),
-    r("C4", "what is committed is applied without waiting for new traffic",
+    r("C4", "committed entries are applied without waiting for new traffic",
         "every place that moves commit_index notifies the applier"),
-    r("C5", "match index is a measurement, next index a guess",
+    r("C5", "match index is known to be replicated, while next index is only a guess",
         "only a success moves match_index"),
     r("C6", "after a success, match index covers the entries of that request, and no more",
-        "it is the previous index plus the number of entries in that request, and it never falls"),
+        "set match_index to the previous index plus the number of entries in that request, and never lower it"),
     r("C7", "`start` returns at once, with the true index and term",
         "append under the lock and return that index; a server that does not lead changes nothing"),
 ];
@@ -59,7 +59,7 @@ breaches! {
         "a leader commits an entry that no follower has acknowledged",
         hint "only a success moves match_index, and only to the last entry of its own request";
     COMMIT_OF_OLD_TERM: Hazard of ["C1"], proves ["C1"], follows Actor,
-        "a leader commits an entry of an older term by counting its copies";
+        "a leader commits an entry of an older term by counting its replicas";
     OLD_ENTRY_APPLIED: Hazard of ["C1", "C2"], suggests ["C1", "C2", "C6", "E12"], follows Actor,
         "a leader applies an entry of an older term before a majority has one of its own";
     COMMITTED_OVERWRITTEN: Hazard of ["C1", "E6"], suggests ["C1", "E6", "A2", "P1"], follows Actor,

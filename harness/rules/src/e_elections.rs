@@ -23,7 +23,7 @@ pub(crate) const RULES: &[Rule] = &[
     r("E7", "an election needs a majority of all servers",
         "a majority is more than half of `peers.len()`, with the disconnected servers"),
     r("E8", "a candidate's vote for itself is its vote of the term",
-        "record it in voted_for, like any other vote"),
+        "record the candidate's own vote in voted_for, like any other vote"),
     r("E9", "a few heartbeats per second, and a new leader within five seconds",
         "send about ten heartbeats a second, and use election timeouts of a few hundred \
          milliseconds"),
@@ -32,7 +32,7 @@ pub(crate) const RULES: &[Rule] = &[
     r("E11", "a candidate that hears from a leader of its own term follows it",
         "on an AppendEntries of the current term, a candidate becomes a follower"),
     r("E12", "a new leader resets next index and match index",
-        "do this every time a server becomes leader, not only the first time"),
+        "reset next_index and match_index every time a server becomes leader, not only the first time"),
 ];
 
 breaches! {

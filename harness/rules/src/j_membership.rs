@@ -26,12 +26,12 @@ pub(crate) const RULES: &[Rule] = &[
     r("J4", "a snapshot includes the configuration as of its last entry",
         "save and send the voters at the snapshot's last entry, not the latest or the initial configuration"),
     r("J5", "a new server catches up as a learner before it votes",
-        "send it the log first, add it when it has acknowledged that, and count it only from then on"),
+        "send the learner the log first, add it when it has acknowledged that, and count it only from then on"),
     r("J6", "a server answers requests, even if it or the sender is not in its configuration",
         "your log may lack the change that added you or the sender, so no handler looks at the voters"),
     r("J7", "a removed server never counts itself; it may lead and start elections until its removal is committed",
-        "it may have the only log that can win, so let it start elections without counting its own \
-         vote; step down once the removal is committed"),
+        "a removed server may have the only log that can win, so let it start elections without \
+         counting its own vote; step down once the removal is committed"),
 ];
 
 breaches! {

@@ -26,7 +26,7 @@ pub(crate) const RULES: &[Rule] = &[
          nothing"),
     r("K5", "only the apply loop changes the service's state",
         "a handler submits and waits, and the apply loop sends it the answer"),
-    r("K6", "the duplicate table keeps one entry per client",
+    r("K6", "the request table keeps one entry per client",
         "a client has one request at a time, so remember only its last number"),
     r("K7", "a client tries the other servers, and remembers the leader",
         "after a refusal or no reply, ask the next server, with the same request number, and pause \
@@ -87,7 +87,7 @@ breaches! {
     ANSWERED_FOR_ANOTHER: Harm, suggests ["K2", "K4", "K9"], follows Actor,
         "an append is acknowledged although another operation took its index";
     NOT_LINEARIZABLE: Harm, fits ["K3", "K2", "K1", "K4", "K5", "K8", "K9"], follows Actor,
-        "no order of the operations explains what a client has read", moves LOSES;
+        "the history is not linearizable: no order of the operations explains a read", moves LOSES;
     NOT_DECIDED: Limit, suggests ["K1"], follows Actor,
         "the history was too hard to check";
     STAYS_WITH_SERVER: Harm + own_limit, proves ["K7"], follows Actor,

@@ -20,26 +20,26 @@ pub(crate) const RULES: &[Rule] = &[
         "copy a shard only after you have applied the configuration that takes it away, and never \
          while you still wait for it"),
     r("M5", "a repeated or late transfer changes nothing",
-        "name a move by configuration and shard, and store or delete a shard only while exactly \
-         this move is open"),
+        "name a move by configuration and shard, and store or delete a shard only while exactly this \
+         move is pending"),
     r("M6", "the request table travels with the shard, and the higher number wins",
         "send the table with the keys, and keep the higher number for each client"),
     r("M7", "a refusal uses up no request number",
         "the clerk keeps its number after a refusal, and the server records only what it has done"),
-    r("M8", "every new leader finishes the open moves, without help from clerks",
-        "look for open moves in the replicated state in every round, commit an entry in each \
-         term, and confirm old moves again"),
-    r("M9", "a snapshot holds configuration, request table and open moves, and replaces all state",
+    r("M8", "every new leader finishes the pending moves, without help from clerks",
+        "look for pending moves in the replicated state in every round, commit an entry in each term, \
+         and confirm old moves again"),
+    r("M9", "a snapshot holds configuration, request table and pending moves, and replaces all state",
         "keep all replicated state in one struct, and check the size of the log after every \
          entry, even a refused one"),
-    r("M10", "groups never wait for each other in a circle, or for nobody",
+    r("M10", "groups never wait for each other in a cycle, or for a shard that has had no owner",
         "release the lock before you call another group, and serve a shard at once if it has \
          never had an owner"),
     r("M11", "a clerk asks the controller again when a group refuses or stays silent",
         "try each server of the group once, even after a refusal, then ask for the latest \
          configuration"),
-    r("M12", "the giver deletes a shard, but only after the receiver has committed it",
-        "confirm a shard after it was applied, and let the giver delete it through its log"),
+    r("M12", "the source group deletes a shard, but only after the destination group has committed it",
+        "confirm a shard after it was applied, and let the source group delete it through its log"),
     r("M13", "a move delays only its own shards",
         "give each shard a state of its own, and each transfer a thread of its own"),
 ];

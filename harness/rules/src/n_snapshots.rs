@@ -17,7 +17,7 @@ pub(crate) const RULES: &[Rule] = &[
         "start commit_index and last_applied at the snapshot's index, or send the snapshot on the apply \
          channel first"),
     r("N4", "a snapshot older than what is applied is ignored",
-        "install it only if its index is beyond your commit index"),
+        "install a snapshot only if its index is beyond your commit index"),
     r("N5", "the entries after a snapshot stay if, and only if, the log has its last entry",
         "if index and term match, keep the entries after it; otherwise drop the whole log"),
     r("N6", "a peer that needs entries that are gone gets the snapshot",

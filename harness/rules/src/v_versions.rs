@@ -38,7 +38,7 @@ breaches! {
     NEEDLESS_MAYBE: Harm, proves ["V6", "V4"], follows Actor,
         "a put ends as `Maybe`, although the clerk could know its outcome";
     VERSIONS_NOT_LINEARIZABLE: Harm, fits ["V3", "V2", "V1", "V5", "V4"], follows Actor,
-        "no order of the gets and puts explains their answers";
+        "the history is not linearizable: no order of the gets and puts explains their answers";
     CLERK_HANGS: Limit, suggests ["V4", "V3"], follows Actor,
         "a get or a put does not end";
     MEMORY_GROWS: Harm + own_limit, proves ["V7"], follows Actor,

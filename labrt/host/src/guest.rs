@@ -43,7 +43,7 @@ pub fn spin(place: Place, time: Duration) {
 
 /// Fails the run for a panic of the guest at `place`. Like [`crate::stop`], it returns.
 pub fn panicked(message: &str, place: Option<&str>, backtrace: String) {
-    let message = format!("{message}\nat {}", place.unwrap_or("a place unknown"));
+    let message = format!("{message}\nat {}", place.unwrap_or("an unknown place"));
     if let Some(engine) = engine() {
         engine.with(|s| s.fail(FailureKind::Panic, message, Some(backtrace)));
     }

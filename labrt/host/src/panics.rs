@@ -25,7 +25,7 @@ pub(crate) fn find(panics: Vec<PanicRecord>, payload: &(dyn Any + Send)) -> Opti
 
 /// The panic's message and place.
 pub(crate) fn message(info: &PanicHookInfo<'_>) -> String {
-    let place = info.location().map_or("a place unknown".to_owned(), ToString::to_string);
+    let place = info.location().map_or("an unknown place".to_owned(), ToString::to_string);
     format!("{}\nat {place}", payload_text(info.payload()))
 }
 
@@ -45,5 +45,5 @@ pub(crate) fn message_without_record(payload: &(dyn Any + Send)) -> String {
 fn payload_text(payload: &(dyn Any + Send)) -> &str {
     let text = payload.downcast_ref::<&str>().copied();
     text.or_else(|| payload.downcast_ref::<String>().map(String::as_str))
-        .unwrap_or("a panic whose payload is no text")
+        .unwrap_or("a panic whose payload is not a string")
 }

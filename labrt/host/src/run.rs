@@ -47,7 +47,7 @@ pub fn run<T: Send + 'static>(
         (Ok(()), Some(value)) => Ok(value),
         (Ok(()), None) => Err(Failure::of_the_run(
             FailureKind::Host,
-            "the main function ended without a value; this is a mistake in labrt".to_owned(),
+            "the main function ended without a value; this is a bug in labrt".to_owned(),
         )),
     };
     let report = RunReport { seed: config.seed, clock: config.clock, ..report };

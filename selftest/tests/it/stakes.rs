@@ -83,7 +83,7 @@ fn a_situation_that_no_seed_reaches_earns_nothing() {
     let run = with_reference(|lab| lab.not_reached("a blue moon"));
     assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
     assert_eq!(run.violation.map(|it| it.breach), Some(Breach::NOT_REACHED));
-    assert!(run.text.contains("it waited in vain for a blue moon"), "{}", run.text);
+    assert!(run.text.contains("it timed out waiting for a blue moon"), "{}", run.text);
 }
 
 #[test]

@@ -294,7 +294,7 @@ impl Referee {
         }
         let numbering = self.directory.numbering();
         if numbering.is_zero_based() && !numbering.is_guess() {
-            let words = "your messages count entries from 0, and the lab's sentences count from 1";
+            let words = "your messages count entries from 0, and this report counts from 1";
             notes.remarks.push(Note::remark(words));
         }
         // Saving matters only where servers restart. The tests before part 2C say nothing about it.

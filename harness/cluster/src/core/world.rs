@@ -119,8 +119,8 @@ impl World {
     pub fn not_reached(&self, awaited: impl Into<String>) -> ! {
         self.referee.fail(Violation::new(
             Breach::NOT_REACHED,
-            "a run that gets into the situation of this test",
-            format!("it waited in vain for {}", awaited.into()),
+            "a run that reaches this test's precondition",
+            format!("it timed out waiting for {}", awaited.into()),
         ))
     }
 

@@ -131,7 +131,7 @@ impl ScriptedPeers {
         cluster.referee().note(|notes| {
             notes.is_scripted = true;
             notes.stage = Some(format!(
-                "the test plays {}: it sends requests in their names to server {subject}, which is \
+                "the test scripts {}: it sends requests in their names to server {subject}, which is \
                  cut off from them",
                 servers(&cluster.all_but(subject))
             ));

@@ -317,7 +317,7 @@ impl<'a> FailedRun<'a> {
         self.evidence.has_lost_write = last.is_lost();
         let (rule, hint) = match (last.is_lost(), write.is_of_snapshot()) {
             (true, true) => {
-                ("N2", "save the leader's snapshot itself, together with the log that it has cut")
+                ("N2", "save the leader's snapshot itself, together with the compacted log")
             }
             (true, false) => ("P1", "save each change before a request or a reply shows it"),
             (false, _) => (

@@ -39,7 +39,7 @@ impl Minor {
             MinorKind::Deviation => "this deviates from a rule, and the run showed no harm",
             MinorKind::Limit => "this misses a limit of this lab, and the run showed no harm",
             MinorKind::Scripted => {
-                "the test played the peers, and your own may never act like this"
+                "the test used scripted peers, and your own servers may never act like them"
             }
         };
         let price = format!(

@@ -66,9 +66,9 @@ impl Note {
         let Self::Warning { symptom, rule, test, is_hazard } = self else { return None };
         let title = with_rule(symptom, rule.as_deref());
         Some(match (test, is_hazard) {
-            (Some(test), true) => format!("{title}; this can fail {test} and the random runs"),
+            (Some(test), true) => format!("{title}; this can fail {test} and the randomized tests"),
             (Some(test), false) => format!("{title}; this can fail {test}"),
-            (None, true) => format!("{title}; this can fail the random runs"),
+            (None, true) => format!("{title}; this can fail the randomized tests"),
             (None, false) => title,
         })
     }
@@ -96,9 +96,9 @@ impl fmt::Display for Note {
             Self::Warning { .. } => write!(f, "warning: {}", self.as_warning().unwrap_or_default()),
             Self::ChecksOff { rules, why } => write!(f, "checks off: {}: {why}", rules.join(", ")),
             Self::Runtime { words, occasion } => write!(f, "{words} ({occasion})"),
-            Self::OtherSeed => {
-                f.write_str("a seed missed the situation of this test, so another took its place")
-            }
+            Self::OtherSeed => f.write_str(
+                "a seed did not reach this test's precondition, so another seed was used",
+            ),
             Self::Remark { words } => f.write_str(words),
         }
     }

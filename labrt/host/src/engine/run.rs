@@ -31,7 +31,7 @@ pub(crate) fn run(config: &RunConfig, main: Box<dyn FnOnce() + Send>, place: Pla
     let failure = match spawned.map(std::thread::JoinHandle::join) {
         Ok(Ok(outcome)) => return outcome,
         Ok(Err(_)) => {
-            (FailureKind::Host, "the engine itself panicked; this is a mistake in labrt".to_owned())
+            (FailureKind::Host, "the engine itself panicked; this is a bug in labrt".to_owned())
         }
         Err(refusal) => {
             (FailureKind::TooManyThreads, format!("the system refused a thread: {refusal}"))

@@ -201,7 +201,7 @@ impl Engine {
 
 #[cold]
 fn entered_twice() -> ! {
-    panic!("the engine's state is already in use; this is a mistake in labrt")
+    panic!("the engine's state is already in use; this is a bug in labrt")
 }
 
 impl State {

@@ -10,7 +10,7 @@ fn with_a_payload_that_is_no_text() {
     panics(
         || panic_any(42_u32),
         move |_, failure| {
-            assert_text(failure, "a panic whose payload is no text", line);
+            assert_text(failure, "a panic whose payload is not a string", line);
         },
     );
 }

@@ -28,7 +28,7 @@ pub(super) unsafe extern "C" fn pthread_create(
 /// instead, and that panic would hide the real mistake.
 fn refuse(engine: &Engine) -> ! {
     let frames = engine.pulse.excuse(backtraces::capture);
-    let place = backtraces::frame_to_name(&frames).map_or("a line unknown", |frame| &frame.place);
+    let place = backtraces::frame_to_name(&frames).map_or("an unknown line", |frame| &frame.place);
     let backtrace = backtraces::in_lines(&frames);
     let message = format!(
         "std::thread::spawn at {place}: use labrt::thread::spawn\n\
