@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Parser;
 
-/// Runs an unchanged Go solution of MIT's lab under the battery, in virtual time.
+/// Tests an unchanged Go solution of MIT's lab in deterministic simulation.
 ///
 /// It tests Raft of the editions 2020 to 2026, and kvraft up to 2024. It needs Go 1.22 to 1.26, and never
 /// writes into FOLDER. docs/go.md has the details.
@@ -73,7 +73,7 @@ pub(crate) struct Launcher {
 
 const EXIT_CODES: &str = "\
 Exit codes:
-  0          no bug and no risk was found; demands of this lab alone do not count
+  0          no bug and no risk was found; requirements of this lab alone do not count
   1          a bug or a risk was found
   2          neither was found, but a run was inconclusive
   3          usage: a wrong folder, flag, part or mapping file

@@ -104,8 +104,8 @@ pub(crate) struct ClusterArgs {
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,
 
-    /// Serve no page. Let clients work while servers are killed, restarted and cut off, and judge
-    /// their history. This earns no points
+    /// Serve no page. Run clients while servers are killed, restarted and partitioned, and check
+    /// that their history is linearizable. This earns no points
     #[arg(long, conflicts_with_all = ["http", "data"])]
     pub(crate) check: bool,
 

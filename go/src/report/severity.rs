@@ -43,7 +43,7 @@ impl Severity {
             Self::Risk => "Risks: a rule is broken, but these runs showed no harm",
             Self::FrameworkError => "Errors of the lab itself",
             Self::Inconclusive => "Inconclusive: these runs have neither passed nor shown a bug",
-            Self::LabOnly => "Demands of this lab alone: they do not change the exit code",
+            Self::LabOnly => "Requirements of this lab alone: they do not change the exit code",
         }
     }
 }
@@ -89,7 +89,7 @@ pub(super) fn own_requirement(failure: &Failure) -> Option<&'static str> {
     } else if has_copies && is_about_duplicates {
         Some("MIT's network never delivers a client's request twice, although a real one can")
     } else if is_limit && is_extreme || is_full && failure.test.ends_with("::wide_world") {
-        Some("MIT's tests demand no progress under such extreme parameters")
+        Some("MIT's tests require no progress under such extreme parameters")
     } else if failure.minor.as_ref().is_some_and(|it| it.kind == MinorKind::Limit)
         || failure.symptom == Breach::SCRIPT_MISFIT.symptom
     {

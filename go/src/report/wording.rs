@@ -103,7 +103,7 @@ impl Wording<'_> {
             failure.means = Some(format!("{why}; but {}", minor.risk));
         }
         if let Some(requirement) = own_requirement(original) {
-            failure.means = Some(format!("only this lab demands it: {requirement}"));
+            failure.means = Some(format!("only this lab requires it: {requirement}"));
         }
         failure.change_texts(|text| *text = self.text(text));
         if original.symptom == FailureKind::Panic.title() {

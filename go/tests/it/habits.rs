@@ -108,7 +108,7 @@ fn demands_of_this_lab_do_not_change_the_exit_code() {
         .edit("op.Sequence <= s.", "op.Sequence == s.")
         .run("late_duplicates kill_ends_threads single_server snapshot_again told_by_a_reply")
         .exits(0)
-        .says("Demands of this lab alone")
+        .says("Requirements of this lab alone")
         .says("goroutines live on after `Kill` (rule S5)")
         .says("a cluster of one server")
         .says("an old index")

@@ -77,7 +77,7 @@ impl Framework {
             Err(why) => why.into_text(),
         };
         let why = why.replace("tests/tests/hidden", &folder.to_string_lossy());
-        Err(hidden::wrong(folder, why, "mend them"))
+        Err(hidden::wrong(folder, why, "fix them"))
     }
 
     /// Builds the `reference` like a submission, to test the machine and the toolchain. A working tree
@@ -275,8 +275,8 @@ fn objections(battery: &Battery, sources: &Sources, root: &Path) -> io::Result<S
     lines.extend(forbidden.iter().map(|forbidden| forbidden.told(&place(forbidden, sources))));
     if lines.iter().any(|line| line.contains("static: ")) {
         lines.push(
-            "all servers of a test share it, and with it what only messages may tell them: keep \
-             the state in the server's own struct"
+            "all servers of a test share it, but they may only communicate by messages: keep the state \
+             in the server's own struct"
                 .to_owned(),
         );
     }

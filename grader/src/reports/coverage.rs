@@ -29,7 +29,7 @@ pub(crate) fn summary(reaches: &Reaches) -> String {
     if !exhausted.is_empty() {
         let _ = writeln!(
             text,
-            "note    further seeds have stopped reaching new situations in {}\n        \
+            "note    further seeds have stopped reaching new coverage points in {}\n        \
              they still try other schedules, so they may still find a race\n",
             exhausted.join(", ")
         );

@@ -110,7 +110,7 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
         (text, link("picture", first))
     };
     let introduction = match cause.example.minor() {
-        Some(_) => "It fails these tests, and the first ones pay its capped price:",
+        Some(_) => "It fails these tests. Its penalty is capped, and is taken from the first ones:",
         None => "These tests failed for this cause:",
     };
     blocks.push(Block::Paragraph(introduction.to_owned()));

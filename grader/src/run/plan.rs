@@ -41,7 +41,7 @@ pub(crate) fn hash_text(hash: u64) -> String {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum ClockChoice {
-    /// Simulated time only
+    /// Deterministic simulation only
     Virtual,
     /// Wall-clock time only
     Real,

@@ -30,7 +30,7 @@ fn points_must_add_up() {
         "
 error[config]: the points of part 2A add up to 17, and `points` of that part says 20
   points.toml:17  its 2 tests have 17 together
-run     mend line 17, then the same command again
+run     fix line 17, then the same command again
 means   nothing was graded and no result was changed; exit code 3",
     );
 }
@@ -42,7 +42,7 @@ fn a_wrong_sum_names_the_test_without_points() {
         "
 error[config]: the points of part 2A add up to 10, and `points` of that part says 20
   points.toml:21  `2A::fails` has no points; the part's other tests have
-run     mend line 21, then the same command again
+run     fix line 21, then the same command again
 means   nothing was graded and no result was changed; exit code 3",
     );
 }
@@ -86,7 +86,7 @@ fn a_part_can_name_the_tests_for_the_real_clock() {
         "
 error[config]: `real_tests` of part 2A names `pases`
   points.toml:18  the part has no such test
-run     mend line 18, then the same command again
+run     fix line 18, then the same command again
 means   nothing was graded and no result was changed; exit code 3",
     );
 }
@@ -98,7 +98,7 @@ fn weights_must_add_up() {
         "
 error[config]: clock weights must add up to 100, not 110
   points.toml:5  virtual 80 and real 30
-run     mend line 5, then the same command again
+run     fix line 5, then the same command again
 means   nothing was graded and no result was changed; exit code 3",
     );
 }
@@ -110,7 +110,7 @@ fn a_test_that_the_battery_lacks_is_named() {
         "
 error[config]: `2A::pases` has points, and the battery has no such test
   points.toml:20  the battery has 1 tests; the nearest is `2A::passes`
-run     mend line 20, then the same command again
+run     fix line 20, then the same command again
 means   nothing was graded and no result was changed; exit code 3",
     );
 }

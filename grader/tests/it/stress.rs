@@ -63,7 +63,7 @@ fn passed_runs_are_counted_and_not_kept() {
 #[test]
 fn a_note_says_when_further_seeds_reach_nothing_new() {
     let fixture = Fixture::new(&["reaches_little", "passes"]);
-    let note = "further seeds have stopped reaching new situations in 2A::reaches_little\n";
+    let note = "further seeds have stopped reaching new coverage points in 2A::reaches_little\n";
     let too_early = stress(&fixture, &["--runs", "102", "--jobs", "1"]);
     assert!(!too_early.out.contains("further seeds"), "{}", too_early.out);
     let said = stress(&fixture, &["--runs", "103", "--jobs", "1"]);

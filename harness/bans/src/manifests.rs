@@ -65,7 +65,7 @@ pub fn manifest_warnings(workspace: &Path) -> Vec<String> {
         let (Some(own), Some(lab)) = (read(&path), read(&original)) else { continue };
         found.extend(changes(&own, &lab).into_iter().map(|change| {
             format!(
-                "{} {change}; a grading builds with {}, and code that needs this change gets no \
+                "{} {change}; the grader builds with {}, and code that needs this change gets no \
                  points",
                 path.display(),
                 original.display()
@@ -73,7 +73,7 @@ pub fn manifest_warnings(workspace: &Path) -> Vec<String> {
         }));
     }
     for krate in STUDENT_CRATES.iter().filter(|it| workspace.join(it).join("build.rs").exists()) {
-        found.push(format!("{krate}/build.rs is a build script; a grading builds without it"));
+        found.push(format!("{krate}/build.rs is a build script; the grader builds without it"));
     }
     found
 }

@@ -26,7 +26,7 @@ pub fn warnings(workspace: &Path) -> Vec<String> {
         refused.extend(sources.iter().flat_map(forbidden_in));
     }
     found.extend(
-        refused.into_iter().map(|what| format!("{what}; a grading refuses the submission")),
+        refused.into_iter().map(|what| format!("{what}; the grader refuses the submission")),
     );
     found.extend(manifest_warnings(workspace));
     found

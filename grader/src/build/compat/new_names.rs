@@ -28,8 +28,8 @@ pub(crate) fn clashes(new: &Path, folder: &Path) -> Vec<String> {
             let clashes = |text: &str| text.contains(name) && !defined_in(text).contains(name);
             for (file, _) in sources.files.iter().filter(|(_, text)| globs(text) && clashes(text)) {
                 notes.push(format!(
-                    "note    {lab_crate} now has a `{name}` too, and {file} imports `{lab_crate}::*`; if \
-                     cargo calls the name ambiguous, import by name there. A grading takes your own"
+                    "note    {lab_crate} now has a `{name}` too, and {file} imports `{lab_crate}::*`; \
+                     if cargo calls the name ambiguous, import by name there. The grader uses your own"
                 ));
             }
         }
@@ -44,7 +44,7 @@ fn method_clashes(sources: &Sources, folder: &Path) -> Vec<String> {
         for (file, _) in sources.files.iter().filter(|(_, text)| defines(text, name)) {
             notes.push(format!(
                 "note    `labapi::Raft` now has a `{name}` too; rename the one in {file}, or cargo may \
-                 call the wrong one. A grading takes your own"
+                 call the wrong one. The grader uses your own"
             ));
         }
     }

@@ -80,7 +80,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, requires = "out")]
     pub(crate) overwrite: bool,
 
-    /// Take each file for another student, even if its name looks like one of a learning platform
+    /// Treat each file as a different student's, even if its name looks like one of a learning platform
     #[arg(long, requires = "out")]
     pub(crate) no_platform: bool,
 

@@ -27,8 +27,8 @@ pub(crate) use mutants::{MutantsArgs, Until};
 pub(crate) use replay::ReplayArgs;
 pub(crate) use stress::{Profile, StressArgs};
 
-/// Grades the working tree, or a folder of submissions: builds the battery, runs each test in
-/// processes of its own, and prints a score table.
+/// Grades the working tree, or a folder of submissions: builds the battery (the test suite), runs each
+/// test in its own processes, and prints a score table.
 #[derive(Debug, Parser)]
 #[command(
     name = "raftlab",
@@ -60,7 +60,7 @@ pub(crate) enum Command {
     Go(GoArgs),
 }
 
-/// Runs an unchanged Go solution of MIT's lab under the battery.
+/// Tests an unchanged Go solution of MIT's lab in deterministic simulation.
 #[derive(Debug, Args)]
 #[command(disable_help_flag = true)]
 pub(crate) struct GoArgs {
@@ -83,16 +83,16 @@ pub(crate) struct DecideArgs {
     pub(crate) results: PathBuf,
 }
 
-/// Takes back the last command in a folder of results, with its settings.
+/// Reverts the last command in a folder of results, with its settings.
 ///
-/// It lists the points that this changes. It is a command itself, so a second `undo` takes it back.
+/// It lists the points that this changes. It is a command itself, so a second `undo` reverts it.
 #[derive(Debug, Args)]
 pub(crate) struct UndoArgs {
     /// The folder of results
     #[arg(value_name = "DIR")]
     pub(crate) results: PathBuf,
 
-    /// Take back all commands after this one. `history` shows the numbers
+    /// Revert all commands after this one. `history` shows the numbers
     #[arg(long, value_name = "N")]
     pub(crate) to: Option<u32>,
 }

@@ -8,7 +8,7 @@ use lab_record::Clock;
 
 use super::PlaceArgs;
 
-/// Measures the battery: builds each mutant of the catalogue, runs the battery on it, and prints
+/// Mutation testing: builds each mutant of the catalogue, runs the battery on it, and prints
 /// which tests caught it
 #[derive(Debug, Args)]
 #[command(after_help = AFTER_HELP)]
@@ -36,7 +36,7 @@ pub(crate) struct MutantsArgs {
     #[arg(long, conflicts_with_all = ["picture", "resume"])]
     pub(crate) only_harm: bool,
 
-    /// Repeat the runs in selftest/witnesses.toml, which show that hazards turn into harm. If
+    /// Repeat the runs in selftest/witnesses.toml, which show that latent violations can cause harm. If
     /// one no longer does, try the next seeds, up to --seeds in all
     #[arg(long, conflicts_with_all = [
         "variants", "generated", "only_harm", "gradings", "first_seed", "until", "tests", "clock",
@@ -48,7 +48,7 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "N", default_value = "1")]
     pub(crate) seeds: NonZeroU32,
 
-    /// Play N gradings, each with --seeds seeds of its own and until its first catch. Each grading
+    /// Simulate N gradings, each with --seeds seeds of its own and until its first catch. Each grading
     /// must catch the mutant
     #[arg(long, value_name = "N", conflicts_with_all = ["variants", "until"])]
     pub(crate) gradings: Option<NonZeroU32>,
@@ -57,7 +57,7 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "POINTS", requires = "gradings")]
     pub(crate) min_loss: Option<NonZeroU32>,
 
-    /// At most this many trials in each run of a random test
+    /// At most this many trials in each run of a randomized test
     #[arg(long, value_name = "N", conflicts_with_all = ["picture", "audit", "witnesses"])]
     pub(crate) trials: Option<NonZeroU32>,
 
@@ -98,7 +98,7 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "DIR", conflicts_with = "picture")]
     pub(crate) resume: Option<PathBuf>,
 
-    /// Also write a page with the effect of the mistake: the first failure, as
+    /// Also write a page with the effect of the bug: the first failure, as
     /// target/failures/MUTANT.html
     #[arg(long)]
     pub(crate) picture: bool,

@@ -29,7 +29,7 @@ pub(crate) struct StressArgs {
     #[arg(long, value_name = "N")]
     pub(crate) runs: Option<NonZeroU64>,
 
-    /// At most this many trials in each run of a random test: for slow libraries
+    /// At most this many trials in each run of a randomized test: for slow libraries
     #[arg(long, value_name = "N")]
     pub(crate) trials: Option<NonZeroU32>,
 
@@ -79,7 +79,7 @@ pub(crate) struct StressArgs {
     #[arg(long, value_name = "N", default_value_t = 5)]
     pub(crate) keep: u64,
 
-    /// List each situation that the random tests have reached, the rarest first, with its cost
+    /// List each coverage point that the randomized tests have reached, the rarest first, with its cost
     #[arg(long)]
     pub(crate) situations: bool,
 

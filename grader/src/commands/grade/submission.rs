@@ -251,7 +251,7 @@ impl Submission {
     /// Handles a pass in a run that nothing can pass. The submission has changed the harness, or
     /// has written the record itself. So none of its passes count.
     pub(crate) fn expose(&mut self, control: &RunReport) {
-        let escaped = if control.minor().is_some() { "lowered the price of" } else { "passed" };
+        let escaped = if control.minor().is_some() { "lowered the penalty for" } else { "passed" };
         let message = format!(
             "it {escaped} a control: {}, {} clock, seed {}\n\
              the harness lets every control fail at its end, so the submission has tampered with it; \

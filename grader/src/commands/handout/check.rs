@@ -44,6 +44,6 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, 
         say!("total   {mistakes} runs had a wrong result; do not give the hand-out to students");
         return Ok(exit_code::FAILED);
     }
-    say!("total   the hand-out has no mistakes");
+    say!("total   the hand-out passed its check");
     Ok(exit_code::ALL_PASSED)
 }

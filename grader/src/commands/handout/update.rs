@@ -108,7 +108,7 @@ pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), Gra
         manifests.filter(|it| differs(&it)).map(|it| it.display().to_string()).collect();
     if !others.is_empty() {
         remark!(
-            "note    a grading uses the lab's own manifests, which differ from {}",
+            "note    the grader uses the lab's own manifests, which differ from {}",
             some_of(&others)
         );
     }

@@ -291,7 +291,7 @@ impl Matrix {
             self.print_bar("own rule first or second in the first cause", &|row| row.own_cause);
             let counts = self.rows.iter().map(|row| row.causes).filter(|count| 0 < *count);
             let mean = counts.clone().sum::<usize>() as f64 / counts.count().max(1) as f64;
-            say!("causes for one mistake: {mean:.2} on average (at most {CAUSES_MAX} should be)");
+            say!("causes for one bug: {mean:.2} on average (at most {CAUSES_MAX} should be)");
         }
     }
 

@@ -46,7 +46,10 @@ pub(super) fn check(
     if interrupted() {
         return Ok(exit_code::INTERRUPTED);
     }
-    say!("witnesses that show their hazards and their harm: {shown_count} of {}", witnesses.len());
+    say!(
+        "witnesses that show their latent violations and their harm: {shown_count} of {}",
+        witnesses.len()
+    );
     if shown_count < witnesses.len() {
         say!(
             "run     the same command with more --seeds, and write the new ones into {WITNESSES_FILE}"

@@ -30,7 +30,7 @@ pub(super) fn wrong_at(path: &Path, line: usize, what: String, fact: &str) -> Gr
     GradeError::Config {
         what,
         facts: Indented(format!("{}:{line}  {fact}", path.display())),
-        remedy: format!("mend line {line}"),
+        remedy: format!("fix line {line}"),
     }
 }
 

@@ -99,7 +99,7 @@ impl Decisions {
         GradeError::Config {
             what: format!("the decisions in `{path}` cannot be applied"),
             facts: Indented(format!("{path}:{line}  {why}")),
-            remedy: format!("mend line {line}"),
+            remedy: format!("fix line {line}"),
         }
     }
 

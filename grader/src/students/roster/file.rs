@@ -41,7 +41,7 @@ impl Roster {
         let wrong = |LineError(line, fact)| GradeError::Config {
             what: format!("`{}` is not a roster", path.display()),
             facts: Indented(format!("{}:{line}  {fact}", path.display())),
-            remedy: format!("mend line {line}"),
+            remedy: format!("fix line {line}"),
         };
         let table = Table::read(&bytes).map_err(wrong)?;
         let is_own = table.column(&["file", "filename", "submission"]) == Some(0);
