@@ -18,7 +18,7 @@ from figures import publish
 from truth import Server, read_servers
 
 # These reasons only refer to other lines of the failure, or to its test.
-NO_FACT = re.compile("the (?:facts above|earlier facts) |this test provokes it|the assertion names it")
+NO_FACT = re.compile("the (?:facts above|earlier facts) |this test targets it|the assertion names it")
 
 
 @dataclass

@@ -63,7 +63,7 @@ def has_stood(server: Server, match: Match) -> bool:
     return server.had("Candidate", number(match, "term"))
 
 
-@claim(rf"{SERVER} (?:has not|has never|never) stood")
+@claim(rf"{SERVER} (?:has not|has never|never) started an election")
 def has_never_stood(server: Server, match: Match) -> bool:
     return not server.had("Candidate")
 
@@ -176,13 +176,13 @@ def has_named_voters(server: Server, match: Match) -> bool:
     return any((scalars(it)[0], sets_in(it)) == wanted for it in server.values("voters", time_us(match)))
 
 
-@claim(rf"{SERVER} (?:accepted|declined) the goal (?P<goal>{SET})(?: with (?P<error>\w+))?")
+@claim(rf"{SERVER} (?:accepted|declined) the target configuration (?P<goal>{SET})(?: with (?P<error>\w+))?")
 def has_answered_goal(server: Server, match: Match) -> bool:
     answer = f"Err({match['error']})" if match["error"] else "Ok(())"
     return f"({match['goal']}, {answer})" in server.values("goal")
 
 
-@claim(rf"{SERVER} sent the step at {INDEX} with commit index (?P<commit>\d+)")
+@claim(rf"{SERVER} sent the configuration change at {INDEX} with commit index (?P<commit>\d+)")
 def has_sent_step(server: Server, match: Match) -> bool:
     commits = [it.commit for it in server.states if it.role == "Leader" and int(match["index"]) <= it.last]
     return match["index"] in server.values("step") and int(match["commit"]) in commits

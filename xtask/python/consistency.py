@@ -69,7 +69,7 @@ def is_true_label(words: str, at_us: int, server: Server) -> bool | None:
         answers = [value for at, value in server.messages["voters"] if at <= at_us]
         real = len(set(scalars(answers[-1])[1:])) if answers else 1 + len(server.peers())
         return voters == real and votes <= 1 + server.vote_count(term)
-    if match := re.match(r"(?:stands for|leads|says: .*|refuses:|refuses, and stays in) term (\d+)", words):
+    if match := re.match(r"(?:candidate in|leads|says: .*|refuses:|refuses, and stays in) term (\d+)", words):
         return server.had(term=int(match[1]))
     if match := re.match(r"(votes|no vote) for (\d+)", words):
         wanted = ("vote", int(match[2]), match[1] == "votes")

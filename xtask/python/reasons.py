@@ -20,13 +20,13 @@ def has_restarted(server: Server, match: Match) -> bool | None:
     return any(is_near(at, match) for at, _ in starts) if starts else None
 
 
-@claim(rf"{AT} delivered (?:a snapshot up to )?{INDEX}")
+@claim(rf"{AT} applied (?:a snapshot up to )?{INDEX}")
 def has_applied(server: Server, match: Match) -> bool:
     held = any(int(match["index"]) <= max(it.commit, it.last) for it in server.states)
     return held or match["index"] in server.values("applied")
 
 
-@claim(rf"{SERVER} [^\n]*has not delivered {INDEX}")
+@claim(rf"{SERVER} [^\n]*has not applied {INDEX}")
 def has_not_applied(server: Server, match: Match) -> bool:
     return all(int(it) <= int(match["index"]) for it in server.values("applied")[-1:])
 

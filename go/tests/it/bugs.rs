@@ -58,7 +58,7 @@ fn an_old_request_cuts_the_log() {
 #[test]
 fn a_snapshot_is_not_saved() {
     with_bug("buffer.Bytes(), rf.snapshot)", "buffer.Bytes(), nil)", "snapshot_all_crash")
-        .says("from a wrong index after a restart");
+        .says("at a wrong index after a restart");
 }
 
 #[test]

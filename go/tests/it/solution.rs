@@ -116,7 +116,7 @@ impl Output {
     /// No run has failed, not even for a demand of this lab.
     #[track_caller]
     pub(crate) fn passes(self) -> Self {
-        self.exits(0).lacks("Demands of this lab")
+        self.exits(0).lacks("Requirements of this lab")
     }
 
     #[track_caller]

@@ -132,7 +132,7 @@ fn the_picture_shows_pre_votes_transfers_and_reads() {
         picture.events.iter().any(|it| it.kind == Kind::Step && it.words.starts_with(words))
     };
     for words in [
-        "asks who would vote",
+        "asks for pre-votes",
         "would not vote",
         "is asked to hand over",
         "calls timeout_now",

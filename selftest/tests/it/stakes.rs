@@ -97,7 +97,7 @@ fn a_seed_that_misses_the_situation_costs_nothing() {
         |seed| run_test(&test, Submission::of::<raft::Raft>(), &RunConfig::virtual_time(seed));
     let runs: Vec<TestRun> = (0..10).map(run).collect();
     assert!(runs.iter().all(|run| run.verdict == Verdict::Pass), "another seed reaches it");
-    assert!(runs.iter().any(|run| run.text.contains("another took its place")), "it says so");
+    assert!(runs.iter().any(|run| run.text.contains("another seed was used")), "it says so");
 }
 
 #[test]
