@@ -12,7 +12,7 @@ pub(crate) fn summary(reaches: &Reaches) -> String {
     if reaches.is_empty() {
         return String::new();
     }
-    let head = ["random test", "trials", "CPU s", "situations", "runs since a new one"];
+    let head = ["randomized test", "trials", "CPU s", "coverage points", "runs since a new one"];
     let mut rows = vec![head.map(str::to_owned).to_vec()];
     rows.extend(reaches.iter().map(|(test, reach)| {
         vec![
@@ -58,7 +58,7 @@ fn of_part(part: &str, Reach { coverage, cpu, .. }: &Reach) -> String {
         [pair_count, reached.len() - pair_count, missed.len()].map(|it| thousands(it as u64));
     let mut text = format!(
         "part {part}: {} trials in {cpu_s:.1} CPU s reached {pairs} pairs and {triples} triples, \
-         and missed {missed_count} pairs\n  trials  CPU s each  situation\n",
+         and missed {missed_count} pairs\n  trials  CPU s each  coverage point\n",
         thousands(coverage.trial_count)
     );
     for situation in missed {

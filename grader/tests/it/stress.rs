@@ -72,7 +72,7 @@ fn a_note_says_when_further_seeds_reach_nothing_new() {
     assert!(row.ends_with(" 2 100"), "{row}");
 
     let without_random_tests = stress(&fixture, &["2A::passes", "--runs", "103"]);
-    assert!(!without_random_tests.out.contains("situations"), "{}", without_random_tests.out);
+    assert!(!without_random_tests.out.contains("coverage points"), "{}", without_random_tests.out);
 }
 
 #[test]

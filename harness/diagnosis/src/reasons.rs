@@ -87,7 +87,7 @@ impl Reasons {
         if !violation.breach.is_vague
             && let Some(first) = violation.breach.rules.first()
         {
-            self.add_fact(first, &format!("{place} are typical of a bug in this area"));
+            self.add_fact(first, &format!("{place} are typical when this rule is broken"));
         }
         if let Some(suspect) = violation.suspect.filter(|suspect| Some(*suspect) != provoked) {
             self.add_fact(suspect, &reason);

@@ -9,7 +9,7 @@
  * @returns {string[][]}
  */
 function votingRows(servers) {
-  return servers.flatMap(({voters, is_spare}, number) => voters ? [[`server ${number}`, is_spare ? "spare" : "votes", voters]] : []);
+  return servers.flatMap(({voters, is_spare}, number) => voters ? [[`server ${number}`, is_spare ? "non-voter" : "voter", voters]] : []);
 }
 
 /**
@@ -21,7 +21,7 @@ function drawVoters(servers) {
     make("tr", {}, make("th", {scope: "row"}, name), ...cells.map(cell => make("td", {}, cell))));
   if (!rows.length) return "";
   return make("section", {}, make("h2", {}, "Voters"), make("table", {class: "watched"}, ...rows),
-    make("p", {class: "legend"}, "The last step that any server has delivered decides who votes, and a spare has a hollow lane. Each set is that server's own last answer."));
+    make("p", {class: "legend"}, "The latest configuration that any server has applied decides who votes, and a non-voter has a hollow lane. Each set is that server's own last answer."));
 }
 
 if (typeof module !== "undefined") module.exports = {votingRows, drawVoters};

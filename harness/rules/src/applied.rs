@@ -164,7 +164,7 @@ impl AppliedLog {
             }
             _ => format!("its {} bytes do not match any state of the service", data.len()),
         };
-        let verb = if index.is_some() { "deliver" } else { "save" };
+        let verb = if index.is_some() { "apply" } else { "save" };
         let expected =
             format!("server {} to {verb} a snapshot exactly as the service made it", who.server);
         Err(Violation::new(Breach::WRONG_SNAPSHOT, expected, seen).by(Act::Now(who.server)))

@@ -111,7 +111,7 @@ fn a_mutant_runs_no_scenario_of_a_student() {
 #[test]
 fn a_witness_shows_its_hazard_and_its_harm() {
     let out = grade(&["mutants", "--witnesses", "C1a", "--seeds", "100"]);
-    assert!(out.contains("hazard  a leader commits an entry of an older term"), "{out}");
+    assert!(out.contains("latent  a leader commits an entry of an older term"), "{out}");
     assert!(out.contains("harm    two servers apply different commands"), "{out}");
 }
 

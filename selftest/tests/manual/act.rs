@@ -116,7 +116,7 @@ impl Act {
                 }
             }
         }
-        assert!(missed.is_empty(), "the act `{}` has not played\n{missed}", self.name);
+        assert!(missed.is_empty(), "the act `{}` has not run\n{missed}", self.name);
     }
 }
 

@@ -87,7 +87,7 @@ fn repeat(
     let mut lines = Vec::new();
     for (symptom, sighting) in &witness.hazards {
         let found = search(sighting, Purpose::Verdict, &|run| reports(run, symptom));
-        lines.push(line(format!("hazard  {symptom}"), sighting, found));
+        lines.push(line(format!("latent  {symptom}"), sighting, found));
     }
     let is_harm = |run: &RunReport| run.verdict == Verdict::Fail && mutant.is_caught_by(run);
     let found = search(&witness.harm, Purpose::Harm, &is_harm);

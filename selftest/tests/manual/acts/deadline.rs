@@ -53,14 +53,14 @@ fn answer_a_dispute(act: &Act, course: &Shell) {
     let named = act.quote(GUIDE, "./grade.sh replay results-2A/ann 2A");
     course.run(&*named.with("results-2A/ann", &of_results)).exits_with(1).says("re_election FAIL");
 
-    course.run("zip -qr ann-mended.zip raft/src").succeeds();
-    let mended = act.quote(GUIDE, "./grade.sh replay ann-mended.zip");
-    course.run(&*mended).succeeds().says("2A::re_election passed");
+    course.run("zip -qr ann-fixed.zip raft/src").succeeds();
+    let fixed = act.quote(GUIDE, "./grade.sh replay ann-fixed.zip");
+    course.run(&*fixed).succeeds().says("2A::re_election passed");
 }
 
 fn correct(act: &Act, course: &Shell) {
     let upload = format!("late/{ANN}_900002_lab.zip");
-    course.run(format!("mkdir late && cp ann-mended.zip {upload}")).succeeds();
+    course.run(format!("mkdir late && cp ann-fixed.zip {upload}")).succeeds();
     let late = act.quote(GUIDE, "./grade.sh late/ann.zip").with("late/ann.zip", &upload);
     course.run(&*late).succeeds().says(&format!("the points of {ANN} from 0 to 15"));
     assert_eq!(finals(course), ["15", "15"]);
@@ -99,7 +99,7 @@ fn decide(act: &Act, course: &Shell) {
 
 /// A course without a learning platform, on one machine and in shares.
 fn grade_a_folder(act: &Act, course: &Shell) {
-    let prepare = "mkdir submissions && cp ann-mended.zip submissions/ann.zip
+    let prepare = "mkdir submissions && cp ann-fixed.zip submissions/ann.zip
                    tar cJf submissions/team-3.tar.xz raft/src
                    cp good.tar.gz submissions/cleo.tar.gz";
     course.run(prepare).succeeds();
