@@ -20,7 +20,7 @@ TESTS = {
     "shardkv": "4B::,4X::,4R::",
 }
 
-# The contents of a file of `--reports`, which docs/mutants.md describes, and a failure in it.
+# The contents of a file of `--reports`, which docs/formats.md describes, and a failure in it.
 Report = dict[str, Any]
 Failure = dict[str, Any]
 

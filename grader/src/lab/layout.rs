@@ -37,6 +37,7 @@ const FILES: &[(&str, Role)] = &[
     ("LICENSE-APACHE", HandOut),
     ("LICENSE-MIT", HandOut),
     ("clippy.toml", HandOut),
+    ("docs/battery", HandOut),
     ("docs/battery.md", HandOut),
     ("docs/design/overload.md", HandOut),
     ("docs/example/cluster-cut-off.png", HandOut),

@@ -1,5 +1,5 @@
 //! The report about one submission. Its field names are those of the JSON results;
-//! `docs/results.md` explains them.
+//! `docs/formats.md` explains them.
 
 use std::collections::BTreeSet;
 use std::time::Instant;

@@ -1,4 +1,4 @@
-//! The report about one run. Its field names are those of the JSON results; `docs/results.md`
+//! The report about one run. Its field names are those of the JSON results; `docs/formats.md`
 //! explains them.
 
 use std::borrow::Cow;

@@ -220,10 +220,10 @@ pub(crate) fn json_paths(value: &Value) -> BTreeSet<String> {
     found
 }
 
-/// The fields in the table of `docs/results.md` that follows `words`, and in the table after the
+/// The fields in the table of `docs/formats.md` that follows `words`, and in the table after the
 /// next heading.
 pub(crate) fn documented_after(words: &str) -> BTreeSet<String> {
-    let page = include_str!("../../../docs/results.md");
+    let page = include_str!("../../../docs/formats.md");
     let (_, page) = page.split_once(words).expect("the words");
     let rows = page.lines().skip_while(|line| !line.starts_with("|---")).skip(1);
     rows.take_while(|line| line.starts_with('|'))

@@ -1,4 +1,4 @@
-//! The JSON results have exactly the fields that `docs/results.md` describes.
+//! The JSON results have exactly the fields that `docs/formats.md` describes.
 
 use crate::common::{Fixture, documented_after, json_paths};
 use serde_json::Value;
@@ -16,8 +16,8 @@ fn the_results_have_exactly_the_documented_fields() {
     let found = json_paths(&results(&fixture, &[]));
     assert_eq!(
         found,
-        documented_after("## As JSON"),
-        "results on the left, docs/results.md on the right"
+        documented_after("## The results of one submission"),
+        "results on the left, docs/formats.md on the right"
     );
 }
 

@@ -356,7 +356,7 @@ fn every_format_has_the_same_result() {
     assert_eq!(summary["submissions"][0]["submission"], "ann");
     assert_eq!(summary["seeds"], "counted");
     let documented = documented_after("The fields of `summary.json`");
-    assert_eq!(json_paths(&summary), documented, "left the file, right docs/results.md");
+    assert_eq!(json_paths(&summary), documented, "left the file, right docs/formats.md");
 }
 
 #[test]

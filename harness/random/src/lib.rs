@@ -11,7 +11,7 @@
 //! * [`play_history`] tests one server against scripted peers.
 //! * [`escalate`] tries to turn a latent violation into harm.
 //!
-//! `docs/design/random-runs.md` explains the design.
+//! `docs/design/randomized-tests.md` explains the design.
 
 #![forbid(unsafe_code)]
 

@@ -27,7 +27,7 @@
 //!
 //! This crate knows no test and no rule of Raft. It does not protect the
 //! harness's own memory, because the harness and the code under test share it.
-//! `docs/design/grading.md` explains the consequences.
+//! `docs/sandbox.md` explains the consequences.
 
 pub mod coverage;
 pub mod evidence;

@@ -64,11 +64,15 @@ fn the_largest_values_show_in_the_network() {
 }
 
 #[test]
-fn the_page_of_the_battery_names_each_dimension() {
-    let page = include_str!("../../../docs/battery.md");
+fn the_pages_of_the_battery_name_each_parameter() {
+    let pages = concat!(
+        include_str!("../../../docs/battery/lab2.md"),
+        include_str!("../../../docs/battery/lab3.md"),
+        include_str!("../../../docs/battery/lab4.md")
+    );
     for Dimension { name, .. } in dimensions::ALL {
         let row = format!("\n| {name}");
-        assert!(page.contains(&row), "no table has a row for `{name}`");
+        assert!(pages.contains(&row), "no table has a row for `{name}`");
     }
 }
 

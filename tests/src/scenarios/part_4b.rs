@@ -2,7 +2,7 @@
 //! controller.
 //!
 //! Every written value is unique, and every history must be linearizable. So a scenario only reads,
-//! and the check of the history judges what it has read. `docs/battery.md` lists the differences
+//! and the check of the history judges what it has read. `docs/battery/lab4.md` lists the differences
 //! from MIT's tests.
 
 use labapi::GroupId;

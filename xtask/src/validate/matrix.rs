@@ -1,4 +1,4 @@
-//! Reads the results of `./grade.sh mutants --json`. `docs/mutants.md` describes the fields.
+//! Reads the results of `./grade.sh mutants --json`. `docs/formats.md` describes the fields.
 
 use std::collections::BTreeMap;
 

@@ -45,7 +45,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "N")]
     pub(crate) real_jobs: Option<NonZeroUsize>,
 
-    /// Also write the results to FILE, as docs/results.md describes
+    /// Also write the results to FILE, as docs/formats.md describes
     #[arg(long, value_name = "FILE")]
     pub(crate) json: Option<PathBuf>,
 

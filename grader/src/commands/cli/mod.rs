@@ -75,7 +75,7 @@ pub(crate) struct GoArgs {
 /// Applies your edits of DIR/decisions.csv to all tables, reports and gradebooks.
 ///
 /// A row names a student, and sets the points, an adjustment, an excuse, the attempt that counts or the days
-/// late, or drops the student. docs/decisions.md describes the table.
+/// late, or drops the student. docs/points.md describes the table.
 #[derive(Debug, Args)]
 pub(crate) struct DecideArgs {
     /// The folder of results

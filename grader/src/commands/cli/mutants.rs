@@ -81,7 +81,7 @@ pub(crate) struct MutantsArgs {
     #[arg(long, value_name = "N")]
     pub(crate) jobs: Option<NonZeroUsize>,
 
-    /// Also write the matrix to FILE, as docs/mutants.md describes
+    /// Also write the matrix to FILE, as docs/formats.md describes
     #[arg(long, value_name = "FILE")]
     pub(crate) json: Option<PathBuf>,
 

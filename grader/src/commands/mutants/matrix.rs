@@ -1,5 +1,5 @@
 //! The matrix: which tests caught which mutant, how reliably, and with which messages.
-//! `docs/mutants.md` explains the fields of the JSON.
+//! `docs/formats.md` explains the fields of the JSON.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

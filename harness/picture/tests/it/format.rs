@@ -6,7 +6,7 @@ use lab_picture::{
 };
 use serde_json::Value;
 
-const DOCS: &str = include_str!("../../../../docs/picture.md");
+const DOCS: &str = include_str!("../../../../docs/formats.md");
 
 /// A picture that uses every field.
 fn whole() -> Picture {
@@ -79,9 +79,10 @@ fn every_field_is_documented() {
     let mut found = Vec::new();
     fields(&serde_json::to_value(whole()).expect("a picture is JSON"), &mut found);
     assert!(30 < found.len(), "there are too few fields: {found:?}");
+    let section = DOCS.split("\n## ").find(|it| it.starts_with("Pictures")).expect("its section");
     let missing: Vec<_> =
-        found.iter().filter(|field| !DOCS.contains(&format!("`{field}`"))).collect();
-    assert!(missing.is_empty(), "docs/picture.md does not name {missing:?}");
+        found.iter().filter(|field| !section.contains(&format!("`{field}`"))).collect();
+    assert!(missing.is_empty(), "docs/formats.md does not name {missing:?}");
 }
 
 #[test]

@@ -88,7 +88,7 @@ fn correct(act: &Act, course: &Shell) {
 }
 
 fn decide(act: &Act, course: &Shell) {
-    let sample = act.quote("docs/decisions.md", "student,points");
+    let sample = act.quote("docs/points.md", "student,points");
     course.write(
         "results-2A/decisions.csv",
         &sample.with("ostrombo_4102", ANN).with("Varn, Cyd", BOB),
