@@ -24,12 +24,12 @@ pub(crate) fn guide() -> String {
 /// The rules that the guide explains. Each has its own anchor.
 fn explained() -> Vec<String> {
     let guide = guide();
-    let anchors = guide.lines().filter_map(|line| line.strip_prefix("<a id=\""));
+    let anchors = guide.split("<a id=\"").skip(1);
     anchors.filter_map(|rest| rest.split_once('"')).map(|(id, _)| id.to_owned()).collect()
 }
 
 /// Words that look like a rule: `C4`, not `2C`, `Clock` or `C4x`.
-pub(crate) fn rules_named(text: &str) -> BTreeSet<String> {
+fn rules_named(text: &str) -> BTreeSet<String> {
     let words = text.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
     let is_rule = |word: &&str| {
         let (letter, number) = word.split_at(word.len().min(1));
