@@ -1,61 +1,54 @@
-//! Writes the catalogue as a page for students: `docs/mistakes.md`.
+//! Renders the catalogue as a page for students. Hand-outs and the built manual get it.
 
 use std::fmt::Write;
 
-use lab_record::{LETTERS, Letter};
+use lab_record::{LETTERS, Letter, lab_page};
 
 use crate::{Break, Catalogue};
 
+/// The path of the page. Its links start there.
+pub const GUIDE_FILE: &str = "docs/mistakes.md";
+
 const HEAD: &str = "\
-# Classic mistakes
+<!-- Generated from selftest/mutants/. Do not edit. -->
+# Common bugs
 
-When a failed test names a rule, look it up here. You find the usual mistakes that break the rule, what
-happens then, and the tests that catch each mistake. Some mistakes have several forms: (2) marks the second
-form, and (3) the third.
+When a failed test names a rule, look it up here. This page lists the bugs that usually violate each rule, their
+effects, and the tests that catch them. Some bugs have several forms, marked (2), (3) and so on.
 
-Nearly every mistake has a *mutant*: the reference solution with only this mistake in it. The mutants show
-which mistakes the tests catch. A hand-out has no mutants, because they need the reference solution. In the
-whole project, `./grade.sh mutants E5b --picture` shows what happens because of the mistake `E5b`, server by
-server ([picture.md](picture.md)).
-
-Do not edit this page. `cargo run -p lab-selftest --example mistakes` writes it from the list of mutants.
+Nearly every bug has a *mutant*: the reference solution with only that bug. In the lab's repository,
+`./grade.sh mutants E5b --picture` draws [a picture](picture.md) of what bug `E5b` does. Hand-outs have no
+mutants, because they have no reference solution.
 ";
 
-/// The page: all rules in order, with the mistakes that break them. Each rule has its number, its
-/// text, and the hint of the battery's messages.
-pub fn guide(catalogue: &Catalogue, rules: &[[&str; 3]]) -> String {
+/// The page: the bugs of the catalogue, by the rule that they violate.
+pub fn guide(catalogue: &Catalogue) -> String {
     let mut page = HEAD.to_owned();
     for &Letter { initial, title, .. } in LETTERS {
-        let of_group: Vec<_> = rules.iter().filter(|[id, ..]| id.starts_with(initial)).collect();
-        if of_group.is_empty() {
-            continue;
-        }
         let _ = write!(page, "\n## {title}\n");
-        for [id, text, hint] in of_group {
-            let _ = write!(page, "\n### {id}: {text}\n\n{}.\n", sentence(hint));
-            for of in catalogue.breaks.iter().filter(|of| of.rule() == *id) {
-                mistake(&mut page, of);
-            }
+        let mut bugs =
+            Vec::from_iter(catalogue.breaks.iter().filter(|it| it.id.starts_with(initial)));
+        bugs.sort_by_key(|it| (it.rule().len(), &it.id)); // E2 before E10
+        for bugs in bugs.chunk_by(|one, other| one.rule() == other.rule()) {
+            let rule = bugs[0].rule();
+            let file = lab_page(rule).unwrap_or_else(|| "student-guide.md".to_owned());
+            let _ =
+                write!(page, "\n### {rule}\n\nBugs that violate [rule {rule}]({file}#{rule}):\n");
+            bugs.iter().for_each(|bug| describe(&mut page, bug));
         }
     }
     page
 }
 
-fn mistake(page: &mut String, of: &Break) {
-    let _ = write!(page, "\n* **{}** {}\n", of.id, of.mistake);
-    if let Some(reason) = &of.reason {
+fn describe(page: &mut String, bug: &Break) {
+    let _ = write!(page, "\n* **{}** {}\n", bug.id, bug.mistake);
+    if let Some(reason) = &bug.reason {
         let _ = writeln!(page, "  No mutant: {reason}");
     }
-    for mutant in &of.mutants {
+    for mutant in &bug.mutants {
         let tests: Vec<_> = mutant.tests.iter().map(|test| format!("`{test}`")).collect();
-        let number = &mutant.name[of.id.len()..];
+        let number = mutant.name.strip_prefix(&bug.id).unwrap_or(&mutant.name);
         let title = if number.is_empty() { String::new() } else { format!("({number}) ") };
         let _ = writeln!(page, "  {title}{} Caught by {}.", mutant.shows, tests.join(", "));
     }
-}
-
-/// Begins the text with a capital letter, unless it begins with code.
-fn sentence(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
 }

@@ -28,6 +28,6 @@ pub use catalogue::{Break, Catalogue, CatalogueError, Mutant, Variant, rule_of};
 pub use change::{Change, apply, without_assertions};
 pub use deadlines::Unfinished;
 pub use generated::{Generated, HARMLESS_FILE};
-pub use guide::guide;
+pub use guide::{GUIDE_FILE, guide};
 pub use probes::with_probes;
 pub use witnesses::{Sighting, WITNESSES_FILE, Witness};

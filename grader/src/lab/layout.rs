@@ -46,7 +46,6 @@ const FILES: &[(&str, Role)] = &[
     ("docs/from-go.md", HandOut),
     ("docs/glossary.md", HandOut),
     ("docs/handing-in.md", HandOut),
-    ("docs/mistakes.md", HandOut),
     ("docs/picture.md", HandOut),
     ("docs/platforms.md", HandOut),
     ("docs/real-cluster.md", HandOut),

@@ -96,6 +96,16 @@ fn no_link_in_its_pages_is_dead() {
 }
 
 #[test]
+fn the_generated_page_of_bugs_is_passed_on_by_an_update() {
+    let (new, old) = (hand_out(&["2A"]), hand_out(&["2A"]));
+    let page = old.path().join("docs/mistakes.md");
+    fs::write(&page, "outdated").expect("a file");
+    assert_eq!(handout_with(new.path(), old.path(), &["--update"]).code, 0);
+    let text = fs::read_to_string(page).expect("the page");
+    assert!(text.contains("[rule C1](lab2.md#C1):\n\n* **C1a** "), "{text}");
+}
+
+#[test]
 fn its_readme_describes_its_stage() {
     let folder = hand_out(&["2A"]);
     let readme = || fs::read_to_string(folder.path().join("README.md")).expect("the README");

@@ -39,3 +39,13 @@ impl Letter {
         LETTERS.iter().copied().find(|letter| id.starts_with(letter.initial))
     }
 }
+
+/// The page in `docs/` that explains the rule with this ID. `None` for the rules of part 2A, which are in
+/// the student guide.
+pub fn lab_page(id: &str) -> Option<String> {
+    let is_of_2a = id.starts_with(['E', 'L', 'S']) && !["E6", "E12", "S2", "S4"].contains(&id);
+    if is_of_2a {
+        return None;
+    }
+    Letter::of(id).map(|letter| format!("lab{}.md", letter.lab))
+}

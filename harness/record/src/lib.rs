@@ -44,7 +44,7 @@ pub use failure::{
     Hint, Link, Minor, MinorKind, Note, RuleText, Step, busy_loop_notice, causes, counted, seconds,
     shared_caps,
 };
-pub use letters::{LETTERS, Letter};
+pub use letters::{LETTERS, Letter, lab_page};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};
 pub use protocol::order::{Clock, Order};

@@ -1,5 +1,4 @@
-//! The catalogue of mistakes and variants must match the reference, the rules, the tests, and its
-//! page in `docs/`.
+//! The catalogue of bugs and variants must match the reference, the rules and the tests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -97,14 +96,18 @@ fn mutants_name_known_rules_and_tests() {
 }
 
 #[test]
-fn the_page_of_mistakes_is_current() {
-    let rules: Vec<[&str; 3]> = RULES.iter().map(|rule| [rule.id, rule.text, rule.hint]).collect();
-    let page = std::fs::read_to_string(root().join("docs/mistakes.md")).unwrap_or_default();
-    assert!(
-        page == guide(&catalogue(), &rules),
-        "docs/mistakes.md does not match the catalogue; write it again with\n  \
-         cargo run -p lab-selftest --example mistakes"
-    );
+fn the_page_of_common_bugs_has_each_bug_below_its_rule() {
+    let catalogue = catalogue();
+    let page = guide(&catalogue);
+    let sections = page.split("\n### ").skip(1).filter_map(|it| it.split_once('\n'));
+    let (rules, texts): (Vec<_>, Vec<_>) = sections.unzip();
+    let with_bugs = RULES.iter().map(|rule| rule.id).filter(|id| !WITHOUT_LETTERS.contains(id));
+    assert_eq!(rules, Vec::from_iter(with_bugs));
+    for bug in &catalogue.breaks {
+        let place =
+            texts.iter().position(|it| it.contains(&format!("**{}** {}", bug.id, bug.mistake)));
+        assert_eq!(place.map(|place| rules[place]), Some(bug.rule()), "{}", bug.id);
+    }
 }
 
 /// `cargo xtask validate` repeats the runs of the witnesses.

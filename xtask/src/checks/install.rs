@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
 use cargo_metadata::MetadataCommand;
+use lab_mutants::{Catalogue, GUIDE_FILE, guide};
 use tempfile::TempDir;
 use xshell::{Shell, cmd};
 
@@ -84,6 +85,7 @@ pub(crate) fn build_archive(sh: &Shell) -> Result<PathBuf> {
     let folder = sh.create_dir(stage.join(&name))?;
     let texts = ["CHANGELOG.md", "LICENSE-APACHE", "LICENSE-MIT", "README.md", "docs", "recipes"];
     cmd!(sh, "cp -r {stage}/bin/raftlab {texts...} {folder}").run()?;
+    sh.write_file(folder.join(GUIDE_FILE), guide(&Catalogue::read(&root())?))?;
     let archive = root().join(format!("target/{name}.tar.gz"));
     cmd!(sh, "tar czf {archive} -C {stage} {name}").run()?;
     Ok(archive)

@@ -6,6 +6,7 @@ use std::io;
 use std::path::Path;
 
 use lab_bans::{Manifest, original_manifests, without_unit_tests};
+use lab_mutants::{Catalogue, GUIDE_FILE, guide};
 use lab_record::LETTERS;
 use lab_record::places::in_hand_out;
 
@@ -15,7 +16,7 @@ use crate::build::workspace::sources_in;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::lab::{STAGE_FILE, layout, optional, student_crates};
-use crate::support::files::{copy, copy_file, files_below};
+use crate::support::files::{copy, copy_file, files_below, write_bytes};
 
 pub(super) const SKELETONS: &str = "handout";
 
@@ -40,7 +41,7 @@ fn place_of(path: &str) -> String {
 /// Copies the hand-out in `from`, without the files that its user has added.
 pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError> {
     replace_sources(from, folder)?;
-    let made = [manifests::NAME, STAGE_FILE].map(str::to_owned);
+    let made = [manifests::NAME, STAGE_FILE, GUIDE_FILE].map(str::to_owned);
     for path in framework().chain(made).filter(|it| from.join(it).exists()) {
         copy(&from.join(&path), &folder.join(&path)).map_err(GradeError::not_written(folder))?;
     }
@@ -62,6 +63,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
         return Err(GradeError::usage(why, "./grade.sh handout --help"));
     }
     check_hidden_tests(project)?;
+    let common_bugs = guide(&Catalogue::read(project)?);
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     let mut entries = fs::read_dir(folder).map_err(GradeError::not_written(folder))?;
     if entries.next().is_some() {
@@ -90,6 +92,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     manifests::write_root(project, &members, folder, &crates)?;
     keep_originals(folder)?;
     readme::fill_in(folder, &grading, stage.is_whole)?;
+    write_bytes(common_bugs.as_bytes(), &folder.join(GUIDE_FILE))?;
     if !stage.is_whole {
         stage::write_parts(folder, &stage.parts)?;
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::data::{Fact, FactKind, Failure, Hint, Link, RuleText};
 use super::excerpt::Excerpt;
 use super::minor::Minor;
-use crate::Letter;
+use crate::lab_page;
 
 /// A time for a message, such as "1.250 s".
 pub fn seconds(duration: Duration) -> String {
@@ -54,13 +54,9 @@ impl fmt::Display for Hint {
     }
 }
 
-/// The page that explains the rule with this ID. The student guide has those of part 2A.
+/// The page that explains the rule with this ID, as a hint names it.
 fn page_of(id: &str) -> String {
-    let is_of_2a = id.starts_with(['E', 'L', 'S']) && !["E6", "E12", "S2", "S4"].contains(&id);
-    match Letter::of(id) {
-        Some(letter) if !is_of_2a => format!("docs/lab{}.md", letter.lab),
-        _ => "student guide".to_owned(),
-    }
+    lab_page(id).map_or_else(|| "student guide".to_owned(), |page| format!("docs/{page}"))
 }
 
 impl Excerpt {

@@ -19,13 +19,13 @@ fn the_commands_for_a_checkout_work() {
     let act = Act::begin(NAME);
     let course = course::checkout(&act);
     follow_the_readme(&act, &course);
-    list_situations(&act, &course);
+    list_coverage_points(&act, &course);
     share_a_stress_run(&act, &course);
     test_a_library(&act, &course);
     pack_autograders(&act, &course);
     measure_mutants(&act, &course);
     measure_figures(&act, &course);
-    write_generated_pages(&act, &course);
+    draw_the_example(&act, &course);
     act.end();
 }
 
@@ -59,7 +59,7 @@ fn follow_the_readme(act: &Act, course: &Shell) {
     course.run("rm -r results").succeeds();
 }
 
-fn list_situations(act: &Act, course: &Shell) {
+fn list_coverage_points(act: &Act, course: &Shell) {
     let list = act.quote(STRESS, "./grade.sh stress 2R").with("10", "1");
     course.run(&*list).succeeds_cleanly().says("part 2R: ").says("a snapshot arrives; it follows");
 }
@@ -139,21 +139,8 @@ fn measure_figures(act: &Act, course: &Shell) {
     );
 }
 
-/// The pages in the project must be those that these commands write.
-fn write_generated_pages(act: &Act, course: &Shell) {
-    for (command, file) in [
-        (act.quote("CONTRIBUTING.md", "cargo run -p lab-selftest"), "docs/mistakes.md"),
-        (act.script("docs/picture.md", "cargo xtask pictures --shots"), "docs/example/C1a.html"),
-    ] {
-        let before = without_nonces(&course.read(file));
-        course.run(format!("rm {file}\n{}", &*command)).succeeds();
-        let after = without_nonces(&course.read(file));
-        assert!(after == before, "{file} is outdated; run\n{}", &*command);
-    }
-}
-
-/// Each picture has a new nonce, with which it allows its own script and style.
-fn without_nonces(page: &str) -> String {
-    let nonce = page.split_once(" nonce=\"").and_then(|(_, rest)| rest.split('"').next());
-    nonce.map_or_else(|| page.to_owned(), |nonce| page.replace(nonce, ""))
+fn draw_the_example(act: &Act, course: &Shell) {
+    let command = act.quote("docs/picture.md", "cargo xtask pictures --shots");
+    course.run(format!("rm docs/example/C1a.png\n{}", &*command)).succeeds();
+    course.has("docs/example/C1a.png");
 }
