@@ -63,7 +63,7 @@ impl Args {
     }
 }
 
-/// Measures a group for a release. A missed target is published as such, and stops no release.
+/// Measures a group for a release. A missed target is printed as such, and stops no release.
 pub(crate) fn publish(sh: &Shell, group: &str, figures: &mut Figures) -> Result<()> {
     Args::of(group).measure(sh, figures).map(drop)
 }

@@ -51,9 +51,11 @@ impl<'a> Bench<'a> {
         Ok(clone)
     }
 
-    /// Reports the working tree's CPU seconds as a ratio against those of the baseline.
+    /// Compares the working tree's CPU seconds with those of the baseline. The ratio is only printed,
+    /// because published figures compare the lab with its peers, not with its past.
     pub(super) fn report(&mut self, what: &str, seconds: Pair<f64>, target: f64) {
-        self.report_against(&self.baseline.clone(), what, seconds, target);
+        self.figures.fact(what, format!("{:.1} CPU s", seconds[1]));
+        println!("  {}", self.compare(&self.baseline.clone(), what, seconds, target));
     }
 
     pub(super) fn report_against(
@@ -63,14 +65,20 @@ impl<'a> Bench<'a> {
         seconds: Pair<f64>,
         target: f64,
     ) {
+        let comparison = self.compare(peer, what, seconds, target);
+        self.figures.fact(what, format!("{:.1} CPU s, {comparison}", seconds[1]));
+    }
+
+    /// Describes the ratio, and notes if it misses its target.
+    fn compare(&mut self, peer: &str, what: &str, seconds: Pair<f64>, target: f64) -> String {
         let [theirs, ours] = seconds;
         let ratio = ours / theirs;
-        let mut measured = format!("{ours:.1} CPU s, {ratio:.2} times that of {peer}");
+        let mut measured = format!("{ratio:.2} times that of {peer}");
         if !(0.0..=target).contains(&ratio) {
             measured += &format!("; misses its target of {target}");
             self.missed.push(what.to_owned());
         }
-        self.figures.fact(what, measured);
+        measured
     }
 }
 
@@ -142,6 +150,10 @@ mod tests {
             bench.report(what, seconds, 1.05);
         }
         assert_eq!(bench.missed, ["slow", "none"]);
+        bench.report_against("etcd", "peer", [10., 5.], 1.0);
+        let published = serde_json::to_string(&bench.figures)?;
+        assert!(published.contains("5.0 CPU s, 0.50 times that of etcd"), "{published}");
+        assert!(published.contains("10.4 CPU s") && !published.contains("of old"), "{published}");
         Ok(())
     }
 }

@@ -64,14 +64,11 @@ pub(super) fn catch(bench: &mut Bench<'_>) -> Result<()> {
     }
     ratios.sort_by(f64::total_cmp);
     let mean = (ratios.iter().map(|it| it.ln()).sum::<f64>() / ratios.len() as f64).exp();
-    bench.figures.fact(
-        "CPU time to the first catch, in the geometric mean",
-        format!("{mean:.2} times that of {}", bench.baseline),
+    println!(
+        "CPU time to the first catch: {mean:.2} times that of {} (geometric mean)",
+        bench.baseline
     );
-    bench.figures.fact(
-        "the same for the best and the worst mutant",
-        format!("{:.2} and {:.2}", ratios[0], ratios[ratios.len() - 1]),
-    );
+    println!("the best and the worst mutant: {:.2} and {:.2}", ratios[0], ratios[ratios.len() - 1]);
     Ok(())
 }
 

@@ -1,4 +1,5 @@
-//! Compares three real servers with etcd and with the baseline, on the same disk.
+//! Compares three real servers with etcd and with the baseline, on the same disk. The baseline's figures are
+//! printed, but not published.
 
 use std::collections::BTreeMap;
 
@@ -41,20 +42,23 @@ pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
         let before = cluster.written_bytes()?;
         cluster.grow(4, 10)?;
         let written_mb = (cluster.written_bytes()? - before) / 1e6 / SIZE as f64;
-        let what = format!("what a server of {title} writes to grow from 4 to 10 MiB");
-        bench.figures.fact(what, format!("{written_mb:.0} MB"));
+        let what = format!("disk writes of a server of {title} to grow from 4 to 10 MiB");
         samples.add(&format!("{title}, with 10 MiB"), &cluster, &[1])?;
-        if *title == OURS {
+        if *title == baseline {
+            println!("{what}: {written_mb:.0} MB");
+        } else {
+            bench.figures.fact(what, format!("{written_mb:.0} MB"));
             cluster.grow(10, 16)?;
             samples.add(&format!("{title}, with 16 MiB"), &cluster, &[1, 32])?;
         }
     }
 
-    bench.figures.table("serve", samples.table());
+    bench.figures.table("serve", samples.table(|title| !title.starts_with(baseline)));
+    println!("{}", samples.table(|title| title.starts_with(baseline)));
     let writes = samples.ratio(32, &etcd, rate);
     bench.figures.fact("writes over 32 connections", format!("{writes:.2} times those of etcd"));
     let latency = samples.ratio(1, baseline, |it| it.median_ms);
-    bench.figures.fact("latency of one client", format!("{latency:.2} times that of {baseline}"));
+    println!("latency of one client: {latency:.2} times that of {baseline}");
     Ok(())
 }
 
@@ -80,7 +84,7 @@ impl Samples {
         of(OURS) / of(peer)
     }
 
-    fn table(&self) -> Table {
+    fn table(&self, is_shown: impl Fn(&str) -> bool) -> Table {
         let mut table = Table::new(&[
             "service",
             "connections",
@@ -90,7 +94,9 @@ impl Samples {
             "CPU for a write",
             "errors",
         ]);
-        for ((connections, title), samples) in &self.0 {
+        for ((connections, title), samples) in
+            self.0.iter().filter(|((_, title), _)| is_shown(title))
+        {
             table.push([
                 title.clone(),
                 connections.to_string(),

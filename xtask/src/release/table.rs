@@ -85,7 +85,9 @@ pub(super) const STEPS: &[Step] = &[
         python::reports(sh, "held-out", 1, figures)
     }),
     measure("bench::handout", "builds and gradings", |sh, it| bench::publish(sh, "handout", it)),
-    measure("bench::search", "the randomized tests", |sh, it| bench::publish(sh, "search", it)),
+    check("bench::search", "the randomized tests, against the last release", |sh| {
+        bench::publish(sh, "search", &mut Figures::default())
+    }),
     measure("bench::lab5", "grading lab 5 costs no more than lab 2", |sh, figures| {
         bench::Args::of("lab5").run(sh, figures)
     }),
