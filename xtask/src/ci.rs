@@ -5,7 +5,7 @@ use xshell::{Shell, cmd};
 
 use crate::checks::{bans, course, go, hand_out, lint, pictures, releases};
 use crate::setup::Toolset;
-use crate::{implementations, shell, steps};
+use crate::{book, implementations, shell, steps};
 
 type Step = steps::Step<fn(&Shell) -> Result<()>>;
 
@@ -55,7 +55,8 @@ pub(crate) const STEPS: &[Step] = &[
     Step::new("go::packages", "gofmt, go vet, and the tests of the Go packages", go::packages),
     Step::new("go::command", "`./grade.sh go` with two releases of Go", go::command),
     Step::new("go::runner", "its lints, and its verdicts on editions, habits and bugs", go::runner),
-    Step::new("manual", "the commands and samples of the docs", |sh| {
+    Step::new("manual::book", "mdBook builds the docs, and no link is dead", book::check),
+    Step::new("manual::commands", "the commands and samples of the docs", |sh| {
         test(sh, "-p lab-selftest --test manual")
     }),
 ];

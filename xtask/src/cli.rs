@@ -5,7 +5,7 @@ use clap::Parser;
 
 use crate::checks::{install, pictures};
 use crate::figures::Figures;
-use crate::{bench, ci, python, release, setup, shell, steps, validate};
+use crate::{bench, book, ci, python, release, setup, shell, steps, validate};
 
 const WHEN_TO_RUN: &str = "\
 What to run after a change of:
@@ -14,6 +14,7 @@ What to run after a change of:
   a fault generator                  validate labN, soak PART --runs 100, bench search
   the text or the causes of reports  validate reports, reports tuning, reports several
   a skeleton or the hand-out         ci solutions::handout solutions::cargo
+  a page or a link in the docs       book
   a command or a sample in the docs  ci manual
   the grader                         ci grader; for the sandbox or the intake, release grader::corpus
   lab 5                              validate lab5
@@ -61,6 +62,8 @@ pub enum Task {
         #[arg(long, default_value_t = 1)]
         seed: u64,
     },
+    /// Build the manual as a searchable site in target/book/html, and check its links
+    Book,
     /// Test pictures of failures in a browser
     Pictures(pictures::Args),
     /// Build the release archive for this machine, and print its path
@@ -84,6 +87,7 @@ impl Task {
             Task::Bench(args) => args.run(sh, unpublished),
             Task::Soak { arguments } => python::run(sh, "soak", arguments, unpublished),
             Task::Reports { set, seed } => python::reports(sh, &set, seed, unpublished),
+            Task::Book => book::build(sh),
             Task::Pictures(args) => args.run(sh),
             Task::Archive => install::build_archive(sh).map(|it| println!("{}", it.display())),
         }

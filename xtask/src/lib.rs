@@ -5,6 +5,7 @@
 //! tests are in `xtask/js`.
 
 mod bench;
+mod book;
 mod cargo;
 mod checks;
 mod ci;

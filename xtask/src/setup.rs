@@ -15,8 +15,10 @@ use crate::shell::root;
 pub(crate) enum Toolset {
     /// For `check`: the linters. Needs node and Python 3.11
     Check,
-    /// For `ci`: also Chromium and archivers, and actionlint, nextest and Go if micromamba is installed
+    /// For `ci`: also Chromium and archivers, and with micromamba actionlint, nextest, Go, mdBook and lychee
     Ci,
+    /// For `book`: mdBook and lychee. Needs micromamba, or use `cargo install mdbook lychee`
+    Book,
     /// For `bench`: perf, wrk and etcd. Needs micromamba
     Bench,
     /// For `reports` and `release generated`: cargo-mutants
@@ -78,6 +80,7 @@ const FOR_TESTS: &[Tool] = &[
     Tool::Program("unzip", "unzip"),
     Tool::Program("zip", "zip"),
 ];
+const FOR_BOOK: &[Tool] = &[Tool::Conda("mdbook"), Tool::Conda("lychee")];
 const FOR_BENCHMARKS: &[Tool] = &[PERF, CURL, WRK, Tool::Conda("etcd")];
 const FOR_PLATFORMS: &[Tool] = &[
     // Debian's own compiler has the standard library for AArch64, and its source for Windows.
@@ -102,6 +105,7 @@ impl Toolset {
         match self {
             Self::Check => LINTERS.to_vec(),
             Self::Ci => [LINTERS, FOR_TESTS].concat(),
+            Self::Book => FOR_BOOK.to_vec(),
             Self::Bench => FOR_BENCHMARKS.to_vec(),
             Self::Mutants => vec![Tool::CargoMutants],
             Self::Platforms => FOR_PLATFORMS.to_vec(),
@@ -116,6 +120,7 @@ impl Toolset {
         let mut missing = self.tools();
         if matches!(self, Self::Ci | Self::Release) && is_on_path(sh, "micromamba") {
             missing.extend([ACTIONLINT, NEXTEST, OLDEST_GO, NEWEST_GO]);
+            missing.extend(FOR_BOOK);
         }
         missing.retain(|tool| !tool.is_installed(sh));
         install_packages(sh, &missing)?;
