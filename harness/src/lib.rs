@@ -5,7 +5,7 @@
 //! shows how to write one.
 //!
 //! * [`cluster`] starts, connects, crashes and calls servers. Start here.
-//! * [`random`] draws faults from the seed, for random runs.
+//! * [`random`] draws faults from the seed, for randomized tests.
 //! * [`rules`] has the rules, and the checkers that watch every cluster.
 //! * [`messages`] reads the messages of a submission without knowing their types.
 //! * [`linearizability`] judges the answers of a service.

@@ -1,4 +1,4 @@
-//! Decides whether a breach fails a test, and whether that failure is minor.
+//! Decides whether a violation fails a test, and whether that failure is minor.
 
 use lab_cluster::Notes;
 use lab_record::{Minor, MinorKind};
@@ -8,8 +8,8 @@ use labrt_host::FailureKind;
 use crate::test::{Approach, Battery, Test};
 
 impl Test {
-    /// Whether this test fails if a checker finds `breach`. Otherwise the breach is a warning. A breach
-    /// that the scenario finds itself always fails the test, unless it is a mere cost.
+    /// Whether this test fails if a checker finds `breach`. Otherwise the violation is a warning. A
+    /// violation that the scenario finds itself always fails the test, unless it is a mere cost.
     pub fn fails_for(&self, breach: Breach) -> bool {
         if breach.is_cost {
             return !self.names_costs || self.breaches.is_some_and(|named| named.contains(&breach));
@@ -35,7 +35,7 @@ impl Test {
             return None;
         }
         let (kind, rules, risk) = match (failure, &notes.violation) {
-            // Otherwise a submission could hide its messages for the price of one rule.
+            // Otherwise a submission could hide its messages and lose only one rule's points.
             (FailureKind::Host, Some(it)) if it.breach.is_unreadable() => return None,
             (FailureKind::Host, Some(it)) => (it.minor_kind(), it.rules(), it.risk()),
             (FailureKind::WaitUnderLock, _) => {

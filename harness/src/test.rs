@@ -30,8 +30,8 @@ pub struct Test {
     pub title: &'static str,
     /// The rules that the test is about, the main one first.
     pub rules: &'static [&'static str],
-    /// The hazards and breaches of the letter that fail an aimed test. With `None`, the hazards of its
-    /// rules do. See [`Test::fails_for`].
+    /// The latent violations and deviations that fail a targeted test. With `None`, the latent
+    /// violations of its rules do. See [`Test::fails_for`].
     pub breaches: Option<&'static [Breach]>,
     /// Whether a mere cost fails it only if `breaches` names that cost. Otherwise each cost does, and
     /// no failure is minor.
@@ -40,7 +40,7 @@ pub struct Test {
     pub feature: Option<&'static str>,
     /// The steps of the test.
     pub scenario: fn(&Lab),
-    /// How it looks for mistakes.
+    /// How it looks for bugs.
     pub approach: Approach,
     /// The students' crates whose servers or clerks it starts. It gets no others. If this is empty, it
     /// gets all that the submission has.
@@ -55,21 +55,21 @@ pub struct Test {
     /// Whether the run is a control: it fails at its end, even if the servers are correct. A
     /// submission cannot find out that it is one.
     pub is_control: bool,
-    /// Whether a random run under the virtual clock reports its situations, in
+    /// Whether a randomized test under the virtual clock reports its coverage points, in
     /// [`TestRun::coverage`](crate::TestRun::coverage). That costs time, and changes no step.
     pub measures_coverage: bool,
     /// Sets options that only this test needs.
     pub configure: fn(&mut RunConfig),
 }
 
-/// How a test looks for mistakes.
+/// How a test looks for bugs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Approach {
     /// It follows a test of MIT's lab. Only harm, or a limit that it states, fails it.
     Classic,
-    /// It causes a critical situation on purpose, and names the breaches that fail it.
+    /// A targeted test: it sets up its precondition, and names the violations that fail it.
     Aimed,
-    /// The seed draws the whole run, and every hazard fails it.
+    /// The seed draws the whole run, and every latent violation fails it.
     Random {
         /// How many short trials are one run under the virtual clock. The real clock has one.
         trials: u32,
@@ -77,7 +77,7 @@ pub enum Approach {
 }
 
 impl Test {
-    /// An aimed test. Its `name` begins with its part and `::`.
+    /// A targeted test. Its `name` begins with its part and `::`.
     pub const fn new(
         name: &'static str,
         title: &'static str,
@@ -113,13 +113,13 @@ impl Test {
         Self { approach, ..self }
     }
 
-    /// The same aimed test, which fails for harm and for these breaches.
+    /// The same targeted test, which fails for harm and for these violations.
     pub const fn failing_for(self, breaches: &'static [Breach]) -> Self {
         Self { breaches: Some(breaches), ..self }
     }
 
-    /// The same test with the battery's prices. It only warns of the costs that [`Test::failing_for`] does
-    /// not name. Unless it is a classic test, a failure without harm is minor.
+    /// The same test with the battery's penalties. It only warns of the costs that [`Test::failing_for`]
+    /// does not name. Unless it is a classic test, a failure without harm is minor.
     pub const fn naming_costs(self) -> Self {
         Self { names_costs: true, ..self }
     }

@@ -82,7 +82,7 @@ type MakeShardKvServer = fn(
     Handles,
 ) -> Arc<dyn ShardKvServer>;
 type MakeLock = fn(Box<dyn VersionedStore>, &str) -> Box<dyn NamedLock>;
-/// With founders, it calls `make_with_voters`, which may not be written.
+/// With an initial configuration, it calls `make_with_voters`, which may not be written.
 pub(crate) type MakeRaft = fn(
     Vec<ClientEnd>,
     usize,

@@ -1,4 +1,4 @@
-//! Measures which situations a trial reaches. `lab_record::coverage` defines them.
+//! Measures which coverage points a trial reaches. `lab_record::coverage` defines them.
 //!
 //! A [`Meter`] observes a trial. It reads only messages, saves and the acts of the scenario, so it
 //! works for any design. It decides no verdict, and changes no step of the trial.

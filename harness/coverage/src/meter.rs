@@ -1,4 +1,4 @@
-//! Follows the events of a trial, and notes the circumstances of a server at each of its events.
+//! Follows the events of a trial, and notes the facts about a server at each of its events.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -24,12 +24,12 @@ struct Trial {
     moves: Moves,
     /// The clients that wait, and whether each one reads. `None` in a trial without clients.
     waiting: Option<BTreeMap<usize, bool>>,
-    /// All circumstances of each moment so far.
+    /// All facts of each moment so far.
     moments: BTreeSet<Combination>,
 }
 
 impl Meter {
-    /// The pairs and triples of circumstances that have held together.
+    /// The pairs and triples of facts that have held together.
     pub fn coverage(&self) -> Coverage {
         let mut situations = Vec::new();
         for moment in &self.0.lock().moments {
@@ -125,7 +125,7 @@ impl Trial {
         }
     }
 
-    /// A message within a group. It has no caller if the test plays the peers.
+    /// A message within a group. It has no caller if the peers are scripted.
     fn see_raft(&mut self, transit: &Transit<'_>, from: Option<ServerId>, to: ServerId) {
         let rpc = transit.request().map_or(Rpc::Other, Rpc::of);
         let group = &mut self.groups[to.group.0];

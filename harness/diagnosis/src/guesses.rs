@@ -30,7 +30,7 @@ pub struct Diagnosis {
     pub proven: Option<&'static str>,
     /// Other rules that may be broken, the likeliest first.
     pub guesses: Vec<Guess>,
-    /// All rules whose breach can have this symptom in this run, with or without a reason.
+    /// All rules whose violation can have this symptom in this run, with or without a reason.
     pub suspects: Vec<&'static str>,
     /// The events that led to it.
     pub trail: Vec<Fact>,
@@ -52,8 +52,8 @@ impl Diagnosis {
         let after =
             |hazard: Option<&Violation>| Self::after(hazard, failure, findings, notes, test, trace);
         let own = after(None);
-        // An assertion in correct code can fail because of the damage that a hazard has done. Next to any
-        // other proof, a hazard may be a second bug.
+        // An assertion in correct code can fail because of the damage that a latent violation has done.
+        // Next to any other proof, a latent violation may be a second bug.
         if own.proven.is_some() && failure.kind != FailureKind::Panic {
             let Some(first) = hazards(notes).find(|it| leads_to_violation(it, notes)) else {
                 return own;
@@ -63,7 +63,7 @@ impl Diagnosis {
             earlier.guesses.retain(|it| Some(it.rule) != proven);
             return Self { origin: Some(first.breach), proven, ..earlier };
         }
-        // A harmless habit shows in most runs, so coming first is not enough to get the blame.
+        // Harmless behaviour shows in most runs, so coming first is not enough to get the blame.
         let suspects = notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
         let is_aim = |rule: &&str| test.is_aimed && test.rules.contains(rule);
         let provoked = hazards(notes).find(|it| it.breach.rules.first().is_some_and(is_aim));
@@ -233,7 +233,7 @@ impl Diagnosis {
     }
 }
 
-/// The earlier hazards that can have had an effect, in order.
+/// The earlier latent violations that can have had an effect, in order.
 fn hazards(notes: &Notes) -> impl Iterator<Item = &Violation> {
     let has_cause = notes.violation.as_ref().is_none_or(|it| !it.breach.rules.is_empty());
     let has_effect = |breach: Breach| match breach {
@@ -274,7 +274,7 @@ fn rule_of_assertion(message: &str) -> Option<&'static str> {
     Some(rule(id)?.id)
 }
 
-/// Whether a breach of this rule can be a cause in this run.
+/// Whether a violation of this rule can be a cause in this run.
 fn is_possible(rule: &str, notes: &Notes) -> bool {
     match rule {
         _ if notes.is_scripted && OF_LEADERS.contains(&rule) => false,

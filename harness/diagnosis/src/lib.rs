@@ -1,4 +1,4 @@
-//! The likely cause of a failure. Nothing here decides a verdict: `lab-rules` has chosen the breach.
+//! The likely cause of a failure. Nothing here decides a verdict: `lab-rules` has chosen the violation.
 //!
 //! `evidence` writes the trail from the trace of the run, and notes clues. `guesses` chooses the rules
 //! that a failure names, and `reasons` ranks them.

@@ -16,7 +16,7 @@ pub struct Aim {
     pub title: &'static str,
     /// Its rules, the main one first.
     pub rules: &'static [&'static str],
-    /// Whether it provokes a breach of the first.
+    /// Whether it provokes a violation of the first.
     pub is_aimed: bool,
 }
 

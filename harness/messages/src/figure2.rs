@@ -110,7 +110,7 @@ pub struct Entry<'a> {
 /// The command of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command<'a> {
-    /// The bytes that were given to `start`. A blank entry has none.
+    /// The bytes that were given to `start`. A no-op entry has none.
     Plain(&'a [u8]),
     /// The bytes of another type. They can only be compared with bytes of the same type.
     Wrapped(&'a [u8]),
@@ -255,7 +255,7 @@ impl<'a> Entry<'a> {
         let term = number(term.or_else(|| find(entry, "term"))?)?;
         let command = match command.or_else(|| find(entry, "command")) {
             Some(command) => Command::read(command),
-            // A blank entry may be a variant of its own.
+            // A no-op entry may be a variant of its own.
             None if entry.field("term").is_none() && first_bytes(entry).is_none() => {
                 Command::Plain(&[])
             }
@@ -275,7 +275,7 @@ impl<'a> Command<'a> {
         }
     }
 
-    /// Whether it can be the blank entry with which a leader begins its term. Paper §8.
+    /// Whether it can be the no-op entry with which a leader begins its term. Paper §8.
     pub fn is_blank(&self) -> bool {
         match self {
             Self::Plain(bytes) => bytes.is_empty(),

@@ -83,7 +83,7 @@ pub fn is_complete(request: &[u8]) -> bool {
     found.all(|found| !found.pair.is_some_and(Value::is_none))
 }
 
-/// An entry of this AppendEntries that is not blank.
+/// An entry of this AppendEntries that is not a no-op.
 pub fn sample_entry(request: &[u8]) -> Option<Value<'_>> {
     let has_command = |entry: &Value<'_>| {
         let command = find(*entry, "command").and_then(first_bytes).and_then(Value::as_bytes);
@@ -109,7 +109,7 @@ pub fn extras_of(entry: Value<'_>) -> impl Iterator<Item = (&str, Value<'_>)> {
     named.filter(|(name, _)| !["term", "index", "command"].contains(name))
 }
 
-/// An additional field that grows by one with each entry, such as an index without blank entries.
+/// An additional field that grows by one with each entry, such as an index without no-op entries.
 pub struct Counter {
     name: String,
     /// Its value minus the index of its entry.

@@ -124,7 +124,7 @@ function drawGroupLogs(whole, servers, chosen, index) {
 }
 
 /**
- * The moves of all configurations. Shards with the same giver and receiver are one move.
+ * The moves of all configurations. Shards with the same source and destination are one move.
  * @param {Owners[]} configs
  * @returns {Move[]}
  */

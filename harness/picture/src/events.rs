@@ -195,10 +195,10 @@ pub struct Change {
     /// An index, and the terms of all log entries from there on.
     #[serde(default, skip_serializing_if = "is_default")]
     pub log: Option<(u64, Vec<u64>)>,
-    /// The voters that the server has named for its last delivery, in words.
+    /// The voters that the server has named for its last applied entry, in words.
     #[serde(default, skip_serializing_if = "is_default")]
     pub voters: Option<String>,
-    /// Whether it has no vote after the last entry that any server has delivered.
+    /// Whether it has no vote after the last entry that any server has applied.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_spare: Option<bool>,
     /// New values of the variables that the submission watches. An empty one has no value any more.

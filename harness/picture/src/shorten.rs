@@ -12,7 +12,7 @@ const WITH_DETAIL: usize = 1_000;
 const JSON_BYTES_MAX: usize = 900_000;
 
 impl Picture {
-    /// Removes old events. Those that changed a server's role, term or standing stay, and so do
+    /// Removes old events. Those that changed a server's role, term or voter status stay, and so do
     /// those that the facts of the failure name. Removes more until the picture is small enough.
     pub fn shorten(&mut self) {
         let mut recent = RECENT;

@@ -1,4 +1,4 @@
-//! Faults that last through all steps of a run. Some mistakes need a slow thread or a lost message at
+//! Faults that last through all steps of a run. Some bugs need a slow thread or a lost message at
 //! the very moment of another fault, and two steps seldom meet that closely.
 
 use std::time::Duration;

@@ -14,21 +14,21 @@ use rand::RngExt;
 
 use crate::draw::{Random, millis_up_to, pick};
 
-/// Messages wait at most this long for the occasion of their release.
+/// Messages wait at most this long for the trigger that releases them.
 const OCCASION_LIMIT: Duration = Duration::from_secs(4);
 
 /// When late messages arrive. They do most harm when their receiver has just moved on.
 #[derive(Clone, Copy)]
 pub(crate) struct Release {
     after: Duration,
-    /// Then they also wait for this occasion of `server`, and for `reaction`.
+    /// Then they also wait for this trigger of `server`, and for `reaction`.
     occasion: Option<Occasion>,
     server: usize,
     reaction: Duration,
 }
 
 impl Release {
-    /// A moment at least `earliest` from now, which may depend on one of these occasions of `server`.
+    /// A moment at least `earliest` from now, which may depend on one of these triggers of `server`.
     pub(crate) fn draw(
         random: &mut Random,
         earliest: Duration,

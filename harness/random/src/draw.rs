@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use rand::RngExt;
 
-/// The generator of random runs. It gives the same numbers in every version.
+/// The generator of randomized tests. It gives the same numbers in every version.
 pub type Random = rand::rngs::ChaCha8Rng;
 
 /// One of the `choices`. A choice that is listed twice is twice as likely.

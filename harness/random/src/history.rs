@@ -49,7 +49,7 @@ pub(crate) enum Event {
     /// The server crashes after this many steps with the request. Then it arrives again.
     ArrivesAtCrash(Request, u64),
     Restart,
-    /// Nothing arrives for so long that the server may stand for election.
+    /// Nothing arrives for so long that the server may start an election.
     Silence,
     /// The server must have applied what it knows to be committed.
     Pause,

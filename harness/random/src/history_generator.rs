@@ -226,7 +226,7 @@ impl Generator {
         let mut events = vec![Event::Arrives(request)];
         let is_vote = matches!(request, Request::Vote { .. });
         if fit.removes_entries() && self.chance(self.odds.probe) {
-            // A candidate shows its log, before the next request can mend it.
+            // A candidate shows its log, before the next request can repair it.
             events.extend(self.chance(0.5).then_some(Event::Restart));
             events.push(Event::Silence);
             self.is_election_due = true;

@@ -1,4 +1,4 @@
-//! Plays a drawn history to one server, and lets the model judge each answer.
+//! Runs a drawn history against one server, and lets the model judge each answer.
 
 use std::time::Duration;
 
@@ -79,7 +79,7 @@ impl HistoryRun<'_> {
             }
             Event::Pause if script.last_applied() < self.model.commit_min as u64 => {
                 script.describe_step(&format!("server {server} has time to apply"));
-                // If its leader's term is over, the end of the history checks the delivery.
+                // If its leader's term is over, the end of the history checks that it is applied.
                 let _ = script.must_apply_with_heartbeats(self.model.commit_min as u64);
             }
             Event::Pause => {}
@@ -93,7 +93,7 @@ impl HistoryRun<'_> {
         self.model.restart();
     }
 
-    /// Checks what the server has done by itself: its deliveries, and its vote requests.
+    /// Checks what the server has done by itself: its applied entries, and its vote requests.
     fn check_own_acts(&mut self) {
         let (script, server) = (self.script, self.script.subject);
         let (applied, most) = (script.last_applied(), self.model.commit_max as u64);

@@ -1,7 +1,7 @@
-//! Random runs: the seed draws the faults, their targets and their moments.
+//! Randomized tests: the seed draws the faults, their targets and their moments.
 //!
 //! Each run uses only a few kinds of faults, targets and triggers, so that one kind does not hide
-//! another (swarm testing; Groce and others, 2012). No generator knows a particular mistake.
+//! another (swarm testing; Groce and others, 2012). No generator knows a particular bug.
 //!
 //! * A [`Plan`] has drawn steps and [`Conditions`], and a [`Nemesis`] applies them to a group.
 //! * A [`ShardNemesis`] does the same with [`MoveStep`]s, for several groups and their shards.

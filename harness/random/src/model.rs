@@ -76,7 +76,7 @@ impl Model {
         self.term_heard = self.term_heard.max(term);
     }
 
-    /// The first breach before a restart, and the second after one. No answer shows that a log has
+    /// The first violation before a restart, and the second after one. No answer shows that a log has
     /// come through a restart whole.
     fn either(&self, breach: Breach, after_restart: Breach) -> Breach {
         if self.since_restart.is_some() { after_restart } else { breach }
@@ -102,7 +102,7 @@ impl Model {
         }
         self.votes_for(term, self.server)?;
         if term <= self.term_sent {
-            return Ok(()); // A request may have changed its log since it stood.
+            return Ok(()); // A request may have changed its log since it campaigned.
         }
         if last.is_behind(self.last_held()) {
             return Err(Violation::new(

@@ -1,4 +1,4 @@
-//! Draws and applies the steps of a random run of a sharded service: new configurations, faults
+//! Draws and applies the steps of a randomized test of a sharded service: new configurations, faults
 //! within groups, and faults between them.
 
 use std::time::Duration;
@@ -126,7 +126,7 @@ struct Between {
     /// The numbers of the clients, and the shards of their keys.
     clients: Vec<usize>,
     shards: Vec<usize>,
-    /// The giver and the receiver of the last move of such a shard.
+    /// The source group and the destination of the last move of such a shard.
     last_move: Vec<GroupId>,
     recording: Recording,
     delays: Delays,

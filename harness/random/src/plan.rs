@@ -1,4 +1,4 @@
-//! Draws the steps of a random run.
+//! Draws the steps of a randomized test.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use rand::RngExt;
 use crate::conditions::Conditions;
 use crate::draw::{Random, millis_up_to, pick, some};
 
-/// A step waits at most this long for its occasion. That is enough for an election.
+/// A step waits at most this long for its trigger. That is enough for an election.
 pub(crate) const OCCASION_LIMIT: Duration = Duration::from_millis(1200);
 
 /// The features of a run, so that no step waits for something that cannot happen.
@@ -21,7 +21,7 @@ pub struct Features {
 }
 
 impl Features {
-    /// The occasions that can happen. The more telling ones are listed more often.
+    /// The triggers that can happen. The more telling ones are listed more often.
     pub(crate) fn occasions(self) -> Vec<Occasion> {
         use Occasion::*;
         let mut all =
@@ -67,7 +67,7 @@ pub(crate) enum Target {
     /// The leader before the current one.
     FormerLeader,
     Follower,
-    /// The server of the occasion, or the leader if there was none.
+    /// The server of the trigger, or the leader if there was none.
     Actor,
     /// The target of the step before.
     Same,
@@ -107,7 +107,7 @@ pub(crate) enum Fault {
     Work,
 }
 
-/// Changes of the leader cause most rare situations, so their faults are listed more often.
+/// Leader changes reach most rare coverage points, so their faults are listed more often.
 const FAULTS: &[Fault] = &[
     Fault::Isolate,
     Fault::Isolate,

@@ -112,7 +112,7 @@ impl Workload {
         }
     }
 
-    /// Each client has its own habits: it reads or writes mostly, in bursts or with long pauses.
+    /// Each client has its own workload: it reads or writes mostly, in bursts or with long pauses.
     fn work(&self, client: &mut Client, me: u32, random: &mut Random, stop: &Flag) {
         let reads = pick(random, &[0.1, 0.5, 0.5, 0.9]);
         let pause_ms = pick(random, &[100, 400, 400, 1500]);

@@ -1,7 +1,7 @@
-//! The situations that a random run has reached.
+//! The coverage points that a randomized test has reached.
 //!
-//! At each moment, at most one [`Circumstance`] of each [`Aspect`] holds for a server. A situation is a
-//! [`Combination`] of two or three of them, so nobody lists situations by hand.
+//! At each moment, at most one [`Circumstance`] of each [`Aspect`] holds for a server. A coverage point
+//! is a [`Combination`] of two or three of them, so nobody lists coverage points by hand.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -14,7 +14,7 @@ macro_rules! circumstances {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Aspect { $($(#[$doc])+ $aspect,)+ }
 
-        /// A fact about a server that any correct design shows.
+        /// Part of a coverage point: a fact about a server that any correct design shows.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Circumstance { $($(#[doc = $words] $name $(= $bit)?,)+)+ }
 
@@ -144,7 +144,7 @@ circumstances! {
 
 const _: () = assert!(Circumstance::ALL.len() <= u64::BITS as usize, "each needs a bit");
 
-/// Circumstances that hold together.
+/// A coverage point: facts that hold together.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -152,17 +152,17 @@ const _: () = assert!(Circumstance::ALL.len() <= u64::BITS as usize, "each needs
 pub struct Combination(u64);
 
 impl Combination {
-    /// Its circumstances, in the order of their aspects.
+    /// Its facts, in the order of their aspects.
     pub fn circumstances(self) -> impl Iterator<Item = Circumstance> {
         Circumstance::ALL.iter().copied().filter(move |it| self.0 >> *it as u32 & 1 == 1)
     }
 
-    /// The number of its circumstances.
+    /// The number of its facts.
     pub fn size(self) -> u32 {
         self.0.count_ones()
     }
 
-    /// These circumstances, and one more.
+    /// These facts, and one more.
     #[inline]
     pub fn with(self, circumstance: Circumstance) -> Self {
         Self(self.0 | 1 << circumstance as u32)
@@ -181,18 +181,18 @@ impl fmt::Display for Combination {
     }
 }
 
-/// The situations of some trials.
+/// The coverage points of some trials.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Coverage {
     /// The number of trials.
     pub trial_count: u64,
-    /// Each situation, with the number of trials that have reached it.
+    /// Each coverage point, with the number of trials that have reached it.
     pub reached: BTreeMap<Combination, u64>,
 }
 
 impl Coverage {
-    /// Adds further trials. Returns the number of situations that only they have reached.
+    /// Adds further trials. Returns the number of coverage points that only they have reached.
     pub fn add(&mut self, further: &Self) -> usize {
         let known_count = self.reached.len();
         self.trial_count = self.trial_count.saturating_add(further.trial_count);
@@ -203,7 +203,7 @@ impl Coverage {
         self.reached.len() - known_count
     }
 
-    /// The pairs that no trial has reached, although trials have reached each of their circumstances.
+    /// The pairs that no trial has reached, although trials have reached each of their facts.
     pub fn missed_pairs(&self) -> Vec<Combination> {
         let all = Combination(self.reached.keys().fold(0, |all, situation| all | situation.0));
         let pairs = all.circumstances().flat_map(|first| {

@@ -22,7 +22,7 @@ pub struct Overload {
     pub own_cpu: Duration,
     /// The duration of the run.
     pub elapsed: Duration,
-    /// The time limit that the submission missed. `None` if the breach does not depend on one.
+    /// The time limit that the submission missed. `None` if the violation does not depend on one.
     pub missed: Option<MissedLimit>,
 }
 
@@ -39,9 +39,9 @@ pub struct MissedLimit {
 }
 
 impl Overload {
-    /// Whether the machine may have caused a breach that the harness found.
+    /// Whether the machine may have caused a violation that the harness found.
     ///
-    /// Other processes must have taken a third of the missed limit. A breach without a limit needs a
+    /// Other processes must have taken a third of the missed limit. A violation without a limit needs a
     /// [`SPIKE`]. In the same time, the run itself must have used less than a quarter of a core.
     pub fn excuses(&self) -> bool {
         match self.missed {
@@ -77,7 +77,7 @@ mod tests {
         Duration::from_millis(ms)
     }
 
-    /// Whether a breach after ten seconds is excused, if it depends on no limit.
+    /// Whether a violation after ten seconds is excused, if it depends on no limit.
     fn excuses(worst_ms: u64, cpu_ms: u64) -> bool {
         let (worst, own_cpu) = (ms(worst_ms), ms(cpu_ms));
         Overload { worst, own_cpu, elapsed: ms(10_000), missed: None }.excuses()

@@ -79,9 +79,9 @@ impl Observations {
         ))
     }
 
-    /// Checks the letter of N7 when leader `server` of `term` sends a heartbeat after `prev`. Returns whether
-    /// the term of `prev` may be a stand-in: the leader has got an entry for this index, and nobody has sent
-    /// this one. No follower can match it, so the heartbeat shows nothing of the leader's log.
+    /// Checks for a deviation from N7 when leader `server` of `term` sends a heartbeat after `prev`. Returns
+    /// whether the term of `prev` may be a stand-in: the leader has got an entry for this index, and nobody
+    /// has sent this one. No follower can match it, so the heartbeat shows nothing of the leader's log.
     pub(crate) fn check_stand_in(&mut self, server: usize, term: u64, prev: EntryId) -> bool {
         // The leader keeps the term of its snapshot's last entry, and needs it in elections.
         let is_kept = prev.index == self.servers[server].saved.snapshot_index;

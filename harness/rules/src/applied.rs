@@ -1,4 +1,4 @@
-//! Records the deliveries of each server, and checks them.
+//! Records and checks what each server applies.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ pub type Command = Arc<[u8]>;
 /// The record survives crashes, because a restarted server must apply the same commands again.
 pub struct AppliedLog(Mutex<Records>);
 
-/// All servers deliver the same commands in the same order. So there is one log, and each server
+/// All servers apply the same commands in the same order. So there is one log, and each server
 /// has applied a first part of it.
 struct Records {
     /// The commands from index 1, each with the server that applied it first.
@@ -31,7 +31,7 @@ struct Records {
 struct Progress {
     /// The number of the server's current or last incarnation.
     incarnation: u32,
-    /// The last index that it delivered in that incarnation.
+    /// The last index that it applied in that incarnation.
     last_applied: u64,
     /// The last index that it has applied in any incarnation. A snapshot resets it, as in MIT's tests.
     reached: u64,
@@ -62,9 +62,8 @@ impl AppliedLog {
         Self(Mutex::new(Records { log: Vec::new(), servers, scripted: Vec::new() }))
     }
 
-    /// A new incarnation begins, with its saved snapshot if it has one. Deliveries of earlier incarnations are
-    /// ignored from now on: under the real clock, the service of a crashed server may still record
-    /// one.
+    /// A new incarnation begins, with its saved snapshot if it has one. Apply messages of earlier incarnations
+    /// are ignored from now on: under the real clock, the service of a crashed server may still record one.
     /// Fails if the service did not make this snapshot.
     #[doc(hidden)]
     pub fn begin_incarnation(&self, who: ServerIncarnation, snapshot: &[u8]) -> Check {
@@ -75,7 +74,7 @@ impl AppliedLog {
         if snapshot.is_empty() { Ok(()) } else { self.ingest(who, None, snapshot) }
     }
 
-    /// A server delivers a command in this incarnation.
+    /// A server applies a command in this incarnation.
     /// Fails if the index is not the next one, or if a server has applied another command there.
     #[doc(hidden)]
     pub fn record(&self, who: ServerIncarnation, index: u64, command: Vec<u8>) -> Check {
@@ -126,7 +125,7 @@ impl AppliedLog {
         scripted.push(log.len() as u64);
     }
 
-    /// A server delivers a snapshot in this incarnation. It replaces the commands of the service.
+    /// A server applies a snapshot in this incarnation. It replaces the commands of the service.
     /// Fails if the service did not make this snapshot for `index`.
     #[doc(hidden)]
     pub fn install(&self, who: ServerIncarnation, index: u64, data: &[u8]) -> Check {
@@ -196,26 +195,26 @@ impl AppliedLog {
         Committed { command: command.map(|(command, _)| command.clone()), servers }
     }
 
-    /// The last index that `server` delivered in its current or last incarnation.
+    /// The last index that `server` applied in its current or last incarnation.
     pub fn last_applied(&self, server: usize) -> u64 {
         self.0.lock().servers[server].last_applied
     }
 
-    /// The last index that was delivered in this incarnation; `None` if a later one has begun.
+    /// The last index that was applied in this incarnation; `None` if a later one has begun.
     #[doc(hidden)]
     pub fn last_applied_in(&self, who: ServerIncarnation) -> Option<u64> {
         let progress = &self.0.lock().servers[who.server];
         (progress.incarnation == who.incarnation).then_some(progress.last_applied)
     }
 
-    /// The number of blank entries that were applied before `index`.
+    /// The number of no-op entries that were applied before `index`.
     pub fn blanks_before(&self, index: u64) -> u64 {
         let records = self.0.lock();
         let before = records.log.iter().take(index.saturating_sub(1) as usize);
         before.filter(|(command, _)| command.is_empty()).count() as u64
     }
 
-    /// The last applied index that is no blank entry, and the server that applied it first.
+    /// The last applied index that is not a no-op, and the server that applied it first.
     pub fn last_command(&self) -> Option<(u64, usize)> {
         let records = self.0.lock();
         let place = records.log.iter().rposition(|(command, _)| !command.is_empty())?;

@@ -1,4 +1,4 @@
-//! A rule, and a way to break it. Each letter's file lists its rules and breaches.
+//! A rule, and a way to break it. Each letter's file lists its rules and violations.
 
 /// A rule of the student guide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub(crate) const fn r(id: &'static str, text: &'static str, hint: &'static str) 
     Rule { id, text, hint }
 }
 
-/// A way to break the rules.
+/// A kind of violation of the rules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Breach(pub(crate) &'static Description);
 
@@ -37,7 +37,7 @@ pub struct Description {
     pub severity: Severity,
     /// The rules that may be broken, the most likely one first. They are advice, and decide no verdict.
     pub rules: &'static [&'static str],
-    /// Whether the symptom itself is a breach of the first rule. The other rules are then its
+    /// Whether the symptom itself is a violation of the first rule. The other rules are then its
     /// possible causes.
     pub is_proof: bool,
     /// Whether it only wastes work or time, and many scenarios see it. See `Test::fails_for`.
@@ -46,14 +46,14 @@ pub struct Description {
     /// charges for that in full.
     #[doc(hidden)]
     pub is_own_limit: bool,
-    /// An aimed test that names only rules fails for it if it names one of these. They decide grades, so
-    /// they do not follow `rules`.
+    /// A targeted test that names only rules fails for it if it names one of these. They decide grades,
+    /// so they do not follow `rules`.
     #[doc(hidden)]
     pub hazard_of: &'static [&'static str],
     /// Whether its only evidence is that a server did not save something.
     #[doc(hidden)]
     pub is_missing_save: bool,
-    /// Whether so many mistakes have its symptom that the symptom is no reason for any rule.
+    /// Whether so many bugs have its symptom that the symptom is no reason for any rule.
     #[doc(hidden)]
     pub is_vague: bool,
     /// The way back to the lines of the submission.
@@ -70,14 +70,14 @@ pub struct Description {
     pub hint: Option<&'static str>,
 }
 
-/// The thing that the trail of a breach follows.
+/// The thing that the trail of a violation follows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trail {
-    /// The server or the client that shows the breach.
+    /// The server or the client that shows the violation.
     Actor,
     /// An election without a winner.
     Election,
-    /// A server that stands for election although it has a leader.
+    /// A server that starts an election although it has a leader.
     Candidacy,
     /// A reply of a later term.
     Reply,
@@ -99,7 +99,7 @@ pub enum Trail {
     Nothing,
 }
 
-/// The symptoms that one mistake shows in turn, depending on the test and on the seed.
+/// The symptoms that one bug shows in turn, depending on the test and on the seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Family(pub &'static str);
 
@@ -111,7 +111,7 @@ impl Family {
     pub(crate) const UNWRITTEN: Self = Self(lab_record::Failure::UNWRITTEN);
 }
 
-/// How bad a breach is. That decides which tests it fails.
+/// The severity of a violation. That decides which tests it fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Severity {
     /// The service or a client could see it. It fails every test.
@@ -119,14 +119,15 @@ pub enum Severity {
     /// The run missed a time or cost limit that its test states. This is harm too, but an
     /// overloaded machine can excuse it.
     Limit,
-    /// A latent violation: in some Rafts, it leads to harm. It fails the aimed tests that name it, and
-    /// the random runs.
+    /// A latent violation: in some Rafts, it leads to harm. It fails the targeted tests that name it,
+    /// and the randomized tests.
     Hazard,
-    /// It breaks only the letter of a rule. It fails only the aimed tests that name it.
+    /// A deviation from the paper. It fails only the targeted tests that name it.
     Letter,
 }
 
-/// Declares breaches. No other list sorts them, and only `+`, `family`, `moves` and `hint` are optional:
+/// Declares kinds of violation. No other list sorts them, and only `+`, `family`, `moves` and `hint` are
+/// optional:
 ///
 /// ```text
 /// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved | own_limit,
@@ -195,13 +196,13 @@ impl Breach {
         self.0.name
     }
 
-    /// Whether nothing can excuse the breach: it depends on the submission's actions, not on their
+    /// Whether nothing can excuse the violation: it depends on the submission's actions, not on their
     /// time.
     pub fn is_safety(self) -> bool {
         self.severity != Severity::Limit
     }
 
-    /// Whether the checkers still know the state of the servers after this breach. A missing save
+    /// Whether the checkers still know the state of the servers after this violation. A missing save
     /// changes nothing until a server restarts.
     #[doc(hidden)]
     pub fn keeps_facts(self) -> bool {

@@ -1,6 +1,7 @@
-//! Rules C1 to C7: commits, and the delivery of committed entries.
+//! Rules C1 to C7: committing and applying entries.
 //!
-//! `applied` checks the order of deliveries, and `standstill` judges an agreement that does not come.
+//! `applied` checks the order of applied entries, and `standstill` judges an agreement that does not
+//! come.
 
 use lab_messages::EntryId;
 

@@ -1,4 +1,4 @@
-//! Chooses the breach after a check of `c_commit` has found a wrong commit or a wrong delivery.
+//! Chooses the violation after a check of `c_commit` has found a wrongly committed or applied entry.
 
 use crate::role::Role;
 use crate::{
@@ -161,8 +161,8 @@ impl Observations {
         })
     }
 
-    /// Narrows `violation` down if `who` has delivered `index` out of order, after `last`. `is_first` says
-    /// that it had delivered nothing in this incarnation.
+    /// Narrows `violation` down if `who` has applied `index` out of order, after `last`. `is_first` says
+    /// that it had applied nothing in this incarnation.
     pub fn why_out_of_order(
         &self,
         mut violation: Violation,

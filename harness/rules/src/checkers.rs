@@ -36,13 +36,13 @@ struct WatchedCluster {
     handed_in: Vec<bool>,
     /// Whether checking has ended. The text of a later failure still needs the observations.
     is_closed: bool,
-    /// Whether further hazards may be mere consequences of an earlier one, or of misread indexes.
-    /// Then only harm is reported.
+    /// Whether further latent violations may be mere consequences of an earlier one, or of misread
+    /// indexes. Then only harm is reported.
     is_spoilt: bool,
     /// The servers that have missed a save, each with the number of saves up to which it is missing.
     unsaved: BTreeMap<usize, u64>,
     has_lost_state: bool,
-    /// The hazard that has spoilt the observations, and how often it has come since.
+    /// The latent violation that has spoilt the observations, and how often it has come since.
     repeats: Option<(Breach, u32)>,
 }
 
@@ -111,7 +111,7 @@ impl Checkers {
         self.shared.cluster.lock().has_lost_state
     }
 
-    /// The first hazard, if the group has survived it many times. It may then be a harmless habit.
+    /// The first latent violation, if the group has survived it many times. It may then be harmless.
     pub fn frequent_hazard(&self) -> Option<Breach> {
         const REPEATS_MIN: u32 = 10;
         let (breach, count) = self.shared.cluster.lock().repeats?;
@@ -129,7 +129,7 @@ impl Checkers {
         self.shared.cluster.lock().crash_at_snapshot.insert(server, machine.clone());
     }
 
-    /// Waits for the next such occasion, at most for `limit`. Returns its server.
+    /// Waits for the next such trigger, at most for `limit`. Returns its server.
     #[track_caller]
     pub fn wait_for(
         &self,

@@ -226,7 +226,7 @@ impl Observations {
         .suspecting(has_forgotten.then_some("P3")))
     }
 
-    /// Checks E6, A2, P1 and P2 when `server` stands for election in `term` with a log that ends
+    /// Checks E6, A2, P1 and P2 when `server` starts an election in `term` with a log that ends
     /// with `last`.
     pub(crate) fn check_candidacy(&self, server: usize, term: u64, last: EntryId) -> Check {
         let known = &self.servers[server];

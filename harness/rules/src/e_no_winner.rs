@@ -1,11 +1,11 @@
-//! Chooses the breach if no leader is elected in time.
+//! Chooses the violation if no leader is elected in time.
 
 use std::time::Duration;
 
 use crate::{Breach, Observations, seconds, servers};
 
 impl Observations {
-    /// The breach if nobody has led from `begin` to `end`, and the fact that shows it.
+    /// The violation if nobody has led from `begin` to `end`, and the fact that shows it.
     pub fn why_no_leader(
         &self,
         begin: Duration,
@@ -58,8 +58,8 @@ impl Observations {
         Some((Breach::VOTES_KEPT, fact))
     }
 
-    /// The breach if all servers let at least half of the time from `begin` to `end` pass before one
-    /// of them stood for election. `None` if nobody stood for election at all.
+    /// The violation if all servers let at least half of the time from `begin` to `end` pass before one
+    /// of them started an election. `None` if none did.
     pub(crate) fn late_candidacy(
         &self,
         begin: Duration,

@@ -29,7 +29,7 @@ impl Observations {
                 format!("server {candidate}")
             }
         };
-        // A server that remembers a term stands for election in a later one.
+        // A server that remembers a term campaigns in a later one.
         let has_forgotten_term = has_crashed && candidate == server;
         // A thread that reads the term late asks in the name of a follower, which counts no votes. A real
         // candidate saves its own vote first, and begins a term that it has not met yet.

@@ -41,7 +41,7 @@ pub struct OpenRead {
     pub server: usize,
     /// The time of the call.
     pub called: Duration,
-    /// The index of the last command that was delivered before it, and the server that did so first.
+    /// The index of the last command that was applied before it, and the server that did so first.
     pub newest: Option<(u64, usize)>,
 }
 
@@ -71,7 +71,7 @@ mod tests {
     use crate::ServerIncarnation;
     use crate::applied::AppliedLog;
 
-    /// The breach if server 0 returns `index`, after server 1 has delivered these commands.
+    /// The violation if server 0 returns `index`, after server 1 has applied these commands.
     fn breach(commands: &[&str], index: u64) -> Option<Breach> {
         let (applied, who) = (AppliedLog::new(2), ServerIncarnation { server: 1, incarnation: 1 });
         applied.begin_incarnation(who, &[]).expect("no snapshot");

@@ -104,7 +104,7 @@ impl fmt::Display for Change {
     }
 }
 
-/// The breach in the result of a join or a leave, with the expected and the seen fact.
+/// The violation in the result of a join or a leave, with the expected and the seen fact.
 fn flaw(before: &Config, after: &Config) -> Option<(Breach, String, String)> {
     let is_owner = |owner: &GroupId| {
         after.groups.contains_key(owner) || after.groups.is_empty() && *owner == NO_GROUP

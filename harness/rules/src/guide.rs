@@ -1,4 +1,4 @@
-//! The rules and the breaches of all letters together.
+//! The rules and the violations of all letters together.
 
 use std::sync::LazyLock;
 

@@ -61,7 +61,7 @@ breaches! {
         hint "become a follower when the change that removes you is committed";
 }
 
-/// A failure lists only this many of the last steps.
+/// A failure lists only this many of the last changes.
 const LINES_MAX: usize = 8;
 
 /// An answer of `voters_at`.
@@ -69,7 +69,7 @@ const LINES_MAX: usize = 8;
 pub struct VotersAnswer {
     /// The server that gave it.
     pub server: usize,
-    /// The index that this server had just delivered.
+    /// The index that this server had just applied.
     pub index: u64,
     /// The answer itself.
     pub voters: Voters,
@@ -77,7 +77,7 @@ pub struct VotersAnswer {
     pub at: Duration,
 }
 
-/// The voters at each delivered index of one cluster.
+/// The voters at each applied index of one cluster.
 #[derive(Clone, Debug)]
 pub struct VoterHistory {
     server_count: usize,
@@ -86,14 +86,14 @@ pub struct VoterHistory {
     steps: Vec<VotersAnswer>,
     /// The server that answered first for each index, from 1.
     witnesses: Vec<usize>,
-    /// The last settled goal, and all that servers have got since.
+    /// The last settled target configuration, and all that servers have got since.
     targets: BTreeSet<ServerSet>,
     /// The answer that has broken a rule.
     wrong_answer: Option<VotersAnswer>,
 }
 
 impl VoterHistory {
-    /// A cluster that has delivered nothing yet.
+    /// A cluster that has applied nothing yet.
     pub fn new(server_count: usize, initial_voters: ServerSet) -> Self {
         let (steps, witnesses, targets, wrong_answer) = Default::default();
         Self {
@@ -106,13 +106,13 @@ impl VoterHistory {
         }
     }
 
-    /// The voters after the entry at `index`, as far as the deliveries show them.
+    /// The voters after the entry at `index`, as far as the applied entries show them.
     pub fn at(&self, index: u64) -> &Voters {
         let step = self.steps.iter().rfind(|step| step.index <= index);
         step.map_or(&self.initial_voters, |step| &step.voters)
     }
 
-    /// The voters after the last entry that any server has delivered.
+    /// The voters after the last entry that any server has applied.
     pub fn latest(&self) -> &Voters {
         self.at(u64::MAX)
     }
@@ -142,7 +142,7 @@ impl VoterHistory {
         self.targets = BTreeSet::from([target.clone()]);
     }
 
-    /// Checks J1, J3 and J4 with the answer for a delivery that is in order.
+    /// Checks J1, J3 and J4 with the answer for an entry that is applied in order.
     pub fn record(&mut self, answer: &VotersAnswer, has_command: bool) -> Check {
         let is_new = (self.witnesses.len() as u64) < answer.index;
         if answer.voters != *self.at(answer.index) {
@@ -210,7 +210,7 @@ impl VoterHistory {
         Err(Violation::new(breach, expected, seen))
     }
 
-    /// `answer` contradicts an earlier one. If the logs have forked, the next step of the other branch shows how.
+    /// `answer` contradicts an earlier one. If the logs have forked, the other branch's next change shows how.
     fn conflict(&self, answer: &VotersAnswer) -> Violation {
         let (index, known) = (answer.index, self.at(answer.index));
         let witness = index.checked_sub(1).map(|place| self.witnesses[place as usize]);
@@ -225,7 +225,7 @@ impl VoterHistory {
         Violation::new(Breach::VOTERS_DIFFER, expected, seen)
     }
 
-    /// One line for the founders, and one for each of the last steps.
+    /// One line for the initial configuration, and one for each recent change.
     pub fn lines(&self) -> Vec<String> {
         let mut lines = vec![format!("{} at the start", in_words(&self.initial_voters))];
         let left_out = self.steps.len().saturating_sub(LINES_MAX);

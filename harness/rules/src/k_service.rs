@@ -98,7 +98,7 @@ breaches! {
         "a read lacks a write that was acknowledged before it", family WRITE_MISSING, moves LOSES;
 }
 
-/// Reads a key again, and returns the breach that explains why the value lacks this append.
+/// Reads a key again, and returns the violation that explains why the value lacks this append.
 pub type WhyMissing<'a> = &'a mut dyn FnMut(&str) -> Breach;
 
 /// The text of write number `number` of client `me`.
@@ -192,7 +192,7 @@ pub fn check_speed(count: u32, all: Duration, travel: Duration) -> Check {
     Err(Violation::new(Breach::OPERATIONS_TOO_SLOW, expected, seen).within(all))
 }
 
-/// The breach if a client has read `first` and `later` instead of `expected`.
+/// The violation if a client has read `first` and `later` instead of `expected`.
 pub fn breach_of_wrong_value(first: &str, later: &str, expected: &str) -> Breach {
     match later {
         _ if later == expected => Breach::STALE_READ,

@@ -1,11 +1,11 @@
 //! The rules, and the checkers that compare each step of a cluster with them: each message, save,
-//! answer and delivery.
+//! answer and applied entry.
 //!
 //! Each letter has a file, such as `a_append_entries`: the texts and hints of its rules, the ways to
 //! break them, and its checks. The comment of each check names all its rules. Most checks use
 //! `observations`, which has everything that the harness can see, and also checks C1 when it counts
 //! acknowledgements. Others judge what a scenario has measured. If a scenario waits in vain, or gets
-//! a wrong answer to a request of its own, it names the breach itself. The table in `battery.rs`
+//! a wrong answer to a request of its own, it names the violation itself. The table in `battery.rs`
 //! names the rules that each test is about.
 //!
 //! A check may only fail a submission for something that no correct Raft does. A correct Raft may
@@ -14,8 +14,8 @@
 //! messages by the field names of Figure 2 and Figure 13. A vote is a reply that grants it, in the
 //! term of the request.
 //!
-//! A check chooses the breach. `lab-diagnosis` looks for the cause only after that, and the test
-//! decides whether the breach fails it or is a warning.
+//! A check chooses the violation. `lab-diagnosis` looks for the cause only after that, and the test
+//! decides whether the violation fails it or is a warning.
 
 #![forbid(unsafe_code)]
 

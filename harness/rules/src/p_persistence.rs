@@ -141,7 +141,7 @@ impl Observations {
     /// the server must have saved a new snapshot since it arrived.
     pub(crate) fn check_snapshot_saved(&self, server: usize, call: &OpenCall) -> Check {
         if !self.has_fixed_voters {
-            // A newcomer may ignore a snapshot that does not list it, and its reply cannot say so.
+            // A learner may ignore a snapshot that does not list it, and its reply cannot say so.
             return Ok(());
         }
         let saved = self.servers[server].saved;

@@ -1,6 +1,6 @@
 //! Rules R1, R2 and R3: how a leader handles replies, and calls that get none.
 //!
-//! A leader that breaks R2 ignores a higher term, so `e_elections` lists that breach.
+//! A leader that breaks R2 ignores a higher term, so `e_elections` lists that violation.
 
 use crate::breach::{Rule, breaches, r};
 use crate::{Breach, Check, check_at_most};

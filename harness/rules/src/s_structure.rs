@@ -1,6 +1,6 @@
 //! Rules S1, S2, S3, S4 and S5: the threads of a server.
 //!
-//! The harness sees only the effects of S1, S2 and S4: a late election, a late delivery, a wrong
+//! The harness sees only the effects of S1, S2 and S4: a late election, a late apply, a wrong
 //! commit. So the checks of these name them as alternatives.
 
 use std::time::Duration;
@@ -39,7 +39,7 @@ breaches! {
         "a server acts as a leader after `kill`";
 }
 
-/// Checks S3: `leader` must stay in office while only the server `silent` does not answer. `disturbed`
+/// Checks S3: `leader` must stay leader while only the server `silent` does not answer. `disturbed`
 /// is the new term of another server, if there is one.
 pub fn check_undisturbed(leader: usize, silent: usize, disturbed: Option<u64>) -> Check {
     let Some(term) = disturbed else { return Ok(()) };

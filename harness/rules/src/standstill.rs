@@ -1,4 +1,4 @@
-//! Chooses the breach when a cluster does not agree in time, from what its messages show.
+//! Chooses the violation when a cluster does not agree in time, from what its messages show.
 
 use std::time::Duration;
 
@@ -13,13 +13,13 @@ use crate::{Act, Breach, Violation, counted, seconds, servers, shown};
 pub struct Standstill<'a> {
     /// Its messages and saves.
     pub known: &'a Observations,
-    /// Its deliveries.
+    /// Its applied entries.
     pub applied: &'a AppliedLog,
     /// The servers that are up.
     pub up: Vec<usize>,
     /// The servers that are connected.
     pub connected: Vec<usize>,
-    /// The servers that have delivered nothing in their incarnation.
+    /// The servers that have applied nothing in their incarnation.
     pub silent: Vec<usize>,
 }
 
@@ -112,7 +112,7 @@ impl Standstill<'_> {
         }
     }
 
-    /// The breach if all connected servers that have not applied `index` know that it is committed.
+    /// The violation if all connected servers that have not applied `index` know that it is committed.
     fn not_delivering(&self, index: u64) -> Option<(Breach, String)> {
         let mut late = self.connected.clone();
         late.retain(|server| self.applied.last_applied(*server) < index);
@@ -127,8 +127,8 @@ impl Standstill<'_> {
         restarted.or(Some((Breach::NOT_APPLIED_IN_SILENCE, fact)))
     }
 
-    /// The breach if one of these servers began its incarnation with a snapshot, and has delivered nothing
-    /// since.
+    /// The violation if one of these servers began its incarnation with a snapshot, and has applied
+    /// nothing since.
     fn silent_since_restart(&self, among: &[usize]) -> Option<(Breach, String)> {
         let first_snapshot = |server: usize| self.known.servers[server].first_snapshot;
         let is_silent =
@@ -141,7 +141,7 @@ impl Standstill<'_> {
         Some((Breach::SILENT_AFTER_RESTART, fact))
     }
 
-    /// The breach if a connected server never got the last entry of its leader's snapshot.
+    /// The violation if a connected server never got the last entry of its leader's snapshot.
     fn without_snapshot(&self) -> Option<(Breach, String)> {
         let (leader, covered) = self.known.snapshot_of_leader()?;
         let lacks = |server: &usize| {
@@ -171,7 +171,7 @@ impl Standstill<'_> {
         Some((*server, fact))
     }
 
-    /// The breach and the fact if a connected server always refuses the entries after some index.
+    /// The violation and the fact if a connected server always refuses the entries after some index.
     fn refusing(&self) -> Option<(Breach, String)> {
         /// After so many tries, a leader should have found the index at which the logs differ.
         const TIMES: u32 = 8;

@@ -13,15 +13,15 @@ use crate::{Breach, Check};
 /// A broken rule, and two facts that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The kind of breach.
+    /// The kind of violation.
     pub breach: Breach,
     /// The expected fact.
     pub expected: Box<str>,
     /// The observed facts, which contradict it.
     pub seen: String,
-    /// The time limit that the submission missed. `None` if the breach does not depend on one.
+    /// The time limit that the submission missed. `None` if the violation does not depend on one.
     pub limit: Option<Duration>,
-    /// This run points to this rule. The report names it second, after the main rule of the breach.
+    /// This run points to this rule. The report names it second, after the main rule of the violation.
     pub suspect: Option<&'static str>,
     /// The act that broke the rule. `None` if nobody is known to have done it.
     pub act: Option<Box<Act>>,
@@ -31,15 +31,15 @@ pub struct Violation {
     pub group: Option<Arc<Members>>,
 }
 
-/// The parts of a violation that only its report and its price use.
+/// The parts of a violation that only its report and its penalty use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct ForReport {
     is_proof: bool,
     /// Whether the scenario has waited without giving a command.
     is_while_idle: bool,
-    /// The rule that explains this run better than those of the breach.
+    /// The rule that explains this run better than those of its kind of violation.
     cause: Option<&'static str>,
-    /// The time at which the breach was found.
+    /// The time at which the violation was found.
     found_at: Option<Duration>,
     moments: Vec<Moment>,
     /// The text of the write that a read has lost or doubled.
@@ -60,7 +60,7 @@ pub enum Moment {
 /// An act that broke a rule. The picture of a failure marks its event, if the record has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Act {
-    /// The act of this server at the moment when the breach is found.
+    /// The act of this server at the moment when the violation is found.
     Now(usize),
     /// The last request that this server sent to others.
     Request(usize),
@@ -195,7 +195,7 @@ impl Violation {
         self.report.is_while_idle
     }
 
-    /// The same facts, as another breach.
+    /// The same facts, as another kind of violation.
     pub(crate) fn seen_as(mut self, breach: Breach) -> Self {
         self.report.is_proof = breach.is_proof;
         Self { breach, ..self }
@@ -219,13 +219,13 @@ impl Violation {
         self.report.write.as_deref()
     }
 
-    /// The time at which the breach was found.
+    /// The time at which the violation was found.
     #[doc(hidden)]
     pub fn found_at(&self) -> Option<Duration> {
         self.report.found_at
     }
 
-    /// The rule that explains this run better than those of the breach.
+    /// The rule that explains this run better than those of its kind of violation.
     #[doc(hidden)]
     pub fn likely_cause(&self) -> Option<&'static str> {
         self.report.cause
@@ -291,7 +291,7 @@ impl Violation {
         Self { group: Some(members.clone()), ..self }
     }
 
-    /// Names this rule second, after the main rule of the breach.
+    /// Names this rule second, after the main rule of the violation.
     #[doc(hidden)]
     pub fn suspecting(self, suspect: Option<&'static str>) -> Self {
         Self { suspect: self.suspect.or(suspect), ..self }

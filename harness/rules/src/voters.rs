@@ -37,7 +37,7 @@ pub fn is_between(set: &ServerSet, start: &ServerSet, target: &ServerSet) -> boo
 
 /// Whether any design lets `side` commit alone, if it gets `target` while the voters are `start`.
 ///
-/// Even without a majority, it can if one safe step gives it one. For example, two of four voters
+/// Even without a majority, it can if one safe change gives it one. For example, two of four voters
 /// are a majority once a third is removed.
 pub fn can_commit_alone(side: &ServerSet, start: &ServerSet, target: &ServerSet) -> bool {
     let steps = subsets(&(start | target)).into_iter().filter(|it| is_between(it, start, target));

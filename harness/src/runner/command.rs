@@ -17,7 +17,7 @@ use super::{folders, picture, process, suite};
 use crate::logging;
 use crate::test::{Battery, Test};
 
-/// The exit code for a mistake in the arguments.
+/// The exit code for invalid arguments.
 const USAGE: u8 = 2;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.

@@ -18,7 +18,7 @@ use crate::test::Test;
 const OWN_PANIC: &str =
     "this is a bug of the lab, and tells you nothing about your code; please report it";
 const FINDINGS_MAX: usize = 8;
-/// A failure lists only the last steps of a random run.
+/// A failure lists only the last steps of a randomized test.
 const STEPS_MAX: usize = 20;
 
 #[derive(Clone, Copy, Debug)]

@@ -1,4 +1,4 @@
-//! The notes of a trial: breaches that did not fail its test, and what the runtime has noticed.
+//! The notes of a trial: violations that did not fail its test, and what the runtime has noticed.
 
 use lab_record::Note;
 use lab_rules::{Severity, Violation};

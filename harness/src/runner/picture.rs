@@ -28,7 +28,7 @@ pub(super) fn write(runner: &Runner<'_>, failed: &TestRun) -> String {
     };
     let mut of_which_seed = String::new();
     let count = |picture: &Picture| picture.events.len() + picture.left_out;
-    // The failure of a random run is shrunk already.
+    // The failure of a randomized test is shrunk already.
     if READABLE < count(&picture)
         && !runner.test.is_random()
         && let Some(run) = find_shorter(runner, failed)

@@ -1,7 +1,7 @@
 //! One run of a test: the trials that its seed stands for.
 //!
-//! Most runs are one trial. A trial that misses its situation is replaced by one with another seed,
-//! and a run of a random test is many short trials. The first trial has the seed of the run, so the
+//! Most runs are one trial. A trial that misses its precondition is replaced by one with another seed,
+//! and a run of a randomized test is many short trials. The first trial has the seed of the run, so the
 //! seed of a failed trial repeats it at once. A minor failure does not end the run.
 
 use lab_cluster::Submission;
@@ -53,7 +53,7 @@ impl Runner<'_> {
                 others.push(run);
             }
         }
-        // Otherwise a habit that shows before the script begins would hide what the script finds.
+        // Otherwise behaviour that shows before the script begins would hide what the script finds.
         minor.sort_by_key(|run| !run.is_scripted_failure());
         if let Some((first, later)) = minor.split_first() {
             return TestRun { coverage, ..self.of_minor_failures(first.clone(), later) };
@@ -66,7 +66,7 @@ impl Runner<'_> {
         TestRun { coverage, ..all }
     }
 
-    /// The first trial that gets into the situation of its test. If none does, the first of all. A minor
+    /// The first trial that reaches its test's precondition. If none does, the first of all. A minor
     /// violation in another trial still counts, unless this one fails too.
     fn run_until_reached(
         &self,

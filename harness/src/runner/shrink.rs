@@ -1,6 +1,6 @@
-//! Shrinks the failure of a random run: leaves out steps as long as it still fails in the same way.
-//! This is delta debugging (Zeller and Hildebrandt, 2002), without its step to subsets.
-//! The dimensions of the world move back towards their ordinary values too.
+//! Shrinks the failure of a randomized test: leaves out steps as long as it still fails in the same
+//! way. This is delta debugging (Zeller and Hildebrandt, 2002), without its step to subsets. The
+//! parameters move back towards their ordinary values too.
 
 use lab_cluster::{Choice, Omission};
 use labrt_host::Clock;
@@ -56,7 +56,7 @@ impl Search<'_> {
         run
     }
 
-    /// The dimensions of the best trial that are not ordinary, each with its level.
+    /// The parameters of the best trial that are not ordinary, each with its level.
     fn unusual(&self) -> Vec<(&'static str, usize)> {
         self.best.levels.iter().copied().filter(|(_, level)| 0 < *level).collect()
     }
@@ -67,7 +67,7 @@ impl Search<'_> {
         self.run(trial)
     }
 
-    /// Gives each dimension the lowest level with which the trial still fails in the same way.
+    /// Gives each parameter the lowest level with which the trial still fails in the same way.
     fn lower_dimensions(&mut self) {
         for (name, drawn) in self.unusual() {
             for level in 0..drawn {
@@ -83,7 +83,7 @@ impl Search<'_> {
         }
     }
 
-    /// Ends the search. Its failure names each dimension with whose ordinary value the trial passes.
+    /// Ends the search. Its failure names each parameter with whose ordinary value the trial passes.
     /// This is the most useful part of the search, so it runs even beyond the limits.
     fn name_needed_dimensions(mut self) -> TestRun {
         let mut needed = Vec::new();

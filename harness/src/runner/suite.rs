@@ -29,7 +29,7 @@ pub(super) fn run_all(
     let skip = others.iter().map(|test| test.name.to_owned()).collect();
     let libtest = Arguments { filter: None, exact: true, skip, ..args.libtest.clone() };
 
-    // One mistake often fails many tests. Then people get its whole text only once, at the end.
+    // One bug often fails many tests. Then people get its whole text only once, at the end.
     let has_summary = args.is_pretty() && 1 < selected.len();
     let results: Arc<Mutex<BTreeMap<&str, TestResult>>> = Arc::default();
     let trial = |&test: &Test| {

@@ -1,4 +1,4 @@
-//! Finds, by bisection, the value of a dimension at which a trial begins to fail. The battery cannot
+//! Finds, by bisection, the value of a parameter at which a trial begins to fail. The battery cannot
 //! see a limit on a count or a size in the submission, but that value shows it.
 
 use lab_cluster::{Choice, Dimension, Threshold};
@@ -10,7 +10,7 @@ use crate::Verdict;
 const PRECISION: u64 = 64;
 
 impl Runner<'_> {
-    /// The trial that has `failed` at this `level` of the dimension passes with the ordinary value.
+    /// The trial that has `failed` at this `level` of the parameter passes with the ordinary value.
     pub(super) fn threshold(
         &self,
         failed: &TestRun,

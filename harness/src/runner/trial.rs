@@ -34,13 +34,13 @@ pub struct TestRun {
     pub rule: Option<&'static str>,
     /// Other rules that may be broken, the likeliest first.
     pub guesses: Vec<&'static str>,
-    /// The breaches that did not fail this test.
+    /// The violations that did not fail this test.
     pub warnings: Vec<Violation>,
-    /// The rare situations that the run has reached, each with the number of its trials that did.
+    /// The rare coverage points that the run has reached, each with the number of its trials that did.
     pub situations: BTreeMap<Situation, u32>,
-    /// The combinations of circumstances that its trials have reached, if its test measures them.
+    /// The combinatorial coverage points that its trials have reached, if its test measures them.
     pub coverage: Option<Coverage>,
-    /// The dimensions that its trials have used, each by its name and with the level of its value.
+    /// The parameters that its trials have used, each by its name and with the level of its value.
     pub levels: BTreeSet<(&'static str, usize)>,
     /// The number of faults and other drawn steps before a failure.
     pub fault_count: usize,
@@ -76,7 +76,7 @@ pub struct TestRun {
     pub(super) trial: Trial,
     /// The numbers of the drawn steps that this trial has taken.
     pub(super) taken: Vec<usize>,
-    /// The dimensions that this trial has used.
+    /// The parameters that this trial has used.
     pub(super) dimensions: Vec<&'static Dimension>,
 }
 
@@ -136,7 +136,7 @@ pub(super) struct Trial {
     pub(super) seed: u64,
     /// The drawn steps that it leaves out.
     pub(super) omissions: Omissions,
-    /// The dimensions that it does not draw.
+    /// The parameters that it does not draw.
     pub(super) choices: Choices,
     pub(super) on_minor: OnMinor,
 }
@@ -158,7 +158,7 @@ impl Trial {
         Self { seed, ..Self::default() }
     }
 
-    /// The same trial with the ordinary value of a dimension, if it is known to pass then.
+    /// The same trial with the ordinary value of a parameter, if it is known to pass then.
     fn without_needed_dimension(&self) -> Option<Self> {
         let mut passing = self.clone();
         let needed = passing.choices.values_mut().find(|choice| choice.is_needed)?;
@@ -194,7 +194,7 @@ impl Runner<'_> {
         }
         let recorder = Recorder::new(Purpose::Trail);
         let repeat = || self.record_trial(failed.trial.clone(), &recorder).0;
-        // The search reads whatever a submission has sent. A mistake in it must not cost the verdict.
+        // The search reads whatever a submission has sent. A bug in it must not cost the verdict.
         let again = std::panic::catch_unwind(std::panic::AssertUnwindSafe(repeat));
         recorder.end();
         let Ok(again) = again else { return failed };
@@ -213,7 +213,7 @@ impl Runner<'_> {
         TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
     }
 
-    /// Runs one trial, and adds its situations to `coverage` if there is one.
+    /// Runs one trial, and adds its coverage points to `coverage` if there is one.
     pub(super) fn measure_trial(&self, trial: Trial, coverage: Option<&mut Coverage>) -> TestRun {
         let Some(coverage) = coverage else { return self.run_trial(trial) };
         let meter = Arc::new(Meter::default());
@@ -369,7 +369,7 @@ pub(super) fn config(clock: Clock, seed: u64) -> RunConfig {
 }
 
 /// A run is inconclusive if other processes took enough of the missed limit, if a check was not
-/// finished, or if the machine was full. A breach of safety always counts.
+/// finished, or if the machine was full. A violation of safety always counts.
 fn verdict(failure: &Failure, seen: &Notes, overload: Option<Overload>, threads: u64) -> Verdict {
     if is_own_panic(failure) {
         return Verdict::FrameworkError;
@@ -378,7 +378,7 @@ fn verdict(failure: &Failure, seen: &Notes, overload: Option<Overload>, threads:
     let excused = overload.is_some_and(|overload| overload.excuses());
     match (found.map(|violation| violation.breach), failure.kind) {
         (Some(Breach::NOT_DECIDED), _) | (_, FailureKind::WallLimit) => Verdict::Inconclusive,
-        // Real time does not repeat, so a missed situation may be mere chance.
+        // Real time does not repeat, so a missed precondition may be mere chance.
         (Some(Breach::NOT_REACHED), _) if overload.is_some() => Verdict::Inconclusive,
         (Some(broken), _) if !broken.is_safety() && excused => Verdict::Inconclusive,
         (_, FailureKind::TooManyThreads) if threads < OWN_THREADS_MIN => Verdict::Inconclusive,

@@ -1,10 +1,10 @@
-//! A dimension of the world: a size, a rate or a duration that the seed draws once in a trial.
+//! A parameter of the simulation: a size, a rate or a duration that the seed draws once in a trial.
 //!
-//! The runner can move a dimension back towards its ordinary value, to shrink a failure.
+//! The runner can move a parameter back towards its ordinary value, to shrink a failure.
 
 use std::collections::BTreeMap;
 
-/// A number that the seed draws.
+/// A parameter that the seed draws.
 #[derive(Debug)]
 pub struct Dimension {
     /// Its name in the table on the page of its lab.
@@ -22,7 +22,7 @@ impl Dimension {
     }
 }
 
-/// The level that a trial gives a dimension, instead of the drawn one.
+/// The level that a trial gives a parameter, instead of the drawn one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Choice {
     /// A place in [`Dimension::values`].
@@ -35,7 +35,7 @@ pub struct Choice {
     pub threshold: Option<Threshold>,
 }
 
-/// Two values of a dimension. A limit in the submission may lie between them.
+/// Two values of a parameter. A limit in the submission may lie between them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Threshold {
     /// The trial passes with this one.
@@ -44,19 +44,19 @@ pub struct Threshold {
     pub fails: u64,
 }
 
-/// The choices of a trial, by the names of their dimensions.
+/// The choices of a trial, by the names of their parameters.
 pub type Choices = BTreeMap<&'static str, Choice>;
 
-/// The dimensions of one trial.
+/// The parameters of one trial.
 #[derive(Clone, Default)]
 pub struct Drawn {
     pub choices: Choices,
-    /// The dimensions that the trial has used so far, each with its level.
+    /// The parameters that the trial has used so far, each with its level.
     pub used: Vec<(&'static Dimension, usize)>,
 }
 
 impl Drawn {
-    /// One line for each dimension that is not ordinary, and one for its threshold.
+    /// One line for each parameter that is not ordinary, and one for its threshold.
     pub fn in_words(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (dimension, level) in self.used.iter().filter(|(_, level)| 0 < *level) {

@@ -7,10 +7,10 @@ use super::dimension::Dimension;
 use super::world::World;
 
 impl World {
-    /// The value of `dimension` in this trial. Each dimension has its own random numbers, so a
+    /// The value of `dimension` in this trial. Each parameter has its own random numbers, so a
     /// change of one leaves the others as they are.
     ///
-    /// Under the real clock every dimension is ordinary, because time is not free there.
+    /// Under the real clock every parameter is ordinary, because time is not free there.
     pub fn draw(&self, dimension: &'static Dimension) -> u64 {
         self.draw_up_to(dimension, usize::MAX)
     }

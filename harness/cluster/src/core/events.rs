@@ -72,11 +72,11 @@ pub enum ServerEvent {
     Accepts(Started),
     /// It saves something new.
     Saves(SaveChange),
-    /// It delivers this index, with this command in words.
+    /// It applies this index, with this command in words.
     Delivers(u64, String),
-    /// It delivers an index that no log can have.
+    /// It applies an index that no log can have.
     DeliversNoEntry(u64),
-    /// It delivers a snapshot up to this index.
+    /// It applies a snapshot up to this index.
     DeliversSnapshot(u64),
     /// Its service makes a snapshot up to this index.
     Snapshots(u64),
@@ -90,7 +90,7 @@ pub enum ServerEvent {
     ReadBegins(Duration),
     /// That call returns.
     ReadEnds(OpenRead, Result<u64, Declined>),
-    /// The test calls `change_voters` with this goal.
+    /// The test calls `change_voters` with this target configuration.
     GetsTarget(ServerSet),
     /// That call returns.
     AnswersTarget(ServerSet, Result<(), Declined>),

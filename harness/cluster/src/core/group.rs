@@ -255,7 +255,7 @@ impl<K: GroupKind> Group<K> {
         self.is_running(server) && !self.checkers().look_up(|known| known.is_killed(server))
     }
 
-    /// Waits for the next such occasion of `server` or of any, at most for `limit`. Returns its server.
+    /// Waits for the next such trigger of `server` or of any, at most for `limit`. Returns its server.
     #[track_caller]
     pub fn wait_for_occasion(
         &self,

@@ -1,5 +1,5 @@
 //! Measures how much time other processes take from a run under the real clock.
-//! [`Overload::excuses`] decides whether that excuses a breach.
+//! [`Overload::excuses`] decides whether that excuses a violation.
 
 use std::fs::File;
 use std::io::{Read, Seek};
@@ -43,7 +43,7 @@ pub(crate) struct OverloadMeter {
     load: Option<(Duration, Load)>,
     /// The times in which other processes had the machine.
     taken: Vec<Range<Duration>>,
-    /// Whether a rule is broken. The first breach counts.
+    /// Whether a rule is broken. The first violation counts.
     is_over: bool,
     result: Overload,
 }

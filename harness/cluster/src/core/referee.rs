@@ -28,7 +28,7 @@ pub struct Referee {
     pub(crate) overload: Arc<Mutex<OverloadMeter>>,
     pub(crate) attempts: Arc<Mutex<Attempts>>,
     pub(crate) observer: Option<Arc<dyn Observer>>,
-    /// Whether the test fails if a checker finds this breach.
+    /// Whether the test fails if a checker finds this violation.
     fails_for: Box<dyn Fn(Breach) -> bool + Send + Sync>,
 }
 
@@ -43,32 +43,32 @@ pub struct Notes {
     pub deferred: Option<Violation>,
     /// Whether the run has missed the precondition of its test.
     pub has_missed: bool,
-    /// The rule that this scenario tests by stalling threads. Messages cannot show a breach of it.
+    /// The rule that this scenario tests by stalling threads. Messages cannot show a violation of it.
     /// So the report names it as the first alternative to the rule that the messages show.
     pub suspect: Option<&'static str>,
     /// The cost of a run that has passed.
     pub figures: Figures,
-    /// A remark for the reader of a failure, for example that the test plays some of the servers.
+    /// A remark for the reader of a failure, for example that the test scripts some of the servers.
     pub stage: Option<String>,
     /// All groups, by their places.
     pub groups: Vec<Arc<Members>>,
     /// The servers of all groups, one group after the other.
     pub servers: Vec<ServerStatus>,
-    /// The breaches that did not fail this test, each kind once.
+    /// The violations that did not fail this test, each kind once.
     pub warnings: Vec<Violation>,
     /// Other facts that belong to every verdict.
     pub remarks: Vec<Note>,
-    /// The drawn steps of a random run.
+    /// The drawn steps of a randomized test.
     pub steps: Steps,
     /// Its drawn sizes, rates and durations.
     pub dimensions: Drawn,
     /// Whether the scenario gives each wait a limit of its own, instead of the limits of a test.
     pub(crate) has_own_limits: bool,
-    /// The rare situations that the run has reached.
+    /// The rare coverage points that the run has reached.
     pub situations: BTreeSet<Situation>,
     /// Whether the scenario has made a client.
     pub has_clients: bool,
-    /// Whether the test plays the peers of the only real server, which therefore never leads.
+    /// Whether the test scripts the peers of the only real server, which therefore never leads.
     pub is_scripted: bool,
     /// Whether any server has saved a snapshot.
     pub has_snapshots: bool,
@@ -76,7 +76,7 @@ pub struct Notes {
     pub has_restarts: bool,
     /// Whether one has restarted without state that it should have saved.
     pub has_lost_state: bool,
-    /// The hazards that a group has survived many times.
+    /// The latent violations that a group has survived many times.
     pub frequent_hazards: Vec<Breach>,
     /// The reason why no order explains the answers of the clients.
     pub evidence: Option<Evidence>,
@@ -98,7 +98,7 @@ impl Notes {
 pub struct ServerStatus {
     /// Its role, term and commit index.
     pub shown: ShownState,
-    /// Its last delivery in this incarnation.
+    /// What it last applied in this incarnation.
     pub applied: Option<u64>,
     /// Whether it is up and connected.
     pub standing: Standing,
@@ -107,7 +107,7 @@ pub struct ServerStatus {
 }
 
 impl Referee {
-    /// `fails_for` says whether a breach fails this test.
+    /// `fails_for` says whether a violation fails this test.
     pub fn new(
         fails_for: impl Fn(Breach) -> bool + Send + Sync + 'static,
         observer: Option<Arc<dyn Observer>>,
@@ -164,12 +164,12 @@ impl Referee {
         })
     }
 
-    /// Whether the run has gone on after this breach.
+    /// Whether the run has gone on after this violation.
     pub fn has_seen(&self, breach: Breach) -> bool {
         self.note(|notes| notes.warnings.iter().any(|known| known.breach == breach))
     }
 
-    /// A checker has found a breach. If the test does not fail for it, it is a warning.
+    /// A checker has found a violation. If the test does not fail for it, it is a warning.
     /// Unlike [`Referee::fail`], this returns: observers must not unwind.
     pub(crate) fn report(&self, violation: Violation) {
         if self.note(|notes| notes.violation.is_some()) {
@@ -187,8 +187,8 @@ impl Referee {
         }
     }
 
-    /// The scenario has found a breach. It fails the test, unless it is a cost at which this test does not
-    /// aim.
+    /// The scenario has found a violation. It fails the test, unless it is a cost at which this test does
+    /// not aim.
     pub(crate) fn charge(&self, violation: Violation) {
         if !self.tolerates(violation.breach) && !self.defer(&violation) {
             self.fail(violation);

@@ -1,4 +1,4 @@
-//! The drawn steps of a random run. The runner can leave some out, to shrink a failure.
+//! The drawn steps of a randomized test. The runner can leave some out, to shrink a failure.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -108,12 +108,12 @@ impl World {
         self.remark(note);
     }
 
-    /// Notes that this scenario now provokes a breach of `rule`, for example by stalling threads.
+    /// Notes that this scenario now provokes a violation of `rule`, for example by stalling threads.
     pub fn suspect(&self, rule: &'static str) {
         self.referee.note(|notes| notes.suspect = Some(rule));
     }
 
-    /// Ends a run that did not get into the situation that its test is about. `awaited` continues
+    /// Ends a run that did not reach its test's precondition. `awaited` continues
     /// the words "it waited for". The runner tries other seeds, and the test fails if none gets
     /// there.
     pub fn not_reached(&self, awaited: impl Into<String>) -> ! {

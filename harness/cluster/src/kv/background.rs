@@ -94,8 +94,8 @@ impl Background {
         last.returned.is_none().then_some(last.call)
     }
 
-    /// Like [`check_ends`](Self::check_ends), for an operation whose wait shows another breach; `why`
-    /// gives the reason.
+    /// Like [`check_ends`](Self::check_ends), for an operation whose wait shows another violation;
+    /// `why` gives the reason.
     pub fn check_ends_or(&self, limit: Duration, breach: Breach, why: &str) {
         if self.done.recv_timeout(limit).is_err() {
             let expected = format!("{} to end in under {}", self.what, seconds(limit));

@@ -42,7 +42,7 @@ impl Client {
         self.world.referee.fail(violation.about_write(write).by(read).recalling([answered]));
     }
 
-    /// The breach if the client missed this when it read `key`, to which it was appended.
+    /// The violation if the client missed this when it read `key`, to which it was appended.
     fn why_missing(&mut self, key: &str, appended: &str) -> Breach {
         thread::sleep(LATER);
         if self.get(key).contains(appended) {

@@ -122,7 +122,7 @@ impl<T: Send + 'static> Pending<T> {
         self.end_or(breach, why)
     }
 
-    /// The same for an operation whose wait shows another breach.
+    /// The same for an operation whose wait shows another violation.
     pub fn end_or(self, breach: Breach, why: &str) -> T {
         self.done.recv_timeout(UNHINDERED_LIMIT).unwrap_or_else(|_| {
             let limit = seconds(UNHINDERED_LIMIT);

@@ -42,7 +42,7 @@ pub struct KvSrv {
 pub(super) struct Wait {
     pub(super) since: Duration,
     pub(super) what: String,
-    /// The breach if it never returns.
+    /// The violation if it never returns.
     pub(super) breach: Breach,
 }
 

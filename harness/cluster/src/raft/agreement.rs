@@ -30,7 +30,7 @@ impl Cluster {
         self.applied().committed(index)
     }
 
-    /// No server may have applied a command at `index` or later; `why` gives the reason. A blank
+    /// No server may have applied a command at `index` or later; `why` gives the reason. A no-op
     /// entry is no command.
     pub fn check_not_committed(&self, index: u64, why: &str) {
         for index in index..=self.applied().max_index() {
@@ -123,7 +123,7 @@ impl Cluster {
         (0..times).fold(0, |_, _| self.agree(expected))
     }
 
-    /// Like [`Cluster::one`], and checks that this is command `number` of the log, from 1. Only blank
+    /// Like [`Cluster::one`], and checks that this is command `number` of the log, from 1. Only no-op
     /// entries may move it to a later index.
     pub fn one_at(&self, number: u64, command: &Command, expected: usize) -> u64 {
         let got = self.one(command, expected);

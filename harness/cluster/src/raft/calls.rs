@@ -52,7 +52,7 @@ impl Cluster {
     }
 
     /// Gives `command` to the leader `server`, and returns its index. It must be one of these
-    /// `numbers` among the commands of the log. Only blank entries may move it to a later index.
+    /// `numbers` among the commands of the log. Only no-op entries may move it to a later index.
     pub fn start_at(&self, server: usize, command: &Command, numbers: &[u64]) -> u64 {
         let Some(Started { index, term }) = self.start(server, command) else {
             self.fail(
@@ -63,7 +63,7 @@ impl Cluster {
         };
         let applied = self.applied().blanks_before(index);
         let indexes: Vec<u64> = numbers.iter().map(|number| number + applied).collect();
-        // Each term may have brought a blank entry that nobody has applied yet.
+        // Each term may have brought a no-op entry that nobody has applied yet.
         let has_blanks = self.checkers().look_up(Observations::has_blank_entries);
         let unapplied = if has_blanks { term.saturating_sub(applied) } else { 0 };
         if !indexes.iter().any(|first| (*first..=first + unapplied).contains(&index)) {

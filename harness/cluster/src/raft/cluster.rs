@@ -32,15 +32,15 @@ pub type Cluster = Group<Rafts>;
 /// The kind of a [`Cluster`].
 pub struct Rafts {
     submission: Submission,
-    /// The interval of the service's snapshots. `None`: it makes none, and ignores those that are
-    /// delivered.
+    /// The interval of the service's snapshots. `None`: it makes none, and ignores those on the
+    /// apply channel.
     snapshots: Option<Interval>,
     /// The voters at index 0. `None`: all servers vote, for the whole run.
     pub(crate) initial_voters: Option<ServerSet>,
     /// The highest index up to which a service has made a snapshot.
     pub(crate) snapshot_max: AtomicU64,
     applied: AppliedLog,
-    /// Until when the service of each server takes no delivery after the next one.
+    /// Until when the service of each server takes no apply message after the next one.
     busy_until: Mutex<Vec<Duration>>,
     lag: Mutex<ServiceLag>,
 }
@@ -48,7 +48,7 @@ pub struct Rafts {
 /// How far the services of the harness are behind their Rafts.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ServiceLag {
-    /// The time that a service needs for each delivery.
+    /// The time that a service needs for each apply message.
     pub delivery_time: Duration,
     /// A service takes this many more entries before it hands a snapshot to its Raft (rule N9).
     pub snapshot_entries: u64,
@@ -166,7 +166,7 @@ impl Cluster {
         std::array::from_fn(|place| self.after(server, place + 1))
     }
 
-    /// The deliveries of all servers.
+    /// What each server has applied.
     pub fn applied(&self) -> &AppliedLog {
         &self.shared.kind.applied
     }
@@ -203,7 +203,7 @@ impl Cluster {
         self.status(server).standing == Standing::Connected
     }
 
-    /// The service of `server` takes one more delivery, and then none for the rest of this `time`.
+    /// The service of `server` takes one more apply message, and then none for the rest of this `time`.
     pub fn keep_service_busy(&self, server: usize, time: Duration) {
         self.shared.kind.busy_until.lock()[server] = now() + time;
     }
@@ -247,7 +247,7 @@ struct Applier {
     cluster: Cluster,
     who: ServerIncarnation,
     raft: Arc<dyn Raft>,
-    /// Whether the Raft has delivered anything in this incarnation.
+    /// Whether the Raft has applied anything in this incarnation.
     has_delivered: bool,
     /// The indexes of the snapshots that the service has not handed over yet.
     due_snapshots: VecDeque<u64>,

@@ -1,4 +1,5 @@
-//! The voters of a cluster of part 5C: gives goals to its servers, and collects their answers to `voters_at`.
+//! The voters of a cluster of part 5C: gives its servers target configurations, and collects their answers to
+//! `voters_at`.
 
 use std::sync::atomic::Ordering;
 
@@ -13,13 +14,13 @@ use crate::core::events::{AskedFor, Event, ServerEvent};
 use crate::core::group::{Group, GroupKind};
 
 impl<K: GroupKind> Group<K> {
-    /// The voters after the entry at `index`, as far as the deliveries show them.
+    /// The voters after the entry at `index`, as far as the applied entries show them.
     pub fn voters_at(&self, index: u64) -> Voters {
         let known = self.with_history(|history| history.at(index).clone());
         known.unwrap_or_else(|| ServerSet::from_iter(self.all()).into())
     }
 
-    /// The voters after the last entry that any server has delivered.
+    /// The voters after the last entry that any server has applied.
     pub fn voters(&self) -> Voters {
         self.voters_at(u64::MAX)
     }
@@ -55,7 +56,8 @@ impl Cluster {
         })
     }
 
-    /// The scenario has seen `target` settle. Each further step fails the test, until a server gets another goal.
+    /// The scenario has seen `target` settle. Each further configuration change fails the test, until a server
+    /// gets another target.
     pub fn expect_voters_to_stay(&self, target: &ServerSet) {
         self.with_history(|history| history.settle(target));
     }

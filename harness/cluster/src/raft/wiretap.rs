@@ -150,7 +150,7 @@ impl Wiretap {
         sent.map(|(.., at)| *at).collect()
     }
 
-    /// The highest term in which `server` stood for election.
+    /// The highest term in which `server` started an election.
     pub fn last_candidacy(&self, server: usize) -> Option<u64> {
         // The requests of a term leave together, so the last few have the highest one.
         self.candidacies.lock().get(&server)?.iter().rev().take(16).copied().max()

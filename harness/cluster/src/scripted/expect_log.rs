@@ -9,7 +9,7 @@ use super::reelection::START_MS;
 use super::requests::{Answer, INSTALL_TIMEOUT};
 use super::samples::PlayedEntry;
 
-/// The time for the delivery of a committed entry (C4).
+/// The time limit for applying a committed entry (C4).
 pub(crate) const DELIVERY_LIMIT: Duration = Duration::from_secs(1);
 
 impl ScriptedPeers {
@@ -80,8 +80,8 @@ impl ScriptedPeers {
         self.must_reach(index, Breach::NOT_APPLIED_IN_SILENCE, expected);
     }
 
-    /// The subject must apply `index` soon, while its leader goes on with heartbeats. A delivery that
-    /// waits for the next message does no harm, so only a test of C4 uses [`Self::must_apply`].
+    /// The subject must apply `index` soon, while its leader goes on with heartbeats. Applying only
+    /// after the next message does no harm, so only a test of C4 uses [`Self::must_apply`].
     pub fn must_apply_with_heartbeats(&self, index: u64) -> PlayResult {
         if !self.applies_with_heartbeats(index)? {
             let expected = format!("server {} to apply the committed index {index}", self.subject);

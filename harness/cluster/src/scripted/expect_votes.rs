@@ -36,7 +36,7 @@ impl ScriptedPeers {
     }
 
     /// The subject is in a much lower term, and the log is good enough, so it must grant its vote.
-    /// If it stood for election itself meanwhile, its term is still lower.
+    /// If it started its own election meanwhile, its term is still lower.
     pub fn must_grant(&self, term: u64, candidate: usize, last: EntryId) -> PlayResult {
         let answer = self.ask_vote_until_heard(term, candidate, last).ok_or(Overtaken)?;
         if term < answer.term {
@@ -100,7 +100,7 @@ impl ScriptedPeers {
         }
     }
 
-    /// Waits until the subject stands for election in a term after `term`, and returns that term.
+    /// Waits until the subject starts an election in a term after `term`, and returns that term.
     pub fn next_candidacy(&self, term: u64) -> u64 {
         let stood = || self.wiretap.last_candidacy(self.subject).filter(|later| term < *later);
         let awaited = format!(
@@ -145,13 +145,13 @@ impl ScriptedPeers {
         waits
     }
 
-    /// The maximum time before the subject stands for election, with a wide margin.
+    /// The timeout for the subject to start an election, with a wide margin.
     pub fn patience(&self) -> Duration {
         self.waits(3).into_iter().max().unwrap_or_default() * TIMEOUT
     }
 
     /// The subject hears from a leader once. Then `speak` sends it `others`, and gets the leader's
-    /// term. The subject must stand for election within `limit`, which is its
+    /// term. The subject must start an election within `limit`, which is its
     /// [`ScriptedPeers::patience`].
     pub fn must_stand(&self, limit: Duration, others: &str, speak: impl Fn(u64)) {
         self.play(|term| {

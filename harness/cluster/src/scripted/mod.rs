@@ -1,4 +1,4 @@
-//! One Raft under test, whose peers the scenario plays. Start at `peers`.
+//! One Raft under test, with scripted peers. Start at `peers`.
 
 mod expect_log;
 mod expect_votes;

@@ -1,4 +1,4 @@
-//! Tests one server alone: the scenario plays its peers.
+//! Tests one server alone, against scripted peers.
 //!
 //! The cluster first elects a leader and agrees on a command. Then one server, the *subject*, is
 //! cut off, and the scenario sends it requests in the names of the others. These are recorded
@@ -26,17 +26,17 @@ use crate::raft::cluster::Cluster;
 use crate::raft::wiretap::{RecordedMessage, Wiretap};
 
 pub(super) const END: &str = "scripted peers";
-/// Each new play begins in a much higher term, so elections of the subject cannot reach it.
+/// Each new script begins in a much higher term, so elections of the subject cannot reach it.
 const TERM_STEP: u64 = 1000;
-/// How often a play is repeated if the subject stood for election meanwhile. Under the virtual
-/// clock, a play is shorter than an election timeout.
+/// How often a script is repeated if the subject started an election meanwhile. Under the virtual
+/// clock, a script is shorter than an election timeout.
 const TRIES: u64 = 8;
 
 /// The subject is in a later term than the scripted leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Overtaken;
 
-/// The result of a part of the play.
+/// The result of a part of the script.
 pub type PlayResult = Result<(), Overtaken>;
 
 /// The entries that the subject has committed. Later leaders must have them too.
@@ -54,7 +54,7 @@ pub(crate) struct Reminder {
     pub(crate) commit: u64,
 }
 
-/// A cluster in which the scenario plays all servers but one.
+/// A cluster in which all servers but one are scripted peers.
 pub struct ScriptedPeers {
     cluster: Cluster,
     /// The server under test.
@@ -65,7 +65,7 @@ pub struct ScriptedPeers {
     pub(crate) reminder: Mutex<Reminder>,
     pub(super) reelection: Mutex<Reelection>,
     pub(crate) samples: Samples,
-    /// The number of blank entries that the subject's deliveries leave out.
+    /// The number of no-op entries that the subject does not apply.
     hidden_count: u64,
 }
 
@@ -82,7 +82,7 @@ impl ScriptedPeers {
     pub fn take_over(cluster: Cluster) -> Self {
         let wiretap = Wiretap::on(&cluster);
         let index = cluster.one(&cluster.random_command(), cluster.len());
-        // A leader would continue to lead when it is cut off, and never stand for election.
+        // A leader would continue to lead when it is cut off, and never start an election.
         let steps = cluster.random(1..cluster.len());
         let subject = cluster.after(cluster.check_one_leader(), steps);
         Self::of(cluster, wiretap, subject, index)
@@ -212,7 +212,8 @@ impl ScriptedPeers {
         log
     }
 
-    /// Plays `play` in a much higher term. Repeats it if the subject stood for election meanwhile.
+    /// Runs the script `play` in a much higher term. Repeats it if the subject started an election
+    /// meanwhile.
     pub fn play(&self, play: impl Fn(u64) -> PlayResult) {
         let over = (1..=TRIES).any(|attempt| {
             let above = self.state(self.subject).map_or(0, |state| state.term);
@@ -231,7 +232,7 @@ impl ScriptedPeers {
     }
 
     /// The scripted leader applies all entries up to `id`. Returns the last one. Its command depends
-    /// only on the index, so a play can be repeated.
+    /// only on the index, so a script can be repeated.
     pub fn committed_entry(&self, id: EntryId) -> PlayedEntry {
         let at = |index| command(format!("entry {index}"));
         for index in self.applied().max_index() + self.hidden_count + 1..=id.index {
@@ -248,7 +249,7 @@ impl ScriptedPeers {
 
 impl Cluster {
     /// The last entry of the log, once all servers have applied it. The command that they applied at
-    /// `index` is the last one; only blank entries of new leaders can follow it.
+    /// `index` is the last one; only no-op entries of new leaders can follow it.
     fn settle_after(&self, index: u64, wiretap: &Wiretap) -> EntryId {
         let last_sent = || {
             let sent = wiretap.requests(|request| request.kind == Kind::AppendEntries);
@@ -266,7 +267,7 @@ impl Cluster {
         last_sent()
     }
 
-    /// Lets only the pre-votes of `subject` reach its real peers, so that it can stand for election.
+    /// Lets only the pre-votes of `subject` reach its real peers, so that it can start an election.
     /// They restart first, because a server that follows a leader refuses pre-votes.
     fn answer_pre_votes_of(&self, subject: usize) {
         let peers = self.all_but(subject);

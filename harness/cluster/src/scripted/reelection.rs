@@ -8,7 +8,7 @@ const TERMS_PER_RESTART: u64 = 10;
 /// The time for a restarted server to check its election timer once.
 pub(super) const START_MS: u64 = 20;
 
-/// The state of one attempt at a play.
+/// The state of one attempt at a script.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Reelection {
     /// Whether the subject has deposed the leaders of an earlier attempt.

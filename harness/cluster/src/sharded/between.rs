@@ -106,7 +106,7 @@ impl ShardedCluster {
         }
     }
 
-    /// Ends all cuts and delays of single links, and all faults of the played controller.
+    /// Heals all cut and delayed links, and ends all faults of the scripted controller.
     /// Partitions within groups stay.
     pub fn mend(&self) {
         self.network().mend_all();

@@ -123,7 +123,7 @@ impl Deref for ShardedCluster {
 
 impl Lab {
     /// Makes the groups of a sharded service, starts them, and connects them. None has joined yet.
-    /// The test plays the controller, so a mistake in the submission's controller does no harm.
+    /// The controller is scripted, so a bug in the submission's controller does no harm.
     pub fn sharded_cluster(&self, setup: ShardedSetup) -> ShardedCluster {
         self.sharded_cluster_of(setup, &vec![setup.servers; setup.groups])
     }

@@ -22,7 +22,7 @@ fn balanced(members: &[GroupId]) -> [GroupId; SHARD_COUNT] {
 }
 
 impl ShardedCluster {
-    /// The latest configuration of the played controller.
+    /// The latest configuration of the scripted controller.
     pub fn config(&self) -> Config {
         self.wiring.script.lock().latest()
     }
@@ -84,7 +84,7 @@ impl ShardedCluster {
         }
     }
 
-    /// The played controller tells this client of no later configuration, until [`mend`](Self::mend).
+    /// The scripted controller tells this client of no later configuration, until [`mend`](Self::mend).
     pub fn pin_config(&self, client: usize) {
         let mut script = self.wiring.script.lock();
         let number = script.latest().number;
@@ -96,12 +96,12 @@ impl ShardedCluster {
         self.wiring.script.lock().faults.pinned.remove(&format!("client {client}"));
     }
 
-    /// The answers of the played controller take this much longer, until [`mend`](Self::mend).
+    /// The answers of the scripted controller take this much longer, until [`mend`](Self::mend).
     pub fn delay_controller(&self, delay: Duration) {
         self.wiring.script.lock().faults.delay = delay;
     }
 
-    /// How often this server has asked the played controller.
+    /// How often this server has asked the scripted controller.
     pub fn query_count_of_server(&self, id: GroupId, server: usize) -> u64 {
         let script = self.wiring.script.lock();
         script.query_counts.get(self.group(id).name(server)).copied().unwrap_or_default()
@@ -116,7 +116,7 @@ impl ShardedCluster {
         self.note_config(&config);
     }
 
-    /// How often this client has asked the played controller.
+    /// How often this client has asked the scripted controller.
     pub fn query_count(&self, client: usize) -> u64 {
         let script = self.wiring.script.lock();
         script.query_counts.get(&format!("client {client}")).copied().unwrap_or_default()

@@ -1,4 +1,4 @@
-//! The controller that the test plays: its configurations, and its faults.
+//! The scripted controller: its configurations, and its faults.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,7 +13,7 @@ const QUERY_TIME: Duration = Duration::from_millis(4);
 /// A party that is cut off from the controller tries again after this time.
 const RETRY_PAUSE: Duration = Duration::from_millis(20);
 
-/// The state of the played controller. It knows servers and clients by the names of their machines.
+/// The state of the scripted controller. It knows servers and clients by the names of their machines.
 #[derive(Default)]
 pub(super) struct Script {
     /// All configurations after number 0.
@@ -50,7 +50,7 @@ impl Script {
     }
 }
 
-/// The handle through which one server or client asks the played controller.
+/// The handle through which one server or client asks the scripted controller.
 pub(super) struct ScriptedController {
     pub(super) script: Arc<Mutex<Script>>,
     pub(super) party: String,

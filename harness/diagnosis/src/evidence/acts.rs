@@ -11,7 +11,7 @@ use labapi::SaveChange;
 use super::failed_run::{FailedRun, Strength};
 use super::last_write::{self, LastWrite, trigger_of};
 
-/// Two critical sections matter for a breach if they are at most this much older. Stalls last long.
+/// Two critical sections matter for a violation if they are at most this much older. Stalls last long.
 pub(super) const RECENTLY: Duration = Duration::from_secs(1);
 
 impl<'a> FailedRun<'a> {

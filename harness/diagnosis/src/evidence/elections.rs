@@ -22,7 +22,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Follows the last election to the step that did not happen. `silent` is a server that should
-    /// have stood for election.
+    /// have started an election.
     pub(super) fn follow_election(&mut self, group: GroupIndex, silent: Option<Party>) {
         let matters = |server: Party| silent.map_or(self.is_connected(server), |it| it == server);
         let last = self.candidacies(group).rfind(|call| matters(call.from));
@@ -208,7 +208,7 @@ impl<'a> FailedRun<'a> {
         self.tell_waits(server);
     }
 
-    /// A server has stood for election although it had a leader.
+    /// A server has started an election although it had a leader.
     pub(super) fn explain_candidacy(&mut self, group: GroupIndex) {
         let is_heard = |call: &&Call| self.is_connected(call.from) || self.notes.is_scripted;
         let Some(last) = self.candidacies(group).rfind(is_heard) else { return };

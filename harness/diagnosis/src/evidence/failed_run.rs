@@ -45,9 +45,9 @@ pub(crate) struct Clue {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Strength {
-    /// The situation that the rule is about has come up on the trail.
+    /// The rule's precondition occurs on the trail.
     Sign,
-    /// The trail looks like a breach of this rule. The symptom need not suggest the rule.
+    /// The trail looks like a violation of this rule. The symptom need not suggest the rule.
     Strong,
 }
 
@@ -75,7 +75,7 @@ pub(super) struct FailedRun<'a> {
     pub(super) notes: &'a Notes,
     pub(super) failure: &'a Failure,
     pub(super) findings: &'a [Finding],
-    /// The time of the breach.
+    /// The time of the violation.
     pub(super) at: Duration,
 
     pub(super) timeline: Timeline,
@@ -239,13 +239,13 @@ impl<'a> FailedRun<'a> {
         status.is_some_and(|status| status.standing != Standing::Crashed && !status.is_killed)
     }
 
-    /// The calls up to the breach.
+    /// The calls up to the violation.
     pub(super) fn calls(&self) -> impl DoubleEndedIterator<Item = &'a Call> + Clone + use<'a> {
         let at = self.at;
         self.trace.calls.iter().filter(move |call| call.sent <= at)
     }
 
-    /// The actions of `server` up to the breach.
+    /// The actions of `server` up to the violation.
     pub(super) fn actions(
         &self,
         server: Party,

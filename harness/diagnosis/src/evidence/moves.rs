@@ -240,7 +240,8 @@ impl<'a> FailedRun<'a> {
         self.clue(&["M5"], Strength::Strong, &reason);
     }
 
-    /// Notes a giver that went on to the configuration of `step` before it can have got the shard.
+    /// Notes a source group that went on to the configuration of `step` before it can have got the
+    /// shard.
     fn note_skipped_arrival(&mut self, step: &Move) {
         let brings_it =
             |it: &Move| it.shard == step.shard && it.to == step.from && it.number < step.number;

@@ -13,7 +13,7 @@ use super::failed_run::{FailedRun, Strength};
 use super::text::span;
 
 impl<'a> FailedRun<'a> {
-    /// `server` has raised its term without a majority, or has lost its office to a server that has.
+    /// `server` has raised its term without a majority, or has lost leadership to a server that has.
     pub(super) fn explain_disruption(&mut self, group: GroupIndex, server: Option<Party>) {
         let Some(server) = server else { return };
         let last_own =
@@ -116,7 +116,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The sender of `last` has lost its office, and nobody has stood for a later term.
+    /// The sender of `last` has lost leadership, and nobody has campaigned in a later term.
     fn explain_resignation(&mut self, last: &Call) {
         let (name, term) = (self.name(last.from), last.rpc.term().unwrap_or_default());
         let told =

@@ -1,5 +1,5 @@
 //! Follows a command to the first step that did not happen. A command is accepted, sent to a follower,
-//! acknowledged, committed, announced, and delivered.
+//! acknowledged, committed, announced, and applied.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use labrt_host::watch::ThreadReport;
 use super::failed_run::{FailedRun, Strength};
 use super::text::{LATE, span};
 
-/// A server that has known of a commit for this long should have delivered it.
+/// A server that has known of a commit for this long should have applied it.
 const TIMEOUT: Duration = Duration::from_millis(400);
 
 /// An entry on its way through a cluster.
@@ -29,7 +29,7 @@ impl<'a> FailedRun<'a> {
     pub(super) fn follow_entry(&mut self, group: GroupIndex) {
         let mut servers = self.servers(group);
         servers.retain(|server| self.notes.is_scripted || self.is_connected(*server));
-        // Inside a service, the harness sees no deliveries.
+        // Inside a service, the harness cannot see the apply channel.
         if !self.notes.has_clients && servers.iter().any(|server| self.explain_undelivered(*server))
         {
             return;
@@ -109,7 +109,7 @@ impl<'a> FailedRun<'a> {
         self.requests(journey, follower).into_iter().find(has_it)
     }
 
-    /// The last delivery of `server` since its restart.
+    /// What `server` last applied since its restart.
     fn last_delivery(&self, server: Party) -> Option<&'a ServerAction> {
         let actions =
             self.actions(server).rev().take_while(|action| action.kind != ActionKind::Restarts);
@@ -123,7 +123,7 @@ impl<'a> FailedRun<'a> {
         self.last_delivery(server).and_then(index_of).unwrap_or(0)
     }
 
-    /// Explains it if `server` has long known of a commit that it has not delivered.
+    /// Explains it if `server` has long known of a commit that it has not applied.
     fn explain_undelivered(&mut self, server: Party) -> bool {
         let restart = self.last_restart(server);
         // A service may have read its snapshot itself, so the first index after a restart is not known.
@@ -178,9 +178,10 @@ impl<'a> FailedRun<'a> {
         true
     }
 
-    /// Tells where the thread that delivers waits. Returns whether it may have run after `since`.
+    /// Tells where the applier thread waits. Returns whether it may have run after `since`.
     fn tell_applier(&mut self, server: Party, since: Duration) -> bool {
-        // All servers run the same code, so a delivery of any of them shows which thread that is.
+        // All servers run the same code, so an entry that any of them applies shows which thread
+        // that is.
         let delivery = self.trace.actions.iter().rfind(|action| index_of(action).is_some());
         let thread = delivery.and_then(|it| self.trace.threads.all.get(&it.context?.thread));
         let delivers = |report: &&ThreadReport| match thread {

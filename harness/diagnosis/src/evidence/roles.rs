@@ -102,7 +102,7 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Notes a leader that delivers an entry which exactly half of the servers hold.
+    /// Notes a leader that applies an entry which exactly half of the servers hold.
     fn note_half(&mut self, action: &ServerAction, index: u64) {
         let Some(group) = action.by.group().filter(|it| self.has_fixed_voters(*it)) else { return };
         let brings_it = |call: &Call| call.to == action.by && Some(index) <= call.rpc.last();

@@ -168,7 +168,7 @@ impl FailedRun<'_> {
         self.calls().rfind(brings_it).is_some_and(|other| other.rpc.term() < call.rpc.term())
     }
 
-    /// Notes the clues in the deliveries of `server` since its restart.
+    /// Notes the clues in what `server` has applied since its restart.
     pub(super) fn note_deliveries(&mut self, server: Party, violation: &Violation) {
         let (name, restart) = (self.name(server), self.last_restart(server));
         let is_delivery = |action: &&ServerAction| {

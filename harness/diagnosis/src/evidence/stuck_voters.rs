@@ -1,7 +1,7 @@
 //! The trail of a standstill in a group whose voters can change.
 //!
-//! A server may count the voters of a step that nobody has delivered. So no sentence here says who is a quorum
-//! for it. They only say who has asked, and who has answered.
+//! A server may count the voters of a configuration that nobody has applied. So no sentence here says who is a
+//! quorum for it. They only say who has asked, and who has answered.
 
 use lab_messages::{Field, Fields, GroupIndex, Party, Rpc};
 use lab_rules::voters::{in_words, is_quorum, members};
@@ -151,7 +151,7 @@ impl<'a> FailedRun<'a> {
         })
     }
 
-    /// Notes it if the receiver of the `refused` request may take itself or the sender for a spare.
+    /// Notes it if the receiver of the `refused` request may take itself or the sender for a non-voter.
     fn note_stranger(&mut self, refused: &Call, history: &VoterHistory) {
         let named = self.named_voters(refused.to).next_back().map(|(_, answer, _)| answer);
         let voters = named.map_or(history.at(0), |it| &it.voters);

@@ -113,7 +113,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// If the failure needs a dimension: tells the timeouts that run out only with its value.
+    /// If the failure needs a parameter: tells the timeouts that run out only with its value.
     pub(super) fn tell_exceeded_timeouts(&mut self) {
         let Some(passed) = &self.trace.timeouts_if_passed else { return };
         for (place, here, there) in self.trace.threads.timeouts.unlike(passed) {

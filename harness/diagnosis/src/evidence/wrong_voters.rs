@@ -1,4 +1,5 @@
-//! The trail of a server that names or counts the wrong voters, and of a step that came too early.
+//! The trail of a server that names or counts the wrong voters, and of a premature configuration
+//! change.
 
 use lab_cluster::AskedFor;
 use lab_messages::{GroupIndex, Party, Rpc};
@@ -40,7 +41,7 @@ impl<'a> FailedRun<'a> {
         })
     }
 
-    /// The last goal that `server` has accepted.
+    /// The last target configuration that `server` has accepted.
     pub(super) fn last_target(&self, server: Party) -> Option<(&'a ServerAction, &'a ServerSet)> {
         self.actions(server).rev().find_map(|action| match action.kind {
             ActionKind::AnswersTarget(place, Ok(())) => Some((action, &self.trace.targets[place])),
@@ -190,7 +191,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Looks for a recent step that its leader sent with too low a commit index.
+    /// Looks for a recent change that its leader sent with too low a commit index.
     pub(super) fn note_early_steps(&mut self, group: GroupIndex) {
         const RECENT_COUNT: usize = 3;
         let Some(history) = self.notes.voters.get(&group) else { return };
@@ -231,10 +232,10 @@ impl<'a> FailedRun<'a> {
         group: GroupIndex,
         step: &VotersAnswer,
     ) -> Option<(&'a Call, u64)> {
-        // Only the server that delivered it first tells which of several entries for this index is the step.
+        // Only the server that applied it first tells which of several entries for this index is the change.
         let author = self.servers(group)[step.server];
         let term = self.term_before(author, step.at);
-        // A Raft that hides blank entries has other indexes in its messages.
+        // A Raft that hides no-op entries has other indexes in its messages.
         self.trace.entries.get(&(group, step.index, term)).filter(|it| it.command.is_empty())?;
         let has_it = |call: &&Call| matches!(call.rpc, Rpc::Append { term: sent, prev, last, .. } if sent == term && prev < step.index && step.index <= last);
         Some((self.calls().filter(|it| it.from == author).find(has_it)?, term))

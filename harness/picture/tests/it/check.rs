@@ -1,4 +1,4 @@
-//! The reader refuses pictures with mistakes, because a submission's process may have written them.
+//! The reader refuses invalid pictures, because a submission's process may have written them.
 
 use lab_picture::{Change as Now, Event, FORMAT, Picture, Thread};
 

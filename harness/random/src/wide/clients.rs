@@ -1,4 +1,4 @@
-//! The clients of a key/value service in the wide world, and their keys and values.
+//! The clients of a key/value service under extreme parameters, and their keys and values.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};

@@ -1,4 +1,4 @@
-//! The wide world of the shard controller.
+//! The shard controller under extreme parameters.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The dimensions of the wide world. The page of each lab has them in a table.
+//! The extreme parameters. `docs/battery/lab2.md` to `lab4.md` list them.
 //!
 //! A large value is rarer than a small one, because it costs more CPU time.
 
@@ -7,7 +7,7 @@ use std::time::Duration;
 use lab_cluster::Dimension;
 use lab_rules::counted;
 
-/// All dimensions.
+/// All parameters.
 pub static ALL: &[&Dimension] = &[
     &SERVERS,
     &ROUND_TRIP,
@@ -36,7 +36,7 @@ pub static ALL: &[&Dimension] = &[
     &FIRST_ID,
 ];
 
-/// A single server has no fault that leaves a majority, so it stays in the other random runs.
+/// A single server has no fault that leaves a majority, so it stays in the other randomized tests.
 pub static SERVERS: Dimension = Dimension {
     name: "servers",
     values: &[(3, 48), (5, 32), (4, 8), (2, 4), (6, 2), (7, 6)],

@@ -2,7 +2,7 @@
 
 use crate::draw::Random;
 
-/// The beginning or the end of an episode or a fault schedule. All servers are up and connected then.
+/// The beginning or the end of a phase or a fault schedule. All servers are up and connected then.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub enum Boundary {

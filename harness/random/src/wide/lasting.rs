@@ -1,4 +1,4 @@
-//! The episodes in which a fault lasts.
+//! The phases in which a fault lasts.
 //!
 //! Plain Raft promises progress while a majority is connected and the other servers cannot reach it.
 //! A server that is half cut off may disturb the others forever, so no lasting fault does that.

@@ -1,4 +1,4 @@
-//! The limits of a trial in the wide world: those of the servers, and those of its own cost.
+//! The limits of a trial under extreme parameters: those of the servers, and those of its own cost.
 
 use std::time::Duration;
 
@@ -56,12 +56,12 @@ pub fn dwell(world: &World, time: Duration) {
     }
 }
 
-/// A lab whose requests have a size draws it before the first episode.
+/// A lab whose requests have a size draws it before the first phase.
 pub fn has_large_requests(world: &World) -> bool {
     world.drawn(&SIZE).is_some_and(|bytes| LARGE_BYTES <= bytes)
 }
 
-/// The drawn value of a dimension that multiplies the work. It stays ordinary with large requests.
+/// The drawn value of a parameter that multiplies the work. It stays ordinary with large requests.
 pub(super) fn draw_count(world: &World, dimension: &'static Dimension) -> u64 {
     if has_large_requests(world) { dimension.values[0].0 } else { world.draw(dimension) }
 }

@@ -1,6 +1,6 @@
-//! The wide world: random runs in which the seed also draws sizes, rates and durations.
+//! Extreme parameters: randomized tests in which the seed also draws sizes, rates and durations.
 //!
-//! A trial is a few *episodes*, such as a lasting fault or an idle time (`phases`), or a few *fault
+//! A trial is a few *phases*, such as a lasting fault or an idle time (`phases`), or a few *fault
 //! schedules*, in which faults, clients and moves meet (`script`, `schedules`). The same generators serve
 //! every lab. A lab only says how its servers get work, and how they show progress (`subject`).
 //! [`dimensions`] lists the numbers that the seed draws.

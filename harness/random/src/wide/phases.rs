@@ -1,4 +1,4 @@
-//! Draws the episodes of a trial, and plays them. Each begins and ends with all servers connected.
+//! Draws the phases of a trial, and runs them. Each begins and ends with all servers connected.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use crate::draw::{Random, millis_up_to, other_than, pick, some};
 
 const PHASES: usize = 4;
 const STORM_STEPS: usize = 5;
-/// The network keeps this many requests of each method in each episode, and repeats them later.
+/// The network keeps this many requests of each method in each phase, and repeats them later.
 const COPIES: usize = 14;
 /// A server reads and applies its whole log at each restart, so restarts end after this many bytes.
 const READ_BYTES_MAX: usize = 2_000_000;
@@ -26,7 +26,7 @@ const REPEATS_WITH_REQUESTS: u64 = 70;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phase {
-    /// A few steps of the other random runs.
+    /// A few steps of the other randomized tests.
     Storm,
     Minority,
     Outage,
@@ -54,7 +54,7 @@ const KINDS: &[Phase] = &[
     Phase::Own,
 ];
 
-/// Plays the episodes of one trial.
+/// Runs the phases of one trial.
 pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     lab.lift_time_limits();
@@ -73,7 +73,7 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<
         some(random, KINDS, PHASES)
     };
     for phase in phases {
-        // Each episode has its own seed, so it keeps its choices when others are left out.
+        // Each phase has its own seed, so it keeps its choices when others are left out.
         let random = &mut Random::seed_from_u64(random.random());
         if phase != Phase::Storm && lab.begin_step().is_some() {
             continue;

@@ -1,4 +1,4 @@
-//! The wide world of Raft alone: its commands, and the service on top of it.
+//! Raft alone under extreme parameters: its commands, and the service on top of it.
 
 use std::time::Duration;
 
@@ -37,7 +37,7 @@ pub fn run_rafts_as(lab: &Lab, trial: Trial) {
     RaftSubject::draw(lab, trial).play(lab, trial, &mut |_, _, _| {});
 }
 
-/// A cluster with drawn sizes and rates. Lab 5 adds its own calls and episodes to it.
+/// A cluster with drawn sizes and rates. Lab 5 adds its own calls and phases to it.
 #[doc(hidden)]
 pub struct RaftSubject {
     cluster: Cluster,
@@ -82,6 +82,7 @@ impl RaftSubject {
         Self { cluster, snapshots, lag, stop: Flag::default(), large_count: 0, given_count: 0 }
     }
 
+    /// Runs one trial of this kind.
     pub fn play(&mut self, lab: &Lab, trial: Trial, interlude: Interlude<'_, Self>) {
         trial.size(lab, &SIZE);
         trial.play_with(lab, self, interlude);
@@ -91,7 +92,7 @@ impl RaftSubject {
         &self.cluster
     }
 
-    /// Takes `count` steps of the other random runs while commands come, and then ends all faults.
+    /// Takes `count` steps of the other randomized tests while commands come, and then ends all faults.
     pub fn storm_with_work(&mut self, count: usize, random: &mut Random) {
         self.begin_work(random);
         self.storm(&self.cluster.clone(), count, random);
@@ -99,7 +100,7 @@ impl RaftSubject {
         self.end_work();
     }
 
-    /// A slow service may have to take the whole log first.
+    /// The timeout for progress. A slow service may have to take the whole log first.
     pub fn patience(&self) -> Duration {
         let entries = self.given_count + self.cluster.applied().max_index() as u32;
         limits::patience(&self.cluster) + self.lag.delivery_time * entries

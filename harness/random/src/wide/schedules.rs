@@ -1,4 +1,4 @@
-//! Plays the fault schedules of a trial. Each begins and ends with all servers connected.
+//! Runs the fault schedules of a trial. Each begins and ends with all servers connected.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ const COPIES: usize = 6;
 /// A term and a vote alone change the saved state by less than this.
 const GROWTH_BYTES_MIN: usize = 200;
 
-/// Plays the fault schedules of one trial.
+/// Runs the fault schedules of one trial.
 pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     lab.lift_time_limits();

@@ -1,7 +1,7 @@
-//! Draws the fault schedules of a trial. Each is a few beats, and a beat combines one value of each factor:
-//! a strain, a fault with its moment, its sequel, and the habits of the clients.
+//! Draws the fault schedules of a trial. Each is a few steps, and a step combines one value of each factor:
+//! a strain, a fault with its moment, its sequel, and the workloads.
 //!
-//! A storm draws its faults one by one, and leaves the clients and the moves to chance. A beat brings
+//! A storm draws its faults one by one, and leaves the clients and the moves to chance. A step brings
 //! them together within a second or two, so a rare combination costs as little as a common one.
 
 use std::time::Duration;
@@ -17,20 +17,20 @@ use crate::plan::Target::{self, *};
 use crate::plan::{Features, OCCASION_LIMIT, Step};
 
 const STEPS: usize = 4;
-/// Clients cause most occasions at once, or not at all.
+/// Clients cause most triggers at once, or not at all.
 const SHORT_TIMEOUT: Duration = Duration::from_millis(250);
 
 pub(super) struct FaultSchedule {
     pub(super) conditions: Conditions,
     pub(super) steps: Vec<ScheduleStep>,
-    /// The habit during a long quiet time at the end, if there is one.
+    /// The workload during a long quiet time at the end, if there is one.
     pub(super) lull: Option<ClientWorkload>,
     /// Decides the group, and its moves.
     pub(super) seed: u64,
 }
 
 pub(super) struct ScheduleStep {
-    /// A fault that leaves the leader in office.
+    /// A fault that does not depose the leader.
     pub(super) strain: Option<Step>,
     /// The clients that begin before the fault, and those that begin after it.
     pub(super) workloads: [ClientWorkload; 2],
@@ -100,7 +100,7 @@ const SEQUELS: &[(Fault, Target)] = &[
     (Hold, Same),
 ];
 
-/// The occasions, faults and sequels of a fault schedule whose leader stays in office.
+/// The triggers, faults and sequels of a fault schedule that keeps its leader.
 const FOLLOWER_OCCASIONS: &[Occasion] =
     &[Occasion::Acknowledgement, Occasion::Snapshot, Occasion::SnapshotArrives];
 
@@ -149,7 +149,7 @@ impl ScheduleStep {
                 random.random_bool(waits).then(|| draw_occasion(random, features, spares_leader));
             draw_step(random, features, faults, occasion)
         };
-        // One kind of client can hide the effect of another, so many beats have only one.
+        // One kind of client can hide the effect of another, so many steps have only one.
         let [first, second] = [(); 2].map(|()| pick(random, workloads));
         let workloads = pick(
             random,
@@ -178,7 +178,7 @@ impl ScheduleStep {
     }
 }
 
-/// Without snapshots, only their occasions change. So a failure that does not need them stays.
+/// Without snapshots, only their triggers change. So a failure that does not need them stays.
 fn draw_occasion(random: &mut Random, features: Features, spares_leader: bool) -> Occasion {
     let [with, without] = [true, false].map(|snapshots| {
         let mut occasions = Features { snapshots, ..features }.occasions();

@@ -1,4 +1,4 @@
-//! The wide world of the key/value service.
+//! The key/value service under extreme parameters.
 
 use std::time::Duration;
 

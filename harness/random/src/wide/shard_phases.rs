@@ -1,4 +1,4 @@
-//! The episodes that only a sharded service has.
+//! The phases that only a sharded service has.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;

@@ -98,8 +98,8 @@ pub(super) fn keep(shards: &Shards) {
     }
 }
 
-/// Sometimes the obstacle goes, so that the move and the fault of the beat meet. Without an obstacle,
-/// most beats have a move of their own.
+/// Sometimes the obstacle goes, so that the move and the fault of the step meet. Without an obstacle,
+/// most steps have a move of their own.
 pub(super) fn begin_schedule_step(shards: &mut Shards, random: &mut Random) {
     let is_taken = shards.cluster.begin_step().is_none();
     let Some(ScheduledMove { key, id, partner, obstacle }) = shards.schedule.filter(|_| is_taken)

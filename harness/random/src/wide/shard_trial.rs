@@ -1,4 +1,4 @@
-//! The wide world of the sharded service. Its own episodes are in `shard_phases`.
+//! The sharded service under extreme parameters. Its own phases are in `shard_phases`.
 
 use std::time::Duration;
 

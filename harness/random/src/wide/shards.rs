@@ -1,4 +1,4 @@
-//! A sharded service in the wide world, and the moves that its episodes make.
+//! A sharded service under extreme parameters, and the moves that its phases make.
 
 use std::time::Duration;
 

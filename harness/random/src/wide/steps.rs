@@ -1,4 +1,4 @@
-//! Small steps that the episodes of all labs take.
+//! Small steps that the phases of all labs take.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
@@ -11,7 +11,7 @@ use labrt::thread;
 use super::limits::{patience, round_trip};
 use crate::draw::{Random, millis_up_to};
 
-/// Describes the next phase of an episode.
+/// Describes the next part of a phase.
 pub(super) fn say<K: GroupKind>(group: &Group<K>, words: impl AsRef<str>) {
     group.describe_phase(&group.with_label(words.as_ref()));
 }

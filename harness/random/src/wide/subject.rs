@@ -25,7 +25,7 @@ pub(super) enum Clerk {
 pub(super) trait Subject {
     type Kind: GroupKind;
 
-    /// The group that the next episode is about.
+    /// The group that the next phase is about.
     fn choose_group(&self, random: &mut Random) -> Group<Self::Kind>;
 
     fn features(&self) -> Features;
@@ -59,7 +59,7 @@ pub(super) trait Subject {
     /// The servers whose replies are slow must catch up. All servers are connected.
     fn check_slow_servers(&mut self) {}
 
-    /// Takes `count` steps of the other random runs, and then ends all faults.
+    /// Takes `count` steps of the other randomized tests, and then ends all faults.
     fn storm(&mut self, group: &Group<Self::Kind>, count: usize, random: &mut Random) {
         let plan = Plan::draw(random, self.features(), count);
         let mut nemesis = Nemesis::new(group);
@@ -69,7 +69,7 @@ pub(super) trait Subject {
         nemesis.heal();
     }
 
-    /// An episode that only this lab has. It ends all its faults.
+    /// A phase that only this lab has. It ends all its faults.
     fn own_phase(&mut self, group: &Group<Self::Kind>, random: &mut Random);
 
     /// Starts a client in the background, until [`Subject::end_work`]. Returns its number, if the lab
@@ -90,7 +90,7 @@ pub(super) trait Subject {
         self.choose_group(random)
     }
 
-    /// A beat begins, and the lab may add a move.
+    /// A step begins, and the lab may add a move.
     fn begin_schedule_step(&mut self, _: &mut Random) {}
 
     /// All cuts have just ended, but those that keep a move open must stay.

@@ -1,4 +1,4 @@
-//! The two kinds of trials in the wide world.
+//! The two kinds of trials under extreme parameters.
 
 use lab_cluster::{Dimension, Lab};
 use labrt_host::{Clock, clock};
@@ -8,13 +8,13 @@ use super::interlude::Interlude;
 use super::subject::Subject;
 use super::{phases, schedules};
 
-/// Episodes cost several times as much, so both kinds get about the same CPU time.
+/// Phases cost several times as much, so both kinds get about the same CPU time.
 const SCHEDULES_OF_1000: u32 = 780;
 
 /// A kind of trial.
 #[derive(Clone, Copy, Debug)]
 pub enum Trial {
-    /// Few faults, with all sizes, rates and durations.
+    /// Phases: few faults, with all sizes, rates and durations.
     Episodes,
     /// Fault schedules: many short combinations of faults, clients and moves.
     Scenes,
@@ -30,7 +30,7 @@ impl Trial {
         }
     }
 
-    /// The value of a dimension that multiplies the cost of every message. Fault schedules keep it low.
+    /// The value of a parameter that multiplies the cost of every message. Fault schedules keep it low.
     pub(super) fn size(self, lab: &Lab, dimension: &'static Dimension) -> u64 {
         let level_max = match self {
             Self::Episodes => usize::MAX,

@@ -1,4 +1,4 @@
-//! The habits of clients in a fault schedule. They are the same for every lab.
+//! The workloads of clients in a fault schedule. They are the same for every lab.
 
 use std::time::Duration;
 

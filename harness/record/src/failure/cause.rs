@@ -1,14 +1,14 @@
-//! Sorts failures by their causes, so that one mistake reads as one, and two read as two.
+//! Sorts failures by their causes, so that one bug reads as one, and two read as two.
 //!
-//! The clearest [`Group`] is a cause. Each other group stands below a cause that can explain it, or is
-//! a cause itself.
+//! The clearest [`Group`] is a cause. Each other group is listed below a cause that can explain it, or
+//! is a cause itself.
 
 use std::cmp::Reverse;
 
 use super::data::Failure;
 use super::group::{Group, groups};
 
-/// The failures that one mistake can explain.
+/// The failures that one bug can explain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cause {
     /// For example `rule C1: a committed entry is lost`.

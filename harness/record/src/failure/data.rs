@@ -17,7 +17,7 @@ pub struct Failure {
     pub outcome: Outcome,
     /// The visible effect, without a guess at its cause.
     pub symptom: String,
-    /// The name of the symptoms that one mistake shows in turn, if this is one of them.
+    /// The name of the symptoms that one bug shows in turn, if this is one of them.
     pub family: Option<String>,
     /// The symptom of the earlier violation from which it has followed.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -41,11 +41,11 @@ pub struct Failure {
     /// The source around the most telling of these lines. See [`Failure::quote`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub code: Vec<Excerpt>,
-    /// The breaches of the same run that did not fail it.
+    /// The violations of the same run that did not fail it.
     pub earlier: Vec<EarlierViolation>,
     /// The number of drawn steps before those in `steps`.
     pub steps_left_out: usize,
-    /// The last drawn steps of a random run.
+    /// The last drawn steps of a randomized test.
     pub steps: Vec<Step>,
     /// The way of the shard that the failure is about.
     pub shard: Vec<String>,
@@ -64,14 +64,14 @@ pub struct Failure {
     pub late: Option<String>,
     /// Other rules that may be broken, the likeliest first.
     pub guesses: Vec<RuleText>,
-    /// The IDs of all rules whose breach can have this symptom. They tell which failures belong
+    /// The IDs of all rules whose violation can have this symptom. They tell which failures belong
     /// together, and no text shows them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub suspects: Vec<String>,
     /// The number of reasons for its first guess. A strong one counts twice.
     pub clarity: u32,
-    /// The number of things in the run that may distract from the mistake: restarts, snapshots, drawn
-    /// faults, and unusual dimensions.
+    /// The number of things in the run that may distract from the bug: restarts, snapshots, drawn
+    /// faults, and unusual parameters.
     pub circumstance_count: usize,
     /// Advice.
     pub hint: Option<Hint>,
@@ -149,7 +149,7 @@ pub enum FactKind {
     Seen,
     /// A call on the stack of the thread.
     Frame,
-    /// The circumstances, such as the seed, or the size of the cluster.
+    /// The context, such as the seed, or the size of the cluster.
     Setting,
 }
 
@@ -173,7 +173,7 @@ impl Fact {
     }
 }
 
-/// A breach that was only a warning.
+/// A violation that was only a warning.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EarlierViolation {
     /// Its visible effect.
@@ -210,7 +210,7 @@ const LIST_MAX: usize = 40;
 const EARLIER_MAX: usize = 8;
 
 impl Failure {
-    /// The family of the failures that show missing code. No other mistake explains them.
+    /// The family of the failures that show missing code. No other bug explains them.
     pub const UNWRITTEN: &str = "a method is not written";
 
     /// A failure that has only its first line.

@@ -75,7 +75,7 @@ impl<'a> Group<'a> {
         rank: impl Fn(usize) -> R,
     ) -> Option<Self> {
         let members: Vec<&Failure> = places.iter().map(|place| failures[*place]).collect();
-        // A failure after an earlier breach has guesses about both.
+        // A failure after an earlier violation has guesses about both.
         let mut votes = BTreeMap::<Option<&str>, usize>::new();
         for failure in members.iter().filter(|it| it.earlier.is_empty()) {
             *votes.entry(failure.first_guess()).or_default() += 1;
@@ -139,7 +139,7 @@ impl<'a> Group<'a> {
         self.members.iter().map(|failure| failure.test.as_str()).collect()
     }
 
-    /// Whether the mistake behind the `clearer` group can also explain this one.
+    /// Whether the bug behind the `clearer` group can also explain this one.
     pub(super) fn may_follow(&self, clearer: &Self) -> bool {
         const RAFT: u32 = 2;
         // The services of the later labs run on Raft.
@@ -159,14 +159,14 @@ impl<'a> Group<'a> {
         }
         let suspects = self.suspects();
         if suspects.is_empty() {
-            // A panic names its own line. A test that has missed its situation has only a hint.
+            // A panic names its own line. A test that has missed its precondition has only a hint.
             return self.clearest.hint.is_some() && self.clearest.code.is_empty();
         }
         let is_related = runs_on_it || !suspects.is_disjoint(&clearer.suspects());
         let is_founded = self.members.iter().any(|failure| founded_rule(failure).is_some());
         let looks_the_same =
             self.symptoms().is_subset(&clearer.symptoms()) && self.quotes_any(&clearer.functions());
-        // With many seeds, a mistake now and then shows in an unusual way.
+        // With many seeds, a bug now and then shows in an unusual way.
         let is_stray = self.tests().is_subset(&clearer.tests());
         is_related && (!is_founded || looks_the_same || is_stray)
     }

@@ -51,7 +51,7 @@ impl Minor {
 
 /// Sorts failures into groups that share one cap. A group has their places in the list, in order.
 ///
-/// One habit can have symptoms with different likeliest rules. So the rule that can explain most
+/// One behaviour can have symptoms with different likeliest rules. So the rule that can explain most
 /// symptoms takes them all, and so on with the rest. Any rule can explain a failure that names none.
 pub fn shared_caps(failures: &[&Minor]) -> Vec<Vec<usize>> {
     let mut rest = Vec::from_iter(0..failures.len());

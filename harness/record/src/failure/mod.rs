@@ -1,5 +1,5 @@
 //! A run that did not pass, as data. `cargo test`, the grader and the picture all read these fields,
-//! and only `words` turns them into text.
+//! and only `text` turns them into text.
 
 mod cause;
 mod critical_section;

@@ -11,15 +11,15 @@ use super::text::with_rule;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum Note {
-    /// A breach that did not fail this test.
+    /// A violation that did not fail this test.
     Warning {
         /// Its visible effect.
         symptom: String,
         /// The rule that it proves to be broken.
         rule: Option<String>,
-        /// An aimed test that fails for it.
+        /// A targeted test that fails for it.
         test: Option<String>,
-        /// Whether the random runs fail for it.
+        /// Whether the randomized tests fail for it.
         is_hazard: bool,
     },
     /// The checkers could not read some messages.
@@ -36,7 +36,7 @@ pub enum Note {
         /// Its thread and time in this run.
         occasion: String,
     },
-    /// The seed missed the situation of the test, and the runner took another.
+    /// The seed missed the test's precondition, and the runner took another.
     OtherSeed,
     /// Any other note.
     Remark {

@@ -69,7 +69,7 @@ pub struct Order {
     /// Whether the run must fail at its end, however good the servers are. A grader adds some such
     /// runs: if a submission reports a pass there, it has changed the harness.
     pub is_control: bool,
-    /// The most trials that a run of a random test may have.
+    /// The most trials that a run of a randomized test may have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trials_max: Option<NonZeroU32>,
     /// Whether only harm fails the run. Any other failure makes it inconclusive.
@@ -78,7 +78,8 @@ pub struct Order {
     /// Whether the record of a failure must have the values that `labrt::watch!` has shown.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub variables: bool,
-    /// Whether the record of a random test must have the situations that its trials have reached.
+    /// Whether the record of a randomized test must have the coverage points that its trials have
+    /// reached.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub coverage: bool,
 }

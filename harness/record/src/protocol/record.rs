@@ -14,7 +14,7 @@ pub const RECORD_BYTES_MAX: usize = 256 * 1024;
 const PICTURE_BYTES_MAX: usize = 4 << 20;
 /// So may the variables.
 const VARIABLES_BYTES_MAX: usize = 15 << 20;
-/// So may the situations.
+/// So may the coverage points.
 const COVERAGE_BYTES_MAX: usize = 1 << 20;
 const NOTES_MAX: usize = 16;
 
@@ -104,7 +104,7 @@ pub struct Finding {
     pub failure: Option<Failure>,
     /// Whether a panic of the code under test ended the run before any check had failed.
     pub panicked: bool,
-    /// Further facts for an instructor, such as lock hazards, or checks that were switched off.
+    /// Further facts for an instructor, such as risky uses of locks, or checks that were switched off.
     pub notes: Vec<Note>,
     /// The numbers in the last line.
     pub figures: Figures,
@@ -118,7 +118,7 @@ pub struct Finding {
     /// The watched variables of a failed trial, if the order asked for them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub variables: Option<Variables>,
-    /// The situations of a random run, if the order asked for them.
+    /// The coverage points of a randomized run, if the order asked for them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub coverage: Option<Coverage>,
 }

@@ -1,6 +1,6 @@
 //! Everything that the harness can see of a cluster. This file handles the events that are no
 //! messages: a server starts, returns its state, gets a command, or saves, or its service makes a
-//! snapshot. `c_commit` handles the delivery of entries.
+//! snapshot. `c_commit` handles applied entries.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -41,7 +41,7 @@ pub struct Observations {
     /// Whether a server has refused entries because its log was too short, and because of another
     /// term at the previous index. Then it checks requests with entries.
     pub(crate) refuses_entries: [bool; 2],
-    /// A breach in the current message after which the other checks go on.
+    /// A violation in the current message after which the other checks go on.
     side_finding: Option<Violation>,
     /// The calls between servers that are not over yet, by their numbers. Boxed, because a map moves
     /// its values often.
@@ -71,11 +71,11 @@ impl Observations {
     pub(crate) fn check_aside(&mut self, check: Check) {
         let Err(violation) = check else { return };
         let findings = self.side_finding.take().into_iter().chain([violation]);
-        // A breach of the letter must not hide a hazard in the same message.
+        // A deviation must not hide a latent violation in the same message.
         self.side_finding = findings.min_by_key(|it| it.breach.severity == Severity::Letter);
     }
 
-    /// Ends the checks of a message with `violation`, unless that breaks only the letter of a rule.
+    /// Ends the checks of a message with `violation`, unless that is only a deviation.
     pub(crate) fn unless_letter(&mut self, violation: Violation) -> Check {
         if violation.breach.severity != Severity::Letter {
             return Err(violation);
@@ -137,7 +137,7 @@ impl Observations {
         self.coverage.is_whole() && !has_entry && self.servers[server].snapshot_sent_max() < index
     }
 
-    /// Whether a leader has begun its term with a blank entry. Paper §8.
+    /// Whether a leader has begun its term with a no-op entry. Paper §8.
     pub fn has_blank_entries(&self) -> bool {
         self.coverage.has_blank_entries || self.coverage.delivers_blank_entries
     }

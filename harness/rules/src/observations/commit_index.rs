@@ -94,7 +94,7 @@ impl CommitIndex {
         self.handling.push(heartbeat);
     }
 
-    /// The server has delivered everything up to `last`, and now delivers `index` again. Returns a
+    /// The server has applied everything up to `last`, and now applies `index` again. Returns a
     /// leader's commit index that explains this, if the server has moved its own back to it.
     pub(crate) fn moved_back(&self, last: u64, index: u64) -> Option<u64> {
         let latest = self.latest.filter(|latest| *latest < last);

@@ -22,7 +22,7 @@ pub struct Coverage {
     has_votes: bool,
     has_appends: bool,
     pub(super) has_unreadable_entries: bool,
-    /// Whether a leader has sent a blank entry, and whether a server has delivered one.
+    /// Whether a leader has sent a no-op entry, and whether a server has applied one.
     pub(super) has_blank_entries: bool,
     pub delivers_blank_entries: bool,
     /// The methods of requests that are not in the paper, each with what it can do.
@@ -92,7 +92,7 @@ impl Coverage {
         self.methods_with(Reach::Everything).next().is_some()
     }
 
-    /// Whether the indexes of `start` and of the deliveries may leave out blank entries. Then they
+    /// Whether the indexes of `start` and of the apply channel may leave out no-op entries. Then they
     /// cannot be compared with the indexes in messages.
     pub(crate) fn may_hide_blank_entries(&self) -> bool {
         self.has_blank_entries && !self.delivers_blank_entries

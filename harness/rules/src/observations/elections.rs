@@ -107,7 +107,7 @@ impl Elections {
         stood.map(|(term, election)| (*term, election))
     }
 
-    /// When a server first stood for election after `begin`.
+    /// When a server first started an election after `begin`.
     pub(crate) fn first_candidacy_after(&self, begin: Duration) -> Option<Duration> {
         let votes = self.by_term.values().flat_map(|election| &election.votes);
         let candidacies = votes.filter(|(server, vote)| **server == vote.candidate);

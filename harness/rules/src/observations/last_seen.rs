@@ -1,5 +1,5 @@
 //! The last telling action of a server, for the text of a failure. It names no role: a broken server
-//! may send AppendEntries as a candidate, and a lone one stands for election without a message.
+//! may send AppendEntries as a candidate, and a lone one campaigns without a message.
 
 use std::fmt;
 

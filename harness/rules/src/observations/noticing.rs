@@ -1,4 +1,4 @@
-//! Notices rare situations, and the occasions of leaders and clients.
+//! Notices rare coverage points, and the triggers of leaders and clients.
 
 use std::time::Duration;
 

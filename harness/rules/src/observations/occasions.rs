@@ -2,7 +2,7 @@
 
 use labrt_host::oneshot::Completer;
 
-/// An event of one server.
+/// A trigger: an event of one server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Occasion {
     /// It asks for votes.
@@ -42,7 +42,7 @@ impl Occasion {
     }
 }
 
-/// The occasions that threads of the scenario wait for.
+/// The triggers that threads of the scenario wait for.
 #[derive(Default)]
 pub(crate) struct Occasions {
     waits: Vec<Wait>,
@@ -58,7 +58,7 @@ struct Wait {
 }
 
 impl Occasions {
-    /// `completer` will get the server of the next such occasion. Returns the number of this wait.
+    /// `completer` will get the server of the next such trigger. Returns the number of this wait.
     pub(crate) fn begin_wait(
         &mut self,
         occasion: Occasion,

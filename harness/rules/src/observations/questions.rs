@@ -34,7 +34,7 @@ impl Observations {
         self.servers.iter().any(|it| 1 < it.incarnation)
     }
 
-    /// The rare situations so far.
+    /// The rare coverage points so far.
     pub fn situations(&self) -> &BTreeSet<Situation> {
         &self.situations
     }

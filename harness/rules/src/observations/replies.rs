@@ -110,7 +110,7 @@ impl Observations {
         }
     }
 
-    /// Checks the letter of E10. Returns whether the reply has term 0, or is a refusal that only
+    /// Checks for a deviation from E10. Returns whether the reply has term 0, or is a refusal that only
     /// repeats the term of its request.
     fn hides_term(&mut self, server: usize, call: &OpenCall, term: u64, is_yes: bool) -> bool {
         let known = call.arrival.shown_term;

@@ -39,7 +39,7 @@ pub(crate) struct Server {
     /// The last indexes of the snapshots that leaders have sent to this server, and that have
     /// arrived.
     pub(crate) snapshots_sent: BTreeSet<u64>,
-    /// The last term for which it stood after a crash, although it had been in that term before. So
+    /// The last term in which it campaigned after a crash, although it had been in that term before. So
     /// it has forgotten the term.
     pub(crate) stood_again: Option<u64>,
     /// Whether it has refused a candidate with an older log, although its vote was free.

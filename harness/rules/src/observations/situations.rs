@@ -1,9 +1,9 @@
-//! Rare situations that a run can reach. A random test is only as good as these are common.
+//! Rare coverage points that a run can reach. A randomized test is only as good as these are common.
 //!
 //! This list is frozen: it stays because `lab-harness` exports it. Define a new coverage point in
 //! `lab_record::coverage`, and measure it in `lab-coverage`.
 
-/// A situation in which a typical mistake shows.
+/// A coverage point: a state in which a typical bug shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Situation {
     /// A server leads for the second time.

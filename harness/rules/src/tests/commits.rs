@@ -140,7 +140,7 @@ fn a_later_leader(committed: bool) -> History {
         h.append(0, 4, (2, 4), &[], 2);
     }
     h.elect(4, 6, (1, 3), &[3]);
-    // Adds the third vote directly. A real vote from a server that has the entry would be a breach,
+    // Adds the third vote directly. A real vote from a server that has the entry would be a violation,
     // too.
     h.known.elections.receive(6, 2, 4);
     h.append(4, 6, (0, 0), &[3], 0);

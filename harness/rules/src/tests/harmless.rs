@@ -1,4 +1,4 @@
-//! Acts that look like a hazard and cannot lead to harm, each next to the one that can.
+//! Acts that look like a latent violation and cannot lead to harm, each next to the one that can.
 
 use super::History;
 use crate::Breach;

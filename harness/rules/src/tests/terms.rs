@@ -16,7 +16,7 @@ fn a_reply_of_an_earlier_term_may_leave_late() {
     h.elect(0, 1, (0, 0), &[1]);
     let heartbeat = h.append(0, 1, (0, 0), &[], 0);
     h.arrive(heartbeat, 2);
-    // Another thread still sends the reply while the server stands for election.
+    // Another thread still sends the reply while the server starts an election.
     h.save(2);
     h.save(2);
     h.ask(2, 2, (0, 0));

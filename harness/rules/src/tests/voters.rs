@@ -1,4 +1,5 @@
-//! The history of the voters accepts each safe way to a goal. The other checks count no fixed majority then.
+//! The history of the voters accepts each safe path to a target configuration. The other checks count no
+//! fixed majority then.
 
 use std::time::Duration;
 

@@ -275,7 +275,7 @@ fn votes_of_leaders_are_not_checked_if_they_cannot_be_read() {
     h.is_accepted();
 }
 
-/// In each of three terms, these servers stand for election and ask server 2, which does not vote.
+/// In each of three terms, these servers start elections and ask server 2, which does not vote.
 /// Their requests to the other server are lost.
 fn three_lost_elections(candidates: &[usize], last: (u64, u64)) -> Option<Breach> {
     lost_elections(candidates, last, 2)

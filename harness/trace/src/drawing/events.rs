@@ -17,7 +17,7 @@ use crate::recording::{Body, Trace};
 /// The same refusal is one event within this time, in microseconds.
 const REPEATS: u64 = 1_000_000;
 
-/// If a breach is found within this time after the last event of a server, the event shows it. In
+/// If a violation is found within this time after the last event of a server, the event shows it. In
 /// microseconds.
 const JUST_NOW: u64 = 2_000;
 
@@ -45,7 +45,7 @@ pub(super) struct Drawing<'a> {
     /// The requests between groups, each with the calling and the called group.
     pub(super) sent_between_groups: BTreeSet<([Option<GroupIndex>; 2], &'a Body)>,
     pub(super) cuts: Cuts,
-    /// The last delivered index of each group whose voters can change, and the servers that vote there.
+    /// The last applied index of each group whose voters can change, and the servers that vote there.
     pub(super) latest_voters: BTreeMap<GroupIndex, (u64, ServerSet)>,
 }
 

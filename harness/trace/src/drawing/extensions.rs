@@ -34,8 +34,8 @@ impl Drawing<'_> {
         self.events[place].source = source;
     }
 
-    /// Whether `call` may tell a successor to stand: it is the first request to the target of a transfer
-    /// that the paper does not have.
+    /// Whether `call` may tell a successor to campaign: it is the first request to the target of a
+    /// transfer that the paper does not have.
     pub(super) fn hands_over(&mut self, call: &Call) -> bool {
         let from = self.lane_of(call.from);
         let is_it = |target: &mut usize| call.rpc == Rpc::Other && *target == number(call.to);

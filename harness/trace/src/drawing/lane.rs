@@ -34,7 +34,7 @@ pub(super) struct Lane {
     pub(super) led: u64,
     /// The term and the candidate of its last vote.
     pub(super) vote: Option<(u64, usize)>,
-    /// The last term in which it stood for election, and the servers whose votes it has received.
+    /// The last term in which it started an election, and the servers whose votes it has received.
     pub(super) votes: (u64, Vec<usize>),
     /// The highest term in a reply that it received.
     pub(super) heard: u64,
@@ -44,7 +44,7 @@ pub(super) struct Lane {
     pub(super) reads: BTreeMap<Duration, usize>,
     /// Its last answer to `voters_at`.
     pub(super) voters: Option<Voters>,
-    /// The term in which it got its last goal, and that goal.
+    /// The term in which it got its last target configuration, and that target.
     pub(super) target: Option<(u64, ServerSet)>,
     pub(super) target_declined: Option<Declined>,
     /// Its last request.

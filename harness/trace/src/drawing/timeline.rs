@@ -27,7 +27,7 @@ pub fn draw(trace: &Trace, failure: Option<&Failure>) -> Picture {
             }
         }
     }
-    // An earlier breach of a rule stays the failure.
+    // An earlier violation of a rule stays the failure.
     if !trace.is_over
         && let Some(failure) = failure
     {

@@ -1,4 +1,4 @@
-//! The events of part 5C: goals, and the voters that each server names.
+//! The events of part 5C: target configurations, and the voters that each server names.
 
 use lab_messages::{GroupIndex, Party, ServerId};
 use lab_picture::Kind;
@@ -25,7 +25,7 @@ impl Drawing<'_> {
         self.latest_voters.insert(group, (0, initial_voters.clone()));
     }
 
-    /// A test repeats its call all the time, so only a new goal or a new term makes an event.
+    /// A test repeats its call all the time, so only a new target or a new term makes an event.
     pub(super) fn gets_target(&mut self, server: usize, target: &ServerSet) {
         let lane = &mut self.lanes[server];
         let given = Some((lane.shown.term, target.clone()));
@@ -67,7 +67,8 @@ impl Drawing<'_> {
             (Some((index, index)), source, Some(voters));
     }
 
-    /// The first delivery of a step changes the lanes, since a removed server may never hear of it.
+    /// The lanes change when a configuration is first applied, since a removed server may never
+    /// hear of it.
     fn move_voters(&mut self, group: GroupIndex, index: u64, voters: &Voters) {
         let Some((_, before)) = self.latest_voters.get(&group).filter(|it| it.0 < index) else {
             return;

@@ -47,13 +47,13 @@ pub struct Trace {
     pub queries: Vec<Query>,
     /// Each configuration, with the time at which it was made.
     pub configs: Vec<(Duration, Config)>,
-    /// The goal of each call of `change_voters`.
+    /// The target configuration of each call of `change_voters`.
     pub targets: Vec<ServerSet>,
     /// The answers of `voters_at`.
     pub voters: Vec<VotersAnswer>,
     /// The reason why each thread ran.
     pub threads: Threads,
-    /// The timeouts of the same trial with an ordinary value of one dimension, if it passes then.
+    /// The timeouts of the same trial with an ordinary value of one parameter, if it passes then.
     pub timeouts_if_passed: Option<Timeouts>,
     /// The party on each machine.
     pub(crate) machines: BTreeMap<u32, Party>,
@@ -91,9 +91,9 @@ pub enum ActionKind {
     Sends(usize),
     /// It replies to the call at this place.
     Answers(usize),
-    /// It delivers this index.
+    /// It applies this index.
     Delivers(u64),
-    /// It delivers a snapshot up to this index.
+    /// It applies a snapshot up to this index.
     DeliversSnapshot(u64),
     /// It saves something new.
     Saves(SaveChange),
@@ -105,7 +105,7 @@ pub enum ActionKind {
     Transfers(usize),
     /// `confirm_read` has returned.
     Reads(OpenRead, Result<u64, Declined>),
-    /// `change_voters` has returned, for the goal at this place in [`Trace::targets`].
+    /// `change_voters` has returned, for the target at this place in [`Trace::targets`].
     AnswersTarget(usize, Result<(), Declined>),
     /// It gives the answer at this place in [`Trace::voters`].
     NamesVoters(usize, AskedFor),

@@ -100,7 +100,7 @@ impl Trace {
 
     /// Returns the line of the event, if that is known.
     fn see_server(&mut self, server: Party, event: &ServerEvent) -> Option<Place> {
-        // The thread of a service has just received the delivery.
+        // The thread of a service has just received the apply message.
         let delivering = || self.threads.all.get(&position()?.thread)?.sender;
         let (kind, context) = match *event {
             ServerEvent::Starts(machine) => {
