@@ -8,7 +8,7 @@ pub(crate) fn watch_locks(config: &mut RunConfig) {
     config.lock_watch = LockWatch::Strict;
 }
 
-/// Interrupts threads at every operation, to find mistakes between two critical sections. In other
+/// Interrupts threads at every operation, to find bugs between two critical sections. In other
 /// tests, the seed decides how often that happens.
 pub(crate) fn interrupt_everywhere(config: &mut RunConfig) {
     if config.policy == Policy::Seeded {
@@ -16,7 +16,7 @@ pub(crate) fn interrupt_everywhere(config: &mut RunConfig) {
     }
 }
 
-/// A trial of the wide world may have several faults and idle times of a quarter of an hour.
+/// A trial under extreme parameters may have several faults and idle times of a quarter of an hour.
 pub(crate) fn allow_hours(config: &mut RunConfig) {
     config.limits.virtual_time = std::time::Duration::from_secs(6 * 3600);
 }
@@ -29,7 +29,7 @@ pub(crate) const fn aimed(test: Test) -> Test {
     test
 }
 
-/// An aimed test that reads and writes the messages of Raft.
+/// A targeted test that reads and writes the messages of Raft.
 pub(crate) const fn aimed_at_messages(test: Test) -> Test {
     test.needing_figure2()
 }
@@ -39,7 +39,7 @@ pub(crate) const fn random<const TRIALS: u32>(test: Test) -> Test {
     test.with_approach(Approach::Random { trials: TRIALS })
 }
 
-/// A random test with scripted peers. Its trials are short.
+/// A randomized test with scripted peers. Its trials are short.
 pub(crate) const fn random_script<const TRIALS: u32>(test: Test) -> Test {
     random::<TRIALS>(test).needing_figure2()
 }

@@ -18,7 +18,7 @@
 //! LAB_CLOCK=real cargo test 2A          under the real clock
 //! ```
 //!
-//! The tests of the X parts cause critical situations on purpose, which the classic tests only meet
+//! The tests of the X parts target critical cases that the classic tests only meet
 //! by chance. In the R parts, the seed draws the whole run. Part 2X and two tests of 2R read and write
 //! messages by the field names of Figure 2 and Figure 13, so a submission that renames these fields
 //! fails them. `docs/your-own-raft.md` explains this.

@@ -14,7 +14,7 @@ const OPTIONAL_TESTS: &[Test] = lab_extensions::TESTS;
 const OPTIONAL_TESTS: &[Test] = &[];
 const OPTIONAL_PARTS: [&str; 4] = ["5A", "5B", "5C", "5R"];
 
-/// The exit code of the battery for a mistake in its use.
+/// The exit code of the battery for a usage error.
 const USAGE: u8 = 2;
 
 /// The tests of a battery binary. `tests/tests/battery.rs` makes one.

@@ -4,17 +4,17 @@ use std::time::Duration;
 
 use lab_harness::{Approach, Test};
 
-/// The hazards of lab 2 have their own aimed tests, so they are only warnings here.
+/// The latent violations of lab 2 have their own targeted tests, so they are only warnings here.
 pub(crate) const fn aimed(test: Test) -> Test {
     test.failing_for(&[])
 }
 
-/// An aimed test that repeats its story many times. Each of its waits has a limit.
+/// A targeted test that repeats its story many times. Each of its waits has a limit.
 pub(crate) const fn sweeping(test: Test) -> Test {
     aimed(test).configured(|config| config.limits.virtual_time = Duration::from_secs(3600))
 }
 
-/// A random test in the wide world, whose trials can last for hours.
+/// A randomized test under extreme parameters, whose trials can last for hours.
 pub(crate) const fn wide<const TRIALS: u32>(test: Test) -> Test {
     test.with_approach(Approach::Random { trials: TRIALS })
         .configured(|config| config.limits.virtual_time = Duration::from_secs(6 * 3600))

@@ -15,7 +15,7 @@ pub(crate) const TWO_TIMEOUTS: Duration = Duration::from_secs(5);
 pub(crate) struct Cuts(Vec<(usize, usize)>);
 
 impl Cuts {
-    /// Cuts the links for which `is_cut` is true, and mends all others.
+    /// Cuts the links for which `is_cut` is true, and heals all others.
     pub(crate) fn make(cluster: &Cluster, mut is_cut: impl FnMut(usize, usize) -> bool) -> Self {
         cluster.network().mend_all();
         let (mut cuts, mut words) = (Vec::new(), Vec::new());
@@ -45,7 +45,7 @@ impl Cuts {
         )
     }
 
-    /// Cuts `side` off from the other servers, and mends all other links.
+    /// Cuts `side` off from the other servers, and heals all other links.
     pub(crate) fn only_around(cluster: &Cluster, side: &[usize]) -> Self {
         Self::make(cluster, |from, to| side.contains(&from) != side.contains(&to))
     }

@@ -75,7 +75,7 @@ pub(crate) fn read_at_rivals(cluster: &Cluster, commit_time: Duration) -> Repeat
         let mut leaders = Vec::from_iter(cluster.all().filter_map(|it| Tenure::of(&cluster, it)));
         leaders.sort_by_key(|tenure| tenure.term);
         let Some(latest) = leaders.pop() else { return };
-        // A replaced leader may claim its office for a long time.
+        // A replaced leader may claim to lead for a long time.
         if leaders.is_empty() || served.replace(latest) == Some(latest) {
             return;
         }

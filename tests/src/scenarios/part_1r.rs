@@ -1,4 +1,4 @@
-//! Part 1R: random runs of the single server, and of the lock. The seed draws the clients, their
+//! Part 1R: randomized tests of the single server, and of the lock. The seed draws the clients, their
 //! work and the faults.
 
 use lab_harness::random::{Random, disturb_single_server, millis_up_to, pick};

@@ -1,4 +1,4 @@
-//! Part 1X: the server and the clerk, in situations that the test causes on purpose.
+//! Part 1X: targeted tests of the server and the clerk.
 
 use labapi::PutOutcome::{Done, Maybe, NoKey, WrongVersion};
 

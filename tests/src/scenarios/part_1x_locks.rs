@@ -1,10 +1,10 @@
-//! Part 1X: the lock, in situations that the test causes on purpose. The harness checks all the time
+//! Part 1X: targeted tests of the lock. The harness checks all the time
 //! that no lock has two holders.
 
 use super::*;
 
 const IS_FREE: &str = "no other client holds the lock";
-/// A client that must wait gets this long to make a mistake.
+/// A client that must wait gets this long to show a bug.
 const TIMEOUT_MS: u64 = 2000;
 
 /// Goal: a client whose put comes second does not hold the lock. The first round creates the key.

@@ -3,7 +3,7 @@
 use super::*;
 
 /// Goal: three commands are committed one after the other, at the indexes 1, 2 and 3. Only
-/// blank entries may come between them.
+/// no-op entries may come between them.
 pub(crate) fn basic_agree(lab: &Lab) {
     let cluster = lab.cluster(3, Net::Reliable);
     let mut last = 0;

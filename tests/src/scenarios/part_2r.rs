@@ -1,4 +1,4 @@
-//! Part 2R: random runs of Raft. The seed draws the cluster, the work and the faults.
+//! Part 2R: randomized tests of Raft. The seed draws the cluster, the work and the faults.
 
 use lab_harness::random::{
     Features, LogLoad, Nemesis, Plan, Random, check_raft_logs, escalate, millis_up_to, pick,
@@ -70,7 +70,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     cluster.network().set_long_delays(random.random_bool(0.15));
     cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
     if servers == 1 {
-        // `single_server` is the test about that, so that this mistake has one price.
+        // `single_server` is the test about that, so that this bug is penalised once.
         let commits = || {
             cluster
                 .start(0, &command("first"))
@@ -82,7 +82,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
         );
     }
 
-    // A new leader sets a stuck follower free, and so hides that mistake. So some runs check after
+    // A new leader sets a stuck follower free, and so hides that bug. So some runs check after
     // every few steps that all servers make progress.
     let rounds = plan.steps.chunks(pick(random, &[STEPS, STEPS, 6, 2]));
     let mut nemesis = Nemesis::new(&cluster);

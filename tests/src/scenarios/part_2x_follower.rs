@@ -37,7 +37,7 @@ pub(crate) fn stale_leader(lab: &Lab) {
     script.play(|term| play_stale_leader(&script, term));
 }
 
-/// The reason why the server under test cannot have an entry, and the breach if it claims to have
+/// The reason why the server under test cannot have an entry, and the violation if it claims to have
 /// it.
 type Reason = (Breach, &'static str);
 const TOO_SHORT: Reason = (Breach::SUCCESS_BEYOND_END, "its log ends before that");

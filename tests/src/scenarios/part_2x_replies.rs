@@ -22,7 +22,7 @@ pub(crate) fn late_votes(lab: &Lab) {
     let term = held.iter().filter_map(request_term).max();
     let term = term.unwrap_or_default();
 
-    // It stands again, and reaches no server. Then the old votes arrive.
+    // It starts another election, and reaches no server. Then the old votes arrive.
     let again = cluster.hold(move |message| {
         message.is_of(Direction::Request, Kind::RequestVote, candidate)
             && message.request_term().is_some_and(|later| term < later)

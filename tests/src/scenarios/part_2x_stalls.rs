@@ -1,4 +1,4 @@
-//! Part 2X: threads that are stalled between two critical sections, or before they deliver.
+//! Part 2X: threads that are stalled between two critical sections, or before they apply an entry.
 //! Meanwhile the state may change.
 
 use std::sync::Arc;
@@ -115,8 +115,8 @@ fn append_at_once(script: &Arc<ScriptedPeers>, term: u64) -> PlayResult {
     Ok(())
 }
 
-/// Goal: a snapshot is delivered in order, although committed entries before it are not delivered
-/// yet.
+/// Goal: a snapshot reaches the apply channel in order, although committed entries before it are
+/// not applied yet.
 pub(crate) fn stalled_deliveries(lab: &Lab) {
     const ROUNDS: usize = 6;
     let cluster = lab.snapshotting_cluster(3, Net::Reliable);

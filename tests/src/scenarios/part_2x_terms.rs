@@ -8,7 +8,7 @@ use lab_harness::rules::seconds;
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Goal: when a leader is refused because of a later term, it adopts that term and steps down. If
-/// it hears from no leader then, it stands for election again. A server that adopts a leader's term
+/// it hears from no leader then, it starts another election. A server that adopts a leader's term
 /// also uses it in its answer.
 pub(crate) fn told_by_a_reply(lab: &Lab) {
     let cluster = lab.cluster(3, Net::Reliable);

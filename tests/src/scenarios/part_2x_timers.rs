@@ -49,7 +49,7 @@ pub(crate) fn random_timeouts(lab: &Lab) {
     });
 }
 
-/// Goal: a server refuses candidates, and still stands for election itself.
+/// Goal: a server refuses candidates, and still starts an election itself.
 pub(crate) fn refused_candidates(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.takes_copies_of(&[Kind::RequestVote, Kind::AppendEntries]) {
@@ -94,7 +94,7 @@ pub(crate) fn refused_candidates(lab: &Lab) {
     );
 }
 
-/// Goal: a server gets messages from the leader of a lower term, and still stands for election.
+/// Goal: a server gets messages from the leader of a lower term, and still starts an election.
 pub(crate) fn deposed_leader(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.takes_copies_of(&[Kind::AppendEntries]) {

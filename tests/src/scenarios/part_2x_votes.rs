@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::*;
 
-/// The distance between the terms of two candidates. On an overloaded machine, the subject may stand
-/// for election between their requests. Then it has voted for itself in the next terms.
+/// The distance between the terms of two candidates. On an overloaded machine, the subject may start
+/// an election between their requests. Then it has voted for itself in the next terms.
 const TERMS_APART: u64 = 100;
 
 /// Goal: a server has one vote in each term, even if another candidate asks, the same request
-/// arrives again, the server crashes, or it stands for election itself.
+/// arrives again, the server crashes, or it starts an election itself.
 pub(crate) fn one_vote(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.takes_copies_of(&[Kind::RequestVote]) {
@@ -38,7 +38,7 @@ pub(crate) fn one_vote(lab: &Lab) {
         Ok(())
     });
 
-    // When the subject stands for election, it votes for itself. It must remember this vote, too.
+    // When the subject starts an election, it votes for itself. It must remember this vote, too.
     for crash in [false, true] {
         let before = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
         let term = script.next_candidacy(before);

@@ -98,7 +98,7 @@ pub(crate) fn silent_peer(lab: &Lab) {
 }
 
 /// Goal: a peer was disconnected for less than an election timeout. The leader sends to it again
-/// before it stands for election, and also while a snapshot has no reply yet.
+/// before it starts an election, and also while a snapshot has no reply yet.
 pub(crate) fn short_absences(lab: &Lab) {
     const ROUNDS: usize = 12;
     const IDLE_MS: u64 = 1000;

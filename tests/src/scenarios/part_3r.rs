@@ -1,4 +1,4 @@
-//! Part 3R: random runs of the key/value service. The seed draws the cluster, the clients and the
+//! Part 3R: randomized tests of the key/value service. The seed draws the cluster, the clients and the
 //! faults. The history of each run must be linearizable.
 
 use lab_harness::random::{Features, Nemesis, Plan, Random, Workload, check_service_logs, pick};
@@ -45,7 +45,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
     let everyone = cluster.everyone();
     if servers == 1 {
-        // `2R::single_server` is the test about that, so that this mistake has one price.
+        // `2R::single_server` is the test about that, so that this bug is penalised once.
         let first = Background::start(cluster.client(&everyone), "a put", |it| it.put("first", ""));
         if !cluster.wait_until(Duration::from_secs(5), 50, || first.is_done()) {
             cluster.not_reached("a single server to answer");

@@ -10,7 +10,7 @@ use super::*;
 /// several heartbeats.
 const SPREAD_MS: u64 = 400;
 /// The time limit for an election that only one of three servers can win, although the others also
-/// stand.
+/// campaign.
 const LONE_ELECTION_LIMIT: Duration = Duration::from_secs(40);
 /// The time limit for waiting operations after healing. The classic `one_partition` sleeps for one
 /// second, and then waits for three.

@@ -1,5 +1,4 @@
-//! Part 4B: the sharded key/value service, in the stories of MIT's lab. The test plays the
-//! controller.
+//! Part 4B: the sharded key/value service, in the stories of MIT's lab. The controller is scripted.
 //!
 //! Every written value is unique, and every history must be linearizable. So a scenario only reads,
 //! and the check of the history judges what it has read. `docs/battery/lab4.md` lists the differences

@@ -119,14 +119,14 @@ fn move_without(cluster: &ShardedCluster, down: GroupId, after: [GroupId; SHARD_
     cluster.settle();
 }
 
-/// Goal: a group serves the shards that it keeps, while it waits for a giver or for a receiver.
+/// Goal: a group serves the shards that it keeps, while it waits for a source or destination group.
 pub(crate) fn unaffected(lab: &Lab) {
     let (cluster, _) = begin(lab, ShardedSetup::TWO.with_snapshots(100), &[A, B]);
     move_without(&cluster, A, [B; SHARD_COUNT]);
     move_without(&cluster, A, [A, A, A, A, A, B, B, B, B, B]);
 }
 
-/// Goal: a shard is served as soon as it arrives, whichever other giver or receiver is down.
+/// Goal: a shard is served as soon as it arrives, whichever other source or destination is down.
 pub(crate) fn partial(lab: &Lab) {
     let (cluster, _) = begin(lab, ShardedSetup::THREE.with_snapshots(100), &[A, B, C]);
     let spread = cluster.config().shards;

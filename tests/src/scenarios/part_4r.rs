@@ -1,4 +1,4 @@
-//! Part 4R: random runs of the controller and of the sharded service. The seed draws the groups,
+//! Part 4R: randomized tests of the controller and of the sharded service. The seed draws the groups,
 //! the clients, the configurations and the faults. Each history must be linearizable.
 
 use lab_harness::random::{
@@ -22,7 +22,7 @@ fn new_random(lab: &Lab) -> Random {
 /// Goal: no fault lets the controller lose, repeat or change a configuration.
 pub(crate) fn controller(lab: &Lab) {
     let random = &mut new_random(lab);
-    // A single server is only in `2R::single_server`, so that this mistake has one price.
+    // A single server is only in `2R::single_server`, so that this bug is penalised once.
     let (servers, admin_count) = (pick(random, &[2, 3, 3, 3, 3, 5]), random.random_range(1..=4));
     let plan = Plan::draw(random, Features { snapshots: false, clients: true }, STEPS);
     lab.describe_setup(format!(

@@ -105,8 +105,8 @@ pub(crate) fn burst_of_configurations(lab: &Lab) {
 const SLOW: Duration = Duration::from_millis(60);
 
 /// Goal: a write that follows a configuration in the log is refused, and succeeds at the new owner.
-/// Method: the giver commits slowly, and gets a write every few milliseconds while it learns of the
-/// move. So some writes are just before the configuration, and some just after it.
+/// Method: the source group commits slowly, and gets a write every few milliseconds while it learns
+/// of the move. So some writes are just before the configuration, and some just after it.
 pub(crate) fn writes_around_configuration(lab: &Lab) {
     let (cluster, _) = begin(lab, ShardedSetup::TWO, &[A]);
     for (giver, receiver) in [(A, B), (B, A), (A, B)] {
@@ -124,8 +124,8 @@ pub(crate) fn writes_around_configuration(lab: &Lab) {
     }
 }
 
-/// Goal: the receiver gets no copy while the giver still accepts writes.
-/// Method: only the receiver learns of the move, and clients go on writing at the giver.
+/// Goal: the destination gets no copy while the source group still accepts writes.
+/// Method: only the destination learns of the move, and clients go on writing at the source group.
 pub(crate) fn giver_learns_late(lab: &Lab) {
     let (cluster, _) = begin(lab, ShardedSetup::TWO, &[A]);
     let clients = informed_clients(&cluster, &KEYS[..5]);

@@ -1,4 +1,4 @@
-//! Part 4X: aimed tests of the shard controller. Rules G1, G2, G3, G4, G5.
+//! Part 4X: targeted tests of the shard controller. Rules G1, G2, G3, G4, G5.
 
 use labapi::{GroupId, SHARD_COUNT};
 

@@ -46,7 +46,7 @@ pub(crate) fn vain_attempts(lab: &Lab) {
     cluster.group(B).connect_all();
     client = waiting.finish(Duration::from_secs(10));
 
-    // A giver may push, or a receiver may pull. So group B has no leader once in each role.
+    // A source group may push, or a destination may pull. So group B has no leader once in each role.
     for receiver in [B, A] {
         cluster.tell(format!("group {B} has no leader"));
         restart_without_leader(cluster.group(B));

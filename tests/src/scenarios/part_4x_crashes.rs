@@ -21,22 +21,22 @@ enum Crash {
     Group,
 }
 
-/// Goal: a new leader of the giver finishes the move, after a crash at any step.
+/// Goal: a new leader of the source group finishes the move, after a crash at any step.
 pub(crate) fn giver_loses_leader(lab: &Lab) {
     sweep(lab, ShardedSetup::TWO, Victim::Giver, Crash::Leader);
 }
 
-/// Goal: the same for the receiver. The giver must not have deleted the only copy.
+/// Goal: the same for the destination. The source group must not have deleted the only copy.
 pub(crate) fn receiver_loses_leader(lab: &Lab) {
     sweep(lab, ShardedSetup::TWO, Victim::Receiver, Crash::Leader);
 }
 
-/// Goal: the giver finds the open move in its snapshot, after a crash at any step.
+/// Goal: the source group finds the open move in its snapshot, after a crash at any step.
 pub(crate) fn giver_restarts(lab: &Lab) {
     sweep(lab, ShardedSetup::TWO.with_snapshots(1), Victim::Giver, Crash::Group);
 }
 
-/// Goal: the same for the receiver.
+/// Goal: the same for the destination.
 pub(crate) fn receiver_restarts(lab: &Lab) {
     sweep(lab, ShardedSetup::TWO.with_snapshots(1), Victim::Receiver, Crash::Group);
 }
@@ -105,7 +105,8 @@ fn move_up_to_step(cluster: &ShardedCluster, receiver: GroupId, step: usize) -> 
     hold
 }
 
-/// No client does anything for a while. Then the giver crashes, and the receiver must serve alone.
+/// No client does anything for a while. Then the source group crashes, and the destination must
+/// serve alone.
 fn check_move_finishes(cluster: &ShardedCluster, giver: GroupId, receiver: GroupId) {
     for id in [giver, receiver] {
         cluster.group(id).leader();
@@ -143,7 +144,7 @@ pub(crate) fn leads_again(lab: &Lab) {
 /// other group, so its successor cannot finish the move.
 pub(crate) fn overwritten_move(lab: &Lab) {
     let (cluster, mut client) = begin(lab, ShardedSetup::TWO, &[A]);
-    // Group A is the giver, and then the receiver.
+    // Group A is the source group, and then the destination.
     for (step, receiver) in (0..3).flat_map(|step| [(step, B), (step, A)]) {
         let group = cluster.group(A);
         let leader = group.leader();
@@ -199,7 +200,7 @@ pub(crate) fn snapshot_replaces_shards(lab: &Lab) {
 }
 
 /// Goal: the configuration and the request table survive a restart from a snapshot.
-/// Method: a write loses its reply, its shard moves, and the receiver restarts before the retry.
+/// Method: a write loses its reply, its shard moves, and the destination restarts before the retry.
 pub(crate) fn snapshot_has_everything(lab: &Lab) {
     let (cluster, mut client) = begin(lab, ShardedSetup::TWO.with_snapshots(1), &[A]);
     for (giver, receiver) in [(A, B), (B, A)] {

@@ -1,9 +1,9 @@
 //! The steps and checks for clusters whose voters change. The cluster itself checks each answer of `voters_at`.
 //!
-//! * `targets` gives goals, and waits until one has settled.
+//! * `targets` sets target configurations, and waits until one has settled.
 //! * `probe` finds the real quorums with partitions.
 //! * `sweep` stops a change after any of its messages.
-//! * `stories` has the faults that part 5C and its random test share.
+//! * `stories` has the faults that part 5C and its randomized test share.
 
 pub(crate) mod probe;
 pub(crate) mod stories;

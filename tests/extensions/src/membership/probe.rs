@@ -38,7 +38,7 @@ pub(crate) fn restart_all(cluster: &Cluster) {
     cluster.restart_servers(&cluster.everyone());
 }
 
-/// All these `voters` must deliver a new command, while each leader gets `target`.
+/// All these `voters` must apply a new command, while each leader gets `target`.
 pub(crate) fn check_quorum_commits(
     cluster: &Cluster,
     voters: &[usize],
@@ -61,8 +61,8 @@ pub(crate) fn check_quorum_commits(
     }
 }
 
-/// `side` has just been cut off, and no safe step toward `target` makes it a quorum. So it must neither win a
-/// new election nor deliver a new command.
+/// `side` has just been cut off, and no safe change toward `target` makes it a quorum. So it must neither win
+/// a new election nor apply a new command.
 pub(crate) fn check_no_quorum(cluster: &Cluster, side: &[usize], target: Option<&ServerSet>) {
     check_no_quorum_for(cluster, side, target, ELECTION_TIME);
 }

@@ -13,7 +13,7 @@ use super::probe::{ELECTION_TIME, check_no_quorum, check_quorum_commits};
 use super::targets::{Operator, Settled, settle_target};
 use crate::links::{Cuts, TWO_TIMEOUTS, heal};
 
-/// A step on ordinary links takes less time, and a leader hardly misses its quorum in it.
+/// A change on ordinary links takes less time, and a leader hardly misses its quorum in it.
 const STEP_TIME: Duration = Duration::from_millis(400);
 
 pub(crate) fn crash_all(cluster: &Cluster, which: &[usize]) {
@@ -39,8 +39,8 @@ pub(crate) fn isolate_with_target(
     }
 }
 
-/// Only a bare majority stays up, and the goal adds `spare`, which is cut off. Commands must still commit.
-/// Returns that majority.
+/// Only a bare majority stays up, and the target adds `spare`, which is cut off. Commands must still
+/// commit. Returns that majority.
 pub(crate) fn add_absent_spare(
     cluster: &Cluster,
     settled: &Settled,
@@ -51,7 +51,7 @@ pub(crate) fn add_absent_spare(
     let mut majority = [vec![leader], settled.followers()].concat();
     let down = majority.split_off(Quorum::of(majority.len()).size());
     Cuts::split(cluster, &[spare]);
-    // A design may keep its spares up to date. The next leader has never heard this one.
+    // A design may keep its non-voters up to date. The next leader has never heard this one.
     cluster.describe_phase(&format!("server {leader} restarts"));
     cluster.restart(leader);
     crash_all(cluster, &down);
@@ -61,8 +61,8 @@ pub(crate) fn add_absent_spare(
     majority
 }
 
-/// The leader is cut off, and removes a follower. The others overwrite that step, so the former leader must
-/// forget both the step and its goal. There must be three or more voters.
+/// The leader is cut off, and removes a follower. The others overwrite that change, so the former leader
+/// must forget both the change and its target. There must be three or more voters.
 pub(crate) fn undo_step(cluster: &Cluster, settled: &Settled, limit: Duration) {
     let (leader, followers) = (settled.tenure.leader, settled.followers());
     isolate_with_target(cluster, settled, &[leader], &settled.without(followers[0]));
@@ -89,10 +89,10 @@ pub(crate) fn undo_step(cluster: &Cluster, settled: &Settled, limit: Duration) {
     Operator::new(cluster, &[leader], None).work_for(STEP_TIME);
 }
 
-/// Two leaders of four voters each take a step that the other does not hear of. They add one of the `spares`
-/// each, or else remove a voter. The second leader gets `head_start` messages before it is cut off.
+/// Two leaders of four voters each make a change that the other does not hear of. They add one of the
+/// `spares` each, or else remove a voter. The second leader gets `head_start` messages before it is cut off.
 ///
-/// Only safety counts: the cluster compares the deliveries.
+/// Only safety counts: the cluster compares the applied entries.
 pub(crate) fn fork_steps(
     cluster: &Cluster,
     settled: &Settled,
@@ -105,7 +105,7 @@ pub(crate) fn fork_steps(
     let election = hold_among(cluster, others.clone());
     Cuts::split(cluster, &first_side);
     describe_target(cluster, &first_side, &target);
-    // If the logs fork at the step itself, a failure can name the quorums of both branches.
+    // If the logs fork at the change itself, a failure can name the quorums of both branches.
     Operator::new(cluster, &first_side, Some(&target))
         .with_commands_after(STEP_TIME / 2)
         .work_for(STEP_TIME);

@@ -25,7 +25,7 @@ pub(crate) struct Stopped {
 
 impl Stopped {
     /// Gives `target` to the leader, and lets the first `count` of the `chosen` messages pass. Returns when the
-    /// next one is held, or when a server has delivered the last step.
+    /// next one is held, or when a server has applied the last configuration change.
     pub(crate) fn after(
         cluster: &Cluster,
         target: &ServerSet,
@@ -54,7 +54,7 @@ impl Stopped {
     }
 }
 
-/// Plays `story` with its fault after the whole change, before its first message, and at up to `between` moments
+/// Runs `story` with its fault after the whole change, before its first message, and at up to `between` moments
 /// that the seed spreads evenly. `story` gets the count for [`Stopped::after`], and returns that of [`Stopped::resume`].
 pub(crate) fn sweep(cluster: &Cluster, between: usize, mut story: impl FnMut(usize) -> usize) {
     let length = story(usize::MAX);

@@ -1,4 +1,4 @@
-//! Gives goals to leaders while commands flow, and waits until a goal has settled.
+//! Gives target configurations to leaders while commands flow, and waits until one has settled.
 
 use std::time::Duration;
 
@@ -14,12 +14,13 @@ use rand::seq::SliceRandom;
 use crate::progress::states;
 use crate::tenure::Tenure;
 
-/// A leader gets its goal again after this time, so it may take one step for each call.
+/// A leader gets its target again after this time, so it may make one change for each call.
 const CALL_GAP_MS: u64 = 20;
 const COMMAND_GAP: Duration = Duration::from_millis(100);
 const BURST_MAX: u32 = 10;
 
-/// Voters that must stay until the next goal. Each of them knows that, whenever a step takes effect in its design.
+/// Voters that must stay until the next target. Each of them knows that, whenever a change takes effect in its
+/// design.
 pub(crate) struct Settled {
     pub(crate) voters: ServerSet,
     pub(crate) tenure: Tenure,
@@ -84,14 +85,14 @@ impl Accepted {
     }
 }
 
-/// Gives commands, and perhaps a goal, to each of some servers that claims to lead.
+/// Gives commands, and perhaps a target, to each of some servers that claims to lead.
 pub(crate) struct Operator<'a> {
     cluster: &'a Cluster,
     side: Vec<usize>,
     target: Option<ServerSet>,
     /// The servers that claimed to lead at the last look, the latest term last.
     pub(crate) leaders: Vec<Tenure>,
-    /// The last answer to the goal.
+    /// The last answer to the target.
     answer: Option<(Tenure, Result<(), Declined>)>,
     pub(crate) commands: Vec<Accepted>,
     /// Commands come in growing bursts. One design needs many for a new snapshot, and another needs a pause.
@@ -161,12 +162,12 @@ impl<'a> Operator<'a> {
 }
 
 /// Gives `target` to the leader until it has settled. `limit` is the time for an agreement, and each server that
-/// joins or leaves adds as much. No other thread may give goals.
+/// joins or leaves adds as much. No other thread may set targets.
 pub(crate) fn settle_target(cluster: &Cluster, target: &ServerSet, limit: Duration) -> Settled {
     cluster.describe_phase(&format!("the cluster must reach the target configuration {target:?}"));
     let limit = limit * (1 + (&members(&cluster.voters()) ^ target).len() as u32);
     let alone = Voters::from(target.clone());
-    // A step toward an earlier goal may still be in the log, but not behind this command.
+    // A change toward an earlier target may still be in the log, but not behind this command.
     let mut proof: Option<Accepted> = None;
     let mut operator = Operator::new(cluster, &cluster.everyone(), Some(target));
     let is_settled = operator.work_until(limit, |operator| {

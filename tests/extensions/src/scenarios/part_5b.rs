@@ -87,7 +87,7 @@ pub(crate) fn first_read(lab: &Lab) {
         heal(cluster);
     };
 
-    // The leader crashes around a commit. In the later rounds, it has just delivered the command.
+    // The leader crashes around a commit. In the later rounds, it has just applied the command.
     for hops in [1, 2, 3, 20, 20, 20] {
         let leader = settle(cluster).leader;
         let readers = start_reads();

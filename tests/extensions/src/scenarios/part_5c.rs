@@ -40,7 +40,8 @@ pub(crate) fn grow_and_shrink(lab: &Lab) {
     }
 }
 
-/// Goal: a newcomer that never answers stops no command, and the next goal replaces the one that waits for it.
+/// Goal: a learner that never answers stops no command, and the next target configuration replaces the one
+/// that waits for it.
 pub(crate) fn absent_newcomer(lab: &Lab) {
     let cluster = &found(lab, 3, 5, None);
     let mut target = add_absent_spare(cluster, &reach(cluster, 0..3), 3, AGREEMENT_LIMIT);
@@ -89,8 +90,8 @@ pub(crate) fn remove_leader(lab: &Lab) {
     reach_and_probe(lab, cluster, 1..3);
 }
 
-/// Goal: no goal gives a leader a quorum that it does not have. It cannot shed the voters that it has lost, count
-/// its newcomers, or count itself while it leaves.
+/// Goal: no target configuration gives a leader a quorum that it does not have. It cannot shed the voters that it
+/// has lost, count its learners, or count itself while it leaves.
 pub(crate) fn lonely_leader(lab: &Lab) {
     let cluster = &found(lab, 5, 5, None);
     for (size, follower_count) in [(5, 0), (5, 1), (3, 0)] {
@@ -107,7 +108,8 @@ pub(crate) fn lonely_leader(lab: &Lab) {
     reach_and_probe(lab, cluster, 0..3);
 }
 
-/// Goal: the steps of two leaders never both commit. The first version of the thesis allowed that.
+/// Goal: two leaders' configuration changes never both commit. The first version of the thesis
+/// allowed that.
 pub(crate) fn two_changes(lab: &Lab) {
     let cluster = &found(lab, 4, 6, None);
     for head_start in [0, lab.random(1..6)] {
@@ -119,7 +121,7 @@ pub(crate) fn two_changes(lab: &Lab) {
     reach_and_probe(lab, cluster, 0..5);
 }
 
-/// Goal: a step ends with its entry, and a goal ends with its leadership.
+/// Goal: a configuration change ends with its entry, and a target with its leadership.
 pub(crate) fn undone_change(lab: &Lab) {
     let cluster = &found(lab, 4, 4, None);
     undo_step(cluster, &reach(cluster, 0..4), AGREEMENT_LIMIT);
@@ -128,7 +130,7 @@ pub(crate) fn undone_change(lab: &Lab) {
 }
 
 /// Goal: a change survives a restart of all at any moment. If the leader crashes, the others go on, even if they
-/// need the vote of a newcomer that has not heard of its step.
+/// need the vote of a learner that has not heard that it was added.
 pub(crate) fn interrupted_change(lab: &Lab) {
     const SPARE: usize = 3;
     let (cluster, target) = (&found(lab, 3, 4, None), &ServerSet::from_iter(0..4));
@@ -174,7 +176,8 @@ pub(crate) fn voters_in_snapshot(lab: &Lab) {
         passed_count
     });
 
-    // A restart would hide it if the follower saves the voters of the snapshot, but still counts the founders.
+    // A restart would hide it if the follower saves the voters of the snapshot, but still counts the initial
+    // voters.
     let followers = reach(cluster, 0..3).followers();
     Cuts::split(cluster, &followers[..1]);
     Stopped::after(cluster, target, usize::MAX, |_| true).resume();

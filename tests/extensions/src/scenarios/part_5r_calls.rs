@@ -1,4 +1,4 @@
-//! Part 5R: transfers and reads during all faults of the wide world.
+//! Part 5R: transfers and reads under all faults and extreme parameters.
 
 use lab_harness::random::wide::{Boundary, RaftSubject, Trial, has_budget, has_large_requests};
 use lab_harness::random::{millis_up_to, pick};
@@ -72,7 +72,7 @@ pub(super) fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeatin
     const OCCASIONS: &[Occasion] = &[Occasion::NewLeader, Occasion::NewEntry, Occasion::Commit];
     cluster.describe_phase("a few transfers to any server begin");
     let (cluster, mut has_waited) = (cluster.clone(), false);
-    // A step ends with its wait, so no call comes after the episode.
+    // A step ends with its wait, so no call comes after the phase.
     Repeating::start(5, move || {
         let [any, target] = [(); 2].map(|()| random.random_range(cluster.all()));
         let leader = cluster.leader_now(&cluster.everyone()).unwrap_or(any);

@@ -1,6 +1,6 @@
-//! Part 5R: changes of the voters, with the sizes, rates and faults of the wide world.
+//! Part 5R: configuration changes under faults and extreme parameters.
 //!
-//! The episodes of that world wait for a majority of all servers, so this test has its own.
+//! The shared phases wait for a majority of all servers, so this test has its own.
 
 use lab_harness::cluster::{Dimension, Flag};
 use lab_harness::random::wide::dimensions::{BATCH, FAULT_TIME, SIZE, UNEVEN_SNAPSHOTS};
@@ -34,7 +34,8 @@ static SERVERS: Dimension = Dimension {
 /// Its first values with other weights. Four voters and a learner are enough for the overlaps.
 static FEW_SERVERS: Dimension = Dimension { values: &[(3, 10), (4, 45), (5, 45)], ..SERVERS };
 
-/// Goal: no fault at any moment of any change forks the log, or keeps the next goal from settling.
+/// Goal: no fault at any moment of any change forks the log, or keeps the next target configuration
+/// from settling.
 pub(crate) fn changes(lab: &Lab) {
     let mut seeds = generator(lab);
     if overlaps::is_drawn(OVERLAP_ODDS) {
@@ -45,11 +46,11 @@ pub(crate) fn changes(lab: &Lab) {
     let mut world = draw_world(lab, &mut seeds);
     let cluster = &world.cluster().clone();
     let _reads = read_at_rivals(cluster, SECOND / 10 + 2 * round_trip(lab));
-    // The first goal may reach a leader that has no entry yet.
+    // The first target may reach a leader that has no entry yet.
     let mut target = draw_target(cluster, &mut seeds);
     let phase_count = if clock() == Some(Clock::Virtual) { 3 } else { 1 };
     for _ in (0..phase_count).take_while(|_| has_budget(lab)) {
-        // Each episode has its own random numbers, so it keeps its choices when others are left out.
+        // Each phase has its own random numbers, so it keeps its choices when others are left out.
         let random = &mut Random::seed_from_u64(seeds.random());
         let settled = settle_target(cluster, &target, world.patience());
         lab.network().keep_copies(10);
@@ -60,7 +61,7 @@ pub(crate) fn changes(lab: &Lab) {
         if random.random_bool(0.3) {
             repeat_old_requests(lab, random);
         }
-        // Further steps could repair the voters of a server before the probe sees them.
+        // Further changes could repair the voters of a server before the probe sees them.
         target = if random.random_bool(0.5) {
             members(&cluster.voters())
         } else {
@@ -80,7 +81,7 @@ pub(crate) fn changes(lab: &Lab) {
 
 fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
     lab.lift_time_limits();
-    // A leader may need a snapshot that lists its newcomer, so each service must make some.
+    // A leader may need a snapshot that lists its learner, so each service must make some.
     lab.draw_up_to(&UNEVEN_SNAPSHOTS, 0);
     let world = RaftSubject::draw_around(lab, |snapshots| {
         let count = lab.draw(&SERVERS) as usize;
@@ -119,7 +120,7 @@ fn play_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     }
 }
 
-/// The leader keeps some spares and fewer than half of its followers, and gets a goal.
+/// The leader keeps some non-voters and fewer than half of its followers, and gets a target.
 fn isolate_leader(cluster: &Cluster, settled: &Settled, random: &mut Random) {
     let followers = settled.followers();
     let count = random.random_range(0..followers.len().div_ceil(2).max(1));
@@ -129,7 +130,8 @@ fn isolate_leader(cluster: &Cluster, settled: &Settled, random: &mut Random) {
     isolate_with_target(cluster, settled, &side, &draw_target_for(cluster, &side, random));
 }
 
-/// One change after the other is stopped by a fault. Then both sides of a partition may get their own goals.
+/// One change after the other is stopped by a fault. Then both sides of a partition may get their own
+/// targets.
 fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
     for _ in 0..pick(seeds, &[1, 1, 2, 4]) {
         let random = &mut Random::seed_from_u64(seeds.random());
@@ -185,7 +187,7 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
     }
 }
 
-/// The faults of the other random runs, while goals and perhaps transfers come.
+/// The faults of the other randomized tests, while targets and perhaps transfers come.
 fn storm(world: &mut RaftSubject, random: &mut Random) {
     const TARGETS_MAX: usize = 8;
     let cluster = world.cluster().clone();
@@ -218,7 +220,7 @@ fn lose_minority(world: &mut RaftSubject, settled: &Settled, random: &mut Random
         Cuts::split(cluster, &majority);
     }
     check_quorum_commits(cluster, &majority, None, world.patience());
-    // Each newcomer and each restart copies the whole log, so the largest values would cost too much.
+    // Each learner and each restart copies the whole log, so the largest values would cost too much.
     cluster.draw_up_to(&SIZE, 1);
     cluster.draw_up_to(&BATCH, 2);
     world.give_batch(cluster.leader_now(&majority).as_slice(), random);
@@ -247,7 +249,7 @@ fn draw_target(cluster: &Cluster, random: &mut Random) -> ServerSet {
     if random.random_bool(0.5) && !near.is_empty() { near } else { far }
 }
 
-/// The most dangerous goal for one side of a partition is that side itself.
+/// The most dangerous target configuration for one side of a partition is that side itself.
 fn draw_target_for(cluster: &Cluster, side: &[usize], random: &mut Random) -> ServerSet {
     if random.random_bool(0.6) {
         side.iter().copied().collect()

@@ -1,4 +1,4 @@
-//! Part 5R: lasting cuts of single links, in the wide world.
+//! Part 5R: lasting cuts of single links, under extreme parameters.
 
 use lab_harness::cluster::Flag;
 use lab_harness::messages::Kind;
