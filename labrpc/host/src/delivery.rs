@@ -299,7 +299,7 @@ impl Shared {
     }
 }
 
-/// Runs the handler. If it cannot, the program has a mistake, and the run ends.
+/// Runs the handler. If it cannot, the program has a bug, and the run ends.
 fn answer(server: &Server, packet: &Packet) -> Vec<u8> {
     let method = packet.method;
     let service = server.service(method).expect("only calls that the server offers reach it");

@@ -81,7 +81,7 @@ impl State {
     }
 
     /// With the strict watch: a thread that somebody outside the machine waits for has taken a lock.
-    /// Only a wait under such a lock is a mistake. For example, threads that share a receiver may
+    /// Only a wait under such a lock is a bug. For example, threads that share a receiver may
     /// wait under the lock around it.
     #[cold]
     pub(super) fn note_served_lock(&mut self, address: usize) {

@@ -95,7 +95,7 @@ fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
 struct Place {
     /// The engine runs, or has called the code that runs, so its state may be half changed.
     is_in_engine: bool,
-    /// It reads or writes through std. That is no mistake: the reader of its stdout may be slow.
+    /// It reads or writes through std. That is no bug: the reader of its stdout may be slow.
     is_in_std_io: bool,
 }
 

@@ -25,7 +25,7 @@ pub(super) unsafe extern "C" fn pthread_create(
 }
 
 /// Fails the run and freezes the thread. If this returned an error code, the thread would panic
-/// instead, and that panic would hide the real mistake.
+/// instead, and that panic would hide the real bug.
 fn refuse(engine: &Engine) -> ! {
     let frames = engine.pulse.excuse(backtraces::capture);
     let place = backtraces::frame_to_name(&frames).map_or("an unknown line", |frame| &frame.place);
