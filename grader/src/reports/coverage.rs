@@ -1,4 +1,5 @@
-//! The situations that the random tests of a stress run have reached: how often, and at what cost.
+//! The coverage points that the randomized tests of a stress run have reached: how often, and at
+//! what cost.
 
 use std::fmt::Write;
 
@@ -7,7 +8,8 @@ use crate::lab::points::part_of;
 use crate::results::{Reach, Reaches};
 use crate::support::print;
 
-/// One line for each test, and a note if further seeds reach nothing new. Empty without random tests.
+/// One line for each test, and a note if further seeds reach nothing new. Empty without randomized
+/// tests.
 pub(crate) fn summary(reaches: &Reaches) -> String {
     if reaches.is_empty() {
         return String::new();
@@ -37,7 +39,7 @@ pub(crate) fn summary(reaches: &Reaches) -> String {
     text
 }
 
-/// For each part: the pairs that it has missed, and then all its situations. The rarest are first.
+/// For each part: the pairs that it has missed, and then all its coverage points. The rarest are first.
 pub(crate) fn list(reaches: &Reaches) -> String {
     let tests: Vec<(&String, &Reach)> = reaches.iter().collect();
     let mut text = String::new();

@@ -1,4 +1,4 @@
-//! Sorts the failures of a submission by their causes, so that one mistake reads as one mistake.
+//! Sorts the failures of a submission by their causes, so that one bug reads as one bug.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use crate::run::report::RunReport;
 use crate::run::verdict::clean;
 use crate::support::text::number;
 
-/// The failures that `lab_record::causes` puts together, with their prices.
+/// The failures that `lab_record::causes` puts together, with their penalties.
 pub(crate) struct Cause<'a> {
     title: String,
     /// The clearest failure. One that can have a picture is preferred.

@@ -1,22 +1,22 @@
-//! Counts the situations that the random tests of one stress command have reached.
+//! Counts the coverage points that the randomized tests of one stress command have reached.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lab_record::coverage::Coverage;
 
-/// After this many runs without a new situation, a test counts as exhausted.
+/// After this many runs without a new coverage point, a test counts as exhausted.
 const QUIET_RUNS_MIN: u64 = 100;
 
-/// The runs of each random test. No log has these numbers, so they begin again with each command.
+/// The runs of each randomized test. No log has these numbers, so they begin again with each command.
 pub(crate) type Reaches = BTreeMap<String, Reach>;
 
-/// The situations of some runs, and their cost.
+/// The coverage points of some runs, and their cost.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Reach {
     pub(crate) coverage: Coverage,
     pub(crate) cpu: Duration,
-    /// The number of runs since the last one that reached a new situation.
+    /// The number of runs since the last one that reached a new coverage point.
     pub(crate) quiet_count: u64,
 }
 

@@ -175,7 +175,7 @@ impl RunReport {
         }
     }
 
-    /// The reason why it has failed for a capped price, if it has.
+    /// Why it failed, if the penalty for that is capped.
     pub(crate) fn minor(&self) -> Option<&Minor> {
         self.failure.as_ref().filter(|_| self.verdict.is_failure())?.minor.as_ref()
     }

@@ -33,9 +33,9 @@ pub(crate) struct Runner {
     idle: Mutex<Vec<Series>>,
     limits: RunLimits,
     sandbox: Sandbox,
-    /// The most trials in a run of a random test.
+    /// The most trials in a run of a randomized test.
     pub(crate) trials_max: Option<NonZeroU32>,
-    /// Whether the runs of random tests report their situations.
+    /// Whether the runs of randomized tests report their coverage points.
     pub(crate) measures_coverage: bool,
     /// Whether the runs test the extended reference, which their replay commands must then say.
     pub(crate) is_extended: bool,
@@ -54,7 +54,7 @@ pub(crate) enum Purpose {
     Verdict,
     /// The run must fail at its end, whatever the submission does.
     Control,
-    /// The run goes on after a hazard, and fails only for harm.
+    /// The run goes on after a latent violation, and fails only for harm.
     Harm,
 }
 
@@ -65,7 +65,7 @@ pub(crate) struct FinishedRun {
     pub(crate) output: Output,
     /// Whether the same code could get another verdict if it were better optimised.
     pub(crate) may_be_too_slow: bool,
-    /// The situations of a random run, if the runner measures them.
+    /// The coverage points of a randomized run, if the runner measures them.
     pub(crate) coverage: Option<Coverage>,
     pub(crate) cpu: Duration,
 }

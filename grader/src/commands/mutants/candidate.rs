@@ -19,7 +19,7 @@ pub(crate) struct Candidate<'a> {
     pub(crate) name: &'a str,
     /// The way to break a rule; empty for a variant.
     pub(crate) of: Option<&'a str>,
-    /// The mistake of the student, or the design of the variant.
+    /// The mutant's bug, or the design of the variant.
     pub(crate) what: &'a str,
     /// The rules that a message about this mutant may name.
     pub(crate) rules: Vec<&'a str>,
@@ -35,7 +35,7 @@ pub(crate) struct Candidate<'a> {
     pub(crate) changes: &'a [Change],
     /// The crates that replace those of the reference, with `--sources`.
     pub(crate) sources: Option<&'a Sources>,
-    /// The runs that show its hazards and its harm, with `--witnesses`.
+    /// The runs that show its latent violations and harm, with `--witnesses`.
     pub(crate) witness: Option<&'a Witness>,
 }
 
@@ -70,7 +70,7 @@ impl Candidate<'_> {
         crates.any(|krate| test_crates::can_run(test, krate))
     }
 
-    /// Whether this run caught the mistake. A panic counts only if it is the mistake itself, and
+    /// Whether this run caught the bug. A panic counts only if it is the bug itself, and
     /// a test that may fail a variant never counts.
     pub(crate) fn is_caught_by(&self, run: &RunReport) -> bool {
         let is_exempt = self.exempt.contains(&run.test.as_str())
@@ -160,7 +160,7 @@ fn variants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
     candidates.collect()
 }
 
-/// Nobody knows which rule such a mutant breaks, or whether its mistake is a panic.
+/// Nobody knows which rule such a mutant breaks, or whether its bug is a panic.
 fn of_generated(mutant: &Generated) -> Candidate<'_> {
     Candidate {
         name: &mutant.name,

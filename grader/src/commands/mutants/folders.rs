@@ -1,4 +1,4 @@
-//! Mutants that are whole crates in a folder: other solutions, or several mistakes at once.
+//! Mutants that are whole crates in a folder: other solutions, or several bugs at once.
 
 use std::path::Path;
 use std::{fs, io};

@@ -82,7 +82,7 @@ impl<'a> Hunt<'a> {
         let MutantsArgs { until, clock, first_seed, only_harm, .. } = *self.options;
         let purpose = if only_harm { Purpose::Harm } else { Purpose::Verdict };
         let (round, seed) = (number / self.seeds_per_round, first_seed.wrapping_add(number));
-        // Whether a classic test has caught it with this seed, and whether an aimed one has.
+        // Whether a classic test has caught it with this seed, and whether a targeted one has.
         let (mut by_classic, mut by_aimed) = (false, false);
         for (test, catches) in tests {
             let by_column =

@@ -311,7 +311,7 @@ impl Matrix {
 
     /// Prints how many rows reach a bar, and names those that do not.
     fn print_bar(&self, what: &str, reaches: &dyn Fn(&Row) -> bool) {
-        // No check is needed for a mistake that is a panic.
+        // No check is needed for a bug that is a panic.
         let rows: Vec<&Row> = self.rows.iter().filter(|row| !row.panics).collect();
         if rows.is_empty() {
             return;

@@ -1,8 +1,8 @@
-//! Measures the battery: builds Rafts with deliberate mistakes, and correct ones of another design,
+//! Measures the battery: builds Rafts with deliberate bugs, and correct ones of another design,
 //! and runs the battery for each.
 //!
 //! The grader builds a mutant like a submission, but without the reference's own assertions
-//! (`lab_mutants::without_assertions`): the battery should find the mistake, and not the program
+//! (`lab_mutants::without_assertions`): the battery should find the bug, and not the program
 //! that has it. If the mutant itself panics, the matrix counts that in a column of its own, and not
 //! as a catch.
 

@@ -1,4 +1,4 @@
-//! Repeats the runs that show that hazards turn into harm.
+//! Repeats the runs that show that latent violations turn into harm.
 
 use lab_mutants::{Sighting, WITNESSES_FILE, Witness};
 use lab_record::{Clock, Note};

@@ -1,4 +1,4 @@
-//! Describes a mistake in a points file.
+//! Describes an error in a points file.
 
 use std::path::{Path, PathBuf};
 

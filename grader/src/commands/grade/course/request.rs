@@ -63,7 +63,7 @@ impl Request<'_> {
         Ok((roster, overruled))
     }
 
-    /// The decisions about these students. A mistake in them stops the command before any build.
+    /// The decisions about these students. An error in them stops the command before any build.
     pub(super) fn decisions(&self, entries: &[Entry]) -> Result<Decisions, GradeError> {
         let mut names = Names::default();
         entries.iter().for_each(|it| names.add(&it.name, Some(&it.student), &it.cells));
