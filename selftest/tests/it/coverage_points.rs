@@ -1,4 +1,4 @@
-//! The meter reports only the situations that a run has, and scenes reach the rare ones.
+//! The meter reports only the coverage points that a run has, and fault schedules reach the rare ones.
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
@@ -93,7 +93,7 @@ fn the_meter_changes_no_step() {
     assert_eq!(plain.event_hash, measured.event_hash);
 }
 
-/// Each situation must occur in at least that many of `trials`.
+/// Each coverage point must occur in at least that many of `trials`.
 #[track_caller]
 fn assert_reaches(scenario: fn(&Lab), trials: u32, floors: &[(&[Circumstance], u64)]) {
     let coverage = measure(scenario, trials);

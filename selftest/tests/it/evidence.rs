@@ -54,7 +54,7 @@ fn a_wrong_answer_shows_its_request() {
     assert!(answer.contains("vote_granted: true"), "{failure}");
 }
 
-/// The reference behind a thread that passes no delivery on. It ends at the first one, or never.
+/// The reference behind a thread that drops all apply messages. It ends at the first one, or never.
 struct Swallows<const ENDS: bool>(raft::Raft, #[allow(dead_code)] Sender<ApplyMsg>);
 
 impl<const ENDS: bool> Behaviour for Swallows<ENDS> {

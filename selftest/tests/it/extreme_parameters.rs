@@ -1,4 +1,4 @@
-//! The wide world reaches both ends of each dimension, and a failure names the dimension that it needs.
+//! Trials reach both extremes of each parameter, and a failure names the parameter that it needs.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -22,7 +22,7 @@ fn test_named(name: &str) -> Test {
     *TESTS.iter().find(|test| test.name == name).expect("a test of the table")
 }
 
-/// A trial draws a dimension only at the place where it uses the value.
+/// A trial draws a parameter only at the place where it uses the value.
 #[test]
 fn the_trials_use_both_ends_of_each_dimension() {
     let tests: [(_, fn(&Lab), _); 4] = [

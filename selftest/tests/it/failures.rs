@@ -15,8 +15,8 @@ fn run<B: Behaviour>(name: &str) -> TestRun {
     run_test(test, submission::<B>(), &RunConfig::virtual_time(7))
 }
 
-/// The same scenario as an aimed test, which ends at the first of these breaches. A Raft that never elects
-/// a leader would otherwise fail for that harm.
+/// The same scenario as a targeted test, which ends at the first of these violations. A Raft that never
+/// elects a leader would otherwise fail for that harm.
 fn run_aimed_at<B: Behaviour>(name: &str, breaches: &'static [Breach]) -> TestRun {
     let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
     let test =

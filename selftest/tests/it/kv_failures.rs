@@ -1,5 +1,5 @@
 //! The texts of failing tests of part 3. Small broken key/value services cause the failures. The
-//! same service without the mistake must pass the same test.
+//! same service without the bug must pass the same test.
 
 use crate::broken::NeverReturns;
 use crate::broken_kv::{
@@ -16,7 +16,7 @@ fn run<M: Bug>(name: &str, seed: u64) -> TestRun {
     run_test(test, submission, &RunConfig::virtual_time(seed))
 }
 
-/// `M` must fail the test `name` by breaking `broken`, and the service without a mistake must pass
+/// `M` must fail the test `name` by breaking `broken`, and the service without a bug must pass
 /// it.
 #[track_caller]
 fn fails<M: Bug>(name: &str, broken: Breach) -> TestRun {

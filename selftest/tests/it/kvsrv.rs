@@ -1,4 +1,4 @@
-//! Lab 1 must accept the reference, name the mistakes of other clerks and locks, and repeat its runs.
+//! Lab 1 must accept the reference, name the bugs of other clerks and locks, and repeat its runs.
 
 use std::sync::Arc;
 use std::time::Duration;

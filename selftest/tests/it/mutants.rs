@@ -243,7 +243,7 @@ fn the_extended_reference_passes_labs_2_to_5() {
     }
 }
 
-/// The next candidate of the test ends each of this variant's pre-votes, so it never stands.
+/// The next candidate of the test ends each of this variant's pre-votes, so it never campaigns.
 #[test]
 fn a_pre_vote_shows_that_the_election_timer_has_run_out() {
     let out = grade(&[

@@ -1,4 +1,4 @@
-//! Random runs reach rare situations, and their failures are shrunk and can be repeated.
+//! Randomized tests reach rare coverage points, and their failures are shrunk and can be repeated.
 
 use lab_harness::Approach;
 use lab_harness::cluster::Lab;
@@ -14,7 +14,7 @@ fn run(test: Test, trials: u32, seed: u64) -> TestRun {
     run_test(&test, reference, &RunConfig::virtual_time(seed))
 }
 
-/// Each situation must occur in at least that many of a hundred trials of the reference.
+/// Each coverage point must occur in at least that many of a hundred trials of the reference.
 #[track_caller]
 fn assert_reaches(name: &str, floors: &[(Situation, u32)]) {
     let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");

@@ -28,7 +28,7 @@ impl Behaviour for LoopsForEver {
     }
 }
 
-/// After a failed election, the candidate stands again, in a recursive call.
+/// After a failed election, the candidate retries, in a recursive call.
 struct StandsAgainForEver;
 
 #[allow(unconditional_recursion)]

@@ -1,4 +1,4 @@
-//! Which breach fails which test, and that a pass is earned.
+//! Which violation fails which test, and that a pass is earned.
 
 use lab_harness::Approach;
 use lab_harness::cluster::{KvSetup, Lab, Net};
@@ -12,7 +12,7 @@ fn run(test: Test, submission: Submission) -> TestRun {
     run_test(&test, submission, &RunConfig::virtual_time(7))
 }
 
-/// The servers stand for election, and save nothing. That does no harm.
+/// The servers start elections, and save nothing. That does no harm.
 fn idle(rules: &'static [&'static str]) -> Test {
     Test::new("2H::idle", "", rules, |lab| lab.cluster(3, Net::Reliable).sleep_ms(2000))
 }

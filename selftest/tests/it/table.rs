@@ -11,7 +11,7 @@ fn there_are_the_51_classic_tests() {
     assert_eq!(counts, [3, 10, 8, 7, 14, 9], "tests in parts {parts:?}");
 }
 
-/// Classic tests may miss a mistake against these rules. So each must have a special test.
+/// Classic tests may miss a bug that breaks these rules. So each must have a special test.
 #[test]
 fn each_rule_that_classic_tests_may_miss_has_a_special_test() {
     let aimed: BTreeSet<_> =
@@ -47,7 +47,7 @@ fn names_are_unique_and_begin_with_their_part() {
 
 #[test]
 fn parts_are_in_order() {
-    // Random runs come last in their lab, because their failures are the hardest to read.
+    // Randomized tests come last in their lab, because their failures are the hardest to read.
     let parts: Vec<_> = TESTS.iter().map(|test| test.part.replace('R', "Z")).collect();
     assert!(parts.is_sorted(), "parts are run in order: {parts:?}");
 }

@@ -1,4 +1,4 @@
-//! One act of the play. It takes commands and samples from the pages, and notes which it has played.
+//! One test of the manual. It takes commands and samples from the pages, and notes which it has tested.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -106,7 +106,7 @@ impl Act {
         );
     }
 
-    /// The act must have played everything that has its mark.
+    /// The act must have tested everything that has its mark.
     pub(crate) fn end(self) {
         let mut missed = String::new();
         for block in self.blocks.iter().filter(|block| block.act() == Some(self.name)) {

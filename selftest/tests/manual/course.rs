@@ -37,7 +37,7 @@ pub(crate) fn checkout(act: &Act) -> Shell {
 }
 
 /// The guide's commands that make a secret and grade with it. The secret decides the seeds, so a random
-/// one would make a failure of the play impossible to repeat.
+/// one would make a failure of this test impossible to repeat.
 pub(crate) fn grading_with_secret(act: &Act) -> Quote {
     act.script("docs/instructor-guide.md", "head -c 32").with("/dev/urandom", "grade.sh")
 }

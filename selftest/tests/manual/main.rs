@@ -1,8 +1,8 @@
-//! Plays the manual: runs the commands of its pages as an instructor and as a student would, and checks
+//! Tests the manual: runs the commands of its pages as an instructor and as a student would, and checks
 //! what the pages promise.
 //!
 //! Each block of commands or of output has a mark in the line above it. `<!-- tested in ACT -->` names the
-//! test that must play all of it, and `<!-- not tested: REASON -->` says why none does.
+//! test that must cover all of it, and `<!-- not tested: REASON -->` says why none does.
 //!
 //! It takes minutes and needs the programs of `cargo xtask setup`, so only
 //! `cargo test -p lab-selftest --test manual` runs it. Each act leaves its folders in `target/tmp/manual`.

@@ -32,7 +32,7 @@ impl Block {
         self.mark.strip_prefix("tested in ")
     }
 
-    /// The things that an act must play: each command without its comment, or else the whole text.
+    /// The things that an act must test: each command without its comment, or else the whole text.
     pub(crate) fn items(&self) -> Vec<String> {
         if self.language != "sh" {
             return vec![self.text.clone()];

@@ -36,7 +36,7 @@ impl Shell {
                 command.env_remove(name);
             }
         }
-        // With a random seed, a failure of the play would not come again.
+        // With a random seed, a failure of this test would not come again.
         command.env("LAB_SEED", "1").env("NO_COLOR", "1");
         command.current_dir(&self.folder).stdin(Stdio::null());
         command

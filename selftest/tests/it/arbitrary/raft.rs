@@ -108,7 +108,7 @@ impl RaftRpc for Incoming {
     }
 }
 
-/// Changes, repeats and invents deliveries.
+/// Changes, repeats and invents apply messages.
 fn deliver(whim: Whim, mut message: ApplyMsg, apply: &Sender<ApplyMsg>) {
     let (ApplyMsg::Command { index, command: bytes }
     | ApplyMsg::Snapshot { index, data: bytes, .. }) = &mut message;

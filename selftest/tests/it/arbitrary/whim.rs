@@ -6,7 +6,7 @@ use labrt::time::{Duration, Instant};
 /// Higher numbers would only make the reference panic, and so end the run early.
 pub(super) const PLAUSIBLE_MAX: u64 = 100_000;
 
-/// The habits of one server or clerk.
+/// The behaviour of one server or clerk.
 #[derive(Clone, Copy)]
 pub(super) struct Whim {
     /// It behaves until then, so that the test gets far.

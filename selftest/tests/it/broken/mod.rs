@@ -16,7 +16,7 @@ pub(crate) use crate::idle::{Behaviour, submission};
 pub(crate) use reference::{DeliversNothing, ForgetsTheTerm, NeverReturns, end_of};
 pub(crate) use votes::VotesForAll;
 
-/// No server ever stands for election (E2).
+/// No server ever starts an election (E2).
 pub(crate) struct NeverElects;
 
 impl Behaviour for NeverElects {
@@ -71,7 +71,7 @@ impl Behaviour for SleepsUnderTheLock {
     }
 }
 
-/// No server stands for election (E2). A thread sleeps while it holds a lock that no other needs.
+/// No server starts an election (E2). A thread sleeps while it holds a lock that no other needs.
 pub(crate) struct SleepsUnderALockOfItsOwn;
 
 impl Behaviour for SleepsUnderALockOfItsOwn {
@@ -222,7 +222,7 @@ labrpc::service! {
 }
 
 /// Server 0 leads term 1 and sends every command to all servers, also to itself. Each server
-/// delivers it while it holds its lock (L4).
+/// applies it while it holds its lock (L4).
 pub(crate) struct DeliversUnderTheLock {
     leader: ServerZero,
     log: Arc<LockedLog>,

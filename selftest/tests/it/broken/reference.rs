@@ -1,4 +1,4 @@
-//! The reference with one mistake that is added from outside.
+//! The reference with one bug that is added from outside.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use raft::{
 
 use super::Behaviour;
 
-/// Delivers nothing (S2). With `SINCE_RESTART`, this begins when it restarts with a snapshot (N3).
+/// Applies nothing (S2). With `SINCE_RESTART`, this begins when it restarts with a snapshot (N3).
 pub(crate) struct DeliversNothing<const SINCE_RESTART: bool>(Raft);
 
 impl<const SINCE_RESTART: bool> Behaviour for DeliversNothing<SINCE_RESTART> {

@@ -1,4 +1,4 @@
-//! Every server stands for election in term 1, and votes for every candidate.
+//! Every server starts an election in term 1, and votes for every candidate.
 
 use std::sync::Arc;
 

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::idle::Behaviour;
 pub(crate) use crate::idle::submission;
 
-/// The mistakes of a service with one server.
+/// The bugs of a service with one server.
 pub(crate) trait Bug: Send + Sync + 'static {
     /// How long an operation takes.
     const TAKES: Duration = Duration::ZERO;
@@ -28,7 +28,7 @@ pub(crate) trait Bug: Send + Sync + 'static {
     const ALONE: bool = false;
 }
 
-/// Makes no mistake, as long as no message is lost and no server crashes.
+/// Correct, as long as no message is lost and no server crashes.
 pub(crate) struct Nothing;
 impl Bug for Nothing {}
 
@@ -80,7 +80,7 @@ labrpc::service! {
     pub(crate) client OperationsClient;
 }
 
-/// A server with mistake `M`.
+/// A server with bug `M`.
 pub(crate) struct Server<M>(Arc<Shared<M>>);
 
 struct Shared<M> {

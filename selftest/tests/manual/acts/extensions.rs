@@ -70,7 +70,7 @@ fn a_course_gives_out_lab_5_and_grades_it() {
     act.end();
 }
 
-/// Only the extended reference has the mistake, and a test of lab 2 finds it.
+/// Only the extended reference has the bug, and a test of lab 2 finds it.
 fn replay_mistake_of_reference(course: &Shell) {
     let file = "selftest/extended/raft/src/pre_vote.rs";
     course
