@@ -172,13 +172,13 @@ impl fmt::Display for Happening {
             }
             Self::Refuses(refusal) => refusal.fmt(f),
             Self::Accepts { takes, dropped, commit } => {
-                let takes = takes.map(|span| format!("takes {}", range(span)));
+                let takes = takes.map(|span| format!("appends {}", range(span)));
                 let drops = (0 < *dropped).then(|| format!("drops {dropped}"));
                 let commit = commit.map(|commit| format!("commit {commit}"));
                 let parts: Vec<String> = [takes, drops, commit].into_iter().flatten().collect();
                 write!(f, "{}", parts.join(", "))
             }
-            Self::TakesSnapshot { last } => write!(f, "takes snapshot up to {last}"),
+            Self::TakesSnapshot { last } => write!(f, "accepts snapshot up to {last}"),
             Self::Agrees => write!(f, "ok"),
             Self::AnswersClient(client) => write!(f, "answers client {client}"),
             Self::HearsOfTerm(term) => write!(f, "hears of term {term}"),
