@@ -1,4 +1,4 @@
-"""Checks the reports about the mistakes in selftest/reports/cases.toml."""
+"""Checks the reports about the bugs in selftest/reports/cases.toml."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""Measures whether the first cause leads to a mistake in other code than the reference."""
+"""Measures whether the first cause leads to a bug in other code than the reference."""
 
 import json
 import random
@@ -14,17 +14,17 @@ from typing import Any
 
 from figures import publish
 from gradings import Case, Failure, grade, named_rules
-from solutions import OTHERS, ROOT, Mistake, crate_of, read_mistakes, read_toml, solution, write
+from solutions import OTHERS, ROOT, Bug, crate_of, read_bugs, read_toml, solution, write
 
-# The mistakes of each kind: written ones, and those of `cargo mutants`.
+# The bugs of each kind: written ones, and those of `cargo mutants`.
 COUNT = 30
-# The first was used to choose the clues. No generated mistake is in both.
+# The first was used to choose the clues. No generated bug is in both.
 SETS = ["tuning", "held-out"]
 LABELS = Path("selftest/reports/labels.toml")
 FUNCTION = re.compile(r"^( *)(?:pub\S* )?(?:const )?fn \w+")
 
 
-def list_generated(name: str) -> list[Mistake]:
+def list_generated(name: str) -> list[Bug]:
     """All mutants that `cargo mutants` makes of a solution."""
     sources = solution(name)
     crates = sorted({crate_of(file) for file in sources})
@@ -34,12 +34,12 @@ def list_generated(name: str) -> list[Mistake]:
         write(sources | manifests, Path(folder))
         listed = subprocess.check_output(["cargo", "mutants", "--list", "--json", "--workspace"], cwd=folder)
     labels = read_toml(ROOT / LABELS)
-    mistakes = []
+    bugs = []
     for mutant in json.loads(listed):
         # Its own name has spaces and slashes.
         short = f"{name}-{zlib.crc32(mutant['name'].encode()):08x}"
-        mistakes.append(Mistake(short, name, labels.get(short, []), [replacement(mutant, sources[mutant["file"]])]))
-    return mistakes
+        bugs.append(Bug(short, name, labels.get(short, []), [replacement(mutant, sources[mutant["file"]])]))
+    return bugs
 
 
 def replacement(mutant: dict[str, Any], text: str) -> dict[str, str]:
@@ -63,10 +63,10 @@ def function_around(lines: list[str], at: int) -> range:
 
 def changed_functions(case: Case) -> set[str]:
     """Each line of each changed function, as `file:line`."""
-    [mistake] = case.mistakes
-    before, after = solution(mistake.solution), case.sources()
+    [bug] = case.bugs
+    before, after = solution(bug.solution), case.sources()
     places: set[str] = set()
-    for file in {change["file"] for change in mistake.changes}:
+    for file in {change["file"] for change in bug.changes}:
         lines = after[file].splitlines()
         for kind, _, _, first, _ in SequenceMatcher(None, before[file].splitlines(), lines).get_opcodes():
             if kind != "equal":
@@ -78,10 +78,10 @@ def shown_lines(failure: Failure) -> set[str]:
     return {fact["source"] for fact in failure["facts"] + failure.get("trail", []) if "source" in fact}
 
 
-def caught(mistakes: Iterator[Mistake]) -> list[tuple[Case, Failure]]:
-    """The first COUNT mistakes that compile and lose points, each with the failure of its first cause."""
+def caught(bugs: Iterator[Bug]) -> list[tuple[Case, Failure]]:
+    """The first COUNT bugs that compile and lose points, each with the failure of its first cause."""
     found: list[tuple[Case, Failure]] = []
-    while cases := [Case([it], it.crates) for it in islice(mistakes, COUNT - len(found))]:
+    while cases := [Case([it], it.crates) for it in islice(bugs, COUNT - len(found))]:
         grade(cases)
         for case in cases:
             if (report := case.report()) and report["causes"]:
@@ -89,20 +89,20 @@ def caught(mistakes: Iterator[Mistake]) -> list[tuple[Case, Failure]]:
     return found
 
 
-def draw(name: str, seed: int) -> dict[str, list[Mistake]]:
-    generated = [mistake for other in OTHERS for mistake in list_generated(other)]
+def draw(name: str, seed: int) -> dict[str, list[Bug]]:
+    generated = [bug for other in OTHERS for bug in list_generated(other)]
     kinds = {
-        "written": read_mistakes(ROOT / f"selftest/reports/{name}.toml"),
+        "written": read_bugs(ROOT / f"selftest/reports/{name}.toml"),
         "generated": generated[SETS.index(name) :: len(SETS)],
     }
-    for mistakes in kinds.values():
-        random.Random(seed).shuffle(mistakes)
+    for bugs in kinds.values():
+        random.Random(seed).shuffle(bugs)
     return kinds
 
 
 def diff(case: Case) -> str:
-    [mistake] = case.mistakes
-    before, after = solution(mistake.solution), case.sources()
+    [bug] = case.bugs
+    before, after = solution(bug.solution), case.sources()
     return "".join(
         line
         for file in before
@@ -111,18 +111,18 @@ def diff(case: Case) -> str:
 
 
 def require_labels(cases: list[Case], labels: dict[str, list[str]]) -> None:
-    """Any edit of a solution can change the draw. A mistake without a label would count against its report."""
+    """Any edit of a solution can change the draw. A bug without a label would count against its report."""
     if missing := [case for case in cases if case.name not in labels]:
         changes = "\n".join(f"{case.name}\n{diff(case)}" for case in missing)
-        raise SystemExit(f"{changes}\nadd the rules of these mistakes to {LABELS}; the same command continues")
+        raise SystemExit(f"{changes}\nadd the rules of these bugs to {LABELS}; the same command continues")
 
 
 def measure(name: str, seed: int) -> None:
-    for kind, mistakes in draw(name, seed).items():
-        cases = caught(iter(mistakes))
+    for kind, bugs in draw(name, seed).items():
+        cases = caught(iter(bugs))
         if (name, kind) == ("held-out", "generated"):
             require_labels([case for case, _ in cases], read_toml(ROOT / LABELS))
-        by_rule = {case.name for case, failure in cases if named_rules(failure) & set(case.mistakes[0].rules)}
+        by_rule = {case.name for case, failure in cases if named_rules(failure) & set(case.bugs[0].rules)}
         by_line = {case.name for case, failure in cases if shown_lines(failure) & changed_functions(case)}
         missed = [case.name for case, _ in cases if case.name not in by_rule | by_line]
         publish(f"{kind} bugs to which the first cause leads", f"{len(cases) - len(missed)} of {len(cases)}")

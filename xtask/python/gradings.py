@@ -1,4 +1,4 @@
-"""Grades solutions with mistakes, through the quick builds of `./grade.sh mutants`."""
+"""Grades solutions with bugs, through the quick builds of `./grade.sh mutants`."""
 
 import json
 import subprocess
@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from solutions import ROOT, Mistake, Sources, changed, solution, write
+from solutions import ROOT, Bug, Sources, changed, solution, write
 
 FOLDER = ROOT / "target/reports"
 # The tests of the lab of each crate. Not all solutions have the challenges of 4C.
@@ -27,22 +27,22 @@ Failure = dict[str, Any]
 
 @dataclass(frozen=True)
 class Case:
-    """Mistakes in one solution, and the crates whose tests run."""
+    """Bugs in one solution, and the crates whose tests run."""
 
-    mistakes: list[Mistake]
+    bugs: list[Bug]
     crates: set[str]
 
     @property
     def name(self) -> str:
-        return "+".join(it.name for it in self.mistakes)
+        return "+".join(it.name for it in self.bugs)
 
     @property
     def scope(self) -> str:
         return "+".join(sorted(self.crates))
 
     def sources(self) -> Sources:
-        changes = [change for mistake in self.mistakes for change in mistake.changes]
-        return changed(solution(self.mistakes[0].solution), changes)
+        changes = [change for bug in self.bugs for change in bug.changes]
+        return changed(solution(self.bugs[0].solution), changes)
 
     def report(self) -> Report | None:
         """The result of `grade`. There is none if the code does not compile."""

@@ -2,7 +2,7 @@
 
 from gradings import Case, Failure, grade
 from several import print_share, report_of
-from solutions import ROOT, Mistake, catalogue, read_toml
+from solutions import ROOT, Bug, catalogue, read_toml
 
 HABITS = ["asks-then-saves", "own-snapshot-again", "commit-up-to-own-end"]
 # Each mutant does harm in selftest/witnesses.toml. None breaks a rule that the habits bend: P1, N4, A5.
@@ -13,12 +13,12 @@ def pairs() -> list[Case]:
     """Each mutant with each habit. The mutant comes first."""
     mutants = {it.name: it for it in catalogue()}
     variants = {it["name"]: it for it in read_toml(ROOT / "selftest/variants/harmless.toml")["variant"]}
-    habits = [Mistake(name, "reference", [], variants[name]["change"]) for name in HABITS]
+    habits = [Bug(name, "reference", [], variants[name]["change"]) for name in HABITS]
     return [Case([mutants[name], habit], {"raft"}) for name in MUTANTS for habit in habits]
 
 
 def alone(pair: Case) -> Case:
-    return Case(pair.mistakes[:1], pair.crates)
+    return Case(pair.bugs[:1], pair.crates)
 
 
 def points_lost(case: Case) -> float:
@@ -41,7 +41,7 @@ def shows_mutant_first(pair: Case) -> bool:
     example, own = first_example(pair), first_example(alone(pair))
     if example is None or "minor" in example or (rule := main_rule(example)) is None:
         return False
-    return rule in pair.mistakes[0].rules or (own is not None and rule == main_rule(own))
+    return rule in pair.bugs[0].rules or (own is not None and rule == main_rule(own))
 
 
 def measure() -> None:
@@ -52,7 +52,7 @@ def measure() -> None:
     results = [shows_mutant_first(case) for case in cases]
     print(f"{'mutant':<8}{'habit':<22}{'lost alone':>10}{'lost together':>15}  first cause is the mutant's")
     for case, is_first in zip(cases, results):
-        mutant, habit = case.mistakes
+        mutant, habit = case.bugs
         lost = f"{points_lost(alone(case)):>10.2f}{points_lost(case):>15.2f}"
         print(f"{mutant.name:<8}{habit.name:<22}{lost}  {'yes' if is_first else 'no'}")
     print_share("pairs of a mutant and a harmless habit in which the first cause is the mutant's", cases, results)

@@ -11,7 +11,7 @@ import several
 def main() -> None:
     parser = argparse.ArgumentParser(prog="cargo xtask reports", description="docs/mutants.md has the method.")
     parser.add_argument("what", choices=["cases", "several", "habits", *elsewhere.SETS])
-    parser.add_argument("--seed", type=int, default=1, help="draws the mistakes")
+    parser.add_argument("--seed", type=int, default=1, help="draws the bugs")
     options = parser.parse_args()
     if options.what == "cases":
         cases.check()

@@ -1,4 +1,4 @@
-"""Measures the causes of reports about several mistakes at once."""
+"""Measures the causes of reports about several bugs at once."""
 
 import random
 from itertools import combinations, islice
@@ -6,7 +6,7 @@ from statistics import mean
 
 from figures import publish
 from gradings import Case, Failure, Report, grade, named_rules
-from solutions import DoesNotFit, Mistake, catalogue
+from solutions import DoesNotFit, Bug, catalogue
 
 # The crates of one grading, the mutants that are drawn from them, and their pairs and triples.
 # Each mutant is in several combinations, because it must also be graded alone.
@@ -20,9 +20,9 @@ PLANS = [
 ]
 
 
-def draw_mutants(crates: set[str], count: int, dice: random.Random) -> list[Mistake]:
+def draw_mutants(crates: set[str], count: int, dice: random.Random) -> list[Bug]:
     """Equally many for each crate, all of different rules."""
-    drawn: list[Mistake] = []
+    drawn: list[Bug] = []
     for crate in sorted(crates):
         own = [it for it in catalogue() if it.crates == {crate}]
         dice.shuffle(own)
@@ -30,7 +30,7 @@ def draw_mutants(crates: set[str], count: int, dice: random.Random) -> list[Mist
     return drawn
 
 
-def combine(mutants: list[Mistake], crates: set[str], size: int, count: int, dice: random.Random) -> list[Case]:
+def combine(mutants: list[Bug], crates: set[str], size: int, count: int, dice: random.Random) -> list[Case]:
     """Up to `count` combinations that change all of these crates, and compile."""
     cases = [Case(list(it), crates) for it in combinations(mutants, size)]
     dice.shuffle(cases)
@@ -47,7 +47,7 @@ def fits(case: Case) -> bool:
         case.sources()
     except DoesNotFit:
         return False
-    return {crate for it in case.mistakes for crate in it.crates} == case.crates
+    return {crate for it in case.bugs for crate in it.crates} == case.crates
 
 
 def has_failed(case: Case) -> bool:
@@ -68,21 +68,21 @@ def likeness(example: Failure, alone: Report, rules: list[str]) -> tuple[bool, b
     return example["test"] in tests, bool(named_rules(example) & set(rules)), bool(tests)
 
 
-def behind(example: Failure, case: Case) -> Mistake | None:
-    """The mistake that a failure shows."""
-    found = [(likeness(example, report_of(Case([it], case.crates)), it.rules), it) for it in case.mistakes]
-    best, mistake = max(found, key=lambda it: it[0])
-    return mistake if any(best) else None
+def behind(example: Failure, case: Case) -> Bug | None:
+    """The bug that a failure shows."""
+    found = [(likeness(example, report_of(Case([it], case.crates)), it.rules), it) for it in case.bugs]
+    best, bug = max(found, key=lambda it: it[0])
+    return bug if any(best) else None
 
 
 def shows_all(case: Case) -> bool:
     shown = [behind(cause["example"], case) for cause in report_of(case)["causes"]]
-    return all(mistake in shown for mistake in case.mistakes)
+    return all(bug in shown for bug in case.bugs)
 
 
 def hides_one(case: Case) -> bool:
     shown = [behind(run["failure"], case) for run in report_of(case)["failures"]]
-    return any(mistake not in shown for mistake in case.mistakes)
+    return any(bug not in shown for bug in case.bugs)
 
 
 def print_share(what: str, cases: list[Case], results: list[bool]) -> None:
@@ -98,7 +98,7 @@ def draw(seed: int) -> tuple[list[Case], list[Case], list[Case]]:
         alone = [Case([it], crates) for it in draw_mutants(crates, mutant_count, dice)]
         grade(alone)
         alone = list(filter(has_failed, alone))
-        mutants = [case.mistakes[0] for case in alone]
+        mutants = [case.bugs[0] for case in alone]
         singles += alone
         pairs += combine(mutants, crates, 2, pair_count, dice)
         triples += combine(mutants, crates, 3, triple_count, dice)
@@ -107,7 +107,7 @@ def draw(seed: int) -> tuple[list[Case], list[Case], list[Case]]:
 
 def measure(seed: int) -> None:
     singles, pairs, triples = draw(seed)
-    print_share("pairs in which both mistakes are a cause", pairs, [shows_all(case) for case in pairs])
+    print_share("pairs in which both bugs are a cause", pairs, [shows_all(case) for case in pairs])
     print(f"    in {sum(map(hides_one, pairs))} pairs, no failure at all shows one of the two")
     print_share("triples in which each bug is a cause", triples, [shows_all(case) for case in triples])
     count = mean(len(report_of(case)["causes"]) for case in singles)

@@ -1,4 +1,4 @@
-"""The correct solutions of the project as sources, and the mistakes that go into them.
+"""The correct solutions of the project as sources, and the bugs that go into them.
 
 `solutions.py FOLDER NAME...` writes solutions as submissions.
 """
@@ -27,10 +27,10 @@ class DoesNotFit(Exception):
 
 
 @dataclass(frozen=True)
-class Mistake:
+class Bug:
     name: str
     solution: str
-    # The rules that it breaks, the main one first. Most generated mistakes have no label.
+    # The rules that it breaks, the main one first. Most generated bugs have no label.
     rules: list[str]
     changes: list[Change]
 
@@ -111,14 +111,14 @@ def write_class(names: list[str], folder: Path) -> None:
         write(with_all_crates(name), folder / f"solution-{name}")
 
 
-def read_mistakes(file: Path) -> list[Mistake]:
-    return [Mistake(it["name"], it["solution"], it["rules"], it["change"]) for it in read_toml(file)["mistake"]]
+def read_bugs(file: Path) -> list[Bug]:
+    return [Bug(it["name"], it["solution"], it["rules"], it["change"]) for it in read_toml(file)["mistake"]]
 
 
-def catalogue() -> list[Mistake]:
+def catalogue() -> list[Bug]:
     """The mutants of the reference of labs 1 to 4."""
     return [
-        Mistake(mutant["name"], "reference", [way["id"][:-1], *mutant.get("beside", [])], mutant["change"])
+        Bug(mutant["name"], "reference", [way["id"][:-1], *mutant.get("beside", [])], mutant["change"])
         for file in sorted((ROOT / "selftest/mutants").glob("*.toml"))
         for way in read_toml(file)["break"]
         for mutant in way.get("mutant", [])

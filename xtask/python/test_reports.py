@@ -1,4 +1,4 @@
-"""The mistakes fit their solutions, and a shown line counts only inside a changed function."""
+"""The bugs fit their solutions, and a shown line counts only inside a changed function."""
 
 import unittest
 
@@ -6,15 +6,15 @@ import elsewhere
 import habits
 import several
 from gradings import Case
-from solutions import ROOT, Mistake, read_mistakes
+from solutions import ROOT, Bug, read_bugs
 
 
 class Reports(unittest.TestCase):
-    def test_each_written_mistake_changes_its_solution(self):
+    def test_each_written_bug_changes_its_solution(self):
         for name in elsewhere.SETS:
-            for mistake in read_mistakes(ROOT / f"selftest/reports/{name}.toml"):
-                with self.subTest(mistake.name):
-                    self.assertTrue(elsewhere.changed_functions(Case([mistake], mistake.crates)))
+            for bug in read_bugs(ROOT / f"selftest/reports/{name}.toml"):
+                with self.subTest(bug.name):
+                    self.assertTrue(elsewhere.changed_functions(Case([bug], bug.crates)))
 
     def test_a_function_ends_with_its_brace(self):
         lines = ["impl A {", "    pub(crate) fn a() {", "        if b {", "        }", "    }", "}", "const C: u8 = 1;"]
@@ -23,18 +23,18 @@ class Reports(unittest.TestCase):
 
     def test_two_changes_of_one_text_are_no_pair(self):
         change = {"file": "raft/src/state.rs", "find": "self.current_term += 1;", "replace": ""}
-        mistake = Mistake("E2z", "reference", ["E2"], [change])
-        self.assertTrue(several.fits(Case([mistake], {"raft"})))
-        self.assertFalse(several.fits(Case([mistake, mistake], {"raft"})))
+        bug = Bug("E2z", "reference", ["E2"], [change])
+        self.assertTrue(several.fits(Case([bug], {"raft"})))
+        self.assertFalse(several.fits(Case([bug, bug], {"raft"})))
 
     def test_each_habit_fits_with_each_mutant(self):
         for case in habits.pairs():
             with self.subTest(case.name):
                 self.assertTrue(several.fits(case))
 
-    def test_a_mistake_without_a_label_stops_the_measurement(self):
+    def test_a_bug_without_a_label_stops_the_measurement(self):
         change = {"file": "raft/src/state.rs", "find": "self.current_term += 1;", "replace": "self.current_term *= 1;"}
-        cases = [Case([Mistake(name, "reference", [], [change])], {"raft"}) for name in ["known", "drawn-anew"]]
+        cases = [Case([Bug(name, "reference", [], [change])], {"raft"}) for name in ["known", "drawn-anew"]]
         elsewhere.require_labels(cases, {"known": ["E2"], "drawn-anew": []})
         with self.assertRaisesRegex(SystemExit, r"(?s)^drawn-anew\n.*\+ +self.current_term \*= 1;.*labels.toml"):
             elsewhere.require_labels(cases, {"known": ["E2"]})

@@ -27,16 +27,16 @@ pub struct Catalogue {
 pub struct Break {
     /// The rule and a letter: `E5b`.
     pub id: String,
-    /// The student's mistake, as a sentence.
+    /// The student's bug, as a sentence.
     pub mistake: String,
     /// Why there is no mutant, if there is none.
     pub reason: Option<String>,
-    /// The changes that make the mistake in the reference.
+    /// The changes that make the bug in the reference.
     #[serde(default, rename = "mutant")]
     pub mutants: Vec<Mutant>,
 }
 
-/// A reference solution with one mistake in it.
+/// A reference solution with one bug in it.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Mutant {
@@ -44,12 +44,12 @@ pub struct Mutant {
     pub name: String,
     /// The visible result, as a sentence.
     pub shows: String,
-    /// Other rules that the mistake breaks too. A message that names one of them is also right.
+    /// Other rules that the bug breaks too. A message that names one of them is also right.
     #[serde(default)]
     pub beside: Vec<String>,
-    /// The tests that must catch the mistake. The most reliable test is first.
+    /// The tests that must catch the bug. The most reliable test is first.
     pub tests: Vec<String>,
-    /// Whether the mistake is a panic, which needs no check.
+    /// Whether the bug is a panic, which needs no check.
     #[serde(default)]
     pub panics: bool,
     /// The solution that it changes.

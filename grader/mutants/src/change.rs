@@ -69,7 +69,7 @@ macro_rules! debug_assert { ($($tokens:tt)*) => { if false { ::core::assert!($($
 
 /// Changes the root file of a crate (`lib.rs`), so that the crate checks none of its assertions.
 ///
-/// The reference checks itself, so a mistake in it often ends in an assertion. That would not test
+/// The reference checks itself, so a bug in it often ends in an assertion. That would not test
 /// the battery, because a student's program has no such assertions.
 ///
 /// Build it without `debug_assertions` to switch off its invariants too.

@@ -1,11 +1,11 @@
-//! The catalogue of classic mistakes and of correct designs, as small changes to the reference.
+//! The catalogue of classic bugs and of correct designs, as small changes to the reference.
 //!
 //! * `selftest/mutants/*.toml`, one file for each group of rules. For each way to break a rule, it has the
-//!   [`Mutant`]s with this mistake, or the reason why there is none.
+//!   [`Mutant`]s with this bug, or the reason why there is none.
 //! * `selftest/variants/*.toml`: correct Rafts that work in another way than the reference.
 //! * `selftest/extended/`: the [`BaseSolution`] for the mutants and variants of lab 5.
 //! * `selftest/deadlines/`: correct solutions that are [`Unfinished`].
-//! * `selftest/witnesses.toml`: each [`Witness`] shows that a hazard can lead to harm.
+//! * `selftest/witnesses.toml`: each [`Witness`] shows that a latent violation can lead to harm.
 //! * `selftest/harmless.toml`: those of the [`Generated`] mutants that may pass all tests.
 //!
 //! A change names a file, a text that occurs exactly once in it, and the new text. If a change no

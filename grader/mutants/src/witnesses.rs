@@ -1,4 +1,4 @@
-//! The runs that show that hazards turn into harm.
+//! The runs that show that latent violations turn into harm.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,7 +11,7 @@ use crate::catalogue::{CatalogueError, parse};
 /// The file of all witnesses, from the root of the workspace.
 pub const WITNESSES_FILE: &str = "selftest/witnesses.toml";
 
-/// A mutant whose one mistake causes some hazards, and also harm.
+/// A mutant whose one bug causes some latent violations, and also harm.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Witness {
@@ -22,7 +22,7 @@ pub struct Witness {
     pub changes: Vec<Change>,
     /// A run in which it does harm.
     pub harm: Sighting,
-    /// The symptoms of its hazards, each with an ordinary run that reports it.
+    /// The symptoms of its latent violations, each with an ordinary run that reports it.
     pub hazards: BTreeMap<String, Sighting>,
 }
 

@@ -1,4 +1,4 @@
-//! One mistake reads as one mistake, in the terminal and in the student's report.
+//! One bug reads as one bug, in the terminal and in the student's report.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! The samples of output in the pages. Each is compared with the real output for a real mistake.
+//! The samples of output in the pages. Each is compared with the real output for a real bug.
 
 use std::collections::BTreeMap;
 
@@ -67,7 +67,7 @@ fn failure(lab: &Shell, test: &str) -> Output {
     lab.run(format!("cargo test --test battery {test}")).exits_with(101)
 }
 
-/// Calls `look` while the working tree has the mistake of this mutant.
+/// Calls `look` while the working tree has the bug of this mutant.
 fn with_mutant(lab: &Shell, name: &str, look: impl FnOnce()) {
     let catalogue = Catalogue::read(project()).expect("the catalogue");
     let (_, mutant) = catalogue.mutants().find(|(_, mutant)| mutant.name == name).expect(name);
