@@ -107,13 +107,13 @@ impl Verdicts {
         }
         let mut table = Table::new(&["what", "measured"]);
         for (what, measured) in [
-            ("mutants that a grading catches", share(&self.mutants, Row::is_caught)),
+            ("injected bugs (mutants) caught", share(&self.mutants, Row::is_caught)),
             (
-                "variants that fail no test, except those from which their design is exempt",
+                "correct variants that pass, apart from exempted tests",
                 share(&self.variants, |it| it.failed_seeds() == 0),
             ),
             (
-                "other Rafts that fail no run",
+                "other Rafts that pass",
                 share(&Vec::from_iter(failures.into_values()), |count| *count == 0),
             ),
         ] {
@@ -184,6 +184,6 @@ mod tests {
         assert!(mutants.contains("| all | 2 | 2 | 1 | 1 | 0 |"), "{mutants}");
         assert!(verdicts.of_correct_code().to_string().contains("| `timers` | 9 | 0 | 0 |"));
         verdicts.mutants[0].caught = 0;
-        assert!(verdicts.headline().to_string().contains("catches | 1 of 2 |"));
+        assert!(verdicts.headline().to_string().contains("caught | 1 of 2 |"));
     }
 }

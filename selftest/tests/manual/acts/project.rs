@@ -39,8 +39,11 @@ fn follow_the_readme(act: &Act, course: &Shell) {
         .has_run(all.iter().copied().chain(["my::leader_comes_back"]));
     course.run(&*act.quote(README, "./grade.sh")).succeeds_cleanly().gives(points_of_tests(&all));
 
-    let part = act.quote(README, "./grade.sh 2B").with("100", "3");
-    course.run(&*part).succeeds_cleanly().gives(points_of("2B")).says("30 runs: 30 passed");
+    course
+        .run("./grade.sh 2B --runs 3")
+        .succeeds_cleanly()
+        .gives(points_of("2B"))
+        .says("30 runs: 30 passed");
     course
         .run(&*act.quote(README, "./grade.sh replay"))
         .succeeds_cleanly()
