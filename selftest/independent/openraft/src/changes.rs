@@ -1,6 +1,6 @@
-//! Takes the next step toward a goal: learners first, then openraft's joint consensus.
+//! Makes the next change toward a target configuration: learners first, then openraft's joint consensus.
 //!
-//! The leader does not remember the goal. Each call of `change_voters` begins one step at most.
+//! The leader does not remember the target. Each call of `change_voters` begins one change at most.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,9 +20,9 @@ const LEARNER_SILENCE_MAX: Duration = Duration::from_millis(700);
 const RETAIN_REMOVED: bool = false;
 
 impl Server {
-    /// Begins the next step toward `goal`, if one is due. Does not wait for it.
+    /// Begins the next change toward `goal`, if one is due. Does not wait for it.
     pub(crate) fn change_voters(&self, goal: BTreeSet<u64>) -> Result<(), Declined> {
-        // An unfinished step may serve an earlier goal, and may not be in the log yet.
+        // An unfinished change may serve an earlier target, and may not be in the log yet.
         let turn = Arc::clone(&self.change_turn).try_lock_owned().map_err(|_| Declined::Busy)?;
         let metrics = self.node.metrics().borrow_watched().clone();
         if self.is_killed() || !metrics.state.is_leader() {
@@ -56,7 +56,7 @@ fn next_step(leader: &RaftMetrics<Types>, goal: BTreeSet<u64>) -> Option<ChangeM
     };
     let newcomers = &goal - voters;
     if newcomers != membership.learner_ids().collect() {
-        // This also removes the learners of an earlier goal.
+        // This also removes the learners of an earlier target.
         let servers = voters.union(&goal).map(|&id| (id, ()));
         return Some(ChangeMembers::ReplaceAllNodes(servers.collect()));
     }

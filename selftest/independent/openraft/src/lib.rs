@@ -2,17 +2,17 @@
 //!
 //! | file | contents |
 //! |---|---|
-//! | `raft.rs` | the handle, and the thread that delivers; start here |
+//! | `raft.rs` | the handle, and the applier thread; start here |
 //! | `server.rs` | starts openraft, and calls it from lab threads |
 //! | `executor/` | tasks and timers on `labrt`, for any async library |
 //! | `runtime.rs` | openraft's `AsyncRuntime` on that executor |
 //! | `types.rs` | the types that openraft asks for |
-//! | `changes.rs`, `members.rs` | the steps toward a goal, and the membership at each index |
+//! | `changes.rs`, `members.rs` | configuration changes, and the membership at each index |
 //! | `network.rs`, `native.rs` | the calls to peers, with openraft's own messages |
 //! | `rpc.rs`, `figure2.rs` | the messages in the form of Figure 2, with the feature `figure2` |
 //! | `silence.rs` | pauses the requests of a leader without a quorum, with the feature `extensions` |
 //! | `log.rs`, `log_store.rs` | the log in memory, and the task that writes it |
-//! | `state_machine.rs`, `snapshots.rs` | deliveries to the service, and its snapshots |
+//! | `state_machine.rs`, `snapshots.rs` | messages to the service, and its snapshots |
 //! | `disk.rs` | the `Persister` as a disk, which takes time with the feature `slow-disk` |
 
 #![forbid(unsafe_code)]

@@ -26,7 +26,7 @@ pub(crate) struct Log {
 }
 
 impl Log {
-    /// The log at the first start, with the founders at index 0. openraft's `initialize` would
+    /// The log at the first start, with the initial voters at index 0. openraft's `initialize` would
     /// write that entry too, but it would also begin an election.
     pub(crate) fn initial(founders: Membership) -> Self {
         let mut log = Self::default();

@@ -1,4 +1,4 @@
-//! The handle, and the thread that delivers to the service.
+//! The handle, and the thread that sends on the apply channel.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -39,7 +39,7 @@ pub(crate) struct RequestVoteArgs {
     pub(crate) candidate_id: u64,
     pub(crate) last_log_index: u64,
     pub(crate) last_log_term: u64,
-    /// Whether the leader has told the candidate to stand.
+    /// Whether the leader has told the candidate to start an election.
     pub(crate) leadership_transfer: bool,
 }
 

@@ -106,7 +106,7 @@ fn config() -> Arc<Config> {
         max_in_snapshot_log_to_keep: 0,
         enable_pre_vote: Some(cfg!(feature = "extensions")),
         // A leader without a quorum pauses its heartbeats for this long, so that others can be elected.
-        // A follower that has seen a longer log waits up to 2800 ms before it stands.
+        // A follower that has seen a longer log waits up to 2800 ms before it starts an election.
         quorum_loss_probe_interval: cfg!(feature = "extensions").then_some(3000),
         enable_leader_restore: Some(cfg!(feature = "leader-restore")),
         ..Config::default()

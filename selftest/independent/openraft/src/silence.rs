@@ -14,7 +14,7 @@ use openraft::{Config, Instant as _};
 
 use crate::types::{Node, Types};
 
-/// Knows when the leader must be silent. The default never demands that.
+/// Knows when the leader must be silent. The default never requires that.
 #[derive(Clone, Default)]
 pub(crate) struct Silence {
     phases: Arc<Mutex<Option<Phases>>>,

@@ -1,4 +1,4 @@
-//! openraft's state machine. The real one is the service, so this one only queues deliveries.
+//! openraft's state machine. The real one is the service, so this one only queues messages for it.
 
 use std::io;
 use std::sync::Arc;

@@ -75,7 +75,7 @@ impl fmt::Display for Command {
 }
 
 /// An entry without its index: the term, the command, and the new membership if it has one.
-/// The command is empty for a blank entry and for a membership.
+/// The command is empty for a no-op entry and for a membership.
 pub(crate) type Record = (u64, Vec<u8>, Option<Membership>);
 
 pub(crate) fn record_of(entry: Entry) -> Record {

@@ -1,6 +1,6 @@
-//! Chooses the next step toward a goal: learners first, then a joint state, then the goal alone.
+//! Chooses the next configuration change: learners first, then a joint state, then the target alone.
 //!
-//! The leader does not remember the goal. Each call of `change_voters` proposes one step at most.
+//! The leader does not remember the target. Each call of `change_voters` proposes one change at most.
 
 use std::collections::BTreeSet;
 

@@ -126,7 +126,7 @@ impl Node {
         Ok((context, index))
     }
 
-    /// Proposes the next step toward `goal`, if one is due. `settle` saves and sends it.
+    /// Proposes the next change toward `goal`, if one is due. `settle` saves and sends it.
     pub(crate) fn change_voters(&mut self, goal: &BTreeSet<usize>) -> Result<(), Declined> {
         if !self.state().is_leader {
             return Err(Declined::NotLeader);
@@ -227,7 +227,7 @@ impl Node {
         self.raw.report_unreachable(peer as u64 + 1);
     }
 
-    /// Saves and delivers everything that is due. Returns the messages to send.
+    /// Persists and applies everything that is due. Returns the messages to send.
     pub(crate) fn settle(&mut self) -> Vec<Message> {
         let mut messages = std::mem::take(&mut self.postponed);
         while self.raw.has_ready() {
@@ -273,7 +273,7 @@ impl Node {
         self.send(ApplyMsg::Snapshot { index: base.index, term: base.term, data });
     }
 
-    /// The service gets a leader's blank entry, and each change, as an empty command.
+    /// The service gets a leader's no-op entry, and each change, as an empty command.
     fn deliver(&mut self, entries: Vec<Entry>) {
         for entry in entries {
             let command = if entry.entry_type == EntryType::EntryConfChangeV2 {

@@ -166,7 +166,7 @@ impl Server {
         }
     }
 
-    /// The applier: delivers, even if the service is slow.
+    /// The applier: sends each message, even if the service is slow.
     fn apply(self: Arc<Self>, delivered: &Receiver<ApplyMsg>, apply: &Sender<ApplyMsg>) {
         while let Ok(mut message) = delivered.recv() {
             loop {

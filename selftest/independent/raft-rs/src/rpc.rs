@@ -35,7 +35,7 @@ pub struct RequestVoteArgs {
     pub last_log_index: u64,
     /// Figure 2.
     pub last_log_term: u64,
-    /// For `raft-rs`: it says whether the leader has told the candidate to stand.
+    /// For `raft-rs`: it says whether the leader has told the candidate to start an election.
     pub context: Vec<u8>,
     /// The candidate's commit index. The receiver may learn from it that the voters have changed.
     pub commit: u64,
