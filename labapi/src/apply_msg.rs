@@ -3,7 +3,7 @@
 /// A message from a Raft to its service: the next committed command, or a snapshot that replaces
 /// many commands.
 ///
-/// A server delivers each index once, in order, without gaps (rule C3). After the command at index
+/// A server sends each index once, in order, without gaps (rule C3). After the command at index
 /// `i` comes the command at `i + 1`, or a snapshot that ends after `i`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ApplyMsg {
@@ -12,7 +12,7 @@ pub enum ApplyMsg {
         /// Its index in the log. The first is 1.
         index: u64,
         /// The bytes that were given to [`Raft::start`](crate::Raft::start). They are empty for a
-        /// blank entry, which a leader may append when its term begins (paper §8). A service skips
+        /// no-op entry, which a leader may append when its term begins (paper §8). A service skips
         /// it, and never gives an empty command to `start`.
         command: Vec<u8>,
     },

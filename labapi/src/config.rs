@@ -1,4 +1,4 @@
-//! Shards, and the configurations that give them to groups.
+//! Shards, and the configurations that assign them to groups.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ pub const SHARD_COUNT: usize = 10;
 /// Identifies a group: the servers of one Raft cluster, which serve the same shards.
 pub type GroupId = u64;
 
-/// The owner of a shard that no group has. No group has this ID.
+/// The owner of an unassigned shard. No group has this ID.
 pub const NO_GROUP: GroupId = 0;
 
 /// Groups by their IDs, each with the names of its servers.

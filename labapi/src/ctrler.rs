@@ -37,8 +37,8 @@ pub trait CtrlerServer: Send + Sync + 'static {
 /// A client of the controller. Each method waits until a server has answered.
 ///
 /// Each join, leave and move makes exactly one configuration, however often the clerk sends it
-/// (rule G1). All servers compute the same one (rule G2). The tests never let a member join, never
-/// let a stranger leave, and never move a shard to a stranger.
+/// (rule G1). All servers compute the same one (rule G2). The tests never join a group that is a member
+/// already, never remove a non-member, and never move a shard to a non-member.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a clerk of the controller: it does not implement `labapi::CtrlerClerk`",
     label = "`labapi::CtrlerClerk` is not implemented for `{Self}`",

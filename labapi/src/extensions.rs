@@ -7,10 +7,10 @@ pub use crate::persister::{PrefixObserver, save_raft_state, with_prefix_observer
 
 /// The reason why a server does not transfer its leadership, confirm a read, or change the voters.
 ///
-/// No test demands a particular reason.
+/// No test requires a particular reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum Declined {
-    /// This Raft does not have the method. If a leader says so, the tests report "not written yet".
+    /// The method is not implemented. If a leader returns this, the tests report "not written yet".
     #[error("this Raft does not have this method")]
     Unsupported,
     /// This server does not lead, or has lost its leadership during the call.

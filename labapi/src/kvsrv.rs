@@ -13,17 +13,17 @@ pub struct Versioned {
     pub version: u64,
 }
 
-/// How a put has ended.
+/// The outcome of a put.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PutOutcome {
     /// The put took effect.
     Done,
     /// The key does not exist, and the put named a version other than 0. It changed nothing.
     NoKey,
-    /// The key exists, and has another version than the put named. It changed nothing.
+    /// The key exists, but its version differs from the put's. It changed nothing.
     WrongVersion,
-    /// The clerk repeated the put, and the server refused it for its version. An earlier copy may
-    /// have taken effect, or not (rules V5, V6).
+    /// The clerk retried the put, and the server rejected its version. An earlier attempt may or
+    /// may not have taken effect (rules V5, V6).
     Maybe,
 }
 
@@ -74,14 +74,14 @@ pub trait VersionedClerk: VersionedStore + Sized {
 }
 
 /// One client's handle to a lock that clients on different machines share. The handles share no
-/// memory: all that they know of each other is in the keys of the server.
+/// memory: they communicate only through the keys of the server.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a lock that the battery can use: it does not implement `labapi::NamedLock`",
     label = "`labapi::NamedLock` is not implemented for `{Self}`",
     note = "write `impl labapi::NamedLock for {Self}` with make, acquire and release; their docs say what each must do"
 )]
 pub trait NamedLock: Send + 'static {
-    /// Creates a handle to the lock `name`, which does not hold it. Another client may hold it
+    /// Creates a handle to the lock `name`, without acquiring it. Another client may hold it
     /// already. Locks with different names are independent (rule D4).
     ///
     /// Each handle gets a `clerk` of its own. Only locks use its server, so they may use any key.
@@ -93,6 +93,6 @@ pub trait NamedLock: Send + 'static {
     /// not hold it yet.
     fn acquire(&mut self);
 
-    /// Gives up the lock, which the caller holds (rule D3). The handle may acquire it again later.
+    /// Releases the lock, which the caller holds (rule D3). The handle may acquire it again later.
     fn release(&mut self);
 }

@@ -8,8 +8,8 @@
 //! |---|---|
 //! | [`Persister`] | keeps state that survives a crash |
 //! | `Vec<ClientEnd>` (`labrpc`) | calls each peer, by server number, from 0 |
-//! | `Sender<ApplyMsg>` (`labrt`) | delivers committed commands and snapshots to the service |
-//! | [`Controller`], [`Directory`] | in part 4B: tell each [`Config`], and lead to other groups by name |
+//! | `Sender<ApplyMsg>` (`labrt`) | sends committed commands and snapshots to the service |
+//! | [`Controller`], [`Directory`] | in part 4B: look up each [`Config`], and reach other groups by name |
 //!
 //! | a submission must have | methods |
 //! |---|---|

@@ -29,7 +29,7 @@ pub trait Raft: Send + Sync + 'static {
     ///   need it. The length is the size of the cluster.
     /// * `persister` has the values that an earlier incarnation of this server saved last. At the
     ///   first start it is empty. Save everything there that must survive a crash.
-    /// * `apply` delivers committed commands and snapshots. The channel may hold a few messages, or
+    /// * `apply` carries committed commands and snapshots. The channel may hold a few messages, or
     ///   none, so a send can wait until the service takes a message. The service may call
     ///   [`Raft::snapshot`] before it does that. So never hold a lock while you send (rule L4).
     ///
@@ -55,7 +55,7 @@ pub trait Raft: Send + Sync + 'static {
     ///
     /// # Errors
     /// [`NotLeader`] if this server does not believe that it is the leader. Then nothing has
-    /// happened. In lab 5, a leader may also say so while it transfers its leadership, or removes itself.
+    /// happened. In lab 5, a leader may also return it while it transfers its leadership, or removes itself.
     fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader>;
 
     /// The current term, and whether this server believes that it is the leader. Returns at once.
@@ -83,45 +83,45 @@ pub trait Raft: Send + Sync + 'static {
 
     /// The server is no longer needed. Its threads should end soon (rule S5).
     ///
-    /// Returns without waiting for them. After this call the server begins no delivery, `start`
+    /// Returns without waiting for them. After this call the server begins no send on `apply`, `start`
     /// returns an error, and `state` says that the server is not the leader, so that threads which
     /// wait for that can go on. A crash does not call `kill`: the threads just stop, at once or
     /// after a call without a reply.
     ///
     /// Other servers may still call the RPC handlers, and may believe the answers. The handlers may
-    /// refuse every request, with the server's term or with term 0. But a handler must not grant a
-    /// vote, or acknowledge entries or a snapshot, unless it saves that first, as before.
+    /// reject every request, with the server's term or with term 0. But a handler must not grant a
+    /// vote, or acknowledge entries or a snapshot, unless it persists that first, as before.
     fn kill(&self);
 
-    /// Only for lab 5: asks this leader to make server `to` its successor (rules T1, T2).
+    /// Only for lab 5: asks this leader to transfer its leadership to server `to` (rules T1, T2).
     ///
     /// Returns at once. `Ok` promises nothing, because the transfer can fail later. `to` is any server
     /// of the cluster: it may be down, or be this server itself.
     ///
     /// # Errors
-    /// If this server begins no transfer.
+    /// If this server does not start a transfer.
     fn transfer_leadership(&self, to: usize) -> Result<(), Declined> {
         let _ = to;
         Err(Declined::Unsupported)
     }
 
-    /// Only for lab 5: returns an index that covers every command that any server had delivered when
-    /// the call began. Empty commands do not count. A service may answer a read from its own state as
-    /// soon as it has applied that index (rules F1, F2, F3).
+    /// Only for lab 5: returns an index that covers every command that any server had sent on
+    /// its apply channel when the call began. Empty commands do not count. A service may answer a read
+    /// from its own state as soon as it has applied that index (rules F1, F2, F3).
     ///
     /// It may wait for other servers, for up to ten seconds. Several threads may call it at once.
     ///
     /// # Errors
-    /// If this server cannot name such an index. A follower may always decline.
+    /// If this server cannot provide such an index. A follower may always decline.
     fn confirm_read(&self) -> Result<u64, Declined> {
         Err(Declined::Unsupported)
     }
 
     /// Only for part 5C: like [`Raft::make`], for a cluster whose voters can change. Always return `Some`.
     ///
-    /// `founders` are the voters at index 0. Every start of every server gets the same set, so the
-    /// saved state overrides it (rules J3, J4). The other peers are *spares*. They run from the
-    /// beginning, and `me` may be one of them.
+    /// `founders` is the initial configuration: the voters at index 0. Every server gets the same set at
+    /// every start, so the saved state overrides it (rules J3, J4). The other peers are *non-voters*.
+    /// They run from the beginning, and `me` may be one of them.
     fn make_with_voters(
         peers: Vec<ClientEnd>,
         me: usize,
@@ -136,26 +136,26 @@ pub trait Raft: Send + Sync + 'static {
         None
     }
 
-    /// Only for part 5C: asks this leader to make `goal` the voters (rules J1, J2, J5, J7). The goal is any
-    /// set of peers but the empty one. It may lack this server, or be the present voters.
+    /// Only for part 5C: asks this leader to change the voters to `goal` (rules J1, J2, J5, J7). This target
+    /// configuration is any non-empty set of peers. It may omit this server, or equal the current voters.
     ///
-    /// Returns at once. The leader may take one step or all, because the tests repeat the call. Each
-    /// entry that changes the voters is delivered as an empty command.
+    /// Returns at once. The leader may make one configuration change or all of them, because the tests
+    /// repeat the call. Each configuration entry is sent on the apply channel as an empty command.
     ///
-    /// `Ok` means that this goal has replaced all earlier ones. So a server forgets its goal when it
-    /// stops leading. An undisturbed leader must also accept a goal that it has reached.
+    /// `Ok` means that this target has replaced all earlier ones. So a server forgets its target when it
+    /// stops leading. An undisturbed leader must also accept a target that it has already reached.
     ///
     /// # Errors
-    /// If this server does not take the goal now.
+    /// If this server does not accept the target now.
     fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
         let _ = goal;
         Err(Declined::Unsupported)
     }
 
-    /// Only for part 5C: the voters after the entry at `index`, without servers that are still catching
+    /// Only for part 5C: the voters after the entry at `index`, without learners that are still catching
     /// up (rules J3, J4).
     ///
-    /// The service asks for the command or the snapshot that it has just received, so this must not wait
+    /// The service asks about the command or the snapshot that it has just received, so this must not wait
     /// for the apply channel. Return `None` only if a snapshot of a later index has replaced that entry.
     fn voters_at(&self, index: u64) -> Option<Voters> {
         let _ = index;
@@ -166,7 +166,7 @@ pub trait Raft: Send + Sync + 'static {
 /// How often the default [`Raft::wait_while_leader`] checks.
 const LEADERSHIP_LOOK_INTERVAL: Duration = Duration::from_millis(20);
 
-/// The place that [`Raft::start`] gave to a command.
+/// The log position that [`Raft::start`] gave to a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Started {
     /// The index that the command will have if it is committed. The first is 1.

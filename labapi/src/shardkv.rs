@@ -7,9 +7,9 @@ use labrpc::{ClientEnd, Service};
 
 use crate::{Config, GroupId, Persister, State};
 
-/// Tells a server or a clerk the configurations.
+/// Lets a server or a clerk query the configurations.
 ///
-/// Behind it is a controller, or a script of the test. So expect **any sequence** of configurations:
+/// It is backed by a controller or by a test script. So expect **any sequence** of configurations:
 /// a group may gain and lose shards in the same step, all shards may move at once, and a
 /// configuration may change nothing.
 pub trait Controller: Send + Sync {
@@ -32,7 +32,7 @@ pub trait Directory: Send + Sync {
 
 /// One server of one group of the sharded service. It creates and owns its Raft.
 ///
-/// A group serves the keys of the shards that it owns and has (rule M3). When the owner of a shard
+/// A group serves the keys of the shards that it owns and holds (rule M3). When the owner of a shard
 /// changes, the two groups move its keys; you design the messages for that. A shard is empty when it
 /// gets its first owner. While no group is left, its last owner keeps its keys (rule M10); no test
 /// checks that.

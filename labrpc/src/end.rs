@@ -58,7 +58,7 @@ impl ClientEnd {
     /// Waits, possibly for seconds, so never call it under a lock (rule L4).
     ///
     /// # Errors
-    /// [`RpcError::NoReply`] if no reply came. The other two errors are mistakes in the message
+    /// [`RpcError::NoReply`] if no reply came. The other two errors are bugs in the message
     /// types.
     #[track_caller]
     pub fn call<A: Message, R: Message>(

@@ -9,7 +9,7 @@ pub enum RpcError {
     /// The caller cannot tell these cases apart. The handler may or may not have run.
     #[error("no reply: the request was lost, the reply was lost, or the server is down")]
     NoReply,
-    /// The arguments cannot be encoded, and nothing was sent. The mistake is in the argument type,
+    /// The arguments cannot be encoded, and nothing was sent. The bug is in the argument type,
     /// not in the network.
     #[error("the arguments of {method} cannot be sent: {source}")]
     Encode {
@@ -19,7 +19,7 @@ pub enum RpcError {
         source: labgob::EncodeError,
     },
     /// A reply came, but labgob could not read it as the reply type, because the type's `Serialize`
-    /// and `Deserialize` do not match. The mistake is in that type, not in the network.
+    /// and `Deserialize` do not match. The bug is in that type, not in the network.
     #[error("the reply to {method} cannot be read: {source}")]
     Decode {
         /// The method of the call.
@@ -30,7 +30,7 @@ pub enum RpcError {
 }
 
 /// Why a request could not be handled: the service has no such method, or the bytes are not the
-/// method's types. The mistake is in the program, not in the network. The network ends the run with
+/// method's types. The bug is in the program, not in the network. The network ends the run with
 /// this text.
 #[derive(Debug, thiserror::Error)]
 pub enum DispatchError {

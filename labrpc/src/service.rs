@@ -46,7 +46,7 @@ impl Service {
     /// the same time, each with its own arguments.
     ///
     /// # Errors
-    /// If there is no such method, or if the bytes are not its arguments. Both are mistakes in the
+    /// If there is no such method, or if the bytes are not its arguments. Both are bugs in the
     /// program, because the client and the service come from the same list of methods.
     pub fn dispatch(&self, method: &str, args: &[u8]) -> Result<Vec<u8>, DispatchError> {
         (self.dispatch)(method, args)

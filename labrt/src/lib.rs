@@ -25,7 +25,7 @@
 //! operation that may wait while the thread holds a lock (rule L4), both with file and line. It
 //! ends a loop without any labrt call, and a wait for a lock of std, within seconds. `HashMap` order
 //! follows the seed. `cargo test` warns of std's locks, clocks and threads. `docs/platforms.md` lists
-//! what each system reports; Linux with glibc names the exact line of more mistakes.
+//! what each system reports; Linux with glibc names the exact line of more bugs.
 //!
 //! **What happens in a crash.** All threads of the machine end at the same time. Their destructors
 //! run, but have no effect through labrt, so no living thread notices them.
