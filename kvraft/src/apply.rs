@@ -8,7 +8,7 @@ use crate::rpc::{Reply, Request};
 use crate::server::Server;
 
 impl Server {
-    /// Applies the deliveries of Raft in the order of the log. Only this loop writes the store
+    /// Applies the messages from Raft in log order. Only this loop writes the store
     /// (K5). It ends when Raft does.
     pub(crate) fn run_apply_loop(self: Arc<Self>, deliveries: &Receiver<ApplyMsg>) {
         for message in deliveries {
@@ -29,7 +29,7 @@ impl Server {
     /// K9). After a restart, or on a server that did not start the request, no handler waits.
     fn apply(&self, command: &[u8]) {
         if command.is_empty() {
-            return; // a blank entry of Raft (paper §8)
+            return; // a no-op entry from Raft (paper §8)
         }
         let request: Request = labgob::from_bytes(command).expect("what `submit` has encoded");
         let id = request.id;

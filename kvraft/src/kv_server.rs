@@ -14,7 +14,7 @@ use crate::server::{KvState, Server};
 use crate::snapshot;
 use crate::waiters::Waiters;
 
-/// How many deliveries may wait for the apply loop. Without this buffer, the machine would switch
+/// How many messages may wait for the apply loop. Without this buffer, the machine would switch
 /// threads for each command. On a slow machine a server could then fall behind, and its log could
 /// not shrink (K8).
 const DELIVERIES_WAITING_MAX: usize = 64;

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 labrpc::service! {
     /// The requests of clerks to key/value servers.
     pub trait KvRpc {
-        /// Does an operation, and answers when it was applied.
+        /// Performs an operation, and replies once it has been applied.
         fn operate(&self, request: Request) -> Reply;
     }
     /// Asks one server.

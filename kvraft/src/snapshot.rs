@@ -5,7 +5,7 @@ use labapi::Raft as _;
 use crate::server::Server;
 use crate::store::Store;
 
-/// While deliveries wait, the server applies one more command for each of these bytes in the saved
+/// While messages are queued, the server applies one more command for each of these bytes in the saved
 /// state before it takes the next snapshot. If it saved all entries that are not applied yet after
 /// every command, it would never catch up.
 const BYTES_PER_COMMAND: u64 = 1000;
@@ -21,7 +21,7 @@ impl Server {
             return;
         }
         let mut state = self.state.lock();
-        // The last delivery is never put off, or a log of large commands would never shrink.
+        // Never defer after the last message, or a log of large commands would never shrink.
         let is_early = index < state.snapshot_index + saved_bytes as u64 / BYTES_PER_COMMAND;
         if is_early && 0 < waiting_count {
             return;

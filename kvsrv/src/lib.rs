@@ -2,7 +2,7 @@
 //!
 //! Each key has a version, and a put takes effect only if it names that version. So a put that
 //! arrives twice takes effect once, although the server remembers nothing about its clients. The
-//! price is that a clerk sometimes cannot know whether its put took effect. IDs such as "V2" are
+//! drawback is that a clerk sometimes cannot know whether its put took effect. IDs such as "V2" are
 //! rules of `docs/lab1.md`.
 //!
 //! | part | file | contents |

@@ -1,4 +1,4 @@
-//! The applier: delivers committed entries and snapshots, without holding the lock (parts 2B, 2D).
+//! The applier: applies committed entries and snapshots, without holding the lock (parts 2B, 2D).
 //!
 //! Figure 2, "Rules for Servers"; paper §5.3, §7. Rules S2, C3, C4, L4, L7, N3, N8, S5.
 
@@ -11,10 +11,10 @@ use crate::state::RaftState;
 use crate::timing;
 
 impl Server {
-    /// The applier is the only thread that delivers, so entries arrive in order (S2, C3).
+    /// Only the applier sends on the apply channel, so entries arrive in order (S2, C3).
     ///
     /// The service may be slow, and may call `start` or `snapshot` before it takes the next
-    /// message. Both need the lock, so the applier releases it before it delivers (L4, L7).
+    /// message. Both need the lock, so the applier releases it before it sends (L4, L7).
     ///
     /// This thread owns the sending end. When the thread ends, the service finds the channel
     /// closed.
@@ -53,12 +53,12 @@ impl Server {
 }
 
 impl RaftState {
-    /// Whether there are committed entries that were not delivered (C4).
+    /// Whether there are committed entries that have not been applied (C4).
     fn has_delivery(&self) -> bool {
         self.last_applied < self.commit_index
     }
 
-    /// The next delivery: the snapshot if it covers the next index, otherwise the entry. So a
+    /// The next message: the snapshot if it covers the next index, otherwise the entry. So a
     /// snapshot from the leader (N8) or from before a restart (N3) arrives in order with the
     /// entries.
     fn next_delivery(&self) -> ApplyMsg {

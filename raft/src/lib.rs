@@ -14,14 +14,14 @@
 //! | 2A | `election.rs` | the ticker, and both sides of RequestVote |
 //! | 2B | `replication.rs`, `progress.rs` | the leader: sending, replies, backing up |
 //! | 2B | `append_entries.rs` | the follower |
-//! | 2B | `commit.rs`, `apply.rs` | counting replicas; delivering without the lock |
+//! | 2B | `commit.rs`, `apply.rs` | counting replicas; applying without the lock |
 //! | 2C | `persist.rs` | the state that survives a crash |
-//! | 2D | `snapshot.rs` | dropping the log's beginning, and both sides of InstallSnapshot |
+//! | 2D | `snapshot.rs` | log compaction, and both sides of InstallSnapshot |
 //! | | `invariants.rs` | conditions that hold whenever the lock is free, checked in debug builds |
 //!
 //! # Threads
 //! Each server has three permanent threads (rules S1, S2): the *ticker* starts elections, the
-//! *replicator* sends the leader's messages, the *applier* delivers committed entries. Each RPC
+//! *replicator* sends the leader's messages, the *applier* applies committed entries. Each RPC
 //! that the server sends has a short thread of its own (S3). So has each RPC that it handles.
 //!
 //! All threads share one `RaftState` under one lock, and no thread waits while it holds that lock

@@ -49,7 +49,7 @@ pub(crate) struct RaftState {
     /// Entries up to and including this one are committed. Never falls (A7). After a change, wake
     /// the applier before you release the lock (C4).
     pub(crate) commit_index: u64,
-    /// Entries up to and including this one were delivered. Only the applier changes it.
+    /// Entries up to and including this one were applied. Only the applier changes it.
     pub(crate) last_applied: u64,
     /// Only the three `become_...` methods change it.
     role: Role,
@@ -174,7 +174,7 @@ impl RaftState {
 
     /// Becomes a candidate in a new term, and votes for itself. Paper §5.2. Rules E2, E8, L2.
     pub(crate) fn become_candidate(&mut self) {
-        assert_ne!(self.role, Role::Leader, "E2: a leader does not stand for election");
+        assert_ne!(self.role, Role::Leader, "E2: a leader does not start an election");
         self.role = Role::Candidate;
         self.current_term += 1;
         self.voted_for = Some(self.me);

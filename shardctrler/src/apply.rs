@@ -8,17 +8,17 @@ use crate::rpc::{Reply, Request};
 use crate::server::Server;
 
 impl Server {
-    /// Applies the deliveries of Raft in the order of the log. Only this loop writes the history
+    /// Applies the messages from Raft in log order. Only this loop writes the history
     /// (K5). It ends when Raft does.
     pub(crate) fn run_apply_loop(self: Arc<Self>, deliveries: &Receiver<ApplyMsg>) {
         for message in deliveries {
             match message {
-                // A blank entry, which a Raft may append when it becomes the leader.
+                // A no-op entry, which a Raft may append when it becomes the leader.
                 ApplyMsg::Command { command, .. } if command.is_empty() => {}
                 ApplyMsg::Command { command, .. } => self.apply(&command),
                 ApplyMsg::Snapshot { index, .. } => {
                     panic!(
-                        "Raft delivered a snapshot of index {index}, but the controller makes none"
+                        "Raft sent a snapshot of index {index}, but the controller never takes one"
                     )
                 }
             }

@@ -14,7 +14,7 @@ use crate::rpc::CtrlerRpc;
 use crate::server::{CtrlerState, Server};
 use crate::waiters::Waiters;
 
-/// How many deliveries may wait for the apply loop. Without this buffer, the machine would switch
+/// How many messages may wait for the apply loop. Without this buffer, the machine would switch
 /// threads for each command.
 const DELIVERIES_WAITING_MAX: usize = 64;
 
@@ -25,7 +25,7 @@ pub struct CtrlerServer {
 }
 
 impl labapi::CtrlerServer for CtrlerServer {
-    /// Starts the server's Raft and its two threads. After a restart, Raft delivers the whole log
+    /// Starts the server's Raft and its two threads. After a restart, Raft replays the whole log
     /// again, and that rebuilds the history.
     fn make(peers: Vec<ClientEnd>, me: usize, persister: Arc<Persister>) -> Self {
         let (apply, deliveries) = bounded(DELIVERIES_WAITING_MAX);

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 labrpc::service! {
     /// The requests of clerks to the controller.
     pub trait CtrlerRpc {
-        /// Does an operation, and answers when it was applied.
+        /// Performs an operation, and replies once it has been applied.
         fn operate(&self, request: Request) -> Reply;
     }
     /// Asks one server.

@@ -10,7 +10,7 @@ use crate::rpc::{ShardKvClient, Transfer, TransferReply, received};
 use crate::server::Server;
 
 impl Server {
-    /// While this server leads, works on the open moves in every round. It finds them in the
+    /// While this server leads, works on the pending moves in every round. It finds them in the
     /// replicated state, so a new leader goes on where the old one stopped (M8).
     pub(crate) fn run_mover(self: Arc<Self>, mut ends: Ends) {
         while self.is_running() {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 labrpc::service! {
     /// The requests of clerks and of other groups to a server.
     pub trait ShardKvRpc {
-        /// Does an operation, and answers when it was applied.
+        /// Performs an operation, and replies once it has been applied.
         fn operate(&self, request: Request) -> Reply;
         /// Takes over a shard from its former owner.
         fn receive_shard(&self, transfer: Transfer) -> TransferReply;
@@ -101,7 +101,7 @@ pub struct Transfer {
     pub id: MoveId,
     /// The keys of the shard, with their values after the last write (M4).
     pub values: BTreeMap<String, String>,
-    /// The giver's request table: the number of each client's last write. A client that missed its
+    /// The source group's request table: the number of each client's last write. A client that missed its
     /// reply sends that write to the new owner again (M6).
     pub last_writes: BTreeMap<u64, u64>,
 }
@@ -109,7 +109,7 @@ pub struct Transfer {
 /// The reply to a transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TransferReply {
-    /// The receiver's group has committed the shard, now or earlier. The giver may delete it (M12).
+    /// The destination group has committed the shard, now or earlier. The source may delete it (M12).
     Stored,
     /// This server does not lead, or has not adopted the move's configuration yet.
     Retry,

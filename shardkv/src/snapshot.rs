@@ -5,7 +5,7 @@ use labapi::Raft as _;
 use crate::server::Server;
 use crate::store::Store;
 
-/// While deliveries wait, the server applies one more command for each of these bytes in the saved
+/// While messages are queued, the server applies one more command for each of these bytes in the saved
 /// state before it takes the next snapshot. If it saved all entries that are not applied yet after
 /// every command, it would never catch up.
 const BYTES_PER_COMMAND: u64 = 1000;
@@ -21,7 +21,7 @@ impl Server {
             return;
         }
         let mut state = self.state.lock();
-        // The last delivery is never put off: it may be a whole shard, or delete one (M12).
+        // Never defer after the last message: it may be a whole shard, or delete one (M12).
         let is_early = index < state.snapshot_index + saved_bytes as u64 / BYTES_PER_COMMAND;
         if is_early && 0 < waiting_count {
             return;
@@ -33,7 +33,7 @@ impl Server {
     }
 
     /// Replaces the whole store: the configuration, the request table, and the shards with their
-    /// open moves. A merge would keep shards that the group has given away since (M9).
+    /// pending moves. A merge would keep shards that the group has given away since (M9).
     pub(crate) fn restore(&self, data: &[u8]) {
         self.state.lock().store = decode(data);
     }

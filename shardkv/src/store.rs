@@ -14,7 +14,7 @@ use crate::shard::Shard;
 /// that has applied these entries. A snapshot contains all of it (M9).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Store {
-    /// The last configuration that the group has adopted. All open moves belong to it.
+    /// The last configuration that the group has adopted. All pending moves belong to it.
     config: Config,
     /// Each shard has a state of its own, so a move delays only that shard (M13).
     shards: [Shard; SHARD_COUNT],
@@ -202,7 +202,7 @@ mod tests {
         both_adopt(&mut a, &mut b, 4, B);
         b.install(first.clone());
         a.forget(first.id);
-        assert!(b.has_finished(first.id), "the giver gets its confirmation again");
+        assert!(b.has_finished(first.id), "the source gets its confirmation again");
         hand_over(&mut a, &mut b);
         assert_eq!(get(&mut b).as_deref(), Some("ab"), "M5");
     }

@@ -7,7 +7,7 @@ use crate::rpc::KvClient;
 /// A client of the service. See [`labapi::KvClerk`] for what its methods promise.
 #[derive(Debug)]
 pub struct Clerk {
-    /// A client for each server. The order is random, so an index here is no server number.
+    /// A client for each server. The order is random, so an index here is not a server number.
     servers: Vec<KvClient>,
     // 3A: the server that answered last (K7); an identifier for each request (K3).
 }

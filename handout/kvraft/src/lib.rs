@@ -12,7 +12,7 @@
 //! | 3A | `server.rs` | the handle, the handler, and the apply loop (K1, K2, K3, K4, K5, K6, K9, K10) |
 //! | 3B | `snapshot.rs` | when to take a snapshot, and its contents (K8) |
 //!
-//! Files, messages and private types are a proposal, and you may change them. Keep only
+//! Files, messages and private types are a suggestion, and you may change them. Keep only
 //! [`KvServer`], [`Clerk`] and their traits: the tests use them.
 
 // The skeleton has code that is not used yet. Remove this line when part 3B passes.

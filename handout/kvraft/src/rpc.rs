@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 labrpc::service! {
     /// The requests of clerks to key/value servers.
     pub trait KvRpc {
-        /// Does an operation, and answers when it was applied (K9).
+        /// Performs an operation, and replies once it has been applied (K9).
         fn operate(&self, request: Request) -> Reply;
     }
     /// Asks one server. `client.operate(&request)` waits, and returns the reply or

@@ -2,4 +2,4 @@
 
 // When the saved Raft state (`Persister::raft_state_bytes`) has reached `snapshot_above` bytes, the
 // apply loop encodes its state and passes it to `Raft::snapshot`. The state is replaced by a
-// snapshot that Raft delivers, and after a restart by the saved one.
+// snapshot that arrives on the apply channel, and after a restart by the saved one.

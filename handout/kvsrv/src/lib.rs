@@ -9,7 +9,7 @@
 //! | 1A | `clerk.rs` | the client (V4, V5, V6) |
 //! | 1B | `lock.rs` | a lock that uses only a clerk (D1, D2, D3, D4, D5) |
 //!
-//! Files, messages and private types are a proposal, and you may change them. Keep only
+//! Files, messages and private types are a suggestion, and you may change them. Keep only
 //! [`Server`], [`Clerk`], [`Lock`] and their traits: the tests use them.
 
 // The skeleton has code that is not used yet. Remove this line when part 1B passes.

@@ -1,4 +1,4 @@
-//! Dropping the log's beginning, and both sides of InstallSnapshot (part 2D). Figure 13; paper §7.
+//! Log compaction, and both sides of InstallSnapshot (part 2D). Figure 13; paper §7.
 //! Rules N of the student guide.
 
 use crate::rpc::{InstallSnapshotArgs, InstallSnapshotReply};

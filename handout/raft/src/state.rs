@@ -16,7 +16,7 @@ pub(crate) struct RaftState {
     // which the next election starts.
     //
     // 2B, persistent: the log. "Volatile state on all servers": the last committed index and the
-    // last delivered index. "Volatile state on leaders": for each server, the next index to send,
+    // last applied index. "Volatile state on leaders": for each server, the next index to send,
     // and the highest index that it is known to have.
 }
 

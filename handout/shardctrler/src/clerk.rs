@@ -8,7 +8,7 @@ use crate::rpc::CtrlerClient;
 /// A client of the controller. See [`labapi::CtrlerClerk`] for what its methods promise.
 #[derive(Debug)]
 pub struct Clerk {
-    /// A client for each server. The order is random, so an index here is no server number.
+    /// A client for each server. The order is random, so an index here is not a server number.
     servers: Vec<CtrlerClient>,
     // 4A: the server that answered last (K7); an identifier for each request (G1).
 }

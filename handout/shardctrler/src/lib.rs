@@ -12,7 +12,7 @@
 //! | `server.rs` | the handle, the handler, and the apply loop (G1, G3) |
 //! | `balance.rs` | which shards move after a join or a leave (G2, G4, G5) |
 //!
-//! Files, messages and private types are a proposal, and you may change them. Keep only
+//! Files, messages and private types are a suggestion, and you may change them. Keep only
 //! [`CtrlerServer`], [`Clerk`] and their traits: the tests use them.
 
 // The skeleton has code that is not used yet. Remove this line when part 4A passes.

@@ -37,7 +37,7 @@ impl labapi::CtrlerServer for CtrlerServer {
             state: Mutex::new(CtrlerState {}),
         };
         // 4A: move `deliveries` into the thread of the apply loop (K5): `for message in deliveries`
-        // ends when Raft does. Skip empty commands: they are blank entries of Raft.
+        // ends when Raft does. Skip empty commands: they are Raft's no-op entries.
         drop::<Receiver<ApplyMsg>>(deliveries);
         Self { server: Arc::new(server) }
     }

@@ -13,7 +13,7 @@
 //! | `moves.rs` | new configurations, and the moves of shards (M2, M4, M5, M6, M8, M10, M12, M13) |
 //! | `snapshot.rs` | when to take a snapshot, and its contents (M9) |
 //!
-//! Files, messages and private types are a proposal, and you may change them. Keep only
+//! Files, messages and private types are a suggestion, and you may change them. Keep only
 //! [`ShardKvServer`], [`Clerk`] and their traits: the tests use them.
 
 // The skeleton has code that is not used yet. Remove this line when part 4B passes.

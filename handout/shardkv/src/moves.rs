@@ -9,7 +9,7 @@
 // * a shard travels after its last write (M4), together with the request table (M6);
 // * a repeated or late copy changes nothing (M5);
 // * the new owner confirms a shard only after it has applied it (M12);
-// * a new leader finishes the open moves, even if no clerk sends anything (M8);
+// * a new leader finishes the pending moves, even if no clerk sends anything (M8);
 // * two groups may exchange shards at the same time, and a shard's first owner waits for nobody
 //   (M10).
 //

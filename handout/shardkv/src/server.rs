@@ -59,7 +59,7 @@ impl labapi::ShardKvServer for ShardKvServer {
             snapshot_above,
         };
         // 4B: move `deliveries` into the thread of the apply loop (M1): `for message in deliveries`
-        // ends when Raft does. Skip empty commands: they are blank entries of Raft.
+        // ends when Raft does. Skip empty commands: they are Raft's no-op entries.
         drop::<Receiver<ApplyMsg>>(deliveries);
         // 4B: start the threads of `moves.rs`. They must end when the apply loop does (S5).
         Self { server: Arc::new(server) }

@@ -1,13 +1,13 @@
-//! The way to a goal with joint consensus: first both sets, then the new one (part 5C).
+//! Reaching a target configuration by joint consensus: first both sets, then the new one (part 5C).
 //!
-//! Two leaders' first steps both need a majority of the old voters, so this design does without J2.
+//! Any two leaders' joint configurations both need a majority of the old voters, so J2 is unnecessary.
 //! Paper §6. Rules J1, J3, J5.
 
 use crate::configuration::Configuration;
 use crate::state::RaftState;
 
 impl RaftState {
-    /// The voters after the leader's next step. `None` if it has reached its goal, or must wait.
+    /// The leader's next configuration. `None` if it has reached its target, or must wait.
     pub(crate) fn next_step(&self) -> Option<Configuration> {
         let voters = self.log.voters();
         if voters.outgoing.is_some() {

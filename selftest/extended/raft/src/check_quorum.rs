@@ -1,6 +1,6 @@
-//! Check-quorum: a leader without a majority steps down (part 5A).
+//! CheckQuorum: a leader without a majority steps down (part 5A).
 //!
-//! It can commit nothing, but its heartbeats would keep some followers loyal (Q2). The others may need
+//! It can commit nothing, but its heartbeats would make some followers reject candidates (Q2). The others may need
 //! their votes. Thesis §6.2. Rule Q4.
 
 use crate::state::RaftState;

@@ -20,20 +20,20 @@ impl Configuration {
         self.0.contains(&server)
     }
 
-    /// Whether more than half of the voters agree. No other server is asked, so neither a newcomer (J5)
+    /// Whether more than half of the voters agree. No other server is asked, so neither a learner (J5)
     /// nor a removed leader (J7) counts.
     pub(crate) fn has_quorum(&self, agrees: impl Fn(usize) -> bool) -> bool {
         self.0.len() < 2 * self.0.iter().filter(|&&voter| agrees(voter)).count()
     }
 
-    /// One voter more. Each majority of the result meets each majority of `self` (J1).
+    /// One voter more. Each majority of the result overlaps each majority of `self` (J1).
     pub(crate) fn with(&self, server: usize) -> Self {
         let mut voters = self.0.clone();
         voters.insert(server);
         Self(voters)
     }
 
-    /// One voter less. The majorities meet here too (J1).
+    /// One voter less. The majorities overlap here too (J1).
     pub(crate) fn without(&self, server: usize) -> Self {
         let mut voters = self.0.clone();
         voters.remove(&server);

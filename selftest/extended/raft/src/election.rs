@@ -22,7 +22,7 @@ impl Server {
             // later. If it is earlier, the thread wakes late, but within the longest timeout.
             let deadline = state.election_deadline;
             if state.is_successor() {
-                self.stand(state); // T1: no pre-vote, and no heartbeat can put it off
+                self.stand(state); // T1: no pre-vote, and no heartbeat can delay it
                 state = self.lock();
             } else if Instant::now() < deadline {
                 state.wait_until(&self.ticker, deadline);
@@ -30,7 +30,7 @@ impl Server {
                 state.check_quorum();
                 state.reset_election_deadline();
             } else if !state.may_stand() {
-                state.reset_election_deadline(); // J7: a spare waits for a leader
+                state.reset_election_deadline(); // J7: a non-voter waits for a leader
             } else {
                 self.start_pre_vote(state); // Q1: also after an election without a winner
                 state = self.lock();
@@ -69,7 +69,7 @@ impl Server {
         }
     }
 
-    /// With the votes of a majority, the candidate becomes leader and sends a blank entry at once
+    /// With the votes of a majority, the candidate becomes leader and sends a no-op entry at once
     /// (E7, F1).
     fn count_votes(&self, state: &mut RaftState) {
         if state.has_won() {
@@ -125,7 +125,7 @@ impl RaftState {
 
     /// Restarts the election timer with a new random timeout (E4). Called only on the three
     /// occasions of E1 (a message from the current leader, a granted vote, a new election or
-    /// pre-vote), and by a leader, whose timer only says when it checks its quorum, or by a spare.
+    /// pre-vote), and by a leader, whose timer only says when it checks its quorum, or by a non-voter.
     pub(crate) fn reset_election_deadline(&mut self) {
         self.election_deadline = Instant::now() + timing::election_timeout();
     }

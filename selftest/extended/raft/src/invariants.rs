@@ -1,7 +1,7 @@
 //! Conditions that hold whenever the lock is free, and the changes that a critical section may
 //! make.
 //!
-//! Debug builds check them each time a thread releases the lock. So they find a mistake in the
+//! Debug builds check them each time a thread releases the lock. So they find a bug in the
 //! critical section that made it, not seconds later in another server.
 
 use crate::log::EntryId;
@@ -70,7 +70,7 @@ impl Observed {
 /// Figure 2: applied entries are committed, committed ones are in the log or in the snapshot.
 fn check_indexes(state: &RaftState) {
     let (base, last) = (state.log.base().index, state.log.last_index());
-    assert!(state.last_applied <= state.commit_index, "C3: delivered before it is committed");
+    assert!(state.last_applied <= state.commit_index, "C3: applied before it is committed");
     assert!(state.commit_index <= last, "A5: committed beyond the log's end");
     assert!(base <= state.commit_index, "N1: the snapshot covers uncommitted entries");
 }

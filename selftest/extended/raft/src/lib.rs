@@ -6,13 +6,13 @@
 //!
 //! | part | new file | contents |
 //! |---|---|---|
-//! | 5A | `pre_vote.rs` | both sides of the pre-vote, and loyalty to a leader |
+//! | 5A | `pre_vote.rs` | both sides of the pre-vote, and leader stickiness |
 //! | 5A | `check_quorum.rs` | a leader without a majority steps down |
 //! | 5B | `transfer.rs` | a leader hands over to a successor |
 //! | 5B | `read_index.rs` | a leader confirms reads without the log |
 //! | 5C | `configuration.rs` | the voters, and their quorums |
-//! | 5C | `membership.rs` | a leader's goal, and its own removal |
-//! | 5C | `steps.rs` | the way to the goal, one server at a time |
+//! | 5C | `membership.rs` | a leader's target configuration, and its own removal |
+//! | 5C | `steps.rs` | configuration changes, one server at a time |
 
 mod append_entries;
 mod apply;

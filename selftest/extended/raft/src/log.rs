@@ -17,7 +17,7 @@ pub struct Entry {
     pub term: u64,
     /// The command that the service passed to `start`.
     pub command: Vec<u8>,
-    /// The new voters, if this entry is a step of a change. Its command is then empty (J3).
+    /// The new voters, if this entry is a configuration change. Its command is then empty (J3).
     pub voters: Option<Configuration>,
 }
 
@@ -45,7 +45,7 @@ pub struct EntryId {
 pub(crate) struct Log {
     base: EntryId,
     entries: Vec<Entry>,
-    /// The voters at the base and after each later step, by index. This saves a search through the entries.
+    /// The voters at the base and after each later change, by index. This saves a search through the entries.
     configurations: BTreeMap<u64, Configuration>,
 }
 
@@ -55,7 +55,7 @@ impl Log {
         Self { base, entries: Vec::new(), configurations: BTreeMap::from([(base.index, voters)]) }
     }
 
-    /// The present voters. A step counts as soon as it is in the log, committed or not (J3).
+    /// The current voters. A change takes effect as soon as it is in the log, committed or not (J3).
     pub(crate) fn voters(&self) -> &Configuration {
         self.voters_at(self.last_index())
     }
@@ -66,7 +66,7 @@ impl Log {
         latest.expect("J4: the base has voters").1
     }
 
-    /// The index of the last step, or of the base if no step follows it.
+    /// The index of the last configuration change, or of the base if none follows it.
     pub(crate) fn last_step_index(&self) -> u64 {
         *self.configurations.keys().next_back().expect("J4: the base has voters")
     }

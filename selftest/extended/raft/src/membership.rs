@@ -1,6 +1,6 @@
-//! The leader's goal, and the duties of a server that is removed (part 5C).
+//! The leader's target configuration, and the duties of a server that is removed (part 5C).
 //!
-//! `steps.rs` chooses the way to the goal. Thesis §4.1, §4.2. Rules J1, J5, J7.
+//! `steps.rs` chooses each configuration change. Thesis §4.1, §4.2. Rules J1, J5, J7.
 
 use std::collections::BTreeSet;
 
@@ -13,12 +13,12 @@ use crate::state::{RaftState, Role};
 /// The voters that a leader works toward.
 pub(crate) struct Goal {
     pub(crate) servers: BTreeSet<usize>,
-    /// A newcomer has caught up when it holds this index. It may never reach the end of a growing log (J5).
+    /// A learner has caught up when it holds this index. It may never reach the end of a growing log (J5).
     pub(crate) catch_up_index: u64,
 }
 
 impl Server {
-    /// Takes a goal in place of the last one. From now on, the replicator also sends to its newcomers (J5).
+    /// Replaces the target configuration. From now on, the replicator also sends to its learners (J5).
     pub(crate) fn set_goal(&self, servers: BTreeSet<usize>) -> Result<(), Declined> {
         let mut state = self.lock();
         if state.killed || state.role() != Role::Leader {
@@ -32,10 +32,10 @@ impl Server {
         Ok(())
     }
 
-    /// Takes the leader's next step, if the last one is committed. Each reply may allow that. Rules J1, J7.
+    /// Appends the next configuration change, if the last is committed. Any reply may allow that. Rules J1, J7.
     pub(crate) fn advance_change(&self, state: &mut RaftState) {
         if state.has_uncommitted_step() {
-            return; // J1: the quorums before one step and after the next need not meet
+            return; // J1: the quorums before one change and after the next need not overlap
         }
         if state.is_transferring() {
             return; // T1: the log must not grow

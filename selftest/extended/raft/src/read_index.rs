@@ -1,4 +1,4 @@
-//! Reads without the log: a leader shows that its commit index is the newest (part 5B).
+//! ReadIndex: a leader confirms, without a log entry, that its commit index is the latest (part 5B).
 //!
 //! That needs two things. The leader must know all that earlier leaders have committed (F1), and no later
 //! leader may have been elected before the read began (F2). Thesis §6.4. Rules F1, F2, F3.

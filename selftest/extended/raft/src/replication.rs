@@ -42,7 +42,7 @@ pub(crate) struct Stamp {
 }
 
 impl Server {
-    /// Replicates a command, or a blank entry.
+    /// Replicates a command, or a no-op entry.
     pub(crate) fn propose(&self, state: &mut RaftState, command: Vec<u8>) -> Started {
         self.replicate(state, Entry { term: state.current_term, command, voters: None })
     }

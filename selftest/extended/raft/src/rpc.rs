@@ -19,7 +19,7 @@ labrpc::service! {
         fn append_entries(&self, args: AppendEntriesArgs) -> AppendEntriesReply;
         /// A leader sends a snapshot in place of entries that it has dropped. Paper §7.
         fn install_snapshot(&self, args: InstallSnapshotArgs) -> InstallSnapshotReply;
-        /// A leader tells its successor to stand for election at once. Thesis §3.10.
+        /// A leader tells its successor to start an election at once. Thesis §3.10.
         fn timeout_now(&self, args: TimeoutNowArgs) -> ();
     }
     /// Sends to one peer.
@@ -29,7 +29,7 @@ labrpc::service! {
 /// Arguments of the PreVote RPC.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PreVoteArgs {
-    /// The term in which the sender would stand. It is not in that term yet (Q1).
+    /// The term in which the sender would be a candidate. It is not in that term yet (Q1).
     pub term: u64,
     /// Index of the sender's last log entry.
     pub last_log_index: u64,
@@ -48,7 +48,7 @@ pub struct RequestVoteArgs {
     pub last_log_index: u64,
     /// Term of that entry.
     pub last_log_term: u64,
-    /// Whether the leader itself wants this election. Then loyalty is no reason to refuse (T1).
+    /// Whether the leader itself wants this election. Then leader stickiness does not apply (T1).
     pub is_transfer: bool,
 }
 

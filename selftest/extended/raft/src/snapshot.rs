@@ -49,7 +49,7 @@ impl Server {
         }
         state.follow_leader(args.term);
         if args.last_included_index <= state.commit_index {
-            return reply; // N4: we have these entries, and deliver them
+            return reply; // N4: we have these entries, and apply them
         }
 
         let base = EntryId { index: args.last_included_index, term: args.last_included_term };
@@ -57,7 +57,7 @@ impl Server {
         state.snapshot = args.data;
         state.commit_index = base.index;
         state.persist(); // N2, P1: log and snapshot together, before the reply leaves
-        self.wake_applier(&mut state); // N8: the applier delivers it, in order
+        self.wake_applier(&mut state); // N8: the applier sends it, in order
         reply
     }
 }
@@ -70,7 +70,7 @@ impl RaftState {
             return; // N9: a snapshot covers these entries already
         }
         assert!(index <= self.commit_index, "K8: a snapshot of {index}, which is not committed");
-        let voters = self.log.voters_at(index).clone(); // J4: a later step may still be undone
+        let voters = self.log.voters_at(index).clone(); // J4: a later change may still be undone
         self.log.compact_to(EntryId { index, term: self.log.term_at(index) }, voters); // N1
         self.snapshot = data;
         self.persist(); // N2, N10

@@ -38,7 +38,7 @@ pub(crate) enum Role {
 pub(crate) struct RaftState {
     /// The number of this server, from 0.
     pub(crate) me: usize,
-    /// How many servers the cluster has, with this one and the spares.
+    /// How many servers the cluster has, with this one and the non-voters.
     pub(crate) server_count: usize,
 
     // Persistent on all servers. After a change, call `persist` before you release the lock (P1).
@@ -55,7 +55,7 @@ pub(crate) struct RaftState {
     /// Entries up to and including this one are committed. Never falls (A7). After a change, wake
     /// the applier before you release the lock (C4).
     pub(crate) commit_index: u64,
-    /// Entries up to and including this one were delivered. Only the applier changes it.
+    /// Entries up to and including this one were applied. Only the applier changes it.
     pub(crate) last_applied: u64,
     /// Only the `become_...` methods change it.
     role: Role,
@@ -91,7 +91,7 @@ pub(crate) struct RaftState {
     pub(crate) transfer: Option<Transfer>,
     /// The reads of this leadership (F2).
     pub(crate) reads: Reads,
-    /// The last goal of this leadership (J1).
+    /// The latest target configuration of this leadership (J1).
     pub(crate) goal: Option<Goal>,
 
     /// Each call of `wait_while_leader` holds the other end of one of these channels. It returns
@@ -161,7 +161,7 @@ impl RaftState {
         self.role
     }
 
-    /// The servers to which this one sends requests: the other voters, and a leader's newcomers (J5).
+    /// The servers to which this one sends requests: the other voters, and a leader's learners (J5).
     pub(crate) fn peers(&self) -> impl Iterator<Item = usize> + use<> {
         let voters = self.log.voters();
         let is_in_goal = |server| self.goal.as_ref().is_some_and(|it| it.servers.contains(&server));
@@ -221,7 +221,7 @@ impl RaftState {
 
     /// Begins a pre-vote. Term and vote stay, so there is nothing to save. Thesis §9.6. Rule Q1.
     pub(crate) fn become_pre_candidate(&mut self) {
-        assert_ne!(self.role, Role::Leader, "E2: a leader does not stand for election");
+        assert_ne!(self.role, Role::Leader, "E2: a leader does not start an election");
         self.role = Role::PreCandidate;
         self.pre_vote_round += 1;
         self.votes = BTreeSet::from([self.me]);
@@ -229,7 +229,7 @@ impl RaftState {
 
     /// Becomes a candidate in a new term, and votes for itself. Paper §5.2. Rules E2, E8, L2.
     pub(crate) fn become_candidate(&mut self) {
-        assert_ne!(self.role, Role::Leader, "E2: a leader does not stand for election");
+        assert_ne!(self.role, Role::Leader, "E2: a leader does not start an election");
         self.role = Role::Candidate;
         self.current_term += 1;
         self.leader_heard = None; // Q2: the new term has no leader yet

@@ -1,4 +1,4 @@
-//! The way to a goal: one server at a time (part 5C).
+//! Reaching a target configuration, one server at a time (part 5C).
 //!
 //! Thesis §4.1, with Ongaro's correction of 2015. Rules J1, J2, J5.
 
@@ -6,21 +6,21 @@ use crate::configuration::Configuration;
 use crate::state::RaftState;
 
 impl RaftState {
-    /// The voters after the leader's next step. `None` if it has reached its goal, or must wait.
+    /// The leader's next configuration. `None` if it has reached its target, or must wait.
     pub(crate) fn next_step(&self) -> Option<Configuration> {
         let (goal, voters) = (self.goal.as_ref()?, self.log.voters());
         if self.log.term_at(self.commit_index) != self.current_term {
-            return None; // J2: an earlier leader with another step could still be elected
+            return None; // J2: an earlier leader with a different change could still be elected
         }
 
-        // Newcomers come first, so the voters never become fewer than the goal has.
+        // Add before removing, so that the number of voters never drops below the target's.
         if let Some(&newcomer) = goal.servers.iter().find(|&&server| !voters.contains(server)) {
             let has_caught_up = goal.catch_up_index <= self.match_index[newcomer]; // J5
             return has_caught_up.then(|| voters.with(newcomer));
         }
 
         // Silent servers leave first, or the quorum could need them. The leader leaves last, because
-        // the goal ends with its leadership.
+        // it forgets the target when it steps down.
         let mut in_order = Vec::from_iter(self.peers());
         in_order.sort_by_key(|&peer| self.last_reply[peer]);
         in_order.push(self.me);

@@ -15,7 +15,7 @@ pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 const ELECTION_TIMEOUT_MILLIS: RangeInclusive<u64> = 400..=800;
 
 /// How long a follower refuses candidates after it has heard its leader. With the shortest election
-/// timeout, the first server that misses the leader finds the others free (Q2).
+/// timeout, the first server that misses the leader finds the others willing to vote (Q2).
 pub(crate) const LOYALTY: Duration = Duration::from_millis(*ELECTION_TIMEOUT_MILLIS.start());
 
 /// A leader steps down if no majority has replied for this long: several slow round trips (Q4).

@@ -1,7 +1,7 @@
 //! Leadership transfer: a leader hands over to a successor, without an election timeout (part 5B).
 //!
-//! The leader takes no more commands, so the target catches up. Then it tells the target to stand, and
-//! the target's new term deposes it. Thesis §3.10. Rules T1, T2.
+//! The leader stops accepting commands, so the target catches up. Then it tells the target to start an
+//! election, and the target's new term deposes it. Thesis §3.10. Rules T1, T2.
 
 use labapi::extensions::Declined;
 use labrt::time::Instant;

@@ -15,11 +15,11 @@
 //! | 2A | `heartbeat.rs` | the leader's side of AppendEntries |
 //! | 2B | `log.rs` | entries |
 //! | 2B | `append_entries.rs` | the follower's side of AppendEntries |
-//! | 2B | `apply.rs` | delivering committed entries |
+//! | 2B | `apply.rs` | applying committed entries |
 //! | 2C | `persist.rs` | the state that survives a crash |
-//! | 2D | `snapshot.rs` | dropping the log's beginning, and both sides of InstallSnapshot |
+//! | 2D | `snapshot.rs` | log compaction, and both sides of InstallSnapshot |
 //!
-//! Files, private types and methods are a proposal, and you may change them. Keep only [`Raft`]
+//! Files, private types and methods are a suggestion, and you may change them. Keep only [`Raft`]
 //! with its trait, and the field names of the messages: the tests use them. Begin where the code
 //! says "not implemented yet".
 

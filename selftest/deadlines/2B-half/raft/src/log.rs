@@ -11,7 +11,7 @@ pub struct Entry {
     pub command: Vec<u8>,
 }
 
-/// The entries, by their index. Index 0 stands before the first entry, and has term 0.
+/// The entries, by their index. Index 0 comes before the first entry, and has term 0.
 #[derive(Debug, Default)]
 pub(crate) struct Log {
     entries: Vec<Entry>,

@@ -1,4 +1,4 @@
-//! Committing entries, and delivering them. Rules S2, C1, C2, C3, C4, L4.
+//! Committing entries, and applying them. Rules S2, C1, C2, C3, C4, L4.
 
 use labapi::ApplyMsg;
 use labrt::channel::Sender;

@@ -1,4 +1,4 @@
-//! Dropping the log's beginning, and both sides of InstallSnapshot (part 2D). Figure 13; paper §7.
+//! Log compaction, and both sides of InstallSnapshot (part 2D). Figure 13; paper §7.
 //! Rules N of the student guide.
 
 use crate::rpc::{InstallSnapshotArgs, InstallSnapshotReply, received};
@@ -46,7 +46,7 @@ impl Server {
     ) -> InstallSnapshotReply {
         let mut state = self.state.lock();
         let index = args.last_included_index;
-        // N4 alone is not enough: a newer snapshot may be installed, but not delivered yet.
+        // N4 alone is not enough: a newer snapshot may be installed, but not applied yet.
         if state.accept_leader(args.term)
             && index > state.last_applied.max(state.log.snapshot_index())
         {

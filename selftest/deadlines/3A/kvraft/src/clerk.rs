@@ -12,7 +12,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 /// A client of the service. See [`labapi::KvClerk`] for what its methods promise.
 #[derive(Debug)]
 pub struct Clerk {
-    /// A client for each server. The order is random, so an index here is no server number.
+    /// A client for each server. The order is random, so an index here is not a server number.
     servers: Vec<KvClient>,
     /// The server that answered last (K7).
     leader: usize,

@@ -14,7 +14,7 @@
 //! | 3A | `waiters.rs` | the waiting handlers (K2, K4) |
 //! | 3B | `snapshot.rs` | the contents of a snapshot (K8) |
 //!
-//! Files, messages and private types are a proposal, and you may change them. Keep only
+//! Files, messages and private types are a suggestion, and you may change them. Keep only
 //! [`KvServer`], [`Clerk`] and their traits: the tests use them.
 
 // The skeleton has code that is not used yet. Remove this line when part 3B passes.

@@ -13,7 +13,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 /// A client of the controller. See [`labapi::CtrlerClerk`] for what its methods promise.
 #[derive(Debug)]
 pub struct Clerk {
-    /// A client for each server. The order is random, so an index here is no server number.
+    /// A client for each server. The order is random, so an index here is not a server number.
     servers: Vec<CtrlerClient>,
     /// The server that answered last (K7).
     leader: usize,

@@ -14,7 +14,7 @@
 //! | `waiters.rs` | the waiting handlers (K2, K4) |
 //! | `balance.rs` | which shards move after a join or a leave (G2, G4, G5) |
 //!
-//! Files, messages and private types are a proposal, and you may change them. Keep only
+//! Files, messages and private types are a suggestion, and you may change them. Keep only
 //! [`CtrlerServer`], [`Clerk`] and their traits: the tests use them.
 
 mod balance;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 labrpc::service! {
     /// The requests of clerks to the controller.
     pub trait CtrlerRpc {
-        /// Does an operation, and answers when it was applied (K9).
+        /// Performs an operation, and replies once it has been applied (K9).
         fn operate(&self, request: Request) -> Reply;
     }
     /// Asks one server. `client.operate(&request)` waits, and returns the reply or

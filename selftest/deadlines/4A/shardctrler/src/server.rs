@@ -99,7 +99,7 @@ impl Server {
 
     fn apply(&self, command: &[u8]) {
         if command.is_empty() {
-            return; // A blank entry of Raft.
+            return; // A no-op entry from Raft.
         }
         let request: Request = labgob::from_bytes(command).expect("the log has only requests");
         let id = request.id;

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 labrpc::service! {
     /// The requests of clerks and of other groups to a server.
     pub trait ShardKvRpc {
-        /// Does an operation, and answers when it was applied (K9).
+        /// Performs an operation, and replies once it has been applied (K9).
         fn operate(&self, request: Request) -> Reply;
         // 4B: the methods with which groups move shards.
     }

@@ -126,7 +126,7 @@ impl Server {
 
     fn apply(&self, command: &[u8]) {
         if command.is_empty() {
-            return; // A blank entry of Raft.
+            return; // A no-op entry from Raft.
         }
         let command = Command::decode(command);
         let mut state = self.state.lock();

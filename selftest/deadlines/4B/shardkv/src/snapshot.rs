@@ -1,4 +1,4 @@
-//! Snapshots (part 4B): all replicated state, with the open moves. Rule M9.
+//! Snapshots (part 4B): all replicated state, with the pending moves. Rule M9.
 
 use crate::store::Store;
 

@@ -10,12 +10,12 @@ use crate::rpc::{Pull, Reply, Request, Transfer};
 use crate::shard::Shard;
 
 /// A configuration turns `Elsewhere` into `Awaited`, and `Served` into `Elsewhere`. A transfer turns
-/// `Awaited` into `Served`. No shard is "leaving": the giver keeps a frozen copy and goes on.
+/// `Awaited` into `Served`. No shard is "leaving": the source group keeps a frozen copy and goes on.
 #[derive(Default, Serialize, Deserialize)]
 enum ShardState {
     #[default]
     Elsewhere,
-    /// Has the names of the giver's servers, because the present configuration may lack them.
+    /// Has the names of the source group's servers, because the current configuration may lack them.
     Awaited(Vec<String>),
     Served(Shard),
 }
@@ -66,7 +66,7 @@ impl Store {
         self.config = next;
     }
 
-    /// One request for each giver, by the names of its servers.
+    /// One request for each source group, by the names of its servers.
     pub(crate) fn open_pulls(&self) -> BTreeMap<Vec<String>, Pull> {
         let mut pulls: BTreeMap<Vec<String>, Pull> = BTreeMap::new();
         for (shard, state) in self.shards.iter().enumerate() {

@@ -11,7 +11,7 @@ use crate::state::RaftState;
 /// The voters that a leader works toward.
 pub(crate) struct Goal {
     voters: BTreeSet<usize>,
-    /// A newcomer must acknowledge this index before it counts (J5).
+    /// A learner must acknowledge this index before it counts (J5).
     catch_up_index: u64,
 }
 
@@ -24,7 +24,7 @@ impl RaftState {
         self.log.voters().iter().copied().filter(|&peer| peer != self.me).collect()
     }
 
-    /// On a leader: the peers that get its log. Newcomers need it before they count (J5).
+    /// On a leader: the peers that get its log. Learners need it before they count (J5).
     pub(crate) fn recipients(&self) -> BTreeSet<usize> {
         let mut peers = self.log.voters().clone();
         if let Some(goal) = &self.goal {
@@ -34,22 +34,22 @@ impl RaftState {
         peers
     }
 
-    /// Whether this server may stand and lead. A removed server may until its removal is committed,
+    /// Whether this server may campaign and lead. A removed server may until its removal is committed,
     /// because it may be the only one with that step (J7).
     pub(crate) fn may_lead(&self) -> bool {
         let previous = self.uncommitted_step().and_then(|index| self.log.voters_at(index - 1));
         self.is_voter(self.me) || previous.is_some_and(|voters| voters.contains(&self.me))
     }
 
-    /// Replaces the goal. The ticker takes the steps.
+    /// Replaces the target configuration. The ticker makes the changes.
     pub(crate) fn set_goal(&mut self, voters: BTreeSet<usize>) -> Result<(), Declined> {
         if !self.leads() {
             return Err(Declined::NotLeader);
         }
         if voters.is_empty() || voters.iter().any(|&server| server >= self.cluster_size) {
-            return Err(Declined::Busy); // `Declined` has no reason for an impossible goal.
+            return Err(Declined::Busy); // `Declined` has no reason for an impossible target.
         }
-        // A repeated call keeps the index. Otherwise a newcomer could chase it forever.
+        // A repeated call keeps the index. Otherwise a learner could chase it forever.
         if self.goal.as_ref().is_none_or(|goal| goal.voters != voters) {
             self.goal = Some(Goal { voters, catch_up_index: self.log.last_index() });
         }
@@ -61,7 +61,7 @@ impl RaftState {
         self.log.last_step_index().filter(|&index| index > self.commit_index)
     }
 
-    /// The voters after the next step. `None` if no step is left, or if no newcomer is ready.
+    /// The next configuration. `None` if no change is left, or if no learner is ready.
     fn next_voters(&self) -> Option<BTreeSet<usize>> {
         let goal = self.goal.as_ref()?;
         let mut voters = self.log.voters().clone();
@@ -85,13 +85,13 @@ impl RaftState {
 }
 
 impl Server {
-    /// On a leader: takes the next step toward its goal, if that is safe (J1, J2).
+    /// On a leader: makes the next change toward its target, if that is safe (J1, J2).
     pub(crate) fn advance_change(&self, state: &mut RaftState) {
         if !state.has_committed_in_term() || state.uncommitted_step().is_some() {
             return;
         }
         if state.transfer.is_some() {
-            return; // The target needs the whole log, so the log must not grow (T1).
+            return; // The successor needs the whole log, so the log must not grow (T1).
         }
         if let Some(voters) = state.next_voters() {
             let step =
