@@ -10,12 +10,12 @@ use crate::server::Server;
 impl Server {
     /// Applies the messages from Raft in log order. Only this loop writes the store
     /// (K5). It ends when Raft does.
-    pub(crate) fn run_apply_loop(self: Arc<Self>, deliveries: &Receiver<ApplyMsg>) {
-        for message in deliveries {
+    pub(crate) fn run_apply_loop(self: Arc<Self>, apply_rx: &Receiver<ApplyMsg>) {
+        for message in apply_rx {
             match message {
                 ApplyMsg::Command { index, command } => {
                     self.apply(&command);
-                    self.snapshot_if_due(index, deliveries.len());
+                    self.snapshot_if_due(index, apply_rx.len());
                 }
                 ApplyMsg::Snapshot { data, .. } => self.restore(&data),
             }

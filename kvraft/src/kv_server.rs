@@ -17,7 +17,7 @@ use crate::waiters::Waiters;
 /// How many messages may wait for the apply loop. Without this buffer, the machine would switch
 /// threads for each command. On a slow machine a server could then fall behind, and its log could
 /// not shrink (K8).
-const DELIVERIES_WAITING_MAX: usize = 64;
+const APPLY_CHANNEL_CAPACITY: usize = 64;
 
 /// A server of the service. See [`labapi::KvServer`] for what its methods promise.
 #[derive(Clone)]
@@ -34,7 +34,7 @@ impl labapi::KvServer for KvServer {
         snapshot_above: Option<usize>,
     ) -> Self {
         let store = snapshot::decode(&persister.snapshot());
-        let (apply, deliveries) = bounded(DELIVERIES_WAITING_MAX);
+        let (apply, apply_rx) = bounded(APPLY_CHANNEL_CAPACITY);
         let (to_watch, led_terms) = unbounded();
         let server = Arc::new(Server {
             raft: Raft::make(peers, me, Arc::clone(&persister), apply),
@@ -50,7 +50,7 @@ impl labapi::KvServer for KvServer {
         });
 
         let (looping, watching) = (Arc::clone(&server), Arc::clone(&server));
-        spawn("apply loop", move || looping.run_apply_loop(&deliveries)); // K5
+        spawn("apply loop", move || looping.run_apply_loop(&apply_rx)); // K5
         spawn("leadership watch", move || watching.run_leadership_watch(&led_terms)); // K2
         Self { server }
     }

@@ -67,7 +67,7 @@ impl Server {
     /// Waits until the request was applied. If this server loses its leadership, or if the wait
     /// takes too long, the request may still be applied, and the clerk tries another server (K2).
     fn wait(&self, ticket: &Ticket) -> Reply {
-        ticket.answer.recv_timeout(timing::ANSWER_PATIENCE).unwrap_or_else(|_| {
+        ticket.answer.recv_timeout(timing::ANSWER_TIMEOUT).unwrap_or_else(|_| {
             self.state.lock().waiters.remove(ticket);
             Reply::Retry
         })

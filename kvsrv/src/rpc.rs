@@ -60,6 +60,6 @@ pub(crate) fn received<R>(reply: Result<R, RpcError>) -> Option<R> {
     match reply {
         Ok(reply) => Some(reply),
         Err(RpcError::NoReply) => None,
-        Err(mistake) => panic!("{mistake}"),
+        Err(error) => panic!("{error}"),
     }
 }

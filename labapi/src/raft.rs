@@ -119,24 +119,24 @@ pub trait Raft: Send + Sync + 'static {
 
     /// Only for part 5C: like [`Raft::make`], for a cluster whose voters can change. Always return `Some`.
     ///
-    /// `founders` is the initial configuration: the voters at index 0. Every server gets the same set at
+    /// `initial` is the initial configuration: the voters at index 0. Every server gets the same set at
     /// every start, so the saved state overrides it (rules J3, J4). The other peers are *non-voters*.
     /// They run from the beginning, and `me` may be one of them.
     fn make_with_voters(
         peers: Vec<ClientEnd>,
         me: usize,
-        founders: BTreeSet<usize>,
+        initial: BTreeSet<usize>,
         persister: Arc<Persister>,
         apply: Sender<ApplyMsg>,
     ) -> Option<Self>
     where
         Self: Sized,
     {
-        let _ = (peers, me, founders, persister, apply);
+        let _ = (peers, me, initial, persister, apply);
         None
     }
 
-    /// Only for part 5C: asks this leader to change the voters to `goal` (rules J1, J2, J5, J7). This target
+    /// Only for part 5C: asks this leader to change the voters to `target` (rules J1, J2, J5, J7). This target
     /// configuration is any non-empty set of peers. It may omit this server, or equal the current voters.
     ///
     /// Returns at once. The leader may make one configuration change or all of them, because the tests
@@ -147,8 +147,8 @@ pub trait Raft: Send + Sync + 'static {
     ///
     /// # Errors
     /// If this server does not accept the target now.
-    fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
-        let _ = goal;
+    fn change_voters(&self, target: BTreeSet<usize>) -> Result<(), Declined> {
+        let _ = target;
         Err(Declined::Unsupported)
     }
 

@@ -10,8 +10,8 @@ use crate::server::Server;
 impl Server {
     /// Applies the messages from Raft in log order. Only this loop writes the history
     /// (K5). It ends when Raft does.
-    pub(crate) fn run_apply_loop(self: Arc<Self>, deliveries: &Receiver<ApplyMsg>) {
-        for message in deliveries {
+    pub(crate) fn run_apply_loop(self: Arc<Self>, apply_rx: &Receiver<ApplyMsg>) {
+        for message in apply_rx {
             match message {
                 // A no-op entry, which a Raft may append when it becomes the leader.
                 ApplyMsg::Command { command, .. } if command.is_empty() => {}

@@ -57,7 +57,7 @@ impl Clerk {
                 Ok(Reply::Applied { config }) => return config,
                 Ok(Reply::Retry) => refusal_count += 1,
                 Err(RpcError::NoReply) => refusal_count = 0, // it may still be the leader
-                Err(mistake) => panic!("{mistake}"),
+                Err(error) => panic!("{error}"),
             }
             self.leader = (self.leader + 1) % self.servers.len();
             if refusal_count == self.servers.len() {

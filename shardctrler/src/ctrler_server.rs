@@ -16,7 +16,7 @@ use crate::waiters::Waiters;
 
 /// How many messages may wait for the apply loop. Without this buffer, the machine would switch
 /// threads for each command.
-const DELIVERIES_WAITING_MAX: usize = 64;
+const APPLY_CHANNEL_CAPACITY: usize = 64;
 
 /// A server of the controller. See [`labapi::CtrlerServer`] for what its methods promise.
 #[derive(Clone)]
@@ -28,7 +28,7 @@ impl labapi::CtrlerServer for CtrlerServer {
     /// Starts the server's Raft and its two threads. After a restart, Raft replays the whole log
     /// again, and that rebuilds the history.
     fn make(peers: Vec<ClientEnd>, me: usize, persister: Arc<Persister>) -> Self {
-        let (apply, deliveries) = bounded(DELIVERIES_WAITING_MAX);
+        let (apply, apply_rx) = bounded(APPLY_CHANNEL_CAPACITY);
         let (to_watch, led_terms) = unbounded();
         let server = Arc::new(Server {
             raft: Raft::make(peers, me, persister, apply),
@@ -41,7 +41,7 @@ impl labapi::CtrlerServer for CtrlerServer {
         });
 
         let (looping, watching) = (Arc::clone(&server), Arc::clone(&server));
-        spawn("apply loop", move || looping.run_apply_loop(&deliveries)); // K5
+        spawn("apply loop", move || looping.run_apply_loop(&apply_rx)); // K5
         spawn("leadership watch", move || watching.run_leadership_watch(&led_terms)); // K2
         Self { server }
     }

@@ -123,6 +123,6 @@ pub(crate) fn received<T>(result: Result<T, RpcError>) -> Option<T> {
     match result {
         Ok(reply) => Some(reply),
         Err(RpcError::NoReply) => None,
-        Err(mistake) => panic!("{mistake}"),
+        Err(error) => panic!("{error}"),
     }
 }

@@ -41,16 +41,16 @@ impl labapi::KvServer for KvServer {
         snapshot_above: Option<usize>,
     ) -> Self {
         // With a buffer, Raft and the apply loop do not have to take turns for each command.
-        let (apply, deliveries) = bounded(64);
+        let (apply, apply_rx) = bounded(64);
         let server = Server {
             raft: Raft::make(peers, me, Arc::clone(&persister), apply),
             state: Mutex::new(KvState {}),
             persister,
             snapshot_above,
         };
-        // 3A: move `deliveries` into the thread of the apply loop (K5): `for message in deliveries`
+        // 3A: move `apply_rx` into the thread of the apply loop (K5): `for message in apply_rx`
         // ends when Raft does.
-        drop::<Receiver<ApplyMsg>>(deliveries);
+        drop::<Receiver<ApplyMsg>>(apply_rx);
         Self { server: Arc::new(server) }
     }
 

@@ -31,14 +31,14 @@ struct CtrlerState {
 impl labapi::CtrlerServer for CtrlerServer {
     fn make(peers: Vec<ClientEnd>, me: usize, persister: Arc<Persister>) -> Self {
         // With a buffer, Raft and the apply loop do not have to take turns for each command.
-        let (apply, deliveries) = bounded(64);
+        let (apply, apply_rx) = bounded(64);
         let server = Server {
             raft: Raft::make(peers, me, persister, apply),
             state: Mutex::new(CtrlerState {}),
         };
-        // 4A: move `deliveries` into the thread of the apply loop (K5): `for message in deliveries`
+        // 4A: move `apply_rx` into the thread of the apply loop (K5): `for message in apply_rx`
         // ends when Raft does. Skip empty commands: they are Raft's no-op entries.
-        drop::<Receiver<ApplyMsg>>(deliveries);
+        drop::<Receiver<ApplyMsg>>(apply_rx);
         Self { server: Arc::new(server) }
     }
 

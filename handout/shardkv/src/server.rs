@@ -48,7 +48,7 @@ impl labapi::ShardKvServer for ShardKvServer {
         directory: Arc<dyn Directory>,
     ) -> Self {
         // With a buffer, Raft and the apply loop do not have to take turns for each command.
-        let (apply, deliveries) = bounded(64);
+        let (apply, apply_rx) = bounded(64);
         let server = Server {
             group,
             controller,
@@ -58,9 +58,9 @@ impl labapi::ShardKvServer for ShardKvServer {
             persister,
             snapshot_above,
         };
-        // 4B: move `deliveries` into the thread of the apply loop (M1): `for message in deliveries`
+        // 4B: move `apply_rx` into the thread of the apply loop (M1): `for message in apply_rx`
         // ends when Raft does. Skip empty commands: they are Raft's no-op entries.
-        drop::<Receiver<ApplyMsg>>(deliveries);
+        drop::<Receiver<ApplyMsg>>(apply_rx);
         // 4B: start the threads of `moves.rs`. They must end when the apply loop does (S5).
         Self { server: Arc::new(server) }
     }

@@ -15,13 +15,13 @@ impl RaftState {
             return Some(Configuration::new(voters.incoming.clone()));
         }
 
-        let goal = self.goal.as_ref().filter(|goal| goal.servers != voters.incoming)?;
-        let mut newcomers = goal.servers.difference(&voters.incoming);
-        if newcomers.any(|&newcomer| self.match_index[newcomer] < goal.catch_up_index) {
+        let target = self.target.as_ref().filter(|target| target.servers != voters.incoming)?;
+        let mut learners = target.servers.difference(&voters.incoming);
+        if learners.any(|&learner| self.match_index[learner] < target.catch_up_index) {
             return None; // J5
         }
         Some(Configuration {
-            incoming: goal.servers.clone(),
+            incoming: target.servers.clone(),
             outgoing: Some(voters.incoming.clone()),
         })
     }

@@ -22,14 +22,14 @@ impl Server {
             // later. If it is earlier, the thread wakes late, but within the longest timeout.
             let deadline = state.election_deadline;
             if state.is_successor() {
-                self.stand(state); // T1: no pre-vote, and no heartbeat can delay it
+                self.campaign(state); // T1: no pre-vote, and no heartbeat can delay it
                 state = self.lock();
             } else if Instant::now() < deadline {
                 state.wait_until(&self.ticker, deadline);
             } else if state.role() == Role::Leader {
                 state.check_quorum();
                 state.reset_election_deadline();
-            } else if !state.may_stand() {
+            } else if !state.may_campaign() {
                 state.reset_election_deadline(); // J7: a non-voter waits for a leader
             } else {
                 self.start_pre_vote(state); // Q1: also after an election without a winner
@@ -40,7 +40,7 @@ impl Server {
 
     /// Begins an election, and releases the lock. Then it asks each peer for its vote, in a thread of its
     /// own (S3). All peers get the same arguments (L5).
-    pub(crate) fn stand(self: &Arc<Self>, mut state: StateGuard<'_>) {
+    pub(crate) fn campaign(self: &Arc<Self>, mut state: StateGuard<'_>) {
         let (args, peers) = (state.start_election(), state.peers());
         self.count_votes(&mut state);
         drop(state); // L4

@@ -11,7 +11,7 @@ use crate::server::Server;
 use crate::state::{RaftState, Role};
 
 /// The voters that a leader works toward.
-pub(crate) struct Goal {
+pub(crate) struct TargetConfig {
     pub(crate) servers: BTreeSet<usize>,
     /// A learner has caught up when it holds this index. It may never reach the end of a growing log (J5).
     pub(crate) catch_up_index: u64,
@@ -19,13 +19,13 @@ pub(crate) struct Goal {
 
 impl Server {
     /// Replaces the target configuration. From now on, the replicator also sends to its learners (J5).
-    pub(crate) fn set_goal(&self, servers: BTreeSet<usize>) -> Result<(), Declined> {
+    pub(crate) fn set_target(&self, servers: BTreeSet<usize>) -> Result<(), Declined> {
         let mut state = self.lock();
         if state.killed || state.role() != Role::Leader {
             return Err(Declined::NotLeader);
         }
-        if state.goal.as_ref().is_none_or(|goal| goal.servers != servers) {
-            state.goal = Some(Goal { servers, catch_up_index: state.log.last_index() });
+        if state.target.as_ref().is_none_or(|target| target.servers != servers) {
+            state.target = Some(TargetConfig { servers, catch_up_index: state.log.last_index() });
             self.wake_replicator();
         }
         self.advance_change(&mut state);
@@ -56,7 +56,7 @@ impl RaftState {
 
     /// Whether this server may begin an election. Until its removal is committed, it may be the only one
     /// whose log can win (J7).
-    pub(crate) fn may_stand(&self) -> bool {
+    pub(crate) fn may_campaign(&self) -> bool {
         let was_voter = || self.log.voters_at(self.log.last_step_index() - 1).contains(self.me);
         self.log.voters().contains(self.me) || self.has_uncommitted_step() && was_voter()
     }

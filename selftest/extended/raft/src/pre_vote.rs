@@ -47,7 +47,7 @@ impl Server {
     /// Starts an election if a majority has said yes (Q1). Releases the lock in any case.
     fn count_pre_votes(self: &Arc<Self>, state: StateGuard<'_>) {
         if !state.killed && state.has_won() {
-            self.stand(state);
+            self.campaign(state);
         }
     }
 

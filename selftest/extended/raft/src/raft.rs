@@ -31,11 +31,11 @@ impl Raft {
     fn new(
         peers: Vec<ClientEnd>,
         me: usize,
-        founders: BTreeSet<usize>,
+        initial: BTreeSet<usize>,
         persister: Arc<Persister>,
         apply: Sender<ApplyMsg>,
     ) -> Self {
-        let mut state = RaftState::new(me, peers.len(), founders, persister);
+        let mut state = RaftState::new(me, peers.len(), initial, persister);
         state.restore();
         let peers = peers.into_iter().map(RaftClient::new).collect();
         let server = Arc::new(Server::new(peers, state));
@@ -62,11 +62,11 @@ impl labapi::Raft for Raft {
     fn make_with_voters(
         peers: Vec<ClientEnd>,
         me: usize,
-        founders: BTreeSet<usize>,
+        initial: BTreeSet<usize>,
         persister: Arc<Persister>,
         apply: Sender<ApplyMsg>,
     ) -> Option<Self> {
-        Some(Self::new(peers, me, founders, persister, apply))
+        Some(Self::new(peers, me, initial, persister, apply))
     }
 
     fn services(&self) -> Vec<Service> {
@@ -125,8 +125,8 @@ impl labapi::Raft for Raft {
         self.server.confirm_read()
     }
 
-    fn change_voters(&self, goal: BTreeSet<usize>) -> Result<(), Declined> {
-        self.server.set_goal(goal)
+    fn change_voters(&self, target: BTreeSet<usize>) -> Result<(), Declined> {
+        self.server.set_target(target)
     }
 
     fn voters_at(&self, index: u64) -> Option<Voters> {

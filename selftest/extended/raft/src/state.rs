@@ -11,7 +11,7 @@ use labrt::time::Instant;
 
 use crate::configuration::Configuration;
 use crate::log::{EntryId, Log};
-use crate::membership::Goal;
+use crate::membership::TargetConfig;
 use crate::persist::EncodedState;
 use crate::progress::Progress;
 use crate::read_index::Reads;
@@ -92,7 +92,7 @@ pub(crate) struct RaftState {
     /// The reads of this leadership (F2).
     pub(crate) reads: Reads,
     /// The latest target configuration of this leadership (J1).
-    pub(crate) goal: Option<Goal>,
+    pub(crate) target: Option<TargetConfig>,
 
     /// Each call of `wait_while_leader` holds the other end of one of these channels. It returns
     /// when this end is dropped (K2).
@@ -122,7 +122,7 @@ impl RaftState {
     pub(crate) fn new(
         me: usize,
         server_count: usize,
-        founders: BTreeSet<usize>,
+        initial: BTreeSet<usize>,
         persister: Arc<Persister>,
     ) -> Self {
         Self {
@@ -130,7 +130,7 @@ impl RaftState {
             server_count,
             current_term: 0,
             voted_for: None,
-            log: Log::new(EntryId::default(), Configuration::new(founders)),
+            log: Log::new(EntryId::default(), Configuration::new(initial)),
             snapshot: Vec::new(),
             commit_index: 0,
             last_applied: 0,
@@ -147,7 +147,7 @@ impl RaftState {
             last_reply: Vec::new(),
             transfer: None,
             reads: Reads::default(),
-            goal: None,
+            target: None,
             leadership: Vec::new(),
             persister,
             encoded: EncodedState::default(),
@@ -164,9 +164,9 @@ impl RaftState {
     /// The servers to which this one sends requests: the other voters, and a leader's learners (J5).
     pub(crate) fn peers(&self) -> impl Iterator<Item = usize> + use<> {
         let voters = self.log.voters();
-        let is_in_goal = |server| self.goal.as_ref().is_some_and(|it| it.servers.contains(&server));
+        let is_in_target = |peer| self.target.as_ref().is_some_and(|it| it.servers.contains(&peer));
         let mut peers = Vec::from_iter(0..self.server_count);
-        peers.retain(|&peer| peer != self.me && (voters.contains(peer) || is_in_goal(peer)));
+        peers.retain(|&peer| peer != self.me && (voters.contains(peer) || is_in_target(peer)));
         peers.into_iter()
     }
 
@@ -208,7 +208,7 @@ impl RaftState {
             self.leadership.clear(); // K2: `wait_while_leader` returns
             self.transfer = None; // T2
             self.reads = Reads::default(); // F2: the waiting ones return
-            self.goal = None; // J1: the next leader may get a newer one
+            self.target = None; // J1: the next leader may get a newer one
         }
         self.role = Role::Follower;
         if self.current_term < term {

@@ -8,15 +8,15 @@ use crate::state::RaftState;
 impl RaftState {
     /// The leader's next configuration. `None` if it has reached its target, or must wait.
     pub(crate) fn next_step(&self) -> Option<Configuration> {
-        let (goal, voters) = (self.goal.as_ref()?, self.log.voters());
+        let (target, voters) = (self.target.as_ref()?, self.log.voters());
         if self.log.term_at(self.commit_index) != self.current_term {
             return None; // J2: an earlier leader with a different change could still be elected
         }
 
         // Add before removing, so that the number of voters never drops below the target's.
-        if let Some(&newcomer) = goal.servers.iter().find(|&&server| !voters.contains(server)) {
-            let has_caught_up = goal.catch_up_index <= self.match_index[newcomer]; // J5
-            return has_caught_up.then(|| voters.with(newcomer));
+        if let Some(&learner) = target.servers.iter().find(|&&server| !voters.contains(server)) {
+            let has_caught_up = target.catch_up_index <= self.match_index[learner]; // J5
+            return has_caught_up.then(|| voters.with(learner));
         }
 
         // Silent servers leave first, or the quorum could need them. The leader leaves last, because
@@ -24,7 +24,7 @@ impl RaftState {
         let mut in_order = Vec::from_iter(self.peers());
         in_order.sort_by_key(|&peer| self.last_reply[peer]);
         in_order.push(self.me);
-        let leaving = in_order.into_iter().find(|server| !goal.servers.contains(server))?;
+        let leaving = in_order.into_iter().find(|server| !target.servers.contains(server))?;
         Some(voters.without(leaving))
     }
 }

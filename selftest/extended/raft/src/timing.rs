@@ -28,7 +28,7 @@ pub(crate) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
 pub(crate) const READ_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long the applier waits for its service before it checks whether the server was killed (S5).
-pub(crate) const DELIVERY_PATIENCE: Duration = Duration::from_millis(100);
+pub(crate) const APPLY_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// A new random election timeout for each wait, so that two servers rarely start elections at the
 /// same time. Paper §5.2. Rule E4.

@@ -29,7 +29,7 @@ impl Server {
     }
 
     pub(crate) fn run_applier(&self, apply: Sender<ApplyMsg>) {
-        while let Some(message) = self.wait_for_delivery() {
+        while let Some(message) = self.wait_for_message() {
             if apply.send(message).is_err() {
                 return;
             }
@@ -37,7 +37,7 @@ impl Server {
     }
 
     /// Waits for the next message to the service. Returns `None` after `kill`.
-    fn wait_for_delivery(&self) -> Option<ApplyMsg> {
+    fn wait_for_message(&self) -> Option<ApplyMsg> {
         let mut state = self.state.lock();
         self.applier.wait_while(&mut state, |state| {
             !state.killed && state.last_applied >= state.commit_index

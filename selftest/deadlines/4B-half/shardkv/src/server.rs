@@ -17,7 +17,7 @@ use crate::store::Store;
 use crate::waiters::Waiters;
 
 /// A leader that is cut off does not know it, so a handler gives up after this time (K2).
-const PATIENCE: Duration = Duration::from_millis(500);
+const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// A server of one group. See [`labapi::ShardKvServer`] for what its methods promise.
 #[derive(Clone)]
@@ -59,7 +59,7 @@ impl labapi::ShardKvServer for ShardKvServer {
         directory: Arc<dyn Directory>,
     ) -> Self {
         // With a buffer, Raft and the apply loop do not have to take turns for each command.
-        let (apply, deliveries) = bounded(64);
+        let (apply, apply_rx) = bounded(64);
         let server = Server {
             group,
             controller,
@@ -75,7 +75,7 @@ impl labapi::ShardKvServer for ShardKvServer {
         };
         let server = Arc::new(server);
         let applying = Arc::clone(&server);
-        thread::spawn(move || applying.run_apply_loop(deliveries));
+        thread::spawn(move || applying.run_apply_loop(apply_rx));
         server.start_move_threads();
         Self { server }
     }
@@ -109,14 +109,14 @@ impl ShardKvRpc for Server {
         if is_new_term {
             self.watch_term(started.term);
         }
-        answer.recv_timeout(PATIENCE).unwrap_or(Reply::Retry)
+        answer.recv_timeout(ANSWER_TIMEOUT).unwrap_or(Reply::Retry)
     }
 }
 
 impl Server {
     /// Ends when Raft does.
-    fn run_apply_loop(&self, deliveries: Receiver<ApplyMsg>) {
-        for message in deliveries {
+    fn run_apply_loop(&self, apply_rx: Receiver<ApplyMsg>) {
+        for message in apply_rx {
             match message {
                 ApplyMsg::Command { command, .. } => self.apply(&command),
                 ApplyMsg::Snapshot { .. } => panic!("not implemented yet: snapshots, part 4B"),

@@ -37,10 +37,10 @@ impl Store {
             return;
         }
         for (shard, state) in self.shards.iter_mut().enumerate() {
-            let (giver, receiver) = (self.config.shards[shard], next.shards[shard]);
-            if giver == NO_GROUP && receiver == me {
+            let (source, receiver) = (self.config.shards[shard], next.shards[shard]);
+            if source == NO_GROUP && receiver == me {
                 *state = ShardState::Served(Shard::default());
-            } else if (giver == me) != (receiver == me) {
+            } else if (source == me) != (receiver == me) {
                 panic!("not implemented yet: moving a shard, part 4B")
             }
         }

@@ -48,11 +48,11 @@ impl Store {
             return;
         }
         for (shard, state) in self.shards.iter_mut().enumerate() {
-            let (giver, receiver) = (self.config.shards[shard], next.shards[shard]);
-            if giver == receiver {
+            let (source, receiver) = (self.config.shards[shard], next.shards[shard]);
+            if source == receiver {
                 continue;
             }
-            if receiver == me && giver == NO_GROUP {
+            if receiver == me && source == NO_GROUP {
                 *state = ShardState::Served(Shard::default());
             } else if receiver == me {
                 *state = ShardState::Awaited(self.config.servers_of(shard).to_vec());

@@ -22,8 +22,8 @@ impl Server {
         state.next_heartbeat = Instant::now();
         self.heartbeat.notify_one();
         while state.leads() && state.current_term == term {
-            let is_blank_committed = state.log.term_at(state.commit_index) == Some(term);
-            if is_blank_committed && state.has_majority(|peer| peer.confirmed_read >= read) {
+            let is_noop_committed = state.log.term_at(state.commit_index) == Some(term);
+            if is_noop_committed && state.has_majority(|peer| peer.confirmed_read >= read) {
                 return Ok(state.commit_index);
             }
             if Instant::now() >= deadline {

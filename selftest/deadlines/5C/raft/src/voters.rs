@@ -9,7 +9,7 @@ use crate::server::Server;
 use crate::state::RaftState;
 
 /// The voters that a leader works toward.
-pub(crate) struct Goal {
+pub(crate) struct TargetConfig {
     voters: BTreeSet<usize>,
     /// A learner must acknowledge this index before it counts (J5).
     catch_up_index: u64,
@@ -27,8 +27,8 @@ impl RaftState {
     /// On a leader: the peers that get its log. Learners need it before they count (J5).
     pub(crate) fn recipients(&self) -> BTreeSet<usize> {
         let mut peers = self.log.voters().clone();
-        if let Some(goal) = &self.goal {
-            peers.extend(&goal.voters);
+        if let Some(target) = &self.target {
+            peers.extend(&target.voters);
         }
         peers.remove(&self.me);
         peers
@@ -42,7 +42,7 @@ impl RaftState {
     }
 
     /// Replaces the target configuration. The ticker makes the changes.
-    pub(crate) fn set_goal(&mut self, voters: BTreeSet<usize>) -> Result<(), Declined> {
+    pub(crate) fn set_target(&mut self, voters: BTreeSet<usize>) -> Result<(), Declined> {
         if !self.leads() {
             return Err(Declined::NotLeader);
         }
@@ -50,8 +50,8 @@ impl RaftState {
             return Err(Declined::Busy); // `Declined` has no reason for an impossible target.
         }
         // A repeated call keeps the index. Otherwise a learner could chase it forever.
-        if self.goal.as_ref().is_none_or(|goal| goal.voters != voters) {
-            self.goal = Some(Goal { voters, catch_up_index: self.log.last_index() });
+        if self.target.as_ref().is_none_or(|target| target.voters != voters) {
+            self.target = Some(TargetConfig { voters, catch_up_index: self.log.last_index() });
         }
         Ok(())
     }
@@ -63,22 +63,22 @@ impl RaftState {
 
     /// The next configuration. `None` if no change is left, or if no learner is ready.
     fn next_voters(&self) -> Option<BTreeSet<usize>> {
-        let goal = self.goal.as_ref()?;
+        let target = self.target.as_ref()?;
         let mut voters = self.log.voters().clone();
-        if goal.voters.is_subset(&voters) {
+        if target.voters.is_subset(&voters) {
             // The leader leaves last (J1). Silent servers leave first, so the rest keep a majority.
             let leaver = voters
-                .difference(&goal.voters)
+                .difference(&target.voters)
                 .copied()
                 .min_by_key(|&server| (server == self.me, self.progress[server].replied_at))?;
             voters.remove(&leaver);
         } else {
-            let newcomer = goal.voters.difference(&voters).copied().find(|&server| {
+            let learner = target.voters.difference(&voters).copied().find(|&server| {
                 let progress = &self.progress[server];
                 // The server may have died since it acknowledged the index.
-                progress.match_index >= goal.catch_up_index && progress.has_replied_lately()
+                progress.match_index >= target.catch_up_index && progress.has_replied_lately()
             })?;
-            voters.insert(newcomer);
+            voters.insert(learner);
         }
         Some(voters)
     }
