@@ -2,7 +2,7 @@
 //!
 //! It keeps a list of numbered configurations ([`labapi::Config`]). Each join, leave and move adds
 //! one. A request takes the same path as in `kvraft`: from the clerk to a handler, through the log,
-//! to the apply loop. IDs such as "G4" are rules of the student guide.
+//! to the apply loop. IDs such as "G4" are rules in `docs/lab4.md`.
 //!
 //! | file | contents |
 //! |---|---|

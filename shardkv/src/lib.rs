@@ -2,7 +2,7 @@
 //!
 //! A controller says which group owns each shard. Each group works like the service of `kvraft`, and
 //! also follows the configurations, one after the other. To its clients the whole service looks like
-//! one map. IDs such as "M3" are rules of the student guide.
+//! one map. IDs such as "M3" are rules in `docs/lab4.md`.
 //!
 //! | file | contents |
 //! |---|---|

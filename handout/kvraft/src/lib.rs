@@ -2,7 +2,7 @@
 //! it, on top of your Raft.
 //!
 //! The service must be linearizable: to its clients it looks like one map on one machine that does
-//! one operation at a time. IDs such as "K3" are rules of the student guide. `docs/lab3.md` has the
+//! one operation at a time. IDs such as "K3" name rules. `docs/lab3.md` has the
 //! steps and the rules of this lab.
 //!
 //! | part | file | contents |

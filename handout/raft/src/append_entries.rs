@@ -1,5 +1,5 @@
 //! Both sides of AppendEntries: heartbeats in part 2A, entries in part 2B. Figure 2; paper §5.3,
-//! §5.4.2. Rules A, B, R, and C1, C2, C5, C6 of the student guide.
+//! §5.4.2. Rules A, B, R, and C1, C2, C5, C6 in `docs/lab2.md`.
 
 use crate::rpc::{AppendEntriesArgs, AppendEntriesReply};
 use crate::server::Server;

@@ -1,5 +1,5 @@
 //! Elections (part 2A): the ticker, and both sides of RequestVote. Figure 2; paper §5.2, §5.4.1.
-//! Rules E of the student guide.
+//! Rules E of the student guide; E6 and E12 are in `docs/lab2.md`.
 
 use crate::rpc::{RequestVoteArgs, RequestVoteReply};
 use crate::server::Server;

@@ -1,5 +1,5 @@
 //! Log compaction, and both sides of InstallSnapshot (part 2D). Figure 13; paper §7.
-//! Rules N of the student guide.
+//! Rules N in `docs/lab2.md`.
 
 use crate::rpc::{InstallSnapshotArgs, InstallSnapshotReply};
 use crate::server::Server;

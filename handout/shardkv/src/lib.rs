@@ -3,7 +3,7 @@
 //!
 //! A controller says which group owns each shard. Each group works like your `kvraft`, and also
 //! follows the configurations. To its clients the whole service must look like one map, even while
-//! shards move. IDs such as "M3" are rules of the student guide.
+//! shards move. IDs such as "M3" are rules in `docs/lab4.md`.
 //!
 //! | file | contents |
 //! |---|---|
