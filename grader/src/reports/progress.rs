@@ -82,7 +82,7 @@ impl Progress {
         let rate = self.finished as f64 / seconds.max(1e-3);
         let left = self.left.map_or(String::new(), |left| until("the end", left));
         format!(
-            "{rate:.0} a second, {} not passed, {seconds:.0} s{left}",
+            "{rate:.0} runs a second, {} not passed, {seconds:.0} s{left}",
             thousands(self.not_passed)
         )
     }

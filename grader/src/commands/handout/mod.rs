@@ -33,7 +33,7 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
         Some(folder) => {
             let file_count = files::write(&project, folder, &Stage::of(parts))?;
             lock_file::resolve(&project, folder);
-            remark!("handout {file_count} files in {}", folder.display());
+            remark!("handout {file_count} files in {}; start with its README.md", folder.display());
         }
         None => {}
     }
