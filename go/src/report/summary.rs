@@ -18,7 +18,8 @@ const FACTS_MAX: usize = 2;
 pub(crate) fn print_table(tally: &Tally, edition: Edition) {
     let parts = || TESTS.chunk_by(|a, b| a.part == b.part);
     if 0 < tally.run_count() {
-        say("\npart  yours    runs  passed    bugs   risks  lab only  no verdict");
+        say("\nRuns by outcome; one bug can fail many runs");
+        say("part  yours    runs  passed    bugs   risks  lab only  no verdict");
         parts().filter_map(|tests| row(tally, tests, edition)).for_each(say);
     }
     let mut skipped = BTreeMap::<&str, Vec<&str>>::new();
@@ -82,6 +83,11 @@ pub(crate) fn print_causes(
             counted(risks, "risk", "risks")
         ),
     });
+    let is_classic = |test: &Test| !test.part.ends_with(['X', 'R']);
+    let mut selected = TESTS.iter().filter(|test| tally.tests.contains_key(test.name));
+    if 0 < runs && tally.exit_code() == PASSED && selected.all(is_classic) {
+        say("next    these were only MIT's tests; parts 2X and 2R look for bugs that they miss");
+    }
 }
 
 fn title(failure: &Failure) -> String {

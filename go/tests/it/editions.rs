@@ -32,6 +32,7 @@ fn edition_2023() {
         .says("the edition of 2023")
         .says("all message checks are on")
         .says("in 79 runs")
+        .lacks("only MIT's tests")
         .lacks("busy");
 }
 
@@ -126,4 +127,9 @@ fn a_lone_folder_with_another_name() {
         .run("2A persist1 3A")
         .passes()
         .says("there is no folder kvraft");
+}
+
+#[test]
+fn passing_only_mits_tests_leads_to_the_other_parts() {
+    Solution::correct().run("2A").passes().says("only MIT's tests; parts 2X and 2R");
 }
