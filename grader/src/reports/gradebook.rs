@@ -135,7 +135,7 @@ impl Gradebook<'_> {
             lines
                 .push(format!("import  {path}: {count}, in the column {}", headings.join(" and ")));
         } else {
-            lines.push(format!("note    {path} is for the whole class; an import resets later edits on the learning platform, so name a new export with --roster first"));
+            lines.push(format!("note    {path} has the whole class, and is the file for a first import. It overwrites grades edited on the learning platform; if there are any, name a new export with --roster first"));
         }
         if !changed.is_empty() {
             let path = write(CHANGES, &changed)?;
@@ -261,7 +261,10 @@ impl Gradebook<'_> {
         }
         let mut notes = Vec::new();
         if !left.is_empty() {
-            notes.push(format!("gets no points for {}; scores.csv says why", some_of(&left)));
+            notes.push(format!(
+                "gets no grade, not even 0, for {}; scores.csv says why",
+                some_of(&left)
+            ));
         }
         notes.extend(self.unlisted(sheet).into_iter().chain(caveats(sheet.target, &sheet.reports)));
         lines.extend(notes.iter().map(|note| format!("note    `{heading}` {note}")));

@@ -14,8 +14,8 @@ pub(crate) fn without_policy(reports: &[Report]) -> Option<String> {
     let names = Vec::from_iter(reports.iter().filter(is_free).map(|it| &it.submission));
     (!names.is_empty()).then(|| {
         format!(
-            "{} handed in late, but these results have no late policy; to deduct points, grade \
-             with --grading FILE",
+            "{} handed in late, but these results have no late policy; to deduct points, grade with \
+             --grading FILE and a `[late]` section in it",
             some_of(&names)
         )
     })

@@ -100,8 +100,9 @@ impl Observations {
             let why = "; it has not heard from a leader since its restart";
             (Breach::APPLIED_AFTER_RESTART, why.to_owned())
         } else if index <= named {
-            let why =
-                format!("; it has got commit index {named}, but no message confirmed this entry");
+            let why = format!(
+                "; it has received commit index {named}, but no message confirmed this entry"
+            );
             (Breach::APPLIED_UNVERIFIED, why)
         } else if index <= known.commit.named_too_late {
             let named = known.commit.named_too_late;
@@ -112,7 +113,7 @@ impl Observations {
             let (breach, why) = match given {
                 // It has not counted copies wrongly, because there was nothing to count.
                 Some(_) => {
-                    let why = "it has got no acknowledgement since `start` got this command";
+                    let why = "it has received no acknowledgement since `start` got this command";
                     (Breach::APPLIED_UNCOMMITTED, why.to_owned())
                 }
                 None => self.why_uncommitted(server, term, index),
@@ -157,7 +158,7 @@ impl Observations {
         let is_counted = late.led == term && index <= late.index;
         (is_counted && self.quorum().is_reached_by(holders + 1)).then(|| {
             let at = seconds(at);
-            format!("server {server} got a late reply of server {from} at {at}, to a request of term {asked}")
+            format!("server {server} got a late reply from server {from} at {at}, to a request of term {asked}")
         })
     }
 

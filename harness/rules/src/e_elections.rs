@@ -329,7 +329,7 @@ impl Observations {
         let moment = late.map(|late| Moment::Server(server, late.at));
         let late = late.map_or(String::new(), |LateReply { from, term, at, .. }| {
             format!(
-                "\nserver {server} got a late vote of server {from} at {}, for term {term}",
+                "\nserver {server} got a late vote from server {from} at {}, for term {term}",
                 seconds(at)
             )
         });

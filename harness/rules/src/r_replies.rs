@@ -7,7 +7,7 @@ use crate::{Breach, Check, check_at_most};
 
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
-    r("R1", "a reply to a request of an earlier term is dropped",
+    r("R1", "a server drops a reply to a request from an earlier term",
         "compare the current term with the term of the request"),
     r("R2", "a leader steps down if a peer refuses because of a newer term",
         "step down, and do not change next_index"),

@@ -62,7 +62,7 @@ pub fn check_maybe(put: &Operation, delivery: Delivery) -> Check {
         return Ok(());
     }
     let why = if delivery.is_repeated {
-        "no repeated call has got a reply"
+        "no repeated call has received a reply"
     } else {
         "it has not repeated a call that had no reply"
     };

@@ -198,7 +198,7 @@ fn the_picture_has_logs_variables_saves_replies_and_cuts_and_the_run_stays_the_s
     let watched = event("index = 1");
     assert_eq!((watched.lane, watched.now.watched["index"].as_str()), (leader, "1"));
     assert!(event("saves").source.starts_with("raft/src/"));
-    assert!(event("gets a reply of").cause.is_some(), "an arrow leads to it");
+    assert!(event("gets a reply from").cause.is_some(), "an arrow leads to it");
     assert_eq!(event("does not reach server 1").lane, 0);
     assert_eq!(event("all cut links work again").kind, Kind::Fault);
 }

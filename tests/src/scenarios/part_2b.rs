@@ -81,7 +81,7 @@ pub(crate) fn fail_no_agree(lab: &Lab) {
     away.iter().for_each(|server| cluster.disconnect(*server));
     let index = cluster.start_at(leader, &command(20), &[2]);
     cluster.sleep_ms(2000);
-    cluster.check_not_committed(index, "its leader reaches one follower of four");
+    cluster.check_not_committed(index, "its leader reaches only one of four followers");
 
     away.iter().for_each(|server| cluster.connect(*server));
     // The three may have a new leader among them, which does not have command 20.

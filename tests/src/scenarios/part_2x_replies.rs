@@ -169,7 +169,7 @@ fn lead_twice(cluster: &Cluster, late: bool) {
             .not_reached(format!("server {leader} to lead a second time, and to accept commands"));
     }
     for index in accepted.iter().filter(|given| committed < **given) {
-        cluster.check_not_committed(*index, "its leader reaches one follower of four");
+        cluster.check_not_committed(*index, "its leader reaches only one of four followers");
     }
     drop(acks);
 

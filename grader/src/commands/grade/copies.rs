@@ -45,7 +45,7 @@ impl Reference {
             copied.map(|(krate, percent)| format!("{percent} % of {krate}")).collect();
         (!shares.is_empty()).then(|| {
             format!(
-                "it has code of the public reference: {}; this costs no points",
+                "it contains code from the public reference solution: {}; no points are deducted automatically",
                 shares.join(", ")
             )
         })

@@ -117,7 +117,7 @@ impl Lab {
         let too_long = Violation::new(
             Breach::TEST_TOO_LONG,
             format!("the test to be over in under {}", seconds(TEST_LIMIT)),
-            "it is still going on",
+            "it is still running",
         );
         self.referee.fail(too_long.within(TEST_LIMIT));
     }

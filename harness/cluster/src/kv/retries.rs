@@ -50,7 +50,7 @@ impl KvCluster {
             if REPLIES_MAX <= reply_count && STAY_MAX <= until - since {
                 self.report(Violation::new(Breach::STAYS_WITH_SERVER,
                     format!("client {client} to try another server than server {cut_off}, which is cut off"),
-                    format!("it has got {reply_count} replies from there since {}, and has asked no other", seconds(since)),));
+                    format!("it has received {reply_count} replies from there since {}, and has asked no other", seconds(since)),));
             }
         }
     }

@@ -281,7 +281,7 @@ impl<'a> FailedRun<'a> {
         match self.calls().rfind(is_stuck) {
             Some(stuck) => {
                 let words = format!(
-                    "the thread of {leader} that sends to {follower} also called {} at {}, and has got no reply",
+                    "the thread of {leader} that sends to {follower} also called {} at {}, and has received no reply",
                     self.name(stuck.to),
                     seconds(stuck.sent)
                 );
@@ -306,7 +306,7 @@ impl<'a> FailedRun<'a> {
                     self.clue(
                         &["E9"],
                         Strength::Strong,
-                        &format!("{reason}, although it had got the reply"),
+                        &format!("{reason}, although it had received the reply"),
                     );
                 }
                 self.tell_timeless(heard.from, reason, self.sending_line(heard));

@@ -124,7 +124,7 @@ impl<'a> FailedRun<'a> {
         let Some(query) = self.newest_config(group) else {
             return self.tell_timeless(
                 Party::Test,
-                format!("{name} has got no configuration"),
+                format!("{name} has received no configuration"),
                 None,
             );
         };
@@ -140,7 +140,7 @@ impl<'a> FailedRun<'a> {
         self.tell_config(group);
         let (name, number) = (self.group_name(group), self.config_number(group));
         let reason = format!(
-            "{name} has got configuration {number}, which moves no shard between it and another group"
+            "{name} has received configuration {number}, which moves no shard between it and another group"
         );
         self.clue(&["M10", "M2"], Strength::Sign, &reason);
         self.note_new_leader(group, Duration::ZERO);

@@ -231,7 +231,7 @@ impl<'a> FailedRun<'a> {
         let name = self.name(leader);
         if recent.iter().all(|call| call.to != leader) {
             let words = format!(
-                "{name} acts as the leader, and client {} has not asked it lately",
+                "{name} acts as the leader, and client {} has not asked it recently",
                 operation.client
             );
             let is_sharded = !self.trace.configs.is_empty();
@@ -336,7 +336,7 @@ impl<'a> FailedRun<'a> {
                 self.clue(
                     &["K7", "V4"],
                     Strength::Sign,
-                    "the clerk has got a reply, and neither returns nor asks again",
+                    "the clerk has received a reply, and neither returns nor asks again",
                 );
             }
             return self.tell_waits(Party::Client(operation.client));

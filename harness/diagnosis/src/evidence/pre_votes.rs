@@ -89,7 +89,7 @@ impl<'a> FailedRun<'a> {
                 self.clue(&["Q1"], Strength::Sign, &reason);
             }
         } else if self.calls().any(is_granted) {
-            let reason = format!("{name} had got no granted pre-vote just before");
+            let reason = format!("{name} had received no granted pre-vote just before");
             self.clue(&["Q1"], Strength::Sign, &reason);
         }
     }
@@ -162,7 +162,7 @@ impl<'a> FailedRun<'a> {
             return;
         }
         let reason = format!(
-            "{} has got replies from {} in the last {}, and {} still takes its requests",
+            "{} has received replies from {} in the last {}, and {} still takes its requests",
             self.name(leader),
             counted(count, "peer", "peers"),
             span(time),
@@ -191,7 +191,7 @@ impl<'a> FailedRun<'a> {
         let mut own = answered.clone().filter(|it| it.from == server);
         let Some(shown) = own.rfind(|it| is_granted(it) == has_won) else { return false };
         self.tell_exchange(
-            &format!("{name} has lately asked for no real vote; its pre-votes include"),
+            &format!("{name} has recently asked for no real vote; its pre-votes include"),
             shown,
         );
         let Some(reply) = shown.pre_vote_reply().filter(|it| it.vote_granted.is_some()) else {
@@ -205,7 +205,7 @@ impl<'a> FailedRun<'a> {
         let last_of = |sender| answered.clone().rfind(|it| it.from == sender);
         if has_won {
             let reason =
-                format!("{name} has got `vote_granted` from enough servers for a majority");
+                format!("{name} has received `vote_granted` from enough servers for a majority");
             self.clue(&[if its_term == own_term { "Q1" } else { "Q3" }], Strength::Strong, &reason);
             self.tell_timeless(server, reason, self.resuming_line(shown));
         } else if own_term < its_term && asked_term <= Some(its_term) {

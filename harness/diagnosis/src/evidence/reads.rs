@@ -53,7 +53,7 @@ impl FailedRun<'_> {
                 // A snapshot that is merged into the old state leaves the old shards there.
                 if self.calls().any(is_snapshot) { &["M3", "M9"] } else { &["M3"] },
                 format!(
-                    "{name} answered after its group had got configuration {number}, which gives the shard to another"
+                    "{name} answered after its group had received configuration {number}, which gives the shard to another"
                 ),
             )
         } else {
@@ -134,7 +134,7 @@ impl FailedRun<'_> {
         let is_seen = |query: &Query| query.by.group() == Some(copy.group);
         if self.trace.queries.iter().any(is_seen) && !self.trace.queries.iter().any(gives_key) {
             let words = format!(
-                "{} logged the write before it had got a configuration that gives it the shard",
+                "{} logged the write before it had received a configuration that gives it the shard",
                 self.group_name(copy.group)
             );
             self.clue(&["M3"], Strength::Strong, &words);
@@ -163,7 +163,7 @@ impl FailedRun<'_> {
         );
         if leaves.is_some() && number <= known {
             let reason = format!(
-                "{name} logged the write after it had got configuration {number}, which takes the shard away"
+                "{name} logged the write after it had received configuration {number}, which takes the shard away"
             );
             self.clue(&["M3", "M4"], Strength::Sign, &reason);
 

@@ -254,7 +254,7 @@ impl<'a> FailedRun<'a> {
             answered.iter().rev().copied().take_while(|it| !it.is_accepted()).collect();
         let Some(last) = recent.last().filter(|last| self.at < last.sent + 2 * TIMEOUT) else {
             let words =
-                format!("{leader} has lately sent no AppendEntries and no snapshot to {name}");
+                format!("{leader} has recently sent no AppendEntries and no snapshot to {name}");
             self.clue(&["R3", "S3", "N6"], Strength::Sign, &words);
             return match all.last() {
                 Some(last) => {

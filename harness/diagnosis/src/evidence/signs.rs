@@ -193,7 +193,7 @@ impl FailedRun<'_> {
             && deliveries.len() <= 1
             && !self.calls().any(has_got_one)
         {
-            let reason = format!("{name} has got no snapshot from a leader since its restart");
+            let reason = format!("{name} has received no snapshot from a leader since its restart");
             self.clue(&["N2"], Strength::Strong, &reason);
         }
     }

@@ -40,7 +40,7 @@ impl<'a> FailedRun<'a> {
         if let Some(refused) = own.clone().rfind(|it| it.answered().is_some() && takes_none(it.to))
         {
             let opening = format!(
-                "{} has lately taken no request of {}; the last one is",
+                "{} has recently accepted no request from {}; the last one is",
                 self.name(refused.to),
                 self.name(leader)
             );
@@ -78,7 +78,7 @@ impl<'a> FailedRun<'a> {
             && let Some(forgotten) =
                 target.difference(&numbers(own.map(|it| it.to).chain([leader]))).next()
         {
-            let reason = format!("{name} has lately sent no AppendEntries to server {forgotten}");
+            let reason = format!("{name} has recently sent no AppendEntries to server {forgotten}");
             self.clue(&["J5"], Strength::Strong, &reason);
         }
     }
@@ -106,7 +106,7 @@ impl<'a> FailedRun<'a> {
                 self.note_stranger(refused, history);
             } else if asked.clone().all(|it| it.from != refused.to) {
                 let reason = format!(
-                    "{} has shown a newer log, and has lately asked for no vote",
+                    "{} has shown a newer log, and has recently asked for no vote",
                     self.name(refused.to)
                 );
                 self.clue(&["J7"], Strength::Strong, &reason);

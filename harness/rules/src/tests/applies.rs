@@ -85,7 +85,7 @@ fn a_commit_index_beyond_the_entries_of_the_message_is_named() {
         h.accept(sent, 1);
         h.apply(1, 2, &command(2, 1));
         let found = h.breaks(Breach::APPLIED_UNVERIFIED);
-        assert!(found.seen.contains("it has got commit index 3"), "{found}");
+        assert!(found.seen.contains("it has received commit index 3"), "{found}");
         assert_eq!(found.rules()[..2], ["A5", also]);
     }
 }

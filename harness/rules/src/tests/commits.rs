@@ -251,7 +251,7 @@ fn a_leader_that_counts_what_it_knew_in_an_earlier_term_is_named() {
 #[test]
 fn a_leader_that_counts_a_late_reply_is_named() {
     let found = leads_again(true).breaks(Breach::LATE_REPLY_COUNTED);
-    assert!(found.seen.contains("a late reply of server 1"), "{found}");
+    assert!(found.seen.contains("a late reply from server 1"), "{found}");
 }
 
 #[test]

@@ -146,10 +146,10 @@ impl<'a> Drawing<'a> {
                 let is_late = 2 * LATE < age && !self.is_between_groups(call);
                 if is_late {
                     let words =
-                        format!("gets a reply of {peer}, {} ms after its request", age / 1000);
+                        format!("gets a reply from {peer}, {} ms after its request", age / 1000);
                     self.say_aside(caller, words, Kind::Step)
                 } else {
-                    self.say_aside(caller, format!("gets a reply of {peer}"), Kind::Quiet)
+                    self.say_aside(caller, format!("gets a reply from {peer}"), Kind::Quiet)
                 }
             }
         };

@@ -184,7 +184,7 @@ impl fmt::Display for Happening {
             Self::HearsOfTerm(term) => write!(f, "hears of term {term}"),
             Self::GetsVote { voter } => write!(f, "gets the vote of {voter}"),
             Self::GetsLateVote { voter, term } => {
-                write!(f, "gets a vote of {voter} for term {term}, too late")
+                write!(f, "gets a vote from {voter} for term {term}, too late")
             }
             Self::NewEntries => write!(f, "new entry"),
             Self::Applies => write!(f, "applies"),
