@@ -53,6 +53,9 @@ impl Breach {
             return "a service that goes back to this snapshot could return stale values";
         }
         match (self.minor_kind(), self.severity, *rule) {
+            (_, Severity::Limit, "E1" | "E4" | "E11") => {
+                "elections could take longer, or depose a working leader"
+            }
             (Some(MinorKind::Limit), ..) => {
                 "a real cluster could waste time, messages, memory or disk space"
             }
@@ -65,5 +68,17 @@ impl Breach {
             (_, _, "E6") => "a leader could lack committed entries, or no server could be elected",
             _ => "a committed entry could be lost, or two servers could apply different commands",
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_election_timer_risks_elections_and_not_resources() {
+        assert!(Breach::ELECTION_TIMER_RESTARTED.risk().starts_with("elections"));
+        assert!(Breach::LEADER_NOT_FOLLOWED.risk().starts_with("elections"));
+        assert!(Breach::THREADS_LEFT.risk().contains("waste"));
     }
 }
