@@ -28,6 +28,7 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
 
     cmd!(book, "mv src/docs/book.toml .").run()?;
     source.write_file("SUMMARY.md", summary_from_root(sh)?)?;
+    shell::edit(&source, "README.md", &format!("[table of contents]({SUMMARY})"), "sidebar")?;
     cmd!(book, "mdbook build").run()?;
     // The page for status 404 has absolute links, which need a server.
     link_check(&book, "html/**/*.html").args(["--exclude-path", "404.html"]).run()?;
