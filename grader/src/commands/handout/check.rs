@@ -20,7 +20,7 @@ use crate::support::print::say;
 const UNWRITTEN: &str = "not implemented yet";
 
 /// Builds the hand-out in `folder`, with `target` as target folder, and checks it. Prints the
-/// bugs to stdout.
+/// wrong results to stdout.
 pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, GradeError> {
     say!("check   it builds, and every test fails with \"{UNWRITTEN}\"");
     let unwritten = run_tests("skeleton", folder, target, Runs::all(ClockChoice::Both))?;

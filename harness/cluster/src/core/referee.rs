@@ -98,7 +98,7 @@ impl Notes {
 pub struct ServerStatus {
     /// Its role, term and commit index.
     pub shown: ShownState,
-    /// What it last applied in this incarnation.
+    /// The last index that it applied in this incarnation.
     pub applied: Option<u64>,
     /// Whether it is up and connected.
     pub standing: Standing,

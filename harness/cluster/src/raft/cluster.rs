@@ -166,7 +166,7 @@ impl Cluster {
         std::array::from_fn(|place| self.after(server, place + 1))
     }
 
-    /// What each server has applied.
+    /// The entries that each server has applied.
     pub fn applied(&self) -> &AppliedLog {
         &self.shared.kind.applied
     }

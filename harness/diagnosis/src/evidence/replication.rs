@@ -109,7 +109,7 @@ impl<'a> FailedRun<'a> {
         self.requests(journey, follower).into_iter().find(has_it)
     }
 
-    /// What `server` last applied since its restart.
+    /// The last entry or snapshot that `server` applied since its restart.
     fn last_delivery(&self, server: Party) -> Option<&'a ServerAction> {
         let actions =
             self.actions(server).rev().take_while(|action| action.kind != ActionKind::Restarts);
