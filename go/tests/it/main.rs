@@ -6,4 +6,5 @@ mod errors;
 mod fields;
 mod habits;
 mod replay;
+mod reports;
 mod solution;

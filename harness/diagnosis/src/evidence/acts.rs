@@ -67,7 +67,9 @@ impl<'a> FailedRun<'a> {
             (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(action),
             _ => self.note_deliveries(server, violation),
         }
-        if violation.breach.rules.contains(&"A2") || violation.breach == Breach::VOTE_AFTER_CRASH {
+        if violation.breach.rules.contains(&"A2")
+            || [Breach::VOTE_AFTER_CRASH, Breach::VOTE_FOR_STALE_LOG].contains(&violation.breach)
+        {
             self.explain_shorter_request(server);
         }
         let handler = |trigger: Trigger| match trigger {
