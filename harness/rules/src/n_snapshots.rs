@@ -40,7 +40,9 @@ breaches! {
         hint "a request that begins in your snapshot, or at its end, matches: skip the entries that \
               the snapshot covers, or tell the leader where to continue";
     SNAPSHOT_WITHHELD: Limit, suggests ["N6", "N7", "B3", "R3"], follows Entry,
-        "no agreement: a follower lacks entries that its leader's snapshot covers";
+        "no agreement: a follower lacks entries that its leader's snapshot covers",
+        hint "if next_index is not beyond the snapshot's index, send InstallSnapshot; refusals must \
+              be able to move it that far";
     SNAPSHOT_NOT_DELIVERED: Harm, suggests ["N8", "C3", "N3"], follows Actor,
         "a server applies the entries after a snapshot, but not the snapshot";
     SILENT_AFTER_RESTART: Limit, suggests ["N3", "C4", "N8"], follows Entry,

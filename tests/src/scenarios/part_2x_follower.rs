@@ -128,7 +128,8 @@ fn play_vouched(script: &ScriptedPeers, term: u64) -> PlayResult {
         let expected = format!("server {} to refuse entries after {mismatch}", script.subject);
         script.fail(Breach::SUCCESS_AT_OTHER_TERM, expected, "it accepted a heartbeat");
     }
-    let why = "the heartbeat did not match, so it confirmed no entry";
+    // A slow applier may still be acting on the first heartbeat.
+    let why = "one heartbeat confirmed two of four entries, and the next did not match";
     script.must_not_apply_beyond(base.index + 2, Breach::APPLIED_UNVERIFIED, why);
 
     // An old message has a smaller commit index. A new one continues.

@@ -48,8 +48,9 @@ impl FailedRun<'_> {
                     && it[1].at < it[0].at + AT_ONCE
             };
             if let Some(first) = pairs.clone().next().filter(|_| pairs.all(is_split)) {
+                let same = if other == server { "" } else { ", which runs the same code," };
                 let words = format!(
-                    "{} saves each snapshot and its state one after the other",
+                    "{}{same} saves each snapshot and its state one after the other",
                     self.name(other)
                 );
                 self.clue(&["N2"], Strength::Strong, &words);
