@@ -95,6 +95,12 @@ def has_answered_leader(server: Server, match: Match) -> bool:
     return any((it.method, it.reply_term, it.is_accepted) == wanted for it in server.exchanges)
 
 
+@claim(rf"{SERVER} (?P<answer>accepted|refused) AppendEntries of {TERM}")
+def has_answered_request(server: Server, match: Match) -> bool:
+    wanted = ("append", int(match["term"]), match["answer"] == "accepted")
+    return any((it.method, it.term, it.is_accepted) == wanted for it in server.exchanges)
+
+
 @claim(rf"^{SERVER} [^\n]*, commit (?P<index>\d+) by its messages")
 def knows_of_commit(server: Server, match: Match) -> bool | None:
     told = [min(it.commit, it.last) for it in server.exchanges if it.is_accepted]

@@ -68,6 +68,7 @@ class Facts(unittest.TestCase):
             ("server 0 accepted the target configuration {1, 2}", "accepted the target configuration {1, 2}", "declined the target configuration {1, 2} with Busy"),
             ("server 0 sent the configuration change at index 5 with commit index 3", "3", "4"),
             ("server 0 got acknowledgements of index 5 from {0}", "{0}", "{0, 1}"),
+            ("server 0 accepted AppendEntries of term 2", "accepted", "refused"),
             (quorums, "quorum {0, 1}", "quorum {0}"),
             (quorums, "quorum {2, 3}", "quorum {1, 3}"),
         ]:

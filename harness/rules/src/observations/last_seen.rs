@@ -37,6 +37,14 @@ impl LastSeen {
             (Rpc::Append { .. }, Some(false)) if asked == term => {
                 self.act(term, "refused AppendEntries in");
             }
+            // Some servers leave the term of a reply unset, or set it before they adopt a new one.
+            (Rpc::Append { .. }, Some(true)) if term < asked => {
+                self.act(asked, "accepted AppendEntries of");
+                self.commit = self.commit.max(request.confirmed());
+            }
+            (Rpc::Append { .. }, Some(false)) if term < asked => {
+                self.act(asked, "refused AppendEntries of");
+            }
             _ => self.show_term(term, "answered with"),
         }
     }
@@ -83,6 +91,20 @@ mod tests {
     #[test]
     fn silence_shows_no_role_and_no_commit_index() {
         assert_eq!(LastSeen::default().to_string(), "has shown no term since it last started");
+    }
+
+    #[test]
+    fn a_reply_without_its_term_counts_but_a_refusal_of_an_old_leader_does_not() {
+        let mut seen = LastSeen::default();
+        let mut answer = |asked, term, success| {
+            let reply = Reply { term: Some(term), success: Some(success), ..Reply::default() };
+            seen.answer(Rpc::Append { term: asked, prev: 0, last: 0, commit: 0 }, &reply);
+            seen.to_string()
+        };
+        assert_eq!(answer(5, 5, true), "accepted AppendEntries in term 5");
+        assert_eq!(answer(4, 5, false), "accepted AppendEntries in term 5");
+        assert_eq!(answer(5, 0, false), "refused AppendEntries of term 5");
+        assert_eq!(answer(5, 0, true), "accepted AppendEntries of term 5");
     }
 
     #[test]
