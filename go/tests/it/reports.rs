@@ -17,3 +17,19 @@ fn a_voter_that_has_truncated_its_log_is_not_told_to_compare_logs() {
         .says("hint A2")
         .lacks("hint E6");
 }
+
+#[test]
+fn a_log_with_a_snapshot_is_not_said_to_have_index_0() {
+    let refusing = |condition: &str| {
+        let refusal = format!("case !isCurrent:\ncase {condition}: reply.RetryFrom = 1");
+        Solution::correct()
+            .edit("case !isCurrent:", &refusal)
+            .edit("next\n\t\trf.send(peer)", "next")
+    };
+    refusing("prev == 0").run("basic_agree").says("which every log has");
+    refusing("prev < rf.base")
+        .run("lost_acknowledgements")
+        .says("PrevLogIndex: 0")
+        .says("hint N7")
+        .lacks("A4");
+}

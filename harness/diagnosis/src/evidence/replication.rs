@@ -304,13 +304,15 @@ impl<'a> FailedRun<'a> {
         tried.dedup();
         let later_term =
             last.raft_reply().and_then(|it| it.term).filter(|term| journey.term < *term);
+        let has_snapshot =
+            self.actions(last.to).any(|it| it.kind == ActionKind::Saves(SaveChange::Snapshot));
         let (rules, strength, words): (&[_], _, _) = match (later_term, &tried[..]) {
             (Some(term), _) => (
                 &["R2", "E3"],
                 Strength::Strong,
                 format!("{leader} got a reply of term {term}, and has not shown that term"),
             ),
-            (_, [0, ..]) => {
+            (_, [0, ..]) if !has_snapshot => {
                 let reason = format!("{name} refuses previous index 0, which every log has");
                 self.advise("A4", "index 0 with term 0 matches every log, also an empty one");
                 return self.clue(&["A4"], Strength::Strong, &reason);
