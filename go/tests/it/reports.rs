@@ -33,3 +33,13 @@ fn a_log_with_a_snapshot_is_not_said_to_have_index_0() {
         .says("hint N7")
         .lacks("A4");
 }
+
+#[test]
+fn a_send_under_the_lock_that_has_ended_explains_no_timeout() {
+    Solution::correct()
+        .edit("rf.mu.Unlock()\n\t\tapplyCh <- message\n\t\trf.mu.Lock()", "applyCh <- message")
+        .edit("\tisFree :=", "rf.postponeElection(); isFree :=")
+        .run("refused_candidates")
+        .says("hint E1")
+        .lacks("in `applyCommitted`");
+}

@@ -3,7 +3,7 @@
 use lab_messages::Party;
 use lab_rules::seconds;
 use lab_trace::line_of;
-use labrt_host::FindingKind;
+use labrt_host::{FindingKind, Operation};
 
 use super::failed_run::{FailedRun, Strength};
 
@@ -32,6 +32,12 @@ impl FailedRun<'_> {
                     let [Some(waits), Some(locked)] = [waits_at, locked_at].map(line_of) else {
                         continue;
                     };
+                    // A send takes no time if the receiver is ready, so only a blocked one explains a delay.
+                    let mut waits_now =
+                        self.failure.threads.iter().filter_map(|it| it.waits.as_ref());
+                    if operation == Operation::Send && !waits_now.any(|it| it.place == waits_at) {
+                        continue;
+                    }
                     let verb = operation.verb();
                     let words = format!(
                         "a thread of {machine} {verb} while it holds the lock taken at {locked}"
