@@ -125,8 +125,8 @@ func (s *solution) unwritten(a *api) map[string]string {
 	return parts
 }
 
-// wrappers returns the first and last lines of the functions that only lock, call or save. Their
-// callers say more in a report.
+// wrappers returns the first and last lines of the functions that only lock, call, save or log.
+// Their callers say more in a report.
 func (s *solution) wrappers(f *file, a *api) [][2]int {
 	const statementsMax = 3
 	lines := [][2]int{}
@@ -139,11 +139,19 @@ func (s *solution) wrappers(f *file, a *api) [][2]int {
 			slices.ContainsFunc(uses, isFrom(labrpcPath, "Call")) && isStraight(function)
 		wrapsSave := !locks && strings.HasPrefix(name, "persist") && isStraight(function) ||
 			function.Recv != nil && slices.Contains(s.uses(function.Recv), types.Object(a.persister.Obj()))
-		if wrapsLock || wrapsCall || wrapsSave {
+		if wrapsLock || wrapsCall || wrapsSave || s.isLikePrintf(function) {
 			lines = append(lines, [2]int{s.fset.Position(function.Pos()).Line, s.fset.Position(function.End()).Line})
 		}
 	}
 	return lines
+}
+
+// isLikePrintf reports whether the last parameter is like `...any`.
+func (s *solution) isLikePrintf(function *ast.FuncDecl) bool {
+	return slices.ContainsFunc(function.Type.Params.List, func(parameter *ast.Field) bool {
+		rest, ok := parameter.Type.(*ast.Ellipsis)
+		return ok && s.info.TypeOf(rest.Elt) != nil && types.IsInterface(s.info.TypeOf(rest.Elt))
+	})
 }
 
 func isStraight(function *ast.FuncDecl) bool {

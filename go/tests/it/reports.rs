@@ -43,3 +43,18 @@ fn a_send_under_the_lock_that_has_ended_explains_no_timeout() {
         .says("hint E1")
         .lacks("in `applyCommitted`");
 }
+
+#[test]
+fn the_lock_of_a_logger_is_not_quoted() {
+    let logger = r#"package raft
+        import "sync"
+        var output sync.Mutex
+        func debugf(format string, values ...interface{}) { output.Lock(); output.Unlock() }"#;
+    Solution::correct()
+        .with("raft/debug.go", logger)
+        .edit("reply *VoteReply) {", "reply *VoteReply) {\ndebugf(`vote`)")
+        .edit("args.LastLogTerm == lastTerm && ", "")
+        .run("up_to_date")
+        .says("in `RequestVote`")
+        .lacks("debug.go");
+}
