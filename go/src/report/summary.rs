@@ -115,7 +115,7 @@ fn in_brief(
     if let Some(excerpt) = failure.code.first() {
         let function =
             excerpt.function.as_ref().map(|it| format!(", in `{it}`")).unwrap_or_default();
-        lines.push(format!("seen at {}{function}", excerpt.place));
+        lines.push(format!("code    {}{function}", excerpt.place));
     }
     for run in &cause.consequences {
         lines.push(format!(
