@@ -39,3 +39,9 @@ fn a_wrong_raft_fails_them() {
     let run = run("2H::leader_is_cut_off", submission::<VotesForAll<false>>());
     assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
 }
+
+#[test]
+fn a_place_has_the_methods_of_the_location_that_it_was() {
+    let place = labrt_host::Place::caller();
+    assert_eq!(format!("{}:{}:{}", place.file(), place.line(), place.column()), place.to_string());
+}
