@@ -417,6 +417,21 @@ mod tests {
     }
 
     #[test]
+    fn the_commands_of_earlier_releases_are_accepted() {
+        let is_accepted = |line: &str| {
+            let parsed = Cli::try_parse_from(["grade.sh"].into_iter().chain(line.split(' ')));
+            !parsed.is_err_and(|error| error.use_stderr())
+        };
+        let mut lines =
+            Vec::from_iter(include_str!("../../../tests/releases/commands.txt").lines());
+        // `grade.sh` passes these two to `lab-serve`.
+        lines.retain(|line| !["#", "serve", "cluster"].iter().any(|it| line.starts_with(it)));
+        assert!(!is_accepted("stress 2A --removed"));
+        lines.retain(|line| !is_accepted(line));
+        assert_eq!(lines, [""; 0]);
+    }
+
+    #[test]
     fn every_command_in_the_pages_is_one() {
         let project = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         for name in PAGES {
