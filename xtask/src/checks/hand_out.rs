@@ -26,13 +26,18 @@ pub(crate) fn cargo(sh: &Shell) -> Result<()> {
     let lab = shell::at(sh, sh.create_dir(&updated)?);
     let archive = root().join("grader/tests/releases/0.7.0/handout.tar.gz");
     cmd!(lab, "tar -x --touch -f {archive}").run()?;
-    cmd!(sh, "./grade.sh handout {updated} --update").run()?;
+    update(sh, &lab)?;
+    cmd!(lab, "mv {fresh}/target .").run()?;
+    use_as_student(&lab)
+}
+
+/// Updates the hand-out `lab` so that it can use the build of a fresh one.
+pub(super) fn update(project: &Shell, lab: &Shell) -> Result<()> {
+    cmd!(project, "./grade.sh handout --update").arg(lab.current_dir()).run()?;
     // The framework has the same sources. With older times, cargo keeps its build.
     let framework =
         ["framework", "labapi", "labgob", "labrpc", "labrt", "tests/src", "tests/extensions"];
-    cmd!(lab, "find {framework...} -type f -exec touch -t 200001010000 '{}' +").run()?;
-    cmd!(lab, "mv {fresh}/target .").run()?;
-    use_as_student(&lab)
+    Ok(cmd!(lab, "find {framework...} -type f -exec touch -t 200001010000 '{}' +").run()?)
 }
 
 fn use_as_student(lab: &Shell) -> Result<()> {

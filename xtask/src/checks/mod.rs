@@ -1,6 +1,7 @@
 //! The steps of `ci` and `release` that need more than one command.
 
 pub(crate) mod bans;
+pub(crate) mod compatibility;
 pub(crate) mod course;
 pub(crate) mod go;
 pub(crate) mod hand_out;

@@ -8,7 +8,7 @@ use xshell::{Shell, cmd};
 use crate::{shell, workspace};
 
 /// The folders of the releases that have `file`.
-fn releases_with(sh: &Shell, file: &str) -> Result<Vec<PathBuf>> {
+pub(super) fn releases_with(sh: &Shell, file: &str) -> Result<Vec<PathBuf>> {
     let mut releases = sh.read_dir("grader/tests/releases")?;
     releases.retain(|release| release.join(file).exists());
     ensure!(!releases.is_empty(), "no release has {file}");

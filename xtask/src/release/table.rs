@@ -4,7 +4,8 @@ use anyhow::Result;
 use xshell::{Shell, cmd};
 
 use crate::checks::{
-    course, install, killed, lab5, mutants, nightly, pictures, platforms, releases, serve,
+    compatibility, course, install, killed, lab5, mutants, nightly, pictures, platforms, releases,
+    serve,
 };
 use crate::figures::Figures;
 use crate::shell::{self, ExitCodes, find};
@@ -37,6 +38,13 @@ pub(super) const STEPS: &[Step] = &[
         let test = cmd!(sh, "cargo test -p lab-selftest --test manual a_term");
         Ok(test.env("LAB_FULL_TERM", "1").run()?)
     }),
+    check("compatibility::adapters", "each release's adapters pass", compatibility::adapters),
+    check(
+        "compatibility::hand-outs",
+        "its hand-out works after an update",
+        compatibility::hand_outs,
+    ),
+    check("compatibility::lab5", "its solution of lab 5 gets all points", compatibility::lab5),
     check("install::program", "cargo install --git, then a grading", install::program),
     check("install::archive", "the same with the release archive", install::archive),
     check("install::adapter", "the battery as a git dependency", install::adapter),
