@@ -49,7 +49,7 @@ impl Outside {
         raftlab("merge results")?;
         let names = cmd!(sh, "ls").read()?;
         ensure!(names == "class\nlab\nresults", "the program has left other files:\n{names}");
-        Ok(())
+        go::try_command(&go::with_go(&self.sh, NEWEST_GO)?, &folder.join(program))
     }
 }
 
@@ -64,9 +64,8 @@ fn uses_installed_grader(lab: &Shell, folder: &Path) -> Result<()> {
 pub(crate) fn program(sh: &Shell) -> Result<()> {
     let outside = Outside::new(sh)?;
     let Outside { sh, url, .. } = &outside;
-    cmd!(sh, "cargo install --quiet --debug --git {url} grader --root installed").run()?;
-    outside.try_program("installed/bin/raftlab")?;
-    go::try_command(&go::with_go(sh, NEWEST_GO)?, &sh.current_dir().join("installed/bin/raftlab"))
+    cmd!(sh, "cargo install --quiet --debug --locked --git {url} grader --root installed").run()?;
+    outside.try_program("installed/bin/raftlab")
 }
 
 pub(crate) fn archive(sh: &Shell) -> Result<()> {
