@@ -28,7 +28,7 @@ impl Args {
             self.names.into_iter().partition(|name| name.ends_with(".html"));
         if !mutants.is_empty() {
             pages.extend(mutants.iter().map(|name| format!("target/failures/{name}.html")));
-            cmd!(sh, "./grade.sh mutants {mutants...} --picture").run()?;
+            cmd!(sh, "./grade.sh mutants {mutants...} --picture --gradings 1 --seeds 10").run()?;
         }
         let mut browser = cmd!(sh, "node xtask/js/pictures.mjs");
         if let Some(folder) = self.shots {
