@@ -145,3 +145,13 @@ fn no_server_gets_a_call_after_kill() {
         .run("2R::faults")
         .passes();
 }
+
+#[test]
+fn one_copy_of_the_snapshot_in_the_state_is_no_long_log() {
+    let with_copies = |count: usize| {
+        let save = format!("buffer.Write(bytes.Repeat(rf.snapshot, {count})); rf.disk.Save(");
+        Solution::correct().edit("rf.disk.Save(", &save).run("snapshot_install_crash")
+    };
+    with_copies(1).passes();
+    with_copies(2).exits(1).says("the saved state stays large");
+}

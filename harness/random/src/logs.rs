@@ -31,7 +31,8 @@ pub fn check_raft_logs(cluster: &Cluster, servers: &[usize], load: LogLoad, time
     let kept_count = 2 * (entries + load.lag) as usize;
     let most = 2000 + kept_count * (100 + 2 * load.command_bytes);
     let why = format!("with a snapshot interval of {}", counted(entries, "entry", "entries"));
-    check_logs(cluster, &servers, most, time, Breach::LOG_TOO_LARGE, &why);
+    let size = Cluster::state_bytes_without_snapshot;
+    check_logs(cluster, &servers, size, most, time, Breach::LOG_TOO_LARGE, &why);
 }
 
 /// The same for `servers` of a service that must make a snapshot `above` this many bytes.
@@ -45,6 +46,7 @@ pub fn check_service_logs<K: GroupKind>(
     check_logs(
         group,
         servers,
+        Group::raft_state_bytes,
         LOG_FACTOR_MAX * above.max(SNAPSHOT_LIMIT_MIN),
         time,
         Breach::LOG_NOT_TRIMMED,
@@ -56,19 +58,20 @@ pub fn check_service_logs<K: GroupKind>(
 fn check_logs<K: GroupKind>(
     group: &Group<K>,
     servers: &[usize],
+    size: fn(&Group<K>, usize) -> usize,
     most: usize,
     time: Duration,
     breach: Breach,
     why: &str,
 ) {
-    let too_large = || servers.iter().find(|server| most < group.raft_state_bytes(**server));
+    let too_large = || servers.iter().find(|server| most < size(group, **server));
     // More waits in vain could take the test beyond its time limit.
     if !group.referee().has_seen(breach)
         && !group.wait_until(time, 20, || too_large().is_none())
         && let Some(&server) = too_large()
     {
         group.referee().note(|notes| notes.has_snapshots = true);
-        let seen = format!("server {server} has saved {} bytes", group.raft_state_bytes(server));
+        let seen = format!("server {server} has saved {} bytes", size(group, server));
         let expected = format!("at most {most} bytes of log, {why}");
         group.report(Violation::new(breach, expected, seen).within(time));
     }

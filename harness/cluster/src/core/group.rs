@@ -386,8 +386,18 @@ impl<K: GroupKind> Group<K> {
     /// No server may have saved more than `most` bytes of Raft state. The servers get some time,
     /// because they can only remove entries that they have applied.
     pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
+        self.check_size(Persister::raft_state_bytes, most, breach, expected);
+    }
+
+    pub(crate) fn check_size(
+        &self,
+        size: fn(&Persister) -> usize,
+        most: usize,
+        breach: Breach,
+        expected: &str,
+    ) {
         const SETTLED_AFTER: Duration = Duration::from_secs(3);
-        let largest = || self.saved_bytes_max(Persister::raft_state_bytes);
+        let largest = || self.saved_bytes_max(size);
         if !self.referee.has_seen(breach)
             && !self.wait_until(SETTLED_AFTER, 20, || largest().0 <= most)
         {
