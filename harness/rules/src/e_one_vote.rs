@@ -1,6 +1,6 @@
 //! Checks that a server has one vote in each term.
 
-use crate::observations::{Observations, SavedState, ServerIncarnation, SnapshotSource, Vote};
+use crate::observations::{Observations, ServerIncarnation, Vote};
 use crate::{Breach, Check, Moment, Severity, Violation, before_crash, seconds};
 
 impl Observations {
@@ -15,8 +15,7 @@ impl Observations {
         let known = &self.servers[server];
         let (saves, has_heard_leader) = (known.saved.count, term <= known.log_end.last_leader);
         let is_term_of_others = term <= known.terms.met;
-        let vote =
-            Vote { candidate, incarnation, at: self.at, saved: known.saved, is_term_of_others };
+        let vote = Vote { candidate, incarnation, at: self.at, is_term_of_others };
         let first = *self.elections.of(term).votes.entry(server).or_insert(vote);
         if first.candidate == candidate {
             return Ok(());
@@ -31,13 +30,10 @@ impl Observations {
         };
         // A server that remembers a term campaigns in a later one.
         let has_forgotten_term = has_crashed && candidate == server;
-        // A thread that reads the term late asks in the name of a follower, which counts no votes. A real
-        // candidate saves its own vote first, and begins a term that it has not met yet.
-        let has_other_saves = has_heard_leader
-            || term < known.terms.met
-            || self.may_have_made_snapshot(server, first.saved);
+        // A thread that reads the term late asks in the name of a follower, which counts no votes. A save
+        // since the first vote proves no second one, because it may belong to the server's next term.
         let may_be_stray = if candidate == server {
-            !has_crashed && (first.saved.count == saves || has_other_saves)
+            !has_crashed
         } else {
             first.candidate == server && first.is_term_of_others
         };
@@ -84,15 +80,5 @@ impl Observations {
         )
         .recalling([Moment::Server(server, first.at)]);
         self.unless_letter(violation)
-    }
-
-    /// Whether a snapshot may explain the saves of `server` since it had saved `before`.
-    fn may_have_made_snapshot(&self, server: usize, before: SavedState) -> bool {
-        let saved = self.servers[server].saved;
-        match self.snapshots.source {
-            SnapshotSource::Battery => before.snapshot_count < saved.snapshot_count,
-            // After mere reads, the snapshot of a service may have the same bytes as its last one.
-            SnapshotSource::Submission => 0 < saved.snapshot_bytes,
-        }
     }
 }

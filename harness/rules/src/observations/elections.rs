@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::saves::SavedState;
 use super::server::ServerIncarnation;
 
 #[derive(Default)]
@@ -41,8 +40,6 @@ pub(crate) struct Vote {
     pub(crate) candidate: usize,
     pub(crate) incarnation: u32,
     pub(crate) at: Duration,
-    /// The voter's saves so far.
-    pub(crate) saved: SavedState,
     /// Whether the voter had met another server of this term or a later one.
     pub(crate) is_term_of_others: bool,
 }

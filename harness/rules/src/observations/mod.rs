@@ -30,7 +30,6 @@ pub(super) use calls::OpenCall;
 pub use cluster::Observations;
 pub(super) use elections::{Leader, Vote};
 pub use occasions::Occasion;
-pub(super) use saves::SavedState;
 pub use server::ServerIncarnation;
 pub(crate) use server::{KnownState, LateReply, Refusals};
 pub use shown_state::ShownState;

@@ -119,18 +119,12 @@ fn a_crash_may_lose_a_term_without_a_promise() {
 }
 
 #[test]
-fn a_request_after_a_vote_for_another_is_a_hazard_if_its_sender_saves_or_counts_its_own_vote() {
-    let asks_too = |saves_own_vote| {
-        let mut h = History::of(3);
-        h.save(0);
-        h.ask_and_vote(0, 1, (0, 0), 1);
-        if saves_own_vote {
-            h.save(1);
-        }
-        (h.ask(1, 1, (0, 0)), h)
-    };
-    asks_too(true).1.breaks(Breach::TWO_VOTES);
-    let (asked, mut h) = asks_too(false);
+fn a_request_after_a_vote_for_another_is_a_hazard_only_if_its_sender_counts_its_own_vote() {
+    let mut h = History::of(3);
+    h.save(0);
+    h.ask_and_vote(0, 1, (0, 0), 1);
+    h.save(1); // This may be the beginning of term 2.
+    let asked = h.ask(1, 1, (0, 0));
     let stray = h.found.take().expect("a breach of the letter");
     assert_eq!(stray.breach, Breach::STRAY_VOTE_REQUEST);
     assert!(!stray.to_string().contains("itself"), "no message shows its own vote: {stray}");
