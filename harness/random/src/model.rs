@@ -35,6 +35,7 @@ pub(crate) struct Model {
     /// The highest commit index of a leader whose request it has accepted.
     told_commit: usize,
     since_restart: Option<Answers>,
+    held_at_restart: Option<EntryId>,
 }
 
 /// The answers of a server since its last restart. That restart cannot have made it forget these.
@@ -62,6 +63,7 @@ impl Model {
             commit_max: log.len(),
             told_commit: 0,
             since_restart: None,
+            held_at_restart: None,
         }
     }
 
@@ -69,6 +71,7 @@ impl Model {
         self.term = self.term_promised; // No other server depends on a later one.
         (self.term_heard, self.commit_min) = (0, 0);
         self.since_restart = Some(Answers::default());
+        self.held_at_restart = Some(self.last_held());
     }
 
     fn note_sent(&mut self, term: u64) {
@@ -76,10 +79,14 @@ impl Model {
         self.term_heard = self.term_heard.max(term);
     }
 
-    /// The first violation before a restart, and the second after one. No answer shows that a log has
-    /// come through a restart whole.
-    fn either(&self, breach: Breach, after_restart: Breach) -> Breach {
-        if self.since_restart.is_some() { after_restart } else { breach }
+    /// The violation of a server that acts as if its log ended at `last`. A restart explains that only if the
+    /// server had acknowledged more before it.
+    fn lost_after(&self, last: EntryId, breach: Breach, by_restart: Breach) -> Breach {
+        if self.held_at_restart.is_some_and(|held| last.is_behind(held)) {
+            by_restart
+        } else {
+            breach
+        }
     }
 
     /// The `breach` of a server that acts in the old `term`, unless a restart can explain that.
@@ -106,7 +113,7 @@ impl Model {
         }
         if last.is_behind(self.last_held()) {
             return Err(Violation::new(
-                self.either(Breach::CANDIDACY_HIDES_ENTRIES, Breach::ENTRIES_FORGOTTEN),
+                self.lost_after(last, Breach::CANDIDACY_HIDES_ENTRIES, Breach::ENTRIES_FORGOTTEN),
                 format!(
                     "a log of server {} that reaches {}, which it acknowledged",
                     self.server,
@@ -221,7 +228,7 @@ impl Model {
         }
         if !is_needless && last.is_behind(self.last_held()) {
             return Err(Violation::new(
-                self.either(Breach::VOTE_FOR_STALE_LOG, Breach::VOTE_AFTER_CRASH),
+                self.lost_after(last, Breach::VOTE_FOR_STALE_LOG, Breach::VOTE_AFTER_CRASH),
                 format!(
                     "server {server} to vote only for a log that reaches {}, which it acknowledged",
                     self.last_held()
@@ -288,7 +295,11 @@ impl Model {
         if !answer.yes {
             if must_accept && answer.term <= leader.term {
                 return Err(Violation::new(
-                    self.either(Breach::ENTRIES_LOST, Breach::ENTRIES_FORGOTTEN),
+                    self.lost_after(
+                        entry_at(&leader.log, prev.saturating_sub(1)),
+                        Breach::ENTRIES_LOST,
+                        Breach::ENTRIES_FORGOTTEN,
+                    ),
                     format!("server {server} to hold {entry}, which it acknowledged"),
                     "it refused the entries after it",
                 ));

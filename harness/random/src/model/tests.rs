@@ -86,6 +86,21 @@ fn a_vote_goes_to_a_log_that_is_up_to_date() {
 }
 
 #[test]
+fn a_restart_explains_only_the_loss_of_earlier_entries() {
+    let votes_for_log_up_to = |index| {
+        let mut model = follower();
+        model.restart();
+        assert_eq!(
+            model.answers_entries(&leader(2, &[1, 2, 2, 2]), 3, 4, 1, answer(2, true)),
+            Ok(())
+        );
+        breach(model.answers_candidate(50, 1, EntryId { index, term: 2 }, answer(50, true)))
+    };
+    assert_eq!(votes_for_log_up_to(2), Some(Breach::VOTE_AFTER_CRASH));
+    assert_eq!(votes_for_log_up_to(3), Some(Breach::VOTE_FOR_STALE_LOG));
+}
+
+#[test]
 fn only_a_voter_of_a_loser_may_vote_again() {
     let votes_again = |first| {
         let (mut model, last) = (follower(), EntryId { index: 3, term: 2 });
