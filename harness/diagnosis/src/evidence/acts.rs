@@ -89,7 +89,11 @@ impl<'a> FailedRun<'a> {
             None if action.is_some_and(|it| it.context.is_some()) => None,
             // A thread that polls acts on the messages that came while it slept.
             timer @ (None | Some(Trigger::Timer(..))) => {
-                self.last_message(server, action.map_or(self.at, |action| action.at)).or(timer)
+                let message = self.last_message(server, action.map_or(self.at, |action| action.at));
+                // A client's request decides no term or role.
+                let is_of_client = |it: &Trigger| matches!(it, Trigger::Request(call) if self.trace.calls[*call].from.client().is_some());
+                let shows_term = action.is_some_and(|it| self.term_of(it).is_some());
+                message.filter(|it| !(shows_term && is_of_client(it))).or(timer)
             }
             known => known,
         }
