@@ -97,7 +97,9 @@ pub(super) fn own_requirement(failure: &Failure) -> Option<&'static str> {
     } else if failure.minor.is_some()
         && breach.is_some_and(|it| it.severity == rules::Severity::Letter)
     {
-        Some("this deviates from the paper, but it has no known harm, and MIT's tests accept it")
+        Some(
+            "this deviates from the paper, but it has no known harm on its own, and MIT's tests accept it",
+        )
     } else {
         None
     }

@@ -38,7 +38,7 @@ breaches! {
     REFUSED_BEHIND_SNAPSHOT: Limit, suggests ["N7", "B3", "A3"], follows Entry,
         "no agreement: a follower refuses entries after one that its snapshot covers",
         hint "a request that begins in your snapshot, or at its end, matches: skip the entries that \
-              the snapshot covers, or tell the leader where to continue";
+              the snapshot covers, or tell the leader where to continue, and let it move next_index forward";
     SNAPSHOT_WITHHELD: Limit, suggests ["N6", "N7", "B3", "R3"], follows Entry,
         "no agreement: a follower lacks entries that its leader's snapshot covers",
         hint "if next_index is not beyond the snapshot's index, send InstallSnapshot; refusals must \

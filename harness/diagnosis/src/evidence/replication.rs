@@ -170,6 +170,10 @@ impl<'a> FailedRun<'a> {
         } else if news.iter().all(|(_, call)| call.rpc.is_heartbeat()) {
             let reason = format!("only heartbeats told {name} that index {index} is committed");
             self.clue(&["A1", "A5", "C4"], Strength::Sign, &reason);
+            self.advise(
+                "C4",
+                "a heartbeat must advance commit_index too, and that must wake the applier",
+            );
         }
         if !woke {
             let reason = format!("nothing has woken the applier thread of {name}");

@@ -172,7 +172,7 @@ impl fmt::Display for Happening {
             }
             Self::Refuses(refusal) => refusal.fmt(f),
             Self::Accepts { takes, dropped, commit } => {
-                let takes = takes.map(|span| format!("appends {}", range(span)));
+                let takes = takes.map(|span| format!("accepts {}", range(span)));
                 let drops = (0 < *dropped).then(|| format!("drops {dropped}"));
                 let commit = commit.map(|commit| format!("commit {commit}"));
                 let parts: Vec<String> = [takes, drops, commit].into_iter().flatten().collect();
