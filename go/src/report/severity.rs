@@ -74,8 +74,11 @@ pub(super) fn own_requirement(failure: &Failure) -> Option<&'static str> {
             .steps
             .iter()
             .any(|it| it.words.replace("arrives", "arrive").contains("arrive again"));
-    let is_about_duplicates = breach.is_some_and(|it| it.is_safety() && it.rules.contains(&"K3"))
-        && failure.earlier.is_empty();
+    // A deviation has no facts. A latent violation of Raft can lose a write, but it repeats none.
+    let may_be_of_raft = breach != Some(Breach::APPLIED_TWICE)
+        && failure.earlier.iter().any(|it| !it.facts.is_empty());
+    let is_about_duplicates =
+        breach.is_some_and(|it| it.is_safety() && it.rules.contains(&"K3")) && !may_be_of_raft;
     let is_full = failure.outcome == Outcome::Aborted
         || failure.facts.iter().any(|it| it.words == "fatal error: out of memory");
     if !failure.outcome.is_failure() {
@@ -107,7 +110,7 @@ pub(super) fn own_requirement(failure: &Failure) -> Option<&'static str> {
 
 #[cfg(test)]
 mod tests {
-    use lab_record::Fact;
+    use lab_record::{EarlierViolation, Fact};
 
     use super::*;
 
@@ -125,6 +128,25 @@ mod tests {
         assert_eq!(severity(Breach::TEST_TOO_LONG, slow), Severity::LabOnly);
         assert_eq!(severity(Breach::COMMAND_LOST, slow), Severity::Bug);
         assert_eq!(severity(Breach::TEST_TOO_LONG, "only with 4 servers"), Severity::Bug);
+    }
+
+    #[test]
+    fn duplicates_excuse_no_failure_that_an_earlier_violation_can_explain() {
+        let after = |facts: &[Fact], breach: Breach| {
+            let earlier = vec![EarlierViolation {
+                symptom: String::new(),
+                rule: None,
+                facts: facts.to_vec(),
+            }];
+            Severity::of(&Failure {
+                earlier,
+                ..Failure::new("3X::late_duplicates", Outcome::Fail, breach.symptom)
+            })
+        };
+        let latent = [Fact::new(FactKind::Seen, "it saved nothing")];
+        assert_eq!(after(&[], Breach::APPENDS_REORDERED), Severity::LabOnly);
+        assert_eq!(after(&latent, Breach::APPENDS_REORDERED), Severity::Bug);
+        assert_eq!(after(&latent, Breach::APPLIED_TWICE), Severity::LabOnly);
     }
 
     #[test]
