@@ -117,7 +117,7 @@ fn in_brief(
             excerpt.function.as_ref().map(|it| format!(", in `{it}`")).unwrap_or_default();
         lines.push(format!("code    {}{function}", excerpt.place));
     }
-    for run in &cause.consequences {
+    for run in &cause.other_symptoms {
         lines.push(format!(
             "also    {} [{}, seed {}]",
             title(&present(run)),

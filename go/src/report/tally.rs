@@ -1,6 +1,6 @@
 //! Counts the runs of a command, and keeps an example of each way to fail.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lab_record::{Failure, Note};
 use lab_tests::Test;
@@ -44,7 +44,7 @@ pub(crate) struct Cause<'a> {
     pub(crate) example: &'a FailedRun,
     pub(super) members: Vec<&'a FailedRun>,
     /// An example of each other symptom.
-    pub(super) consequences: Vec<&'a FailedRun>,
+    pub(super) other_symptoms: Vec<&'a FailedRun>,
 }
 
 impl Tally {
@@ -117,11 +117,13 @@ impl Tally {
             let failures = Vec::from_iter(runs.iter().map(|it| &it.failure));
             // A randomized test takes longest to repeat.
             let found = lab_record::causes(&failures, |it| is_randomized(runs[it].test));
-            causes.extend(found.into_iter().map(|cause| Cause {
-                severity,
-                example: runs[cause.example],
-                members: cause.members.iter().map(|it| runs[*it]).collect(),
-                consequences: cause.consequences.iter().map(|it| runs[it.example]).collect(),
+            causes.extend(found.into_iter().map(|cause| {
+                let example = runs[cause.example];
+                let members = Vec::from_iter(cause.members.iter().map(|it| runs[*it]));
+                let mut symptoms = BTreeSet::from([&example.failure.symptom]);
+                let mut other_symptoms = members.clone();
+                other_symptoms.retain(|it| symptoms.insert(&it.failure.symptom));
+                Cause { severity, example, members, other_symptoms }
             }));
         }
         causes

@@ -58,3 +58,11 @@ fn the_lock_of_a_logger_is_not_quoted() {
         .says("in `RequestVote`")
         .lacks("debug.go");
 }
+
+#[test]
+fn a_cause_lists_the_symptom_of_each_of_its_tests() {
+    Solution::correct()
+        .edit("rf.votedFor == nobody ||", "true ||")
+        .run("one_vote crash_at_vote")
+        .says("also    ");
+}
