@@ -4,10 +4,10 @@
 //! an index that is always off by one. Any other field must have had the right values, and no rival.
 //! A role without a field only turns checks off.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::mapping::{Mapping, MethodMapping, Source};
-use super::observation::{Observations, Sample};
+use super::observation::{Numbering, Observations, Sample};
 use super::role::{Role, Rpc, Spelling};
 use crate::build::{Field, FieldKind, Method};
 
@@ -17,10 +17,13 @@ const ROUNDS_MIN: usize = 3;
 const MOSTLY: f64 = 0.7;
 
 pub(crate) fn infer(methods: &[Method], run: &Observations) -> Mapping {
-    let all = Vec::from_iter(methods.iter().map(|method| {
+    let mut all = Vec::from_iter(methods.iter().map(|method| {
         let samples = run.samples.iter().filter(|it| it.method == method.name).collect();
-        Evidence { method, samples, run }
+        Evidence { method, samples, run, numbering: Numbering::WithHiddenNoOps }
     }));
+    if !all.iter().any(Evidence::confirms_numbering) {
+        all.iter_mut().for_each(|it| it.numbering = Numbering::Applied);
+    }
     let is_shifted = all.iter().any(Evidence::has_shifted_log);
     let mut mapping = Mapping::default();
     for evidence in &all {
@@ -43,11 +46,12 @@ struct Evidence<'a> {
     method: &'a Method,
     samples: Vec<&'a Sample>,
     run: &'a Observations,
+    numbering: Numbering,
 }
 
 impl Evidence<'_> {
     fn rpc(&self) -> Rpc {
-        let Self { method, samples, run } = self;
+        let Self { method, samples, run, .. } = self;
         let name = method.name.to_lowercase();
         let has = |role: Role| role.candidates(method).next().is_some();
         // Only a request for a vote can be the first message of a run.
@@ -64,6 +68,15 @@ impl Evidence<'_> {
             (false, false, false) => Rpc::Other,
             _ => Rpc::Mixed,
         }
+    }
+
+    /// Whether some field has always been the previous index. With one leader, a mere offset would look the same.
+    fn confirms_numbering(&self) -> bool {
+        let role = Role::PrevLogIndex;
+        let entries = self.samples.iter().filter_map(|it| self.run.first_entry(it, self.method));
+        let mut sources = role.candidates(self.method).flat_map(|field| readings(role, field));
+        ROUNDS_MIN <= BTreeSet::from_iter(entries.map(|it| it.term)).len()
+            && sources.any(|it| self.agreement(role, &it) == Some(1.0))
     }
 
     /// Whether the indexes in this message differ from those on the apply channel.
@@ -120,6 +133,7 @@ impl Evidence<'_> {
         let is_trusted = match spelling {
             // Its name does not say how it counts.
             _ if is_shifted && role.is_index() => false,
+            _ if role == Role::LastIncludedIndex && self.numbering != Numbering::Applied => false,
             // Solutions often declare such a field, and never set it.
             Spelling::Exact if role.is_optional() => is_plausible,
             Spelling::Exact => true,
@@ -131,7 +145,7 @@ impl Evidence<'_> {
 
     /// Whether it has carried the commands or the snapshot. True if the run has none of them.
     fn holds_payload(&self, field: &Field) -> bool {
-        let Self { method, samples, run } = self;
+        let Self { method, samples, run, .. } = self;
         let is_payload = |bytes: &[u8]| {
             run.commands.contains_key(bytes)
                 || run.snapshot.as_ref().is_some_and(|it| it.1 == bytes)
@@ -146,8 +160,10 @@ impl Evidence<'_> {
     /// Whether a field that is never set, or always true, would have had a wrong value.
     fn is_telling(&self, role: Role) -> bool {
         let refutes = |value| {
-            let mut expected =
-                self.samples.iter().filter_map(|it| self.run.expected(role, it, self.method));
+            let mut expected = self
+                .samples
+                .iter()
+                .filter_map(|it| self.run.expected(role, it, self.method, self.numbering));
             expected.any(|range| !range.contains(&value))
         };
         refutes(0) && (role.kind() != FieldKind::Boolean || refutes(1))
@@ -162,7 +178,7 @@ impl Evidence<'_> {
                 // The battery reads a negative number as 0.
                 None => u64::try_from(value.as_i64()?.saturating_add(source.offset)).unwrap_or(0),
             };
-            Some(self.run.expected(role, sample, self.method)?.contains(&number))
+            Some(self.run.expected(role, sample, self.method, self.numbering)?.contains(&number))
         };
         let results = Vec::from_iter(self.samples.iter().filter_map(is_right));
         let right_count = results.iter().filter(|it| **it).count();

@@ -1,7 +1,7 @@
 //! The messages of a calm run, and the values that the paper's fields must have had in them. Those values
 //! come only from `Start`, `GetState` and the apply channel.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
@@ -49,6 +49,15 @@ pub(crate) struct Observations {
     pub(crate) rounds: usize,
 }
 
+/// What the indexes in messages count.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Numbering {
+    /// The same entries as those of `Start` and of the apply channel.
+    Applied,
+    /// Also a no-op entry of each leader, which the service does not see.
+    WithHiddenNoOps,
+}
+
 impl Sample {
     /// The value at a path. In a list, the path goes on in the first element.
     pub(super) fn value(&self, path: &str) -> Option<Value<'_>> {
@@ -83,6 +92,12 @@ impl Observations {
         if index == 0 { Some(0) } else { Some(started?.term) }
     }
 
+    /// The number of leaders up to `term`.
+    fn leader_count(&self, term: u64) -> u64 {
+        let leaders = self.ticks.iter().flatten().filter(|it| it.is_leader && it.term <= term);
+        BTreeSet::from_iter(leaders.map(|it| it.term)).len() as u64
+    }
+
     pub(super) fn first_entry(&self, sample: &Sample, method: &Method) -> Option<Started> {
         sample.bytes(Role::EntryCommand, method).find_map(|it| self.commands.get(it)).copied()
     }
@@ -98,12 +113,17 @@ impl Observations {
         role: Role,
         sample: &Sample,
         method: &Method,
+        numbering: Numbering,
     ) -> Option<RangeInclusive<u64>> {
         let exactly = |value: u64| Some(value..=value);
         let (sender, sender_next) = self.states(sample.from, sample, 2)?;
         let (receiver, receiver_next) = self.states(sample.to, sample, 2)?;
         let entry = self.first_entry(sample, method);
         let snapshot = || Some(self.snapshot.as_ref()?.0);
+        let hides_no_ops = numbering == Numbering::WithHiddenNoOps;
+        let in_log = |index| {
+            Some(if hides_no_ops { index + self.leader_count(self.term_at(index)?) } else { index })
+        };
         match role {
             Role::ReplyTerm => Some(receiver.term..=receiver_next.term),
             Role::VoteGranted | Role::Success if sample.is_stale => exactly(0),
@@ -119,16 +139,18 @@ impl Observations {
             Role::Term => Some(sender.term..=sender_next.term),
             Role::CandidateId | Role::LeaderId => exactly(sample.from as u64),
             // Elections begin when all entries are applied.
-            Role::LastLogIndex => exactly(sender.applied),
+            Role::LastLogIndex => exactly(in_log(sender.applied)?),
             Role::LastLogTerm => exactly(self.term_at(sender.applied)?),
-            Role::PrevLogIndex => exactly(entry?.index.checked_sub(1)?),
+            Role::PrevLogIndex => exactly(in_log(entry?.index)?.checked_sub(1)?),
+            Role::PrevLogTerm if hides_no_ops => exactly(entry?.term),
             Role::PrevLogTerm => exactly(self.term_at(entry?.index.checked_sub(1)?)?),
             Role::LeaderCommit => {
-                Some(sender.applied..=self.states(sample.from, sample, APPLY_TICKS)?.1.applied)
+                let (_, later) = self.states(sample.from, sample, APPLY_TICKS)?;
+                Some(in_log(sender.applied)?..=in_log(later.applied)? + u64::from(hides_no_ops))
             }
             Role::EntryTerm => exactly(entry?.term),
-            Role::EntryIndex => exactly(entry?.index),
-            Role::LastIncludedIndex => exactly(snapshot()?),
+            Role::EntryIndex => exactly(in_log(entry?.index)?),
+            Role::LastIncludedIndex => exactly(in_log(snapshot()?)?),
             Role::LastIncludedTerm => exactly(self.term_at(snapshot()?)?),
             Role::Done if self.has_snapshot(sample, method) => exactly(1),
             _ => None,

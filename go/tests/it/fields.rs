@@ -70,3 +70,46 @@ fn a_missing_field_accuses_nobody() {
         solution.run("snapshot_install --replay").passes().lacks("warning");
     }
 }
+
+#[test]
+fn with_hidden_no_ops_the_index_in_the_log_counts_and_not_that_of_the_command() {
+    let helper = "package raft\nfunc (rf *Raft) numberAt(index int) int { return rf.log[index-rf.base].Number }";
+    Solution::correct()
+        .with("raft/numbers.go", helper)
+        .edit("type Entry struct {", "type Entry struct { Number int")
+        .edit(
+            "Entry{rf.currentTerm, command}",
+            "Entry{rf.numberAt(rf.lastIndex()) + 1, rf.currentTerm, command}",
+        )
+        .edit("return rf.lastIndex(), ", "return rf.numberAt(rf.lastIndex()), ")
+        .edit(
+            "\tgo func(term int)",
+            "rf.log = append(rf.log, Entry{rf.numberAt(rf.lastIndex()), rf.currentTerm, nil})
+            rf.persist(); go func(term int)",
+        )
+        .edit(
+            "rf.mu.Unlock()\n\t\tapplyCh <-",
+            "if message.SnapshotValid { message.SnapshotIndex = rf.log[0].Number
+            } else if message.Command == nil { continue
+            } else { message.CommandIndex = rf.numberAt(message.CommandIndex) }
+            rf.mu.Unlock(); applyCh <-",
+        )
+        .edit(
+            "if index > rf.base {\n\t\trf.compact(",
+            "if number := index; number > rf.log[0].Number {
+            for index = rf.base; rf.numberAt(index) < number; index++ {}
+            rf.compact(number, ",
+        )
+        .edit("compact(index, term int", "compact(number, index, term int")
+        .edit("{{Term: term}}", "{{Number: number, Term: term}}")
+        .edit("compact(args.", "compact(args.Number, args.")
+        .edit("type SnapshotArgs struct {", "type SnapshotArgs struct { Number int")
+        .edit("SnapshotArgs{rf.", "SnapshotArgs{rf.log[0].Number, rf.")
+        .edit("LastIncludedIndex", "Position")
+        .edit("PrevLogIndex", "Before")
+        .run("rejoin snapshot_install lost_acknowledgements")
+        .passes()
+        .says(r#"last_included_index = "Position""#)
+        .says("all message checks are on")
+        .lacks("Number");
+}
