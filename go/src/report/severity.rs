@@ -40,7 +40,9 @@ impl Severity {
     pub(super) fn heading(self) -> &'static str {
         match self {
             Self::Bug => "Bugs with observable harm",
-            Self::Risk => "Risks: a rule is broken, but these runs showed no harm",
+            Self::Risk => {
+                "Risks: violations without harm so far, and failures against scripted peers"
+            }
             Self::FrameworkError => "Errors of the lab itself",
             Self::Inconclusive => "Inconclusive: these runs have neither passed nor shown a bug",
             Self::LabOnly => "Requirements of this lab alone: they do not change the exit code",
@@ -79,24 +81,35 @@ pub(super) fn own_requirement(failure: &Failure) -> Option<&'static str> {
         && failure.earlier.iter().any(|it| !it.facts.is_empty());
     let is_about_duplicates =
         breach.is_some_and(|it| it.is_safety() && it.rules.contains(&"K3")) && !may_be_of_raft;
+    // Late snapshots also change the timing, which can expose any other bug.
+    let panics_in_snapshot = failure.facts.iter().any(|it| it.words.contains(").Snapshot at "));
+    let is_about_old_index = if has_setting("only with snapshots that are") {
+        panics_in_snapshot || failure.suspects.iter().any(|rule| rule == "N9")
+    } else {
+        panics_in_snapshot && has_setting("the seed drew a run with snapshots that are")
+    };
     let is_full = failure.outcome == Outcome::Aborted
         || failure.facts.iter().any(|it| it.words == "fatal error: out of memory");
     if !failure.outcome.is_failure() {
         None
     } else if failure.test == "2R::single_server" || has_setting("the seed drew 1 server") {
         Some("MIT's tests never run a cluster of one server")
-    } else if failure.test == "2X::snapshot_again" || has_setting("only with snapshots that are") {
-        Some("MIT's tests never pass an old index to `Snapshot`")
+    } else if failure.test == "2X::snapshot_again" || is_about_old_index {
+        Some(
+            "in MIT's tests, `Snapshot` gets an old index only in a rare race with InstallSnapshot",
+        )
     } else if failure.test == "2X::kill_ends_threads" {
         Some("MIT's tests do not look at a server after `Kill`")
     } else if has_copies && is_about_duplicates {
         Some("MIT's network never delivers a client's request twice, although a real one can")
     } else if is_limit && is_extreme || is_full && failure.test.ends_with("::wide_world") {
         Some("MIT's tests require no progress under such extreme parameters")
-    } else if failure.minor.as_ref().is_some_and(|it| it.kind == MinorKind::Limit)
-        || failure.symptom == Breach::SCRIPT_MISFIT.symptom
-    {
+    } else if failure.minor.as_ref().is_some_and(|it| it.kind == MinorKind::Limit) {
         Some("MIT's tests do not have this limit")
+    } else if breach == Some(Breach::SCRIPT_MISFIT) {
+        Some("MIT's tests have no scripted peers")
+    } else if breach == Some(Breach::DEPOSED_LEADER_SPEAKS) {
+        None // A follower that is still in the old term would accept those entries.
     } else if failure.minor.is_some()
         && breach.is_some_and(|it| it.severity == rules::Severity::Letter)
     {
@@ -147,6 +160,24 @@ mod tests {
         assert_eq!(after(&[], Breach::APPENDS_REORDERED), Severity::LabOnly);
         assert_eq!(after(&latent, Breach::APPENDS_REORDERED), Severity::Bug);
         assert_eq!(after(&latent, Breach::APPLIED_TWICE), Severity::LabOnly);
+    }
+
+    #[test]
+    fn late_snapshots_excuse_only_a_failure_of_the_snapshot_call() {
+        let panic_in = |function: &str, setting: &str| {
+            let frame = Fact::new(FactKind::Seen, format!("raft.(*Raft).{function} at raft.go:7"));
+            let facts = vec![frame, Fact::new(FactKind::Setting, setting)];
+            Severity::of(&Failure {
+                facts,
+                ..Failure::new("2R::wide_world", Outcome::Fail, "a panic")
+            })
+        };
+        for setting in ["only with", "the seed drew a run with"] {
+            let late = format!("{setting} snapshots that are 1 entry old");
+            assert_eq!(panic_in("Snapshot", &late), Severity::LabOnly);
+            assert_eq!(panic_in("InstallSnapshot", &late), Severity::Bug);
+        }
+        assert_eq!(panic_in("Snapshot", "only with 4 servers"), Severity::Bug);
     }
 
     #[test]
