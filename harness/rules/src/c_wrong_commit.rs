@@ -176,14 +176,17 @@ impl Observations {
             return violation;
         }
         let known = &self.servers[who.server];
-        let breach = if let Some(commit) = known.commit.moved_back(last, index) {
+        // Old commit indexes arrive all the time, so a snapshot at this very place explains more.
+        let is_at_snapshot =
+            [last, index.saturating_sub(1)].iter().any(|it| known.snapshots_sent.contains(it));
+        let breach = if !is_at_snapshot && let Some(commit) = known.commit.moved_back(last, index) {
             violation.seen += &format!("; a leader's message had the lower commit index {commit}");
             Breach::COMMIT_WENT_BACK
         } else if last + 1 < index && index == known.saved.snapshot_index + 1 {
             Breach::SNAPSHOT_NOT_DELIVERED
         } else if 1 < who.incarnation && is_first {
             Breach::OUT_OF_ORDER_AFTER_RESTART
-        } else if index < last && known.snapshots_sent.contains(&(index - 1)) {
+        } else if (1..=last).contains(&index) && known.snapshots_sent.contains(&(index - 1)) {
             Breach::APPLIED_SET_BACK
         } else if index < last {
             Breach::DELIVERED_AGAIN

@@ -123,3 +123,24 @@ fn a_reply_to_a_whole_snapshot_acknowledges_it() {
     h.ask(2, 2, (0, 0));
     h.breaks(Breach::CANDIDACY_HIDES_ENTRIES);
 }
+
+#[test]
+fn an_old_snapshot_explains_a_repeated_entry_better_than_an_old_commit_index() {
+    let applies_3_after_4 = |gets_snapshot| {
+        let mut h = History::of(3);
+        h.elect(0, 1, (0, 0), &[1]);
+        h.replicate(0, 1, (0, 0), &[1, 1, 1, 1], 0, &[1]);
+        let late = h.append(0, 1, (4, 1), &[], 2);
+        h.replicate(0, 1, (4, 1), &[], 4, &[1]);
+        h.arrive(late, 1);
+        h.accept(late, 1);
+        if gets_snapshot {
+            let snapshot = h.install(0, 1, (2, 1), b"two");
+            h.arrive(snapshot, 1);
+        }
+        let repeated = crate::Violation::new(Breach::OUT_OF_ORDER, "index 5", "index 3");
+        h.known.why_out_of_order(repeated, h.who(1), 4, 3, false).breach
+    };
+    assert_eq!(applies_3_after_4(false), Breach::COMMIT_WENT_BACK);
+    assert_eq!(applies_3_after_4(true), Breach::APPLIED_SET_BACK);
+}
