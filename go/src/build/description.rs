@@ -102,7 +102,7 @@ impl From<Problem> for Error {
             ),
             Problem::Module(imports) => Error::build(
                 format!("a module is missing, and this command downloads nothing\n{imports}"),
-                "go mod tidy        in that folder, then the same command again",
+                "go build        in the folder of your package, then the same command again",
             ),
             Problem::Interface(why) => Error::build(
                 format!("the solution does not have the interface of MIT's lab\n{why}"),

@@ -88,7 +88,9 @@ breaches! {
     TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"], follows Actor,
         "a server answers a request of a later term with its old term";
     DEPOSED_LEADER_SPEAKS: Letter of ["E3", "E10"], suggests ["E3", "E10", "R2"], follows Actor,
-        "a replaced leader sends another log in its old term";
+        "a replaced leader sends another log in its old term",
+        hint "step down for a later term; build each request, with a copy of its entries, while \
+              you hold the lock and lead";
     CANDIDACY_CLAIMS_ENTRIES: Hazard of ["A2", "N5"], suggests ["A2", "N5", "E6", "P2"],
         follows Actor, "a candidate names a last entry that cannot be in its log";
     CANDIDACY_HIDES_ENTRIES: Hazard of ["A2", "E6"], suggests ["E6", "A2", "N7"], follows Actor,

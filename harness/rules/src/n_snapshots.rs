@@ -44,7 +44,8 @@ breaches! {
         hint "if next_index is not beyond the snapshot's index, send InstallSnapshot; refusals must \
               be able to move it that far";
     SNAPSHOT_NOT_DELIVERED: Harm, suggests ["N8", "C3", "N3"], follows Actor,
-        "a server applies the entries after a snapshot, but not the snapshot";
+        "a server applies the entries after a snapshot, but not the snapshot",
+        hint "let one thread send both, and a pending snapshot before any later entry";
     SILENT_AFTER_RESTART: Limit, suggests ["N3", "C4", "N8"], follows Entry,
         "a server applies nothing after a restart with a snapshot", family NOT_APPLIED;
     OUT_OF_ORDER_AFTER_RESTART: Harm, suggests ["N3", "N2", "C3", "N8"], follows Actor,
