@@ -66,3 +66,16 @@ fn a_cause_lists_the_symptom_of_each_of_its_tests() {
         .run("one_vote crash_at_vote")
         .says("also    ");
 }
+
+#[test]
+fn a_stale_term_in_replies_does_not_take_the_hint_of_another_bug() {
+    Solution::correct()
+        .edit(
+            "isCurrent := rf.follows(args.Term)\n\treply.Term = rf.currentTerm",
+            "reply.Term = rf.currentTerm; isCurrent := rf.follows(args.Term)",
+        )
+        .edit("rf.commit(last)", "rf.commit(rf.lastIndex())")
+        .run("vouched")
+        .says("hint A5")
+        .lacks("E3");
+}

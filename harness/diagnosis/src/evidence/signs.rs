@@ -118,8 +118,11 @@ impl FailedRun<'_> {
                 )
             }
             (Rpc::Vote { .. }, _) => return,
-            _ if answered_in.is_some_and(|answered| 0 < answered && answered < term) => {
-                (&["E3"], Strong, format!("answered a leader of term {term} with an earlier term"))
+            // Many servers fill in the reply before they adopt the term. That explains no applied entry.
+            _ if !delivers
+                && answered_in.is_some_and(|answered| 0 < answered && answered < term) =>
+            {
+                (&["E3"], Sign, format!("answered a leader of term {term} with an earlier term"))
             }
             (Rpc::Snapshot { .. }, _) => {
                 (&["N4", "N5", "N8"], Sign, "got a snapshot from its leader".to_owned())
