@@ -167,6 +167,7 @@ impl<'a> FailedRun<'a> {
             let reason =
                 format!("{name} has answered a snapshot up to index {index}, and saved none");
             self.clue(&["N4"], Strength::Strong, &reason);
+            self.advise("N4", "ignore a snapshot only if you have committed its last entry");
         } else if news.iter().all(|(_, call)| call.rpc.is_heartbeat()) {
             let reason = format!("only heartbeats told {name} that index {index} is committed");
             self.clue(&["A1", "A5", "C4"], Strength::Sign, &reason);
