@@ -189,6 +189,19 @@ fn a_term_of_0_7_0_keeps_its_bonus_and_its_excuse_when_a_deadline_is_corrected()
 
 /// Before 0.4.0, a term had only the copies of its deadlines, and their order was not stored.
 #[test]
+fn a_scaled_column_of_0_8_0_keeps_its_scale_and_its_manual_grade() {
+    let lab = Lab::claiming();
+    copy(&of_release("0.8.0", "scaled"), &lab.folder.path().join("results"));
+    let imported = |file: &str| lab.columns(file, &["ID", "Lab 2A (3301)"]).split_off(1);
+    lab.run(&["merge", "results", "--out", "copy"]);
+    assert_extends(&lab.read("../copy/scores.csv"), &lab.read("scores.csv"));
+    assert_eq!(imported("copy/gradebook.csv"), ["4101 100", "4102 50", "4103 80"]);
+
+    lab.run(&["undo", "results"]);
+    assert_eq!(imported("results/gradebook.csv"), ["4101 100", "4102 0", "4103 80"]);
+}
+
+#[test]
 fn an_old_term_takes_a_further_deadline() {
     let class = Class::new();
     class.lab.write("term/deadlines/.keep", "");
