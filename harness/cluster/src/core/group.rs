@@ -383,30 +383,6 @@ impl<K: GroupKind> Group<K> {
         self.incarnation(server).map_or(0, |it| it.persister.raft_state_bytes())
     }
 
-    /// No server may have saved more than `most` bytes of Raft state. The servers get some time,
-    /// because they can only remove entries that they have applied.
-    pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
-        self.check_size(Persister::raft_state_bytes, most, breach, expected);
-    }
-
-    pub(crate) fn check_size(
-        &self,
-        size: fn(&Persister) -> usize,
-        most: usize,
-        breach: Breach,
-        expected: &str,
-    ) {
-        const SETTLED_AFTER: Duration = Duration::from_secs(3);
-        let largest = || self.saved_bytes_max(size);
-        if !self.referee.has_seen(breach)
-            && !self.wait_until(SETTLED_AFTER, 20, || largest().0 <= most)
-        {
-            let (bytes, server) = largest();
-            let seen = format!("server {server} has saved {bytes} bytes");
-            self.report(Violation::new(breach, expected, seen).within(SETTLED_AFTER));
-        }
-    }
-
     /// Whether `server` has started more than once.
     pub fn has_restarted(&self, server: usize) -> bool {
         1 < self.shared.slots.lock()[server].incarnations

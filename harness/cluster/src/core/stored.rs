@@ -1,4 +1,6 @@
-//! Checks of what clients of a key/value service were told, and of the size of its saved state.
+//! Checks of what clients of a key/value service were told, and of the size of a server's saved state.
+
+use std::time::Duration;
 
 use lab_history::{Budget, Conclusion, check};
 use lab_rules::{Breach, ONE_ORDER, Violation, counted, k_service, wrong_read};
@@ -48,6 +50,30 @@ impl World {
 }
 
 impl<K: GroupKind> Group<K> {
+    /// No server may have saved more than `most` bytes of Raft state. The servers get some time,
+    /// because they can only remove entries that they have applied.
+    pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
+        self.check_size(Persister::raft_state_bytes, most, breach, expected);
+    }
+
+    pub(crate) fn check_size(
+        &self,
+        size: fn(&Persister) -> usize,
+        most: usize,
+        breach: Breach,
+        expected: &str,
+    ) {
+        const SETTLED_AFTER: Duration = Duration::from_secs(3);
+        let largest = || self.saved_bytes_max(size);
+        if !self.referee.has_seen(breach)
+            && !self.wait_until(SETTLED_AFTER, 20, || largest().0 <= most)
+        {
+            let (bytes, server) = largest();
+            let seen = format!("server {server} has saved {bytes} bytes");
+            self.report(Violation::new(breach, expected, seen).within(SETTLED_AFTER));
+        }
+    }
+
     /// The saved logs must be small, since the servers make snapshots above this size.
     pub fn check_log_bytes(&self, snapshot_above: usize) {
         // A missing snapshot is a matter of the rules about snapshots, too.
