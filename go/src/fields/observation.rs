@@ -49,7 +49,7 @@ pub(crate) struct Observations {
     pub(crate) rounds: usize,
 }
 
-/// What the indexes in messages count.
+/// The entries that the indexes in messages count.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Numbering {
     /// The same entries as those of `Start` and of the apply channel.
