@@ -153,5 +153,5 @@ fn one_copy_of_the_snapshot_in_the_state_is_no_long_log() {
         Solution::correct().edit("rf.disk.Save(", &save).run("snapshot_install_crash")
     };
     with_copies(1).passes();
-    with_copies(2).exits(1).says("the saved state stays large");
+    with_copies(2).exits(1).says("the saved state stays large").says("-byte copy of its snapshot");
 }

@@ -29,6 +29,7 @@ pub use self::core::group::{Group, GroupKind};
 pub use self::core::lab::{Lab, Net};
 pub use self::core::overload::cpu_time;
 pub use self::core::referee::{Notes, Referee, ServerStatus};
+pub use self::core::state_size::{Measure, StateSize};
 pub use self::core::steps::{Omission, Omissions};
 pub use self::core::world::World;
 pub use self::ctrler::{Admin, Ctrler, CtrlerCluster};

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Cluster, Group, GroupKind, Interval};
+use lab_cluster::{Cluster, Group, GroupKind, Interval, Measure, StateSize};
 use lab_rules::{Breach, Violation, counted};
 
 /// A smaller snapshot limit counts as this many bytes.
@@ -31,8 +31,8 @@ pub fn check_raft_logs(cluster: &Cluster, servers: &[usize], load: LogLoad, time
     let kept_count = 2 * (entries + load.lag) as usize;
     let most = 2000 + kept_count * (100 + 2 * load.command_bytes);
     let why = format!("with a snapshot interval of {}", counted(entries, "entry", "entries"));
-    let size = Cluster::state_bytes_without_snapshot;
-    check_logs(cluster, &servers, size, most, time, Breach::LOG_TOO_LARGE, &why);
+    let measure = StateSize::without_snapshot;
+    check_logs(cluster, &servers, measure, most, time, Breach::LOG_TOO_LARGE, &why);
 }
 
 /// The same for `servers` of a service that must make a snapshot `above` this many bytes.
@@ -46,7 +46,7 @@ pub fn check_service_logs<K: GroupKind>(
     check_logs(
         group,
         servers,
-        Group::raft_state_bytes,
+        StateSize::whole,
         LOG_FACTOR_MAX * above.max(SNAPSHOT_LIMIT_MIN),
         time,
         Breach::LOG_NOT_TRIMMED,
@@ -58,20 +58,21 @@ pub fn check_service_logs<K: GroupKind>(
 fn check_logs<K: GroupKind>(
     group: &Group<K>,
     servers: &[usize],
-    size: fn(&Group<K>, usize) -> usize,
+    measure: Measure,
     most: usize,
     time: Duration,
     breach: Breach,
     why: &str,
 ) {
-    let too_large = || servers.iter().find(|server| most < size(group, **server));
+    let size = |server| StateSize::of(group, server, measure);
+    let too_large = || servers.iter().find(|server| most < size(**server).bytes);
     // More waits in vain could take the test beyond its time limit.
     if !group.referee().has_seen(breach)
         && !group.wait_until(time, 20, || too_large().is_none())
         && let Some(&server) = too_large()
     {
         group.referee().note(|notes| notes.has_snapshots = true);
-        let seen = format!("server {server} has saved {} bytes", size(group, server));
+        let seen = format!("server {server} has saved {}", size(server));
         let expected = format!("at most {most} bytes of log, {why}");
         group.report(Violation::new(breach, expected, seen).within(time));
     }

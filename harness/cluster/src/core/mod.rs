@@ -17,6 +17,7 @@ pub(crate) mod overload;
 pub(crate) mod referee;
 mod server;
 pub(crate) mod shard_notes;
+pub(crate) mod state_size;
 pub(crate) mod steps;
 mod stored;
 pub(crate) mod world;

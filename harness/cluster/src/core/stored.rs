@@ -8,6 +8,7 @@ use labapi::Persister;
 use labrt_host::now;
 
 use super::group::{Group, GroupKind};
+use super::state_size::{Measure, StateSize};
 use super::world::World;
 
 /// The saved Raft state may be this many times as large as the size that causes a snapshot.
@@ -53,23 +54,17 @@ impl<K: GroupKind> Group<K> {
     /// No server may have saved more than `most` bytes of Raft state. The servers get some time,
     /// because they can only remove entries that they have applied.
     pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
-        self.check_size(Persister::raft_state_bytes, most, breach, expected);
+        self.check_size(StateSize::whole, most, breach, expected);
     }
 
-    pub(crate) fn check_size(
-        &self,
-        size: fn(&Persister) -> usize,
-        most: usize,
-        breach: Breach,
-        expected: &str,
-    ) {
+    pub(crate) fn check_size(&self, measure: Measure, most: usize, breach: Breach, expected: &str) {
         const SETTLED_AFTER: Duration = Duration::from_secs(3);
-        let largest = || self.saved_bytes_max(size);
+        let largest = || self.largest_saved(measure);
         if !self.referee.has_seen(breach)
-            && !self.wait_until(SETTLED_AFTER, 20, || largest().0 <= most)
+            && !self.wait_until(SETTLED_AFTER, 20, || largest().0.bytes <= most)
         {
-            let (bytes, server) = largest();
-            let seen = format!("server {server} has saved {bytes} bytes");
+            let (size, server) = largest();
+            let seen = format!("server {server} has saved {size}");
             self.report(Violation::new(breach, expected, seen).within(SETTLED_AFTER));
         }
     }

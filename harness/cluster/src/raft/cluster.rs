@@ -9,7 +9,7 @@ use lab_record::evidence::Standing;
 use lab_rules::applied::AppliedLog;
 use lab_rules::voters::ServerSet;
 use lab_rules::{Act, Breach, Check, ServerIncarnation, SnapshotSource, Violation, shown};
-use labapi::{ApplyMsg, Persister, Raft, State};
+use labapi::{ApplyMsg, Raft, State};
 use labrpc_host::Delay;
 use labrt::thread;
 use labrt::time::Duration;
@@ -19,6 +19,7 @@ use parking_lot::Mutex;
 use crate::core::events::{AskedFor, ServerEvent};
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
+use crate::core::state_size::StateSize;
 use crate::submission::{ApplyStream, Submission};
 
 /// The delay of a message under the virtual clock. Without it, a command would be committed at the
@@ -223,13 +224,8 @@ impl Cluster {
     pub fn check_saved_state_bytes(&self) {
         const BYTES_MAX: usize = 2000;
         let expected = format!("a saved log of less than {BYTES_MAX} bytes, with snapshots");
-        self.check_size(bytes_without_snapshot, BYTES_MAX - 1, Breach::LOG_TOO_LARGE, &expected);
-    }
-
-    /// The size of the saved state of `server` that counts for rule N10.
-    #[doc(hidden)]
-    pub fn state_bytes_without_snapshot(&self, server: usize) -> usize {
-        self.incarnation(server).map_or(0, |it| bytes_without_snapshot(&it.persister))
+        let measure = StateSize::without_snapshot;
+        self.check_size(measure, BYTES_MAX - 1, Breach::LOG_TOO_LARGE, &expected);
     }
 
     /// Crashes all servers, and then restarts them.
@@ -237,14 +233,6 @@ impl Cluster {
         self.all().for_each(|server| self.crash(server));
         self.all().for_each(|server| self.restart(server));
     }
-}
-
-/// A Raft may keep a copy of the snapshot in its state. The test chooses the snapshot's size, and MIT's of
-/// 2021 was a single number, so the copy does not count.
-fn bytes_without_snapshot(persister: &Persister) -> usize {
-    let (state, snapshot) = (persister.raft_state(), persister.snapshot());
-    let has_copy = !snapshot.is_empty() && state.windows(snapshot.len()).any(|it| it == snapshot);
-    if has_copy { state.len() - snapshot.len() } else { state.len() }
 }
 
 /// The snapshots of a service. It makes them in its loop, and does not receive from the apply

@@ -1,0 +1,76 @@
+//! Measures a server's saved Raft state for the limits on its size.
+
+use std::fmt;
+
+use labapi::Persister;
+
+use super::group::{Group, GroupKind};
+
+/// One way to count: [`StateSize::whole`] or [`StateSize::without_snapshot`].
+pub type Measure = fn(&Persister) -> StateSize;
+
+/// The size of a saved Raft state. Its text mentions the bytes that did not count.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct StateSize {
+    /// The bytes that count against the limit.
+    pub bytes: usize,
+    snapshot_copy_bytes: usize,
+}
+
+impl StateSize {
+    /// Counts every byte.
+    pub fn whole(persister: &Persister) -> Self {
+        StateSize { bytes: persister.raft_state_bytes(), snapshot_copy_bytes: 0 }
+    }
+
+    /// A Raft may keep a copy of the snapshot in its state. The test chooses the snapshot's size, and MIT's of
+    /// 2021 was a single number, so one copy does not count.
+    pub fn without_snapshot(persister: &Persister) -> Self {
+        let (state, snapshot) = (persister.raft_state(), persister.snapshot());
+        let has_copy =
+            !snapshot.is_empty() && state.windows(snapshot.len()).any(|it| it == snapshot);
+        let snapshot_copy_bytes = if has_copy { snapshot.len() } else { 0 };
+        StateSize { bytes: state.len() - snapshot_copy_bytes, snapshot_copy_bytes }
+    }
+
+    /// The size is 0 if `server` is down.
+    pub fn of<K: GroupKind>(group: &Group<K>, server: usize, measure: Measure) -> Self {
+        group.incarnation(server).map(|it| measure(&it.persister)).unwrap_or_default()
+    }
+}
+
+impl fmt::Display for StateSize {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{} bytes", self.bytes)?;
+        if 0 < self.snapshot_copy_bytes {
+            write!(out, ", apart from a {}-byte copy of its snapshot", self.snapshot_copy_bytes)?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn text(measure: Measure, state: &[u8], snapshot: &[u8]) -> String {
+        let persister = Persister::default();
+        persister.save(state, snapshot);
+        measure(&persister).to_string()
+    }
+
+    #[test]
+    fn one_copy_of_the_snapshot_is_left_out_and_mentioned() {
+        let copy = "apart from a 4-byte copy of its snapshot";
+        let measure = StateSize::without_snapshot;
+        assert_eq!(text(measure, b"logSNAP", b"SNAP"), format!("3 bytes, {copy}"));
+        assert_eq!(text(measure, b"logSNAPSNAP", b"SNAP"), format!("7 bytes, {copy}"));
+    }
+
+    #[test]
+    fn no_copy_is_mentioned_if_every_byte_counts() {
+        assert_eq!(text(StateSize::without_snapshot, b"logSNA", b"SNAP"), "6 bytes");
+        assert_eq!(text(StateSize::without_snapshot, b"log", b""), "3 bytes");
+        assert_eq!(text(StateSize::whole, b"logSNAP", b"SNAP"), "7 bytes");
+    }
+}
