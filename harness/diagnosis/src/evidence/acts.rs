@@ -91,7 +91,10 @@ impl<'a> FailedRun<'a> {
             timer @ (None | Some(Trigger::Timer(..))) => {
                 let message = self.last_message(server, action.map_or(self.at, |action| action.at));
                 // A client's request decides no term or role.
-                let is_of_client = |it: &Trigger| matches!(it, Trigger::Request(call) if self.trace.calls[*call].from.client().is_some());
+                let is_of_client = |trigger: &Trigger| match trigger {
+                    Trigger::Request(call) => self.trace.calls[*call].from.client().is_some(),
+                    _ => false,
+                };
                 let shows_term = action.is_some_and(|it| self.term_of(it).is_some());
                 message.filter(|it| !(shows_term && is_of_client(it))).or(timer)
             }

@@ -240,7 +240,9 @@ impl<'a> FailedRun<'a> {
                 ", and its client began a later one in between, at {}",
                 seconds(later.called)
             );
-            self.advise("K3", "number each client's requests in order, and apply only a number above its last one; keep these numbers with the values");
+            let advice = "number each client's requests in order, and apply only a number above \
+                          its last one; keep these numbers with the values";
+            self.advise("K3", advice);
         }
         self.tell_timeless(Party::Client(write.client), words.clone(), None);
         let has_brought_it = |call: &&&Call| {
