@@ -8,14 +8,15 @@ use super::table::STEPS;
 use crate::figures::Published;
 use crate::{steps, validate};
 
-/// Results never carry over to another version.
+/// For the partial results of a step. They never carry over to another version.
 pub(crate) const FOLDER: &str = concat!("target/release-", env!("CARGO_PKG_VERSION"));
 
 #[derive(clap::Args)]
 #[command(after_help = steps::help(STEPS))]
 pub(crate) struct Args {
-    /// Groups (`install`) or single steps to run, even if they have passed. This changes no page. Without
-    /// names, it runs the steps that have not passed yet, and then writes the figures
+    /// Groups (`install`) or single steps to run, even if they have passed. This changes their records
+    /// in .ci/passed, and no page. Without names, it runs the steps that have not passed yet, and then writes
+    /// the figures
     steps: Vec<String>,
     /// Forget all earlier results first
     #[arg(long, conflicts_with = "steps")]
@@ -23,7 +24,7 @@ pub(crate) struct Args {
     /// Count the steps that passed before your latest changes. Run those that a change affects first
     #[arg(long, conflicts_with_all = ["steps", "fresh"])]
     keep_older: bool,
-    /// Print which steps have passed, and at which commit
+    /// Print which steps have passed, at which commit, and how long they took
     #[arg(long, exclusive = true)]
     status: bool,
     /// Only render the pages from docs/figures.json, after a change of their template
@@ -33,7 +34,7 @@ pub(crate) struct Args {
 
 impl Args {
     pub(crate) fn run(&self, sh: &Shell) -> Result<()> {
-        let progress = Progress { sh, folder: FOLDER.into() };
+        let progress = Progress::new(sh);
         if self.render {
             return Published::read(sh)?.write(sh);
         }
@@ -41,6 +42,7 @@ impl Args {
             return progress.print(STEPS);
         }
         if self.fresh {
+            progress.forget()?;
             sh.remove_path(FOLDER)?;
             sh.remove_path("target/reports")?;
             sh.remove_path("target/bench")?;

@@ -1,8 +1,11 @@
 //! Runs the steps of a release, and remembers those that passed.
+//!
+//! A release takes many hours. Its records are committed, so that another clone can continue it.
 
 use std::collections::BTreeMap;
 use std::env::consts;
 use std::path::PathBuf;
+use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
 use serde::{Deserialize, Serialize};
@@ -13,22 +16,35 @@ use crate::figures::{Figures, Measurement, Published};
 use crate::shell::{find, read_json};
 use crate::steps;
 
+/// It has a folder for each version, because results never carry over to another.
+const RECORDS: &str = ".ci/passed";
+
 /// The record of a step that has passed.
 #[derive(Serialize, Deserialize)]
 struct Passed {
     commit: String,
+    seconds: u64,
     measurement: Measurement,
 }
 
 /// A folder with a record for each step that has passed.
 pub(super) struct Progress<'a> {
-    pub(super) sh: &'a Shell,
-    pub(super) folder: PathBuf,
+    sh: &'a Shell,
+    folder: PathBuf,
 }
 
-impl Progress<'_> {
+impl<'a> Progress<'a> {
+    pub(super) fn new(sh: &'a Shell) -> Self {
+        Progress { sh, folder: PathBuf::from(RECORDS).join(env!("CARGO_PKG_VERSION")) }
+    }
+
+    /// Also removes the records of earlier versions.
+    pub(super) fn forget(&self) -> Result<()> {
+        Ok(self.sh.remove_path(RECORDS)?)
+    }
+
     fn file(&self, step: &Step) -> PathBuf {
-        self.folder.join("passed").join(step.name.replace("::", ".") + ".json")
+        self.folder.join(step.name.replace("::", ".") + ".json")
     }
 
     /// An interruption may leave half a record. Its step then runs again.
@@ -48,13 +64,15 @@ impl Progress<'_> {
     fn run_step(&self, step: &Step) -> Result<()> {
         let sh = self.sh;
         let (commit, before, mut figures) = (commit(sh)?, framework(sh)?, Figures::default());
+        let start = Instant::now();
         match step.run {
             Action::Check(check) => check(sh)?,
             Action::Measure(measure) => measure(sh, &mut figures)?,
         }
+        let seconds = start.elapsed().as_secs();
         ensure!(framework(sh)? == before, "the framework changed during this step");
         let measurement = Measurement { framework: before, machine: machine(sh)?, figures };
-        let record = serde_json::to_string_pretty(&Passed { commit, measurement })?;
+        let record = serde_json::to_string_pretty(&Passed { commit, seconds, measurement })? + "\n";
         Ok(sh.write_file(self.file(step), record)?)
     }
 
@@ -75,9 +93,13 @@ impl Progress<'_> {
         let head = commit(self.sh)?;
         for step in all {
             let status = match self.passed(step) {
-                Some(Passed { commit, .. }) if commit == head => format!("passed at {commit}"),
-                Some(Passed { commit, .. }) => {
-                    format!("passed at {commit}; run it again if a later change affects it")
+                Some(Passed { commit, seconds, .. }) => {
+                    let advice = if commit == head {
+                        ""
+                    } else {
+                        "; run it again if a later change affects it"
+                    };
+                    format!("passed at {commit} in {} min{advice}", seconds.div_ceil(60))
                 }
                 None => "has not passed".to_owned(),
             };
@@ -100,10 +122,11 @@ impl Progress<'_> {
     }
 }
 
-/// The commit, and a checksum of the changes since.
+/// The last commit, and a checksum of the changes since. A change of the records alone outdates nothing.
 fn commit(sh: &Shell) -> Result<String> {
-    let head = cmd!(sh, "git rev-parse --short=8 HEAD").read()?;
-    let diff = cmd!(sh, "git diff HEAD").output()?.stdout;
+    let without_records = format!(":!{RECORDS}");
+    let head = cmd!(sh, "git log -1 --abbrev=8 --format=%h -- {without_records}").read()?;
+    let diff = cmd!(sh, "git diff HEAD -- {without_records}").output()?.stdout;
     Ok(if diff.is_empty() { head } else { format!("{head}+{:08x}", crc32fast::hash(&diff)) })
 }
 
@@ -120,6 +143,8 @@ fn machine(sh: &Shell) -> Result<String> {
 
 #[cfg(all(test, target_os = "linux"))]
 mod tests {
+    use tempfile::TempDir;
+
     use super::*;
 
     /// Each passes while its file exists.
@@ -135,15 +160,51 @@ mod tests {
         ),
     ];
 
+    /// A repository in which no step passes yet.
+    fn project(folder: &TempDir) -> Result<Shell> {
+        let sh = crate::shell::at(&Shell::new()?, folder);
+        sh.change_dir(sh.create_dir("project")?);
+        cmd!(sh, "git init -q").run()?;
+        sh.write_file("grade.sh", "echo 'raftlab 9.9.9 (1a2b)'")?;
+        commit_all(&sh)?;
+        Ok(sh)
+    }
+
+    fn commit_all(sh: &Shell) -> Result<()> {
+        cmd!(sh, "git add --all").run()?;
+        Ok(cmd!(sh, "git -c user.name=a -c user.email=a@lab.invalid commit -qm a").run()?)
+    }
+
+    #[test]
+    fn another_clone_continues_a_release_until_the_project_changes() -> Result<()> {
+        let folder = tempfile::tempdir()?;
+        let first = &project(&folder)?;
+        first.write_file("measure", "first")?;
+        Progress::new(first).run(STEPS, &["a::measure".to_owned()])?;
+        first.remove_path("measure")?;
+        commit_all(first)?;
+        cmd!(first, "git clone -q . ../clone").run()?;
+
+        let second = &crate::shell::at(first, "../clone");
+        let progress = Progress::new(second);
+        progress.ensure_none_is_older(STEPS)?;
+        second.write_file("check", "")?;
+        progress.run(STEPS, &[])?;
+        let figures = serde_json::to_string(&progress.figures(STEPS)?)?;
+        assert!(figures.contains("first"), "{figures}");
+
+        commit_all(second)?;
+        assert!(progress.ensure_none_is_older(STEPS).is_err(), "the commit adds the file `check`");
+        progress.forget()?;
+        assert!(progress.passed(&STEPS[1]).is_none(), "the records are gone");
+        Ok(())
+    }
+
     #[test]
     fn a_release_resumes_and_has_figures_only_while_every_step_has_passed() -> Result<()> {
         let folder = tempfile::tempdir()?;
-        let sh = &crate::shell::at(&Shell::new()?, &folder);
-        cmd!(sh, "git init -q").run()?;
-        cmd!(sh, "git -c user.name=a -c user.email=a@lab.invalid commit -qm a --allow-empty")
-            .run()?;
-        sh.write_file("grade.sh", "echo 'raftlab 9.9.9 (1a2b)'")?;
-        let progress = Progress { sh, folder: "progress".into() };
+        let sh = &project(&folder)?;
+        let progress = Progress::new(sh);
         let figures = || match progress.figures(STEPS) {
             Ok(figures) => serde_json::to_string(&figures).expect("JSON"),
             Err(error) => error.to_string(),
