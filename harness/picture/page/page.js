@@ -66,7 +66,7 @@ function drawFailure() {
   }}, "copy");
   document.getElementById("failure").append(
     make("h1", {}, `${test} `, make("b", {}, verdict), ` ${symptom}${broken ? ` (rule ${broken.id})` : ""}`),
-    make("ul", {class: "facts"}, ...facts.map(fact => make("li", {}, ...linked(fact.words)))),
+    make("ul", {class: "facts"}, ...facts.map(fact => make("li", {}, ...linked(fact)))),
     ...(trail.length ? [drawTrail(trail, whole.code ?? [], linked)] : []),
     ...all.filter(fact => fact.source).slice(0, 1).map(fact => drawSource(whole.code ?? [], fact.source, false)),
     ...guesses.slice(0, 1).filter(guess => guess.reason).map(guess => make("p", {}, make("b", {}, `look at ${guess.id} `), `because ${guess.reason}`)),
@@ -342,7 +342,8 @@ function recall() {
   const hidden = (state.get("hide") ?? "").split(",");
   for (const box of form.querySelectorAll("[data-lane]")) box.checked = !hidden.includes(box.dataset.lane);
   drawStory();
-  choose(picture.events[state.get("at")] ?? openingOf(picture.events, failure, picture.report?.trail ?? []), true);
+  const trail = (picture.report?.trail ?? []).flatMap(fact => withEvents(picture, fact));
+  choose(picture.events[state.get("at")] ?? openingOf(picture.events, failure, trail), true);
 }
 
 function fit() {

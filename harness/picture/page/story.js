@@ -128,17 +128,18 @@ function fold(lines, matters, most) {
 
 /**
  * Splits the words of a fact into plain text, and the events that it names.
- * @param {{events: {named_as?: string}[]}} picture
- * @param {string} words
- * @returns {(string | {named_as?: string})[]}
+ * @template {{at: number, named_as?: string, source?: string}} Event
+ * @param {{events: Event[]}} picture
+ * @param {{words: string, at_us?: number, source?: string}} fact
+ * @returns {(string | Event)[]}
  */
-function withEvents(picture, words) {
-  let parts = [words];
-  for (const event of picture.events.filter(event => event.named_as)) {
-    const split = text => text.split(event.named_as).flatMap((part, number) => number ? [event, part] : [part]);
-    parts = parts.flatMap(part => typeof part === "string" ? split(part) : [part]);
-  }
-  return parts;
+function withEvents(picture, fact) {
+  // Several events can have one name: a request and its reply are often in the same millisecond.
+  const distance = (/** @type {Event} */ event) => Math.abs(event.at - (fact.at_us ?? event.at));
+  const isElsewhere = (/** @type {Event} */ event) => Number(event.source !== fact.source);
+  const bestFirst = picture.events.filter(event => event.named_as)
+    .sort((a, b) => distance(a) - distance(b) || isElsewhere(a) - isElsewhere(b));
+  return fact.words.split(/(\d+\.\d+ s|crashed)/).map(part => bestFirst.find(event => event.named_as === part) ?? part);
 }
 
 if (typeof module !== "undefined") {

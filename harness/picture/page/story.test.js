@@ -57,10 +57,6 @@ test("what happens at once shares a line, below what led to it", () => {
   assert.deepEqual(apart.map(line => line.events.map(it => it.lane)), [[1], [2]], "long words have no room beside each other");
 });
 
-test("a time in a fact leads to the event of the server that is named", () => {
-  const picture = election();
-});
-
 test("an event that sums up several has the time of the last one, too", () => {
   const applies = {at: 400000, lane: 0, words: "applies 2-3", index: [2, 3], now: {applied: 3, until: 900000}};
   const picture = {servers: 1, events: [applies, {at: 900000, lane: 0, words: "it applied index 3 twice", kind: "failure"}]};
@@ -98,6 +94,15 @@ test("the first event that matters and the failure are both on the screen", () =
 
 test("a fact links only the moments that an event is named by", () => {
   const vote = {named_as: "1.145 s"}, crash = {named_as: "crashed"};
-  const parts = withEvents({events: [vote, {}, crash]}, "in under 4.913 s: a vote at 1.145 s, before it crashed");
-  assert.deepEqual(parts, ["in under 4.913 s: a vote at ", vote, ", before it ", crash, ""]);
+  const parts = withEvents({events: [vote, {}, crash]}, {words: "in under 11.145 s: a vote at 1.145 s, before it crashed"});
+  assert.deepEqual(parts, ["in under ", "11.145 s", ": a vote at ", vote, ", before it ", crash, ""]);
+});
+
+test("of several events in one millisecond, a fact links its own", () => {
+  const request = {at: 2000100, named_as: "2.000 s"}, reply = {at: 2000300, named_as: "2.000 s"};
+  const call = {...request, source: "clerk.rs:82"};
+  const linked = fact => withEvents({events: [request, call, reply]}, {words: "at 2.000 s", ...fact})[1];
+  assert.equal(linked({at_us: 2000100}), request);
+  assert.equal(linked({at_us: 2000100, source: "clerk.rs:82"}), call);
+  assert.equal(linked({at_us: 2000300}), reply);
 });

@@ -4,7 +4,7 @@
 
 /** @typedef {{place: string, function?: string, first: number, lines: string[]}} Excerpt */
 /** @typedef {{words: string, source?: string}} TrailFact */
-/** @typedef {{lane: number, at?: number, kind?: string, named_as?: string, now?: {watched?: Record<string, string>}}} Watching */
+/** @typedef {{lane: number, at?: number, kind?: string, now?: {watched?: Record<string, string>}}} Watching */
 
 /**
  * A line of the submission. It unfolds into the source around it, if the picture has that.
@@ -28,11 +28,11 @@ function drawSource(code, place, isOpen) {
  * The events that led to the failure, each with its line.
  * @param {TrailFact[]} trail
  * @param {Excerpt[]} code
- * @param {(words: string) => (Node | string)[]} linked Turns the times in some words into links.
+ * @param {(fact: TrailFact) => (Node | string)[]} linked Turns the times in a fact into links.
  * @returns {HTMLElement}
  */
 function drawTrail(trail, code, linked) {
-  const item = (/** @type {TrailFact} */ fact) => make("li", {}, ...linked(fact.words), " ", fact.source ? drawSource(code, fact.source, false) : "");
+  const item = (/** @type {TrailFact} */ fact) => make("li", {}, ...linked(fact), " ", fact.source ? drawSource(code, fact.source, false) : "");
   return make("ol", {class: "trail", "aria-label": "the events that led to the failure"}, ...trail.map(item));
 }
 
@@ -77,15 +77,15 @@ function drawWatched({events, servers, others, groups}, place) {
 /**
  * The event at which a picture opens: the failure if an event has broken a rule, or else the last event
  * that the trail names. After that one, a run that hangs has only its wait for the limit.
- * @template {{kind?: string, cause?: number, named_as?: string}} Event
+ * @template {{cause?: number}} Event
  * @param {Event[]} events
  * @param {Event} failure
- * @param {TrailFact[]} trail
+ * @param {(Event | string)[]} trail Its words and the events that they link to. No filter hides these.
  * @returns {Event}
  */
 function openingOf(events, failure, trail) {
   if (failure.cause !== undefined) return failure;
-  return events.findLast(({named_as: time}) => time && trail.some(fact => fact.words.includes(time))) ?? failure;
+  return events.findLast(event => trail.includes(event)) ?? failure;
 }
 
 if (typeof module !== "undefined") module.exports = {drawSource, drawTrail, watchedAt, drawWatched, openingOf};

@@ -23,8 +23,8 @@ test("a line of the log shows the values that its handler watches next, and no l
 });
 
 test("the picture of a hang opens at its trail, and any other at its failure", () => {
-  const events = [{named_as: "1.000 s"}, {named_as: "2.000 s"}, {}, {kind: "failure"}];
-  const trail = [{words: "at 1.000 s, server 0 got a snapshot"}];
+  const events = [{named_as: "1.000 s"}, {named_as: "1.000 s"}, {}, {kind: "failure"}];
+  const trail = ["at ", events[0], ", server 0 got a snapshot"];
   assert.equal(openingOf(events, events[3], trail), events[0]);
   assert.equal(openingOf(events, events[3], []), events[3]);
   const withCause = {kind: "failure", cause: 2};
