@@ -62,6 +62,8 @@ impl Node {
             check_quorum: true,
             pre_vote: true,
             batch_append: !cfg!(feature = "extensions") || cfg!(feature = "batch-append"),
+            // A request for each commit exceeds R3's limit. In lab 5, reads on followers wait for it.
+            skip_bcast_commit: !cfg!(feature = "extensions"),
             ..Config::default()
         };
         if let Some((base, data)) = store.restored_snapshot() {
