@@ -53,9 +53,15 @@ pub(crate) fn many_seeds(sh: &Shell, figures: &mut Figures) -> Result<()> {
 /// A grading runs only some tests under this clock, so here the solutions are packages too.
 pub(crate) fn real_clock(sh: &Shell) -> Result<()> {
     let effort = without_old_results(sh, 1, "release")?;
+    let flags = ["--clock", "real", "--jobs", "20"];
     let mut tallies = Vec::new();
-    for configuration in configurations(sh)?.iter().filter(|it| it.is_in_ci) {
-        tallies.push(stress(sh, configuration, &effort, &["--clock", "real", "--jobs", "20"])?);
+    for mut configuration in configurations(sh)?.into_iter().filter(|it| it.is_in_ci) {
+        tallies.push(stress(sh, &configuration, &effort, &flags)?);
+        // The number of requests depends on the order of the threads, so one run shows little.
+        configuration.restrict(&[&"2B::count".to_owned()]);
+        if !configuration.tests.is_empty() {
+            tallies.push(stress(sh, &configuration, &Effort { seeds: 100, ..effort }, &flags)?);
+        }
     }
     ensure_no_failure(&tallies).map(drop)
 }
