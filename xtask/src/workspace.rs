@@ -9,7 +9,8 @@ use xshell::{Shell, cmd};
 
 use crate::shell;
 
-/// The files that match these git pathspecs, including new ones that git does not ignore.
+/// The files that match these git pathspecs, including new ones that git does not ignore. Git also lists
+/// deleted files until the deletion is staged, so those are left out.
 pub(crate) fn files(sh: &Shell, pathspecs: &[&str]) -> Result<Vec<String>> {
     let list = cmd!(sh, "git ls-files -z --cached --others --exclude-standard {pathspecs...}");
     let list = list.read()?;
@@ -21,6 +22,22 @@ pub(crate) fn copy(sh: &Shell, pathspecs: &[&str], to: &Path) -> Result<()> {
     let list = files(sh, pathspecs)?.join("\0");
     sh.create_dir(to)?;
     Ok(cmd!(sh, "xargs -0 cp --parents -a -t {to}").stdin(list).quiet().run()?)
+}
+
+/// The files of the project that match these git pathspecs, whether they are committed or not.
+///
+/// # Errors
+/// If the project is no git repository.
+pub fn project_files(pathspecs: &[&str]) -> Result<Vec<String>> {
+    files(&shell::new()?, pathspecs)
+}
+
+/// Copies all those files, with their exact times.
+///
+/// # Errors
+/// If the project is no git repository, or a file cannot be copied.
+pub fn copy_project(to: &Path) -> Result<()> {
+    copy(&shell::new()?, &[], to)
 }
 
 /// Gives `workspace` the libraries that this project has built. If its framework has the same files with
@@ -78,4 +95,26 @@ fn share(built: &Shell, workspace: &Path) -> Result<()> {
         }
     }
     Ok(cmd!(sh, "cp --parents -a --remove-destination {copied...} {deps}/..").quiet().run()?)
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_has_new_files_but_no_deleted_or_ignored_ones() -> Result<()> {
+        let (from, to) = (tempfile::tempdir()?, tempfile::tempdir()?);
+        let sh = &shell::at(&Shell::new()?, &from);
+        for file in ["kept", "deleted", "new", "ignored"] {
+            sh.write_file(file, "")?;
+        }
+        sh.write_file(".gitignore", "ignored")?;
+        cmd!(sh, "git init -q").run()?;
+        cmd!(sh, "git add kept deleted").run()?;
+        sh.remove_path("deleted")?;
+
+        copy(sh, &[], to.path())?;
+        assert_eq!(cmd!(sh, "ls").arg(to.path()).read()?, "kept\nnew");
+        Ok(())
+    }
 }

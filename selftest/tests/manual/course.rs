@@ -23,10 +23,9 @@ pub(crate) fn checkout(act: &Act) -> Shell {
     });
     let course = Shell::at(act.folder.join("course"));
     let to = course.folder.display();
-    // This format keeps the times of the files exactly, so cargo knows what is built.
+    xtask::copy_project(&course.folder).expect("a copy of the project");
     let copy = format!(
         "mkdir -p '{to}/target/grading'
-         git ls-files -z --cached --others --exclude-standard | tar -c --format=posix --null -T - | tar -x -C '{to}'
          cp -a target/grading/shared '{to}/target/grading'
          ln -s \"$PWD/xtask/js/node_modules\" '{to}/xtask/js'"
     );

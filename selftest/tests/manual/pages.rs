@@ -4,7 +4,6 @@ use std::fs;
 use std::path::Path;
 
 use crate::acts;
-use crate::shell::Shell;
 
 /// Blocks in these languages are the contents of files. All others are commands or output.
 const OF_FILES: [&str; 5] = ["rust", "rust,ignore", "toml", "json", "csv"];
@@ -59,11 +58,9 @@ impl Block {
 
 /// The blocks of all pages. The reports of earlier releases are no pages.
 pub(crate) fn blocks() -> Vec<Block> {
-    let list =
-        "git ls-files --cached --others --exclude-standard '*.md' ':!grader/tests/releases/*/*'";
-    let pages = Shell::at(project()).run(list).succeeds().text;
-    let read = |page: &str| parse(page, &fs::read_to_string(project().join(page)).expect(page));
-    pages.lines().flat_map(read).collect()
+    let pages = xtask::project_files(&["*.md", ":!grader/tests/releases/*/*"]).expect("the pages");
+    let read = |page: &String| parse(page, &fs::read_to_string(project().join(page)).expect(page));
+    pages.iter().flat_map(read).collect()
 }
 
 fn parse(page: &str, text: &str) -> Vec<Block> {
