@@ -32,23 +32,33 @@ fn main() {
     println!("{:>10}limit 200 ms", "");
     row("15 clients, 15 keys, 2,000 operations, linearizable", SEEDS, Fault::None, lab);
     row("15 clients, 15 keys, 2,000 operations, stale read", SEEDS, Fault::StaleRead, lab);
-    row("15 clients, 1 key, no puts, linearizable", SEEDS, Fault::None, one_key);
-    row("15 clients, 1 key, no puts, stale read", SEEDS, Fault::StaleRead, one_key);
+    row("15 clients, 1 key, 2,000 operations, no puts, linearizable", SEEDS, Fault::None, one_key);
+    row(
+        "15 clients, 1 key, 2,000 operations, no puts, stale read",
+        SEEDS,
+        Fault::StaleRead,
+        one_key,
+    );
     // This case is the hardest: no client saw the appends that a put has overwritten.
     let hardest = Workload { puts_percent: 10, ..one_key };
     for operations in [250, 500, 1_000] {
-        let title = format!("15 clients, 1 key, puts, {operations} operations");
+        let title = format!("15 clients, 1 key, {operations} operations, 10% puts, linearizable");
         row(&title, FEW_SEEDS, Fault::None, Workload { operations, ..hardest });
     }
-    row("50 clients, 1,000 keys, 100,000 operations", FEW_SEEDS, Fault::None, many_keys);
     row(
-        "50 clients, 1,000 keys, 100,000 operations, stale",
+        "50 clients, 1,000 keys, 100,000 operations, linearizable",
+        FEW_SEEDS,
+        Fault::None,
+        many_keys,
+    );
+    row(
+        "50 clients, 1,000 keys, 100,000 operations, stale read",
         FEW_SEEDS,
         Fault::StaleRead,
         many_keys,
     );
-    one("one append after another, 20,000, a get each ten", &long_value(20_000));
-    one("two clients, two values, 45,000, a get each three", &two_values(15_000));
+    one("1 client, 1 key, 20,000 operations, 90% appends, linearizable", &long_value(20_000));
+    one("2 clients, 1 key, 45,000 operations on 2 values, linearizable", &two_values(15_000));
     println!("\nresident memory at its peak, of this process: {}", peak_memory());
 }
 
@@ -122,7 +132,7 @@ fn measured(history: &[Operation]) -> Run {
 fn print(title: &str, runs: &[Run]) {
     let (median, worst) = (&runs[runs.len() / 2], &runs[runs.len() - 1]);
     println!(
-        "{title:<52} {:>9.2} ms {:>9.2} ms  {:>9} steps",
+        "{title:<62} {:>9.2} ms {:>9.2} ms  {:>9} steps",
         1e3 * median.cpu.as_secs_f64(),
         1e3 * worst.cpu.as_secs_f64(),
         worst.steps
