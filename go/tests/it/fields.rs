@@ -60,6 +60,17 @@ fn a_field_with_a_rival_is_left_to_the_user() {
 }
 
 #[test]
+fn a_mapping_file_of_0_8_0_means_the_same() {
+    let file = include_str!("../../../grader/tests/releases/0.8.0/raftlab-fields.toml");
+    Solution::correct()
+        .with("raftlab-fields.toml", file)
+        .run("basic_agree")
+        .passes()
+        .says("leader_commit")
+        .says("some message checks are off");
+}
+
+#[test]
 fn a_missing_field_accuses_nobody() {
     for key in ["RequestVote.candidate_id", "AppendBatch.entries", "InstallSnapshot.term"] {
         let solution = obscure().with("raftlab-fields.toml", &format!("{key} = ''"));

@@ -78,7 +78,7 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
     let mut archives =
         Vec::from_iter(releases.flatten().map(|it| it.path().join("handout.tar.gz")));
     archives.retain(|it| it.exists());
-    assert!(6 <= archives.len(), "{archives:?}");
+    assert!(7 <= archives.len(), "{archives:?}");
     for archive in archives {
         let [old, fresh] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
         let (old, fresh, release) = (old.path(), fresh.path(), archive.display());

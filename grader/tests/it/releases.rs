@@ -8,7 +8,7 @@ use crate::canvas_class::Class;
 use crate::common::{Fixture, GraderOutput, grader, run, zip};
 use crate::small_lab::{HONEST, Lab, POINTS};
 
-const RELEASES: [&str; 6] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0", "0.7.0"];
+const RELEASES: [&str; 7] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0", "0.7.0", "0.8.0"];
 /// Their gradings have `ann` and `bob`. Later ones have a class on Canvas.
 const WITHOUT_ROSTER: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
 
@@ -187,7 +187,20 @@ fn a_term_of_0_7_0_keeps_its_bonus_and_its_excuse_when_a_deadline_is_corrected()
     assert_eq!(totals(), ["39 45", "15 15", "45 45", "43 45"], "{}", said.err);
 }
 
-/// Before 0.4.0, a term had only the copies of its deadlines, and their order was not stored.
+#[test]
+fn a_class_of_0_8_0_keeps_its_scaled_grades_and_its_adjustment_is_undone() {
+    let lab = lab_with("0.8.0");
+    let imported = |file: &str| lab.columns(file, &["ID", "Elections (51)"]).split_off(1);
+    lab.run(&["merge", "results", "--out", "copy"]);
+    assert_extends(&lab.read("../copy/scores.csv"), &lab.read("scores.csv"));
+    assert_eq!(imported("copy/gradebook.csv"), ["4101 90", "4102 0", "4103 80"]);
+    let history = lab.run(&["history", "results"]).out;
+    assert!(history.contains("the points of quillada_4101 from 15 to 13.5"), "{history}");
+
+    lab.run(&["undo", "results"]);
+    assert_eq!(imported("results/gradebook.csv"), ["4101 100", "4102 0", "4103 80"]);
+}
+
 #[test]
 fn a_scaled_column_of_0_8_0_keeps_its_scale_and_its_manual_grade() {
     let lab = Lab::claiming();
@@ -201,6 +214,7 @@ fn a_scaled_column_of_0_8_0_keeps_its_scale_and_its_manual_grade() {
     assert_eq!(imported("results/gradebook.csv"), ["4101 100", "4102 0", "4103 80"]);
 }
 
+/// Before 0.4.0, a term had only the copies of its deadlines, and their order was not stored.
 #[test]
 fn an_old_term_takes_a_further_deadline() {
     let class = Class::new();
@@ -276,6 +290,7 @@ fn an_old_stress_run_is_merged_and_resumed() {
                 "0.3.1" => "0.3.1 (ccf26921)",
                 "0.6.0" => "0.6.0 (98406729)",
                 "0.7.0" => "0.7.0 (2048baac)",
+                "0.8.0" => "0.8.0 (76e7b00f)",
                 _ => "0.1.0",
             };
             let earlier = format!("; with runs of framework {version}, build ");

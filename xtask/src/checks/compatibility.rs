@@ -10,14 +10,15 @@ use crate::workspace;
 const FOLDER: &str = "target/compatibility";
 
 /// The commit of each release with other adapters than the one before, and their workspace.
-const ADAPTERS: [(&str, &str); 4] = [
+const ADAPTERS: [(&str, &str); 5] = [
     ("edcf845", "tests/strangers"),
     ("0e0a923", "selftest/independent"),
     ("dc24abcd", "selftest/independent"),
     ("85c780ff", "selftest/independent"),
+    ("ed4e2769", "selftest/independent"),
 ];
 /// The releases with a reference solution of lab 5.
-const WITH_LAB_5: [&str; 1] = ["85c780ff"];
+const WITH_LAB_5: [&str; 2] = ["85c780ff", "ed4e2769"];
 
 /// Unpacks the folder `tree`, as in `COMMIT:PATH`, into the folder of `to`.
 fn unpack(project: &Shell, tree: &str, to: &Shell) -> Result<()> {
