@@ -1,5 +1,7 @@
 //! The mapping follows from behaviour, and a doubt accuses nobody.
 
+use std::process::Command;
+
 use crate::solution::Solution;
 
 /// No name helps, and the messages count entries from 0.
@@ -61,9 +63,11 @@ fn a_field_with_a_rival_is_left_to_the_user() {
 
 #[test]
 fn a_mapping_file_of_0_8_0_means_the_same() {
-    let file = include_str!("../../../grader/tests/releases/0.8.0/raftlab-fields.toml");
+    let archive = concat!(env!("CARGO_MANIFEST_DIR"), "/../grader/tests/releases/0.8.0.tar.gz");
+    let tar = Command::new("tar").args(["-xzOf", archive, "raftlab-fields.toml"]).output();
+    let file = String::from_utf8(tar.expect("tar runs").stdout).expect("a text");
     Solution::correct()
-        .with("raftlab-fields.toml", file)
+        .with("raftlab-fields.toml", &file)
         .run("basic_agree")
         .passes()
         .says("leader_commit")

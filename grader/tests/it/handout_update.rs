@@ -7,6 +7,7 @@ use std::process::Command;
 
 use crate::common::run;
 use crate::handout::{CRATES, files, handout, handout_with, project};
+use crate::release_files::Release;
 
 fn parts(folder: &Path) -> Vec<String> {
     let points = fs::read_to_string(folder.join("tests/grading.toml")).expect("the points");
@@ -74,14 +75,15 @@ fn is_of_student(path: &str) -> bool {
 
 #[test]
 fn the_hand_out_of_each_release_becomes_a_present_one() {
-    let releases = fs::read_dir(project().join("grader/tests/releases")).expect("the releases");
-    let mut archives =
-        Vec::from_iter(releases.flatten().map(|it| it.path().join("handout.tar.gz")));
-    archives.retain(|it| it.exists());
-    assert!(7 <= archives.len(), "{archives:?}");
-    for archive in archives {
+    let mut releases =
+        Vec::from_iter(Release::versions().into_iter().map(|it| (Release::unpack(&it), it)));
+    releases.retain(|(files, _)| files.path("handout.tar.gz").exists());
+    assert!(7 <= releases.len(), "only {} releases have a hand-out", releases.len());
+    for (files, release) in releases {
+        let archive = files.path("handout.tar.gz");
         let [old, fresh] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
-        let (old, fresh, release) = (old.path(), fresh.path(), archive.display());
+        let old = old.path();
+        let fresh = fresh.path();
         let mut tar = Command::new("tar");
         tar.arg("-xf").arg(&archive).current_dir(old);
         assert_eq!(run(tar).code, 0);

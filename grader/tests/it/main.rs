@@ -34,6 +34,7 @@ mod mutants;
 mod optional;
 mod pictures;
 mod recipes;
+mod release_files;
 mod releases;
 mod replay;
 mod results;

@@ -1,25 +1,16 @@
 //! The files and the commands of earlier releases still work. `cargo xtask ci solutions` grades their references.
 
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 use crate::canvas_class::Class;
 use crate::common::{Fixture, GraderOutput, grader, run, zip};
+use crate::release_files::Release;
 use crate::small_lab::{HONEST, Lab, POINTS};
 
 const RELEASES: [&str; 7] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0", "0.7.0", "0.8.0"];
 /// Their gradings have `ann` and `bob`. Later ones have a class on Canvas.
 const WITHOUT_ROSTER: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
-
-fn of_release(release: &str, path: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases").join(release).join(path)
-}
-
-fn copy(from: &Path, to: &Path) {
-    let copied = Command::new("cp").arg("-r").arg(from).arg(to).status();
-    assert!(copied.is_ok_and(|status| status.success()), "a copy of {}", from.display());
-}
 
 fn merge(results: &Path, out: &Path) -> GraderOutput {
     let mut command = grader();
@@ -31,7 +22,8 @@ fn merge(results: &Path, out: &Path) -> GraderOutput {
 fn a_merge_of_an_old_grading_has_the_same_scores() {
     for release in WITHOUT_ROSTER {
         let folder = tempfile::tempdir().expect("a folder");
-        let mut from = of_release(release, "grading");
+        let files = Release::unpack(release);
+        let mut from = files.path("grading");
         let scores = fs::read_to_string(from.join("scores.csv")).expect("the old scores");
         for name in ["once", "twice"] {
             let out = folder.path().join(name);
@@ -48,7 +40,7 @@ fn a_merge_of_an_old_grading_has_the_same_scores() {
 fn a_student_who_is_added_to_an_old_grading_removes_nobody() {
     for release in WITHOUT_ROSTER {
         let lab = Lab::claiming();
-        copy(&of_release(release, "grading"), &lab.folder.path().join("results"));
+        Release::unpack(release).copy("grading", &lab.folder.path().join("results"));
         lab.submit("cleo", HONEST);
         let said = lab.grade(&[]);
         let scores = lab.read("scores.csv");
@@ -62,7 +54,7 @@ fn a_student_who_is_added_to_an_old_grading_removes_nobody() {
 /// The folder of a release in the place of the results.
 fn lab_with(release: &str) -> Lab {
     let lab = Lab::claiming();
-    copy(&of_release(release, "grading"), &lab.folder.path().join("results"));
+    Release::unpack(release).copy("grading", &lab.folder.path().join("results"));
     lab
 }
 
@@ -119,8 +111,8 @@ fn a_ledger_of_0_6_0_keeps_its_scores_its_history_and_its_settings() {
 #[test]
 fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
     let lab = lab_with("0.6.0");
-    copy(&of_release("0.6.0", "term"), &lab.folder.path().join("term"));
-    copy(&of_release("0.6.0", "grading"), &lab.folder.path().join("2A"));
+    Release::unpack("0.6.0").copy("term", &lab.folder.path().join("term"));
+    Release::unpack("0.6.0").copy("grading", &lab.folder.path().join("2A"));
     let totals = || lab.columns("term/gradebook.csv", &["ID", "Raft total (3303)"]).split_off(1);
     let said = lab.run(&["merge", "2A", "--out", "term"]);
     // Its export has a grade by hand and an excuse, which that release left out of the total.
@@ -140,7 +132,7 @@ fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
 #[test]
 fn the_decisions_of_0_7_0_outlast_a_merge_with_an_older_copy() {
     let lab = lab_with("0.7.0");
-    copy(&of_release("0.7.0", "assistant"), &lab.folder.path().join("assistant"));
+    Release::unpack("0.7.0").copy("assistant", &lab.folder.path().join("assistant"));
     let said = lab.run(&["merge", "assistant", "--out", "results"]);
     assert!(
         said.code == 1 && !said.err.contains("warning") && !said.err.contains("stays"),
@@ -160,7 +152,7 @@ fn the_decisions_of_0_7_0_outlast_a_merge_with_an_older_copy() {
 #[test]
 fn the_applied_decisions_of_0_7_0_are_merged_and_undone() {
     let lab = Lab::claiming();
-    copy(&of_release("0.7.0", "decided"), &lab.folder.path().join("results"));
+    Release::unpack("0.7.0").copy("decided", &lab.folder.path().join("results"));
     let scores = lab.read("scores.csv");
     lab.run(&["merge", "results", "--out", "copy"]);
     assert_extends(&lab.read("../copy/scores.csv"), &scores);
@@ -176,8 +168,8 @@ fn the_applied_decisions_of_0_7_0_are_merged_and_undone() {
 #[test]
 fn a_term_of_0_7_0_keeps_its_bonus_and_its_excuse_when_a_deadline_is_corrected() {
     let lab = Lab::claiming();
-    copy(&of_release("0.7.0", "term"), &lab.folder.path().join("term"));
-    copy(&of_release("0.7.0", "decided"), &lab.folder.path().join("2A"));
+    Release::unpack("0.7.0").copy("term", &lab.folder.path().join("term"));
+    Release::unpack("0.7.0").copy("decided", &lab.folder.path().join("2A"));
     let totals = || lab.columns("term/scores.csv", &["final", "of"]);
     let said = lab.run(&["merge", "2A", "--out", "term"]);
     assert_eq!(totals(), ["39 45", "15 15", "43.5 45", "43 45"], "{}", said.err);
@@ -204,7 +196,7 @@ fn a_class_of_0_8_0_keeps_its_scaled_grades_and_its_adjustment_is_undone() {
 #[test]
 fn a_scaled_column_of_0_8_0_keeps_its_scale_and_its_manual_grade() {
     let lab = Lab::claiming();
-    copy(&of_release("0.8.0", "scaled"), &lab.folder.path().join("results"));
+    Release::unpack("0.8.0").copy("scaled", &lab.folder.path().join("results"));
     let imported = |file: &str| lab.columns(file, &["ID", "Lab 2A (3301)"]).split_off(1);
     lab.run(&["merge", "results", "--out", "copy"]);
     assert_extends(&lab.read("../copy/scores.csv"), &lab.read("scores.csv"));
@@ -219,7 +211,7 @@ fn a_scaled_column_of_0_8_0_keeps_its_scale_and_its_manual_grade() {
 fn an_old_term_takes_a_further_deadline() {
     let class = Class::new();
     class.lab.write("term/deadlines/.keep", "");
-    copy(&of_release("0.3.1", "grading"), &class.path("term/deadlines/2A"));
+    Release::unpack("0.3.1").copy("grading", &class.path("term/deadlines/2A"));
     class.grade("late/bo_4102_900002_lab.zip 2B");
     let said = class.run("merge results --out term");
     assert_eq!(class.finals("term"), ["0", "25", "0", "15", "12"], "{}", said.err);
@@ -267,7 +259,7 @@ fn a_folder_of_a_later_format_is_left_alone() {
 fn an_old_stress_run_is_merged_and_resumed() {
     for release in RELEASES {
         let fixture = Fixture::new(&["passes"]);
-        let said = merge(&of_release(release, "stress"), &fixture.path("merged"));
+        let said = merge(&Release::unpack(release).path("stress"), &fixture.path("merged"));
         assert!(
             said.out.contains("total 60 runs: 60 passed"),
             "{release}\n{}{}",
@@ -275,7 +267,7 @@ fn an_old_stress_run_is_merged_and_resumed() {
             said.err
         );
 
-        let log = fs::read_to_string(of_release(release, "stress/runs.jsonl")).expect("the log");
+        let log = Release::unpack(release).read("stress/runs.jsonl");
         fs::create_dir(fixture.path("old")).expect("a folder");
         fs::write(fixture.path("old/runs.jsonl"), log.replace("re_election", "passes"))
             .expect("a log");
@@ -302,7 +294,7 @@ fn an_old_stress_run_is_merged_and_resumed() {
 #[test]
 fn failures_of_a_stress_run_in_format_1_are_counted() {
     let fixture = Fixture::new(&["fails"]);
-    let mut log = fs::read_to_string(of_release("0.1.0", "stress/runs.jsonl")).expect("the log");
+    let mut log = Release::unpack("0.1.0").read("stress/runs.jsonl");
     for (seed, kind) in [(21, "fail"), (22, "unconfirmed")] {
         let line = serde_json::json!({
             "line": "not_passed", "test": "2A::fails", "seed": seed, "kind": kind, "rule": "C4",
@@ -332,7 +324,7 @@ fn an_old_file_of_points_fits_the_tests_of_today() {
         }
     }
     for release in RELEASES {
-        let points = fs::read_to_string(of_release(release, "grading.toml")).expect("points");
+        let points = Release::unpack(release).read("grading.toml");
         let fixture = Fixture::with_points(&[], &points);
         fs::write(fixture.path("battery.tests"), &names).expect("the list");
         let said = fixture.run(&["2A::initial_election", "--clock", "virtual", "--runs", "1"]);

@@ -56,9 +56,9 @@ impl Block {
     }
 }
 
-/// The blocks of all pages. The reports of earlier releases are no pages.
+/// The blocks of all pages.
 pub(crate) fn blocks() -> Vec<Block> {
-    let pages = xtask::project_files(&["*.md", ":!grader/tests/releases/*/*"]).expect("the pages");
+    let pages = xtask::project_files(&["*.md"]).expect("the pages");
     let read = |page: &String| parse(page, &fs::read_to_string(project().join(page)).expect(page));
     pages.iter().flat_map(read).collect()
 }

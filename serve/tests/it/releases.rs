@@ -5,7 +5,16 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use tempfile::TempDir;
+
 use crate::common::{PROGRAM, Running};
+
+fn unpack(archive: &Path) -> TempDir {
+    let folder = tempfile::tempdir().expect("a folder");
+    let status = Command::new("tar").arg("-xzf").arg(archive).current_dir(&folder).status();
+    assert!(status.expect("tar runs").success(), "{} is unpacked", archive.display());
+    folder
+}
 
 fn percent_encoded(key: &str) -> String {
     key.bytes().map(|byte| format!("%{byte:02X}")).collect()
@@ -23,12 +32,9 @@ fn a_cluster_of_0_7_0_returns_all_its_keys() {
 
 fn assert_returns_all_keys(version: &str) {
     let releases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../grader/tests/releases");
-    let release = releases.join(version);
-    let data = tempfile::tempdir().expect("a folder");
-    let mut tar = Command::new("tar");
-    tar.arg("-xzf").arg(release.join("cluster/data.tar.gz")).current_dir(&data);
-    assert!(tar.status().expect("tar runs").success(), "the folders are unpacked");
-    let keys = fs::read_to_string(release.join("cluster/keys.json")).expect("the keys");
+    let release = unpack(&releases.join(format!("{version}.tar.gz")));
+    let data = unpack(&release.path().join("cluster/data.tar.gz"));
+    let keys = fs::read_to_string(release.path().join("cluster/keys.json")).expect("the keys");
     let keys: BTreeMap<String, String> = serde_json::from_str(&keys).expect("JSON");
     assert!(!keys.is_empty(), "there is something to read");
 

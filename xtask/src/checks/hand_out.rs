@@ -3,6 +3,7 @@
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
 
+use super::releases;
 use crate::setup::NEXTEST;
 use crate::shell::{self, ExitCodes, edit, find, root};
 use crate::workspace;
@@ -24,7 +25,7 @@ pub(crate) fn cargo(sh: &Shell) -> Result<()> {
     use_as_student(&shell::at(sh, &fresh))?;
 
     let lab = shell::at(sh, sh.create_dir(&updated)?);
-    let archive = root().join("grader/tests/releases/0.7.0/handout.tar.gz");
+    let archive = releases::unpack(sh, "0.7.0")?.join("handout.tar.gz");
     cmd!(lab, "tar -x --touch -f {archive}").run()?;
     update(sh, &lab)?;
     cmd!(lab, "mv {fresh}/target .").run()?;

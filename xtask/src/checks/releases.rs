@@ -2,14 +2,33 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
+use cargo_metadata::semver::Version;
 use xshell::{Shell, cmd};
 
 use crate::{shell, workspace};
 
-/// The folders of the releases that have `file`.
+const ARCHIVES: &str = "grader/tests/releases";
+
+/// Unpacks the files of a release, and returns their folder.
+pub(super) fn unpack(sh: &Shell, version: &str) -> Result<PathBuf> {
+    let folder = shell::empty_folder(sh, format!("target/releases/{version}"))?;
+    cmd!(sh, "tar -xz --touch -f {ARCHIVES}/{version}.tar.gz -C {folder}").quiet().run()?;
+    Ok(folder)
+}
+
+/// The folders of the releases that have `file`. The newest is the last.
 pub(super) fn releases_with(sh: &Shell, file: &str) -> Result<Vec<PathBuf>> {
-    let mut releases = sh.read_dir("grader/tests/releases")?;
+    let mut versions = Vec::new();
+    for path in sh.read_dir(ARCHIVES)? {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if let Some(version) = name.strip_suffix(".tar.gz") {
+            versions.push(Version::parse(version).with_context(|| format!("{ARCHIVES}/{name}"))?);
+        }
+    }
+    versions.sort();
+    let unpacked = versions.iter().map(|version| unpack(sh, &version.to_string()));
+    let mut releases = unpacked.collect::<Result<Vec<_>>>()?;
     releases.retain(|release| release.join(file).exists());
     ensure!(!releases.is_empty(), "no release has {file}");
     Ok(releases)
