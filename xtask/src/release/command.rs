@@ -1,5 +1,7 @@
 //! The command line of a release, which ends by publishing the figures.
 
+use std::path::PathBuf;
+
 use anyhow::Result;
 use xshell::Shell;
 
@@ -14,10 +16,14 @@ pub(crate) const FOLDER: &str = concat!("target/release-", env!("CARGO_PKG_VERSI
 #[derive(clap::Args)]
 #[command(after_help = steps::help(STEPS))]
 pub(crate) struct Args {
-    /// Groups (`install`) or single steps to run, even if they have passed. This changes their records
-    /// in .ci/passed, and no page. Without names, it runs the steps that have not passed yet, and then writes
+    /// Groups (`install`) or single steps to run, even if they have passed. This changes their records,
+    /// and no page. Without names, it runs the steps that have not passed yet, and then writes
     /// the figures
     steps: Vec<String>,
+    /// The folder with a record of each passed step, from the project's root. To continue on another
+    /// machine, copy it there
+    #[arg(long, value_name = "FOLDER", default_value = "target/passed")]
+    records: PathBuf,
     /// Forget all earlier results first
     #[arg(long, conflicts_with = "steps")]
     fresh: bool,
@@ -25,7 +31,7 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with_all = ["steps", "fresh"])]
     keep_older: bool,
     /// Print which steps have passed, at which commit, and how long they took
-    #[arg(long, exclusive = true)]
+    #[arg(long, conflicts_with_all = ["steps", "fresh", "keep_older"])]
     status: bool,
     /// Only render the pages from docs/figures.json, after a change of their template
     #[arg(long, exclusive = true)]
@@ -34,7 +40,7 @@ pub(crate) struct Args {
 
 impl Args {
     pub(crate) fn run(&self, sh: &Shell) -> Result<()> {
-        let progress = Progress::new(sh);
+        let progress = Progress::new(sh, &self.records);
         if self.render {
             return Published::read(sh)?.write(sh);
         }
@@ -42,7 +48,7 @@ impl Args {
             return progress.print(STEPS);
         }
         if self.fresh {
-            progress.forget()?;
+            progress.forget(STEPS)?;
             sh.remove_path(FOLDER)?;
             sh.remove_path("target/reports")?;
             sh.remove_path("target/bench")?;

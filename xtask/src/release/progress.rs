@@ -1,10 +1,11 @@
 //! Runs the steps of a release, and remembers those that passed.
 //!
-//! A release takes many hours. Its records are committed, so that another clone can continue it.
+//! A release takes many hours. Each step has a file of its own, so the records of several machines can be
+//! copied into one folder.
 
 use std::collections::BTreeMap;
 use std::env::consts;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
@@ -15,9 +16,6 @@ use super::table::{Action, Step};
 use crate::figures::{Figures, Measurement, Published};
 use crate::shell::{find, read_json};
 use crate::steps;
-
-/// It has a folder for each version, because results never carry over to another.
-const RECORDS: &str = ".ci/passed";
 
 /// The record of a step that has passed.
 #[derive(Serialize, Deserialize)]
@@ -34,13 +32,14 @@ pub(super) struct Progress<'a> {
 }
 
 impl<'a> Progress<'a> {
-    pub(super) fn new(sh: &'a Shell) -> Self {
-        Progress { sh, folder: PathBuf::from(RECORDS).join(env!("CARGO_PKG_VERSION")) }
+    /// `records` has a folder for each version, because results never carry over to another.
+    pub(super) fn new(sh: &'a Shell, records: &Path) -> Self {
+        Progress { sh, folder: records.join(env!("CARGO_PKG_VERSION")) }
     }
 
-    /// Also removes the records of earlier versions.
-    pub(super) fn forget(&self) -> Result<()> {
-        Ok(self.sh.remove_path(RECORDS)?)
+    /// Removes only records, because the user may have chosen a folder with other files.
+    pub(super) fn forget(&self, all: &[Step]) -> Result<()> {
+        Ok(all.iter().try_for_each(|step| self.sh.remove_path(self.file(step)))?)
     }
 
     fn file(&self, step: &Step) -> PathBuf {
@@ -122,11 +121,11 @@ impl<'a> Progress<'a> {
     }
 }
 
-/// The last commit, and a checksum of the changes since. A change of the records alone outdates nothing.
+/// The last commit, and a checksum of the changes since.
 fn commit(sh: &Shell) -> Result<String> {
-    let without_records = format!(":!{RECORDS}");
-    let head = cmd!(sh, "git log -1 --abbrev=8 --format=%h -- {without_records}").read()?;
-    let diff = cmd!(sh, "git diff HEAD -- {without_records}").output()?.stdout;
+    // The length of an abbreviation would depend on the other objects in a clone.
+    let head = cmd!(sh, "git rev-parse HEAD").read()?.chars().take(8).collect();
+    let diff = cmd!(sh, "git diff --full-index HEAD").output()?.stdout;
     Ok(if diff.is_empty() { head } else { format!("{head}+{:08x}", crc32fast::hash(&diff)) })
 }
 
@@ -146,6 +145,8 @@ mod tests {
     use tempfile::TempDir;
 
     use super::*;
+
+    const RECORDS: &str = "../records";
 
     /// Each passes while its file exists.
     const STEPS: &[Step] = &[
@@ -176,17 +177,16 @@ mod tests {
     }
 
     #[test]
-    fn another_clone_continues_a_release_until_the_project_changes() -> Result<()> {
+    fn a_clone_with_a_copy_of_the_records_continues_until_the_project_changes() -> Result<()> {
         let folder = tempfile::tempdir()?;
         let first = &project(&folder)?;
         first.write_file("measure", "first")?;
-        Progress::new(first).run(STEPS, &["a::measure".to_owned()])?;
-        first.remove_path("measure")?;
-        commit_all(first)?;
+        Progress::new(first, Path::new(RECORDS)).run(STEPS, &["a::measure".to_owned()])?;
         cmd!(first, "git clone -q . ../clone").run()?;
+        cmd!(first, "cp -r {RECORDS} ../copied").run()?;
 
         let second = &crate::shell::at(first, "../clone");
-        let progress = Progress::new(second);
+        let progress = Progress::new(second, Path::new("../copied"));
         progress.ensure_none_is_older(STEPS)?;
         second.write_file("check", "")?;
         progress.run(STEPS, &[])?;
@@ -195,7 +195,10 @@ mod tests {
 
         commit_all(second)?;
         assert!(progress.ensure_none_is_older(STEPS).is_err(), "the commit adds the file `check`");
-        progress.forget()?;
+        let other_file = progress.folder.join("notes.txt");
+        second.write_file(&other_file, "")?;
+        progress.forget(STEPS)?;
+        assert!(second.path_exists(other_file), "it is no record");
         assert!(progress.passed(&STEPS[1]).is_none(), "the records are gone");
         Ok(())
     }
@@ -204,7 +207,7 @@ mod tests {
     fn a_release_resumes_and_has_figures_only_while_every_step_has_passed() -> Result<()> {
         let folder = tempfile::tempdir()?;
         let sh = &project(&folder)?;
-        let progress = Progress::new(sh);
+        let progress = Progress::new(sh, Path::new(RECORDS));
         let figures = || match progress.figures(STEPS) {
             Ok(figures) => serde_json::to_string(&figures).expect("JSON"),
             Err(error) => error.to_string(),
