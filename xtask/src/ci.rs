@@ -5,7 +5,7 @@ use xshell::{Shell, cmd};
 
 use crate::checks::{bans, course, go, hand_out, lint, pictures, releases};
 use crate::setup::Toolset;
-use crate::{book, implementations, shell, steps};
+use crate::{api, book, implementations, shell, steps};
 
 type Step = steps::Step<fn(&Shell) -> Result<()>>;
 
@@ -16,6 +16,7 @@ pub(crate) const STEPS: &[Step] = &[
     Step::new("lint::bans", "clippy reports each entry of clippy.toml", bans::check),
     Step::new("lint::docs", "rustdoc has no warning", lint::docs),
     Step::new("lint::workflows", "actionlint", lint::workflows),
+    Step::new("lint::api", "the stable items have their released signatures", api::check),
     Step::new("test::cargo", "`cargo test`: unit tests and the battery", |sh| test(sh, "")),
     Step::new("test::tools", "unit tests of xtask, Python and JavaScript", |sh| {
         test(sh, "-p xtask")?;

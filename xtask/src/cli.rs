@@ -5,7 +5,7 @@ use clap::Parser;
 
 use crate::checks::{install, pictures};
 use crate::figures::Figures;
-use crate::{bench, book, ci, python, release, setup, shell, steps, validate};
+use crate::{api, bench, book, ci, python, release, setup, shell, steps, validate};
 
 const WHEN_TO_RUN: &str = "\
 What to run after a change of:
@@ -40,6 +40,8 @@ pub enum Task {
         /// Jobs (`lint`) or single steps (`lint::clippy`). Without names, all jobs
         jobs: Vec<String>,
     },
+    /// Compare the signatures of the stable items with those of a release
+    Api(api::Args),
     /// Check the battery's verdicts: mutants must fail, and variants and other Rafts must pass
     Validate(validate::Args),
     /// Run every long check, and write the published figures. It resumes after an interruption
@@ -82,6 +84,7 @@ impl Task {
             Task::Setup { toolsets } => toolsets.iter().try_for_each(|it| it.install(sh)),
             Task::Check => ci::check(sh),
             Task::Ci { jobs } => ci::run(sh, &jobs),
+            Task::Api(args) => args.run(sh),
             Task::Validate(args) => args.run(sh, unpublished),
             Task::Release(args) => args.run(sh),
             Task::Bench(args) => args.run(sh, unpublished),

@@ -35,7 +35,6 @@ mod requirements;
 mod safety_net;
 mod sharding;
 mod stakes;
-mod student_api;
 mod table;
 mod tidy;
 mod two_references;

@@ -3,10 +3,10 @@
 use std::collections::{HashMap, HashSet};
 
 use anyhow::{Context, Result};
-use rustdoc_types::{Crate, Id, ItemEnum, Type};
+use rustdoc_types::{Crate, Id, Item, ItemEnum, Type};
 
 use super::rustdoc::{self, Crates, Definition, is_hidden, items, kind_name};
-use super::{Api, HOST_CRATES, STUDENT_CRATES, TEST_CRATES};
+use super::{Api, HOST_CRATES, STUDENT_CRATES, TEST_CRATES, UNNAMEABLE};
 
 /// A public path. It ends in `*` if it stands for all items of an outside module.
 pub(super) struct Export<'a> {
@@ -40,7 +40,7 @@ impl<'a> Exports<'a> {
             // The comparison reports each item of a crate that is gone.
             let Some(docs) = crates.get(name) else { continue };
             let mut walk = Walk { crates, found: Vec::new(), ancestors: Vec::new() };
-            walk.add_members(name, definition(docs, docs.root)?, false)?;
+            walk.add_glob(name, docs, docs.root, false)?;
             walk.found.sort_by(|a, b| a.path.cmp(&b.path));
             for export in walk.found {
                 exports.add(name, export)?;
@@ -80,7 +80,7 @@ impl<'a> Exports<'a> {
             return outside_name(definition);
         }
         let mut names = self.paths.get(&definition).cloned().unwrap_or_default();
-        names.push(format!("{}::{}", definition.crate_name(), definition.name()));
+        names.push(format!("{UNNAMEABLE}{}::{}", definition.crate_name(), definition.name()));
         let kind = kind_name(definition.kind);
         let is_released = |name: &String| self.released.contains_key(&format!("{name} {kind}"));
         names.swap_remove(names.iter().position(is_released).unwrap_or(0))
@@ -110,30 +110,45 @@ struct Walk<'a> {
     crates: &'a Crates,
     found: Vec<Export<'a>>,
     /// The modules on the current path. Re-exports can form a cycle.
-    ancestors: Vec<Definition<'a>>,
+    ancestors: Vec<&'a Item>,
 }
 
 impl<'a> Walk<'a> {
     fn add(&mut self, path: String, definition: Definition<'a>, mut hidden: bool) -> Result<()> {
         if self.crates.is_own(definition) {
-            let (_, item) = self.crates.find(definition)?;
+            let (docs, item) = self.crates.find(definition)?;
             hidden |= is_hidden(item);
             if let ItemEnum::Module(_) = item.inner {
-                self.add_members(&path, definition, hidden)?;
+                self.add_members(&path, docs, item, hidden)?;
             }
         }
         self.found.push(Export { path, definition, is_hidden: hidden });
         Ok(())
     }
 
-    /// Adds the items of a module, or the variants of an enum, below `path`.
-    fn add_members(&mut self, path: &str, parent: Definition<'a>, hidden: bool) -> Result<()> {
-        if !self.crates.is_own(parent) {
-            return self.add(format!("{path}::*"), parent, hidden);
+    fn add_glob(&mut self, path: &str, docs: &'a Crate, parent: Id, hidden: bool) -> Result<()> {
+        // A private module has no path, so the crate's own items come first.
+        if let Some(item) = docs.index.get(&parent).filter(|item| item.crate_id == 0) {
+            return self.add_members(path, docs, item, hidden);
         }
-        let (docs, item) = self.crates.find(parent)?;
-        let members = match &item.inner {
-            _ if self.ancestors.contains(&parent) => return Ok(()),
+        let parent = definition(docs, parent)?;
+        if self.crates.is_own(parent) {
+            let (docs, item) = self.crates.find(parent)?;
+            return self.add_members(path, docs, item, hidden);
+        }
+        self.add(format!("{path}::*"), parent, hidden)
+    }
+
+    /// Adds the items of a module, or the variants of an enum, below `path`.
+    fn add_members(
+        &mut self,
+        path: &str,
+        docs: &'a Crate,
+        parent: &'a Item,
+        hidden: bool,
+    ) -> Result<()> {
+        let members = match &parent.inner {
+            _ if self.ancestors.iter().any(|it| std::ptr::eq(*it, parent)) => return Ok(()),
             ItemEnum::Module(module) => &module.items,
             ItemEnum::Enum(details) => &details.variants,
             _ => return Ok(()),
@@ -148,7 +163,7 @@ impl<'a> Walk<'a> {
             };
             let id = import.id.with_context(|| format!("{path} re-exports a primitive type"))?;
             if import.is_glob {
-                self.add_members(path, definition(docs, id)?, hidden)?;
+                self.add_glob(path, docs, id, hidden)?;
             } else {
                 self.add(format!("{path}::{}", import.name), definition(docs, id)?, hidden)?;
             }

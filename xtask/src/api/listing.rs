@@ -12,7 +12,7 @@ use rustdoc_types::{
 use super::exports::Exports;
 use super::printer::{Printer, keyword, spaced};
 use super::rustdoc::{self, Crates, Definition, is_hidden, items, kind_name};
-use super::{Api, OPEN, STUDENT_CRATES};
+use super::{Api, OPEN, STUDENT_CRATES, renames};
 
 /// `docs/stability.md` tells programs not to write all fields of these types.
 const MAY_GAIN_FIELDS: [&str; 4] = [
@@ -56,7 +56,7 @@ pub(super) fn list(crates: &Crates, released: &Api) -> Result<Api> {
             api.insert(format!("{} dependency", definition.crate_name()), version.clone());
         }
     }
-    Ok(api)
+    renames::undo(released, api)
 }
 
 /// Adds the lines of one item and its members.
@@ -112,7 +112,13 @@ impl<'a> Lister<'a, '_> {
         self.add_fields(path, item, ids.iter().flatten().copied().collect(), ids.contains(&None))
     }
 
-    fn add_fields(&mut self, path: &str, item: &Item, ids: Vec<Id>, is_open: bool) -> Result<String> {
+    fn add_fields(
+        &mut self,
+        path: &str,
+        item: &Item,
+        ids: Vec<Id>,
+        is_open: bool,
+    ) -> Result<String> {
         let docs = self.printer.docs;
         let fields: Vec<&Item> = ids.iter().filter_map(|id| docs.index.get(id)).collect();
         fields.iter().try_for_each(|field| self.add_member(path, field))?;
@@ -239,7 +245,11 @@ impl<'a> Lister<'a, '_> {
         let mut parts = vec![impl_generics(head, block)];
         for member in items(printer.docs, &block.items) {
             if let ItemEnum::AssocType { .. } = member.inner {
-                parts.push(format!("type {} {}", rustdoc::name(member), printer.item(&member.inner)));
+                parts.push(format!(
+                    "type {} {}",
+                    rustdoc::name(member),
+                    printer.item(&member.inner)
+                ));
             }
         }
         self.api.insert(key, spaced(parts));

@@ -10,6 +10,7 @@ mod command;
 mod exports;
 mod listing;
 mod printer;
+mod renames;
 mod rules;
 mod rustdoc;
 #[cfg(test)]
@@ -29,5 +30,7 @@ const TEST_CRATES: [&str; 2] = ["lab_harness", "lab_tests"];
 /// Hidden tests can name their items. A type is stable if a stable signature has it.
 const HOST_CRATES: [&str; 2] = ["labrt_host", "labrpc_host"];
 
+/// Begins the name of a type that is in a stable signature, but has no stable path.
+const UNNAMEABLE: &str = "~";
 /// Ends the signature of a type that may gain fields or variants.
 const OPEN: &str = "{ .. }";

@@ -76,7 +76,8 @@ impl Printer<'_, '_> {
                 GenericParamDefKind::Type { bounds, default, .. } => {
                     let default = default.as_ref().map(|it| format!("= {}", self.type_(it)));
                     parameters.push(spaced([name.clone(), default.unwrap_or_default()]));
-                    predicates.extend(bounds.iter().map(|it| format!("{name}: {}", self.bound(it))));
+                    predicates
+                        .extend(bounds.iter().map(|it| format!("{name}: {}", self.bound(it))));
                 }
                 GenericParamDefKind::Lifetime { outlives } => {
                     parameters.push(name.clone());

@@ -73,7 +73,8 @@ impl Crates {
     /// Reads the JSON of the crate `name` from `folder`.
     pub(super) fn add(&mut self, name: &str, folder: &Path) -> Result<()> {
         let file = folder.join(format!("{name}.json"));
-        let json = std::fs::read(&file).with_context(|| format!("cannot read {}", file.display()))?;
+        let json =
+            std::fs::read(&file).with_context(|| format!("cannot read {}", file.display()))?;
         let docs: Crate = serde_json::from_slice(&json).with_context(|| {
             format!(
                 "{} does not have rustdoc's format {FORMAT_VERSION}; use the Rust of \
@@ -126,7 +127,7 @@ fn framework(metadata: &Metadata) -> Vec<&Package> {
     let mut pending = vec!["lab-tests"];
     while let Some(name) = pending.pop() {
         let is_named = |package: &&Package| *package.name == name;
-        if !packages.iter().any(|package| is_named(&package))
+        if !packages.iter().any(is_named)
             && let Some(package) = metadata.packages.iter().find(is_named)
         {
             let all = package.dependencies.iter();
