@@ -36,6 +36,8 @@ while [ "$here" != / ] && [ "${above#"$here"/}" != "$above" -o "$above" = "$here
         [ -e "$above/$file" ] || continue
         [ "$above" -ef "$HOME" ] || [ "$above/.cargo" -ef "${CARGO_HOME:-}" ] && continue
         [ $file = .cargo/config.toml ] && has_only_alias "$above/$file" && continue
+        # Settings that the lab has itself, or gives to its hand-outs, are safe.
+        cmp -s "$above/$file" "$root/$file" || cmp -s "$above/$file" "$root/handout/$file" && continue
         cat >&2 <<END
 error[usage]: the lab is inside this folder, and cargo would obey $above/$file
 run     the same command in the lab's own folder if that file is yours; otherwise move the lab out

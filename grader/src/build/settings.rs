@@ -66,7 +66,10 @@ impl Settings {
             self.change_builds |= CHANGING_KEYS.contains(&key.as_str());
             self.name_a_wrapper |= key.ends_with("wrapper");
         }
-        self.change_builds |= table.contains_key("target");
+        // A hand-out names a runner, which only starts the programs that cargo has built.
+        let targets = table.get("target").and_then(Value::as_table);
+        let settings = targets.into_iter().flat_map(Table::values).filter_map(Value::as_table);
+        self.change_builds |= settings.flat_map(Table::keys).any(|key| key != "runner");
         for entry in table.get("include").and_then(Value::as_array).into_iter().flatten() {
             if let Some(path) = entry.get("path").unwrap_or(entry).as_str() {
                 self.add_file(&folder.join(path));
@@ -100,6 +103,8 @@ mod tests {
         assert_eq!(found("build.jobs = 3\nnet.offline = true", "CARGO_TARGET_DIR"), (false, false));
         assert_eq!(found("build.rustc-wrapper = \"sccache\"", "HOME"), (false, true));
         assert_eq!(found("target.'cfg(unix)'.linker = \"clang\"", "HOME"), (true, false));
+        let of_hand_out = include_str!("../../../handout/.cargo/config.toml");
+        assert_eq!(found(of_hand_out, "HOME"), (false, false));
         assert_eq!(found("build.target = \"wasm32-wasip1\"", "HOME"), (true, false));
         assert_eq!(found("", "RUSTFLAGS"), (true, false));
         assert_eq!(found("", "CARGO_TARGET_AARCH64_APPLE_DARWIN_LINKER"), (true, false));

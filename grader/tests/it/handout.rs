@@ -59,7 +59,9 @@ fn the_hand_out_has_the_skeletons_and_no_part_of_a_solution() {
         "shardctrler/src/balance.rs",
         "shardkv/src/moves.rs",
         "docs/lab4.md",
+        ".cargo/config.toml",
         "tests/grading.toml",
+        "tests/runner.sh",
         "tests/tests/battery.rs",
     ] {
         assert!(files.contains(wanted), "{wanted} is missing");
@@ -284,10 +286,11 @@ fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
             link(Path::new(&entry.file_name()));
         }
     }
-    ["tests/src", "tests/tests", "tests/extensions", "tests/Cargo.toml", "tests/my_scenarios.rs"]
-        .map(Path::new)
-        .into_iter()
-        .for_each(link);
+    for entry in fs::read_dir(project().join("tests")).expect("the battery").flatten() {
+        if entry.file_name() != "grading.toml" {
+            link(&Path::new("tests").join(entry.file_name()));
+        }
+    }
     let public = fs::read_to_string(project().join("tests/grading.toml")).expect("the points");
     let own =
         "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { trick = 5 }\n";

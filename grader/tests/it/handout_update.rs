@@ -30,6 +30,7 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
         "raft/src/mine.rs",
         "raft/Cargo.toml",
         "raft/.cargo/config.toml",
+        ".cargo/config.toml",
         "notes.txt",
         ".gitignore",
         "tests/my_scenarios.rs",
@@ -49,6 +50,7 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
     assert_eq!(handout_with(project(), course, &["2B", "--update"]).code, 0);
     let said = handout_with(course, student, &["--update"]);
     assert_eq!(parts(student), ["2A", "2B"], "{}", said.err);
+    assert!(said.err.contains("your own `.cargo/config.toml` stays"), "{}", said.err);
     let read = |name: &str| fs::read_to_string(student.join(name)).ok();
     for name in
         ["kvsrv/Cargo.toml", "kvsrv/src/lock.rs", "kvraft/Cargo.toml", "kvraft/.cargo/config.toml"]
@@ -100,6 +102,7 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
 
         let said = handout_with(fresh, old, &["--update"]);
         assert!(said.code == 0 && !said.err.contains("out of date"), "{release}: {}", said.err);
+        assert!(!said.err.contains("your own"), "{release}: {}", said.err);
 
         let mut after = contents(old);
         for (path, bytes) in &before {

@@ -189,16 +189,20 @@ fn many_jobs_work_with_few_open_files() {
 }
 
 #[test]
-fn a_hand_out_may_be_below_the_alias_of_the_project_and_no_other_settings() {
+fn a_hand_out_may_be_below_the_project_or_a_hand_out_and_no_other_settings() {
     let folder = tempfile::tempdir().expect("a folder");
-    for name in ["lab", ".cargo"] {
-        fs::create_dir(folder.path().join(name)).expect("a folder");
+    for name in ["lab/.cargo", ".cargo"] {
+        fs::create_dir_all(folder.path().join(name)).expect("a folder");
     }
     fs::copy(project().join("grade.sh"), folder.path().join("lab/grade.sh")).expect("the script");
     let of_project = fs::read_to_string(project().join(".cargo/config.toml")).unwrap_or_default();
+    let of_hand_out = include_str!("../../../handout/.cargo/config.toml");
+    fs::write(folder.path().join("lab/.cargo/config.toml"), of_hand_out).expect("a file");
     let alias = "# A comment.\n\n[alias]\nxtask = \"run --package xtask --\"\n";
     for (settings, is_refused) in [
         (of_project, false),
+        (of_hand_out.to_owned(), false),
+        (format!("{of_hand_out}linker = \"cc\"\n"), true),
         (alias.to_owned(), false),
         (format!("{alias}[build]\njobs = 1\n"), true),
         (alias.replace("xtask =", "clippy ="), true),

@@ -14,6 +14,8 @@ const FAILED_IN_NEXTEST: i32 = 100;
 /// The first failure that a student sees must fit one screen.
 const FIRST_FAILURE_LINES_MAX: usize = 40;
 const OWN_TEST: &str = "\n#[test]\nfn my_own_test() {\n    assert_eq!(\"right\", \"wrong\");\n}\n";
+const DOC_TEST: &str =
+    "\n/// ```\n/// assert_eq!(\"up\", \"down\");\n/// ```\npub fn my_example() {}\n";
 
 pub(crate) fn cargo(sh: &Shell) -> Result<()> {
     cmd!(sh, "cargo test --quiet --no-run --test battery").run()?;
@@ -61,6 +63,7 @@ fn use_as_student(lab: &Shell) -> Result<()> {
     ensure!(changed.is_empty(), "cargo has changed the hand-out: {changed:?}");
 
     runs_own_tests(lab)?;
+    passes_each_flag_to_its_tests(lab)?;
     blames_the_lab_for_its_own_panic(lab)
 }
 
@@ -108,6 +111,26 @@ fn runs_own_tests(lab: &Shell) -> Result<()> {
         find(r"my_own_test \.\.\. ok|PASS .* my_own_test", &output)?;
     }
     Ok(())
+}
+
+/// The battery's flags work next to a student's unit tests and doc tests, which reject them.
+fn passes_each_flag_to_its_tests(lab: &Shell) -> Result<()> {
+    lab.write_file("raft/src/lib.rs", lab.read_file("raft/src/lib.rs")? + DOC_TEST)?;
+    let output = cmd!(lab, "cargo test -- --seed 7").read_expecting(&[FAILED])?;
+    find(r"my_example .* FAILED", &output)?;
+
+    edit(lab, "raft/src/lib.rs", "\"down\"", "\"up\"")?;
+    for folder in [lab, &shell::at(lab, "raft")] {
+        let output = cmd!(folder, "cargo test -- --seed 7").read_expecting(&[0])?;
+        find(r"my_own_test \.\.\. ok", &output)?;
+        find(r"my_example .* ok", &output)?;
+        find("^battery: virtual clock, seed 7$", &output)?;
+    }
+    let all_flags = "--seed=8 --clock virtual --trials 1 --edition 2025 --in-process --show-output";
+    let output = cmd!(lab, "cargo test 2A --").args(all_flags.split(' ')).read_expecting(&[0])?;
+    find("^version framework .*, event hash", &output)?;
+    let output = cmd!(lab, "cargo test -- --sed 7").read_expecting(&[FAILED])?;
+    find("Unrecognized option: 'sed'", &output).map(drop)
 }
 
 /// A scenario that names a server which does not exist makes the harness panic.

@@ -1,6 +1,7 @@
 //! Writes or updates the hand-out, and checks that it can be solved.
 
 mod check;
+mod crate_manifest;
 mod deadlines;
 mod files;
 mod lock_file;

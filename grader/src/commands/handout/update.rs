@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use lab_record::places::{FRAMEWORK_FOLDER, has_framework_folder};
 
-use super::{files, lock_file, new_points};
+use super::{crate_manifest, files, lock_file, new_points};
 use crate::build::compat::{log_crate, new_names};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
@@ -19,9 +19,9 @@ use crate::support::print::{remark, some_of};
 /// The folder in the hand-out for the files of before each update.
 const KEPT: &str = ".before-update";
 /// Students change these, and nothing in a grading depends on them.
-const SETTINGS: [&str; 5] =
-    [".devcontainer", ".gitignore", ".ignore", ".vscode", own_scenarios::FILE];
-/// The file in a student's crate with which `cargo test` finds the battery from there.
+const SETTINGS: [&str; 6] =
+    [CARGO_SETTINGS, ".devcontainer", ".gitignore", ".ignore", ".vscode", own_scenarios::FILE];
+/// The file that names the runner of `cargo test`, in the hand-out and in each of the students' crates.
 const CARGO_SETTINGS: &str = ".cargo/config.toml";
 /// Hand-outs up to release 0.7.0 had these. In a later one, such a file is the student's own.
 const RETIRED: &[&str] = &[
@@ -92,7 +92,8 @@ pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), Gra
             remove_empty_folders_around(&to);
         }
     }
-    let mut count = changed.len() + update_crates(new, folder, &kept)?;
+    let mut count = changed.len() + update_cargo_settings(new, folder, &kept)?;
+    count += update_manifests(folder, &kept)?;
     count += update_lock_file(source, new, folder, &kept)?;
     remark!("handout {} changed in {}", counted(count, "file"), folder.display());
     news.iter().for_each(|line| remark!("{line}"));
@@ -161,12 +162,11 @@ fn news(new: &Path, folder: &Path, kept: &Path) -> Vec<String> {
     lines
 }
 
-/// Adds to the students' crates in `folder` what those in `new` have got since. Returns the number of
-/// changed files.
-fn update_crates(new: &Path, folder: &Path, kept: &Path) -> Result<usize, GradeError> {
-    let (sources, mut count) = (sources_in(folder).unwrap_or_default(), 0);
-    for krate in student_crates::names() {
-        let settings = Path::new(krate).join(CARGO_SETTINGS);
+/// Returns the number of changed files.
+fn update_cargo_settings(new: &Path, folder: &Path, kept: &Path) -> Result<usize, GradeError> {
+    let mut count = 0;
+    for place in student_crates::names().chain([""]) {
+        let settings = Path::new(place).join(CARGO_SETTINGS);
         let [from, to] = [new, folder].map(|root| root.join(&settings));
         if is_missing_or_outdated(&to, &from) {
             if to.exists() {
@@ -174,20 +174,42 @@ fn update_crates(new: &Path, folder: &Path, kept: &Path) -> Result<usize, GradeE
             }
             copy(&from, &to).map_err(GradeError::not_written(to))?;
             count += 1;
+        } else if place.is_empty() && from.exists() && !names_the_runner(&to) {
+            remark!(
+                "note    your own `{CARGO_SETTINGS}` stays, so the battery's flags need `--test battery`, \
+                 and doc tests need `--doc`; to avoid both, add the lines of a new hand-out's file to it"
+            );
         }
+    }
+    Ok(count)
+}
+
+fn names_the_runner(settings: &Path) -> bool {
+    fs::read_to_string(settings).is_ok_and(|text| text.contains("LAB_RUNNER"))
+}
+
+/// Updates the manifests of the students' crates. Returns the number of changed files.
+fn update_manifests(folder: &Path, kept: &Path) -> Result<usize, GradeError> {
+    let sources = sources_in(folder).unwrap_or_default();
+    let mut count = 0;
+    for krate in student_crates::names() {
         let manifest = Path::new(krate).join("Cargo.toml");
-        let text = fs::read_to_string(folder.join(&manifest)).unwrap_or_default();
-        let Some(text) = log_crate::added_to(&text) else { continue };
-        if let Some(file) = log_crate::ambiguous_file(&sources, krate) {
+        let old = fs::read_to_string(folder.join(&manifest)).unwrap_or_default();
+        let ambiguous = log_crate::ambiguous_file(&sources, krate);
+        if let Some(file) = &ambiguous
+            && log_crate::added_to(&old).is_some()
+        {
             remark!(
                 "note    `{krate}` does not get the crate `log`, because `use log::` in {file} would be \
                  ambiguous; to get it, write `use crate::log::` there, and update again"
             );
-            continue;
         }
-        move_to(&folder.join(&manifest), &kept.join(&manifest))?;
-        write_bytes(text.as_bytes(), &folder.join(&manifest))?;
-        count += 1;
+        let new = crate_manifest::updated(&old, ambiguous.is_none());
+        if new != old {
+            move_to(&folder.join(&manifest), &kept.join(&manifest))?;
+            write_bytes(new.as_bytes(), &folder.join(&manifest))?;
+            count += 1;
+        }
     }
     Ok(count)
 }

@@ -52,7 +52,7 @@ fn run_tests(act: &Act, lab: &Shell) {
         .succeeds_cleanly()
         .has_run(tests_of("2A"));
 
-    let several = act.quote("docs/handing-in.md", "cargo test --test battery -- 2A");
+    let several = act.quote("docs/handing-in.md", "cargo test -- 2A");
     lab.run(&*several).succeeds_cleanly().has_run(tests_of("2A 2B"));
     let help = act.quote("docs/handing-in.md", "cargo test --test battery -- --help");
     lab.run(&*help).succeeds_cleanly().says("--seed");
