@@ -24,6 +24,8 @@ const AS_GRADED: [&str; 5] = [
     "codegen-units=1",
     "debug=\"line-tables-only\"",
 ];
+/// The same for the battery's own object, which has generic student code.
+const WITHOUT_ASSERTIONS: [&str; 2] = ["-Cdebug-assertions=off", "-Coverflow-checks=off"];
 
 fn battery(command: &str, base: Base, features: Features) -> Vec<String> {
     let target = ["--package=lab-tests", "--test=battery", "--message-format=json"];
@@ -64,8 +66,8 @@ pub(super) fn of_submission(
     // The rest is for the battery's own object, which has generic student code. The compiler keeps
     // it, for the search for forbidden calls.
     args.extend(["--".to_owned(), format!("-C{level}"), format!("--emit=obj={OBJECT}")]);
-    let flags = ["-Ccodegen-units=1", "-Cdebug-assertions=off", "-Coverflow-checks=off"];
-    args.extend(flags.map(str::to_owned));
+    args.push("-Ccodegen-units=1".to_owned());
+    args.extend(WITHOUT_ASSERTIONS.map(str::to_owned));
     args.extend(of_binary(sources, host));
     args
 }
@@ -73,6 +75,7 @@ pub(super) fn of_submission(
 /// For the battery of a mutant, whose build reuses what is unchanged since the last one.
 pub(super) fn of_mutant(
     sources: &Sources,
+    base: Base,
     features: Features,
     optimisation: Optimisation,
     host: &str,
@@ -80,12 +83,17 @@ pub(super) fn of_mutant(
     let level = format!("opt-level={}", optimisation as u8);
     // A change compiles its whole codegen unit again, so the units are small.
     let settings = [level.as_str(), "incremental=true", "codegen-units=256"];
-    let mut args = battery("rustc", Base::Optimised, features);
+    let mut args = battery("rustc", base, features);
     for krate in student_crates::names().filter(|krate| sources.has_crate(krate)) {
-        args.extend(settings.map(|it| setting(Base::Optimised, krate, it)));
+        if base == Base::WorkingTree {
+            args.extend(AS_GRADED.map(|it| setting(base, krate, it)));
+        }
+        // The later of two settings counts.
+        args.extend(settings.map(|it| setting(base, krate, it)));
     }
     args.extend(["--".to_owned(), format!("-C{level}")]);
     args.extend(["-Cincremental=target/battery", "-Ccodegen-units=256"].map(str::to_owned));
+    args.extend(WITHOUT_ASSERTIONS.map(str::to_owned));
     args.extend(of_binary(sources, host));
     args
 }

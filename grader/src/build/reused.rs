@@ -36,7 +36,6 @@ pub(crate) struct DetachedBattery {
 }
 
 impl<'a> ReusedCopies<'a> {
-    /// Copies of `framework`, which must be the optimised one.
     pub(crate) fn new(framework: &'a Framework, optimisation: Optimisation) -> Self {
         ReusedCopies { framework, optimisation, idle: Mutex::default() }
     }
@@ -49,7 +48,9 @@ impl<'a> ReusedCopies<'a> {
         let Framework { toolchain, copies, features, .. } = self.framework;
         let reused = self.copy_with(sources)?;
         let folder = reused.folder.path();
-        let args = arguments::of_mutant(sources, features, self.optimisation, &toolchain.host);
+        let base = self.framework.base();
+        let args =
+            arguments::of_mutant(sources, base, features, self.optimisation, &toolchain.host);
         let mut job = toolchain.job(folder, &target_of(folder), args, self.framework.limits())?;
         job.env.retain(|(name, _)| name != "CARGO_INCREMENTAL"); // it would overrule the arguments
         let built = self.framework.compile(&job, runner)?.path;

@@ -49,6 +49,21 @@ fn a_mutant_is_built_and_caught() {
 }
 
 #[test]
+fn a_mutant_has_the_same_runs_with_each_build_of_the_framework() {
+    let _turn = TURN.lock();
+    let hashes = ["dev", "release"].map(|profile| {
+        grade(&["mutants", "C1a", "--tests", "2X::figure8_steps", "--profile", profile]);
+        let log = fs::read_to_string(root().join("target/results/mutants/C1a/runs.jsonl"));
+        let log = log.expect("a log");
+        let records = serde_json::Deserializer::from_str(&log).into_iter::<serde_json::Value>();
+        let hashes = records.flatten().map(|record| record["event_hash"].clone());
+        Vec::from_iter(hashes.filter(serde_json::Value::is_string))
+    });
+    assert!(!hashes[0].is_empty(), "the log has a run");
+    assert_eq!(hashes[0], hashes[1]);
+}
+
+#[test]
 fn each_grading_ends_with_its_first_catch() {
     let out = grade(&[
         "mutants",

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 use lab_record::Clock;
 
-use super::PlaceArgs;
+use super::{PlaceArgs, Profile};
 
 /// Mutation testing: builds each mutant of the catalogue, runs the battery on it, and prints
 /// which tests caught it
@@ -80,6 +80,10 @@ pub(crate) struct MutantsArgs {
     /// How many mutants run at once [default: one per core]
     #[arg(long, value_name = "N")]
     pub(crate) jobs: Option<NonZeroUsize>,
+
+    /// The build of the framework. `dev` is done first for a few mutants
+    #[arg(long, value_enum, default_value = "release")]
+    pub(crate) profile: Profile,
 
     /// Also write the matrix to FILE, as docs/formats.md describes
     #[arg(long, value_name = "FILE")]

@@ -21,7 +21,7 @@ use crate::build;
 use crate::build::base::Base;
 use crate::build::reused::ReusedCopies;
 use crate::build::workspace::Framework;
-use crate::commands::cli::MutantsArgs;
+use crate::commands::cli::{MutantsArgs, Profile};
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::points::Grading;
@@ -63,7 +63,11 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         return Ok(exit_code::ALL_PASSED);
     }
 
-    let framework = Framework::prepare(workspace, &grading, Base::Optimised)?;
+    let base = match options.profile {
+        Profile::Dev => Base::WorkingTree,
+        Profile::Release => Base::Optimised,
+    };
+    let framework = Framework::prepare(workspace, &grading, base)?;
     let mut tests = build::tests(&framework.battery)?;
     // A mutant is built like a submission, so it lacks the user's own scenarios.
     tests.retain(|test| !own_scenarios::has(test));

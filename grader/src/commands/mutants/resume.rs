@@ -66,6 +66,7 @@ fn inputs(bench: &Bench<'_>, candidate: &Candidate<'_>, sources: &Sources) -> St
         ("dependencies", text("Cargo.lock")),
         ("points", bench.grading.text.clone()),
         ("flags", format!("{seeds} {gradings:?} {first_seed} {until:?} {tests:?} {clock}")),
+        ("profile", format!("{:?}", bench.options.profile)),
         ("reports", format!("{:?}", bench.options.reports)),
         ("trials", format!("{:?}", bench.options.trials)),
         ("loss", format!("{:?}", bench.options.min_loss)),
