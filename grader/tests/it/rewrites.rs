@@ -1,5 +1,5 @@
 //! The student and the instructor learn of a rewrite, for as long as the results depend on it.
-//! `selftest/tests/it/builds.rs` tests each kind of rewrite with the real framework.
+//! `selftest/tests/builds/submissions.rs` tests each kind of rewrite with the real framework.
 
 use crate::small_lab::{HONEST, Lab};
 

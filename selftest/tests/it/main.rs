@@ -4,8 +4,6 @@
 mod arbitrary;
 mod broken;
 mod broken_kv;
-#[cfg(unix)]
-mod builds;
 mod catalogue;
 mod coverage_points;
 mod crates;
@@ -25,7 +23,6 @@ mod log_limits;
 #[cfg(unix)]
 mod membership;
 mod minor;
-mod mutants;
 mod no_groups;
 mod picture;
 mod random;

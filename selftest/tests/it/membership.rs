@@ -1,4 +1,4 @@
-//! Part 5C gives nothing for work that is not done, and its failures show the voters. `mutants.rs` has its bugs.
+//! Part 5C gives nothing for work that is not done, and its failures show the voters. `../builds/mutants.rs` has its bugs.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
