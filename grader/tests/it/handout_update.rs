@@ -91,7 +91,9 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
         assert_eq!(run(tar).code, 0);
         let own =
             ["docs/my-notes.md", "framework/notes.md", "grader/notes.md", "tests/tests/my.rs"];
-        for name in own.iter().chain(&["raft/src/mine.rs", "harness/src/mine.rs"]) {
+        // An update removes the framework's former folder, if the release had it there.
+        let in_former_folder = old.join("harness").exists().then_some("harness/src/mine.rs");
+        for name in own.into_iter().chain(["raft/src/mine.rs"]).chain(in_former_folder) {
             fs::create_dir_all(old.join(name).parent().expect("a folder")).expect("a folder");
             fs::write(old.join(name), "//! Work of weeks.\n").expect("a file");
         }
@@ -126,7 +128,9 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["tree", "--offline", "--locked"]).current_dir(old);
         let said = run(cargo);
-        assert_eq!((said.code, said.err.as_str()), (0, ""), "{release}");
+        // Another test may hold cargo's lock.
+        let warnings = Vec::from_iter(said.err.lines().filter(|it| !it.contains("Blocking")));
+        assert_eq!((said.code, warnings), (0, Vec::new()), "{release}");
     }
 }
 

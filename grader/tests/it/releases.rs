@@ -189,6 +189,8 @@ fn a_class_of_0_8_0_keeps_its_scaled_grades_and_its_adjustment_is_undone() {
     let history = lab.run(&["history", "results"]).out;
     assert!(history.contains("the points of quillada_4101 from 15 to 13.5"), "{history}");
 
+    // The fixture leaves out this large file. `undo` only moves it.
+    lab.write("results/.previous/2/feedback.zip", "");
     lab.run(&["undo", "results"]);
     assert_eq!(imported("results/gradebook.csv"), ["4101 100", "4102 0", "4103 80"]);
 }
