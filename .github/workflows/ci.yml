@@ -1,4 +1,5 @@
-# The jobs of `cargo xtask ci` run on Linux x86-64. The other platforms run the tests, with the newest compiler.
+# The jobs of `cargo xtask ci full` run on Linux x86-64, each with its steps of both tiers.
+# The other platforms run the tests, with the newest compiler.
 name: ci
 on: [push, pull_request]
 permissions:

@@ -49,7 +49,7 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
 }
 
 fn add_example(sh: &Shell, source: &Shell) -> Result<()> {
-    cmd!(sh, "./grade.sh mutants {EXAMPLE} --picture").run()?;
+    cmd!(sh, "./grade.sh mutants {EXAMPLE} --picture --profile dev").run()?;
     let page = format!("docs/example/{EXAMPLE}.html");
     source.write_file(&page, sh.read_file(format!("target/failures/{EXAMPLE}.html"))?)?;
     shell::edit(source, "README.md", EXAMPLE_MARK, &format!("[Open this picture]({page})."))

@@ -5,15 +5,15 @@ use clap::Parser;
 
 use crate::checks::{install, pictures};
 use crate::figures::Figures;
-use crate::{api, bench, book, ci, python, release, setup, shell, steps, validate};
+use crate::{api, bench, book, ci, python, release, setup, shell, validate};
 
 const WHEN_TO_RUN: &str = "\
 What to run after a change of:
-  anything                           check; CI runs `ci`
+  anything                           check, then ci; CONTRIBUTING.md has the slow jobs of each folder
   a checker or a targeted test       validate RULE; if a checker is stricter, validate labN
   a fault generator                  validate labN, soak PART --runs 100, bench search
   the text or the causes of reports  validate reports, reports tuning, reports several
-  a skeleton or the hand-out         ci solutions::handout solutions::cargo
+  a skeleton or the hand-out         ci solutions
   a page or a link in the docs       book
   a command or a sample in the docs  ci manual
   the grader                         ci grader; for the sandbox or the intake, release grader::corpus
@@ -34,12 +34,8 @@ pub enum Task {
     },
     /// Check the format, run the lints, and run `cargo test`
     Check,
-    /// Run the checks that every change must pass
-    #[command(after_help = steps::help(ci::STEPS))]
-    Ci {
-        /// Jobs (`lint`) or single steps (`lint::clippy`). Without names, all jobs
-        jobs: Vec<String>,
-    },
+    /// Run the checks of CI: the fast tier, which every change must pass, or others
+    Ci(ci::Args),
     /// Compare the signatures of the stable items with those of a release
     Api(api::Args),
     /// Check the battery's verdicts: mutants must fail, and variants and other Rafts must pass
@@ -83,7 +79,7 @@ impl Task {
         match self {
             Task::Setup { toolsets } => toolsets.iter().try_for_each(|it| it.install(sh)),
             Task::Check => ci::check(sh),
-            Task::Ci { jobs } => ci::run(sh, &jobs),
+            Task::Ci(args) => args.run(sh),
             Task::Api(args) => args.run(sh),
             Task::Validate(args) => args.run(sh, unpublished),
             Task::Release(args) => args.run(sh),

@@ -26,9 +26,13 @@ impl<F> Step<F> {
 }
 
 pub(crate) fn help<F>(steps: &[Step<F>]) -> String {
-    let width = steps.iter().map(|step| step.name.len()).max().unwrap_or_default();
-    let lines = steps.iter().map(|step| format!("\n  {:width$}  {}", step.name, step.about));
-    format!("Steps:{}", String::from_iter(lines))
+    format!("Steps:{}", list(steps.iter()))
+}
+
+/// A line for each step, after a line break.
+pub(crate) fn list<'a, F: 'a>(steps: impl Iterator<Item = &'a Step<F>> + Clone) -> String {
+    let width = steps.clone().map(|step| step.name.len()).max().unwrap_or_default();
+    steps.map(|step| format!("\n  {:width$}  {}", step.name, step.about)).collect()
 }
 
 /// The steps and groups with these names, in the order of the table. Without names, all steps.

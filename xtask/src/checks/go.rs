@@ -36,6 +36,13 @@ pub(crate) fn packages(sh: &Shell) -> Result<()> {
     Ok(cmd!(sh, "go test -count=1 ./...").run()?)
 }
 
+pub(crate) fn lints(sh: &Shell) -> Result<()> {
+    let sh = shell::at(sh, "go");
+    cmd!(sh, "cargo fmt --check").run()?;
+    let clippy = cmd!(sh, "cargo clippy --quiet --locked --all-targets -- -D warnings");
+    Ok(clippy.env("CARGO_TARGET_DIR", root().join("target/go-lints")).run()?)
+}
+
 pub(crate) fn command(sh: &Shell) -> Result<()> {
     for go in [NEWEST_GO, OLDEST_GO] {
         try_command(&with_go(sh, go)?, Path::new("./grade.sh"))?;
@@ -58,11 +65,5 @@ pub(crate) fn runner(sh: &Shell) -> Result<()> {
     let in_home = || Some(env::home_dir()?.join(".cache"));
     let cache = sh.var_os("XDG_CACHE_HOME").map(PathBuf::from).or_else(in_home);
     sh.set_var("CARGO_TARGET_DIR", cache.context("there is no home folder")?.join("raftlab/go"));
-    cmd!(sh, "cargo fmt --check").run()?;
-    // Clippy compiles the tests, because `cargo clippy` would check all of wasmtime again.
-    let test = cmd!(sh, "cargo test --release --locked");
-    Ok(test
-        .env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver")
-        .env("CLIPPY_ARGS", "-Dwarnings")
-        .run()?)
+    Ok(cmd!(sh, "cargo test --release --locked").run()?)
 }

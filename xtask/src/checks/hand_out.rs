@@ -17,30 +17,56 @@ const OWN_TEST: &str = "\n#[test]\nfn my_own_test() {\n    assert_eq!(\"right\",
 const DOC_TEST: &str =
     "\n/// ```\n/// assert_eq!(\"up\", \"down\");\n/// ```\npub fn my_example() {}\n";
 
-pub(crate) fn cargo(sh: &Shell) -> Result<()> {
-    cmd!(sh, "cargo test --quiet --no-run --test battery").run()?;
-    let folder = shell::empty_folder(sh, "target/cargo-commands")?;
-    let [fresh, updated] = ["fresh", "updated"].map(|name| folder.join(name));
+const FRAMEWORK: [&str; 7] =
+    ["framework", "labapi", "labgob", "labrpc", "labrt", "tests/src", "tests/extensions"];
+const FRESH: &str = "target/cargo-commands/fresh";
+const UPDATED: &str = "target/cargo-commands/updated";
 
-    cmd!(sh, "./grade.sh handout {fresh} 2A").run()?;
-    workspace::share_build_with_hand_out(&fresh)?;
-    use_as_student(&shell::at(sh, &fresh))?;
+pub(crate) fn fresh(sh: &Shell) -> Result<()> {
+    build_battery(sh)?;
+    let folder = shell::empty_folder(sh, FRESH)?;
+    cmd!(sh, "./grade.sh handout {folder} 2A").run()?;
+    workspace::share_build_with_hand_out(&folder)?;
+    use_as_student(&shell::at(sh, folder))
+}
 
-    let lab = shell::at(sh, sh.create_dir(&updated)?);
+pub(crate) fn updated(sh: &Shell) -> Result<()> {
+    build_battery(sh)?;
+    let folder = shell::empty_folder(sh, UPDATED)?;
+    let lab = shell::at(sh, &folder);
     let archive = releases::unpack(sh, "0.7.0")?.join("handout.tar.gz");
     cmd!(lab, "tar -x --touch -f {archive}").run()?;
     update(sh, &lab)?;
-    cmd!(lab, "mv {fresh}/target .").run()?;
+    // The fresh hand-out also has the results of clippy and rustdoc. They count only for the same framework.
+    if can_share_the_fresh_build(sh) {
+        cmd!(sh, "mv {FRESH}/target {folder}").run()?;
+    } else {
+        workspace::share_build_with_hand_out(&folder)?;
+    }
     use_as_student(&lab)
+}
+
+fn can_share_the_fresh_build(sh: &Shell) -> bool {
+    let is_same =
+        |folder: &&str| cmd!(sh, "diff -rq {FRESH}/{folder} {UPDATED}/{folder}").output().is_ok();
+    sh.path_exists(format!("{FRESH}/target")) && FRAMEWORK.iter().all(is_same)
+}
+
+pub(crate) fn deadlines(sh: &Shell) -> Result<()> {
+    build_battery(sh)?;
+    Ok(cmd!(sh, "./grade.sh handout --check").run()?)
+}
+
+/// A hand-out shares this build.
+fn build_battery(sh: &Shell) -> Result<()> {
+    Ok(cmd!(sh, "cargo test --quiet --no-run --test battery").run()?)
 }
 
 /// Updates the hand-out `lab` so that it can use the build of a fresh one.
 pub(super) fn update(project: &Shell, lab: &Shell) -> Result<()> {
     cmd!(project, "./grade.sh handout --update").arg(lab.current_dir()).run()?;
     // The framework has the same sources. With older times, cargo keeps its build.
-    let framework =
-        ["framework", "labapi", "labgob", "labrpc", "labrt", "tests/src", "tests/extensions"];
-    Ok(cmd!(lab, "find {framework...} -type f -exec touch -t 200001010000 '{}' +").run()?)
+    Ok(cmd!(lab, "find {FRAMEWORK...} -type f -exec touch -t 200001010000 '{}' +").run()?)
 }
 
 fn use_as_student(lab: &Shell) -> Result<()> {
@@ -129,7 +155,7 @@ fn passes_each_flag_to_its_tests(lab: &Shell) -> Result<()> {
     let all_flags = "--seed=8 --clock virtual --trials 1 --edition 2025 --in-process --show-output";
     let output = cmd!(lab, "cargo test 2A --").args(all_flags.split(' ')).read_expecting(&[0])?;
     find("^version framework .*, event hash", &output)?;
-    let output = cmd!(lab, "cargo test -- --sed 7").read_expecting(&[FAILED])?;
+    let output = cmd!(lab, "cargo test -p raft -- --sed 7").read_expecting(&[FAILED])?;
     find("Unrecognized option: 'sed'", &output).map(drop)
 }
 

@@ -1,4 +1,4 @@
-//! The checks of mutants and variants that take too long for `validate`.
+//! The checks of mutants and variants outside `validate`: a sample for CI, and the long ones.
 
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
@@ -19,6 +19,12 @@ pub(crate) fn with_letters(sh: &Shell, letters: &[char]) -> Result<Vec<String>> 
     names.retain(|name| name.starts_with(letters));
     ensure!(!names.is_empty(), "no mutant begins with one of {letters:?}");
     Ok(names)
+}
+
+/// Shows that a bug still fails a test, from the build of a mutant to its verdict.
+pub(crate) fn sample(sh: &Shell) -> Result<()> {
+    let grade = cmd!(sh, "./grade.sh mutants V5a C1a K1b M7a --gradings 1 --seeds 10");
+    Ok(grade.args(["--profile", "dev"]).run()?)
 }
 
 /// Each of ten default gradings must catch each mutant that `arguments` select.

@@ -9,6 +9,7 @@ use xshell::{Shell, cmd};
 use crate::{shell, workspace};
 
 const ARCHIVES: &str = "grader/tests/releases";
+const REFERENCE: &str = "reference.tar.gz";
 
 /// Unpacks the files of a release, and returns their folder.
 pub(super) fn unpack(sh: &Shell, version: &str) -> Result<PathBuf> {
@@ -34,13 +35,27 @@ pub(super) fn releases_with(sh: &Shell, file: &str) -> Result<Vec<PathBuf>> {
     Ok(releases)
 }
 
+pub(crate) fn newest_reference(sh: &Shell) -> Result<()> {
+    let releases = releases_with(sh, REFERENCE)?;
+    grade_references(sh, &releases[releases.len() - 1..], &["--profile", "dev"])
+}
+
+pub(crate) fn earlier_references(sh: &Shell) -> Result<()> {
+    let releases = releases_with(sh, REFERENCE)?;
+    grade_references(sh, &releases[..releases.len() - 1], &[])
+}
+
+pub(crate) fn optimised_references(sh: &Shell) -> Result<()> {
+    grade_references(sh, &releases_with(sh, REFERENCE)?, &["--profile", "release"])
+}
+
 /// Grades each release's reference as a submission, with that release's points file.
-pub(crate) fn references(sh: &Shell, flags: &[&str]) -> Result<()> {
-    for release in releases_with(sh, "reference.tar.gz")? {
+fn grade_references(sh: &Shell, releases: &[PathBuf], flags: &[&str]) -> Result<()> {
+    for release in releases {
         let results = shell::empty_folder(sh, "target/released-references")?;
         cmd!(
             sh,
-            "./grade.sh {release}/reference.tar.gz --grading {release}/grading.toml --out {results}"
+            "./grade.sh {release}/{REFERENCE} --grading {release}/grading.toml --out {results}"
         )
         .args(["--clock", "virtual", "--runs", "1"])
         .args(flags)

@@ -9,10 +9,12 @@ use crate::figures::Figures;
 use crate::shell::{self, ExitCodes, find, tail};
 
 const RESULTS: &str = "target/other-rafts";
+/// Its design is far from the reference's.
+const IN_FAST_TIER: &str = "pipeline";
 
 fn without_old_results<'a>(sh: &Shell, seeds: u32, profile: &'a str) -> Result<Effort<'a>> {
     shell::empty_folder(sh, RESULTS)?;
-    Ok(Effort { seeds, profile, folder: RESULTS })
+    Ok(Effort { seeds, profile, grader_flags: &[], folder: RESULTS })
 }
 
 /// Returns the number of passed runs. A busy machine may leave some inconclusive.
@@ -25,11 +27,20 @@ fn ensure_no_failure(tallies: &[Tally]) -> Result<usize> {
     Ok(tallies.iter().map(|it| it.passed).sum())
 }
 
-pub(crate) fn one_seed(sh: &Shell) -> Result<()> {
-    let mut all = configurations(sh)?;
-    all.retain(|it| it.is_in_ci);
-    // An optimised build would take longer than it saves.
-    ensure_no_failure(&run(sh, &all, &without_old_results(sh, 1, "dev")?)?).map(drop)
+pub(crate) fn first_raft(sh: &Shell) -> Result<()> {
+    let mut chosen = configurations(sh)?;
+    chosen.retain(|it| it.of.name == IN_FAST_TIER);
+    ensure!(!chosen.is_empty(), "there is no Raft `{IN_FAST_TIER}`");
+    let grader_flags = &["--profile", "dev"];
+    let effort = Effort { grader_flags, ..without_old_results(sh, 1, "dev")? };
+    ensure_no_failure(&run(sh, &chosen, &effort)?).map(drop)
+}
+
+pub(crate) fn remaining_rafts(sh: &Shell) -> Result<()> {
+    let mut chosen = configurations(sh)?;
+    chosen.retain(|it| it.is_in_ci && it.of.name != IN_FAST_TIER);
+    // An optimised build of a library would take longer than it saves.
+    ensure_no_failure(&run(sh, &chosen, &without_old_results(sh, 1, "dev")?)?).map(drop)
 }
 
 pub(crate) fn many_seeds(sh: &Shell, figures: &mut Figures) -> Result<()> {

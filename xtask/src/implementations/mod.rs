@@ -4,6 +4,8 @@ mod checks;
 mod run;
 mod table;
 
-pub(crate) use checks::{grade_lab5, known_bugs, many_seeds, one_seed, real_clock};
+pub(crate) use checks::{
+    first_raft, grade_lab5, known_bugs, many_seeds, real_clock, remaining_rafts,
+};
 pub(crate) use run::{Effort, Tally, run};
 pub(crate) use table::{Configuration, configurations};

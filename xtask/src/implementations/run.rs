@@ -19,6 +19,8 @@ pub(crate) struct Effort<'a> {
     pub(crate) seeds: u32,
     /// The cargo profile for libraries.
     pub(crate) profile: &'a str,
+    /// For the grading of the other solutions.
+    pub(crate) grader_flags: &'a [&'a str],
     /// The folder for results. The runs of a library resume from there.
     pub(crate) folder: &'a str,
 }
@@ -85,6 +87,7 @@ fn grade(sh: &Shell, names: &[&str], tests: &[String], effort: &Effort<'_>) -> R
     cmd!(sh, "python3 -B xtask/python/solutions.py {folder}/class {names...}").run()?;
     cmd!(sh, "./grade.sh {folder}/class {tests...} --out {folder}/results")
         .args(["--clock", "virtual", "--runs", &effort.seeds.to_string()])
+        .args(effort.grader_flags)
         .run_expecting(VERDICTS)?;
     let tally = |name: &&str| {
         let grading = read_json(sh, folder.join(format!("results/solution-{name}/grading.json")))?;

@@ -32,7 +32,7 @@ const fn measure(
 }
 
 pub(super) const STEPS: &[Step] = &[
-    check("ci", "all jobs of `cargo xtask ci`", |sh| ci::run(sh, &[])),
+    check("ci", "both tiers of `cargo xtask ci`", |sh| ci::Args::full().run(sh)),
     measure("validate", "the whole validation", |sh, it| validate::Args::default().run(sh, it)),
     check("term", "the manual's term, with every command at every deadline", |sh| {
         let test = cmd!(sh, "cargo test -p lab-selftest --test manual a_term");
@@ -58,9 +58,11 @@ pub(super) const STEPS: &[Step] = &[
     check("grader::corpus", "all hostile submissions", |sh| {
         Ok(cmd!(sh, "cargo run -p grader --example corpus").run()?)
     }),
-    check("grader::released", "each release's reference passes with all optimisation", |sh| {
-        releases::references(sh, &["--profile", "release"])
-    }),
+    check(
+        "grader::released",
+        "each release's reference passes with all optimisation",
+        releases::optimised_references,
+    ),
     check("grader::course", "a class has the same scores in two shards", course::check),
     check("grader::killed", "a grading survives 20 kills", killed::check),
     check("grader::overload", "overload may leave runs inconclusive, but fails none", |sh| {

@@ -61,7 +61,7 @@ impl Args {
         for name in selection.names(Kind::Reports) {
             results.push(python::run(sh, "reports", [name], figures));
         }
-        let effort = Effort { seeds: SEEDS, profile: "release", folder: FOLDER };
+        let effort = Effort { seeds: SEEDS, profile: "release", grader_flags: &[], folder: FOLDER };
         let other_rafts = implementations::run(sh, &inventory.configurations(&selection), &effort)?;
         ensure!(
             cmd!(sh, "./grade.sh --version").read()? == version,
