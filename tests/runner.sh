@@ -54,7 +54,11 @@ leads_to_further_tests() {
 program=$1
 shift
 has_battery_flags=
-case ${program##*/} in battery-*) exec "$program" "$@" ;; esac
+case ${program##*/} in
+battery-*) exec "$program" "$@" ;;
+# Rustdoc sets this only without a runner. With it, each doc test gets a process of its own.
+rust_out) export RUSTDOC_DOCTEST_BIN_PATH="$program" ;;
+esac
 has_standard_harness || exec "$program" "$@"
 leads_to_further_tests "$@" || without_battery_flags exec "$program" "$@"
 

@@ -151,6 +151,7 @@ fn passes_each_flag_to_its_tests(lab: &Shell) -> Result<()> {
         find(r"my_own_test \.\.\. ok", &output)?;
         find(r"my_example .* ok", &output)?;
         find("^battery: virtual clock, seed 7$", &output)?;
+        ensure!(!output.contains("WARNING"), "rustdoc warns:\n{output}");
     }
     let all_flags = "--seed=8 --clock virtual --trials 1 --edition 2025 --in-process --show-output";
     let output = cmd!(lab, "cargo test 2A --").args(all_flags.split(' ')).read_expecting(&[0])?;
