@@ -28,13 +28,12 @@ struct Passed {
 /// A folder with a record for each step that has passed.
 pub(super) struct Progress<'a> {
     sh: &'a Shell,
-    folder: PathBuf,
+    records: &'a Path,
 }
 
 impl<'a> Progress<'a> {
-    /// `records` has a folder for each version, because results never carry over to another.
-    pub(super) fn new(sh: &'a Shell, records: &Path) -> Self {
-        Progress { sh, folder: records.join(env!("CARGO_PKG_VERSION")) }
+    pub(super) fn new(sh: &'a Shell, records: &'a Path) -> Self {
+        Progress { sh, records }
     }
 
     /// Removes only records, because the user may have chosen a folder with other files.
@@ -42,8 +41,9 @@ impl<'a> Progress<'a> {
         Ok(all.iter().try_for_each(|step| self.sh.remove_path(self.file(step)))?)
     }
 
+    /// Each version has a folder, because results never carry over to another.
     fn file(&self, step: &Step) -> PathBuf {
-        self.folder.join(step.name.replace("::", ".") + ".json")
+        self.records.join(env!("CARGO_PKG_VERSION")).join(step.name.replace("::", ".") + ".json")
     }
 
     /// An interruption may leave half a record. Its step then runs again.
@@ -57,7 +57,8 @@ impl<'a> Progress<'a> {
         selected.retain(|step| !names.is_empty() || self.passed(step).is_none());
         // After a failure or an interruption, an earlier pass must not count.
         selected.iter().try_for_each(|step| self.sh.remove_path(self.file(step)))?;
-        steps::run_all("release", &selected, |step| self.run_step(step))
+        let command = format!("release --records {:?}", self.records);
+        steps::run_all(&command, &selected, |step| self.run_step(step))
     }
 
     fn run_step(&self, step: &Step) -> Result<()> {
@@ -195,7 +196,7 @@ mod tests {
 
         commit_all(second)?;
         assert!(progress.ensure_none_is_older(STEPS).is_err(), "the commit adds the file `check`");
-        let other_file = progress.folder.join("notes.txt");
+        let other_file = progress.file(&STEPS[1]).with_file_name("notes.txt");
         second.write_file(&other_file, "")?;
         progress.forget(STEPS)?;
         assert!(second.path_exists(other_file), "it is no record");
@@ -214,7 +215,8 @@ mod tests {
         };
 
         sh.write_file("measure", "first")?;
-        assert!(progress.run(STEPS, &[]).is_err(), "the check fails");
+        let error = progress.run(STEPS, &[]).expect_err("the check fails").to_string();
+        assert!(error.ends_with("release --records \"../records\" a::check"), "{error}");
         assert_eq!(figures(), "a::check has not passed");
 
         sh.write_file("check", "")?;
