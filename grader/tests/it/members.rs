@@ -96,7 +96,9 @@ fn a_hand_out_has_no_member_and_no_settings_that_are_not_listed() {
         }
     }
     assert_eq!(handout(lab.path(), folder.path()).code, 0);
-    assert!(!folder.path().join("new-tool").exists() && !folder.path().join(".cargo").exists());
+    assert!(!folder.path().join("new-tool").exists());
+    let settings = fs::read_to_string(folder.path().join(".cargo/config.toml")).expect("a file");
+    assert_eq!(settings, include_str!("../../../handout/.cargo/config.toml"));
     let manifest = fs::read_to_string(folder.path().join("Cargo.toml")).expect("its manifest");
     assert!(!manifest.contains("new-tool"), "{manifest}");
 }
