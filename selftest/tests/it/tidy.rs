@@ -58,7 +58,8 @@ fn unsafe_code_is_only_in_allowed_places() {
         let allowed = UNSAFE_ALLOWED.iter().any(|allowed| path.starts_with(allowed));
         let is_test = path.contains("/tests/") || path.contains("/benches/");
         let line = text.lines().position(|line| {
-            let code = line.split("//").next().unwrap_or_default();
+            // The keyword alone in a string is text, as in a printed signature.
+            let code = line.split("//").next().unwrap_or_default().replace("\"unsafe\"", "");
             code.split(|c: char| !c.is_alphanumeric() && c != '_').any(|word| word == "unsafe")
         })?;
         (!allowed && !is_test).then(|| {
