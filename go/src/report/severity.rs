@@ -147,6 +147,7 @@ mod tests {
     fn duplicates_excuse_no_failure_that_an_earlier_violation_can_explain() {
         let after = |facts: &[Fact], breach: Breach| {
             let earlier = vec![EarlierViolation {
+                kind: None,
                 symptom: String::new(),
                 rule: None,
                 facts: facts.to_vec(),

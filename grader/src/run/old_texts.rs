@@ -46,6 +46,7 @@ fn fact(line: &str) -> Fact {
 pub(super) fn note(words: &str) -> Note {
     if let Some(warning) = words.strip_prefix("warning: ") {
         return Note::Warning {
+            violation: None,
             symptom: warning.to_owned(),
             rule: None,
             test: None,
@@ -59,9 +60,11 @@ pub(super) fn note(words: &str) -> Note {
         return Note::ChecksOff { rules, why: why.to_owned() };
     }
     match words.strip_suffix(')').and_then(|it| it.rsplit_once(" (thread '")) {
-        Some((words, rest)) => {
-            Note::Runtime { words: words.to_owned(), occasion: format!("thread '{rest}") }
-        }
+        Some((words, rest)) => Note::Runtime {
+            words: words.to_owned(),
+            occasion: format!("thread '{rest}"),
+            rule: None,
+        },
         None => Note::remark(words),
     }
 }

@@ -5,8 +5,8 @@
 //! against the run either: the harness was done.
 
 use lab_record::{
-    Fact, FactKind, Failure, Finding, MissedLimit, OWN_THREADS_MIN, Order, Overload, Record,
-    RecordError, busy_loop_notice,
+    Fact, FactKind, Failure, FailureKind, Finding, MissedLimit, OWN_THREADS_MIN, Order, Overload,
+    Record, RecordError, busy_loop_notice,
 };
 
 use crate::run::plan::Run;
@@ -44,7 +44,7 @@ pub(crate) fn not_started(run: &Run, error: &std::io::Error) -> Judgement {
     let headline = "its process could not be started";
     let fact = format!("the system says: {error}");
     let meaning = "this says nothing about the code under test";
-    own(run, Verdict::FrameworkError, headline, &[&fact], None, meaning)
+    own(run, Verdict::FrameworkError, FailureKind::LabError, headline, &[&fact], None, meaning)
 }
 
 fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
@@ -88,7 +88,8 @@ fn no_excuse(run: &Run, record: Record, why: &str) -> Judgement {
     let said_facts = said.facts.iter().map(|fact| fact.words.as_str());
     let facts: Vec<&str> = [why, &said.symptom].into_iter().chain(said_facts).collect();
     let meaning = "a run does not pass if its own code prevents a decision";
-    let judgement = own(run, Verdict::Aborted, headline, &facts, None, meaning);
+    let judgement =
+        own(run, Verdict::Aborted, FailureKind::PreventedDecision, headline, &facts, None, meaning);
     Judgement { record: Some(record), ..judgement }
 }
 
@@ -139,8 +140,15 @@ fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement 
         }
     };
     let fact = format!("{error}; it ran for {:.2} s", ended.wall.as_secs_f64());
-    let mut judgement =
-        own(run, Verdict::Aborted, &headline, &[&fact], Some(&ended.output), &meaning);
+    let mut judgement = own(
+        run,
+        Verdict::Aborted,
+        kind_of_end(&ended.end),
+        &headline,
+        &[&fact],
+        Some(&ended.output),
+        &meaning,
+    );
     let printed = clean(&String::from_utf8_lossy(&ended.output.shortened()));
     if let (RunEnd::ByItself(_), RecordError::Unfinished(_), Some(failure)) =
         (&ended.end, error, &mut judgement.failure)
@@ -158,17 +166,30 @@ fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement 
     judgement
 }
 
+fn kind_of_end(end: &RunEnd) -> FailureKind {
+    match end {
+        RunEnd::AtLimit(Limit::Wall(_)) => FailureKind::WallLimit,
+        RunEnd::AtLimit(Limit::Cpu { .. }) => FailureKind::CpuLimit,
+        RunEnd::AtLimit(Limit::Memory { .. }) => FailureKind::MemoryLimit,
+        RunEnd::AtLimit(Limit::Output { .. }) => FailureKind::OutputLimit,
+        RunEnd::ByItself(_) | RunEnd::AfterItsRecord | RunEnd::Interrupted => {
+            FailureKind::ProcessEnded
+        }
+    }
+}
+
 fn starved(run: &Run, headline: &str, missed: &MissedLimit) -> Judgement {
     let waited = missed.lost.saturating_sub(missed.own_cpu);
     let fact = format!("a thread waited {:.1} s for a core that others used", waited.as_secs_f64());
     let meaning = "the machine was too busy; this says nothing about the code under test";
-    own(run, Verdict::Inconclusive, headline, &[&fact], None, meaning)
+    own(run, Verdict::Inconclusive, FailureKind::Overloaded, headline, &[&fact], None, meaning)
 }
 
 /// A judgement by the grader itself.
 fn own(
     run: &Run,
     verdict: Verdict,
+    kind: FailureKind,
     headline: &str,
     facts: &[&str],
     output: Option<&Output>,
@@ -176,6 +197,7 @@ fn own(
 ) -> Judgement {
     let facts = facts.iter().map(|words| Fact::new(FactKind::Seen, *words));
     let failure = Failure {
+        kind: Some(kind),
         facts: [setting(run)].into_iter().chain(facts).collect(),
         replay: run.replay(None),
         output: output.map_or(Vec::new(), last_lines),

@@ -196,6 +196,12 @@ impl Breach {
         self.0.name
     }
 
+    /// The kind of a failure with this violation.
+    #[doc(hidden)]
+    pub fn kind(self) -> lab_record::FailureKind {
+        lab_record::FailureKind::Violation(self.name().to_owned())
+    }
+
     /// Whether nothing can excuse the violation: it depends on the submission's actions, not on their
     /// time.
     pub fn is_safety(self) -> bool {

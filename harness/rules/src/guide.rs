@@ -41,6 +41,13 @@ pub fn rule(id: &str) -> Option<&'static Rule> {
 }
 
 impl Breach {
+    /// The violation of `failure`, if it has one.
+    #[doc(hidden)]
+    pub fn of_failure(failure: &lab_record::Failure) -> Option<Self> {
+        let name = failure.violation()?;
+        Self::all().find(|it| it.name() == name)
+    }
+
     /// All ways to break a rule.
     pub fn all() -> impl Iterator<Item = Self> {
         LETTERS.iter().flat_map(|(_, breaches)| *breaches).chain(crate::breach::BREACHES).copied()

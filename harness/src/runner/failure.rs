@@ -17,6 +17,8 @@ use crate::test::Test;
 
 const OWN_PANIC: &str =
     "this is a bug of the lab, and tells you nothing about your code; please report it";
+/// Go's runtime reports the end of its memory like a panic, with this message.
+const GO_OUT_OF_MEMORY: &str = "fatal error: out of memory";
 const FINDINGS_MAX: usize = 8;
 /// A failure lists only the last steps of a randomized test.
 const STEPS_MAX: usize = 20;
@@ -65,6 +67,11 @@ impl Report<'_> {
         let findings = self.findings.iter().take(FINDINGS_MAX);
         locks.extend(findings.map(|finding| notes::of_finding(finding).to_string()));
         let described = lab_record::Failure {
+            kind: Some(self.kind()),
+            origin_kind: self.diagnosis.origin.map(Breach::kind),
+            panicked_at: place_of_panic(failure),
+            parameters: notes.dimensions.unusual(),
+            faults: notes.faults(),
             family: self.breach().and_then(|it| it.family).map(|family| family.0.to_owned()),
             origin: self.diagnosis.origin.map(|it| it.symptom.to_owned()),
             is_safety: self.is_safety(),
@@ -101,13 +108,22 @@ impl Report<'_> {
         }
     }
 
-    fn symptom(&self) -> &'static str {
+    fn kind(&self) -> lab_record::FailureKind {
+        let is_undecided = matches!(self.breach(), Some(Breach::NOT_DECIDED | Breach::NOT_REACHED));
         match (self.verdict, self.breach()) {
-            (Verdict::FrameworkError, _) => "the battery itself has panicked",
-            (Verdict::Inconclusive, Some(Breach::NOT_DECIDED | Breach::NOT_REACHED) | None) => {
-                self.diagnosis.symptom
+            (Verdict::FrameworkError, _) => lab_record::FailureKind::LabError,
+            (Verdict::Inconclusive, Some(_)) if !is_undecided => {
+                lab_record::FailureKind::Overloaded
             }
-            (Verdict::Inconclusive, _) => {
+            (_, Some(breach)) => breach.kind(),
+            (_, None) => kind_of_runtime(self.failure),
+        }
+    }
+
+    fn symptom(&self) -> &'static str {
+        match self.kind() {
+            lab_record::FailureKind::LabError => "the battery itself has panicked",
+            lab_record::FailureKind::Overloaded => {
                 "the machine was overloaded, so this run tells you nothing about your code"
             }
             _ => self.diagnosis.symptom,
@@ -163,6 +179,31 @@ impl Report<'_> {
     }
 }
 
+/// The kind of a failure that the runtime has found.
+fn kind_of_runtime(failure: &Failure) -> lab_record::FailureKind {
+    use lab_record::FailureKind as Kind;
+    match failure.kind {
+        FailureKind::Panic if lab_record::Failure::is_placeholder(&failure.message) => {
+            Kind::UnwrittenCode
+        }
+        FailureKind::Panic if failure.message.lines().any(|it| it == GO_OUT_OF_MEMORY) => {
+            Kind::MemoryLimit
+        }
+        FailureKind::Panic => Kind::Panic,
+        FailureKind::DeadlockCycle => Kind::DeadlockCycle,
+        FailureKind::NobodyCanRun => Kind::NobodyCanRun,
+        FailureKind::WaitUnderLock => Kind::WaitUnderLock,
+        FailureKind::StackOverflow => Kind::StackOverflow,
+        FailureKind::Stuck => Kind::Stuck,
+        FailureKind::StepLimit => Kind::StepLimit,
+        FailureKind::VirtualTimeLimit => Kind::VirtualTimeLimit,
+        FailureKind::WallLimit => Kind::WallLimit,
+        FailureKind::TooManyThreads => Kind::ThreadLimit,
+        FailureKind::ForeignThread => Kind::ForeignThread,
+        FailureKind::Host => Kind::Stopped,
+    }
+}
+
 fn circumstance_count(notes: &Notes) -> usize {
     let has_faults = !notes.steps.taken.is_empty();
     let is_unusual = notes.dimensions.used.iter().any(|(_, level)| 0 < *level);
@@ -175,6 +216,7 @@ fn earlier_violation(warning: &Violation, origin: Option<Breach>) -> EarlierViol
     let is_unrelated =
         warning.breach.severity == Severity::Letter && Some(warning.breach) != origin;
     EarlierViolation {
+        kind: Some(warning.breach.kind()),
         symptom: warning.breach.symptom.to_owned(),
         rule: warning.proven_rule().map(str::to_owned),
         facts: if is_unrelated { Vec::new() } else { warning.facts() },
@@ -219,8 +261,14 @@ fn facts(failure: &Failure, notes: &Notes) -> Vec<Fact> {
     }
     facts.extend(failure.message.lines().map(|line| cited(FactKind::Seen, line)));
     let frames = failure.backtrace.as_deref().unwrap_or_default().lines();
-    facts.extend(frames.map(|frame| cited(FactKind::Frame, frame)));
+    facts.extend(frames.map(frame));
     facts
+}
+
+/// A line of a backtrace has the form `function at place`.
+fn frame(line: &str) -> Fact {
+    let function = line.split_once(" at ").map(|(function, _)| function.trim().to_owned());
+    Fact { function, ..cited(FactKind::Frame, line) }
 }
 
 /// A fact that cites the line in its words, if that is one of the submission.

@@ -9,6 +9,7 @@ use crate::test::Battery;
 /// The note about a warning. It is the same in every run, so that a report can show it once.
 pub(super) fn of_warning(warning: &Violation, battery: Battery<'_>) -> Note {
     Note::Warning {
+        violation: Some(warning.breach.name().to_owned()),
         symptom: warning.breach.symptom.to_owned(),
         rule: warning.proven_rule().map(str::to_owned),
         test: battery.test_aimed_at(warning.breach).map(|test| test.name.to_owned()),
@@ -19,13 +20,14 @@ pub(super) fn of_warning(warning: &Violation, battery: Battery<'_>) -> Note {
 pub(super) fn of_finding(finding: &Finding) -> Note {
     let Finding { kind, thread, machine, at, count, .. } = finding;
     let rule = match kind {
-        FindingKind::WaitUnderLock { .. } => "rule L4: ",
-        FindingKind::ForgottenNotify { .. } => "rule S2: ",
-        FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => "",
+        FindingKind::WaitUnderLock { .. } => Some("L4"),
+        FindingKind::ForgottenNotify { .. } => Some("S2"),
+        FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => None,
     };
+    let label = rule.map(|rule| format!("rule {rule}: ")).unwrap_or_default();
     let machine =
         machine.as_ref().map_or(String::new(), |machine| format!(" of machine '{machine}'"));
     let times = if 1 < *count { format!(", {count} times") } else { String::new() };
     let occasion = format!("thread '{thread}'{machine}, at {}{times}", lab_record::seconds(*at));
-    Note::Runtime { words: format!("{rule}{kind}"), occasion }
+    Note::Runtime { words: format!("{label}{kind}"), occasion, rule: rule.map(str::to_owned) }
 }

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use lab_cluster::Submission;
-use lab_record::{Failure, Finding, Order, Ordered, Outcome};
+use lab_record::{Failure, FailureKind, Finding, Order, Ordered, Outcome};
 use lab_trace::Purpose;
 
 use super::picture::run_with_picture;
@@ -31,7 +31,8 @@ fn complete(
 ) -> Result<ExitCode, String> {
     let finding = ordered.apart(|order| run(order, battery, submission)).unwrap_or_else(|error| {
         let message = format!("the system has no thread for the run: {error}");
-        Finding::not_passed(Failure::new(&ordered.order().test, Outcome::Inconclusive, message))
+        let failure = Failure::new(&ordered.order().test, Outcome::Inconclusive, message);
+        Finding::not_passed(failure.with_kind(FailureKind::Overloaded))
     });
     let passed = finding.outcome == Outcome::Pass;
     ordered.complete(finding).map_err(|error| format!("the record cannot be sent: {error}"))?;
@@ -41,7 +42,8 @@ fn complete(
 fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
     let Some(test) = battery.tests.iter().find(|test| test.name == order.test) else {
         let message = format!("the battery has no test `{}`", order.test);
-        return Finding::not_passed(Failure::new(&order.test, Outcome::FrameworkError, message));
+        let failure = Failure::new(&order.test, Outcome::FrameworkError, message);
+        return Finding::not_passed(failure.with_kind(FailureKind::LabError));
     };
     let (is_control, measures_coverage) = (order.is_control, order.coverage);
     let test = Test { is_control, measures_coverage, ..test.with_trials_max(order.trials_max) };
@@ -50,7 +52,8 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
         let run = run_test(battery, &test, submission, &config);
         if run.verdict.is_failure() && !run.shows_harm() {
             let message = "the run failed without harm".to_owned();
-            return Finding::not_passed(Failure::new(test.name, Outcome::Inconclusive, message));
+            let failure = Failure::new(test.name, Outcome::Inconclusive, message);
+            return Finding::not_passed(failure.with_kind(FailureKind::Stopped));
         }
         return run.finding(order.clock);
     }

@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use lab_record::{Clock, Fact, FactKind, Failure, Finding, Outcome, busy_loop_notice};
+use lab_record::{Clock, Fact, FactKind, Failure, FailureKind, Finding, Outcome, busy_loop_notice};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -50,7 +50,8 @@ pub(super) fn tell_parent(run: &TestRun, clock: Clock) {
 /// Runs one test in a process of this binary, and waits for it. With `is_shown`, its output is
 /// shown while it runs, and the result does not repeat it.
 pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestResult {
-    let failure = |outcome, symptom: String| Failure {
+    let failure = |outcome, kind, symptom: String| Failure {
+        kind: Some(kind),
         replay: replay.command(test),
         ..Failure::new(test.name, outcome, symptom)
     };
@@ -58,14 +59,20 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
         Ok(ended) => ended,
         Err(error) => {
             let symptom = format!("the test's process cannot be run: {error}");
-            return without_result("", failure(Outcome::FrameworkError, symptom));
+            return without_result(
+                "",
+                failure(Outcome::FrameworkError, FailureKind::LabError, symptom),
+            );
         }
     };
     let mut printed = if is_shown { String::new() } else { output.clone() };
-    let aborted = |symptom: String| failure(Outcome::Aborted, symptom);
+    let aborted = |symptom: String| failure(Outcome::Aborted, FailureKind::ProcessEnded, symptom);
     let Some(status) = status else {
         let symptom = format!("its process did not end within {} s", PROCESS_LIMIT.as_secs());
-        return without_result(&printed, aborted(symptom));
+        return without_result(
+            &printed,
+            failure(Outcome::Aborted, FailureKind::WallLimit, symptom),
+        );
     };
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     match (result, code) {

@@ -1,5 +1,6 @@
 //! Part 2R: randomized tests of Raft. The seed draws the cluster, the work and the faults.
 
+use lab_harness::random::wide::dimensions::SERVERS;
 use lab_harness::random::{
     Features, LogLoad, Nemesis, Plan, Random, check_raft_logs, escalate, millis_up_to, pick,
     play_history,
@@ -61,6 +62,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     let every = snapshots.map_or(String::new(), |it| {
         format!(", a snapshot interval of {}", counted(it.entries, "entry", "entries"))
     });
+    lab.note_parameter(&SERVERS, servers as u64);
     lab.describe_setup(format!(
         "the seed drew {}{every}, and commands up to {pause_ms} ms apart",
         counted(servers, "server", "servers")

@@ -1,6 +1,7 @@
 //! Part 3R: randomized tests of the key/value service. The seed draws the cluster, the clients and the
 //! faults. The history of each run must be linearizable.
 
+use lab_harness::random::wide::dimensions::SERVERS;
 use lab_harness::random::{Features, Nemesis, Plan, Random, Workload, check_service_logs, pick};
 use lab_harness::rules::seconds;
 use rand::{RngExt, SeedableRng};
@@ -36,6 +37,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
         Plan::draw(random, Features { snapshots: snapshot_above.is_some(), clients: true }, STEPS);
     let above = snapshot_above
         .map_or(String::new(), |it| format!(", snapshots above {}", counted(it, "byte", "bytes")));
+    lab.note_parameter(&SERVERS, servers as u64);
     lab.describe_setup(format!(
         "the seed drew {}{above}, and {workload}",
         counted(servers, "server", "servers")

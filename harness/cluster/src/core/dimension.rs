@@ -4,6 +4,8 @@
 
 use std::collections::BTreeMap;
 
+use lab_record::Parameter;
+
 /// A parameter that the seed draws.
 #[derive(Debug)]
 pub struct Dimension {
@@ -53,9 +55,24 @@ pub struct Drawn {
     pub choices: Choices,
     /// The parameters that the trial has used so far, each with its level.
     pub used: Vec<(&'static Dimension, usize)>,
+    /// The unusual values that the scenario has drawn itself. Shrinking leaves them as they are.
+    pub(super) fixed: Vec<Parameter>,
 }
 
 impl Drawn {
+    /// The parameters that are not ordinary.
+    pub fn unusual(&self) -> Vec<Parameter> {
+        let mut parameters = self.fixed.clone();
+        for (dimension, level) in self.used.iter().filter(|(_, level)| 0 < *level) {
+            parameters.push(Parameter {
+                name: dimension.name.to_owned(),
+                value: self.value(dimension, *level),
+                is_needed: self.choices.get(dimension.name).is_some_and(|it| it.is_needed),
+            });
+        }
+        parameters
+    }
+
     /// One line for each parameter that is not ordinary, and one for its threshold.
     pub fn in_words(&self) -> Vec<String> {
         let mut lines = Vec::new();

@@ -1,5 +1,6 @@
 //! Draws the value of a [`Dimension`] for a trial.
 
+use lab_record::Parameter;
 use labrt_host::{Clock, clock, random};
 use rand::seq::IndexedRandom;
 
@@ -27,6 +28,16 @@ impl World {
             notes.dimensions.used.push((dimension, level));
             notes.dimensions.value(dimension, level)
         })
+    }
+
+    /// Notes a `value` of `dimension` that the scenario has drawn with its own random numbers.
+    #[doc(hidden)]
+    pub fn note_parameter(&self, dimension: &Dimension, value: u64) {
+        let (ordinary, _) = dimension.values[0];
+        if value != ordinary {
+            let parameter = Parameter { name: dimension.name.to_owned(), value, is_needed: false };
+            self.referee.note(|notes| notes.dimensions.fixed.push(parameter));
+        }
     }
 
     /// The value of `dimension`, if this trial has used it.

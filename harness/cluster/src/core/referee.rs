@@ -8,8 +8,9 @@ use std::time::Duration;
 use lab_history::Evidence;
 use lab_messages::{GroupIndex, Members, Parties};
 use lab_record::evidence::{Shards, Standing};
-use lab_record::{Figures, Note, Overload};
+use lab_record::{Fault, Figures, Note, Overload};
 use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory};
+use labrpc_host::{Cause, Stage};
 use labrt_host::{Clock, RunReport, clock, now};
 use parking_lot::Mutex;
 
@@ -74,7 +75,11 @@ pub struct Notes {
     pub has_snapshots: bool,
     /// Whether any server has restarted.
     pub has_restarts: bool,
-    /// Whether one has restarted without state that it should have saved.
+    /// Whether a request or a reply has not arrived.
+    pub has_lost_messages: bool,
+    /// Whether the network has delivered a request again.
+    pub has_duplicates: bool,
+    /// Whether a server has restarted without state that it should have saved.
     pub has_lost_state: bool,
     /// The latent violations that a group has survived many times.
     pub frequent_hazards: Vec<Breach>,
@@ -87,6 +92,16 @@ pub struct Notes {
 }
 
 impl Notes {
+    /// The kinds of faults that have happened.
+    pub fn faults(&self) -> Vec<Fault> {
+        let all = [
+            (Fault::Restart, self.has_restarts),
+            (Fault::MessageLoss, self.has_lost_messages),
+            (Fault::Duplicate, self.has_duplicates),
+        ];
+        all.into_iter().filter_map(|(fault, has_happened)| has_happened.then_some(fault)).collect()
+    }
+
     /// The owners of the shards over time, and the path of the shard that the failure is about.
     pub fn shards(&self) -> Option<Shards> {
         Some(self.shard_notes.as_ref()?.shards(self.violation.as_ref(), self.evidence.as_ref()))
@@ -227,6 +242,18 @@ impl Referee {
     /// How late the machine was in the run with this report; `None` under the virtual clock.
     pub fn overload(&self, report: &RunReport, own_cpu: Duration) -> Option<Overload> {
         self.overload.lock().overload(report, own_cpu)
+    }
+
+    /// Notes the fault of the network that has brought a message to this stage, if any has.
+    pub(crate) fn see_stage(&self, stage: Stage) {
+        match stage {
+            Stage::DuplicateDispatched => self.note(|notes| notes.has_duplicates = true),
+            Stage::ReplyDropped(Cause::Duplicate) => {}
+            Stage::RequestDropped(_) | Stage::ReplyDropped(_) => {
+                self.note(|notes| notes.has_lost_messages = true);
+            }
+            _ => {}
+        }
     }
 
     /// Adds a note that is part of every report.

@@ -48,7 +48,9 @@ impl World {
         }
         let (parties, groups, observer) =
             (directory.clone(), checkers.clone(), referee.observer.clone());
+        let of_faults = referee.clone();
         network.tap(move |event| {
+            of_faults.see_stage(event.stage);
             let transit = Transit::new(event, &parties);
             // The observer comes first, so that it has the message that breaks a rule.
             if let Some(observer) = &observer {

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::excerpt::Excerpt;
+use super::kind::{FailureKind, Fault, Parameter};
 use super::minor::Minor;
 use crate::Outcome;
 use crate::places::function_keyword;
@@ -15,13 +16,28 @@ pub struct Failure {
     pub test: String,
     /// The verdict.
     pub outcome: Outcome,
+    /// What has gone wrong. `None` in the results of releases before 0.9.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kind: Option<FailureKind>,
     /// The visible effect, without a guess at its cause.
     pub symptom: String,
-    /// The name of the symptoms that one bug shows in turn, if this is one of them.
+    /// The name of the symptoms that one bug shows in turn, if this is one of them. No text shows it.
     pub family: Option<String>,
     /// The symptom of the earlier violation from which it has followed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<String>,
+    /// The kind of that violation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub origin_kind: Option<FailureKind>,
+    /// The place of a panic, also outside the submission.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub panicked_at: Option<String>,
+    /// The unusual parameters of the run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub parameters: Vec<Parameter>,
+    /// The kinds of faults in the run. Shrinking leaves out those that the failure does not need.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub faults: Vec<Fault>,
     /// Whether it began with a wrong step, and not with a lack of progress.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_safety: bool,
@@ -113,6 +129,9 @@ pub struct Fact {
     /// The line of the submission that it is about, as `file:line`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
+    /// For a frame: the function, with its path.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub function: Option<String>,
     /// How that line belongs to the sentence.
     #[serde(skip_serializing_if = "Link::is_direct")]
     pub link: Link,
@@ -176,6 +195,9 @@ impl Fact {
 /// A violation that was only a warning.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EarlierViolation {
+    /// Its kind. `None` in the results of releases before 0.9.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kind: Option<FailureKind>,
     /// Its visible effect.
     pub symptom: String,
     /// The ID of the rule that it proves to be broken.
@@ -235,41 +257,65 @@ impl Failure {
 
     /// Calls `change` for each text. The short ones come first.
     pub fn change_texts(&mut self, mut change: impl FnMut(&mut String)) {
-        let Self { test, symptom, broken, facts, earlier, steps, shard, replay, .. } = self;
-        [test, symptom, replay].into_iter().for_each(&mut change);
-        for RuleText { id, text, reason } in broken.iter_mut().chain(&mut self.guesses) {
-            [id, text].into_iter().chain(reason).for_each(&mut change);
-        }
-        if let Some(Minor { rules, risk, .. }) = &mut self.minor {
-            rules.iter_mut().chain([risk]).for_each(&mut change);
-        }
-        if let Some(Hint { rule, words }) = &mut self.hint {
-            rule.iter_mut().chain([words]).for_each(&mut change);
-        }
-        let optional = [&mut self.late, &mut self.means, &mut self.family, &mut self.origin];
-        optional.into_iter().flatten().for_each(&mut change);
-        let lists = [
-            &mut self.servers,
-            &mut self.locks,
-            &mut self.remarks,
-            shard,
-            &mut self.voters,
-            &mut self.output,
-        ];
-        lists.into_iter().flatten().for_each(&mut change);
-        self.suspects.iter_mut().chain(&mut self.focus).for_each(&mut change);
+        self.change_names(&mut change);
+        self.change_sentences(&mut change);
         for Excerpt { place, function, lines, .. } in &mut self.code {
             lines.iter_mut().chain([place]).chain(function).for_each(&mut change);
         }
-        steps.iter_mut().for_each(|step| change(&mut step.words));
-        let mut all_facts: Vec<&mut Fact> = self.trail.iter_mut().chain(facts).collect();
-        for EarlierViolation { symptom, rule, facts } in earlier {
-            rule.iter_mut().chain([symptom]).for_each(&mut change);
-            all_facts.extend(facts);
+    }
+
+    fn change_names(&mut self, change: &mut impl FnMut(&mut String)) {
+        change(&mut self.test);
+        change(&mut self.replay);
+        let earlier = self.earlier.iter_mut().map(|it| &mut it.kind);
+        for kind in earlier.chain([&mut self.kind, &mut self.origin_kind]) {
+            if let Some(FailureKind::Violation(name)) = kind {
+                change(name);
+            }
         }
-        for Fact { words, source, .. } in all_facts {
-            source.iter_mut().chain([words]).for_each(&mut change);
+        let rules = self.broken.iter_mut().chain(&mut self.guesses).map(|it| &mut it.id);
+        let names = rules
+            .chain(self.minor.iter_mut().flat_map(|it| &mut it.rules))
+            .chain(self.hint.iter_mut().flat_map(|it| &mut it.rule))
+            .chain(self.earlier.iter_mut().flat_map(|it| &mut it.rule))
+            .chain(self.parameters.iter_mut().map(|it| &mut it.name))
+            .chain(&mut self.suspects)
+            .chain(&mut self.family)
+            .chain(&mut self.panicked_at)
+            .chain(&mut self.focus);
+        names.for_each(&mut *change);
+        for Fact { source, function, .. } in self.all_facts() {
+            source.iter_mut().chain(function).for_each(&mut *change);
         }
+    }
+
+    /// Calls `change` for each text that only people read. No exit code, cause or score depends on one.
+    pub fn change_sentences(&mut self, mut change: impl FnMut(&mut String)) {
+        change(&mut self.symptom);
+        for rule in self.broken.iter_mut().chain(&mut self.guesses) {
+            change(&mut rule.text);
+            rule.reason.iter_mut().for_each(&mut change);
+        }
+        let sentences = (self.minor.iter_mut().map(|it| &mut it.risk))
+            .chain(self.hint.iter_mut().map(|it| &mut it.words))
+            .chain(&mut self.late)
+            .chain(&mut self.means)
+            .chain(&mut self.origin)
+            .chain(&mut self.servers)
+            .chain(&mut self.locks)
+            .chain(&mut self.remarks)
+            .chain(&mut self.shard)
+            .chain(&mut self.voters)
+            .chain(&mut self.output)
+            .chain(self.steps.iter_mut().map(|it| &mut it.words))
+            .chain(self.earlier.iter_mut().map(|it| &mut it.symptom));
+        sentences.for_each(&mut change);
+        self.all_facts().for_each(|fact| change(&mut fact.words));
+    }
+
+    fn all_facts(&mut self) -> impl Iterator<Item = &mut Fact> {
+        let of_earlier = self.earlier.iter_mut().flat_map(|it| &mut it.facts);
+        self.trail.iter_mut().chain(&mut self.facts).chain(of_earlier)
     }
 
     /// Cuts it down to the size that a record allows.
@@ -293,6 +339,7 @@ impl Failure {
         self.suspects.truncate(LIST_MAX);
         self.trail.truncate(LIST_MAX);
         self.focus.truncate(LIST_MAX);
+        self.parameters.truncate(LIST_MAX);
         // The reader of a record quotes the sources itself.
         self.code.clear();
         let mut room = TEXT_BYTES_MAX;

@@ -1,11 +1,16 @@
 //! Reads what the runtime prints about a run that may never send its record.
 
 use super::data::{Fact, FactKind, Failure};
+use super::kind::FailureKind;
 
-/// The beginnings of its messages, each with its symptom.
-const SYMPTOMS: [(&str, &str); 2] = [
-    ("a lab thread reaches no scheduling point", "a thread loops or waits outside labrt"),
-    ("stack overflow", "a thread has used up its stack"),
+/// The beginnings of its messages, each with its kind and its symptom.
+const MESSAGES: [(&str, FailureKind, &str); 2] = [
+    (
+        "a lab thread reaches no scheduling point",
+        FailureKind::Stuck,
+        "a thread loops or waits outside labrt",
+    ),
+    ("stack overflow", FailureKind::StackOverflow, "a thread has used up its stack"),
 ];
 const LINES_MAX: usize = 12;
 const CHARS_MAX: usize = 200;
@@ -24,8 +29,10 @@ impl Failure {
     pub fn take_last_output(&mut self, output: &str) -> Option<usize> {
         const CLOCK: &str = " under the Virtual clock: ";
         let (before, message) = output.rsplit_once(CLOCK)?;
-        let (_, symptom) = SYMPTOMS.iter().find(|(title, _)| message.starts_with(title))?;
-        (*symptom).clone_into(&mut self.symptom);
+        let (_, kind, symptom) =
+            MESSAGES.into_iter().find(|(title, ..)| message.starts_with(title))?;
+        self.kind = Some(kind);
+        symptom.clone_into(&mut self.symptom);
         let lines = message.lines().map(str::trim).filter(|line| *line != "backtrace");
         let fact = |line: &str| {
             Fact::citing(FactKind::Seen, &line.chars().take(CHARS_MAX).collect::<String>())

@@ -13,6 +13,9 @@ use super::text::with_rule;
 pub enum Note {
     /// A violation that did not fail this test.
     Warning {
+        /// Its name, as in [`FailureKind::Violation`](crate::FailureKind::Violation).
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        violation: Option<String>,
         /// Its visible effect.
         symptom: String,
         /// The rule that it proves to be broken.
@@ -35,6 +38,9 @@ pub enum Note {
         words: String,
         /// Its thread and time in this run.
         occasion: String,
+        /// The rule that it breaks.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        rule: Option<String>,
     },
     /// The seed missed the test's precondition, and the runner took another.
     OtherSeed,
@@ -63,7 +69,7 @@ impl Note {
 
     /// The words of a warning, without a label.
     pub fn as_warning(&self) -> Option<String> {
-        let Self::Warning { symptom, rule, test, is_hazard } = self else { return None };
+        let Self::Warning { symptom, rule, test, is_hazard, .. } = self else { return None };
         let title = with_rule(symptom, rule.as_deref());
         Some(match (test, is_hazard) {
             (Some(test), true) => format!("{title}; this can fail {test} and the randomized tests"),
@@ -95,7 +101,7 @@ impl fmt::Display for Note {
         match self {
             Self::Warning { .. } => write!(f, "warning: {}", self.as_warning().unwrap_or_default()),
             Self::ChecksOff { rules, why } => write!(f, "checks off: {}: {why}", rules.join(", ")),
-            Self::Runtime { words, occasion } => write!(f, "{words} ({occasion})"),
+            Self::Runtime { words, occasion, .. } => write!(f, "{words} ({occasion})"),
             Self::OtherSeed => f.write_str(
                 "a seed did not reach this test's precondition, so another seed was used",
             ),

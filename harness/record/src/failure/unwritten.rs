@@ -1,6 +1,7 @@
 //! Failures that only show missing code: the run has reached a function that is not written yet.
 
 use super::data::Failure;
+use super::kind::{FailureKind, Identity};
 
 /// How the messages of the skeletons, of `unimplemented!` and of `todo!` begin.
 const MESSAGES: [&str; 2] = ["not implemented", "not yet implemented"];
@@ -14,9 +15,12 @@ impl Failure {
         MESSAGES.iter().any(|it| message.starts_with(it))
     }
 
-    /// Whether it has the symptom [`UNWRITTEN_CODE`](Self::UNWRITTEN_CODE).
+    /// Whether the run has reached a placeholder for missing code.
     pub fn is_unwritten(&self) -> bool {
-        self.symptom == Self::UNWRITTEN_CODE
+        matches!(
+            self.identity(),
+            Identity::Kind(FailureKind::UnwrittenCode) | Identity::Symptom(Self::UNWRITTEN_CODE)
+        )
     }
 
     /// The line that names the code to write, if that is all that this failure shows.
