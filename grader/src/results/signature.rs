@@ -1,9 +1,30 @@
-//! The signature of a failure: its text without the parts that differ from seed to seed. Failures
-//! with the same signature are counted together.
+//! Decides which failures of a stress run are counted together, and writes the title of their group.
 
-use lab_record::{FactKind, Failure};
+use lab_record::{FactKind, Failure, FailureKind};
 
-/// The signature of a failure has its verdict, symptom and rule, and its first fact; `#` replaces each
+/// Failures with the same key are counted together.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum GroupKey {
+    Fields { kind: FailureKind, rule: Option<String>, is_minor: bool, place: Option<String> },
+    /// The logs of releases before 0.9 have no kind.
+    Signature(String),
+}
+
+impl GroupKey {
+    pub(crate) fn new(failure: &Failure) -> Self {
+        let Some(kind) = failure.kind.clone() else { return Self::Signature(signature(failure)) };
+        Self::Fields {
+            kind,
+            rule: failure.rule().map(str::to_owned),
+            is_minor: failure.minor.is_some(),
+            place: failure.place().map(str::to_owned),
+        }
+    }
+}
+
+/// The text of a failure without the parts that differ from seed to seed.
+///
+/// It has the verdict, the symptom, the rule and the first fact; `#` replaces each
 /// number and each list of numbers. If the battery expected nothing, as with a panic, the signature
 /// has the second fact too: the first one only names the thread.
 pub(crate) fn signature(failure: &Failure) -> String {
@@ -55,6 +76,22 @@ mod tests {
     fn of(test: &str, outcome: Outcome, symptom: &str, facts: &[(FactKind, &str)]) -> String {
         let facts = facts.iter().map(|(kind, words)| Fact::new(*kind, *words)).collect();
         signature(&Failure { facts, ..Failure::new(test, outcome, symptom) })
+    }
+
+    #[test]
+    fn a_group_depends_on_the_kind_and_the_place_but_on_no_sentence() {
+        let key = |kind, place: &str, sentence: &str| {
+            let failure = Failure {
+                panicked_at: Some(place.to_owned()),
+                facts: vec![Fact::new(FactKind::Seen, sentence)],
+                ..Failure::new("2A::t", Outcome::Fail, sentence)
+            };
+            GroupKey::new(&failure.with_kind(kind))
+        };
+        let panic = key(FailureKind::Panic, "log.rs:41", "one");
+        assert_eq!(panic, key(FailureKind::Panic, "log.rs:41", "another"));
+        assert_ne!(panic, key(FailureKind::Panic, "log.rs:58", "one"));
+        assert_ne!(panic, key(FailureKind::UnwrittenCode, "log.rs:41", "one"));
     }
 
     #[test]

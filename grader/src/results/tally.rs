@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use super::file::{Entry, LoggedRun};
 use super::seed_set::SeedSet;
-use super::signature::signature;
+use super::signature::{GroupKey, signature};
 use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
 
 const EXAMPLES_MAX: usize = 3;
 
-/// Runs that did not pass, and have the same signature.
+/// Runs that did not pass, and have the same [`GroupKey`].
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Group {
     pub(crate) count: u64,
@@ -20,11 +20,18 @@ pub(crate) struct Group {
     pub(crate) examples: Vec<LoggedRun>,
 }
 
+impl Group {
+    /// The signature of its first example.
+    fn title(&self) -> String {
+        self.examples.first().map(|it| signature(&it.run.failure())).unwrap_or_default()
+    }
+}
+
 /// All runs; each counts once.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Tally {
     tests: BTreeMap<String, BTreeMap<Verdict, SeedSet>>,
-    groups: BTreeMap<(Verdict, String), Group>,
+    groups: BTreeMap<(Verdict, GroupKey), Group>,
 }
 
 /// The number of decided seeds, and the number of those that failed.
@@ -53,7 +60,7 @@ impl Tally {
         let (test, run) = (&logged.test, &logged.run);
         let is_new = self.of_test(test).entry(run.verdict).or_default().insert(run.seed);
         if is_new && run.verdict != Verdict::Pass {
-            let group = self.groups.entry((run.verdict, signature(&run.failure()))).or_default();
+            let group = self.groups.entry((run.verdict, GroupKey::new(&run.failure()))).or_default();
             group.count += 1;
             *group.tests.entry(test.clone()).or_default() += 1;
             group.examples.push(logged.clone());
@@ -72,17 +79,17 @@ impl Tally {
         runs.is_some_and(|runs| runs.values().any(|seeds| seeds.contains(seed)))
     }
 
-    /// How many runs with the verdict of `run` have its signature.
+    /// How many runs with the verdict of `run` are in its group.
     pub(crate) fn count_like(&self, run: &RunReport) -> u64 {
-        self.groups.get(&(run.verdict, signature(&run.failure()))).map_or(0, |group| group.count)
+        self.groups.get(&(run.verdict, GroupKey::new(&run.failure()))).map_or(0, |group| group.count)
     }
 
-    /// Verdict, signature and runs of each group. Failures come before undecided runs, and large
+    /// Verdict, title and runs of each group. Failures come before undecided runs, and large
     /// groups before small ones.
-    pub(crate) fn groups(&self) -> Vec<(Verdict, &str, &Group)> {
+    pub(crate) fn groups(&self) -> Vec<(Verdict, String, &Group)> {
         let groups = self.groups.iter();
         let mut groups: Vec<_> = groups
-            .map(|((verdict, signature), group)| (*verdict, signature.as_str(), group))
+            .map(|((verdict, _), group)| (*verdict, group.title(), group))
             .collect();
         groups.sort_by_key(|(verdict, _, group)| (!verdict.is_failure(), u64::MAX - group.count));
         groups

@@ -25,7 +25,7 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, 
     say!("check   it builds, and every test fails with \"{UNWRITTEN}\"");
     let unwritten = run_tests("skeleton", folder, target, Runs::all(ClockChoice::Both))?;
     let wrong =
-        |result: &&RunReport| result.verdict != Verdict::Fail || !result.text.contains(UNWRITTEN);
+        |result: &&RunReport| result.verdict != Verdict::Fail || !result.failure().is_unwritten();
     let mut mistakes = report_wrong_runs(&unwritten, wrong);
 
     if !interrupt::interrupted() {

@@ -4,9 +4,11 @@
 //! is a cause itself.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
-use super::data::Failure;
+use super::data::{EarlierViolation, Failure};
 use super::group::{Group, groups};
+use super::kind::Identity;
 
 /// The failures that one bug can explain.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,18 +62,16 @@ pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<C
 impl Cause {
     fn new(first: &Group<'_>, below: &[&Group<'_>]) -> Self {
         let mut members = first.places.clone();
-        let mut consequences: Vec<Consequence> = Vec::new();
+        let mut consequences = Vec::new();
+        let mut listed = BTreeSet::new();
         // A violation that came before the example's failure cannot be its consequence.
-        let Failure { symptom, earlier, .. } = first.clearest;
-        let is_shown =
-            |other: &str| other == symptom || earlier.iter().any(|it| it.symptom == other);
+        let earlier = first.clearest.earlier.iter().map(EarlierViolation::identity);
+        let shown = BTreeSet::from_iter(earlier.chain([first.clearest.identity()]));
         for group in below {
             members.extend(&group.places);
-            let title = title(group.clearest);
-            if !is_shown(group.clearest.first_symptom())
-                && consequences.iter().all(|known| known.title != title)
-            {
-                consequences.push(Consequence { title, example: group.example });
+            let (identity, rule) = first_violation(group.clearest);
+            if !shown.contains(&identity) && listed.insert((identity, rule)) {
+                consequences.push(Consequence { title: title(group.clearest), example: group.example });
             }
         }
         members.sort_unstable();
@@ -79,9 +79,17 @@ impl Cause {
     }
 }
 
+/// The violation with which `failure` began, and the rule that it proves to be broken.
+fn first_violation(failure: &Failure) -> (Identity<'_>, Option<&str>) {
+    let Some(origin) = failure.origin_identity() else {
+        return (failure.identity(), failure.rule());
+    };
+    let earlier = failure.earlier.iter().find(|it| it.identity() == origin);
+    (origin, earlier.map_or(failure.rule(), |it| it.rule.as_deref()))
+}
+
 fn title(failure: &Failure) -> String {
     let symptom = failure.first_symptom();
-    let origin = failure.earlier.iter().find(|it| Some(&it.symptom) == failure.origin.as_ref());
-    let rule = origin.map_or(failure.rule(), |it| it.rule.as_deref());
+    let (_, rule) = first_violation(failure);
     rule.map_or_else(|| symptom.to_owned(), |rule| format!("rule {rule}: {symptom}"))
 }

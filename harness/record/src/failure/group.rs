@@ -5,12 +5,13 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::data::Failure;
+use super::kind::Identity;
 
 #[derive(PartialEq)]
 enum Key<'a> {
     Rule(&'a str),
     /// A symptom, or its family. That of a panic also has its file.
-    Symptom(&'a str, Option<&'a str>),
+    Symptom(Identity<'a>, Option<&'a str>),
 }
 
 pub(super) struct Group<'a> {
@@ -51,8 +52,8 @@ fn founded_rule(failure: &Failure) -> Option<&str> {
     failure.rule().or(guess)
 }
 
-fn symptom_of(failure: &Failure) -> &str {
-    failure.family.as_ref().unwrap_or(&failure.symptom)
+fn symptom_of(failure: &Failure) -> Identity<'_> {
+    failure.family.as_deref().map_or(failure.identity(), Identity::Family)
 }
 
 /// The file and the function of each excerpt. The first is the one to which it leads.
@@ -61,6 +62,12 @@ fn functions_of(failure: &Failure) -> impl Iterator<Item = (&str, &str)> {
         .code
         .iter()
         .filter_map(|it| Some((it.place.rsplit_once(':')?.0, it.function.as_deref()?)))
+}
+
+/// The lines of evidence that a reader must follow.
+fn line_count(failure: &Failure) -> usize {
+    let quoted: usize = failure.code.iter().map(|it| it.lines.len()).sum();
+    failure.facts.len() + failure.trail.len() + failure.steps.len() + quoted
 }
 
 /// The number of its lab, with which the name of its test begins.
@@ -91,7 +98,7 @@ impl<'a> Group<'a> {
                 Reverse(votes.get(&failure.first_guess())),
                 failure.circumstance_count + failure.earlier.len(),
                 Reverse(failure.clarity),
-                failure.to_string().len(),
+                line_count(failure),
             )
         };
         let example = places.iter().copied().min_by_key(order)?;
@@ -119,7 +126,7 @@ impl<'a> Group<'a> {
         self.members.iter().flat_map(|failure| &failure.suspects).map(String::as_str).collect()
     }
 
-    fn symptoms(&self) -> BTreeSet<&str> {
+    fn symptoms(&self) -> BTreeSet<Identity<'_>> {
         self.members.iter().map(|failure| symptom_of(failure)).collect()
     }
 
@@ -150,7 +157,8 @@ impl<'a> Group<'a> {
         if self.names(clearer.likeliest()) || clearer.names(self.likeliest()) {
             return true;
         }
-        if self.clearest.broken.is_some() || symptom_of(self.clearest) == Failure::UNWRITTEN {
+        let lacks_method = self.clearest.family.as_deref() == Some(Failure::UNWRITTEN);
+        if self.clearest.broken.is_some() || lacks_method {
             return false;
         }
         // A lack of progress explains no wrong result.

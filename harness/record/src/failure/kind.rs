@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::data::Failure;
+use super::data::{EarlierViolation, Failure};
 
 /// What has gone wrong in a run.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -79,6 +79,7 @@ pub enum Fault {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Identity<'a> {
     Kind(&'a FailureKind),
+    Family(&'a str),
     /// Releases before 0.9 stored no kind.
     Symptom(&'a str),
 }
@@ -86,6 +87,12 @@ pub(super) enum Identity<'a> {
 impl<'a> Identity<'a> {
     fn new(kind: Option<&'a FailureKind>, symptom: &'a str) -> Self {
         kind.map_or(Self::Symptom(symptom), Self::Kind)
+    }
+}
+
+impl EarlierViolation {
+    pub(super) fn identity(&self) -> Identity<'_> {
+        Identity::new(self.kind.as_ref(), &self.symptom)
     }
 }
 
@@ -111,5 +118,10 @@ impl Failure {
 
     pub(super) fn identity(&self) -> Identity<'_> {
         Identity::new(self.kind.as_ref(), &self.symptom)
+    }
+
+    /// The identity of the earlier violation from which it has followed.
+    pub(super) fn origin_identity(&self) -> Option<Identity<'_>> {
+        Some(Identity::new(self.origin_kind.as_ref(), self.origin.as_ref()?))
     }
 }
