@@ -53,6 +53,8 @@ pub mod messages {
 
 /// The rules, the ways to break them, and the checks that a scenario can call.
 pub mod rules {
+    #[doc(hidden)]
+    pub use lab_rules::LabOnly;
     pub use lab_rules::{
         Act, Breach, Check, Description, Moment, Occasion, RULES, Rule, Severity, Situation,
         Violation, b_backing_up, check_at_most, counted, k_service, r_replies, rule, s_structure,

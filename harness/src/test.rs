@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use lab_cluster::{Lab, StudentCrate, Submission};
 use lab_diagnosis::Aim;
-use lab_rules::Breach;
+use lab_rules::{Breach, LabOnly};
 use labrt_host::RunConfig;
 
 /// One test of a battery.
@@ -60,6 +60,9 @@ pub struct Test {
     pub measures_coverage: bool,
     /// Sets options that only this test needs.
     pub configure: fn(&mut RunConfig),
+    /// The requirement that it is about, if MIT's course does not have that.
+    #[doc(hidden)]
+    pub lab_only: Option<LabOnly>,
 }
 
 /// How a test looks for bugs.
@@ -105,6 +108,7 @@ impl Test {
             is_control: false,
             measures_coverage: false,
             configure: |_| {},
+            lab_only: None,
         }
     }
 
@@ -162,6 +166,12 @@ impl Test {
     /// The same test, whose runs get these options.
     pub const fn configured(self, configure: fn(&mut RunConfig)) -> Self {
         Self { configure, ..self }
+    }
+
+    /// The same test, which is about a `requirement` that MIT's course does not have.
+    #[doc(hidden)]
+    pub const fn only_in_this_lab(self, requirement: LabOnly) -> Self {
+        Self { lab_only: Some(requirement), ..self }
     }
 
     /// The same test, whose runs have at most this many trials if it is a random one.

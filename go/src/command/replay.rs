@@ -67,7 +67,7 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     }
     written.iter().for_each(|(_, file)| say(format!("picture {}", file.display())));
     say(format!("version event hash {hash}"));
-    Ok(finding.failure.as_ref().map_or(PASSED, |it| Severity::of(it).exit_code()))
+    Ok(finding.failure.as_ref().map_or(PASSED, |it| Severity::of(test, it).exit_code()))
 }
 
 /// The columns of a trace cut long lines.

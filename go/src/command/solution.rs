@@ -201,7 +201,7 @@ impl<'a> Solution<'a> {
 
     /// The failure as the user reads it: with Go's names, excerpts, and the command that repeats it.
     pub(super) fn present(&self, test: &Test, seed: u64, failure: &Failure) -> Failure {
-        let mut failure = self.wording(test).failure(failure);
+        let mut failure = self.wording(test).failure(test, failure);
         failure.replay = self.cli.replay_command(test.name, seed);
         failure.quote(|file| self.subject(test).spec.description.read_source(file));
         failure

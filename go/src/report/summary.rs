@@ -6,7 +6,8 @@ use console::style;
 use lab_record::{FactKind, Failure, counted};
 use lab_tests::{TESTS, Test};
 
-use super::severity::{Severity, own_requirement};
+use super::lab_only::lab_only;
+use super::severity::Severity;
 use super::tally::{Cause, FailedRun, Tally};
 use super::terminal::{say, say_styled};
 use crate::edition::Edition;
@@ -102,8 +103,8 @@ fn in_brief(
 ) -> Vec<String> {
     let failure = present(cause.example);
     let mut lines = vec![title(&failure)];
-    match own_requirement(&cause.example.failure) {
-        Some(requirement) => lines.push(requirement.to_owned()),
+    match lab_only(cause.example.test, &cause.example.failure) {
+        Some(requirement) => lines.push(requirement.reason().to_owned()),
         None => {
             let facts = failure.facts.iter().filter(|it| {
                 it.kind != FactKind::Setting && !it.words.starts_with(&failure.symptom)

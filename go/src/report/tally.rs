@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lab_record::{Failure, Note};
+use lab_record::{Failure, FailureKind, Note};
 use lab_tests::Test;
 
+use super::lab_only::lab_only;
 use super::severity::Severity;
 use crate::error::{NOTHING_SELECTED, PASSED};
 use crate::run::{RunResult, is_randomized};
@@ -17,8 +18,8 @@ pub(crate) struct Tally {
     pub(crate) notes: BTreeMap<String, &'static Test>,
 }
 
-/// The severity, the test, the symptom, and the line of a panic or else the proven rule.
-type Way = (Severity, &'static str, String, Option<String>);
+/// The severity, the test, the kind, and the line of a panic or else the proven rule.
+type Way = (Severity, &'static str, Option<FailureKind>, Option<String>);
 
 #[derive(Default)]
 pub(super) struct Counts {
@@ -62,7 +63,7 @@ impl Tally {
             }
         };
         let is_kept = |note: &&Note| match note {
-            Note::Runtime { words, .. } => !words.starts_with("rule "),
+            Note::Runtime { rule, .. } => rule.is_none(),
             note => matches!(note, Note::ChecksOff { .. }),
         };
         self.notes.extend(finding.notes.iter().filter(is_kept).map(|note| (note.gist(), test)));
@@ -74,9 +75,9 @@ impl Tally {
         };
         let line = failure.facts.first().and_then(|it| it.source.clone());
         let way = (
-            Severity::of(&failure),
+            Severity::of(test, &failure),
             test.name,
-            failure.symptom.clone(),
+            failure.kind.clone(),
             line.or(failure.rule().map(str::to_owned)),
         );
         let mut run = FailedRun {
@@ -107,10 +108,7 @@ impl Tally {
     pub(crate) fn causes(&self) -> Vec<Cause<'_>> {
         let mut groups = BTreeMap::<_, Vec<&FailedRun>>::new();
         for ((severity, ..), run) in &self.failures {
-            groups
-                .entry((*severity, super::severity::own_requirement(&run.failure)))
-                .or_default()
-                .push(run);
+            groups.entry((*severity, lab_only(run.test, &run.failure))).or_default().push(run);
         }
         let mut causes = Vec::new();
         for ((severity, _), runs) in groups {
@@ -120,9 +118,9 @@ impl Tally {
             causes.extend(found.into_iter().map(|cause| {
                 let example = runs[cause.example];
                 let members = Vec::from_iter(cause.members.iter().map(|it| runs[*it]));
-                let mut symptoms = BTreeSet::from([&example.failure.symptom]);
+                let mut kinds = BTreeSet::from([&example.failure.kind]);
                 let mut other_symptoms = members.clone();
-                other_symptoms.retain(|it| symptoms.insert(&it.failure.symptom));
+                other_symptoms.retain(|it| kinds.insert(&it.failure.kind));
                 Cause { severity, example, members, other_symptoms }
             }));
         }

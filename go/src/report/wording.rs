@@ -5,10 +5,10 @@ use std::sync::LazyLock;
 use heck::{ToLowerCamelCase, ToUpperCamelCase};
 use lab_picture::{Kind, Picture};
 use lab_record::{FactKind, Failure, MinorKind};
-use labrt_host::FailureKind;
+use lab_tests::Test;
 use regex_lite::{Captures, Regex};
 
-use super::severity::own_requirement;
+use super::lab_only::lab_only;
 use crate::fields::{Mapping, is_wire_name};
 
 const PHRASES: &[(&str, &str)] = &[
@@ -90,7 +90,7 @@ impl Wording<'_> {
         }
     }
 
-    pub(crate) fn failure(&self, original: &Failure) -> Failure {
+    pub(crate) fn failure(&self, test: &Test, original: &Failure) -> Failure {
         let mut failure = original.clone();
         // The text of a minor failure is about points.
         if let Some(minor) = failure.minor.take() {
@@ -102,11 +102,11 @@ impl Wording<'_> {
             };
             failure.means = Some(format!("{why}; but {}", minor.risk));
         }
-        if let Some(requirement) = own_requirement(original) {
-            failure.means = Some(format!("only this lab requires it: {requirement}"));
+        if let Some(requirement) = lab_only(test, original) {
+            failure.means = Some(format!("only this lab requires it: {}", requirement.reason()));
         }
         failure.change_texts(|text| *text = self.text(text));
-        if original.symptom == FailureKind::Panic.title() {
+        if original.panicked_at.is_some() {
             let pairs = failure.facts.iter_mut().zip(&original.facts).skip(1);
             for (fact, users) in pairs.filter(|(it, _)| it.kind != FactKind::Setting) {
                 fact.clone_from(users);

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
 use lab_harness::rules::Breach;
-use lab_record::{Clock, Fact, FactKind, Failure, Finding, Order, Outcome, Record};
+use lab_record::{Clock, Fact, FactKind, Failure, FailureKind, Finding, Order, Outcome, Record};
 use tempfile::TempDir;
 
 use super::plan::{NO_MESSAGES, NO_SNAPSHOTS};
@@ -96,19 +96,16 @@ impl Subject {
         if let Some(failure) = &mut finding.failure {
             // The functions help to tell causes apart.
             failure.quote(|file| self.spec.description.read_source(file));
-            let is = |breach: Breach| breach.symptom == failure.symptom;
+            let breach = Breach::of_failure(failure);
             // A test may also wait in vain for a message that it cannot recognise.
-            let has_missed_message = is(Breach::NOT_REACHED) && !self.spec.mapping.is_complete();
-            if is(Breach::UNREADABLE_MESSAGE) || is(Breach::UNREADABLE_VALUE) || has_missed_message
-            {
+            let has_missed_message =
+                breach == Some(Breach::NOT_REACHED) && !self.spec.mapping.is_complete();
+            if has_missed_message || breach.is_some_and(Breach::is_unreadable) {
                 return Ok(RunResult::Skipped(NO_MESSAGES));
             }
             // The battery takes this crate for a part of the submission.
-            if failure
-                .facts
-                .iter()
-                .any(|it| it.words.starts_with("at src/") && it.words.contains(".rs:"))
-            {
+            let is_own_place = |place: &str| place.starts_with("src/") && place.contains(".rs:");
+            if failure.panicked_at.as_deref().is_some_and(is_own_place) {
                 let facts = failure.facts.clone();
                 finding = Finding::not_passed(Failure { facts, ..own_failure(&order.test) });
             }
@@ -137,7 +134,8 @@ fn own_failure(test: &str) -> Failure {
     let means = Some(
         "this is a fault of the lab or the machine, and says nothing about your code".to_owned(),
     );
-    Failure { means, ..Failure::new(test, Outcome::FrameworkError, "the run did not finish") }
+    let failure = Failure::new(test, Outcome::FrameworkError, "the run did not finish");
+    Failure { means, ..failure.with_kind(FailureKind::LabError) }
 }
 
 fn of_dead_worker(test: &str, output: &Output) -> Failure {
@@ -146,7 +144,10 @@ fn of_dead_worker(test: &str, output: &Output) -> Failure {
         String::from_utf8_lossy(&output.stderr).lines().find(|it| it.contains(stuck))
     {
         let facts = vec![Fact::new(FactKind::Seen, line)];
-        return Failure { facts, ..Failure::new(test, Outcome::Aborted, stuck) };
+        return Failure {
+            facts,
+            ..Failure::new(test, Outcome::Aborted, stuck).with_kind(FailureKind::Stuck)
+        };
     }
     let facts =
         vec![Fact::new(FactKind::Seen, format!("its process ended with {}", output.status))];

@@ -5,7 +5,12 @@ use lab_record::{FactKind, Failure, FailureKind};
 /// Failures with the same key are counted together.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum GroupKey {
-    Fields { kind: FailureKind, rule: Option<String>, is_minor: bool, place: Option<String> },
+    Fields {
+        kind: FailureKind,
+        rule: Option<String>,
+        is_minor: bool,
+        place: Option<String>,
+    },
     /// The logs of releases before 0.9 have no kind.
     Signature(String),
 }

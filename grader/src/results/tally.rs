@@ -60,7 +60,8 @@ impl Tally {
         let (test, run) = (&logged.test, &logged.run);
         let is_new = self.of_test(test).entry(run.verdict).or_default().insert(run.seed);
         if is_new && run.verdict != Verdict::Pass {
-            let group = self.groups.entry((run.verdict, GroupKey::new(&run.failure()))).or_default();
+            let group =
+                self.groups.entry((run.verdict, GroupKey::new(&run.failure()))).or_default();
             group.count += 1;
             *group.tests.entry(test.clone()).or_default() += 1;
             group.examples.push(logged.clone());
@@ -81,16 +82,17 @@ impl Tally {
 
     /// How many runs with the verdict of `run` are in its group.
     pub(crate) fn count_like(&self, run: &RunReport) -> u64 {
-        self.groups.get(&(run.verdict, GroupKey::new(&run.failure()))).map_or(0, |group| group.count)
+        self.groups
+            .get(&(run.verdict, GroupKey::new(&run.failure())))
+            .map_or(0, |group| group.count)
     }
 
     /// Verdict, title and runs of each group. Failures come before undecided runs, and large
     /// groups before small ones.
     pub(crate) fn groups(&self) -> Vec<(Verdict, String, &Group)> {
         let groups = self.groups.iter();
-        let mut groups: Vec<_> = groups
-            .map(|((verdict, _), group)| (*verdict, group.title(), group))
-            .collect();
+        let mut groups: Vec<_> =
+            groups.map(|((verdict, _), group)| (*verdict, group.title(), group)).collect();
         groups.sort_by_key(|(verdict, _, group)| (!verdict.is_failure(), u64::MAX - group.count));
         groups
     }

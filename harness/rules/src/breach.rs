@@ -1,5 +1,7 @@
 //! A rule, and a way to break it. Each letter's file lists its rules and violations.
 
+use crate::LabOnly;
+
 /// A rule of the student guide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rule {
@@ -68,6 +70,9 @@ pub struct Description {
     /// Advice that replaces the hint of its first rule.
     #[doc(hidden)]
     pub hint: Option<&'static str>,
+    /// The requirement that it misses, if MIT's course does not have that. A deviation has one by default.
+    #[doc(hidden)]
+    pub lab_only: Option<LabOnly>,
 }
 
 /// The thing that the trail of a violation follows.
@@ -126,13 +131,13 @@ pub enum Severity {
     Letter,
 }
 
-/// Declares kinds of violation. No other list sorts them, and only `+`, `family`, `moves` and `hint` are
-/// optional:
+/// Declares kinds of violation. No other list sorts them, and only `+`, `family`, `moves`, `lab_only`
+/// and `hint` are optional:
 ///
 /// ```text
 /// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved | own_limit,
 ///     proves | suggests | fits [RULES], follows TRAIL,
-///     "symptom", family FAMILY, moves LIST, hint "advice";
+///     "symptom", family FAMILY, moves LIST, lab_only(REQUIREMENT | no), hint "advice";
 /// ```
 ///
 /// [`Description`] explains each part. A vague symptom only `fits` its rules.
@@ -147,12 +152,16 @@ macro_rules! breaches {
     (@hazard_of Hazard) => { compile_error!("write `Hazard of [RULES]`: whose tests does it fail?") };
     (@hazard_of $severity:ident) => { [] };
     (@hazard_of $severity:ident $rules:tt) => { $rules };
+    (@lab_only Letter) => { Some(crate::LabOnly::NoDeviation) };
+    (@lab_only $severity:ident $(no)?) => { None };
+    (@lab_only $severity:ident $requirement:ident) => { Some(crate::LabOnly::$requirement) };
     (@option) => { None };
     (@option $value:expr) => { Some($value) };
     ($(
         $name:ident: $severity:ident $(of $priced:tt)? $(+ $mark:ident)?,
         $verb:ident $rules:tt, follows $trail:ident, $symptom:literal
-        $(, family $family:ident)? $(, moves $moves:ident)? $(, hint $hint:literal)?;
+        $(, family $family:ident)? $(, moves $moves:ident)? $(, lab_only($lab_only:ident))?
+        $(, hint $hint:literal)?;
     )+) => {
         impl crate::Breach {
             $(#[doc = $symptom]
@@ -171,6 +180,7 @@ macro_rules! breaches {
                 family: breaches!(@option $(crate::breach::Family::$family)?),
                 move_rules: breaches!(@option $(crate::m_moves::$moves)?),
                 hint: breaches!(@option $($hint)?),
+                lab_only: breaches!(@lab_only $severity $($lab_only)?),
             });)+
         }
         pub(crate) const BREACHES: &[crate::Breach] = &[$(crate::Breach::$name),+];
@@ -187,6 +197,7 @@ breaches! {
         hint "add the method to your `impl labapi::Raft`, as docs/lab5.md says";
     SCRIPT_MISFIT: Limit + cost, suggests [], follows Nothing,
         "a server with additional fields in its messages does not take the requests of scripted peers",
+        lab_only(ScriptedPeers),
         hint "a script cannot compute a field such as a checksum or a timestamp; this breaks no rule";
 }
 

@@ -87,8 +87,9 @@ breaches! {
         "a server acts in an earlier term than it has seen";
     TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"], follows Actor,
         "a server answers a request of a later term with its old term";
+    // A follower that is still in the old term would accept those entries, also in MIT's tests.
     DEPOSED_LEADER_SPEAKS: Letter of ["E3", "E10"], suggests ["E3", "E10", "R2"], follows Actor,
-        "a replaced leader sends another log in its old term",
+        "a replaced leader sends another log in its old term", lab_only(no),
         hint "step down for a later term; build each request, with a copy of its entries, while \
               you hold the lock and lead";
     CANDIDACY_CLAIMS_ENTRIES: Hazard of ["A2", "N5"], suggests ["A2", "N5", "E6", "P2"],

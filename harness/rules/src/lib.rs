@@ -38,6 +38,7 @@ mod j_membership;
 pub mod k_service;
 mod k_wrong_read;
 mod l_locks;
+mod lab_only;
 mod m_moves;
 mod minor;
 mod n_snapshots;
@@ -62,6 +63,7 @@ pub use f_fresh_reads::OpenRead;
 pub use guide::{RULES, rule};
 pub use j_membership::{VoterHistory, VotersAnswer};
 pub use k_wrong_read::{ONE_ORDER, wrong_read};
+pub use lab_only::LabOnly;
 pub use lab_record::{counted, seconds};
 pub(crate) use observations::{KnownState, LateReply};
 pub use observations::{

@@ -2,10 +2,11 @@
 //!
 //! A large value is rarer than a small one, because it costs more CPU time.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use lab_cluster::Dimension;
-use lab_rules::counted;
+use lab_rules::{LabOnly, counted};
 
 /// All parameters.
 pub static ALL: &[&Dimension] = &[
@@ -35,6 +36,31 @@ pub static ALL: &[&Dimension] = &[
     &MEMBERS,
     &FIRST_ID,
 ];
+
+const ANY: RangeInclusive<u64> = 0..=u64::MAX;
+
+/// The unusual values that MIT's course does not demand.
+static LAB_ONLY: &[(&Dimension, RangeInclusive<u64>, LabOnly)] = &[
+    (&SERVERS, 1..=1, LabOnly::SingleServer),
+    (&SNAPSHOT_LAG, ANY, LabOnly::OldSnapshotIndex),
+    (&ROUND_TRIP, ANY, LabOnly::ExtremeParameters),
+    (&JITTER, ANY, LabOnly::ExtremeParameters),
+    (&SLOW_REPLY, ANY, LabOnly::ExtremeParameters),
+    (&BATCH, ANY, LabOnly::ExtremeParameters),
+    (&SIZE, ANY, LabOnly::ExtremeParameters),
+    // MIT's tests also start many commands at once.
+    (&COMMAND_GAP, 1..=u64::MAX, LabOnly::ExtremeParameters),
+    (&DELIVERY_TIME, ANY, LabOnly::ExtremeParameters),
+    (&BUSY_TIME, ANY, LabOnly::ExtremeParameters),
+];
+
+/// The requirement that an unusual `value` of the parameter `name` brings in, if only this lab has it.
+#[doc(hidden)]
+pub fn lab_only(name: &str, value: u64) -> Option<LabOnly> {
+    LAB_ONLY.iter().find_map(|(dimension, values, requirement)| {
+        (dimension.name == name && values.contains(&value)).then_some(*requirement)
+    })
+}
 
 /// A single server has no fault that leaves a majority, so it stays in the other randomized tests.
 pub static SERVERS: Dimension = Dimension {

@@ -71,7 +71,8 @@ impl Cause {
             members.extend(&group.places);
             let (identity, rule) = first_violation(group.clearest);
             if !shown.contains(&identity) && listed.insert((identity, rule)) {
-                consequences.push(Consequence { title: title(group.clearest), example: group.example });
+                consequences
+                    .push(Consequence { title: title(group.clearest), example: group.example });
             }
         }
         members.sort_unstable();

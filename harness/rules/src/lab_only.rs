@@ -1,0 +1,59 @@
+//! The requirements that this lab adds to those of MIT's course.
+//!
+//! A test, a violation or a parameter declares the requirement that it brings in. No verdict or score
+//! depends on that. The runner for Go solutions lists such failures apart from the bugs.
+
+use lab_record::Fault;
+
+/// A requirement of this lab alone. If several explain a failure, the first one is named.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum LabOnly {
+    /// A cluster of one server works.
+    SingleServer,
+    /// A server copes if its service makes a snapshot of an old index.
+    OldSnapshotIndex,
+    /// A killed server does not lead, and its threads end.
+    AfterKill,
+    /// A service executes a request once, even if the network delivers it again.
+    DuplicateRequests,
+    /// The cluster makes progress with extreme sizes, rates and durations.
+    ExtremeParameters,
+    /// A server stays within a limit on time or resources that no classic test has.
+    Limit,
+    /// A server takes the requests of scripted peers.
+    ScriptedPeers,
+    /// A server follows the paper even where a deviation has no known harm.
+    NoDeviation,
+}
+
+impl LabOnly {
+    /// The requirement that this kind of fault brings in, if MIT's tests never have it.
+    pub fn of_fault(fault: Fault) -> Option<Self> {
+        match fault {
+            Fault::Duplicate => Some(Self::DuplicateRequests),
+            Fault::Restart | Fault::MessageLoss => None,
+        }
+    }
+
+    /// Why a solution can miss it and still pass MIT's tests.
+    pub fn reason(self) -> &'static str {
+        match self {
+            Self::SingleServer => "MIT's tests never run a cluster of one server",
+            Self::OldSnapshotIndex => {
+                "in MIT's tests, `Snapshot` gets an old index only in a rare race with InstallSnapshot"
+            }
+            Self::AfterKill => "MIT's tests do not look at a server after `Kill`",
+            Self::DuplicateRequests => {
+                "MIT's network never delivers a client's request twice, although a real one can"
+            }
+            Self::ExtremeParameters => {
+                "MIT's tests require no progress under such extreme parameters"
+            }
+            Self::Limit => "MIT's tests do not have this limit",
+            Self::ScriptedPeers => "MIT's tests have no scripted peers",
+            Self::NoDeviation => {
+                "this deviates from the paper, but it has no known harm on its own, and MIT's tests accept it"
+            }
+        }
+    }
+}
