@@ -1,5 +1,6 @@
 //! Everything that the command prints.
 
+mod advice;
 mod lab_only;
 mod severity;
 mod summary;

@@ -1,4 +1,5 @@
-//! Gives the battery's texts the names of Go and of MIT's lab.
+//! Gives the battery's texts the names of Go and of MIT's lab. It changes only names; `advice` has the
+//! hints that differ.
 
 use std::sync::LazyLock;
 
@@ -8,41 +9,21 @@ use lab_record::{FactKind, Failure, MinorKind};
 use lab_tests::Test;
 use regex_lite::{Captures, Regex};
 
+use super::advice;
 use super::lab_only::lab_only;
 use crate::fields::{Mapping, is_wire_name};
 
-const PHRASES: &[(&str, &str)] = &[
-    ("lab thread", "thread"),
-    ("`start`", "`Start`"),
-    ("`state`", "`GetState`"),
-    ("`snapshot`", "`Snapshot`"),
-    ("`kill`", "`Kill`"),
-    ("`make`", "`Make`"),
-    ("`save`", "`Save`"),
-    ("'start'", "'Start'"),
-    ("'state'", "'GetState'"),
-    ("'kill'", "'Kill'"),
-    ("'make'", "'Make'"),
-    ("`peers.len()`", "`len(peers)`"),
-    ("snapshot_above", "maxraftstate"),
-    ("a test earns its points", "a test passes"),
-    ("entries.len()", "len(Entries)"),
-    ("`term_at` returns", "your log must return"),
-    ("Condvar", "Cond"),
-    ("RwLock", "RWMutex"),
-    ("a bounded channel", "a channel"),
-    ("joins a thread", "waits for other threads"),
-    ("a `return`, `break` or `?`", "a `return` or `break`"),
-    ("keep shared data inside the Mutex", "hold the Mutex whenever you touch shared data"),
-    (
-        "a helper that runs under the lock takes `&mut State`, not the Mutex",
-        "unlock on every path, and do not lock again in a helper that runs under the lock",
-    ),
-    (
-        "a server must register every service that others call",
-        "a handler is an exported method with two arguments, of which the second is a pointer",
-    ),
+/// The methods of a server, which a text names in quotes.
+const METHODS: [(&str, &str); 6] = [
+    ("start", "Start"),
+    ("state", "GetState"),
+    ("snapshot", "Snapshot"),
+    ("kill", "Kill"),
+    ("make", "Make"),
+    ("save", "Save"),
 ];
+
+const QUOTES: [char; 2] = ['`', '\''];
 
 /// The state of Figure 2.
 const VARIABLES: [&str; 6] =
@@ -54,28 +35,33 @@ impl Wording<'_> {
     pub(crate) fn text(&self, text: &str) -> String {
         // A path, a test's name or a quoted string is one token, so its parts stay as they are.
         static TOKEN: LazyLock<Regex> = LazyLock::new(|| {
-            Regex::new(r#""[^"]*"|(\{|, )?(\w+(?:(?:::|[./-])\w+)*)(: )?"#)
+            Regex::new(r#""[^"]*"|(\{|, )?(lab threads?\b|\w+(?:(?:::|[./-])\w+)*)(: )?"#)
                 .expect("the pattern is valid")
         });
         static RUST_PLACE: LazyLock<Regex> = LazyLock::new(|| {
             Regex::new(r" \(spawned at [^()]*\.rs:[\d:]+\)| at \S*\.rs:[\d:]+")
                 .expect("the pattern is valid")
         });
-        let text = RUST_PLACE.replace_all(text, "").into_owned();
-        let text = PHRASES.iter().fold(text, |text, (rust, go)| text.replace(rust, go));
+        let text = RUST_PLACE.replace_all(text, "");
         let translated = TOKEN.replace_all(&text, |token: &Captures<'_>| {
             let Some(word) = token.get(2) else { return token[0].to_owned() };
-            let is_key =
-                token.get(1).and(token.get(3)).is_some() && text[..word.start()].contains('{');
-            token[0].replace(word.as_str(), &self.word(word.as_str(), is_key))
+            let before = &text[..word.start()];
+            let is_quoted = before.ends_with(QUOTES) && text[word.end()..].starts_with(QUOTES);
+            let is_key = token.get(1).and(token.get(3)).is_some() && before.contains('{');
+            let name = match METHODS.iter().find(|(rust, _)| *rust == word.as_str()) {
+                Some((_, go)) if is_quoted => (*go).to_owned(),
+                _ => self.word(word.as_str(), is_key),
+            };
+            token[0].replace(word.as_str(), &name)
         });
         translated.into_owned()
     }
 
     fn word(&self, word: &str, is_key: bool) -> String {
         match word {
-            "thread" => "goroutine".to_owned(),
-            "threads" => "goroutines".to_owned(),
+            "thread" | "lab thread" => "goroutine".to_owned(),
+            "threads" | "lab threads" => "goroutines".to_owned(),
+            "snapshot_above" => "maxraftstate".to_owned(),
             _ if VARIABLES.contains(&word) => word.to_lower_camel_case(),
             _ if is_key || word.contains('_') => match self.0.go_name(word) {
                 // Only a shown value has the offset. A hint compares the solution's own indexes.
@@ -105,7 +91,10 @@ impl Wording<'_> {
         if let Some(requirement) = lab_only(test, original) {
             failure.means = Some(format!("only this lab requires it: {}", requirement.reason()));
         }
-        failure.change_texts(|text| *text = self.text(text));
+        if let Some(hint) = &mut failure.hint {
+            hint.words = advice::in_go(hint).to_owned();
+        }
+        failure.change_sentences(|text| *text = self.text(text));
         if original.panicked_at.is_some() {
             let pairs = failure.facts.iter_mut().zip(&original.facts).skip(1);
             for (fact, users) in pairs.filter(|(it, _)| it.kind != FactKind::Setting) {
@@ -137,6 +126,7 @@ mod tests {
             text("a lab thread sets next_index in `start`"),
             "a goroutine sets nextIndex in `Start`"
         );
+        assert_eq!(text("the state of thread 'state'"), "the state of goroutine 'GetState'");
         assert_eq!(text("{term: 3, XLen: 1}"), "{Term: 3, XLen: 1}");
         let own =
             r#"2X::stalled_threads, raft/threads.go:7, commit_index.go:1, {Err: "no thread"}"#;
@@ -144,13 +134,11 @@ mod tests {
     }
 
     #[test]
-    fn no_hint_of_labs_2_and_3_speaks_rust() {
+    fn no_rule_of_labs_2_and_3_has_a_name_of_rust() {
         let is_tested = |id| lab_record::Letter::of(id).is_some_and(|it| matches!(it.lab, 2 | 3));
         for rule in lab_tests::RULES.iter().filter(|rule| is_tested(rule.id)) {
-            let text = Wording(&Mapping::default()).text(&format!("{} {}", rule.text, rule.hint));
-            let rust = ["_", ".len()", "&mut", "::", "thread", "`None`", "labrt"]
-                .into_iter()
-                .find(|it| text.contains(it));
+            let text = Wording(&Mapping::default()).text(rule.text);
+            let rust = ["_", "::", "thread", "`start`"].into_iter().find(|it| text.contains(it));
             assert_eq!(rust, None, "{}: {text}", rule.id);
         }
     }

@@ -153,8 +153,8 @@ impl Diagnosis {
         diagnosis
             .suspects
             .retain(|it| violation.is_none() || proven == Some(it) || is_possible(it, notes));
-        if let (None, Some(words)) = (proven, blame) {
-            let hint = Some(Hint { rule: None, words: words.to_owned() });
+        if let (None, Some(advice)) = (proven, blame) {
+            let hint = Some(advice.into_hint(None));
             return Self { trail, focus, hint, ..diagnosis };
         }
         let mut candidates = diagnosis.suspects.clone();

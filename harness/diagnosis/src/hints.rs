@@ -3,19 +3,42 @@
 use lab_record::Hint;
 use lab_rules::{Breach, rule};
 
-/// The hint for the `likeliest` rule. `advice` is a rule, and the hint that the trail has for it.
+/// A hint that a trail has, with its [name](Hint::id).
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Advice {
+    pub(crate) id: Option<&'static str>,
+    pub(crate) words: &'static str,
+}
+
+impl Advice {
+    pub(crate) fn into_hint(self, rule: Option<&str>) -> Hint {
+        Hint {
+            id: self.id.map(str::to_owned),
+            rule: rule.map(str::to_owned),
+            words: self.words.to_owned(),
+        }
+    }
+
+    fn of_breach(breach: Breach) -> Option<Self> {
+        Some(Self { id: Some(breach.name()), words: breach.hint? })
+    }
+}
+
+/// The hint for the `likeliest` rule. `of_trail` is a rule, and the hint that the trail has for it.
 pub(crate) fn hint(
     likeliest: Option<&str>,
     breach: Option<Breach>,
-    advice: Option<(&str, &str)>,
+    of_trail: Option<(&str, &'static str)>,
 ) -> Option<Hint> {
-    let Some(id) = likeliest else {
-        return Some(Hint { rule: None, words: breach?.hint?.to_owned() });
+    let Some(id) = likeliest else { return Some(Advice::of_breach(breach?)?.into_hint(None)) };
+    let rule = rule(id)?;
+    let of_trail = of_trail.map(|(rule, words)| (rule, Advice { id: None, words }));
+    let of_breach = breach.and_then(|it| Some((*it.rules.first()?, Advice::of_breach(it)?)));
+    let advice = match of_trail.into_iter().chain(of_breach).find(|(rule, _)| *rule == id) {
+        Some((_, advice)) => advice,
+        None => Advice { id: Some(rule.id), words: rule.hint },
     };
-    let of_breach = breach.and_then(|it| Some((*it.rules.first()?, it.hint?)));
-    let fitting = advice.into_iter().chain(of_breach).find(|(rule, _)| *rule == id);
-    let words = fitting.map_or(rule(id)?.hint, |(_, words)| words);
-    Some(Hint { rule: Some(id.to_owned()), words: words.to_owned() })
+    Some(advice.into_hint(Some(id)))
 }
 
 #[cfg(test)]

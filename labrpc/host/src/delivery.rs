@@ -90,10 +90,18 @@ impl Shared {
         };
         if !server.offers(packet.method) {
             let place = labrt_host::guest::place_of(place);
+            let advice = match place {
+                labrt_host::Place::Rust(_) => {
+                    "a server must register every service that others call"
+                }
+                labrt_host::Place::Guest(_) => {
+                    "a handler is an exported method with two arguments, of which the second is a pointer"
+                }
+            };
             labrt_host::fail(format!(
                 "RPC {} was called at {place}, and server `{}` has no such method\n\
                  it offers {}\n\
-                 means   a server must register every service that others call",
+                 means   {advice}",
                 packet.method,
                 packet.names.called,
                 server.offer(),

@@ -177,7 +177,7 @@ impl fmt::Display for FindingKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::WaitUnderLock { operation, waits_at, locked_at } => {
-                let waits = operation.verb();
+                let waits = operation.verb_at(*waits_at);
                 write!(f, "{waits} at {waits_at} while it holds the lock taken at {locked_at}")
             }
             Self::ForgottenNotify { waits_at, changed_at, since } => write!(

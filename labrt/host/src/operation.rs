@@ -1,5 +1,7 @@
 //! The operations in which a lab thread can wait.
 
+use crate::Place;
+
 /// The operation in which a lab thread waited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Operation {
@@ -32,6 +34,18 @@ pub enum Operation {
 }
 
 impl Operation {
+    /// The operation as a verb, with the names of the language at `place`. The only guest is Go.
+    pub fn verb_at(self, place: Place) -> &'static str {
+        match (place, self) {
+            (Place::Guest(_), Self::Read) => "waits to read the RWMutex",
+            (Place::Guest(_), Self::Write) => "waits to write the RWMutex",
+            (Place::Guest(_), Self::ConditionWait) => "waits on the Cond",
+            (Place::Guest(_), Self::Send) => "sends on a channel",
+            (Place::Guest(_), Self::Join) => "waits for other goroutines",
+            _ => self.verb(),
+        }
+    }
+
     /// The operation as a verb: "waits for a lock".
     pub fn verb(self) -> &'static str {
         match self {

@@ -40,6 +40,13 @@ pub struct WaitReport {
     pub needs_threads: Vec<u64>,
 }
 
+impl WaitReport {
+    /// The wait as a verb: "waits for the Mutex".
+    pub fn verb(&self) -> &'static str {
+        self.operation.verb_at(self.place)
+    }
+}
+
 /// The name of a thread without a name in reports: the place that spawned it.
 pub(crate) fn place_name(place: Place) -> String {
     let file = place.file();
@@ -57,16 +64,10 @@ impl fmt::Display for ThreadReport {
         write!(f, "  '{}'{}", self.name, of_machine(&self.machine))?;
         match &self.waits {
             Some(wait) if wait.operation == Operation::Ended => {
-                write!(f, " {} at {}", wait.operation.verb(), Seconds(wait.since))?;
+                write!(f, " {} at {}", wait.verb(), Seconds(wait.since))?;
             }
             Some(wait) => {
-                write!(
-                    f,
-                    " {} at {} since {}",
-                    wait.operation.verb(),
-                    wait.place,
-                    Seconds(wait.since)
-                )?;
+                write!(f, " {} at {} since {}", wait.verb(), wait.place, Seconds(wait.since))?;
                 if let Some(needs) = &wait.needs {
                     write!(f, ", {needs}")?;
                 }

@@ -13,6 +13,7 @@ use labrt_host::watch::ThreadReport;
 use labrt_host::{Failure, FailureKind, Finding};
 
 use super::timeline::Timeline;
+use crate::hints::Advice;
 
 /// The result of the search.
 #[derive(Clone, Debug, Default)]
@@ -30,7 +31,7 @@ pub(crate) struct Explanation {
     pub(crate) has_lost_write: bool,
 
     /// The hint if the trail ends at a line that explains the failure without any rule.
-    pub(crate) blame: Option<&'static str>,
+    pub(crate) blame: Option<Advice>,
     /// A rule, and a hint for it that fits this trail better than its usual one.
     pub(crate) advice: Option<(&'static str, &'static str)>,
 }
@@ -201,10 +202,10 @@ impl<'a> FailedRun<'a> {
         self.evidence.advice = Some((rule, hint));
     }
 
-    pub(super) fn blame_line(&mut self, hint: &'static str) {
+    pub(super) fn blame_line(&mut self, id: &'static str, words: &'static str) {
         // A thread may end on purpose, so a strong clue keeps its guess.
         if self.evidence.clues.iter().all(|clue| clue.strength < Strength::Strong) {
-            self.evidence.blame = Some(hint);
+            self.evidence.blame = Some(Advice { id: Some(id), words });
         }
     }
 

@@ -38,7 +38,7 @@ impl FailedRun<'_> {
                     if operation == Operation::Send && !waits_now.any(|it| it.place == waits_at) {
                         continue;
                     }
-                    let verb = operation.verb();
+                    let verb = operation.verb_at(waits_at);
                     let words = format!(
                         "a thread of {machine} {verb} while it holds the lock taken at {locked}"
                     );

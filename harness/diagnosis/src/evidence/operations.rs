@@ -313,6 +313,7 @@ impl<'a> FailedRun<'a> {
         self.tell_timeless(call.to, words, None);
         self.tell_end_of_wait(call);
         self.blame_line(
+            "HANDLER_GIVES_UP",
             "a handler must wait longer than a commit takes; allow for several slow round trips",
         );
         true
@@ -342,7 +343,7 @@ impl<'a> FailedRun<'a> {
             return self.tell_waits(Party::Client(operation.client));
         };
         self.tell_idle_threads(last.to);
-        let (name, verb) = (self.name(last.to), wait.operation.verb());
+        let (name, verb) = (self.name(last.to), wait.verb());
         let waits = format!(
             "its handler on {name} has not returned: it {verb} since {}",
             seconds(wait.since)

@@ -199,7 +199,7 @@ impl<'a> FailedRun<'a> {
             return true;
         };
         let Some(wait) = &report.waits else { return true };
-        let (name, verb) = (self.name(server), wait.operation.verb());
+        let (name, verb) = (self.name(server), wait.verb());
         let words =
             format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
         self.tell_final(server, words, line_of(wait.place));

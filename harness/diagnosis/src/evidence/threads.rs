@@ -57,7 +57,10 @@ impl<'a> FailedRun<'a> {
             seconds(at)
         );
         self.tell_final(server, words, line_of(place));
-        self.blame_line("if that thread must run as long as its server, look for a `return`, `break` or `?` that ends its loop");
+        self.blame_line(
+            "THREAD_ENDED",
+            "if that thread must run as long as its server, look for a `return`, `break` or `?` that ends its loop",
+        );
     }
 
     /// Tells of a thread that keeps others from a lock because it has ended, or is in a busy loop.
@@ -72,7 +75,7 @@ impl<'a> FailedRun<'a> {
             is_lost.then_some((&thread.name, thread.machine.as_ref()?, wait))
         });
         if let Some((name, machine, wait)) = lost {
-            let verb = wait.operation.verb();
+            let verb = wait.verb();
             let words =
                 format!("thread '{name}' of {machine} holds a lock that another needs, and {verb}");
             self.tell_final(Party::Test, words, line_of(wait.place));
@@ -144,7 +147,7 @@ impl<'a> FailedRun<'a> {
             };
             places.push(wait.place);
             if places.len() <= THREADS_MAX {
-                let (verb, since) = (wait.operation.verb(), seconds(wait.since));
+                let (verb, since) = (wait.verb(), seconds(wait.since));
                 let words = format!(
                     "thread '{}' of {} {verb} since {since}",
                     thread.name,

@@ -218,6 +218,10 @@ pub struct Step {
 /// Advice for the reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hint {
+    /// Names the advice, so that a report for another language can have its own: the ID of a rule, the
+    /// name of a violation, or a name that the trail has given it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
     /// The ID of the rule that it belongs to.
     pub rule: Option<String>,
     /// The advice.
@@ -276,7 +280,7 @@ impl Failure {
         let rules = self.broken.iter_mut().chain(&mut self.guesses).map(|it| &mut it.id);
         let names = rules
             .chain(self.minor.iter_mut().flat_map(|it| &mut it.rules))
-            .chain(self.hint.iter_mut().flat_map(|it| &mut it.rule))
+            .chain(self.hint.iter_mut().flat_map(|it| it.rule.iter_mut().chain(&mut it.id)))
             .chain(self.earlier.iter_mut().flat_map(|it| &mut it.rule))
             .chain(self.parameters.iter_mut().map(|it| &mut it.name))
             .chain(&mut self.suspects)

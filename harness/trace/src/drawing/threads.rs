@@ -46,7 +46,7 @@ pub(super) fn threads(failure: &Failure) -> Vec<Thread> {
             name: format!("{} of {machine}", report.name),
             more,
             holds: report.holds.iter().map(|taken_at| place(*taken_at)).collect(),
-            waits: report.waits.as_ref().map_or("can run", |wait| wait.operation.verb()).to_owned(),
+            waits: report.waits.as_ref().map_or("can run", |wait| wait.verb()).to_owned(),
             waits_at: report.waits.as_ref().map(|wait| place(wait.place)),
             needs: needed.map(|(place, _)| place).collect(),
         }

@@ -1,0 +1,72 @@
+//! The hints for Go, where those of the battery are about Rust.
+
+use lab_record::Hint;
+
+/// Each hint has the ID of the one that it replaces: that of a rule, a violation or a trail.
+const HINTS: &[(&str, &str)] = &[
+    ("L1", "hold the Mutex whenever you touch shared data"),
+    ("L6", "unlock on every path, and do not lock again in a helper that runs under the lock"),
+    ("E7", "a majority is more than half of `len(peers)`, with the disconnected servers"),
+    (
+        "A5",
+        "advance commit_index to the smaller of leader_commit and prev_log_index + len(Entries)",
+    ),
+    ("N7", "at the snapshot's index, your log must return the snapshot's term"),
+    (
+        "LEADER_WITHOUT_VOTES",
+        "send AppendEntries only after more than half of `len(peers)` have voted in this term, and count each voter once",
+    ),
+    ("NOT_REACHED", "a test passes only if it gets to its check; look at other failures first"),
+    (
+        "THREAD_ENDED",
+        "if that goroutine must run as long as its server, look for a `return` or `break` that ends its loop",
+    ),
+];
+
+/// The words of `hint` for a Go solution.
+pub(super) fn in_go(hint: &Hint) -> &str {
+    let own = HINTS.iter().find(|(id, _)| hint.id.as_deref() == Some(id));
+    own.map_or(&hint.words, |(_, words)| words)
+}
+
+#[cfg(test)]
+mod tests {
+    use lab_record::Letter;
+    use lab_tests::{Breach, RULES};
+
+    use super::*;
+    use crate::fields::Mapping;
+    use crate::report::Wording;
+
+    /// The ID and the Rust words of each hint of labs 2 and 3.
+    fn hints() -> Vec<(&'static str, &'static str)> {
+        let is_tested = |id| Letter::of(id).is_some_and(|it| matches!(it.lab, 2 | 3));
+        let rules = RULES.iter().filter(|rule| is_tested(rule.id));
+        let mut hints = Vec::from_iter(rules.map(|rule| (rule.id, rule.hint)));
+        for breach in Breach::all() {
+            if breach == Breach::NOT_REACHED || breach.rules.first().is_some_and(|it| is_tested(it))
+            {
+                hints.extend(breach.hint.map(|hint| (breach.name(), hint)));
+            }
+        }
+        hints
+    }
+
+    #[test]
+    fn no_hint_of_labs_2_and_3_speaks_rust() {
+        for (id, words) in hints() {
+            let hint = Hint { id: Some(id.to_owned()), rule: None, words: words.to_owned() };
+            let text = Wording(&Mapping::default()).text(in_go(&hint));
+            let of_rust = ["_", ".len()", "&mut", "::", "thread", "`None`", "labrt", "its points"];
+            assert_eq!(of_rust.into_iter().find(|it| text.contains(it)), None, "{id}: {text}");
+        }
+    }
+
+    #[test]
+    fn each_hint_replaces_one_of_the_battery() {
+        let hints = hints();
+        let mut unknown = Vec::from_iter(HINTS.iter().map(|(id, _)| *id));
+        unknown.retain(|id| hints.iter().all(|(known, _)| known != id));
+        assert_eq!(unknown, ["THREAD_ENDED"], "only a trail has that one");
+    }
+}
