@@ -114,6 +114,10 @@ pub(crate) struct ClusterArgs {
     #[arg(value_parser = value_parser!(u32).range(1..=10_000))]
     pub(crate) kills: u32,
 
+    /// Also write the check's counts to FILE, as JSON
+    #[arg(long, value_name = "FILE", requires = "check")]
+    pub(crate) json: Option<PathBuf>,
+
     /// The seed of the check's faults. It does not repeat their timing [default: random]
     #[arg(long, value_name = "N", requires = "check")]
     pub(crate) seed: Option<u64>,

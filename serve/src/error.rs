@@ -1,6 +1,7 @@
 //! Why a command ends without success, with the text and the exit code of each reason.
 
 use std::io;
+use std::path::PathBuf;
 
 use crate::disk::DiskError;
 use crate::output::complain;
@@ -47,6 +48,9 @@ pub(crate) enum Error {
     #[error("error[system]: cannot {what}: {source}")]
     System { what: &'static str, source: io::Error },
 
+    #[error("error[disk]: cannot write {}: {source}", file.display())]
+    NotWritten { file: PathBuf, source: io::Error },
+
     #[error("FAIL    {0}")]
     CheckFailed(String),
 
@@ -74,7 +78,7 @@ impl Error {
         match self {
             Self::StudentCode(_) | Self::ServerEnded(_) | Self::CheckFailed(_) => FAILED,
             Self::CheckInconclusive(_) => INCONCLUSIVE,
-            Self::Disk(DiskError::Write { .. }) => NOT_WRITTEN,
+            Self::Disk(DiskError::Write { .. }) | Self::NotWritten { .. } => NOT_WRITTEN,
             Self::Usage(_) | Self::Listen { .. } | Self::PortTaken { .. } | Self::Disk(_) => USAGE,
             Self::System { .. } => NO_PROCESS,
             Self::Interrupted => INTERRUPTED,

@@ -4,12 +4,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_history::KvInput;
+use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use super::clients::{CheckClient, ClientHistory};
 use super::faults::{Faults, PROGRESS_TIMEOUT, no_progress};
-use super::verdict;
+use super::verdict::{self, WrongAppends};
 use crate::args::ClusterArgs;
 use crate::cluster::Cluster;
 use crate::error::Error;
@@ -42,7 +43,20 @@ pub(crate) async fn run(cluster: Arc<Cluster>, args: &ClusterArgs) -> Result<(),
         faults.cut_count,
         operations.len() - answer_count,
     ));
-    conclude(course, verdict::judge(operations))
+    let conclusion = conclude(course, verdict::judge(operations));
+    let Some(file) = &args.json else { return conclusion };
+    let wrong = WrongAppends::find(operations);
+    let counts = json!({
+        "kills": faults.kill_count,
+        "cuts": faults.cut_count,
+        "answered": answer_count,
+        "unanswered": operations.len() - answer_count,
+        "lost_appends": wrong.lost.len(),
+        "repeated_appends": wrong.repeated.len(),
+    });
+    let written = std::fs::write(file, format!("{counts}\n"));
+    // A failed check matters more than its file.
+    conclusion.and(written.map_err(|source| Error::NotWritten { file: file.clone(), source }))
 }
 
 /// These reads come after all acknowledged writes, so the history shows each write that is lost.

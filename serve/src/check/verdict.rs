@@ -7,7 +7,7 @@ use lab_history::{Action, Budget, Conclusion, Operation};
 use crate::error::Error;
 
 pub(super) fn judge(operations: &[Operation]) -> Result<(), Error> {
-    let symptoms = symptoms(operations);
+    let symptoms = WrongAppends::find(operations).in_lines();
     match lab_history::check(operations, Budget::default()).0 {
         Conclusion::NotLinearizable(evidence) => {
             Err(Error::CheckFailed(format!("{symptoms}{evidence}")))
@@ -18,40 +18,53 @@ pub(super) fn judge(operations: &[Operation]) -> Result<(), Error> {
     }
 }
 
-/// Compares the appends to each key without puts with the last read of that key. Each append has a
-/// text of its own. Returns a line for the lost ones and a line for the repeated ones, if there are
-/// any. This needs no search, so it also works if the search gives up.
-fn symptoms(operations: &[Operation]) -> String {
-    let mut last_reads = BTreeMap::new();
-    let mut overwritten = BTreeSet::new();
-    for operation in operations {
-        let key = &operation.input.key;
-        match (&operation.input.action, &operation.output) {
-            (Action::Get, Some(value)) => drop(last_reads.insert(key, (operation.call, value))),
-            (Action::Put(_), _) => drop(overwritten.insert(key)),
-            _ => {}
+/// The appends that the last read of their key lacks or repeats, each as its text and its key.
+#[derive(Default)]
+pub(super) struct WrongAppends<'a> {
+    pub(super) lost: Vec<(&'a String, &'a String)>,
+    pub(super) repeated: Vec<(&'a String, &'a String)>,
+}
+
+impl<'a> WrongAppends<'a> {
+    /// Looks only at keys without puts. Each append has a text of its own. This needs no search, so it
+    /// also works if the search gives up.
+    pub(super) fn find(operations: &'a [Operation]) -> Self {
+        let mut last_reads = BTreeMap::new();
+        let mut overwritten = BTreeSet::new();
+        for operation in operations {
+            let key = &operation.input.key;
+            match (&operation.input.action, &operation.output) {
+                (Action::Get, Some(value)) => drop(last_reads.insert(key, (operation.call, value))),
+                (Action::Put(_), _) => drop(overwritten.insert(key)),
+                _ => {}
+            }
         }
+        let mut wrong = Self::default();
+        for operation in operations.iter().filter(|it| !overwritten.contains(&it.input.key)) {
+            let key = &operation.input.key;
+            let Action::Append(text) = &operation.input.action else { continue };
+            let Some((read_at, value)) = last_reads.get(key) else { continue };
+            let count = value.matches(text.as_str()).count();
+            if count == 0 && operation.returned.is_some_and(|returned| returned < *read_at) {
+                wrong.lost.push((text, key));
+            } else if 1 < count {
+                wrong.repeated.push((text, key));
+            }
+        }
+        wrong
     }
-    let (mut lost, mut repeated) = (Vec::new(), Vec::new());
-    for operation in operations.iter().filter(|it| !overwritten.contains(&it.input.key)) {
-        let key = &operation.input.key;
-        let Action::Append(text) = &operation.input.action else { continue };
-        let Some((read_at, value)) = last_reads.get(key) else { continue };
-        let count = value.matches(text.as_str()).count();
-        if count == 0 && operation.returned.is_some_and(|returned| returned < *read_at) {
-            lost.push((text, key));
-        } else if 1 < count {
-            repeated.push((text, key));
-        }
+
+    /// A line for the lost ones and a line for the repeated ones, if there are any.
+    fn in_lines(&self) -> String {
+        let line = |what: &str, appends: &[(&String, &String)]| match appends.first() {
+            Some((text, key)) => {
+                format!("{what}: {}, first {text:?} of key {key:?}\n        ", appends.len())
+            }
+            None => String::new(),
+        };
+        line("acknowledged appends that a later read lacks", &self.lost)
+            + &line("appends that a read has more than once", &self.repeated)
     }
-    let line = |what: &str, appends: &[(&String, &String)]| match appends.first() {
-        Some((text, key)) => {
-            format!("{what}: {}, first {text:?} of key {key:?}\n        ", appends.len())
-        }
-        None => String::new(),
-    };
-    line("acknowledged appends that a later read lacks", &lost)
-        + &line("appends that a read has more than once", &repeated)
 }
 
 #[cfg(test)]

@@ -23,9 +23,13 @@ fn servers(cluster: &Running) -> Vec<Value> {
 
 #[test]
 fn the_reference_passes_the_check() {
-    let (code, said) =
-        run(Command::new(PROGRAM).args(["cluster", "--check", "--kills", "4", "--seed", "1"]));
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    let flags = ["cluster", "--check", "--kills", "4", "--seed", "1", "--json"];
+    let (code, said) = run(Command::new(PROGRAM).args(flags).arg(file.path()));
     assert!(code == Some(0) && said.contains("PASS    the history is linearizable"), "{said}");
+    let counts: Value = serde_json::from_reader(file).expect("the counts");
+    let total = format!("total   kills: {}, cuts: {}, ", counts["kills"], counts["cuts"]);
+    assert!(said.contains(&total) && counts["lost_appends"] == 0, "{counts}\n{said}");
 }
 
 #[test]
