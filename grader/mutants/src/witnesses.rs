@@ -22,7 +22,7 @@ pub struct Witness {
     pub changes: Vec<Change>,
     /// A run in which it does harm.
     pub harm: Sighting,
-    /// The symptoms of its latent violations, each with an ordinary run that reports it.
+    /// The names of its latent violations, each with an ordinary run that reports it.
     pub hazards: BTreeMap<String, Sighting>,
 }
 

@@ -117,9 +117,9 @@ fn witnesses_name_known_hazards_mutants_and_tests() {
     let shown: BTreeSet<&str> =
         witnesses.iter().flat_map(|it| it.hazards.keys()).map(String::as_str).collect();
     let hazards: BTreeSet<&str> =
-        Breach::all().filter(|it| it.severity == Severity::Hazard).map(|it| it.symptom).collect();
+        Breach::all().filter(|it| it.severity == Severity::Hazard).map(Breach::name).collect();
     let unmatched: Vec<_> = shown.difference(&hazards).collect();
-    assert!(unmatched.is_empty(), "these symptoms are no hazards: {unmatched:?}");
+    assert!(unmatched.is_empty(), "these violations are no hazards: {unmatched:?}");
 
     let catalogue = catalogue();
     for Witness { mutant, changes, harm, hazards } in &witnesses {

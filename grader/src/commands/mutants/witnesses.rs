@@ -85,9 +85,9 @@ fn repeat(
     };
 
     let mut lines = Vec::new();
-    for (symptom, sighting) in &witness.hazards {
-        let found = search(sighting, Purpose::Verdict, &|run| reports(run, symptom));
-        lines.push(line(format!("latent  {symptom}"), sighting, found));
+    for (name, sighting) in &witness.hazards {
+        let found = search(sighting, Purpose::Verdict, &|run| reports(run, name));
+        lines.push(line(format!("latent  {name}"), sighting, found));
     }
     let is_harm = |run: &RunReport| run.verdict == Verdict::Fail && mutant.is_caught_by(run);
     let found = search(&witness.harm, Purpose::Harm, &is_harm);
@@ -96,8 +96,10 @@ fn repeat(
     Ok(lines)
 }
 
-/// Whether `run` fails with this symptom, or warns of it.
-fn reports(run: &RunReport, wanted: &str) -> bool {
-    let warns = |note: &Note| matches!(note, Note::Warning { symptom, .. } if symptom == wanted);
-    run.notes().iter().any(warns) || (run.verdict.is_failure() && run.failure().symptom == wanted)
+/// Whether `run` fails with the violation `name`, or warns of it.
+fn reports(run: &RunReport, name: &str) -> bool {
+    let warns =
+        |note: &Note| matches!(note, Note::Warning { violation: Some(it), .. } if it == name);
+    let fails = run.verdict.is_failure() && run.failure().violation() == Some(name);
+    fails || run.notes().iter().any(warns)
 }
