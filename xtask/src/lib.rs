@@ -15,6 +15,7 @@ mod figures;
 mod implementations;
 mod python;
 mod release;
+mod results;
 mod setup;
 mod shell;
 mod steps;

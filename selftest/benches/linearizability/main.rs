@@ -1,7 +1,7 @@
 //! The cost of the linearizability checker: CPU time of one thread, steps and memory.
 //!
 //! Run `cargo bench -p lab-selftest --bench linearizability`. With `--profile dev` it measures the
-//! battery as students build it.
+//! battery as students build it. With `-- --json`, each result is a line of JSON.
 
 #[path = "workload.rs"]
 mod workload;
@@ -9,6 +9,7 @@ mod workload;
 use std::time::Duration;
 
 use lab_tests::linearizability::{Budget, Conclusion, KvInput, Operation, check};
+use serde_json::json;
 use workload::{FIFTY_CLIENTS, Fault, Workload};
 
 const SEEDS: u64 = 20;
@@ -19,17 +20,17 @@ fn main() {
     let lab = Workload { clients: 15, keys: 15, ..FIFTY_CLIENTS };
     let one_key = Workload { clients: 15, keys: 1, puts_percent: 0, ..FIFTY_CLIENTS };
     let many_keys = Workload { operations: 100_000, keys: 1_000, ..FIFTY_CLIENTS };
-    println!("CPU time of one thread, {SEEDS} or {FEW_SEEDS} seeds: median, worst\n");
+    remark(&format!("CPU time of one thread, {SEEDS} or {FEW_SEEDS} seeds: median, worst\n"));
     row(
         "50 clients, 10 keys, 2,000 operations, stale read",
         SEEDS,
         Fault::StaleRead,
         FIFTY_CLIENTS,
     );
-    println!("{:>10}limit 50 ms", "");
+    remark("          limit 50 ms");
     let fitting = Workload { operations: 1_700, ..FIFTY_CLIENTS };
     row("50 clients, 10 keys, 1,700 operations, linearizable", SEEDS, Fault::None, fitting);
-    println!("{:>10}limit 200 ms", "");
+    remark("          limit 200 ms");
     row("15 clients, 15 keys, 2,000 operations, linearizable", SEEDS, Fault::None, lab);
     row("15 clients, 15 keys, 2,000 operations, stale read", SEEDS, Fault::StaleRead, lab);
     row("15 clients, 1 key, 2,000 operations, no puts, linearizable", SEEDS, Fault::None, one_key);
@@ -59,7 +60,20 @@ fn main() {
     );
     one("1 client, 1 key, 20,000 operations, 90% appends, linearizable", &long_value(20_000));
     one("2 clients, 1 key, 45,000 operations on 2 values, linearizable", &two_values(15_000));
-    println!("\nresident memory at its peak, of this process: {}", peak_memory());
+    if is_json() {
+        println!("{}", json!({ "peak_memory": peak_memory() }));
+    }
+    remark(&format!("\nresident memory at its peak, of this process: {}", peak_memory()));
+}
+
+fn is_json() -> bool {
+    std::env::args().any(|it| it == "--json")
+}
+
+fn remark(text: &str) {
+    if !is_json() {
+        println!("{text}");
+    }
 }
 
 /// One client's appends to one key, so that values grow to 200 kB.
@@ -131,6 +145,16 @@ fn measured(history: &[Operation]) -> Run {
 
 fn print(title: &str, runs: &[Run]) {
     let (median, worst) = (&runs[runs.len() / 2], &runs[runs.len() - 1]);
+    if is_json() {
+        let row = json!({
+            "history": title,
+            "median_ms": 1e3 * median.cpu.as_secs_f64(),
+            "worst_ms": 1e3 * worst.cpu.as_secs_f64(),
+            "steps": worst.steps,
+            "gave_up": runs.iter().any(|run| run.answer == "gave up"),
+        });
+        return println!("{row}");
+    }
     println!(
         "{title:<62} {:>9.2} ms {:>9.2} ms  {:>9} steps",
         1e3 * median.cpu.as_secs_f64(),

@@ -1,12 +1,12 @@
 //! The benchmarks that are one command in a checkout.
 
-use anyhow::Result;
-use regex_lite::Regex;
+use anyhow::{Context, Result};
+use serde::Deserialize;
 use xshell::cmd;
 
 use super::driver::{Bench, alternate, cpu_seconds};
 use crate::figures::Table;
-use crate::shell::{self, find};
+use crate::shell;
 
 pub(super) fn cold_test(bench: &mut Bench<'_>) -> Result<()> {
     in_fresh_clones(bench, "cargo test")
@@ -42,17 +42,33 @@ pub(super) fn lab5(bench: &mut Bench<'_>) -> Result<()> {
     Ok(())
 }
 
+/// A line of the checker's benchmark.
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum CheckerLine {
+    Row { history: String, median_ms: f64, worst_ms: f64, steps: u64, gave_up: bool },
+    Memory { peak_memory: String },
+}
+
 pub(super) fn checker(bench: &mut Bench<'_>) -> Result<()> {
-    let output = cmd!(bench.sh, "cargo bench -p lab-selftest --bench linearizability").read()?;
-    let row = r"^(\S.*?) +([\d.]+ ms) +([\d.]+ ms) +(\d+) steps$";
-    find(row, &output)?;
+    let output =
+        cmd!(bench.sh, "cargo bench -p lab-selftest --bench linearizability -- --json").read()?;
     let mut table = Table::new(&["history", "median", "worst", "steps, worst"]);
-    for cells in Regex::new(&format!("(?m){row}"))?.captures_iter(&output) {
-        table.push(cells.extract::<4>().1.map(str::to_owned));
+    let mut gave_up_count = 0;
+    let mut memory = None;
+    for line in output.lines() {
+        match serde_json::from_str(line)? {
+            CheckerLine::Row { history, median_ms, worst_ms, steps, gave_up } => {
+                let [median, worst] = [median_ms, worst_ms].map(|it| format!("{it:.2} ms"));
+                table.push([history, median, worst, steps.to_string()]);
+                gave_up_count += usize::from(gave_up);
+            }
+            CheckerLine::Memory { peak_memory } => memory = Some(peak_memory),
+        }
     }
+    let memory = memory.context("the benchmark has not run to its end")?;
     bench.figures.table("checker", table);
-    let gave_up = output.matches("gave up").count();
-    bench.figures.fact("histories for which a search gives up", gave_up);
-    bench.figures.fact("peak memory of the benchmark", find("of this process: (.*)", &output)?);
+    bench.figures.fact("histories for which a search gives up", gave_up_count);
+    bench.figures.fact("peak memory of the benchmark", memory);
     Ok(())
 }

@@ -6,15 +6,15 @@ use xshell::{Shell, cmd};
 use super::mutants::{catch_reliably, with_letters};
 use crate::figures::{Figures, share};
 use crate::python;
-use crate::shell::{self, ExitCodes, find};
+use crate::results::passed_points;
+use crate::shell;
 
 pub(crate) fn correct(sh: &Shell, figures: &mut Figures) -> Result<()> {
     for (labs, arguments) in [
         ("labs 1 to 4, under the virtual clock", "--extended --clock virtual"),
         ("lab 5", "5A 5B 5C 5R"),
     ] {
-        let output = cmd!(sh, "./grade.sh").args(arguments.split(' ')).read_expecting(&[0])?;
-        let points = find(r"^total (\d+ of \d+ points)", &output)?;
+        let points = passed_points(sh, cmd!(sh, "./grade.sh").args(arguments.split(' ')))?;
         figures.fact(format!("the extended reference in {labs}"), points);
     }
     for tests in ["5A", "5B 5R::links 5R::transfers_and_reads", "5C 5R::changes"] {

@@ -1,11 +1,12 @@
 //! The long checks of `./grade.sh cluster`. All processes listen on 127.0.0.1, and end by themselves.
 
 use anyhow::{Result, ensure};
+use serde::Deserialize;
 use xshell::{Shell, cmd};
 
 use crate::figures::{Figures, Table};
 use crate::setup::Toolset;
-use crate::shell::{self, ExitCodes, edit, find, root, tail};
+use crate::shell::{self, ExitCodes, edit, find, read_json, root, tail};
 use crate::workspace;
 
 /// A hand-out that shares the project's build.
@@ -45,8 +46,9 @@ pub(crate) fn page(sh: &Shell) -> Result<()> {
 pub(crate) fn correct(sh: &Shell, figures: &mut Figures) -> Result<()> {
     let mut table = table();
     for raft in ["raft", "selftest/independent/event-loop", "selftest/independent/pipeline"] {
-        let output = check(&solution(sh, raft)?, &["--kills", "200"], 0)?;
-        table.push(row(&format!("`{raft}`"), &output, "^PASS +(.*)")?);
+        let counts = check(&solution(sh, raft)?, &["--kills", "200"], 0)?;
+        let verdict = "the history is linearizable, and no acknowledged write is lost";
+        table.push(counts.row(&format!("`{raft}`"), verdict));
     }
     figures.table("cluster-correct", table);
     Ok(())
@@ -56,23 +58,33 @@ pub(crate) fn buggy(sh: &Shell, figures: &mut Figures) -> Result<()> {
     let mut table = table();
     let lab = solution(sh, "raft")?;
     edit(&lab, "raft/src/persist.rs", "log.entries()[self.terms.len()..]", "log.entries()[..0]")?;
-    let lost = r"acknowledged appends that a later read lacks: \d+";
-    table.push(row("a Raft that does not save its log", &check(&lab, &[], 1)?, lost)?);
+    let counts = check(&lab, &[], 1)?;
+    ensure!(0 < counts.lost_appends, "the check has found no lost append");
+    let lost = format!("acknowledged appends that a later read lacks: {}", counts.lost_appends);
+    table.push(counts.row("a Raft that does not save its log", &lost));
 
     let lab = solution(sh, "raft")?;
     let is_repeated = "id.number <= self.last_writes";
     edit(&lab, "kvraft/src/store.rs", is_repeated, &format!("id.number == 0 && {is_repeated}"))?;
-    let repeated = r"appends that a read has more than once: \d+";
-    table.push(row("a service without a request table", &check(&lab, &[], 1)?, repeated)?);
+    let counts = check(&lab, &[], 1)?;
+    ensure!(0 < counts.repeated_appends, "the check has found no repeated append");
+    let repeated = format!("appends that a read has more than once: {}", counts.repeated_appends);
+    table.push(counts.row("a service without a request table", &repeated));
     figures.table("cluster-buggy", table);
 
-    let of_skeleton = check(&hand_out(sh)?, &[], 1)?;
+    let of_skeleton = run_check(&hand_out(sh)?, &[], 1)?;
     find("not implemented yet", &of_skeleton)?;
     ensure!(!of_skeleton.contains("at serve/src/"), "the backtrace has frames of serve");
     Ok(())
 }
 
-fn check(lab: &Shell, flags: &[&str], exit_code: i32) -> Result<String> {
+fn check(lab: &Shell, flags: &[&str], exit_code: i32) -> Result<Counts> {
+    const FILE: &str = "../counts.json";
+    run_check(lab, &[flags, &["--json", FILE]].concat(), exit_code)?;
+    read_json(lab, FILE)
+}
+
+fn run_check(lab: &Shell, flags: &[&str], exit_code: i32) -> Result<String> {
     let output = cmd!(lab, "./grade.sh cluster 3 --check {flags...}")
         .env("TMPDIR", lab.create_dir("../clusters")?)
         .read_expecting(&[exit_code])?;
@@ -84,9 +96,17 @@ fn table() -> Table {
     Table::new(&["code", "kills", "answered operations", "verdict"])
 }
 
-/// Fails unless `output` matches the pattern `verdict`.
-fn row(code: &str, output: &str, verdict: &str) -> Result<[String; 4]> {
-    let kills = find(r"^total +kills: (\d+)", output)?;
-    let answered = find(r"operations with an answer: (\d+)", output)?;
-    Ok([code, kills, answered, find(verdict, output)?].map(str::to_owned))
+/// The file of `--json`.
+#[derive(Deserialize)]
+struct Counts {
+    kills: u64,
+    answered: u64,
+    lost_appends: u64,
+    repeated_appends: u64,
+}
+
+impl Counts {
+    fn row(&self, code: &str, verdict: &str) -> [String; 4] {
+        [code.to_owned(), self.kills.to_string(), self.answered.to_string(), verdict.to_owned()]
+    }
 }

@@ -6,7 +6,8 @@ use xshell::{Shell, cmd};
 use super::run::{Effort, Tally, build, run, stress};
 use super::table::{self, KnownBug, configurations};
 use crate::figures::Figures;
-use crate::shell::{self, ExitCodes, find, tail};
+use crate::results::{StressLog, passed_points};
+use crate::shell::{self, ExitCodes, tail};
 
 const RESULTS: &str = "target/other-rafts";
 /// Its design is far from the reference's.
@@ -81,16 +82,14 @@ pub(crate) fn grade_lab5(sh: &Shell, figures: &mut Figures) -> Result<()> {
     for library in configurations(sh)?.iter().filter(|it| it.features.contains("extensions")) {
         let battery = build(sh, &library.of, &library.features, "release")?;
         let grade = cmd!(sh, "./grade.sh --battery {battery}").args(&library.tests);
-        let output = grade.read_expecting(&[0])?;
-        let points = find(r"^total (\d+ of \d+ points)", &output)?;
-        figures.fact(format!("`{}` in lab 5", library.name()), points);
+        figures.fact(format!("`{}` in lab 5", library.name()), passed_points(sh, grade)?);
     }
     Ok(())
 }
 
 pub(crate) fn known_bugs(sh: &Shell, figures: &mut Figures) -> Result<()> {
     for library in table::read(sh)?.iter().filter(|it| !it.fails.is_empty()) {
-        for KnownBug { features, test, seeds, failures, symptom } in &library.fails {
+        for KnownBug { features, test, seeds, failures, shows } in &library.fails {
             let (battery, seeds) = (build(sh, library, features, "release")?, seeds.to_string());
             let results = shell::empty_folder(sh, RESULTS)?;
             // One bug can have several symptoms, so the search goes on after the first failure.
@@ -98,7 +97,9 @@ pub(crate) fn known_bugs(sh: &Shell, figures: &mut Figures) -> Result<()> {
                 cmd!(sh, "./grade.sh stress {test} --battery {battery} --out {results}/log")
                     .args(["--runs", &seeds, "--max-failures", &failures.to_string()])
                     .read_expecting(&[1])?;
-            ensure!(output.contains(symptom), "no run failed with `{symptom}`\n{}", tail(&output));
+            let log = StressLog::read(sh, results.join("log"))?;
+            let is_found = log.failures.iter().any(|failure| shows.is_in(failure));
+            ensure!(is_found, "no run failed with {shows:?}\n{}", tail(&output));
         }
         let what = format!("known bugs of `{}` that the battery finds", library.name);
         figures.fact(what, format!("all {}", library.fails.len()));

@@ -12,7 +12,8 @@ use xshell::{Shell, cmd};
 
 use super::table::{Configuration, FOLDER, Implementation, includes};
 use crate::cargo::{self, JSON};
-use crate::shell::{self, ExitCodes, VERDICTS, find, read_json};
+use crate::results::StressLog;
+use crate::shell::{self, ExitCodes, VERDICTS, read_json};
 
 /// How thoroughly to test.
 pub(crate) struct Effort<'a> {
@@ -39,13 +40,13 @@ impl Tally {
         self.runs - self.passed - self.inconclusive
     }
 
-    /// Reads a line like `total 1,618 runs: 1,585 passed, 33 failed; 12 runs a second`.
-    fn of_stress(name: String, output: &str) -> Result<Self> {
-        let total = find(r"^total ([\d,]+ runs?: [^;\n]*)", output)?.replace(',', "");
-        let count = |word| find(&format!(r"(\d+) {word}"), &total).unwrap_or("0").parse();
-        let (runs, passed, inconclusive) =
-            (count("run")?, count("passed")?, count("inconclusive")?);
-        Ok(Tally { name, runs, passed, inconclusive })
+    fn of_stress(name: String, log: &StressLog) -> Self {
+        Tally {
+            name,
+            runs: log.run_count(),
+            passed: log.count("pass"),
+            inconclusive: log.count("inconclusive"),
+        }
     }
 
     /// A planned run that did not happen, as for a crate that does not compile, counts as failed.
@@ -121,7 +122,7 @@ pub(super) fn stress(
     let log = format!("{}/{}-{inputs:08x}", effort.folder, configuration.name());
     let stress = stress.args(["--out", &log, "--resume", "--battery"]).arg(battery);
     let output = stress.read_expecting(VERDICTS)?;
-    let tally = Tally::of_stress(configuration.name(), &output)?;
+    let tally = Tally::of_stress(configuration.name(), &StressLog::read(sh, &log)?);
     if tally.passed < tally.runs {
         println!("{output}");
     }
@@ -149,17 +150,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-
-    #[test]
-    fn the_last_line_of_a_stress_run_is_read() -> Result<()> {
-        let output =
-            "2A::a  5  0\ntotal 1,618 runs: 1,584 passed, 33 failed, 1 inconclusive; 12 runs";
-        let tally = Tally::of_stress(String::new(), output)?;
-        assert_eq!((tally.runs, tally.failed(), tally.inconclusive), (1618, 33, 1));
-        assert_eq!(Tally::of_stress(String::new(), "total 1 run: 1 passed")?.failed(), 0);
-        assert!(Tally::of_stress(String::new(), "error[build]\n").is_err(), "nothing has run");
-        Ok(())
-    }
 
     #[test]
     fn a_test_without_runs_has_not_passed() {

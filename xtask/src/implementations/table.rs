@@ -2,6 +2,7 @@
 
 use anyhow::{Context, Result};
 use serde::Deserialize;
+use serde_json::Value;
 use xshell::Shell;
 
 const FILE: &str = "selftest/implementations.toml";
@@ -42,7 +43,27 @@ pub(super) struct KnownBug {
     pub(super) test: String,
     pub(super) seeds: u32,
     pub(super) failures: u32,
-    pub(super) symptom: String,
+    pub(super) shows: Symptom,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Symptom {
+    /// The name of a violation.
+    Violation(String),
+    /// A part of the library's own message.
+    Panic(String),
+}
+
+impl Symptom {
+    pub(super) fn is_in(&self, failure: &Value) -> bool {
+        match self {
+            Self::Violation(name) => failure["kind"]["violation"] == *name,
+            Self::Panic(message) => {
+                failure["kind"] == "panic" && failure["facts"].to_string().contains(message)
+            }
+        }
+    }
 }
 
 /// An implementation with some features, and the tests that it must pass.

@@ -8,7 +8,8 @@ use crate::checks::{
     serve,
 };
 use crate::figures::Figures;
-use crate::shell::{self, ExitCodes, find};
+use crate::results::StressLog;
+use crate::shell::{self, ExitCodes};
 use crate::{bench, ci, implementations as rafts, python, steps, validate};
 
 pub(super) enum Action {
@@ -105,19 +106,20 @@ pub(super) const STEPS: &[Step] = &[
     measure("bench::serve", "real servers", |sh, it| bench::publish(sh, "serve", it)),
 ];
 
-fn stress(sh: &Shell, arguments: &str, exit_codes: &[i32]) -> Result<String> {
+fn stress(sh: &Shell, arguments: &str, exit_codes: &[i32]) -> Result<StressLog> {
     let results = shell::empty_folder(sh, "target/stress")?;
     let arguments = arguments.split(' ');
     let stress = cmd!(sh, "./grade.sh stress {arguments...} --out {results}/log");
-    stress.read_expecting(exit_codes).inspect(|output| println!("{output}"))
+    stress.run_expecting(exit_codes)?;
+    StressLog::read(sh, results.join("log"))
 }
 
 fn reference_in_lab1(sh: &Shell, figures: &mut Figures) -> Result<()> {
     for (clock, seeds) in [("virtual", 1000), ("real", 3)] {
-        let output = stress(sh, &format!("1A 1B 1X 1R --clock {clock} --runs {seeds}"), &[0])?;
+        let log = stress(sh, &format!("1A 1B 1X 1R --clock {clock} --runs {seeds}"), &[0])?;
         figures.fact(
             format!("the reference in lab 1, under the {clock} clock"),
-            format!("no failure in {}", find(r"^total ([\d,]+ runs)", &output)?),
+            format!("no failure in {} runs", log.run_count()),
         );
     }
     Ok(())
