@@ -3,6 +3,8 @@
 use lab_record::Hint;
 use lab_rules::{Breach, rule};
 
+use crate::rule_id::RuleId;
+
 /// A hint that a trail has, with its [name](Hint::id).
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Advice {
@@ -11,10 +13,10 @@ pub(crate) struct Advice {
 }
 
 impl Advice {
-    pub(crate) fn into_hint(self, rule: Option<&str>) -> Hint {
+    pub(crate) fn into_hint(self, rule: Option<RuleId>) -> Hint {
         Hint {
             id: self.id.map(str::to_owned),
-            rule: rule.map(str::to_owned),
+            rule: rule.map(|it| it.as_str().to_owned()),
             words: self.words.to_owned(),
         }
     }
@@ -26,37 +28,49 @@ impl Advice {
 
 /// The hint for the `likeliest` rule. `of_trail` is a rule, and the hint that the trail has for it.
 pub(crate) fn hint(
-    likeliest: Option<&str>,
+    likeliest: Option<RuleId>,
+    proven: Option<RuleId>,
     breach: Option<Breach>,
-    of_trail: Option<(&str, &'static str)>,
+    of_trail: Option<(RuleId, &'static str)>,
 ) -> Option<Hint> {
-    let Some(id) = likeliest else { return Some(Advice::of_breach(breach?)?.into_hint(None)) };
-    let rule = rule(id)?;
-    let of_trail = of_trail.map(|(rule, words)| (rule, Advice { id: None, words }));
-    let of_breach = breach.and_then(|it| Some((*it.rules.first()?, Advice::of_breach(it)?)));
-    let advice = match of_trail.into_iter().chain(of_breach).find(|(rule, _)| *rule == id) {
-        Some((_, advice)) => advice,
-        None => Advice { id: Some(rule.id), words: rule.hint },
+    let mut of_breach = None;
+    if let Some(breach) = breach {
+        // The advice for a vague symptom is about finding the rule, and any other is about its main rule.
+        let fits = if breach.is_vague {
+            proven.is_none()
+        } else {
+            likeliest.is_some() || breach.rules.is_empty()
+        };
+        if fits {
+            of_breach = Advice::of_breach(breach);
+        }
+    }
+    let Some(likeliest) = likeliest else { return Some(of_breach?.into_hint(None)) };
+    let main_rule = breach.and_then(|it| RuleId::first_of(it.rules));
+    let advice = match (of_trail, of_breach) {
+        (Some((rule, words)), _) if rule == likeliest => Advice { id: None, words },
+        (_, Some(advice)) if main_rule == Some(likeliest) => advice,
+        _ => Advice { id: Some(likeliest.as_str()), words: rule(likeliest.as_str())?.hint },
     };
-    Some(advice.into_hint(Some(id)))
+    Some(advice.into_hint(Some(likeliest)))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn words(likeliest: &str, breach: Breach) -> String {
-        hint(Some(likeliest), Some(breach), None).expect("each rule has a hint").words
+    fn words(likeliest: RuleId, breach: Breach) -> String {
+        hint(Some(likeliest), None, Some(breach), None).expect("each rule has a hint").words
     }
 
     #[test]
     fn opposite_breaches_of_one_rule_get_opposite_hints() {
-        assert!(words("E1", Breach::VOTE_WITHOUT_WAIT).starts_with("restart"));
-        assert!(words("E1", Breach::ELECTION_TIMER_RESTARTED).contains("does not restart"));
+        assert!(words(RuleId::E1, Breach::VOTE_WITHOUT_WAIT).starts_with("restart"));
+        assert!(words(RuleId::E1, Breach::ELECTION_TIMER_RESTARTED).contains("does not restart"));
     }
 
     #[test]
     fn another_rule_keeps_its_own_hint() {
-        assert_eq!(words("E5", Breach::VOTE_WITHOUT_WAIT), rule("E5").expect("a rule").hint);
+        assert_eq!(words(RuleId::E5, Breach::VOTE_WITHOUT_WAIT), rule("E5").expect("a rule").hint);
     }
 }

@@ -1,15 +1,19 @@
 //! The likely cause of a failure. Nothing here decides a verdict: `lab-rules` has chosen the violation.
 //!
-//! `evidence` writes the trail from the trace of the run, and notes clues. `guesses` chooses the rules
-//! that a failure names, and `reasons` ranks them.
+//! `evidence` writes the trail from the trace of the run, and notes clues. `guesses` names the causes, and
+//! explains their order.
 
 #![forbid(unsafe_code)]
 
+mod earlier;
 mod evidence;
 mod guesses;
 mod hints;
 mod locks;
 mod reasons;
+mod rule_id;
+mod suspects;
 
-pub use guesses::Diagnosis;
+pub use guesses::{Diagnosis, Run};
 pub use reasons::Aim;
+pub use rule_id::RuleId;

@@ -3,17 +3,19 @@
 use labrt_host::watch::{ThreadReport, WaitReport};
 use labrt_host::{Failure, Operation};
 
+use crate::rule_id::RuleId;
+
 /// Checks L4 and L6: whether a thread of a server holds a lock that another thread needs, and has ended,
 /// or waits for something other than a lock. Then the other thread is late, whatever else is wrong.
-pub(crate) fn rule_of_held_lock(failure: &Failure) -> Option<&'static str> {
+pub(crate) fn rule_of_held_lock(failure: &Failure) -> Option<RuleId> {
     use Operation::{Ended, Join, Receive, Rpc, Send, Sleep, Spin};
     let waits = failure.threads.iter().filter_map(|thread| thread.waits.as_ref());
     let for_locks = waits.filter(|wait| is_for_lock(wait));
     let holders: Vec<u64> = for_locks.flat_map(|wait| wait.needs_threads.clone()).collect();
     let is_holder = |it: &&ThreadReport| it.machine.is_some() && holders.contains(&it.number);
     failure.threads.iter().filter(is_holder).find_map(|it| match it.waits.as_ref()?.operation {
-        Join | Receive | Rpc | Send | Sleep | Spin => Some("L4"),
-        Ended => Some("L6"),
+        Join | Receive | Rpc | Send | Sleep | Spin => Some(RuleId::L4),
+        Ended => Some(RuleId::L6),
         _ => None,
     })
 }
@@ -23,7 +25,7 @@ fn is_for_lock(wait: &WaitReport) -> bool {
 }
 
 /// Checks L4, L6 and L7: the rules that a deadlock may break, the most likely one first.
-pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [&'static str] {
+pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [RuleId] {
     let mut waits = cycle(failure);
     waits.retain(|(thread, _)| !thread.holds.is_empty());
     // While a cycle is confirmed, another server may run into the same one.
@@ -32,10 +34,10 @@ pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [&'static str] {
     match (waits.iter().all(|(_, wait)| is_for_lock(wait)), waits.len()) {
         // The threads wait for each other without any lock.
         (_, 0) => &[],
-        (true, 1) => &["L6"],
-        (true, _) => &["L7"],
+        (true, 1) => &[RuleId::L6],
+        (true, _) => &[RuleId::L7],
         // A channel without room is like a second lock: its receiver must not need the first one.
-        (false, _) => &["L4", "L7"],
+        (false, _) => &[RuleId::L4, RuleId::L7],
     }
 }
 

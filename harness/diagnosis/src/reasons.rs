@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use lab_rules::Violation;
 
 use crate::evidence::{Clue, Strength};
+use crate::rule_id::RuleId;
 
 /// The things that a test says about the rules which it may find broken.
 pub struct Aim {
@@ -20,10 +21,16 @@ pub struct Aim {
     pub is_aimed: bool,
 }
 
+impl Aim {
+    pub(crate) fn targets(&self, rule: &str) -> bool {
+        self.is_aimed && self.rules.contains(&rule)
+    }
+}
+
 /// A rule that may be broken.
 #[derive(Clone, Debug)]
 pub struct Guess {
-    pub rule: &'static str,
+    pub rule: RuleId,
     /// It continues the word "because".
     pub reason: String,
     /// Whether the run points to it, and not only the purpose of the test.
@@ -43,7 +50,7 @@ impl Guess {
     }
 }
 
-/// In the order in which a reader would like to hear them.
+/// The origin of a reason. A guess shows the reason from the first of these, which is the most specific.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Source {
     Trail,
@@ -55,16 +62,16 @@ enum Source {
 pub(crate) struct Reasons(Vec<(Source, Clue)>);
 
 impl Reasons {
-    fn add(&mut self, source: Source, rule: &'static str, strength: Strength, reason: String) {
+    fn add(&mut self, source: Source, rule: RuleId, strength: Strength, reason: String) {
         self.0.push((source, Clue { rule, strength, reason }));
     }
 
-    pub(crate) fn add_fact(&mut self, rule: &'static str, reason: &str) {
+    pub(crate) fn add_fact(&mut self, rule: RuleId, reason: &str) {
         self.add(Source::Symptom, rule, Strength::Sign, reason.to_owned());
     }
 
     /// `rule` explains both the failure and the earlier violation from which it has followed.
-    pub(crate) fn add_origin(&mut self, rule: &'static str) {
+    pub(crate) fn add_origin(&mut self, rule: RuleId) {
         self.add(
             Source::Symptom,
             rule,
@@ -81,33 +88,29 @@ impl Reasons {
         provoked: Option<&str>,
     ) {
         let reason = format!("{place} point to it");
-        if let Some(cause) = violation.likely_cause() {
+        if let Some(cause) = violation.likely_cause().and_then(RuleId::parse) {
             self.add(Source::Symptom, cause, Strength::Strong, reason.clone());
         }
         if !violation.breach.is_vague
-            && let Some(first) = violation.breach.rules.first()
+            && let Some(first) = RuleId::first_of(violation.breach.rules)
         {
             self.add_fact(first, &format!("{place} are typical when this rule is broken"));
         }
-        if let Some(suspect) = violation.suspect.filter(|suspect| Some(*suspect) != provoked) {
+        if violation.suspect != provoked
+            && let Some(suspect) = violation.suspect.and_then(RuleId::parse)
+        {
             self.add_fact(suspect, &reason);
         }
     }
 
-    /// A strong clue makes its rule one of the `suspects`.
-    pub(crate) fn add_clues(&mut self, clues: Vec<Clue>, suspects: &mut Vec<&'static str>) {
-        for clue in clues {
-            if clue.strength == Strength::Strong && !suspects.contains(&clue.rule) {
-                suspects.push(clue.rule);
-            }
-            self.0.push((Source::Trail, clue));
-        }
+    pub(crate) fn add_clue(&mut self, clue: Clue) {
+        self.0.push((Source::Trail, clue));
     }
 
     /// `provoked` is the rule that the scenario has named.
     pub(crate) fn add_test(&mut self, test: &Aim, provoked: Option<&'static str>) {
         let aim = if test.is_aimed { test.rules.first().copied() } else { None };
-        for rule in provoked.into_iter().chain(aim) {
+        for rule in provoked.into_iter().chain(aim).filter_map(RuleId::parse) {
             self.add(
                 Source::Test,
                 rule,
@@ -118,11 +121,11 @@ impl Reasons {
     }
 
     /// Those `candidates` that have a reason, the likeliest first. Their order decides a tie.
-    pub(crate) fn guesses(&self, candidates: &[&'static str]) -> Vec<Guess> {
+    pub(crate) fn guesses(&self, candidates: &[RuleId]) -> Vec<Guess> {
         let mut guesses: Vec<Guess> = Vec::new();
         for rule in candidates {
             if guesses.iter().all(|known| known.rule != *rule) {
-                guesses.extend(self.guess(rule));
+                guesses.extend(self.guess(*rule));
             }
         }
         guesses.sort_by_key(|guess| Reverse((guess.strength, guess.source_count)));
@@ -133,7 +136,7 @@ impl Reasons {
         guesses
     }
 
-    fn guess(&self, rule: &'static str) -> Option<Guess> {
+    fn guess(&self, rule: RuleId) -> Option<Guess> {
         let own = self.0.iter().filter(|(_, clue)| clue.rule == rule);
         let (_, best) =
             own.clone().min_by_key(|(source, clue)| (*source, Reverse(clue.strength)))?;
@@ -146,5 +149,39 @@ impl Reasons {
             strength,
             source_count: sources.len() as u32,
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rule_id::RuleId::{E5, E7, L5};
+
+    fn order(reasons: &[(Source, RuleId, Strength)]) -> Vec<RuleId> {
+        let mut all = Reasons::default();
+        for (source, rule, strength) in reasons {
+            all.add(*source, *rule, *strength, String::new());
+        }
+        all.guesses(&[E5, E7, L5]).iter().map(|it| it.rule).collect()
+    }
+
+    #[test]
+    fn a_strong_clue_beats_two_weak_sources_and_hides_a_single_one() {
+        let reasons = [
+            (Source::Symptom, E5, Strength::Sign),
+            (Source::Test, E5, Strength::Sign),
+            (Source::Trail, E7, Strength::Sign),
+            (Source::Trail, L5, Strength::Strong),
+        ];
+        assert_eq!(order(&reasons), [L5, E5]);
+        assert_eq!(order(&reasons[..3]), [E5, E7]);
+    }
+
+    #[test]
+    fn two_reasons_from_one_source_count_once() {
+        let clue = (Source::Trail, E7, Strength::Sign);
+        let symptom = (Source::Symptom, E5, Strength::Sign);
+        assert_eq!(order(&[clue, clue, symptom]), [E5, E7]);
+        assert_eq!(order(&[clue, (Source::Test, E7, Strength::Sign), symptom]), [E7, E5]);
     }
 }

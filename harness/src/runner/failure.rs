@@ -1,7 +1,7 @@
 //! Collects what a failed trial has left behind, as a [`lab_record::Failure`].
 
 use lab_cluster::{Notes, ServerStatus};
-use lab_diagnosis::Diagnosis;
+use lab_diagnosis::{Diagnosis, RuleId};
 use lab_picture::{Standing, micros};
 use lab_record::places::is_of_submission;
 use lab_record::{
@@ -126,7 +126,9 @@ impl Report<'_> {
             lab_record::FailureKind::Overloaded => {
                 "the machine was overloaded, so this run tells you nothing about your code"
             }
-            _ => self.diagnosis.symptom,
+            lab_record::FailureKind::WaitUnderLock => "a thread waits while it holds a lock",
+            lab_record::FailureKind::UnwrittenCode => lab_record::Failure::UNWRITTEN_CODE,
+            _ => self.breach().map_or(self.failure.kind.title(), |it| it.symptom),
         }
     }
 
@@ -159,7 +161,8 @@ impl Report<'_> {
     fn with_advice(&self, failure: lab_record::Failure) -> lab_record::Failure {
         let Diagnosis { proven, guesses, suspects, hint, .. } = &self.diagnosis;
         // A reader compares these with the facts, so the IDs alone would not help.
-        let in_words = |id: &str, reason: Option<String>| {
+        let in_words = |id: RuleId, reason: Option<String>| {
+            let id = id.as_str();
             Some(RuleText { id: id.to_owned(), text: rule(id)?.text.to_owned(), reason })
         };
 
@@ -171,7 +174,7 @@ impl Report<'_> {
                 .iter()
                 .filter_map(|it| in_words(it.rule, Some(it.reason.clone())))
                 .collect(),
-            suspects: suspects.iter().map(|id| (*id).to_owned()).collect(),
+            suspects: suspects.iter().map(|id| id.as_str().to_owned()).collect(),
             clarity: guesses.first().map_or(0, |guess| guess.clarity()),
             hint: hint.clone(),
             ..failure

@@ -7,7 +7,7 @@ use lab_cluster::{
     Choice, Choices, Dimension, Lab, Notes, Observer, Omissions, Referee, Submission, cpu_time,
 };
 use lab_coverage::Meter;
-use lab_diagnosis::Diagnosis;
+use lab_diagnosis::{Diagnosis, RuleId, Run};
 use lab_history::Evidence;
 use lab_picture::Picture;
 use lab_record::coverage::Coverage;
@@ -331,7 +331,13 @@ impl Runner<'_> {
             test: self.test,
             verdict: verdict(failure, &seen, overload, outcome.report.live_max as u64),
             replay: Replay { clock, seed: outcome.report.seed },
-            diagnosis: Diagnosis::of(failure, &outcome.findings, &seen, &self.test.aim(), trace),
+            diagnosis: Diagnosis::of(&Run {
+                failure,
+                findings: &outcome.findings,
+                notes: &seen,
+                test: self.test.aim(),
+                trace,
+            }),
             failure,
             findings: &outcome.findings,
             notes: &seen,
@@ -341,14 +347,14 @@ impl Runner<'_> {
         TestRun {
             verdict: report.verdict,
             figures: Figures::default(),
-            rule: report.diagnosis.proven,
+            rule: report.diagnosis.proven.map(RuleId::as_str),
             panicked: failure.kind == FailureKind::Panic
                 && failure.machine.is_some()
                 && report.verdict != Verdict::FrameworkError,
             has_waited_under_lock: failure.kind == FailureKind::WaitUnderLock,
             text: format!("{described}\n"),
             failure: Some(described),
-            guesses: report.diagnosis.guesses.iter().map(|guess| guess.rule).collect(),
+            guesses: report.diagnosis.guesses.iter().map(|guess| guess.rule.as_str()).collect(),
             fault_count: seen.steps.taken_numbers().len(),
             taken: seen.steps.taken_numbers(),
             dimensions: seen.dimensions.used.iter().map(|(it, _)| *it).collect(),

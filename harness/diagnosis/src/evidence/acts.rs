@@ -10,6 +10,7 @@ use labapi::SaveChange;
 
 use super::failed_run::{FailedRun, Strength};
 use super::last_write::{self, LastWrite, trigger_of};
+use crate::rule_id::RuleId::{self, *};
 
 /// Two critical sections matter for a violation if they are at most this much older. Stalls last long.
 pub(super) const RECENTLY: Duration = Duration::from_secs(1);
@@ -47,7 +48,7 @@ impl<'a> FailedRun<'a> {
         if suspect.is_some_and(|it| it.request.is_some() && it.is_of_snapshot())
             || violation.breach == Breach::VOTE_WITH_WRONG_LOG && self.has_only_appended(server)
         {
-            self.evidence.obeyed.push("A2");
+            self.evidence.obeyed.push(A2);
         }
         if let Some(action) = action {
             self.note_new_snapshot(trigger, action);
@@ -61,13 +62,13 @@ impl<'a> FailedRun<'a> {
             (Breach::VOTE_FORGOTTEN, ..) => {
                 if let Some(at) = self.last_restart(server) {
                     let reason = format!("{} restarted at {}", self.name(server), seconds(at));
-                    self.clue(&["P1"], Strength::Sign, &reason);
+                    self.clue(&[P1], Strength::Sign, &reason);
                 }
             }
             (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(action),
             _ => self.note_deliveries(server, violation),
         }
-        if violation.breach.rules.contains(&"A2")
+        if A2.is_among(violation.breach.rules)
             || [Breach::VOTE_AFTER_CRASH, Breach::VOTE_FOR_STALE_LOG].contains(&violation.breach)
         {
             self.explain_shorter_request(server);
@@ -180,7 +181,7 @@ impl<'a> FailedRun<'a> {
         self.tell_trigger(call.from, Trigger::Reply(place));
         if call.rpc.last().is_some() {
             self.clue(
-                &["R2"],
+                &[R2],
                 Strength::Sign,
                 "a follower has refused the leader's request with a later term",
             );
@@ -326,11 +327,11 @@ impl<'a> FailedRun<'a> {
         self.evidence.has_lost_write = last.is_lost();
         let (rule, hint) = match (last.is_lost(), write.is_of_snapshot()) {
             (true, true) => {
-                ("N2", "save the leader's snapshot itself, together with the compacted log")
+                (N2, "save the leader's snapshot itself, together with the compacted log")
             }
-            (true, false) => ("P1", "save each change before a request or a reply shows it"),
+            (true, false) => (P1, "save each change before a request or a reply shows it"),
             (false, _) => (
-                "P1",
+                P1,
                 "check that the save in the trail comes after the change, and that a restart reads all of it back",
             ),
         };
@@ -347,10 +348,10 @@ impl<'a> FailedRun<'a> {
 
 /// Whether the step that shows the violation has most likely decided wrongly on a correct state.
 fn is_wrong_decision(breach: Breach) -> bool {
-    match breach.rules.first().copied() {
-        Some("A1" | "A3" | "A4" | "E5" | "E6") => true,
-        Some("E10" | "N1" | "N2") => breach.is_proof,
-        Some("N4" | "N9") => breach != Breach::APPLIED_SET_BACK,
+    match RuleId::first_of(breach.rules) {
+        Some(A1 | A3 | A4 | E5 | E6) => true,
+        Some(E10 | N1 | N2) => breach.is_proof,
+        Some(N4 | N9) => breach != Breach::APPLIED_SET_BACK,
         _ => [Breach::VOTE_WITH_WRONG_LOG, Breach::VOTE_AFTER_CRASH].contains(&breach),
     }
 }

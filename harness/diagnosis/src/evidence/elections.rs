@@ -8,6 +8,7 @@ use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 
 use super::failed_run::{FailedRun, Strength};
 use super::text::{AT_ONCE, span};
+use crate::rule_id::RuleId::*;
 
 /// Every sensible election timeout is between these two.
 pub(super) const TIMEOUT_MIN: Duration = Duration::from_millis(150);
@@ -69,7 +70,7 @@ impl<'a> FailedRun<'a> {
             && requests.first().is_some_and(|first| first.sent + TIMEOUT_MAX < last.sent)
         {
             self.clue(
-                &["E2"],
+                &[E2],
                 Strength::Strong,
                 &format!("{name} keeps asking for votes in term {term}"),
             );
@@ -89,7 +90,7 @@ impl<'a> FailedRun<'a> {
             if !self.calls().any(has_led) {
                 // A rival may have ended its term before the last vote came.
                 if self.term_before(last.from, vote.delivered.unwrap_or_default()) == term {
-                    self.clue(&["E7"], Strength::Strong, &reason);
+                    self.clue(&[E7], Strength::Strong, &reason);
                 }
                 self.tell_timeless(last.from, words, self.resuming_line(vote));
             }
@@ -103,7 +104,7 @@ impl<'a> FailedRun<'a> {
                     "{} refused this candidate, and had not shown term {term} before",
                     self.name(refusal.to)
                 );
-                self.clue(&["E3", "E6"], Strength::Sign, &reason);
+                self.clue(&[E3, E6], Strength::Sign, &reason);
             }
         } else {
             self.tell_exchange("the last vote request is", last);
@@ -117,7 +118,7 @@ impl<'a> FailedRun<'a> {
         if TIMEOUT_MAX < first.sent && self.candidacies(group).any(is_twin) {
             let reason =
                 format!("several servers first asked for votes at {}", seconds(first.sent));
-            self.clue(&["S1"], Strength::Strong, &reason);
+            self.clue(&[S1], Strength::Strong, &reason);
         }
     }
 
@@ -134,7 +135,7 @@ impl<'a> FailedRun<'a> {
         // Once it has accepted a command, its election is not the problem.
         let has_led =
             self.actions(server).any(|action| matches!(action.kind, ActionKind::Accepts(_)));
-        let rule = if has_led { "C2" } else { "E7" };
+        let rule = if has_led { C2 } else { E7 };
         self.clue(
             &[rule],
             Strength::Strong,
@@ -170,7 +171,7 @@ impl<'a> FailedRun<'a> {
                 refused.len(),
                 seconds(since)
             );
-            self.clue(&["E1"], Strength::Strong, &format!("{words}, and has asked for no vote"));
+            self.clue(&[E1], Strength::Strong, &format!("{words}, and has asked for no vote"));
             return self.tell_exchange(&format!("{words}; the last one is"), last);
         }
         match last.filter(|last| last.sent == since) {
@@ -179,7 +180,7 @@ impl<'a> FailedRun<'a> {
                     "{name} asked for votes at {}, and has sent no request since",
                     seconds(since)
                 );
-                self.clue(&["E2"], Strength::Sign, &reason);
+                self.clue(&[E2], Strength::Sign, &reason);
             }
             Some(_) => {
                 let reason = format!("{name} has sent no request since {}", seconds(since));
@@ -195,14 +196,14 @@ impl<'a> FailedRun<'a> {
                             "{reason}; none of its waiting threads has run after {}",
                             seconds(last)
                         );
-                        self.clue(&["E2"], Strength::Strong, &reason);
+                        self.clue(&[E2], Strength::Strong, &reason);
                     }
-                    None => self.clue(&["E1", "E2"], Strength::Sign, &reason),
+                    None => self.clue(&[E1, E2], Strength::Sign, &reason),
                 }
             }
             None => {
                 let reason = format!("{name} has sent no request for {}", span(self.at - since));
-                self.clue(&["E9", "S1"], Strength::Sign, &reason);
+                self.clue(&[E9, S1], Strength::Sign, &reason);
             }
         }
         self.tell_waits(server);
@@ -238,12 +239,12 @@ impl<'a> FailedRun<'a> {
             let was_candidate = self
                 .candidacies(group)
                 .any(|it| it.from == server && it.rpc.term() == heard.rpc.term());
-            self.advise("E1", "restart the timer for each granted vote and for each request of the current leader, even if the logs do not match");
+            self.advise(E1, "restart the timer for each granted vote and for each request of the current leader, even if the logs do not match");
             self.clue(
                 if was_candidate && heard.is_accepted() && heard.rpc.last().is_some() {
-                    &["E11"]
+                    &[E11]
                 } else {
-                    &["E1"]
+                    &[E1]
                 },
                 Strength::Strong,
                 &reason,
@@ -252,7 +253,7 @@ impl<'a> FailedRun<'a> {
             self.explain_pause(heard, stood.sent);
         } else if self.calls().all(|call| call.rpc.last().is_none()) {
             let words = "no message of this run has the fields of AppendEntries".to_owned();
-            self.clue(&["E9"], Strength::Strong, &words);
+            self.clue(&[E9], Strength::Strong, &words);
             self.tell_timeless(Party::Test, words, None);
             self.tell_waits(heard.from);
         }
@@ -270,7 +271,7 @@ impl<'a> FailedRun<'a> {
         }
         let reason =
             format!("{leader} sent nothing to {follower} for {}", span(until - heard.sent));
-        self.clue(&["E9", "S1"], Strength::Sign, &reason);
+        self.clue(&[E9, S1], Strength::Sign, &reason);
         let thread = |call: &Call| call.sender.map(|it| it.thread);
         let is_stuck = |call: &&Call| {
             call.to != heard.to
@@ -287,7 +288,7 @@ impl<'a> FailedRun<'a> {
                 );
                 let asks_for_votes =
                     |call: &Call| call.rpc.is_vote() && thread(call) == thread(heard);
-                let rules: &[_] = if self.calls().any(asks_for_votes) { &["S1"] } else { &["S3"] };
+                let rules: &[_] = if self.calls().any(asks_for_votes) { &[S1] } else { &[S3] };
                 self.clue(rules, Strength::Strong, &words);
                 self.tell(heard.from, stuck.sent, words, self.sending_line(stuck));
             }
@@ -300,11 +301,11 @@ impl<'a> FailedRun<'a> {
                 if 1 < accepted_count && heard.delivered.is_some() {
                     let reason =
                         format!("{reason}, although `start` took {accepted_count} commands");
-                    self.clue(&["K10"], Strength::Strong, &reason);
+                    self.clue(&[K10], Strength::Strong, &reason);
                 }
                 if heard.delivered.is_some() {
                     self.clue(
-                        &["E9"],
+                        &[E9],
                         Strength::Strong,
                         &format!("{reason}, although it had received the reply"),
                     );

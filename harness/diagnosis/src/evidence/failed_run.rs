@@ -14,6 +14,7 @@ use labrt_host::{Failure, FailureKind, Finding};
 
 use super::timeline::Timeline;
 use crate::hints::Advice;
+use crate::rule_id::RuleId;
 
 /// The result of the search.
 #[derive(Clone, Debug, Default)]
@@ -24,7 +25,7 @@ pub(crate) struct Explanation {
     pub(crate) focus: Vec<String>,
     pub(crate) clues: Vec<Clue>,
     /// The rules that the steps of the trail have obeyed. Their hints would ask for what the code does.
-    pub(crate) obeyed: Vec<&'static str>,
+    pub(crate) obeyed: Vec<RuleId>,
     /// Whether the trail ends at a thread that runs, and does the wrong thing. Idle ones explain nothing then.
     pub(super) has_wrong_step: bool,
     /// Whether the wrong state comes from a write that a crash has undone.
@@ -33,13 +34,13 @@ pub(crate) struct Explanation {
     /// The hint if the trail ends at a line that explains the failure without any rule.
     pub(crate) blame: Option<Advice>,
     /// A rule, and a hint for it that fits this trail better than its usual one.
-    pub(crate) advice: Option<(&'static str, &'static str)>,
+    pub(crate) advice: Option<(RuleId, &'static str)>,
 }
 
 /// A fact of this run that points to a rule.
 #[derive(Clone, Debug)]
 pub(crate) struct Clue {
-    pub(crate) rule: &'static str,
+    pub(crate) rule: RuleId,
     pub(crate) strength: Strength,
     pub(crate) reason: String,
 }
@@ -193,12 +194,12 @@ impl<'a> FailedRun<'a> {
         Fact { server, client, source, link, ..Fact::new(FactKind::Seen, words) }
     }
 
-    pub(super) fn clue(&mut self, rules: &[&'static str], strength: Strength, reason: &str) {
-        let clue = |rule: &&'static str| Clue { rule, strength, reason: reason.to_owned() };
+    pub(super) fn clue(&mut self, rules: &[RuleId], strength: Strength, reason: &str) {
+        let clue = |rule: &RuleId| Clue { rule: *rule, strength, reason: reason.to_owned() };
         self.evidence.clues.extend(rules.iter().map(clue));
     }
 
-    pub(super) fn advise(&mut self, rule: &'static str, hint: &'static str) {
+    pub(super) fn advise(&mut self, rule: RuleId, hint: &'static str) {
         self.evidence.advice = Some((rule, hint));
     }
 

@@ -5,6 +5,8 @@ use lab_rules::Breach;
 use lab_trace::{ActionKind, Call, ServerAction, Trace, Trigger};
 use labapi::SaveChange;
 
+use crate::rule_id::RuleId::{self, *};
+
 /// A part of the state of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
@@ -18,13 +20,13 @@ pub(super) enum State {
 impl State {
     /// `None` if the wrong step depends on variables that no save or message shows, such as the match index.
     pub(super) fn behind(breach: Breach) -> Option<Self> {
-        let is_about_term = breach.rules.contains(&"E5") || breach.rules.contains(&"E10");
-        Some(match *breach.rules.first()? {
-            "C3" | "N4" | "N8" if breach.rules.contains(&"N8") => Self::Applied,
-            "N1" | "N2" | "N3" | "N4" | "N7" | "N9" => Self::Snapshot,
-            "E6" if breach == Breach::VOTE_WITHHELD => Self::TermAndVote,
-            "E3" | "E5" | "E10" | "P1" if is_about_term => Self::TermAndVote,
-            "A1" | "A2" | "A3" | "A4" | "A6" | "C7" | "E6" | "N5" | "P1" | "P2" => Self::Log,
+        let is_about_term = E5.is_among(breach.rules) || E10.is_among(breach.rules);
+        Some(match RuleId::first_of(breach.rules)? {
+            C3 | N4 | N8 if N8.is_among(breach.rules) => Self::Applied,
+            N1 | N2 | N3 | N4 | N7 | N9 => Self::Snapshot,
+            E6 if breach == Breach::VOTE_WITHHELD => Self::TermAndVote,
+            E3 | E5 | E10 | P1 if is_about_term => Self::TermAndVote,
+            A1 | A2 | A3 | A4 | A6 | C7 | E6 | N5 | P1 | P2 => Self::Log,
             _ => return None,
         })
     }

@@ -10,6 +10,7 @@ use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
 use super::failed_run::{FailedRun, Strength};
 use super::text::{AT_ONCE, LATE};
+use crate::rule_id::RuleId::*;
 
 /// Calls between two groups still go on if the last one is at most this old.
 const RECENTLY: Duration = Duration::from_secs(2);
@@ -79,7 +80,7 @@ impl<'a> FailedRun<'a> {
                 last.got,
                 latest.number
             );
-            self.clue(&["M11"], Strength::Strong, &words);
+            self.clue(&[M11], Strength::Strong, &words);
             self.tell(client, last.at, words, None);
         }
         is_stale
@@ -142,7 +143,7 @@ impl<'a> FailedRun<'a> {
         let reason = format!(
             "{name} has received configuration {number}, which moves no shard between it and another group"
         );
-        self.clue(&["M10", "M2"], Strength::Sign, &reason);
+        self.clue(&[M10, M2], Strength::Sign, &reason);
         self.note_new_leader(group, Duration::ZERO);
     }
 
@@ -185,11 +186,11 @@ impl<'a> FailedRun<'a> {
         self.tell_exchange(&format!("{words}; one of the last is"), shown);
         if self.at <= last.sent + RECENTLY {
             let reason = format!("{from} and {to} repeat their calls, and the move does not end");
-            return self.clue(&["M8", "M5", "M2"], Strength::Sign, &reason);
+            return self.clue(&[M8, M5, M2], Strength::Sign, &reason);
         }
         let reason = format!("the calls between {from} and {to} ended at {}", seconds(last.sent));
 
-        self.clue(&["M8", "M12", "M5"], Strength::Sign, &reason);
+        self.clue(&[M8, M12, M5], Strength::Sign, &reason);
         self.note_late_reply(step, last.sent);
         self.note_early_confirmation(step, &calls);
 
@@ -215,7 +216,7 @@ impl<'a> FailedRun<'a> {
         if let Some(call) = calls.iter().rfind(is_early) {
             let words =
                 format!("{} saved its log for this call, and answered at once", self.name(call.to));
-            self.clue(&["M12"], Strength::Strong, &words);
+            self.clue(&[M12], Strength::Strong, &words);
             self.tell_exchange(&format!("{words}:"), call);
         }
     }
@@ -237,7 +238,7 @@ impl<'a> FailedRun<'a> {
             "the calls ended when {} got a reply from before this move",
             self.name(call.from)
         );
-        self.clue(&["M5"], Strength::Strong, &reason);
+        self.clue(&[M5], Strength::Strong, &reason);
     }
 
     /// Notes a source group that went on to the configuration of `step` before it can have got the
@@ -264,7 +265,7 @@ impl<'a> FailedRun<'a> {
                 step.number,
                 self.group_name(arrival.from)
             );
-            self.clue(&["M2"], Strength::Strong, &words);
+            self.clue(&[M2], Strength::Strong, &words);
             self.tell(Party::Test, after, words, None);
         }
     }
@@ -275,7 +276,7 @@ impl<'a> FailedRun<'a> {
             "{from} and {to} have not called each other since configuration {}",
             step.number
         );
-        self.clue(&["M8", "M2"], Strength::Sign, &words);
+        self.clue(&[M8, M2], Strength::Sign, &words);
 
         self.tell_final(Party::Test, words, None);
         let is_transfer = |call: &&Call| {
@@ -313,7 +314,7 @@ impl<'a> FailedRun<'a> {
             let words = format!(
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"
             );
-            self.clue(&["M8"], Strength::Strong, &words);
+            self.clue(&[M8], Strength::Strong, &words);
             self.tell(leader, elected.sent, words, None);
         }
     }

@@ -14,6 +14,7 @@ use labrt_host::Operation as Wait;
 use super::failed_run::{FailedRun, Line, Strength};
 use super::text::{AT_ONCE, span};
 use super::writes::written;
+use crate::rule_id::RuleId::*;
 
 /// A handler or a clerk that has done nothing for this long is stuck.
 const TIMEOUT: Duration = Duration::from_secs(2);
@@ -123,9 +124,9 @@ impl<'a> FailedRun<'a> {
             };
             let has_started = self.actions(call.to).any(is_its_save);
             let rules: &[_] = match (is_read && !has_started, operation.input().is_some()) {
-                (true, true) => &["K1"],
-                (true, false) => &["G3"],
-                (false, _) => &["K9"],
+                (true, true) => &[K1],
+                (true, false) => &[G3],
+                (false, _) => &[K9],
             };
             let is_prompt = call.answered() < call.arrived.map(|at| at + AT_ONCE);
             if is_read || is_prompt {
@@ -137,18 +138,14 @@ impl<'a> FailedRun<'a> {
             let reason =
                 format!("{} sent a new entry while it handled this query", self.name(call.to));
             if self.entry_during(call).is_some() {
-                self.clue(&["G1"], Strength::Strong, &reason);
+                self.clue(&[G1], Strength::Strong, &reason);
             }
         } else if violation.breach == Breach::CONFIG_DIFFERS {
             let leads =
                 |other: &&Call| other.rpc.last().is_some() && other.from.group() == call.to.group();
             let name = self.name(call.to);
             if self.calls().filter(leads).all(|other| other.from == call.to) {
-                self.clue(
-                    &["G3"],
-                    Strength::Strong,
-                    &format!("only {name} has sent AppendEntries"),
-                );
+                self.clue(&[G3], Strength::Strong, &format!("only {name} has sent AppendEntries"));
             }
         }
         if !self.notes.groups.iter().any(|group| group.has_raft) {
@@ -186,7 +183,7 @@ impl<'a> FailedRun<'a> {
         let has_given_up = calls.iter().any(has_same_reply);
         if has_given_up {
             let reason = "the clerk returned after a reply like an earlier one, after which it had asked again";
-            self.clue(&["K7"], Strength::Strong, reason);
+            self.clue(&[K7], Strength::Strong, reason);
         }
         has_given_up
     }
@@ -235,7 +232,7 @@ impl<'a> FailedRun<'a> {
                 operation.client
             );
             let is_sharded = !self.trace.configs.is_empty();
-            self.clue(if is_sharded { &["M11"] } else { &["K7"] }, Strength::Strong, &words);
+            self.clue(if is_sharded { &[M11] } else { &[K7] }, Strength::Strong, &words);
             return self.tell_exchange(&format!("{words}; it sends"), recent[recent.len() - 1]);
         }
         let answered =
@@ -284,7 +281,7 @@ impl<'a> FailedRun<'a> {
             let at = seconds(first.arrived.unwrap_or_default());
             words += &format!("; it did when it got this operation at {at}");
             let reason = format!("{name} answered a repeated request, and sent no entry for it");
-            let rule = if operation.input().is_some() { "K3" } else { "G1" };
+            let rule = if operation.input().is_some() { K3 } else { G1 };
             self.clue(&[rule], Strength::Strong, &reason);
         }
         self.tell_timeless(last.to, words, Line::passed(self.last_line_of_handler(last)));
@@ -335,7 +332,7 @@ impl<'a> FailedRun<'a> {
         let Some(wait) = threads.iter().find(is_handler).and_then(|it| it.waits.as_ref()) else {
             if last.delivered.is_some() {
                 self.clue(
-                    &["K7", "V4"],
+                    &[K7, V4],
                     Strength::Sign,
                     "the clerk has received a reply, and neither returns nor asks again",
                 );
@@ -357,18 +354,18 @@ impl<'a> FailedRun<'a> {
                     let words = format!(
                         "{name} had shown term {term} when it got the request, and has shown term {later} since"
                     );
-                    (&["K2"], Strength::Sign, words)
+                    (&[K2], Strength::Sign, words)
                 }
                 Some(index) if self.commit_of(group) < index => return self.follow_entry(group),
                 Some(index) => {
                     let words = format!(
                         "{name} has sent and committed index {index} since the request came"
                     );
-                    (&["K2", "K4"], Strength::Sign, words)
+                    (&[K2, K4], Strength::Sign, words)
                 }
                 None => {
                     let words = format!("{name} has sent no new entry since the request came");
-                    (&["G1", "K2"], Strength::Sign, words)
+                    (&[G1, K2], Strength::Sign, words)
                 }
             };
             self.clue(rules, strength, &format!("{words}, but the handler still waits"));

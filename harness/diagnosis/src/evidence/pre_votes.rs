@@ -11,6 +11,7 @@ use labapi::State;
 use super::elections::{TIMEOUT_MAX, TIMEOUT_MIN};
 use super::failed_run::{FailedRun, Strength};
 use super::text::span;
+use crate::rule_id::RuleId::*;
 
 impl<'a> FailedRun<'a> {
     /// `server` has raised its term without a majority, or has lost leadership to a server that has.
@@ -61,9 +62,9 @@ impl<'a> FailedRun<'a> {
                 "{} had just sent or accepted AppendEntries, and answered with the candidate's term",
                 self.name(late.to)
             );
-            self.clue(&["Q2"], Strength::Strong, &reason);
+            self.clue(&[Q2], Strength::Strong, &reason);
             self.advise(
-                "Q2",
+                Q2,
                 "while you have a leader, refuse a real vote too, before you look at its term",
             );
         } else if let Some(Trigger::Request(order)) = trigger
@@ -71,10 +72,10 @@ impl<'a> FailedRun<'a> {
         {
             let reason =
                 format!("{name} started an election after an old request had arrived again");
-            self.clue(&["T1"], Strength::Strong, &reason);
-            self.advise("T1", "ignore a TimeoutNow request from an earlier term");
+            self.clue(&[T1], Strength::Strong, &reason);
+            self.advise(T1, "ignore a TimeoutNow request from an earlier term");
         } else if self.calls().all(|it| it.rpc != Rpc::PreVote) {
-            self.clue(&["Q1"], Strength::Strong, "no request of this run is named as a pre-vote");
+            self.clue(&[Q1], Strength::Strong, "no request of this run is named as a pre-vote");
         } else if let Some(grant) =
             last_grant.filter(|it| Some(stood.sent.saturating_sub(TIMEOUT_MIN)) < it.delivered)
         {
@@ -86,11 +87,11 @@ impl<'a> FailedRun<'a> {
                 let (peers, time) = (counted(count, "peer", "peers"), span(TIMEOUT_MAX));
                 let reason =
                     format!("only {peers} had granted {name} a pre-vote in the {time} before");
-                self.clue(&["Q1"], Strength::Sign, &reason);
+                self.clue(&[Q1], Strength::Sign, &reason);
             }
         } else if self.calls().any(is_granted) {
             let reason = format!("{name} had received no granted pre-vote just before");
-            self.clue(&["Q1"], Strength::Sign, &reason);
+            self.clue(&[Q1], Strength::Sign, &reason);
         }
     }
 
@@ -100,18 +101,18 @@ impl<'a> FailedRun<'a> {
         if self.has_changed_voter(call) {
             let reason =
                 format!("{} saved a new state while it handled a pre-vote", self.name(call.to));
-            self.clue(&["Q1"], Strength::Strong, &reason);
+            self.clue(&[Q1], Strength::Strong, &reason);
         } else if let Some(time) = self.had_leader(call.to, call.arrived) {
             let (voter, time) = (self.name(call.to), span(time));
             let reason =
                 format!("{voter} granted it {time} after it had sent or accepted AppendEntries");
-            self.clue(&["Q2"], Strength::Strong, &reason);
+            self.clue(&[Q2], Strength::Strong, &reason);
         } else if let Some(time) = self.had_leader(call.from, call.delivered) {
             let (name, time) = (self.name(call.from), span(time));
             let reason =
                 format!("{name} got that reply {time} after it had sent or accepted AppendEntries");
-            self.clue(&["Q2"], Strength::Strong, &reason);
-            self.advise("Q2", "a pre-vote ends when you hear a leader; ignore its later replies");
+            self.clue(&[Q2], Strength::Strong, &reason);
+            self.advise(Q2, "a pre-vote ends when you hear a leader; ignore its later replies");
             self.timeline.focus_on(self.resuming_line(call).source);
         }
     }
@@ -126,7 +127,7 @@ impl<'a> FailedRun<'a> {
         }) {
             self.tell_exchange(&format!("the last request of {name} as a leader is"), last);
             let reason = format!("{name} has stopped leading, and is still in term {term}");
-            self.clue(&["Q4"], Strength::Strong, &reason);
+            self.clue(&[Q4], Strength::Strong, &reason);
         } else if let Some(pre_vote) = self.calls().rfind(|it| self.has_changed_voter(it)) {
             self.explain_answer_to_pre_vote(pre_vote);
         }
@@ -168,7 +169,7 @@ impl<'a> FailedRun<'a> {
             span(time),
             self.name(heartbeat.to)
         );
-        self.clue(&["Q4"], Strength::Strong, &reason);
+        self.clue(&[Q4], Strength::Strong, &reason);
         self.tell(leader, heartbeat.sent, reason, self.sending_line(heartbeat));
     }
 
@@ -206,12 +207,12 @@ impl<'a> FailedRun<'a> {
         if has_won {
             let reason =
                 format!("{name} has received `vote_granted` from enough servers for a majority");
-            self.clue(&[if its_term == own_term { "Q1" } else { "Q3" }], Strength::Strong, &reason);
+            self.clue(&[if its_term == own_term { Q1 } else { Q3 }], Strength::Strong, &reason);
             self.tell_timeless(server, reason, self.resuming_line(shown));
         } else if own_term < its_term && asked_term <= Some(its_term) {
             let reason =
                 format!("{voter} has shown term {its_term}, and {name} asks for no later one");
-            self.clue(&["Q3"], Strength::Strong, &reason);
+            self.clue(&[Q3], Strength::Strong, &reason);
             if reply.term == Some(its_term) {
                 self.tell_timeless(server, reason, self.resuming_line(shown));
             }
@@ -223,9 +224,9 @@ impl<'a> FailedRun<'a> {
             let (sender, request) = (self.name(pre_vote.from), pre_vote.request_in_words());
             let reason =
                 format!("{sender} has shown an entry of term {held}, and later sent {request}");
-            self.clue(&["Q1"], Strength::Strong, &reason);
+            self.clue(&[Q1], Strength::Strong, &reason);
             self.advise(
-                "Q1",
+                Q1,
                 "a pre-vote names the last entry like a vote, also if a snapshot covers it",
             );
         } else if TIMEOUT_MAX < silence {
@@ -233,7 +234,7 @@ impl<'a> FailedRun<'a> {
                 "{voter} refused, and had sent or accepted no AppendEntries for {}",
                 span(silence)
             );
-            self.clue(&["Q2"], Strength::Strong, &reason);
+            self.clue(&[Q2], Strength::Strong, &reason);
         }
         true
     }

@@ -6,6 +6,7 @@ use lab_rules::{Breach, OpenRead, counted, seconds};
 use lab_trace::{ActionKind, Call, line_of};
 
 use super::failed_run::{FailedRun, Strength};
+use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
     pub(super) fn explain_read(
@@ -31,13 +32,13 @@ impl FailedRun<'_> {
                 "{} has no peers, so it gets no reply that it could count",
                 self.name(server)
             );
-            self.clue(&["F2"], Strength::Strong, &reason);
-            self.advise("F2", "a single server is a majority: it commits its no-op entry and confirms a read at once");
+            self.clue(&[F2], Strength::Strong, &reason);
+            self.advise(F2, "a single server is a majority: it commits its no-op entry and confirms a read at once");
         } else if let Some((leader, term)) = self.leader(group)
             && self.trace.entries.keys().all(|(_, _, of)| *of != term)
         {
             let reason = format!("{} has sent no entry of its term {term}", self.name(leader));
-            self.clue(&["F1"], Strength::Strong, &reason);
+            self.clue(&[F1], Strength::Strong, &reason);
         }
         if let Some(context) = action.context {
             self.tell_trigger(server, context.trigger);
@@ -82,31 +83,28 @@ impl FailedRun<'_> {
             let reason = format!(
                 "{name} has shown no later term than {own_term}; its requests since the call have brought a success from {peers}"
             );
-            self.clue(&["F2"], Strength::Strong, &reason);
+            self.clue(&[F2], Strength::Strong, &reason);
             self.tell_final(server, reason, None);
             let voters = self.notes.voters.get(&group).map(|it| members(it.at(index)));
             if voters.is_some_and(|it| !it.contains(&read.server)) {
                 self.advise(
-                    "F2",
+                    F2,
                     "count only the present voters, and yourself only if you are one of them",
                 );
             }
         } else if newest.from == server && delivery.at <= newest.sent {
             let reason =
                 format!("index {index} was applied before {name} began to lead term {term}");
-            self.clue(&["F1"], Strength::Strong, &reason);
+            self.clue(&[F1], Strength::Strong, &reason);
         } else if newest.from != server {
             self.clue(
-                &["F2"],
+                &[F2],
                 Strength::Strong,
                 &format!(
                     "{name} answered, although {leader} has sent AppendEntries in term {term}"
                 ),
             );
-            self.advise(
-                "F2",
-                "a follower declines a read, or asks its leader for a confirmed index",
-            );
+            self.advise(F2, "a follower declines a read, or asks its leader for a confirmed index");
         }
     }
 

@@ -13,6 +13,7 @@ use labgob::Value;
 use super::failed_run::{FailedRun, Strength};
 use super::text::span;
 use super::writes::{Logged, contains, written};
+use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
     /// Notes an answer to a read that its server could not give yet, or no longer. Returns whether it is
@@ -33,14 +34,14 @@ impl FailedRun<'_> {
             self.entry_during(call).filter(is_minority)
         {
             (
-                &["K9", "K2"],
+                &[K9, K2],
                 format!(
                     "{name} answered before a majority had acknowledged index {index}, and the clerk took that answer"
                 ),
             )
         } else if let Some(waited) = wait_for_bare_reply(call) {
             (
-                &["K9"],
+                &[K9],
                 format!(
                     "{name} answered with a single word after {}, and the clerk took that for the value",
                     span(waited)
@@ -51,7 +52,7 @@ impl FailedRun<'_> {
                 |it: &Call| it.to == call.to && it.rpc.is_snapshot() && it.reply.is_some();
             (
                 // A snapshot that is merged into the old state leaves the old shards there.
-                if self.calls().any(is_snapshot) { &["M3", "M9"] } else { &["M3"] },
+                if self.calls().any(is_snapshot) { &[M3, M9] } else { &[M3] },
                 format!(
                     "{name} answered after its group had received configuration {number}, which gives the shard to another"
                 ),
@@ -88,7 +89,7 @@ impl FailedRun<'_> {
         };
         if let Some((key, text)) = writes().find(is_foreign) {
             let words = format!("the reply has `{text}`, which was written to key `{key}`");
-            self.clue(&["K2"], Strength::Strong, &words);
+            self.clue(&[K2], Strength::Strong, &words);
             self.tell_timeless(call.to, words, None);
             return true;
         }
@@ -137,7 +138,7 @@ impl FailedRun<'_> {
                 "{} logged the write before it had received a configuration that gives it the shard",
                 self.group_name(copy.group)
             );
-            self.clue(&["M3"], Strength::Strong, &words);
+            self.clue(&[M3], Strength::Strong, &words);
             self.tell_timeless(copy.entry.by, words, None);
         }
     }
@@ -165,11 +166,11 @@ impl FailedRun<'_> {
             let reason = format!(
                 "{name} logged the write after it had received configuration {number}, which takes the shard away"
             );
-            self.clue(&["M3", "M4"], Strength::Sign, &reason);
+            self.clue(&[M3, M4], Strength::Sign, &reason);
 
             self.tell_timeless(copy.entry.by, reason, None);
         } else if leaves.is_some() {
-            self.clue(&["M4", "M2", "M1", "M5"], Strength::Sign, &moved);
+            self.clue(&[M4, M2, M1, M5], Strength::Sign, &moved);
         }
         self.tell(Party::Test, step.at, moved, None);
     }
@@ -200,7 +201,7 @@ impl FailedRun<'_> {
             self.name(action.by),
             seconds(action.at)
         );
-        self.clue(&["K8", "M9"], Strength::Sign, &words);
+        self.clue(&[K8, M9], Strength::Sign, &words);
         self.tell(action.by, action.at, words, None);
         true
     }

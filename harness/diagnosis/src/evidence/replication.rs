@@ -11,6 +11,7 @@ use labrt_host::watch::ThreadReport;
 
 use super::failed_run::{FailedRun, Strength};
 use super::text::{LATE, span};
+use crate::rule_id::RuleId::*;
 
 /// A server that has known of a commit for this long should have applied it.
 const TIMEOUT: Duration = Duration::from_millis(400);
@@ -63,7 +64,7 @@ impl<'a> FailedRun<'a> {
             let words = format!(
                 "{name} has announced commit index {announced}, and has not applied index {index}"
             );
-            self.clue(&["C4", "S2"], Strength::Sign, &words);
+            self.clue(&[C4, S2], Strength::Sign, &words);
             self.tell_timeless(leader, words, None);
             self.tell_applier(leader, journey.since);
         }
@@ -166,19 +167,19 @@ impl<'a> FailedRun<'a> {
         if first.rpc.is_snapshot() && !self.actions(server).any(saves_it) {
             let reason =
                 format!("{name} has answered a snapshot up to index {index}, and saved none");
-            self.clue(&["N4"], Strength::Strong, &reason);
-            self.advise("N4", "ignore a snapshot only if you have committed its last entry");
+            self.clue(&[N4], Strength::Strong, &reason);
+            self.advise(N4, "ignore a snapshot only if you have committed its last entry");
         } else if news.iter().all(|(_, call)| call.rpc.is_heartbeat()) {
             let reason = format!("only heartbeats told {name} that index {index} is committed");
-            self.clue(&["A1", "A5", "C4"], Strength::Sign, &reason);
+            self.clue(&[A1, A5, C4], Strength::Sign, &reason);
             self.advise(
-                "C4",
+                C4,
                 "a heartbeat must advance commit_index too, and that must wake the applier",
             );
         }
         if !woke {
             let reason = format!("nothing has woken the applier thread of {name}");
-            self.clue(&["C4", "S2"], Strength::Sign, &reason);
+            self.clue(&[C4, S2], Strength::Sign, &reason);
         }
         true
     }
@@ -211,7 +212,7 @@ impl<'a> FailedRun<'a> {
                 "thread '{}' of {name} took a lock twice before it waited, and another thread took one in between",
                 report.name
             );
-            self.clue(&["S2"], Strength::Strong, &words);
+            self.clue(&[S2], Strength::Strong, &words);
             self.tell_final(server, words, line_of(gap.second));
         }
         since < wait.since || !Self::waits_for_news(wait.operation) || thread.is_none()
@@ -229,7 +230,7 @@ impl<'a> FailedRun<'a> {
             "a majority has acknowledged index {}, and {name} has announced no commit of it",
             journey.index
         );
-        self.clue(&["C2", "C6", "C5"], Strength::Sign, &reason);
+        self.clue(&[C2, C6, C5], Strength::Sign, &reason);
 
         self.tell_timeless(journey.leader, words, self.resuming_line(last));
         self.note_dropped_reply(last);
@@ -243,7 +244,7 @@ impl<'a> FailedRun<'a> {
                 "that reply took {}, and the thread that got it has taken no lock and woken nobody since",
                 span(took)
             );
-            self.clue(&["S3"], Strength::Strong, &words);
+            self.clue(&[S3], Strength::Strong, &words);
             self.tell_timeless(call.from, words, self.sending_line(call));
         }
     }
@@ -260,7 +261,7 @@ impl<'a> FailedRun<'a> {
         let Some(last) = recent.last().filter(|last| self.at < last.sent + 2 * TIMEOUT) else {
             let words =
                 format!("{leader} has recently sent no AppendEntries and no snapshot to {name}");
-            self.clue(&["R3", "S3", "N6"], Strength::Sign, &words);
+            self.clue(&[R3, S3, N6], Strength::Sign, &words);
             return match all.last() {
                 Some(last) => {
                     self.tell_exchange(&format!("the last request of {leader} to {name} is"), last);
@@ -274,7 +275,7 @@ impl<'a> FailedRun<'a> {
             };
         };
         if Some(journey.index) <= last.rpc.last() && 1 < recent.len() {
-            self.evidence.obeyed.push("R3");
+            self.evidence.obeyed.push(R3);
         }
         if !refusals.is_empty() {
             self.evidence.has_wrong_step = self.at < refusals[0].sent + 2 * TIMEOUT;
@@ -288,7 +289,7 @@ impl<'a> FailedRun<'a> {
             journey.index
         );
         if last.rpc.last() < Some(journey.index) {
-            self.clue(&["R3", "N6"], Strength::Sign, &words);
+            self.clue(&[R3, N6], Strength::Sign, &words);
         }
         if let Some(answered) = answered.last() {
             self.tell_exchange("the last answered request is", answered);
@@ -313,20 +314,18 @@ impl<'a> FailedRun<'a> {
             self.actions(last.to).any(|it| it.kind == ActionKind::Saves(SaveChange::Snapshot));
         let (rules, strength, words): (&[_], _, _) = match (later_term, &tried[..]) {
             (Some(term), _) => (
-                &["R2", "E3"],
+                &[R2, E3],
                 Strength::Strong,
                 format!("{leader} got a reply of term {term}, and has not shown that term"),
             ),
             (_, [0, ..]) if !has_snapshot => {
                 let reason = format!("{name} refuses previous index 0, which every log has");
-                self.advise("A4", "index 0 with term 0 matches every log, also an empty one");
-                return self.clue(&["A4"], Strength::Strong, &reason);
+                self.advise(A4, "index 0 with term 0 matches every log, also an empty one");
+                return self.clue(&[A4], Strength::Strong, &reason);
             }
-            (_, [third, second, first, ..]) if *first == second + 1 && *second == third + 1 => (
-                &["B3"],
-                Strength::Strong,
-                format!("{leader} goes back one index for each refusal"),
-            ),
+            (_, [third, second, first, ..]) if *first == second + 1 && *second == third + 1 => {
+                (&[B3], Strength::Strong, format!("{leader} goes back one index for each refusal"))
+            }
             (_, [newest, ..]) if refusals.get(3).and_then(prev) == Some(*newest) => {
                 let words =
                     format!("{leader} tries previous index {newest} again after each refusal");
@@ -335,9 +334,9 @@ impl<'a> FailedRun<'a> {
                         let words = format!(
                             "{words}, although it has sent {name} only up to index {offer}"
                         );
-                        (&["C6"], Strength::Strong, words)
+                        (&[C6], Strength::Strong, words)
                     }
-                    None => (&["B3", "C5", "N6", "N7"], Strength::Sign, words),
+                    None => (&[B3, C5, N6, N7], Strength::Sign, words),
                 }
             }
             _ => return,
@@ -366,7 +365,7 @@ impl<'a> FailedRun<'a> {
             self.name(follower),
             journey.index
         );
-        self.clue(&["A1", "R3"], Strength::Sign, &words);
+        self.clue(&[A1, R3], Strength::Sign, &words);
         self.tell_exchange(&format!("{words}; the last one is"), last);
     }
 }

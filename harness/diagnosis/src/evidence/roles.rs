@@ -9,6 +9,7 @@ use labapi::SaveChange;
 
 use super::failed_run::{FailedRun, Strength};
 use super::text::AT_ONCE;
+use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
     pub(super) fn note_role(&mut self, action: &ServerAction) {
@@ -53,7 +54,7 @@ impl FailedRun<'_> {
                     "{}{same} saves each snapshot and its state one after the other",
                     self.name(other)
                 );
-                self.clue(&["N2"], Strength::Strong, &words);
+                self.clue(&[N2], Strength::Strong, &words);
                 return self.tell_timeless(
                     other,
                     words,
@@ -80,7 +81,7 @@ impl FailedRun<'_> {
                 self.name(action.by),
                 seconds(began)
             );
-            self.clue(&["L5"], Strength::Strong, &words);
+            self.clue(&[L5], Strength::Strong, &words);
         }
     }
 
@@ -99,7 +100,7 @@ impl FailedRun<'_> {
                 "{} sent AppendEntries in term {term}, and has asked for no vote since its restart",
                 self.name(action.by)
             );
-            self.clue(&["P2"], Strength::Strong, &reason);
+            self.clue(&[P2], Strength::Strong, &reason);
         }
     }
 
@@ -114,7 +115,7 @@ impl FailedRun<'_> {
                 "{} can count {holders} of {all} servers for index {index}, which is exactly half",
                 self.name(action.by)
             );
-            self.clue(&["C2"], Strength::Strong, &reason);
+            self.clue(&[C2], Strength::Strong, &reason);
         }
     }
 

@@ -12,6 +12,7 @@ use labapi::SaveChange;
 use super::acts::RECENTLY;
 use super::failed_run::{FailedRun, Strength};
 use super::text::{LATE, span};
+use crate::rule_id::RuleId::*;
 
 const ONE_APPLIER: &str =
     "let one thread send both the entries and the snapshots on the apply channel";
@@ -36,8 +37,7 @@ impl FailedRun<'_> {
         };
         let (rules, strength, what): (&[_], _, _) = match call.rpc.last() {
             _ if term < own => {
-                let rules: &[_] =
-                    if call.rpc.is_vote() { &["L5", "R1"] } else { &["R1", "L5", "S4"] };
+                let rules: &[_] = if call.rpc.is_vote() { &[L5, R1] } else { &[R1, L5, S4] };
                 (
                     rules,
                     Strength::Sign,
@@ -48,7 +48,7 @@ impl FailedRun<'_> {
                 let what = format!(
                     "got a reply about the entries up to {last}, and then committed index {committed}"
                 );
-                (&["C6"], Strength::Strong, what)
+                (&[C6], Strength::Strong, what)
             }
 
             _ => return,
@@ -77,8 +77,8 @@ impl FailedRun<'_> {
             && let Some(locked) = self.trace.threads.all.get(&handler).and_then(|it| it.first_lock)
             && self.had_not_committed(action.by, index, locked)
         {
-            self.evidence.obeyed.push("N4");
-            self.advise("N8", ONE_APPLIER);
+            self.evidence.obeyed.push(N4);
+            self.advise(N8, ONE_APPLIER);
         }
     }
 
@@ -92,19 +92,19 @@ impl FailedRun<'_> {
         let changes = delivers || matches!(action.kind, ActionKind::Saves(_));
         let (rules, strength, what): (&[_], _, _) = match (call.rpc, action.kind) {
             _ if term < own && is_refused && changes => (
-                &["A6"],
+                &[A6],
                 Strong,
                 format!("refused a request of the earlier term {term}, but acted on it"),
             ),
             _ if Some(term) < answered_in && call.raft_reply().is_some_and(says_yes) => (
-                &["E10"],
+                &[E10],
                 Strength::Strong,
                 format!("accepted a request of term {term}, and answered with a later term"),
             ),
             // A test asks in an earlier term to learn the present one.
             _ if term < own && is_refused => return,
             _ if term < own => (
-                &["E10", "A6"],
+                &[E10, A6],
                 Sign,
                 format!("had shown term {own}, and got a request of term {term}"),
             ),
@@ -112,7 +112,7 @@ impl FailedRun<'_> {
                 if call.is_accepted() && self.has_stood(action.by, term) =>
             {
                 (
-                    &["E8"],
+                    &[E8],
                     Sign,
                     format!("gave its vote in term {term}, in which it had asked for votes itself"),
                 )
@@ -122,41 +122,39 @@ impl FailedRun<'_> {
             _ if !delivers
                 && answered_in.is_some_and(|answered| 0 < answered && answered < term) =>
             {
-                (&["E3"], Sign, format!("answered a leader of term {term} with an earlier term"))
+                (&[E3], Sign, format!("answered a leader of term {term} with an earlier term"))
             }
             (Rpc::Snapshot { .. }, _) => {
-                (&["N4", "N5", "N8"], Sign, "got a snapshot from its leader".to_owned())
+                (&[N4, N5, N8], Sign, "got a snapshot from its leader".to_owned())
             }
             (rpc, _) if is_refused && delivers => {
-                let rules: &[_] = if rpc.is_heartbeat() { &["A1", "A6"] } else { &["A6"] };
+                let rules: &[_] = if rpc.is_heartbeat() { &[A1, A6] } else { &[A6] };
                 (rules, Strong, "refused a request, and then applied an entry".to_owned())
             }
             (Rpc::Append { prev, .. }, ActionKind::Answers(_))
                 if self.has_older_entry(call, prev) =>
             {
                 (
-                    &["A4"],
+                    &[A4],
                     Sign,
                     format!(
                         "got a request after index {prev}, which it had last seen in a request of an earlier term"
                     ),
                 )
             }
-            (rpc, _) if rpc.is_heartbeat() => (&["A1", "A5"], Sign, "got a heartbeat".to_owned()),
+            (rpc, _) if rpc.is_heartbeat() => (&[A1, A5], Sign, "got a heartbeat".to_owned()),
             (Rpc::Append { prev, last, .. }, ActionKind::Delivers(index))
                 if prev < index && index <= last =>
             {
                 (
-                    &["A2"],
+                    &[A2],
                     Sign,
                     format!("got an entry for index {index}, and then applied that index"),
                 )
             }
-            _ if call.is_copy() || LATE < at - call.sent => (
-                &["A2", "S4"],
-                Sign,
-                format!("got a request that was {} old", span(at - call.sent)),
-            ),
+            _ if call.is_copy() || LATE < at - call.sent => {
+                (&[A2, S4], Sign, format!("got a request that was {} old", span(at - call.sent)))
+            }
             _ => return,
         };
         self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(action.by)));
@@ -180,13 +178,13 @@ impl FailedRun<'_> {
         };
         let deliveries: Vec<&ServerAction> = self.actions(server).filter(is_delivery).collect();
         let threads = deliveries.iter().filter_map(|action| Some(action.context?.thread));
-        if violation.breach.rules.contains(&"S2") && threads.clone().min() != threads.max() {
+        if S2.is_among(violation.breach.rules) && threads.clone().min() != threads.max() {
             self.clue(
-                &["S2"],
+                &[S2],
                 Strength::Strong,
                 &format!("more than one thread of {name} sends on the apply channel"),
             );
-            self.advise("C3", ONE_APPLIER);
+            self.advise(C3, ONE_APPLIER);
         }
         self.note_snapshot_before_repetition(server, &deliveries);
         let has_got_one =
@@ -197,7 +195,7 @@ impl FailedRun<'_> {
             && !self.calls().any(has_got_one)
         {
             let reason = format!("{name} has received no snapshot from a leader since its restart");
-            self.clue(&["N2"], Strength::Strong, &reason);
+            self.clue(&[N2], Strength::Strong, &reason);
         }
     }
 
@@ -221,7 +219,7 @@ impl FailedRun<'_> {
             self.tell_action(save);
             let reason =
                 format!("the service of {} had just handed over a snapshot", self.name(server));
-            self.clue(&["N9"], Strength::Strong, &reason);
+            self.clue(&[N9], Strength::Strong, &reason);
         }
     }
 
@@ -248,10 +246,10 @@ impl FailedRun<'_> {
                     seconds(gap.at)
                 );
                 let rule = match trace.threads.all.get(&gap.thread).map(|thread| thread.trigger) {
-                    _ if self.notes.groups.iter().all(|group| !group.has_raft) => "V3",
-                    Some(Trigger::Reply(_)) => "L5",
-                    Some(Trigger::Timer(..)) => "L2",
-                    _ => "L3",
+                    _ if self.notes.groups.iter().all(|group| !group.has_raft) => V3,
+                    Some(Trigger::Reply(_)) => L5,
+                    Some(Trigger::Timer(..)) => L2,
+                    _ => L3,
                 };
                 self.clue(&[rule], Strength::Strong, &words);
                 self.tell(server, gap.at, words, Some(first));

@@ -12,6 +12,7 @@ use super::elections::TIMEOUT_MAX;
 use super::failed_run::{FailedRun, Strength};
 use super::text::span;
 use super::wrong_voters::numbers;
+use crate::rule_id::RuleId::*;
 
 impl<'a> FailedRun<'a> {
     pub(super) fn explain_stuck_voters(&mut self, group: GroupIndex) {
@@ -58,19 +59,19 @@ impl<'a> FailedRun<'a> {
         let name = self.name(leader);
         if let Some(step) = history.steps().last().filter(|it| 1 < it.voters.sets.len()) {
             let reason = format!("the voters have been joint since {}", seconds(step.at));
-            self.clue(&["J3"], Strength::Strong, &reason);
+            self.clue(&[J3], Strength::Strong, &reason);
             self.advise(
-                "J3",
+                J3,
                 "each leader that finds a committed joint configuration in its log appends the new configuration",
             );
         } else if let ActionKind::AnswersTarget(_, Err(_)) = answer.kind {
             self.clue(
-                &["J1"],
+                &[J1],
                 Strength::Strong,
                 &format!("{name} still declines the target configuration"),
             );
             self.advise(
-                "J1",
+                J1,
                 "accept a target configuration that you have already reached, and one that replaces an unfinished change",
             );
         } else if let Some((_, target)) = self.last_target(leader)
@@ -79,7 +80,7 @@ impl<'a> FailedRun<'a> {
                 target.difference(&numbers(own.map(|it| it.to).chain([leader]))).next()
         {
             let reason = format!("{name} has recently sent no AppendEntries to server {forgotten}");
-            self.clue(&["J5"], Strength::Strong, &reason);
+            self.clue(&[J5], Strength::Strong, &reason);
         }
     }
 
@@ -109,7 +110,7 @@ impl<'a> FailedRun<'a> {
                     "{} has shown a newer log, and has recently asked for no vote",
                     self.name(refused.to)
                 );
-                self.clue(&["J7"], Strength::Strong, &reason);
+                self.clue(&[J7], Strength::Strong, &reason);
             }
             return;
         }
@@ -125,13 +126,13 @@ impl<'a> FailedRun<'a> {
             let reason = format!(
                 "{name} asks server {newcomer} in vain, and the last applied configuration lacks server {newcomer}"
             );
-            self.clue(&["J5"], Strength::Sign, &reason);
+            self.clue(&[J5], Strength::Sign, &reason);
         } else if is_quorum(&friends, voters) {
             let reason = format!(
                 "{name} and those that said yes are {friends:?}, a quorum of {}",
                 in_words(voters)
             );
-            self.clue(&["J3"], Strength::Sign, &reason);
+            self.clue(&[J3], Strength::Sign, &reason);
             let line = granted.clone().next_back().map(|it| self.resuming_line(it));
             self.tell_timeless(best.from, reason, line.unwrap_or_default());
         }
@@ -167,7 +168,7 @@ impl<'a> FailedRun<'a> {
                 |it| it.in_words(),
             );
             self.clue(
-                &["J6"],
+                &[J6],
                 Strength::Strong,
                 &format!("{source}, and they lack server {stranger}"),
             );

@@ -6,6 +6,7 @@ use lab_trace::{Call, Trigger};
 
 use super::failed_run::{FailedRun, Strength};
 use super::text::span;
+use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
     /// Tells which line has sent most of the recent requests, and why it ran last.
@@ -31,7 +32,7 @@ impl FailedRun<'_> {
                 && largest.rpc.term().is_some()
             {
                 let reason = "most of these requests leave as soon as an earlier call has ended";
-                self.clue(&["R3"], Strength::Sign, reason);
+                self.clue(&[R3], Strength::Sign, reason);
             }
         }
         let time = span(calls[0].sent.saturating_sub(calls[calls.len() - 1].sent));

@@ -10,6 +10,7 @@ use lab_trace::{Call, Operation, SentEntry};
 
 use super::failed_run::{FailedRun, Strength};
 use super::text::{AT_ONCE, span};
+use crate::rule_id::RuleId::*;
 
 /// A command is at most this much longer than the request that it was made of.
 const WRAPPING_BYTES_MAX: usize = 24;
@@ -93,7 +94,7 @@ impl<'a> FailedRun<'a> {
                 if self.trace.operations.iter().any(is_later) {
                     words += "; that client had begun a later operation";
                 }
-                self.clue(&["K3"], Strength::Sign, &words);
+                self.clue(&[K3], Strength::Sign, &words);
                 return self.tell(call.to, arrived, words, None);
             }
         }
@@ -110,7 +111,7 @@ impl<'a> FailedRun<'a> {
         {
             let reason =
                 format!("{count} requests of client {} for that write have arrived", write.client);
-            self.clue(&["K3"], Strength::Sign, &reason);
+            self.clue(&[K3], Strength::Sign, &reason);
         }
     }
 
@@ -188,7 +189,7 @@ impl<'a> FailedRun<'a> {
             .filter(|_| last.delivered.is_some())
         else {
             let reason = "the clerk returned although its last request had no reply";
-            return self.clue(&["K7"], Strength::Strong, reason);
+            return self.clue(&[K7], Strength::Strong, reason);
         };
 
         let term = self.term_before(last.to, last.arrived.unwrap_or_default());
@@ -203,13 +204,13 @@ impl<'a> FailedRun<'a> {
                 "{name} answered after {}, and no message shows a commit of the write",
                 span(took)
             );
-            self.clue(&["K9"], Strength::Strong, &reason);
+            self.clue(&[K9], Strength::Strong, &reason);
         } else {
             let reason = format!(
                 "the handler on {name} waited for {}, and answered although no message shows a commit of the write",
                 span(took)
             );
-            self.clue(&["K2", "K4", "K9"], Strength::Sign, &reason);
+            self.clue(&[K2, K4, K9], Strength::Sign, &reason);
         }
     }
 
@@ -223,7 +224,7 @@ impl<'a> FailedRun<'a> {
             calls.iter().filter(|it| it.method == calls[calls.len() - 1].method).collect();
         if let Some(other) = to_groups.iter().find(|call| call.request != to_groups[0].request) {
             let words = "the clerk changed its request between two tries";
-            let rule = if is_sharded { "M7" } else { "K7" };
+            let rule = if is_sharded { M7 } else { K7 };
             self.clue(&[rule], Strength::Strong, words);
             self.advise(
                 rule,
@@ -242,7 +243,7 @@ impl<'a> FailedRun<'a> {
             );
             let advice = "number each client's requests in order, and apply only a number above \
                           its last one; keep these numbers with the values";
-            self.advise("K3", advice);
+            self.advise(K3, advice);
         }
         self.tell_timeless(Party::Client(write.client), words.clone(), None);
         let has_brought_it = |call: &&&Call| {
@@ -257,17 +258,17 @@ impl<'a> FailedRun<'a> {
         let arrival = moves.iter().rfind(|it| it.to == last.group && it.at < last.entry.at);
         let sure = |is_sure| if is_sure { Strength::Strong } else { Strength::Sign };
         if first.group != last.group {
-            self.clue(&["M6"], sure(!is_restored), "two groups have committed the same request");
+            self.clue(&[M6], sure(!is_restored), "two groups have committed the same request");
         } else if let Some(step) = arrival.filter(|step| between(step.at)) {
             let moved = format!(
                 "configuration {} moved a shard to that group between these two entries",
                 step.number
             );
-            self.clue(&["M6"], Strength::Sign, &moved);
-            self.clue(&["K3"], Strength::Sign, &words);
+            self.clue(&[M6], Strength::Sign, &moved);
+            self.clue(&[K3], Strength::Sign, &words);
             self.tell(Party::Test, step.at, moved, None);
         } else {
-            self.clue(&["K3"], sure(!is_sharded || !is_restored), &words);
+            self.clue(&[K3], sure(!is_sharded || !is_restored), &words);
         }
     }
 
@@ -312,14 +313,14 @@ impl<'a> FailedRun<'a> {
         let name = self.group_name(shard.group);
         if write.group == shard.group {
             self.clue(
-                &["M5"],
+                &[M5],
                 Strength::Strong,
                 &format!("{name} has taken an old copy of a shard that it had"),
             );
         } else {
             let reason =
                 format!("the shard has reached {name} without a write of its former owner");
-            self.clue(&["M4", "M3", "M5"], Strength::Sign, &reason);
+            self.clue(&[M4, M3, M5], Strength::Sign, &reason);
         }
         let is_transfer = |call: &&Call| {
             call.to == shard.entry.by

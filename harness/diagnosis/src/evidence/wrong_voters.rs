@@ -9,6 +9,7 @@ use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 use labapi::SaveChange;
 
 use super::failed_run::{FailedRun, Strength};
+use crate::rule_id::RuleId::*;
 
 impl<'a> FailedRun<'a> {
     pub(super) fn explain_wrong_voters(&mut self, group: GroupIndex, act: Option<Act>) {
@@ -70,12 +71,12 @@ impl<'a> FailedRun<'a> {
                 }
                 let reason =
                     format!("the answer of {name} changed when its service made a snapshot");
-                self.clue(&["J4"], Strength::Strong, &reason);
+                self.clue(&[J4], Strength::Strong, &reason);
             }
             AskedFor::Snapshot => {
                 self.tell_last_reset(server);
                 self.clue(
-                    &["J4"],
+                    &[J4],
                     Strength::Strong,
                     &format!("{name} named these voters for a snapshot"),
                 );
@@ -84,7 +85,7 @@ impl<'a> FailedRun<'a> {
                 self.tell_last_reset(server);
                 if has_command || other.is_some() {
                     let reason = format!("{name} named these voters for an entry of its log");
-                    self.clue(&["J3"], Strength::Sign, &reason);
+                    self.clue(&[J3], Strength::Sign, &reason);
                 } else if let Some((target, _)) = self.last_target(server)
                     && self.last_restart(server) < Some(target.at)
                 {
@@ -120,7 +121,7 @@ impl<'a> FailedRun<'a> {
         if reset.kind == ActionKind::Saves(SaveChange::Snapshot) {
             let reason =
                 format!("{} installed a snapshot at {}", self.name(server), seconds(reset.at));
-            self.clue(&["J4"], Strength::Sign, &reason);
+            self.clue(&[J4], Strength::Sign, &reason);
         }
         self.tell_action(reset);
     }
@@ -131,7 +132,7 @@ impl<'a> FailedRun<'a> {
         let history = server.group().and_then(|it| self.notes.voters.get(&it));
         if history.is_some_and(|it| members(it.latest()).is_disjoint(&numbers([server]))) {
             self.clue(
-                &["J3", "J7"],
+                &[J3, J7],
                 Strength::Strong,
                 &format!("the last applied configuration lacks {name}"),
             );
@@ -141,7 +142,7 @@ impl<'a> FailedRun<'a> {
         if let Some(last) = votes.iter().max_by_key(|it| it.delivered) {
             let peers = numbers(votes.iter().map(|it| it.to));
             let words = format!("{name} got votes in term {term} from {peers:?}");
-            self.clue(&["J3"], Strength::Sign, &words);
+            self.clue(&[J3], Strength::Sign, &words);
             self.tell_timeless(server, words, self.resuming_line(last));
         }
     }
@@ -173,18 +174,11 @@ impl<'a> FailedRun<'a> {
         }
         let voters = members(history.at(index));
         if voters.is_disjoint(&numbers([leader])) {
-            self.clue(
-                &["J7"],
-                Strength::Strong,
-                &format!("the voters at index {index} lack {name}"),
-            );
-            self.advise(
-                "J7",
-                "count your own copy of an entry only while you are one of the voters",
-            );
+            self.clue(&[J7], Strength::Strong, &format!("the voters at index {index} lack {name}"));
+            self.advise(J7, "count your own copy of an entry only while you are one of the voters");
         } else if let Some(newcomer) = peers.difference(&voters).next() {
             self.clue(
-                &["J5"],
+                &[J5],
                 Strength::Strong,
                 &format!("the voters at index {index} lack server {newcomer}"),
             );
@@ -207,7 +201,7 @@ impl<'a> FailedRun<'a> {
             let is_joint = 1 < history.at(index - 1).sets.len().max(step.voters.sets.len());
             let (rule, fact) = match history.steps()[..place].last() {
                 Some(last) if commit < last.index => {
-                    ("J1", format!("the previous change has index {}", last.index))
+                    (J1, format!("the previous change has index {}", last.index))
                 }
                 _ if is_joint
                     || names_own_entry
@@ -215,7 +209,7 @@ impl<'a> FailedRun<'a> {
                 {
                     continue;
                 }
-                _ => ("J2", format!("that commit index covers no sent entry of its term {term}")),
+                _ => (J2, format!("that commit index covers no sent entry of its term {term}")),
             };
             let (at, name) = (seconds(call.sent), self.name(call.from));
             let words = format!(

@@ -1,0 +1,128 @@
+//! Pins the order of causes. These runs have no trace; `reasons` tests the order of clues.
+
+use super::*;
+use crate::rule_id::RuleId::*;
+
+const CLASSIC: Aim = Aim { title: "a classic test", rules: &["C2"], is_aimed: false };
+
+fn violation(breach: Breach) -> Violation {
+    Violation::new(breach, "", "")
+}
+
+/// A run that has had the `earlier` violations, and has failed with the `last` one.
+fn notes(earlier: &[Breach], last: Violation) -> Notes {
+    let mut notes = Notes::default();
+    notes.warnings = earlier.iter().copied().map(violation).collect();
+    notes.violation = Some(last);
+    notes
+}
+
+fn targeting(rules: &'static [&'static str]) -> Aim {
+    Aim { title: "a targeted test", rules, is_aimed: true }
+}
+
+fn diagnose(failure: &Failure, notes: &Notes, test: Aim) -> Diagnosis {
+    Diagnosis::of(&Run { failure, findings: &[], notes, test, trace: None })
+}
+
+/// The origin, the proven rule, and the guesses.
+fn causes(notes: &Notes, test: Aim) -> (Option<Breach>, Option<RuleId>, Vec<RuleId>) {
+    let Diagnosis { origin, proven, guesses, .. } = diagnose(&Failure::default(), notes, test);
+    (origin, proven, guesses.iter().map(|it| it.rule).collect())
+}
+
+#[test]
+fn a_proven_rule_is_no_guess_and_gets_the_hint() {
+    let notes = notes(&[], violation(Breach::TWO_VOTES));
+    assert_eq!(causes(&notes, targeting(&["E8"])), (None, Some(E5), vec![E8]));
+    let hint = diagnose(&Failure::default(), &notes, targeting(&["E8"])).hint;
+    assert_eq!(hint.and_then(|it| it.rule).as_deref(), Some("E5"));
+}
+
+#[test]
+fn a_suspect_without_a_reason_is_no_guess() {
+    let specific = notes(&[], violation(Breach::TWO_LEADERS));
+    assert_eq!(causes(&specific, CLASSIC), (None, None, vec![E5]), "E7 and L5 have no reason");
+    let vague = notes(&[], violation(Breach::DIFFERENT_COMMANDS));
+    assert_eq!(causes(&vague, CLASSIC), (None, None, vec![]));
+}
+
+#[test]
+fn the_list_of_the_violation_decides_a_tie_and_a_second_source_wins() {
+    let tie = notes(&[], violation(Breach::TWO_LEADERS));
+    assert_eq!(causes(&tie, targeting(&["L5"])).2, [E5, L5]);
+    let twice = notes(&[], violation(Breach::TWO_LEADERS).suspecting(Some("L5")));
+    assert_eq!(causes(&twice, targeting(&["L5"])).2, [L5, E5]);
+}
+
+#[test]
+fn the_cause_that_a_check_names_hides_the_weak_guesses() {
+    let notes = notes(&[], violation(Breach::TWO_LEADERS).likely_caused_by(Some("E7")));
+    assert_eq!(causes(&notes, targeting(&["L5"])).2, [E7]);
+}
+
+#[test]
+fn a_test_that_gets_no_leader_points_to_no_rule() {
+    let stuck = notes(&[], violation(Breach::NO_LEADER));
+    assert_eq!(causes(&stuck, targeting(&["E4"])).2, []);
+    let differs = notes(&[], violation(Breach::DIFFERENT_COMMANDS));
+    assert_eq!(causes(&differs, targeting(&["A4"])).2, [A4]);
+}
+
+#[test]
+fn a_rule_about_restarts_needs_a_restart() {
+    let mut notes = notes(&[], violation(Breach::TWO_LEADERS));
+    assert_eq!(causes(&notes, targeting(&["P1"])).2, [E5]);
+    notes.has_restarts = true;
+    assert_eq!(causes(&notes, targeting(&["P1"])).2, [E5, P1]);
+}
+
+#[test]
+fn an_earlier_violation_with_a_common_rule_comes_first_unless_it_is_frequent() {
+    let earlier = [Breach::TWO_VOTES, Breach::COMMIT_OF_OLD_TERM];
+    let mut notes = notes(&earlier, violation(Breach::DIFFERENT_COMMANDS));
+    assert_eq!(causes(&notes, CLASSIC), (Some(Breach::COMMIT_OF_OLD_TERM), Some(C1), vec![]));
+    notes.frequent_hazards.push(Breach::COMMIT_OF_OLD_TERM);
+    assert_eq!(causes(&notes, CLASSIC), (None, None, vec![E5]), "the first is only a guess");
+}
+
+#[test]
+fn the_violation_that_the_test_provokes_comes_before_an_older_one() {
+    let earlier = [Breach::COMMIT_OF_OLD_TERM, Breach::TWO_VOTES];
+    let notes = notes(&earlier, violation(Breach::DIFFERENT_COMMANDS));
+    assert_eq!(causes(&notes, targeting(&["E5"])).0, Some(Breach::TWO_VOTES));
+}
+
+#[test]
+fn an_unlinked_violation_of_raft_explains_no_failure_of_a_service() {
+    let mut notes = notes(&[Breach::TWO_VOTES], violation(Breach::APPLIED_TWICE));
+    assert_eq!(causes(&notes, CLASSIC), (None, None, vec![E5]));
+    notes.has_clients = true;
+    assert_eq!(causes(&notes, CLASSIC), (None, None, vec![]));
+}
+
+#[test]
+fn only_an_earlier_step_of_the_same_server_comes_before_a_proof() {
+    let after_step_of = |server| {
+        let last = violation(Breach::LEADER_WITHOUT_VOTES).by(lab_rules::Act::Now(0));
+        let mut notes = notes(&[], last);
+        notes.warnings.push(violation(Breach::LATE_VOTE_COUNTED).by(lab_rules::Act::Now(server)));
+        causes(&notes, CLASSIC)
+    };
+    assert_eq!(after_step_of(0), (Some(Breach::LATE_VOTE_COUNTED), Some(E7), vec![]));
+    assert_eq!(after_step_of(1), (None, Some(E7), vec![]));
+}
+
+#[test]
+fn a_latent_violation_comes_before_the_rule_of_an_assertion() {
+    let panic = Failure {
+        kind: FailureKind::Panic,
+        message: "C5: too far".to_owned(),
+        ..Failure::default()
+    };
+    let mut notes = Notes::default();
+    assert_eq!(diagnose(&panic, &notes, CLASSIC).proven, Some(C5));
+    notes.warnings.push(violation(Breach::TWO_VOTES));
+    let diagnosis = diagnose(&panic, &notes, targeting(&["E5"]));
+    assert_eq!((diagnosis.proven, diagnosis.guesses[0].rule), (Some(E5), C5));
+}

@@ -1,0 +1,210 @@
+//! The rules that can explain a failure, and the reasons that its symptom gives for them.
+
+use lab_cluster::Notes;
+use lab_rules::{Breach, Violation};
+use labrt_host::{Failure, FailureKind};
+
+use crate::evidence::{Explanation, Strength};
+use crate::guesses::Run;
+use crate::locks::{rule_of_held_lock, rules_of_deadlock};
+use crate::reasons::{Guess, Reasons};
+use crate::rule_id::RuleId::{self, *};
+
+/// Only a leader can break these rules.
+const OF_LEADERS: [RuleId; 12] = [E7, E12, C1, C2, C5, C6, R1, R2, R3, B3, B4, N6];
+/// These rules count all servers.
+const OF_FIXED_VOTERS: [RuleId; 2] = [E7, C2];
+/// These take their place if the voters can change.
+const OF_CHANGING_VOTERS: [RuleId; 6] = [J3, J1, J2, J4, J5, J7];
+
+#[derive(Default)]
+pub(crate) struct Suspects {
+    /// The rule that the run proves to be broken.
+    pub(crate) proven: Option<RuleId>,
+    /// All rules that can have this symptom. In a tie of reasons, the first one wins.
+    pub(crate) rules: Vec<RuleId>,
+    pub(crate) reasons: Reasons,
+}
+
+impl Suspects {
+    /// Those of the failure. Those of an `earlier` violation come before them, and only it can prove a rule.
+    pub(crate) fn of(run: &Run<'_>, earlier: Option<&Violation>) -> Self {
+        let mut suspects = match run.violation() {
+            Some(violation) => Self::of_violation(violation, run),
+            None => Self::of_runtime(run.failure),
+        };
+        if let Some(earlier) = earlier {
+            suspects.add_earlier(earlier, run);
+        }
+        if let Some(violation) = run.violation() {
+            suspects.add_reasons_of_symptom(violation, run.notes);
+        }
+        if !run.notes.voters.is_empty() {
+            suspects.replace_rules_of_fixed_voters();
+        }
+        suspects
+    }
+
+    fn of_violation(violation: &Violation, run: &Run<'_>) -> Self {
+        let mut rules = Vec::new();
+        if run.notes.shard_notes.is_some() {
+            // In a sharded service, a move is a likelier cause than the rules of a single group.
+            rules = move_rules(violation.breach, run.test.rules);
+        }
+        rules.extend(RuleId::parse_all(&violation.rules()));
+        let mut proven = violation.proven_rule().and_then(RuleId::parse);
+        if proven.is_none() && !violation.breach.is_safety() {
+            proven = rule_of_held_lock(run.failure);
+        }
+        rules.extend(proven);
+        Self { proven, rules, ..Self::default() }
+    }
+
+    /// A failure that the runtime has found.
+    fn of_runtime(failure: &Failure) -> Self {
+        let (proven, guess) = match failure.kind {
+            FailureKind::Panic => (rule_of_assertion(&failure.message), None),
+            FailureKind::WaitUnderLock => {
+                // A thread that handles a request has the name of its method.
+                let method = failure.thread.as_deref().unwrap_or_default().to_lowercase();
+                let guess = (N8, "the waiting thread handles a snapshot");
+                (Some(L4), method.contains("snapshot").then_some(guess))
+            }
+            FailureKind::DeadlockCycle => {
+                let rules = rules_of_deadlock(failure);
+                let reason =
+                    "a full or unbuffered channel is in the cycle, and acts like a second lock";
+                (rules.first().copied(), rules.get(1).map(|rule| (*rule, reason)))
+            }
+            FailureKind::StepLimit => (None, Some((R3, "a thread takes steps without a pause"))),
+            _ => (None, None),
+        };
+        let mut suspects = Self { proven, rules: Vec::from_iter(proven), ..Self::default() };
+        if let Some((rule, reason)) = guess {
+            suspects.rules.push(rule);
+            suspects.reasons.add_fact(rule, reason);
+        }
+        suspects
+    }
+
+    fn add_earlier(&mut self, earlier: &Violation, run: &Run<'_>) {
+        if let Some(asserted) = self.proven
+            && run.violation().is_none()
+        {
+            self.reasons.add_fact(asserted, "the assertion names it");
+        }
+        self.rules.splice(..0, RuleId::parse_all(&earlier.rules()));
+        self.proven = earlier.proven_rule().and_then(RuleId::parse);
+        self.reasons.add_violation(earlier, "the earlier facts", run.notes.suspect);
+    }
+
+    fn add_reasons_of_symptom(&mut self, violation: &Violation, notes: &Notes) {
+        self.reasons.add_violation(violation, "the facts above", notes.suspect);
+        // If only one rule about moves can have a symptom, that symptom is typical of it.
+        if notes.shard_notes.is_some()
+            && let [only] = move_rules(violation.breach, &[])[..]
+        {
+            self.reasons.add_fact(only, "the facts above are typical when this rule is broken");
+        }
+    }
+
+    fn replace_rules_of_fixed_voters(&mut self) {
+        self.proven.take_if(|rule| OF_FIXED_VOTERS.contains(rule));
+        if self.rules.iter().any(|rule| OF_FIXED_VOTERS.contains(rule)) {
+            self.rules.retain(|rule| !OF_FIXED_VOTERS.contains(rule));
+            self.rules.splice(..0, OF_CHANGING_VOTERS);
+        }
+    }
+
+    /// Takes the clues from the trail of `breach`. A strong one makes its rule a suspect.
+    pub(crate) fn add_evidence(&mut self, evidence: &mut Explanation, breach: Option<Breach>) {
+        // A wrong step has few causes. If the trail rules out the usual one, the next takes its place.
+        if let Some(breach) = breach
+            && breach.is_safety()
+            && !breach.is_vague
+            && let [usual, next, ..] = RuleId::parse_all(breach.rules)[..]
+            && evidence.obeyed.contains(&usual)
+        {
+            let reason = format!(
+                "the facts above fit it, and the trail is evidence against {}",
+                usual.as_str()
+            );
+            self.reasons.add_fact(next, &reason);
+        }
+        for clue in evidence.clues.drain(..) {
+            if clue.strength == Strength::Strong && !self.rules.contains(&clue.rule) {
+                self.rules.push(clue.rule);
+            }
+            self.reasons.add_clue(clue);
+        }
+    }
+
+    /// Removes the rules about things that this run does not have, such as restarts.
+    pub(crate) fn remove_impossible(&mut self, run: &Run<'_>) {
+        // The runtime names only rules about threads and locks, or what the submission has asserted.
+        if run.violation().is_some() {
+            self.rules.retain(|rule| self.proven == Some(*rule) || is_possible(*rule, run.notes));
+        }
+    }
+
+    /// The unproven rules that have a reason, the likeliest first.
+    pub(crate) fn guesses(&self, obeyed: &[RuleId]) -> Vec<Guess> {
+        let mut candidates = self.rules.clone();
+        candidates.retain(|rule| Some(*rule) != self.proven && !obeyed.contains(rule));
+        self.reasons.guesses(&candidates)
+    }
+}
+
+/// An assertion of a submission may begin with the ID of the rule that it checks.
+fn rule_of_assertion(message: &str) -> Option<RuleId> {
+    // `assert_eq` puts its own words before those of the assertion.
+    let own = message.strip_prefix("assertion `").and_then(|it| it.split_once("` failed: "));
+    let (id, _) = own.map_or(message, |(_, own)| own).split_once(": ")?;
+    RuleId::parse(id)
+}
+
+/// Whether a violation of this rule can be a cause in this run.
+fn is_possible(rule: RuleId, notes: &Notes) -> bool {
+    if notes.is_scripted && OF_LEADERS.contains(&rule) {
+        return false;
+    }
+    match rule {
+        P1 => {
+            let is_unsaved = notes.violation.as_ref().is_some_and(|it| it.breach.is_missing_save);
+            notes.has_restarts || is_unsaved
+        }
+        P2 | P3 => notes.has_restarts,
+        N3 => {
+            let mut all = notes.warnings.iter().chain(&notes.violation);
+            notes.has_restarts
+                && (notes.has_snapshots || all.any(|it| it.breach == Breach::APPLIED_AFTER_RESTART))
+        }
+        K8 | M9 => notes.has_snapshots,
+        // A Raft alone can be too slow to send a new command.
+        K10 => true,
+        _ if rule.letter() == "N" => notes.has_snapshots,
+        _ if rule.letter() == "K" => notes.has_clients,
+        _ => true,
+    }
+}
+
+/// The rules about moves that may cause `breach`. Those of the test come first, in its order.
+fn move_rules(breach: Breach, of_test: &[&str]) -> Vec<RuleId> {
+    let mut rules = RuleId::parse_all(breach.move_rules.unwrap_or_default());
+    rules.sort_by_key(|rule| {
+        of_test.iter().position(|it| *it == rule.as_str()).unwrap_or(usize::MAX)
+    });
+    rules
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rule_of_the_test_comes_first_only_if_it_can_cause_the_symptom() {
+        assert_eq!(move_rules(Breach::APPEND_LOST, &["M9", "M4"])[..5], [M9, M4, M3, M5, M2]);
+        assert_eq!(move_rules(Breach::APPLIED_TWICE, &["M11"]), [M6, M7, M9, M1]);
+        assert_eq!(move_rules(Breach::TWO_VOTES, &["M9"]), [], "it is a bug of Raft");
+    }
+}
