@@ -72,7 +72,7 @@ fn of_violation(failure: &Failure) -> Option<LabOnly> {
 #[cfg(test)]
 mod tests {
     use lab_harness::cluster::Dimension;
-    use lab_record::{EarlierViolation, Fact, FactKind, Fault, Minor};
+    use lab_record::{EarlierViolation, Fact, FactKind, FaultKind, Minor};
     use lab_tests::TESTS;
 
     use super::*;
@@ -136,10 +136,14 @@ mod tests {
         };
         let latent = [Fact::default()];
         let excused = Some(LabOnly::DuplicateRequests);
-        assert_eq!(after(Fault::Duplicate, &[], Breach::APPENDS_REORDERED), excused);
-        assert_eq!(after(Fault::Duplicate, &latent, Breach::APPENDS_REORDERED), None);
-        assert_eq!(after(Fault::Duplicate, &latent, Breach::APPLIED_TWICE), excused);
-        assert_eq!(after(Fault::MessageLoss, &[], Breach::APPLIED_TWICE), None, "a clerk retries");
+        assert_eq!(after(FaultKind::Duplicate, &[], Breach::APPENDS_REORDERED), excused);
+        assert_eq!(after(FaultKind::Duplicate, &latent, Breach::APPENDS_REORDERED), None);
+        assert_eq!(after(FaultKind::Duplicate, &latent, Breach::APPLIED_TWICE), excused);
+        assert_eq!(
+            after(FaultKind::MessageLoss, &[], Breach::APPLIED_TWICE),
+            None,
+            "a clerk retries"
+        );
     }
 
     #[test]

@@ -41,7 +41,7 @@ pub mod system;
 
 pub use failure::{
     Cause, Consequence, DEFAULT_MINOR_CAP, EarlierViolation, Excerpt, Fact, FactKind, Failure,
-    FailureKind, Fault, Hint, Link, Minor, MinorKind, Note, Parameter, RuleText, Step,
+    FailureKind, FaultKind, Hint, Link, Minor, MinorKind, Note, Parameter, RuleText, Step,
     busy_loop_notice, causes, counted, seconds, shared_caps,
 };
 pub use letters::{LETTERS, Letter, lab_page};

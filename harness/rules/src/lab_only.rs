@@ -3,7 +3,7 @@
 //! A test, a violation or a parameter declares the requirement that it brings in. No verdict or score
 //! depends on that. The runner for Go solutions lists such failures apart from the bugs.
 
-use lab_record::Fault;
+use lab_record::FaultKind;
 
 /// A requirement of this lab alone. If several explain a failure, the first one is named.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,10 +28,10 @@ pub enum LabOnly {
 
 impl LabOnly {
     /// The requirement that this kind of fault brings in, if MIT's tests never have it.
-    pub fn of_fault(fault: Fault) -> Option<Self> {
+    pub fn of_fault(fault: FaultKind) -> Option<Self> {
         match fault {
-            Fault::Duplicate => Some(Self::DuplicateRequests),
-            Fault::Restart | Fault::MessageLoss => None,
+            FaultKind::Duplicate => Some(Self::DuplicateRequests),
+            FaultKind::Restart | FaultKind::MessageLoss => None,
         }
     }
 

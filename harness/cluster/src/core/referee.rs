@@ -8,7 +8,7 @@ use std::time::Duration;
 use lab_history::Evidence;
 use lab_messages::{GroupIndex, Members, Parties};
 use lab_record::evidence::{Shards, Standing};
-use lab_record::{Fault, Figures, Note, Overload};
+use lab_record::{FaultKind, Figures, Note, Overload};
 use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory};
 use labrpc_host::{Cause, Stage};
 use labrt_host::{Clock, RunReport, clock, now};
@@ -93,11 +93,11 @@ pub struct Notes {
 
 impl Notes {
     /// The kinds of faults that have happened.
-    pub fn faults(&self) -> Vec<Fault> {
+    pub fn faults(&self) -> Vec<FaultKind> {
         let all = [
-            (Fault::Restart, self.has_restarts),
-            (Fault::MessageLoss, self.has_lost_messages),
-            (Fault::Duplicate, self.has_duplicates),
+            (FaultKind::Restart, self.has_restarts),
+            (FaultKind::MessageLoss, self.has_lost_messages),
+            (FaultKind::Duplicate, self.has_duplicates),
         ];
         all.into_iter().filter_map(|(fault, has_happened)| has_happened.then_some(fault)).collect()
     }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::excerpt::Excerpt;
-use super::kind::{FailureKind, Fault, Parameter};
+use super::kind::{FailureKind, FaultKind, Parameter};
 use super::minor::Minor;
 use crate::Outcome;
 use crate::places::function_keyword;
@@ -37,7 +37,7 @@ pub struct Failure {
     pub parameters: Vec<Parameter>,
     /// The kinds of faults in the run. Shrinking leaves out those that the failure does not need.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub faults: Vec<Fault>,
+    pub faults: Vec<FaultKind>,
     /// Whether it began with a wrong step, and not with a lack of progress.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_safety: bool,

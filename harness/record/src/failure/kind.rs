@@ -66,7 +66,7 @@ pub struct Parameter {
 /// A kind of fault that has happened in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Fault {
+pub enum FaultKind {
     /// A server has restarted.
     Restart,
     /// A request or a reply has not arrived.

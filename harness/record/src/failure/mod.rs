@@ -16,7 +16,7 @@ mod unwritten;
 pub use cause::{Cause, Consequence, causes};
 pub use data::{EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText, Step};
 pub use excerpt::Excerpt;
-pub use kind::{FailureKind, Fault, Parameter};
+pub use kind::{FailureKind, FaultKind, Parameter};
 pub use last_output::busy_loop_notice;
 pub use minor::{DEFAULT_MINOR_CAP, Minor, MinorKind, shared_caps};
 pub use note::Note;
