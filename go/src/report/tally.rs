@@ -10,6 +10,9 @@ use super::severity::Severity;
 use crate::error::{NOTHING_SELECTED, PASSED};
 use crate::run::{RunResult, is_randomized};
 
+#[cfg(test)]
+mod tests;
+
 #[derive(Default)]
 pub(crate) struct Tally {
     pub(super) tests: BTreeMap<&'static str, Counts>,

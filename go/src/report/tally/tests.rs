@@ -1,0 +1,92 @@
+//! No exit code and no cause depends on a sentence of a failure.
+
+use std::sync::Arc;
+
+use lab_record::Finding;
+use lab_tests::{Submission, TESTS, run_test};
+use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
+use labrpc::{ClientEnd, Service};
+use labrt::channel::Sender;
+use labrt_host::RunConfig;
+
+use super::*;
+
+/// A server that sends nothing. It never leads, or it always says so and panics at its first command.
+struct Silent<const LEADS: bool>;
+
+impl<const LEADS: bool> Raft for Silent<LEADS> {
+    fn make(_: Vec<ClientEnd>, _: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
+        Self
+    }
+
+    fn services(&self) -> Vec<Service> {
+        Vec::new()
+    }
+
+    fn start(&self, _: Vec<u8>) -> Result<Started, NotLeader> {
+        assert!(!LEADS, "it has no log");
+        Err(NotLeader)
+    }
+
+    fn state(&self) -> State {
+        State { is_leader: LEADS, term: 1 }
+    }
+
+    fn snapshot(&self, _: u64, _: Vec<u8>) {}
+
+    fn kill(&self) {}
+}
+
+type Run = (&'static Test, u64, Failure);
+
+fn real_failures() -> Vec<Run> {
+    let names =
+        ["2A::re_election", "2B::basic_agree", "2R::single_server", "2R::faults", "2R::wide_world"];
+    let submissions = [Submission::of::<Silent<false>>(), Submission::of::<Silent<true>>()];
+    let mut runs = Vec::new();
+    for test in TESTS.iter().filter(|test| names.contains(&test.name)) {
+        for (seed, submission) in (1..=12).zip(submissions.into_iter().cycle()) {
+            let run = run_test(test, submission, &RunConfig::virtual_time(seed));
+            runs.push((test, seed, run.failure.expect("it fails each test")));
+        }
+    }
+    runs
+}
+
+/// The exit code, and each cause with its severity, its example and its members.
+fn decisions(runs: &[Run]) -> (u8, Vec<(Severity, Vec<String>)>) {
+    let mut tally = Tally::default();
+    for (test, seed, failure) in runs {
+        let finding = Finding::not_passed(failure.clone());
+        tally.add(test, *seed, RunResult::Finished(Box::new(finding)));
+    }
+    let name =
+        |run: &&FailedRun| format!("{}, seed {}, {} runs", run.test.name, run.seed, run.count);
+    let mut causes = Vec::new();
+    for Cause { severity, example, members, other_symptoms } in tally.causes() {
+        let runs = [example].iter().chain(&members).chain(&other_symptoms).map(name).collect();
+        causes.push((severity, runs));
+    }
+    (tally.exit_code(), causes)
+}
+
+#[test]
+fn scrambled_sentences_change_no_exit_code_and_no_cause() {
+    let runs = real_failures();
+    let mut scrambled = runs.clone();
+    let mut count = 0;
+    for (.., failure) in &mut scrambled {
+        failure.change_sentences(|sentence| {
+            count += 1;
+            *sentence = format!("{count} {}", "x".repeat(count % 89));
+        });
+    }
+    assert_eq!(decisions(&runs), decisions(&scrambled));
+
+    let mut exit_codes = BTreeSet::new();
+    for (run, other) in runs.chunks(1).zip(scrambled.chunks(1)) {
+        assert_eq!(decisions(run), decisions(other));
+        exit_codes.insert(decisions(run).0);
+    }
+    assert!(exit_codes.contains(&PASSED) && 1 < exit_codes.len(), "all are alike: {exit_codes:?}");
+}
