@@ -179,13 +179,6 @@ impl<'a> FailedRun<'a> {
             return;
         };
         self.tell_trigger(call.from, Trigger::Reply(place));
-        if call.rpc.last().is_some() {
-            self.clue(
-                &[R2],
-                Strength::Sign,
-                "a follower has refused the leader's request with a later term",
-            );
-        }
     }
 
     pub(super) fn explain_panic(&mut self) {

@@ -7,7 +7,7 @@ use lab_rules::{counted, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 
 use super::failed_run::{FailedRun, Strength};
-use super::text::{AT_ONCE, span};
+use super::text::span;
 use crate::rule_id::RuleId::*;
 
 /// Every sensible election timeout is between these two.
@@ -65,16 +65,6 @@ impl<'a> FailedRun<'a> {
             counted(voters.len(), "vote", "votes")
         );
         self.tell_timeless(last.from, words.clone(), None);
-        self.note_common_pause(group);
-        if self.term_before(last.from, self.at) == term
-            && requests.first().is_some_and(|first| first.sent + TIMEOUT_MAX < last.sent)
-        {
-            self.clue(
-                &[E2],
-                Strength::Strong,
-                &format!("{name} keeps asking for votes in term {term}"),
-            );
-        }
         if self.quorum(group).is_reached_by(voters.len() + 1) {
             let Some(vote) = requests.iter().filter(is_granted).max_by_key(|it| it.delivered)
             else {
@@ -98,27 +88,8 @@ impl<'a> FailedRun<'a> {
             requests.iter().rfind(|it| it.reply.is_some() && !it.is_accepted())
         {
             self.tell_exchange("the last refused vote request is", refusal);
-            let asked = refusal.arrived.unwrap_or_default();
-            if self.term_before(refusal.to, asked) < term {
-                let reason = format!(
-                    "{} refused this candidate, and had not shown term {term} before",
-                    self.name(refusal.to)
-                );
-                self.clue(&[E3, E6], Strength::Sign, &reason);
-            }
         } else {
             self.tell_exchange("the last vote request is", last);
-        }
-    }
-
-    /// Notes servers whose first elections began late, and at the very same moment.
-    fn note_common_pause(&mut self, group: GroupIndex) {
-        let Some(first) = self.candidacies(group).next() else { return };
-        let is_twin = |call: &Call| call.from != first.from && call.sent < first.sent + AT_ONCE;
-        if TIMEOUT_MAX < first.sent && self.candidacies(group).any(is_twin) {
-            let reason =
-                format!("several servers first asked for votes at {}", seconds(first.sent));
-            self.clue(&[S1], Strength::Strong, &reason);
         }
     }
 
@@ -171,40 +142,14 @@ impl<'a> FailedRun<'a> {
                 refused.len(),
                 seconds(since)
             );
-            self.clue(&[E1], Strength::Strong, &format!("{words}, and has asked for no vote"));
             return self.tell_exchange(&format!("{words}; the last one is"), last);
         }
-        match last.filter(|last| last.sent == since) {
-            Some(last) if last.rpc.is_vote() => {
-                let reason = format!(
-                    "{name} asked for votes at {}, and has sent no request since",
-                    seconds(since)
-                );
-                self.clue(&[E2], Strength::Sign, &reason);
-            }
-            Some(_) => {
-                let reason = format!("{name} has sent no request since {}", seconds(since));
-                let waits =
-                    self.waiting_threads(server).into_iter().filter_map(|it| it.waits.as_ref());
-                match waits
-                    .map(|wait| wait.since)
-                    .max()
-                    .filter(|last| *last + TIMEOUT_MAX < self.at)
-                {
-                    Some(last) => {
-                        let reason = format!(
-                            "{reason}; none of its waiting threads has run after {}",
-                            seconds(last)
-                        );
-                        self.clue(&[E2], Strength::Strong, &reason);
-                    }
-                    None => self.clue(&[E1, E2], Strength::Sign, &reason),
-                }
-            }
-            None => {
-                let reason = format!("{name} has sent no request for {}", span(self.at - since));
-                self.clue(&[E9, S1], Strength::Sign, &reason);
-            }
+        if last.is_some_and(|last| last.sent == since && last.rpc.is_vote()) {
+            let reason = format!(
+                "{name} asked for votes at {}, and has sent no request since",
+                seconds(since)
+            );
+            self.clue(&[E2], Strength::Sign, &reason);
         }
         self.tell_waits(server);
     }
@@ -271,7 +216,6 @@ impl<'a> FailedRun<'a> {
         }
         let reason =
             format!("{leader} sent nothing to {follower} for {}", span(until - heard.sent));
-        self.clue(&[E9, S1], Strength::Sign, &reason);
         let thread = |call: &Call| call.sender.map(|it| it.thread);
         let is_stuck = |call: &&Call| {
             call.to != heard.to
@@ -286,23 +230,9 @@ impl<'a> FailedRun<'a> {
                     self.name(stuck.to),
                     seconds(stuck.sent)
                 );
-                let asks_for_votes =
-                    |call: &Call| call.rpc.is_vote() && thread(call) == thread(heard);
-                let rules: &[_] = if self.calls().any(asks_for_votes) { &[S1] } else { &[S3] };
-                self.clue(rules, Strength::Strong, &words);
                 self.tell(heard.from, stuck.sent, words, self.sending_line(stuck));
             }
             None => {
-                let accepts = |action: &&ServerAction| {
-                    matches!(action.kind, ActionKind::Accepts(_))
-                        && (heard.sent..until).contains(&action.at)
-                };
-                let accepted_count = self.actions(heard.from).filter(accepts).count();
-                if 1 < accepted_count && heard.delivered.is_some() {
-                    let reason =
-                        format!("{reason}, although `start` took {accepted_count} commands");
-                    self.clue(&[K10], Strength::Strong, &reason);
-                }
                 if heard.delivered.is_some() {
                     self.clue(
                         &[E9],

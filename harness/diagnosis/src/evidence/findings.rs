@@ -5,8 +5,7 @@ use lab_rules::seconds;
 use lab_trace::line_of;
 use labrt_host::{FindingKind, Operation};
 
-use super::failed_run::{FailedRun, Strength};
-use crate::rule_id::RuleId::*;
+use super::failed_run::FailedRun;
 
 impl FailedRun<'_> {
     /// Adds what the runtime has noticed. It can explain any missed limit.
@@ -24,8 +23,6 @@ impl FailedRun<'_> {
                         "at {}, {machine} made the condition of the wait at {waits} true, and notified nobody",
                         seconds(since)
                     );
-                    let rules: &[_] = if self.notes.has_clients { &[S2, K2] } else { &[S2, C4] };
-                    self.clue(rules, Strength::Strong, &words);
                     self.tell(party, since, words, Some(changed));
                 }
                 FindingKind::WaitUnderLock { operation, waits_at, locked_at } => {
@@ -42,8 +39,6 @@ impl FailedRun<'_> {
                     let words = format!(
                         "a thread of {machine} {verb} while it holds the lock taken at {locked}"
                     );
-                    self.clue(&[L4], Strength::Strong, &words);
-
                     self.tell_final(party, words, Some(waits));
                 }
                 FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => {}

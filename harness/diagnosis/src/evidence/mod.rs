@@ -1,7 +1,7 @@
 //! Follows a failure back to the lines of the submission that led to it.
 //!
-//! The runner repeats a failed run, and `lab-trace` keeps what happens. A `run` then picks the file for
-//! the symptom:
+//! The runner repeats a failed run, and `lab-trace` keeps what happens. `FailedRun` then follows the trail
+//! that the violation declares:
 //!
 //! * a wrong step: `acts`, `last_write`, `signs`, `roles` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
@@ -15,8 +15,8 @@
 //!
 //! Nothing here decides a verdict or proves a rule.
 //!
-//! `FailedRun` and its clues are frozen, because all these files extend that one type. Fix a wrong clue, but add
-//! no new one. Give a new kind of trail its own type, which reads the trace.
+//! Add no clue: one that is fitted to a bug seldom helps with another. Tell the fact in the trail instead. Give a
+//! new kind of trail its own type, which reads the trace.
 
 mod acts;
 mod elections;

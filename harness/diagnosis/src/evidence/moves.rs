@@ -80,7 +80,6 @@ impl<'a> FailedRun<'a> {
                 last.got,
                 latest.number
             );
-            self.clue(&[M11], Strength::Strong, &words);
             self.tell(client, last.at, words, None);
         }
         is_stale
@@ -185,12 +184,8 @@ impl<'a> FailedRun<'a> {
         );
         self.tell_exchange(&format!("{words}; one of the last is"), shown);
         if self.at <= last.sent + RECENTLY {
-            let reason = format!("{from} and {to} repeat their calls, and the move does not end");
-            return self.clue(&[M8, M5, M2], Strength::Sign, &reason);
+            return;
         }
-        let reason = format!("the calls between {from} and {to} ended at {}", seconds(last.sent));
-
-        self.clue(&[M8, M12, M5], Strength::Sign, &reason);
         self.note_late_reply(step, last.sent);
         self.note_early_confirmation(step, &calls);
 
@@ -216,7 +211,6 @@ impl<'a> FailedRun<'a> {
         if let Some(call) = calls.iter().rfind(is_early) {
             let words =
                 format!("{} saved its log for this call, and answered at once", self.name(call.to));
-            self.clue(&[M12], Strength::Strong, &words);
             self.tell_exchange(&format!("{words}:"), call);
         }
     }
@@ -230,15 +224,9 @@ impl<'a> FailedRun<'a> {
                 && call.sent < step.at
                 && call.delivered.is_some_and(|at| step.at < at && last_call < at + LATE)
         };
-        let Some((place, call)) = self.trace.calls.iter().enumerate().rfind(is_late) else {
-            return;
-        };
-        self.tell_trigger(call.from, Trigger::Reply(place));
-        let reason = format!(
-            "the calls ended when {} got a reply from before this move",
-            self.name(call.from)
-        );
-        self.clue(&[M5], Strength::Strong, &reason);
+        if let Some((place, call)) = self.trace.calls.iter().enumerate().rfind(is_late) {
+            self.tell_trigger(call.from, Trigger::Reply(place));
+        }
     }
 
     /// Notes a source group that went on to the configuration of `step` before it can have got the
@@ -265,7 +253,6 @@ impl<'a> FailedRun<'a> {
                 step.number,
                 self.group_name(arrival.from)
             );
-            self.clue(&[M2], Strength::Strong, &words);
             self.tell(Party::Test, after, words, None);
         }
     }
@@ -314,7 +301,6 @@ impl<'a> FailedRun<'a> {
             let words = format!(
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"
             );
-            self.clue(&[M8], Strength::Strong, &words);
             self.tell(leader, elected.sent, words, None);
         }
     }

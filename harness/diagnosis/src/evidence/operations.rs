@@ -86,7 +86,7 @@ impl<'a> FailedRun<'a> {
             call.to.group().is_some_and(|it| self.shows_log(it))
                 && self.entry_during(call).is_none()
         });
-        let has_given_up = operation.input().is_some() && self.has_given_up(&calls);
+        let has_given_up = operation.input().is_some() && self.note_giving_up(&calls);
         let is_without_log = is_without_log
             && !has_given_up
             && last.is_some_and(|call| self.may_be_behind(call.to, violation));
@@ -101,7 +101,6 @@ impl<'a> FailedRun<'a> {
                 return;
             }
             self.explain_late_copy(operation);
-            self.note_retries(violation);
         }
         let Some(call) = last else { return };
         let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();
@@ -132,21 +131,6 @@ impl<'a> FailedRun<'a> {
             if is_read || is_prompt {
                 self.clue(rules, Strength::Strong, &words);
             }
-        } else if matches!(operation.request, ClientRequest::Query(None))
-            && violation.breach == Breach::CHANGE_MISSING
-        {
-            let reason =
-                format!("{} sent a new entry while it handled this query", self.name(call.to));
-            if self.entry_during(call).is_some() {
-                self.clue(&[G1], Strength::Strong, &reason);
-            }
-        } else if violation.breach == Breach::CONFIG_DIFFERS {
-            let leads =
-                |other: &&Call| other.rpc.last().is_some() && other.from.group() == call.to.group();
-            let name = self.name(call.to);
-            if self.calls().filter(leads).all(|other| other.from == call.to) {
-                self.clue(&[G3], Strength::Strong, &format!("only {name} has sent AppendEntries"));
-            }
         }
         if !self.notes.groups.iter().any(|group| group.has_raft) {
             self.note_gaps(call.to, call.answered().unwrap_or(self.at), call.handler.as_slice());
@@ -171,9 +155,9 @@ impl<'a> FailedRun<'a> {
             .is_none_or(|call| call.to != server || call.answered() < self.last_restart(server))
     }
 
-    /// Whether the clerk has returned after a reply that it had taken for a refusal before. `calls` are
-    /// those of one operation.
-    pub(super) fn has_given_up(&mut self, calls: &[&Call]) -> bool {
+    /// Notes a clerk that has returned after a reply which it had taken for a refusal before, and returns
+    /// whether it has. `calls` are those of one operation.
+    pub(super) fn note_giving_up(&mut self, calls: &[&Call]) -> bool {
         let Some(last) = calls.iter().rfind(|call| call.delivered.is_some()) else { return false };
         let has_same_reply = |call: &&Call| {
             call.delivered.is_some_and(|at| at < last.sent)
@@ -280,9 +264,6 @@ impl<'a> FailedRun<'a> {
         if let Some(first) = answered.iter().find(|call| self.entry_during(call).is_some()) {
             let at = seconds(first.arrived.unwrap_or_default());
             words += &format!("; it did when it got this operation at {at}");
-            let reason = format!("{name} answered a repeated request, and sent no entry for it");
-            let rule = if operation.input().is_some() { K3 } else { G1 };
-            self.clue(&[rule], Strength::Strong, &reason);
         }
         self.tell_timeless(last.to, words, Line::passed(self.last_line_of_handler(last)));
     }
@@ -330,13 +311,6 @@ impl<'a> FailedRun<'a> {
         let is_handler = |it: &&&labrt_host::watch::ThreadReport| Some(it.number) == last.handler;
         let threads = self.waiting_threads(last.to);
         let Some(wait) = threads.iter().find(is_handler).and_then(|it| it.waits.as_ref()) else {
-            if last.delivered.is_some() {
-                self.clue(
-                    &[K7, V4],
-                    Strength::Sign,
-                    "the clerk has received a reply, and neither returns nor asks again",
-                );
-            }
             return self.tell_waits(Party::Client(operation.client));
         };
         self.tell_idle_threads(last.to);
@@ -349,26 +323,16 @@ impl<'a> FailedRun<'a> {
         if let Some(group) = group.filter(|_| wait.operation != Wait::Lock) {
             let term = self.term_before(last.to, last.arrived.unwrap_or_default());
             let later = self.term_before(last.to, self.at);
-            let (rules, strength, words): (&[_], _, _) = match self.entry_during(last) {
-                _ if term < later => {
-                    let words = format!(
-                        "{name} had shown term {term} when it got the request, and has shown term {later} since"
-                    );
-                    (&[K2], Strength::Sign, words)
-                }
+            let words = match self.entry_during(last) {
+                _ if term < later => format!(
+                    "{name} had shown term {term} when it got the request, and has shown term {later} since"
+                ),
                 Some(index) if self.commit_of(group) < index => return self.follow_entry(group),
                 Some(index) => {
-                    let words = format!(
-                        "{name} has sent and committed index {index} since the request came"
-                    );
-                    (&[K2, K4], Strength::Sign, words)
+                    format!("{name} has sent and committed index {index} since the request came")
                 }
-                None => {
-                    let words = format!("{name} has sent no new entry since the request came");
-                    (&[G1, K2], Strength::Sign, words)
-                }
+                None => format!("{name} has sent no new entry since the request came"),
             };
-            self.clue(rules, strength, &format!("{words}, but the handler still waits"));
             self.tell_timeless(last.to, words, None);
         }
         self.tell_final(last.to, waits, line_of(wait.place));

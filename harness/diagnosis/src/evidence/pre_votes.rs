@@ -58,11 +58,6 @@ impl<'a> FailedRun<'a> {
         };
         if let Some(late) = self.calls().find(is_obeyed_late) {
             self.tell_exchange("a vote request that arrived late is", late);
-            let reason = format!(
-                "{} had just sent or accepted AppendEntries, and answered with the candidate's term",
-                self.name(late.to)
-            );
-            self.clue(&[Q2], Strength::Strong, &reason);
             self.advise(
                 Q2,
                 "while you have a leader, refuse a real vote too, before you look at its term",
@@ -70,9 +65,9 @@ impl<'a> FailedRun<'a> {
         } else if let Some(Trigger::Request(order)) = trigger
             && self.trace.calls[order].is_copy()
         {
-            let reason =
+            let words =
                 format!("{name} started an election after an old request had arrived again");
-            self.clue(&[T1], Strength::Strong, &reason);
+            self.tell_timeless(server, words, None);
             self.advise(T1, "ignore a TimeoutNow request from an earlier term");
         } else if self.calls().all(|it| it.rpc != Rpc::PreVote) {
             self.clue(&[Q1], Strength::Strong, "no request of this run is named as a pre-vote");
@@ -85,13 +80,10 @@ impl<'a> FailedRun<'a> {
             });
             if self.has_fixed_voters(group) && !self.quorum(group).is_reached_by(1 + count) {
                 let (peers, time) = (counted(count, "peer", "peers"), span(TIMEOUT_MAX));
-                let reason =
+                let words =
                     format!("only {peers} had granted {name} a pre-vote in the {time} before");
-                self.clue(&[Q1], Strength::Sign, &reason);
+                self.tell_timeless(server, words, None);
             }
-        } else if self.calls().any(is_granted) {
-            let reason = format!("{name} had received no granted pre-vote just before");
-            self.clue(&[Q1], Strength::Sign, &reason);
         }
     }
 
@@ -99,9 +91,9 @@ impl<'a> FailedRun<'a> {
     fn explain_answer_to_pre_vote(&mut self, call: &Call) {
         self.tell_exchange(&format!("{} asked with", self.name(call.from)), call);
         if self.has_changed_voter(call) {
-            let reason =
+            let words =
                 format!("{} saved a new state while it handled a pre-vote", self.name(call.to));
-            self.clue(&[Q1], Strength::Strong, &reason);
+            self.tell_timeless(call.to, words, None);
         } else if let Some(time) = self.had_leader(call.to, call.arrived) {
             let (voter, time) = (self.name(call.to), span(time));
             let reason =
@@ -126,8 +118,6 @@ impl<'a> FailedRun<'a> {
             action.kind == ActionKind::Tells(State { term, is_leader: false })
         }) {
             self.tell_exchange(&format!("the last request of {name} as a leader is"), last);
-            let reason = format!("{name} has stopped leading, and is still in term {term}");
-            self.clue(&[Q4], Strength::Strong, &reason);
         } else if let Some(pre_vote) = self.calls().rfind(|it| self.has_changed_voter(it)) {
             self.explain_answer_to_pre_vote(pre_vote);
         }
@@ -205,16 +195,14 @@ impl<'a> FailedRun<'a> {
         let silence = self.time_without_leader(shown.to, shown.sent).unwrap_or(shown.sent);
         let last_of = |sender| answered.clone().rfind(|it| it.from == sender);
         if has_won {
-            let reason =
+            let words =
                 format!("{name} has received `vote_granted` from enough servers for a majority");
-            self.clue(&[if its_term == own_term { Q1 } else { Q3 }], Strength::Strong, &reason);
-            self.tell_timeless(server, reason, self.resuming_line(shown));
+            self.tell_timeless(server, words, self.resuming_line(shown));
         } else if own_term < its_term && asked_term <= Some(its_term) {
-            let reason =
-                format!("{voter} has shown term {its_term}, and {name} asks for no later one");
-            self.clue(&[Q3], Strength::Strong, &reason);
             if reply.term == Some(its_term) {
-                self.tell_timeless(server, reason, self.resuming_line(shown));
+                let words =
+                    format!("{voter} has shown term {its_term}, and {name} asks for no later one");
+                self.tell_timeless(server, words, self.resuming_line(shown));
             }
         } else if let Some((pre_vote, held)) = [server, shown.to]
             .into_iter()
@@ -222,19 +210,15 @@ impl<'a> FailedRun<'a> {
             .find_map(|it| Some((it, self.understated_term(it)?)))
         {
             let (sender, request) = (self.name(pre_vote.from), pre_vote.request_in_words());
-            let reason =
+            let words =
                 format!("{sender} has shown an entry of term {held}, and later sent {request}");
-            self.clue(&[Q1], Strength::Strong, &reason);
-            self.advise(
-                Q1,
-                "a pre-vote names the last entry like a vote, also if a snapshot covers it",
-            );
+            self.tell_timeless(pre_vote.from, words, None);
         } else if TIMEOUT_MAX < silence {
-            let reason = format!(
+            let words = format!(
                 "{voter} refused, and had sent or accepted no AppendEntries for {}",
                 span(silence)
             );
-            self.clue(&[Q2], Strength::Strong, &reason);
+            self.tell_timeless(shown.to, words, None);
         }
         true
     }

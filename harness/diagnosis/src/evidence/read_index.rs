@@ -28,17 +28,7 @@ impl FailedRun<'_> {
         if breach == Breach::STALE_READ_INDEX {
             self.explain_stale_index(group, server, read);
         } else if breach == Breach::READ_NOT_CONFIRMED && self.servers(group).len() == 1 {
-            let reason = format!(
-                "{} has no peers, so it gets no reply that it could count",
-                self.name(server)
-            );
-            self.clue(&[F2], Strength::Strong, &reason);
             self.advise(F2, "a single server is a majority: it commits its no-op entry and confirms a read at once");
-        } else if let Some((leader, term)) = self.leader(group)
-            && self.trace.entries.keys().all(|(_, _, of)| *of != term)
-        {
-            let reason = format!("{} has sent no entry of its term {term}", self.name(leader));
-            self.clue(&[F1], Strength::Strong, &reason);
         }
         if let Some(context) = action.context {
             self.tell_trigger(server, context.trigger);
@@ -92,18 +82,7 @@ impl FailedRun<'_> {
                     "count only the present voters, and yourself only if you are one of them",
                 );
             }
-        } else if newest.from == server && delivery.at <= newest.sent {
-            let reason =
-                format!("index {index} was applied before {name} began to lead term {term}");
-            self.clue(&[F1], Strength::Strong, &reason);
         } else if newest.from != server {
-            self.clue(
-                &[F2],
-                Strength::Strong,
-                &format!(
-                    "{name} answered, although {leader} has sent AppendEntries in term {term}"
-                ),
-            );
             self.advise(F2, "a follower declines a read, or asks its leader for a confirmed index");
         }
     }

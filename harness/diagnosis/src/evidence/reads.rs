@@ -138,7 +138,6 @@ impl FailedRun<'_> {
                 "{} logged the write before it had received a configuration that gives it the shard",
                 self.group_name(copy.group)
             );
-            self.clue(&[M3], Strength::Strong, &words);
             self.tell_timeless(copy.entry.by, words, None);
         }
     }
@@ -163,14 +162,10 @@ impl FailedRun<'_> {
             seconds(step.at)
         );
         if leaves.is_some() && number <= known {
-            let reason = format!(
+            let words = format!(
                 "{name} logged the write after it had received configuration {number}, which takes the shard away"
             );
-            self.clue(&[M3, M4], Strength::Sign, &reason);
-
-            self.tell_timeless(copy.entry.by, reason, None);
-        } else if leaves.is_some() {
-            self.clue(&[M4, M2, M1, M5], Strength::Sign, &moved);
+            self.tell_timeless(copy.entry.by, words, None);
         }
         self.tell(Party::Test, step.at, moved, None);
     }

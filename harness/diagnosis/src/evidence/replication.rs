@@ -64,7 +64,6 @@ impl<'a> FailedRun<'a> {
             let words = format!(
                 "{name} has announced commit index {announced}, and has not applied index {index}"
             );
-            self.clue(&[C4, S2], Strength::Sign, &words);
             self.tell_timeless(leader, words, None);
             self.tell_applier(leader, journey.since);
         }
@@ -152,40 +151,30 @@ impl<'a> FailedRun<'a> {
             }
             (None, None) => {}
         }
-        let woke = self.tell_applier(server, first.arrived.unwrap_or_default());
+        self.tell_applier(server, first.arrived.unwrap_or_default());
         self.tell_trigger(server, Trigger::Request(place));
         let words = format!(
             "it has accepted {} with a commit beyond index {delivered}, and has applied nothing beyond it",
             counted(news.len(), "request", "requests"),
         );
         self.tell_timeless(server, words, None);
-        let index = first.rpc.confirmed();
         let saves_it = |action: &ServerAction| {
             action.kind == ActionKind::Saves(SaveChange::Snapshot)
                 && first.arrived <= Some(action.at)
         };
         if first.rpc.is_snapshot() && !self.actions(server).any(saves_it) {
-            let reason =
-                format!("{name} has answered a snapshot up to index {index}, and saved none");
-            self.clue(&[N4], Strength::Strong, &reason);
             self.advise(N4, "ignore a snapshot only if you have committed its last entry");
         } else if news.iter().all(|(_, call)| call.rpc.is_heartbeat()) {
-            let reason = format!("only heartbeats told {name} that index {index} is committed");
-            self.clue(&[A1, A5, C4], Strength::Sign, &reason);
             self.advise(
                 C4,
                 "a heartbeat must advance commit_index too, and that must wake the applier",
             );
         }
-        if !woke {
-            let reason = format!("nothing has woken the applier thread of {name}");
-            self.clue(&[C4, S2], Strength::Sign, &reason);
-        }
         true
     }
 
-    /// Tells where the applier thread waits. Returns whether it may have run after `since`.
-    fn tell_applier(&mut self, server: Party, since: Duration) -> bool {
+    /// Tells where the applier thread waits.
+    fn tell_applier(&mut self, server: Party, since: Duration) {
         // All servers run the same code, so an entry that any of them applies shows which thread
         // that is.
         let delivery = self.trace.actions.iter().rfind(|action| index_of(action).is_some());
@@ -197,9 +186,9 @@ impl<'a> FailedRun<'a> {
             }),
         };
         let Some(report) = self.waiting_threads(server).into_iter().find(delivers) else {
-            return true;
+            return;
         };
-        let Some(wait) = &report.waits else { return true };
+        let Some(wait) = &report.waits else { return };
         let (name, verb) = (self.name(server), wait.verb());
         let words =
             format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
@@ -212,10 +201,8 @@ impl<'a> FailedRun<'a> {
                 "thread '{}' of {name} took a lock twice before it waited, and another thread took one in between",
                 report.name
             );
-            self.clue(&[S2], Strength::Strong, &words);
             self.tell_final(server, words, line_of(gap.second));
         }
-        since < wait.since || !Self::waits_for_news(wait.operation) || thread.is_none()
     }
 
     /// A majority holds the entry, and the leader does not announce it.
@@ -226,12 +213,6 @@ impl<'a> FailedRun<'a> {
         let name = self.name(journey.leader);
         let words =
             format!("{name} got that reply, and has sent no commit index above {announced}");
-        let reason = format!(
-            "a majority has acknowledged index {}, and {name} has announced no commit of it",
-            journey.index
-        );
-        self.clue(&[C2, C6, C5], Strength::Sign, &reason);
-
         self.tell_timeless(journey.leader, words, self.resuming_line(last));
         self.note_dropped_reply(last);
     }
@@ -244,7 +225,6 @@ impl<'a> FailedRun<'a> {
                 "that reply took {}, and the thread that got it has taken no lock and woken nobody since",
                 span(took)
             );
-            self.clue(&[S3], Strength::Strong, &words);
             self.tell_timeless(call.from, words, self.sending_line(call));
         }
     }
@@ -261,7 +241,6 @@ impl<'a> FailedRun<'a> {
         let Some(last) = recent.last().filter(|last| self.at < last.sent + 2 * TIMEOUT) else {
             let words =
                 format!("{leader} has recently sent no AppendEntries and no snapshot to {name}");
-            self.clue(&[R3, S3, N6], Strength::Sign, &words);
             return match all.last() {
                 Some(last) => {
                     self.tell_exchange(&format!("the last request of {leader} to {name} is"), last);
@@ -288,9 +267,6 @@ impl<'a> FailedRun<'a> {
             counted(recent.len(), "request", "requests"),
             journey.index
         );
-        if last.rpc.last() < Some(journey.index) {
-            self.clue(&[R3, N6], Strength::Sign, &words);
-        }
         if let Some(answered) = answered.last() {
             self.tell_exchange("the last answered request is", answered);
         }
@@ -312,36 +288,30 @@ impl<'a> FailedRun<'a> {
             last.raft_reply().and_then(|it| it.term).filter(|term| journey.term < *term);
         let has_snapshot =
             self.actions(last.to).any(|it| it.kind == ActionKind::Saves(SaveChange::Snapshot));
-        let (rules, strength, words): (&[_], _, _) = match (later_term, &tried[..]) {
-            (Some(term), _) => (
-                &[R2, E3],
-                Strength::Strong,
-                format!("{leader} got a reply of term {term}, and has not shown that term"),
-            ),
+        let words = match (later_term, &tried[..]) {
+            (Some(term), _) => {
+                format!("{leader} got a reply of term {term}, and has not shown that term")
+            }
             (_, [0, ..]) if !has_snapshot => {
                 let reason = format!("{name} refuses previous index 0, which every log has");
                 self.advise(A4, "index 0 with term 0 matches every log, also an empty one");
                 return self.clue(&[A4], Strength::Strong, &reason);
             }
             (_, [third, second, first, ..]) if *first == second + 1 && *second == third + 1 => {
-                (&[B3], Strength::Strong, format!("{leader} goes back one index for each refusal"))
+                format!("{leader} goes back one index for each refusal")
             }
             (_, [newest, ..]) if refusals.get(3).and_then(prev) == Some(*newest) => {
                 let words =
                     format!("{leader} tries previous index {newest} again after each refusal");
                 match self.highest_offer(journey, last.to).filter(|offer| offer < newest) {
                     Some(offer) => {
-                        let words = format!(
-                            "{words}, although it has sent {name} only up to index {offer}"
-                        );
-                        (&[C6], Strength::Strong, words)
+                        format!("{words}, although it has sent {name} only up to index {offer}")
                     }
-                    None => (&[B3, C5, N6, N7], Strength::Sign, words),
+                    None => words,
                 }
             }
             _ => return,
         };
-        self.clue(rules, strength, &words);
         self.tell_timeless(journey.leader, words, self.resuming_line(last));
         self.note_dropped_reply(last);
     }
@@ -365,7 +335,6 @@ impl<'a> FailedRun<'a> {
             self.name(follower),
             journey.index
         );
-        self.clue(&[A1, R3], Strength::Sign, &words);
         self.tell_exchange(&format!("{words}; the last one is"), last);
     }
 }

@@ -1,10 +1,9 @@
-//! The clues in a step that does not fit the role or the past of its server.
+//! A commit with too few copies, and a snapshot that is saved in two steps.
 
 use std::time::Duration;
 
-use lab_messages::{Party, Rpc};
-use lab_rules::seconds;
-use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
+use lab_messages::Party;
+use lab_trace::{ActionKind, Call, ServerAction, line_of};
 use labapi::SaveChange;
 
 use super::failed_run::{FailedRun, Strength};
@@ -13,15 +12,8 @@ use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
     pub(super) fn note_role(&mut self, action: &ServerAction) {
-        match action.kind {
-            ActionKind::Sends(call) => match self.trace.calls[call].rpc {
-                Rpc::Vote { term } => self.note_late_candidate(action, term),
-                Rpc::Append { term, .. } => self.note_restarted_leader(action, term),
-                Rpc::Snapshot { .. } | Rpc::PreVote | Rpc::Other => {}
-            },
-            ActionKind::Delivers(index) => self.note_half(action, index),
-
-            _ => {}
+        if let ActionKind::Delivers(index) = action.kind {
+            self.note_half(action, index);
         }
         self.note_split_save(action.by);
     }
@@ -54,53 +46,12 @@ impl FailedRun<'_> {
                     "{}{same} saves each snapshot and its state one after the other",
                     self.name(other)
                 );
-                self.clue(&[N2], Strength::Strong, &words);
                 return self.tell_timeless(
                     other,
                     words,
                     first[0].context.and_then(|it| line_of(it.place)),
                 );
             }
-        }
-    }
-
-    /// Notes a request for a vote whose timer ran out before another server began that term.
-    fn note_late_candidate(&mut self, action: &ServerAction, term: u64) {
-        let Some(Trigger::Timer(_, began)) = action.context.map(|it| it.trigger) else { return };
-        let tells_term = |call: &&Call| call.to == action.by && call.rpc.term() == Some(term);
-        let Some(told) = self.calls().filter(tells_term).filter_map(|it| it.answered()).min()
-        else {
-            return;
-        };
-        let has_stood = |call: &Call| {
-            (call.from, call.rpc) == (action.by, Rpc::Vote { term }) && call.sent <= told
-        };
-        if began < told && told < action.at && !self.calls().any(has_stood) {
-            let words = format!(
-                "the timer for this request of {} ran out at {}, and it has answered a request of term {term} since",
-                self.name(action.by),
-                seconds(began)
-            );
-            self.clue(&[L5], Strength::Strong, &words);
-        }
-    }
-
-    fn note_restarted_leader(&mut self, action: &ServerAction, term: u64) {
-        let Some(restart) = self.last_restart(action.by).filter(|at| *at <= action.at) else {
-            return;
-        };
-        let stands =
-            |call: &Call| call.from == action.by && call.rpc.is_vote() && restart <= call.sent;
-        let needs_votes = action
-            .by
-            .group()
-            .is_some_and(|group| self.has_fixed_voters(group) && 1 < self.servers(group).len());
-        if needs_votes && !self.calls().any(stands) {
-            let reason = format!(
-                "{} sent AppendEntries in term {term}, and has asked for no vote since its restart",
-                self.name(action.by)
-            );
-            self.clue(&[P2], Strength::Strong, &reason);
         }
     }
 

@@ -179,11 +179,6 @@ impl FailedRun<'_> {
         let deliveries: Vec<&ServerAction> = self.actions(server).filter(is_delivery).collect();
         let threads = deliveries.iter().filter_map(|action| Some(action.context?.thread));
         if S2.is_among(violation.breach.rules) && threads.clone().min() != threads.max() {
-            self.clue(
-                &[S2],
-                Strength::Strong,
-                &format!("more than one thread of {name} sends on the apply channel"),
-            );
             self.advise(C3, ONE_APPLIER);
         }
         self.note_snapshot_before_repetition(server, &deliveries);
@@ -219,6 +214,7 @@ impl FailedRun<'_> {
             self.tell_action(save);
             let reason =
                 format!("the service of {} had just handed over a snapshot", self.name(server));
+            // The runner for Go also needs N9 among the suspects, to tell that a late snapshot is the cause.
             self.clue(&[N9], Strength::Strong, &reason);
         }
     }

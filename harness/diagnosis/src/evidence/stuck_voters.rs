@@ -56,31 +56,18 @@ impl<'a> FailedRun<'a> {
             return;
         };
         self.tell_action(answer);
-        let name = self.name(leader);
         if let Some(step) = history.steps().last().filter(|it| 1 < it.voters.sets.len()) {
-            let reason = format!("the voters have been joint since {}", seconds(step.at));
-            self.clue(&[J3], Strength::Strong, &reason);
+            let words = format!("the voters have been joint since {}", seconds(step.at));
+            self.tell_timeless(leader, words, None);
             self.advise(
                 J3,
                 "each leader that finds a committed joint configuration in its log appends the new configuration",
             );
         } else if let ActionKind::AnswersTarget(_, Err(_)) = answer.kind {
-            self.clue(
-                &[J1],
-                Strength::Strong,
-                &format!("{name} still declines the target configuration"),
-            );
             self.advise(
                 J1,
                 "accept a target configuration that you have already reached, and one that replaces an unfinished change",
             );
-        } else if let Some((_, target)) = self.last_target(leader)
-            && own.clone().next().is_some()
-            && let Some(forgotten) =
-                target.difference(&numbers(own.map(|it| it.to).chain([leader]))).next()
-        {
-            let reason = format!("{name} has recently sent no AppendEntries to server {forgotten}");
-            self.clue(&[J5], Strength::Strong, &reason);
         }
     }
 
@@ -106,11 +93,11 @@ impl<'a> FailedRun<'a> {
             if !self.has_shown_newer_log(refused) {
                 self.note_stranger(refused, history);
             } else if asked.clone().all(|it| it.from != refused.to) {
-                let reason = format!(
+                let words = format!(
                     "{} has shown a newer log, and has recently asked for no vote",
                     self.name(refused.to)
                 );
-                self.clue(&[J7], Strength::Strong, &reason);
+                self.tell_timeless(refused.to, words, None);
             }
             return;
         }
@@ -123,10 +110,10 @@ impl<'a> FailedRun<'a> {
                 && self.trace.targets.last().is_some_and(|target| target.contains(peer))
         };
         if let Some(newcomer) = peers.iter().find(is_absent_newcomer) {
-            let reason = format!(
+            let words = format!(
                 "{name} asks server {newcomer} in vain, and the last applied configuration lacks server {newcomer}"
             );
-            self.clue(&[J5], Strength::Sign, &reason);
+            self.tell_timeless(best.from, words, None);
         } else if is_quorum(&friends, voters) {
             let reason = format!(
                 "{name} and those that said yes are {friends:?}, a quorum of {}",

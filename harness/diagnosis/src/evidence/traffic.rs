@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use lab_trace::{Call, Trigger};
+use lab_trace::Call;
 
-use super::failed_run::{FailedRun, Strength};
+use super::failed_run::FailedRun;
 use super::text::span;
-use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
     /// Tells which line has sent most of the recent requests, and why it ran last.
@@ -27,13 +26,6 @@ impl FailedRun<'_> {
         };
         if let Some(sender) = largest.sender {
             self.tell_trigger(largest.from, sender.trigger);
-            let is_retry = |call: &&&Call| matches!(call.sender, Some(it) if matches!(it.trigger, Trigger::Reply(_)));
-            if calls.len() < 2 * calls.iter().filter(is_retry).count()
-                && largest.rpc.term().is_some()
-            {
-                let reason = "most of these requests leave as soon as an earlier call has ended";
-                self.clue(&[R3], Strength::Sign, reason);
-            }
         }
         let time = span(calls[0].sent.saturating_sub(calls[calls.len() - 1].sent));
         let words = format!(

@@ -5,8 +5,7 @@ use lab_rules::{counted, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 
 use super::elections::TIMEOUT_MAX;
-use super::failed_run::{FailedRun, Line, Strength};
-use crate::rule_id::RuleId::*;
+use super::failed_run::{FailedRun, Line};
 
 impl FailedRun<'_> {
     /// Follows the last transfer to the step that did not happen.
@@ -52,7 +51,6 @@ impl FailedRun<'_> {
         }
         if first.rpc == Rpc::PreVote {
             let words = format!("at {}, {name} began with a pre-vote", seconds(first.sent));
-            self.clue(&[T1], Strength::Strong, &words);
             self.tell(target, first.sent, words, self.sending_line(first));
         } else if let Some(refused) =
             later.find(|it| it.rpc == first.rpc && it.reply.is_some() && !it.is_accepted())
@@ -82,7 +80,6 @@ impl FailedRun<'_> {
                 order.method,
                 self.name(order.to)
             );
-            self.clue(&[T1], Strength::Strong, &words);
             self.tell(order.from, order.sent, words, self.sending_line(order));
         }
     }
@@ -101,12 +98,11 @@ impl FailedRun<'_> {
             return false;
         };
         self.tell_transfer(asked);
-        let reason = format!(
+        let words = format!(
             "{} still sends as a leader, and has accepted no command since that call",
             self.name(leader)
         );
-        self.clue(&[T2], Strength::Strong, &reason);
-        self.tell_timeless(leader, reason, None);
+        self.tell_timeless(leader, words, None);
         true
     }
 

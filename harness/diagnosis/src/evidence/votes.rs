@@ -5,8 +5,7 @@ use lab_rules::counted;
 use lab_trace::{ActionKind, Call, Trigger};
 use labapi::SaveChange;
 
-use super::failed_run::{FailedRun, Strength};
-use crate::rule_id::RuleId::*;
+use super::failed_run::FailedRun;
 
 impl<'a> FailedRun<'a> {
     /// The granted votes of this term that have reached `candidate`, one for each voter.
@@ -36,7 +35,6 @@ impl<'a> FailedRun<'a> {
                 self.name(server),
                 all.len()
             );
-            self.clue(&[E7], Strength::Strong, &words);
             let line = votes
                 .iter()
                 .max_by_key(|it| it.delivered)
@@ -86,7 +84,6 @@ impl<'a> FailedRun<'a> {
             "{} had acknowledged index {acknowledged} in that term, and saved a new state after a request that ends at index {last}",
             self.name(server)
         );
-        self.clue(&[A2], Strength::Strong, &words);
         self.tell_timeless(server, words, None);
     }
 

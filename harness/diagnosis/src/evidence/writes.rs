@@ -9,7 +9,6 @@ use lab_rules::{Breach, Violation, counted, seconds};
 use lab_trace::{Call, Operation, SentEntry};
 
 use super::failed_run::{FailedRun, Strength};
-use super::text::{AT_ONCE, span};
 use crate::rule_id::RuleId::*;
 
 /// A command is at most this much longer than the request that it was made of.
@@ -94,24 +93,8 @@ impl<'a> FailedRun<'a> {
                 if self.trace.operations.iter().any(is_later) {
                     words += "; that client had begun a later operation";
                 }
-                self.clue(&[K3], Strength::Sign, &words);
                 return self.tell(call.to, arrived, words, None);
             }
-        }
-    }
-
-    /// If the log cannot be read: notes that the clerk has repeated the doubled write.
-    pub(super) fn note_retries(&mut self, violation: &Violation) {
-        let is_doubled =
-            |it: &&Operation| written(it).is_some_and(|(_, text)| Some(text) == violation.write());
-        if violation.breach == Breach::APPLIED_TWICE
-            && let Some(write) = self.trace.operations.iter().rfind(is_doubled)
-            && let count @ 2.. =
-                self.calls_of(write).iter().filter(|it| it.arrived.is_some()).count()
-        {
-            let reason =
-                format!("{count} requests of client {} for that write have arrived", write.client);
-            self.clue(&[K3], Strength::Sign, &reason);
         }
     }
 
@@ -181,36 +164,8 @@ impl<'a> FailedRun<'a> {
         let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else { return };
         self.tell_exchange("the clerk returned after", last);
         self.tell_end_of_wait(last);
-        let name = self.name(last.to);
-        let Some(took) = last
-            .answered()
-            .zip(last.arrived)
-            .map(|(end, begin)| end - begin)
-            .filter(|_| last.delivered.is_some())
-        else {
-            let reason = "the clerk returned although its last request had no reply";
-            return self.clue(&[K7], Strength::Strong, reason);
-        };
-
-        let term = self.term_before(last.to, last.arrived.unwrap_or_default());
-        if self.has_given_up(&calls) {
-            return;
-        }
-        if took < AT_ONCE
-            || self.entry_during(last).is_none()
-                && term == self.term_before(last.to, last.answered().unwrap_or_default())
-        {
-            let reason = format!(
-                "{name} answered after {}, and no message shows a commit of the write",
-                span(took)
-            );
-            self.clue(&[K9], Strength::Strong, &reason);
-        } else {
-            let reason = format!(
-                "the handler on {name} waited for {}, and answered although no message shows a commit of the write",
-                span(took)
-            );
-            self.clue(&[K2, K4, K9], Strength::Sign, &reason);
+        if last.delivered.is_some() {
+            self.note_giving_up(&calls);
         }
     }
 
@@ -256,19 +211,19 @@ impl<'a> FailedRun<'a> {
         let is_restored = self.tell_restore(last.group, first.entry.at..last.entry.at);
         let moves = self.moves();
         let arrival = moves.iter().rfind(|it| it.to == last.group && it.at < last.entry.at);
-        let sure = |is_sure| if is_sure { Strength::Strong } else { Strength::Sign };
         if first.group != last.group {
-            self.clue(&[M6], sure(!is_restored), "two groups have committed the same request");
-        } else if let Some(step) = arrival.filter(|step| between(step.at)) {
+            return;
+        }
+        if let Some(step) = arrival.filter(|step| between(step.at)) {
             let moved = format!(
                 "configuration {} moved a shard to that group between these two entries",
                 step.number
             );
-            self.clue(&[M6], Strength::Sign, &moved);
-            self.clue(&[K3], Strength::Sign, &words);
             self.tell(Party::Test, step.at, moved, None);
         } else {
-            self.clue(&[K3], sure(!is_sharded || !is_restored), &words);
+            let strength =
+                if is_sharded && is_restored { Strength::Sign } else { Strength::Strong };
+            self.clue(&[K3], strength, &words);
         }
     }
 
@@ -317,10 +272,6 @@ impl<'a> FailedRun<'a> {
                 Strength::Strong,
                 &format!("{name} has taken an old copy of a shard that it had"),
             );
-        } else {
-            let reason =
-                format!("the shard has reached {name} without a write of its former owner");
-            self.clue(&[M4, M3, M5], Strength::Sign, &reason);
         }
         let is_transfer = |call: &&Call| {
             call.to == shard.entry.by

@@ -69,9 +69,9 @@ impl<'a> FailedRun<'a> {
                 {
                     self.tell_action(save);
                 }
-                let reason =
+                let words =
                     format!("the answer of {name} changed when its service made a snapshot");
-                self.clue(&[J4], Strength::Strong, &reason);
+                self.tell_timeless(server, words, None);
             }
             AskedFor::Snapshot => {
                 self.tell_last_reset(server);
@@ -129,20 +129,11 @@ impl<'a> FailedRun<'a> {
     /// `server` should not have won `term`.
     pub(super) fn explain_won_election(&mut self, server: Party, term: u64) {
         let name = self.name(server);
-        let history = server.group().and_then(|it| self.notes.voters.get(&it));
-        if history.is_some_and(|it| members(it.latest()).is_disjoint(&numbers([server]))) {
-            self.clue(
-                &[J3, J7],
-                Strength::Strong,
-                &format!("the last applied configuration lacks {name}"),
-            );
-        }
         self.tell_last_reset(server);
         let votes = self.votes_for(server, term);
         if let Some(last) = votes.iter().max_by_key(|it| it.delivered) {
             let peers = numbers(votes.iter().map(|it| it.to));
             let words = format!("{name} got votes in term {term} from {peers:?}");
-            self.clue(&[J3], Strength::Sign, &words);
             self.tell_timeless(server, words, self.resuming_line(last));
         }
     }
@@ -174,14 +165,7 @@ impl<'a> FailedRun<'a> {
         }
         let voters = members(history.at(index));
         if voters.is_disjoint(&numbers([leader])) {
-            self.clue(&[J7], Strength::Strong, &format!("the voters at index {index} lack {name}"));
             self.advise(J7, "count your own copy of an entry only while you are one of the voters");
-        } else if let Some(newcomer) = peers.difference(&voters).next() {
-            self.clue(
-                &[J5],
-                Strength::Strong,
-                &format!("the voters at index {index} lack server {newcomer}"),
-            );
         }
     }
 
