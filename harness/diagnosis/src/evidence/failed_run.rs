@@ -149,7 +149,7 @@ impl<'a> FailedRun<'a> {
             && violation.proven_rule().is_none()
             && !self.evidence.has_wrong_step
         {
-            self.note_findings();
+            self.tell_findings();
             self.tell_ended_thread();
             self.tell_lost_lock();
         }

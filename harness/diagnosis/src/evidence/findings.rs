@@ -9,7 +9,7 @@ use super::failed_run::FailedRun;
 
 impl FailedRun<'_> {
     /// Adds what the runtime has noticed. It can explain any missed limit.
-    pub(super) fn note_findings(&mut self) {
+    pub(super) fn tell_findings(&mut self) {
         for finding in self.findings {
             let machine = finding.machine.as_deref().unwrap_or("the test");
             let mut servers = self.notes.groups.iter().flat_map(|it| self.servers(it.group));

@@ -65,7 +65,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Whether the clerk has not asked the controller since the latest configuration was made.
-    pub(super) fn note_stale_clerk(&mut self, operation: &Operation) -> bool {
+    pub(super) fn tell_stale_clerk(&mut self, operation: &Operation) -> bool {
         let client = Party::Client(operation.client);
         let last = self.trace.queries.iter().rfind(|query| query.by == client);
         let Some((last, (made, latest))) = last.zip(self.trace.configs.last()) else {
@@ -143,7 +143,7 @@ impl<'a> FailedRun<'a> {
             "{name} has received configuration {number}, which moves no shard between it and another group"
         );
         self.clue(&[M10, M2], Strength::Sign, &reason);
-        self.note_new_leader(group, Duration::ZERO);
+        self.tell_new_leader(group, Duration::ZERO);
     }
 
     fn calls_between(&self, step: &Move) -> Vec<&'a Call> {
@@ -164,9 +164,9 @@ impl<'a> FailedRun<'a> {
         self.tell(Party::Test, at, words, None);
         for group in [step.from, step.to] {
             self.tell_config(group);
-            self.note_new_leader(group, at);
+            self.tell_new_leader(group, at);
         }
-        self.note_skipped_arrival(step);
+        self.tell_skipped_arrival(step);
         let calls = self.calls_between(step);
         let Some(last) = calls.last() else { return self.explain_missing_calls(step) };
         let is_of_leader = |call: &&&Call| {
@@ -186,8 +186,8 @@ impl<'a> FailedRun<'a> {
         if self.at <= last.sent + RECENTLY {
             return;
         }
-        self.note_late_reply(step, last.sent);
-        self.note_early_confirmation(step, &calls);
+        self.tell_late_reply(step, last.sent);
+        self.tell_early_confirmation(step, &calls);
 
         let thread = last.sender.and_then(|it| self.trace.threads.all.get(&it.thread));
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
@@ -197,7 +197,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Tells of a call that the receiver has put into its log, and answered without a wait.
-    fn note_early_confirmation(&mut self, step: &Move, calls: &[&Call]) {
+    fn tell_early_confirmation(&mut self, step: &Move, calls: &[&Call]) {
         let is_early = |call: &&&Call| {
             let is_its_save = |action: &ServerAction| {
                 matches!(action.kind, ActionKind::Saves(_))
@@ -216,7 +216,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Tells of a reply from before this move, after which the calls for it have ended.
-    fn note_late_reply(&mut self, step: &Move, last_call: Duration) {
+    fn tell_late_reply(&mut self, step: &Move, last_call: Duration) {
         let is_late = |(_, call): &(usize, &Call)| {
             let partner = call.from.group().and_then(|group| step.partner_of(group));
             partner.is_some()
@@ -229,9 +229,9 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Notes a source group that went on to the configuration of `step` before it can have got the
+    /// Tells of a source group that went on to the configuration of `step` before it can have got the
     /// shard.
-    fn note_skipped_arrival(&mut self, step: &Move) {
+    fn tell_skipped_arrival(&mut self, step: &Move) {
         let brings_it =
             |it: &Move| it.shard == step.shard && it.to == step.from && it.number < step.number;
         let Some(arrival) = self.moves().into_iter().rfind(brings_it) else { return };
@@ -286,8 +286,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Notes a leader that came after `since`, and has no entry of its own term.
-    fn note_new_leader(&mut self, group: GroupIndex, since: Duration) {
+    /// Tells of a leader that came after `since`, and has no entry of its own term.
+    fn tell_new_leader(&mut self, group: GroupIndex, since: Duration) {
         let Some((leader, term)) = self.leader(group) else { return };
         let leads = |call: &&Call| {
             call.from == leader && call.rpc.last().is_some() && call.rpc.term() == Some(term)

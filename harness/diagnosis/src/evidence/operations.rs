@@ -177,7 +177,7 @@ impl<'a> FailedRun<'a> {
         let (client, calls) = (Party::Client(operation.client), self.calls_of(operation));
         let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else {
             if !self.trace.configs.is_empty() {
-                self.note_stale_clerk(operation);
+                self.tell_stale_clerk(operation);
             }
             return self.tell_waits(client);
         };
@@ -197,7 +197,7 @@ impl<'a> FailedRun<'a> {
             recent.copied().filter(|it| it.to.group() == Some(group)).collect();
         if recent.is_empty() {
             // A test may keep a clerk from the latest configuration until a move is over.
-            if !self.note_stale_clerk(operation) && self.follow_move(operation) {
+            if !self.tell_stale_clerk(operation) && self.follow_move(operation) {
                 return;
             }
             let opening = format!(

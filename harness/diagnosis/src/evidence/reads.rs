@@ -112,15 +112,15 @@ impl FailedRun<'_> {
             self.tell_restore(copy.group, time.clone());
         }
         self.explain_moves(write, copy, time.end);
-        self.note_early_write(write, copy);
+        self.tell_early_write(write, copy);
         if let Some(call) = self.calls_of(read).iter().rfind(|call| call.delivered.is_some()) {
             self.tell_exchange("the read is", call);
             self.tell_end_of_wait(call);
         }
     }
 
-    /// Notes a write that a group has logged before it knew that it owns the key.
-    fn note_early_write(&mut self, write: &Operation, copy: Logged<'_>) {
+    /// Tells of a write that a group has logged before it knew that it owns the key.
+    fn tell_early_write(&mut self, write: &Operation, copy: Logged<'_>) {
         let Some((key, _)) = written(write).filter(|_| !self.trace.configs.is_empty()) else {
             return;
         };

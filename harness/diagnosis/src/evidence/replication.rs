@@ -214,11 +214,11 @@ impl<'a> FailedRun<'a> {
         let words =
             format!("{name} got that reply, and has sent no commit index above {announced}");
         self.tell_timeless(journey.leader, words, self.resuming_line(last));
-        self.note_dropped_reply(last);
+        self.tell_dropped_reply(last);
     }
 
-    /// Notes a slow reply after which its thread has done nothing.
-    fn note_dropped_reply(&mut self, call: &Call) {
+    /// Tells of a slow reply after which its thread has done nothing.
+    fn tell_dropped_reply(&mut self, call: &Call) {
         let took = call.delivered.unwrap_or(call.sent) - call.sent;
         if LATE < took && call.resumed_at.is_none() {
             let words = format!(
@@ -313,7 +313,7 @@ impl<'a> FailedRun<'a> {
             _ => return,
         };
         self.tell_timeless(journey.leader, words, self.resuming_line(last));
-        self.note_dropped_reply(last);
+        self.tell_dropped_reply(last);
     }
 
     /// The highest index that the leader has sent in a request that `follower` has not refused. `None`

@@ -15,11 +15,11 @@ impl FailedRun<'_> {
         if let ActionKind::Delivers(index) = action.kind {
             self.note_half(action, index);
         }
-        self.note_split_save(action.by);
+        self.tell_split_save(action.by);
     }
 
-    /// Notes a crash right after the save of a snapshot, if the code always saves its state after that.
-    fn note_split_save(&mut self, server: Party) {
+    /// Tells of a crash right after the save of a snapshot, if the code always saves its state after that.
+    fn tell_split_save(&mut self, server: Party) {
         let before_restart =
             self.actions(server).rev().skip_while(|action| action.kind != ActionKind::Restarts);
         let last_save =
