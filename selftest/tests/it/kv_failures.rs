@@ -99,7 +99,9 @@ fn an_operation_at_a_reused_index_is_told_from_a_server_that_never_answers() {
     for (run, breach) in [(run::<1>(), hangs), (run::<2>(), is_reused), (run::<3>(), hangs)] {
         let found = run.violation.as_ref().map(|violation| violation.breach);
         assert_eq!((run.verdict, found), (Verdict::Fail, Some(breach)), "{}", run.text);
-        assert!(run.guesses.contains(&"K7"), "it is the clerk that never returns: {}", run.text);
+        let trail = run.failure.expect("a failure").trail;
+        let ends_at_clerk = trail.last().is_some_and(|fact| fact.client.is_some());
+        assert!(ends_at_clerk, "it is the clerk that never returns: {}", run.text);
     }
 }
 

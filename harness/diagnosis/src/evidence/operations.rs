@@ -101,6 +101,7 @@ impl<'a> FailedRun<'a> {
                 return;
             }
             self.explain_late_copy(operation);
+            self.note_retries(violation);
         }
         let Some(call) = last else { return };
         let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();

@@ -98,6 +98,21 @@ impl<'a> FailedRun<'a> {
         }
     }
 
+    /// If the log cannot be read: notes that the clerk has repeated the doubled write.
+    pub(super) fn note_retries(&mut self, violation: &Violation) {
+        let is_doubled =
+            |it: &&Operation| written(it).is_some_and(|(_, text)| Some(text) == violation.write());
+        if violation.breach == Breach::APPLIED_TWICE
+            && let Some(write) = self.trace.operations.iter().rfind(is_doubled)
+            && let count @ 2.. =
+                self.calls_of(write).iter().filter(|it| it.arrived.is_some()).count()
+        {
+            let reason =
+                format!("{count} requests of client {} for that write have arrived", write.client);
+            self.clue(&[K3], Strength::Sign, &reason);
+        }
+    }
+
     /// The entries with this write, in the order in which they were first sent.
     fn copies(&self, write: &Operation) -> Vec<Logged<'a>> {
         let Some((key, value)) = written(write) else { return Vec::new() };
