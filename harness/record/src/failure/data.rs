@@ -16,7 +16,7 @@ pub struct Failure {
     pub test: String,
     /// The verdict.
     pub outcome: Outcome,
-    /// What has gone wrong. `None` in the results of releases before 0.9.
+    /// The way in which it has failed. `None` in the results of releases before 0.9.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<FailureKind>,
     /// The visible effect, without a guess at its cause.

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::data::{EarlierViolation, Failure};
 
-/// What has gone wrong in a run.
+/// The way in which a run has failed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FailureKind {
