@@ -93,11 +93,11 @@ impl<'a> FailedRun<'a> {
             if !self.has_shown_newer_log(refused) {
                 self.note_stranger(refused, history);
             } else if asked.clone().all(|it| it.from != refused.to) {
-                let words = format!(
+                let reason = format!(
                     "{} has shown a newer log, and has recently asked for no vote",
                     self.name(refused.to)
                 );
-                self.tell_timeless(refused.to, words, None);
+                self.clue(&[J7], Strength::Strong, &reason);
             }
             return;
         }

@@ -5,7 +5,8 @@ use lab_rules::counted;
 use lab_trace::{ActionKind, Call, Trigger};
 use labapi::SaveChange;
 
-use super::failed_run::FailedRun;
+use super::failed_run::{FailedRun, Strength};
+use crate::rule_id::RuleId::A2;
 
 impl<'a> FailedRun<'a> {
     /// The granted votes of this term that have reached `candidate`, one for each voter.
@@ -84,6 +85,7 @@ impl<'a> FailedRun<'a> {
             "{} had acknowledged index {acknowledged} in that term, and saved a new state after a request that ends at index {last}",
             self.name(server)
         );
+        self.clue(&[A2], Strength::Strong, &words);
         self.tell_timeless(server, words, None);
     }
 
