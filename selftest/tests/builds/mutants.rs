@@ -126,7 +126,7 @@ fn a_mutant_runs_no_scenario_of_a_student() {
 #[test]
 fn a_witness_shows_its_hazard_and_its_harm() {
     let out = grade(&["mutants", "--witnesses", "C1a", "--seeds", "100"]);
-    assert!(out.contains("latent  a leader commits an entry of an older term"), "{out}");
+    assert!(out.contains("latent  COMMIT_OF_OLD_TERM"), "{out}");
     assert!(out.contains("harm    two servers apply different commands"), "{out}");
 }
 
@@ -205,7 +205,7 @@ fn mistakes_of_lab_5_are_caught_and_their_trails_show_them() {
         ("T1b", "the first refused request"),
         ("T1c", "covered only index"),
         ("T1e", "after an old request had arrived again"),
-        ("F1a", "began to lead term"),
+        ("F1a", "first sent as the leader of term"),
         ("F2a", "a success from 0 peers"),
     ];
     assert_trails("5A,5B,5R::links", &bugs);
@@ -226,6 +226,9 @@ fn mistakes_of_membership_are_caught_and_their_trails_show_them() {
     assert_trails("5C", &bugs);
 }
 
+/// Only the trail leads to these bugs: a clue for their rule would help no other one.
+const WITHOUT_GUESS: [&str; 4] = ["Q1f", "Q1g", "Q2a", "J3d"];
+
 /// A grading with `tests` catches each mutant, tells its fact, and points to its rule.
 fn assert_trails(tests: &str, bugs: &[(&str, &str)]) {
     let _turn = TURN.lock();
@@ -234,10 +237,9 @@ fn assert_trails(tests: &str, bugs: &[(&str, &str)]) {
     for (name, fact) in bugs {
         let log = root().join(format!("target/results/mutants/{name}/runs.jsonl"));
         let log = fs::read_to_string(log).expect("a log");
-        assert!(
-            log.contains(fact) && log.contains(&format!("look at {}", &name[..2])),
-            "{name}: {log}"
-        );
+        assert!(log.contains(fact), "{name}: {log}");
+        let names_rule = log.contains(&format!("look at {}", &name[..2]));
+        assert!(names_rule || WITHOUT_GUESS.contains(name), "{name}: {log}");
     }
 }
 
