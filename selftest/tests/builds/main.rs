@@ -3,4 +3,5 @@
 #![cfg(unix)]
 
 mod mutants;
+mod sentences;
 mod submissions;
