@@ -7,18 +7,24 @@ import argparse
 import json
 import re
 import sys
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 import consistency
 import reasons  # noqa: F401 (it registers its claims)
-from claims import CLAIMS
+from claims import CLAIMS, Match
 from figures import publish
 from truth import Server, read_servers
 
 # These reasons only refer to other lines of the failure, or to its test.
 NO_FACT = re.compile("the (?:facts above|earlier facts) |this test targets it|the assertion names it")
+# The audit can judge only sentences that name a server.
+ABOUT_SERVER = re.compile(r"\b(?:server|leader) \d")
+# It fails if it can read fewer than these shares, so that a rewording cannot switch it off.
+SENTENCES_MIN = 0.5
+REASONS_MIN = 0.55
 
 
 @dataclass
@@ -30,6 +36,9 @@ class Audit:
     # The facts that may be about the beginning of a long run, whose truth is not kept.
     unknown_count: int = 0
     false_facts: list[str] = field(default_factory=list)
+    # The sentences of facts and trails that name a server, and those of them with a compared fact.
+    sentence_count: int = 0
+    read_sentence_count: int = 0
     # The reasons that state a fact, and those of them that no claim reads.
     reason_count: int = 0
     unread_reasons: list[str] = field(default_factory=list)
@@ -52,15 +61,32 @@ class Audit:
             if not is_true:
                 self.false_facts.append(f"{mutant}, {failure['test']}, seed {run['seed']}: {words}")
         self.audited_count += before < self.fact_count
+        self.count_sentences(failure, servers)
         for reason in {it["reason"] for it in failure["guesses"] if not NO_FACT.match(it["reason"])}:
             self.reason_count += 1
             if not any(pattern.search(reason) for pattern, _ in CLAIMS):
                 self.unread_reasons.append(reason)
 
-    def errors(self, needs_facts: bool) -> list[str]:
-        if needs_facts and not self.fact_count:
-            return ["the audit has compared no fact"]
-        return [f"a failure has a false fact: {fact}" for fact in self.false_facts]
+    def count_sentences(self, failure: dict[str, Any], servers: dict[str, Server]) -> None:
+        for group, text in fact_passages(failure):
+            spans = [match.span() for match, _ in judge(text, group, failure, servers)]
+            for line in re.finditer(r".+", text):
+                if ABOUT_SERVER.search(line[0]):
+                    self.sentence_count += 1
+                    self.read_sentence_count += any(start < line.end() and line.start() < end for start, end in spans)
+
+    def errors(self, has_floor: bool) -> list[str]:
+        errors = [f"a failure has a false fact: {fact}" for fact in self.false_facts]
+        for what, read_count, count, floor in [
+            ("sentences about a server", self.read_sentence_count, self.sentence_count, SENTENCES_MIN),
+            ("reasons", self.reason_count - len(self.unread_reasons), self.reason_count, REASONS_MIN),
+        ]:
+            if has_floor and (count == 0 or read_count < floor * count):
+                errors.append(
+                    f"the audit can read {read_count} of {count} {what}, and must read {floor:.0%};"
+                    " give the new wording a pattern in xtask/python/claims.py or reasons.py"
+                )
+        return errors
 
     def summary(self) -> str:
         return (
@@ -71,12 +97,17 @@ class Audit:
 
 def sentences(failure: dict[str, Any], servers: dict[str, Server]) -> consistency.Judged:
     for group, text in passages(failure):
-        for pattern, check in CLAIMS:
-            for match in pattern.finditer(text):
-                name = f"server {match['server']}"
-                server = servers.get(f"{name} of {group}") or servers.get(name)
-                if server and not is_played(name, failure) and (is_true := check(server, match)) is not None:
-                    yield match[0], is_true
+        for match, is_true in judge(text, group, failure, servers):
+            yield match[0], is_true
+
+
+def judge(text: str, group: str, failure: dict[str, Any], servers: dict[str, Server]) -> Iterator[tuple[Match, bool]]:
+    for pattern, check in CLAIMS:
+        for match in pattern.finditer(text):
+            name = f"server {match['server']}"
+            server = servers.get(f"{name} of {group}") or servers.get(name)
+            if server and not is_played(name, failure) and (is_true := check(server, match)) is not None:
+                yield match, is_true
 
 
 def is_played(name: str, failure: dict[str, Any]) -> bool:
@@ -85,12 +116,18 @@ def is_played(name: str, failure: dict[str, Any]) -> bool:
     return any(subject and subject[1] != name for subject in subjects)
 
 
-def passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
-    """The texts of a failure, each with the group whose servers it names only by their numbers."""
+def fact_passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
+    """The facts and the trail of a failure, each text with the group whose servers it names only by their numbers."""
     found = []
     for facts in [failure["facts"], failure.get("trail", []), *(it["facts"] for it in failure["earlier"])]:
         text = "\n".join(fact["words"] for fact in facts)
         found.append(("".join(re.findall("these are servers of (.*)", text)), text))
+    return found
+
+
+def passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
+    """All texts of a failure, in the same form."""
+    found = fact_passages(failure)
     for line in failure["servers"]:
         group, _, words = line.rpartition(": ")
         found.append((group, f"server {words}"))
@@ -110,7 +147,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", type=Path)
     parser.add_argument("mutants", nargs="*")
-    parser.add_argument("--allow-no-facts", action="store_true")
+    parser.add_argument("--allow-no-facts", action="store_true", help="for a selection: demand no share of facts")
     options = parser.parse_args()
     named = [options.folder / f"{name}.json" for name in options.mutants]
     result = audit(named or sorted(options.folder.glob("*.json")))
@@ -118,8 +155,9 @@ def main() -> int:
         f"false facts in the {result.audited_count:,} of {result.failure_count:,} failures that the audit can read",
         f"{len(result.false_facts)} of {result.fact_count:,}; it could not judge {result.unknown_count} more",
     )
+    publish("sentences about a server that the audit can read", f"{result.read_sentence_count:,} of {result.sentence_count:,}")
     publish("reasons whose facts the audit cannot read", f"{len(result.unread_reasons)} of {result.reason_count}")
-    errors = result.errors(needs_facts=not options.allow_no_facts)
+    errors = result.errors(has_floor=not options.allow_no_facts)
     for error in errors:
         print(error, file=sys.stderr)
     return 1 if errors else 0

@@ -36,16 +36,6 @@ def has_accepted_command(server: Server, match: Match) -> bool:
     return any(it.role == "Leader" and int(match["index"]) <= it.last for it in server.states)
 
 
-@claim(rf"no server has led a later term than {SERVER}", rf"{SERVER} is the latest leader")
-def has_led_last(server: Server, _: Match) -> bool:
-    return all(it.last_led_term() <= server.last_led_term() for it in server.peers())
-
-
-@claim(rf"only {SERVER} has sent AppendEntries")
-def is_only_sender(server: Server, _: Match) -> bool:
-    return not any(sent(it, "append") for it in server.peers())
-
-
 @claim(rf"{SERVER} has shown no later term than (?P<term>\d+)")
 def has_shown_no_later_term(server: Server, match: Match) -> bool:
     terms = [it.term for it in server.requests] + [it.reply_term for it in server.exchanges]
@@ -58,7 +48,7 @@ def has_ignored_term(server: Server, match: Match) -> bool:
     return any(it.had(term=term) for it in server.peers()) and all(it.term < term for it in server.requests)
 
 
-@claim(rf"{SERVER} has sent no request since {TIME}", rf"{SERVER} asked for votes at {TIME}, and has sent no request since")
+@claim(rf"{SERVER} asked for votes at {TIME}, and has sent no request since")
 def is_silent_since(server: Server, match: Match) -> bool:
     return all(it.at_us <= (time_us(match) or 0) + TOLERANCE_US for it in server.requests)
 
@@ -68,13 +58,13 @@ def has_never_sent(server: Server, _: Match) -> bool:
     return not server.requests
 
 
-@claim(rf"{SERVER} (?:first sent as the leader of|has sent AppendEntries in) {TERM}")
+@claim(rf"{SERVER} first sent as the leader of {TERM}")
 def has_sent_as_leader(server: Server, match: Match) -> bool:
     return server.had(term=int(match["term"]))
 
 
 @claim(
-    rf"{SERVER} (?:keeps asking|asked) for votes(?: in {TERM})?",
+    rf"{SERVER} asked for votes(?: in {TERM})?",
     rf"{SERVER} sent \d+ requests? for {TERM}",
     rf"{SERVER} gave its vote in {TERM}, in which it had asked",
 )
@@ -89,7 +79,7 @@ def has_got_votes(server: Server, match: Match) -> bool:
     return int(match["count"]) <= server.vote_count(int(match["term"]))
 
 
-@claim(rf"{SERVER} has refused at least", rf"{SERVER} refused (?:this candidate|a request)", rf"that {SERVER} refused")
+@claim(rf"{SERVER} has refused at least", rf"{SERVER} refused a request", rf"that {SERVER} refused")
 def has_refused(server: Server, _: Match) -> bool:
     return any(not it.is_accepted for it in server.exchanges)
 
@@ -130,7 +120,6 @@ def has_got_entry(server: Server, match: Match) -> bool:
 @claim(
     rf"{AT} got a snapshot from",
     rf"{SERVER} (?:installed a snapshot|got a snapshot after that write)",
-    rf"{SERVER} has answered a snapshot",
 )
 def has_got_snapshot(server: Server, match: Match) -> bool:
     requests = [it for it in server.values("request", time_us(match)) if it.startswith("(")]
@@ -147,21 +136,11 @@ def has_committed(server: Server, match: Match) -> bool:
     return any(int(match["index"]) <= it.commit for it in server.states) or match["index"] in server.values("applied")
 
 
-@claim(rf"{INDEX}, and {SERVER} has announced no commit of it")
-def has_announced_no_commit(server: Server, match: Match) -> bool:
-    return all(it.commit < int(match["index"]) for it in sent(server, "append"))
-
-
-@claim(rf"{SERVER} has sent no entry of its term", rf"{SERVER} has acted as the leader since [^\n]*no entry of its own")
+@claim(rf"{SERVER} has acted as the leader since [^\n]*no entry of its own")
 def has_sent_no_own_entry(server: Server, _: Match) -> bool:
     term = server.last_led_term()
     ends = [it.last for it in server.states if it.term == term]
     return bool(ends) and all(it.last <= ends[0] for it in sent(server, "append") if it.term == term)
-
-
-@claim(rf"{SERVER} has stopped leading, and is still in {TERM}")
-def has_stepped_down(server: Server, match: Match) -> bool:
-    return server.had("Leader", int(match["term"])) and f"({match['term']}, false)" in server.values("told")
 
 
 @claim(rf"{SERVER} has no peers")
@@ -182,11 +161,6 @@ def has_quorum(_: Server, match: Match) -> bool:
     return is_quorum(match["peers"], match["voters"])
 
 
-@claim(rf"{SERVER} still declines the target configuration")
-def declines_goal(server: Server, _: Match) -> bool:
-    return any("Err" in it for it in server.values("goal")[-1:])
-
-
 @claim(rf"{SERVER} named these voters for a snapshot", rf"the answer of {SERVER} changed when its service made a snapshot")
 def has_named_voters_of_snapshot(server: Server, _: Match) -> bool:
     return any(state.base == int(scalars(it)[0]) for it in server.values("voters")[-1:] for state in server.states)
@@ -195,10 +169,3 @@ def has_named_voters_of_snapshot(server: Server, _: Match) -> bool:
 @claim(rf"{SERVER} named these voters for an entry")
 def has_named_voters_of_entry(server: Server, _: Match) -> bool:
     return any(state.base < int(scalars(it)[0]) <= state.last for it in server.values("voters")[-1:] for state in server.states)
-
-
-@claim(rf"{INDEX} was applied before {SERVER} began to lead {TERM}")
-def was_applied_before_election(server: Server, match: Match) -> bool:
-    elected = [it.at_us for it in server.states if (it.role, it.term) == ("Leader", int(match["term"]))]
-    applied = [at for it in server.cluster.values() for at, index in it.messages["applied"] if index == match["index"]]
-    return bool(elected and applied) and min(applied) <= elected[0] + TOLERANCE_US

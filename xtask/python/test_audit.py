@@ -2,7 +2,7 @@
 
 import unittest
 
-from audit import Audit
+from audit import REASONS_MIN, SENTENCES_MIN, Audit
 from truth import is_printed_as
 
 # Server 0 refuses one candidate of term 2 and votes for another. Then it stands for election itself.
@@ -110,13 +110,10 @@ def false_count(failure, drawn=()):
 class WholeRuns(unittest.TestCase):
     def test_a_reason_must_hold(self):
         for reason, true, false in [
-            ("no server has led a later term than server {}", 1, 0),
-            ("only server {} has sent AppendEntries", 0, 1),
-            ("server 0 has sent no request since {} s", 0.002, 0.0),
+            ("server 0 asked for votes at {} s, and has sent no request since", 0.002, 0.0),
             ("server 0 sent 2 requests for term 1, and got {} votes", 1, 2),
             ("server 1 restarted at {} s", 0.05, 0.06),
             ("server 0 has shown no later term than {}", 1, 0),
-            ("server 0 has stopped leading, and is still in term {}", 1, 2),
         ]:
             with self.subTest(reason):
                 self.assertEqual([false_count({"guesses": [{"reason": reason.format(it)}]}) for it in (true, false)], [0, 1])
@@ -142,11 +139,28 @@ class WholeRuns(unittest.TestCase):
 
 
 class Errors(unittest.TestCase):
+    def audit(self, read_sentences=100, read_reasons=100, **fields):
+        unread = ["why"] * (100 - read_reasons)
+        return Audit(sentence_count=100, read_sentence_count=read_sentences, reason_count=100, unread_reasons=unread, **fields)
+
     def test_a_false_fact_is_always_an_error(self):
-        self.assertEqual(Audit(fact_count=9).errors(needs_facts=True), [])
-        [error] = Audit(fact_count=9, false_facts=["leader 0"]).errors(needs_facts=False)
+        self.assertEqual(self.audit().errors(has_floor=True), [])
+        [error] = self.audit(false_facts=["leader 0"]).errors(has_floor=False)
         self.assertIn("false fact: leader 0", error)
 
+    def test_it_must_read_its_share_of_the_sentences_and_of_the_reasons(self):
+        sentences = round(100 * SENTENCES_MIN)
+        reasons = round(100 * REASONS_MIN)
+        self.assertEqual(self.audit(sentences + 1, reasons + 1).errors(has_floor=True), [])
+        [error] = self.audit(read_sentences=sentences - 1).errors(has_floor=True)
+        self.assertIn(f"can read {sentences - 1} of 100 sentences", error)
+        [error] = self.audit(read_reasons=reasons - 1).errors(has_floor=True)
+        self.assertIn(f"can read {reasons - 1} of 100 reasons", error)
+
     def test_only_a_selection_may_have_no_facts(self):
-        self.assertEqual(Audit().errors(needs_facts=False), [])
-        self.assertEqual(Audit().errors(needs_facts=True), ["the audit has compared no fact"])
+        self.assertEqual(Audit().errors(has_floor=False), [])
+        self.assertEqual(len(Audit().errors(has_floor=True)), 2)
+
+    def test_a_reworded_sentence_counts_as_unread(self):
+        audit = audit_of("server 0 is in term 3\nserver 0 has reached term 3\nnobody has voted")
+        self.assertEqual((audit.read_sentence_count, audit.sentence_count), (1, 2))

@@ -56,7 +56,8 @@ impl Args {
 
         // A wrong verdict stops nothing, so that one run shows them all.
         let mutants = mutants(sh, &selection)?;
-        let mut results = vec![self.audit(sh, &mutants, figures), witnesses(sh, &selection)];
+        let has_all = mutants.len() == inventory.select(&[])?.names(Kind::Mutant).len();
+        let mut results = vec![audit(sh, &mutants, has_all, figures), witnesses(sh, &selection)];
         let variants = variants(sh, &selection)?;
         for name in selection.names(Kind::Reports) {
             results.push(python::run(sh, "reports", [name], figures));
@@ -80,20 +81,20 @@ impl Args {
     pub(crate) fn discard_results(sh: &Shell) -> Result<()> {
         Ok(sh.remove_path(FOLDER)?)
     }
+}
 
-    /// Compares the facts in the mutants' failures with their real states.
-    fn audit(&self, sh: &Shell, mutants: &[Row], figures: &mut Figures) -> Result<()> {
-        if mutants.is_empty() {
-            return Ok(());
-        }
-        let mut arguments = vec![format!("{FOLDER}/reports")];
-        arguments.extend(mutants.iter().map(|it| it.name.clone()));
-        // The failures of some rules have no fact that the audit can read.
-        if !self.names.iter().all(|name| name.contains('/')) {
-            arguments.push("--allow-no-facts".to_owned());
-        }
-        python::run(sh, "audit", arguments, figures)
+/// Compares the facts in the mutants' failures with their real states.
+fn audit(sh: &Shell, mutants: &[Row], has_all: bool, figures: &mut Figures) -> Result<()> {
+    if mutants.is_empty() {
+        return Ok(());
     }
+    let mut arguments = vec![format!("{FOLDER}/reports")];
+    arguments.extend(mutants.iter().map(|it| it.name.clone()));
+    // The failures of some rules have few facts that the audit can read, so its floor is for all mutants.
+    if !has_all {
+        arguments.push("--allow-no-facts".to_owned());
+    }
+    python::run(sh, "audit", arguments, figures)
 }
 
 fn mutants(sh: &Shell, selection: &Selection) -> Result<Vec<Row>> {
