@@ -6,9 +6,9 @@ use lab_cluster::Notes;
 use lab_rules::{Breach, Severity, Violation};
 use labrt_host::FailureKind;
 
-use crate::guesses::{Diagnosis, Run};
 use crate::reasons::Guess;
 use crate::rule_id::RuleId;
+use crate::run::Run;
 
 /// An earlier violation, and its link to the failure.
 pub(crate) enum Earlier<'a> {
@@ -24,19 +24,23 @@ pub(crate) enum Earlier<'a> {
     },
 }
 
-/// `alone` is the diagnosis without any earlier violation.
-pub(crate) fn choose<'a>(run: &Run<'a>, alone: &Diagnosis) -> Option<Earlier<'a>> {
+/// `proven` and `guesses` are those of the failure alone.
+pub(crate) fn choose<'a>(
+    run: &Run<'a>,
+    proven: Option<RuleId>,
+    guesses: &[Guess],
+) -> Option<Earlier<'a>> {
     let notes = run.notes;
     // An assertion in correct code can fail because of the damage that a latent violation has done.
     // Next to any other proof, a latent violation may be a second bug.
-    if alone.proven.is_some() && run.failure.kind != FailureKind::Panic {
+    if proven.is_some() && run.failure.kind != FailureKind::Panic {
         return latent(notes).find(|it| leads_to_violation(it, notes)).map(Earlier::BeforeProof);
     }
     if let Some(origin) = provoked(run).or_else(|| with_common_rule(run)) {
         return Some(Earlier::Origin(origin));
     }
     // A service has many ways to fail while its Raft shows harmless latent violations.
-    if notes.has_clients || alone.guesses.first().is_some_and(Guess::is_strong) {
+    if notes.has_clients || guesses.first().is_some_and(Guess::is_strong) {
         return None;
     }
     let violation = latent(notes).next()?;

@@ -9,17 +9,15 @@
 //! In a tie, the order of the violation's own list decides (`reasons`). A rule is no guess if it has no
 //! reason, if this run cannot break it, or if the trail shows that the code has obeyed it.
 
-use lab_cluster::Notes;
 use lab_record::{Fact, Hint};
 use lab_rules::{Breach, Trail, Violation};
-use lab_trace::Trace;
-use labrt_host::{Failure, FailureKind, Finding};
 
 use crate::earlier::{self, Earlier};
 use crate::evidence::Explanation;
 use crate::hints::hint;
-use crate::reasons::{Aim, Guess};
+use crate::reasons::Guess;
 use crate::rule_id::RuleId;
+use crate::run::Run;
 use crate::suspects::Suspects;
 
 #[cfg(test)]
@@ -47,25 +45,11 @@ pub struct Diagnosis {
     pub hint: Option<Hint>,
 }
 
-/// All that a failed run has left behind.
-pub struct Run<'a> {
-    /// How the runtime has seen it end.
-    pub failure: &'a Failure,
-    /// The things that the runtime has noticed before.
-    pub findings: &'a [Finding],
-    /// The things that the checkers have noticed.
-    pub notes: &'a Notes,
-    /// Its test.
-    pub test: Aim,
-    /// Without it, there is no trail, and there are fewer reasons for guesses.
-    pub trace: Option<&'a Trace>,
-}
-
 impl Diagnosis {
     /// Diagnoses the failure alone, and again if an earlier violation may have caused it.
     pub fn of(run: &Run<'_>) -> Self {
         let alone = run.diagnose(None);
-        match earlier::choose(run, &alone) {
+        match earlier::choose(run, alone.proven, &alone.guesses) {
             None => alone,
             Some(Earlier::Origin(origin)) => {
                 Self { origin: Some(origin.breach), ..run.diagnose(Some(origin)) }
@@ -88,12 +72,7 @@ impl Diagnosis {
     }
 }
 
-impl<'a> Run<'a> {
-    /// The violation that has ended the run. `None` if the runtime has ended it.
-    pub(crate) fn violation(&self) -> Option<&'a Violation> {
-        if self.failure.kind == FailureKind::Host { self.notes.violation.as_ref() } else { None }
-    }
-
+impl Run<'_> {
     /// The diagnosis if the `earlier` violation has caused the failure.
     fn diagnose(&self, earlier: Option<&Violation>) -> Diagnosis {
         let mut suspects = Suspects::of(self, earlier);

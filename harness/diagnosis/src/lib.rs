@@ -12,8 +12,10 @@ mod hints;
 mod locks;
 mod reasons;
 mod rule_id;
+mod run;
 mod suspects;
 
-pub use guesses::{Diagnosis, Run};
+pub use guesses::Diagnosis;
 pub use reasons::Aim;
 pub use rule_id::RuleId;
+pub use run::Run;

@@ -5,10 +5,10 @@ use lab_rules::{Breach, Violation};
 use labrt_host::{Failure, FailureKind};
 
 use crate::evidence::{Explanation, Strength};
-use crate::guesses::Run;
 use crate::locks::{rule_of_held_lock, rules_of_deadlock};
 use crate::reasons::{Guess, Reasons};
 use crate::rule_id::RuleId::{self, *};
+use crate::run::Run;
 
 /// Only a leader can break these rules.
 const OF_LEADERS: [RuleId; 12] = [E7, E12, C1, C2, C5, C6, R1, R2, R3, B3, B4, N6];

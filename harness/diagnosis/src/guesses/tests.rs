@@ -1,6 +1,10 @@
 //! Pins the order of causes. These runs have no trace; `reasons` tests the order of clues.
 
+use lab_cluster::Notes;
+use labrt_host::{Failure, FailureKind};
+
 use super::*;
+use crate::reasons::Aim;
 use crate::rule_id::RuleId::*;
 
 const CLASSIC: Aim = Aim { title: "a classic test", rules: &["C2"], is_aimed: false };
