@@ -9,10 +9,12 @@
 mod drawing;
 mod lines;
 mod recording;
+mod trigger;
 
 pub use drawing::{draw, labels};
 pub use lines::line_of;
 pub use recording::{
     ActionKind, Call, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry, ServerAction,
-    Thread, Trace, Trigger, WaitEnd,
+    Thread, Trace, WaitEnd,
 };
+pub use trigger::Trigger;

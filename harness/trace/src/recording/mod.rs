@@ -13,6 +13,6 @@ pub(crate) use call::Body;
 pub use call::Call;
 pub use prints::Prints;
 pub use recorder::{Purpose, Recorder};
-pub use threads::{Gap, Thread, Trigger, WaitEnd};
+pub use threads::{Gap, Thread, WaitEnd};
 pub(crate) use trace::Entry;
 pub use trace::{ActionKind, Operation, Query, SentEntry, ServerAction, Trace};
