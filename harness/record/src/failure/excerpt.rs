@@ -6,16 +6,11 @@ use std::path::{Component, Path};
 use serde::{Deserialize, Serialize};
 
 use super::critical_section;
-use super::data::Failure;
 use crate::places::function_keyword;
 
 const LINES_BEFORE: usize = 1;
 const LINES_AFTER: usize = 3;
 const CHARS_MAX: usize = 100;
-/// The text of a failure quotes at most this many places.
-const EXCERPTS_MAX: usize = 3;
-/// After this many lines, it quotes no third place.
-const ENOUGH_LINES: usize = 50;
 
 /// Some lines of a submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,7 +77,7 @@ impl Excerpt {
     }
 
     /// The part of it that `shown` lacks. `None` if that has its own line.
-    fn without(mut self, shown: &Self) -> Option<Self> {
+    pub(super) fn without(mut self, shown: &Self) -> Option<Self> {
         let [file, other_file] = [&self, shown].map(|it| it.place.rsplit_once(':').unzip().0);
         if file != other_file {
             return Some(self);
@@ -110,37 +105,6 @@ fn function_in(line: &str, keyword: &str) -> Option<String> {
     };
     let name = name.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_').next()?;
     (!name.is_empty()).then(|| name.to_owned())
-}
-
-impl Failure {
-    /// Quotes the lines that its facts name, and the critical sections of its trail.
-    /// `read` is as for [`Excerpt::of`].
-    pub fn quote(&mut self, read: impl Fn(&str) -> Option<String>) {
-        self.code.clear();
-        let exact = self.facts.iter().filter_map(|it| Excerpt::of(it.source.as_ref()?, &read));
-        // The battery of an earlier release sends no `focus`.
-        let of_trail = self.trail.iter().rev().filter_map(|fact| fact.source.as_ref());
-        let sections = self
-            .focus
-            .iter()
-            .chain(of_trail)
-            .filter_map(|it| Excerpt::of_critical_section(it, &read));
-        for excerpt in exact.chain(sections) {
-            self.code.extend(self.code.iter().try_fold(excerpt, Excerpt::without));
-            let line_count: usize = self.code.iter().map(|it| it.lines.len()).sum();
-            if self.code.len() == EXCERPTS_MAX || 1 < self.code.len() && ENOUGH_LINES <= line_count
-            {
-                break;
-            }
-        }
-        if self.is_unwritten()
-            && let Some(excerpt) = self.code.first_mut()
-            && let Some(number) = excerpt.number()
-        {
-            // The lines after a placeholder mostly belong to the next function.
-            excerpt.lines.truncate(number + 1 - excerpt.first);
-        }
-    }
 }
 
 #[cfg(test)]

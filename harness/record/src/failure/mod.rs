@@ -10,6 +10,7 @@ mod kind;
 mod last_output;
 mod minor;
 mod note;
+mod quote;
 mod text;
 mod unwritten;
 
