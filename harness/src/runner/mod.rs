@@ -1,6 +1,6 @@
 //! Runs tests: one in this process, or each in its own process.
 //!
-//! `command` is the main function. `series` turns a seed into trials, `trial` runs one, `diagnosis`
+//! `command` is the main function. `series` turns a seed into trials, `trial` runs one, `replay`
 //! and `failure` explain it, and `shrink` and `picture` make it readable.
 
 mod args;
@@ -16,6 +16,7 @@ mod own_panics;
 mod picture;
 mod process;
 mod repetition;
+mod replay;
 mod series;
 mod shrink;
 mod suite;

@@ -9,11 +9,10 @@ use lab_cluster::{
 use lab_coverage::Meter;
 use lab_diagnosis::{Diagnosis, RuleId, Run};
 use lab_history::Evidence;
-use lab_picture::Picture;
 use lab_record::coverage::Coverage;
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
 use lab_rules::{Breach, Situation, Violation};
-use lab_trace::{Prints, Purpose, Recorder, Trace, draw};
+use lab_trace::{Prints, Trace};
 use labrt_host::{Failure, FailureKind, LockWatch, Outcome, RunConfig, run};
 
 use super::closing_line::closing_line;
@@ -159,7 +158,7 @@ impl Trial {
     }
 
     /// The same trial with the ordinary value of a parameter, if it is known to pass then.
-    fn without_needed_dimension(&self) -> Option<Self> {
+    pub(super) fn without_needed_dimension(&self) -> Option<Self> {
         let mut passing = self.clone();
         let needed = passing.choices.values_mut().find(|choice| choice.is_needed)?;
         *needed = Choice::default();
@@ -183,31 +182,6 @@ impl Runner<'_> {
         self.run_trial(trial)
     }
 
-    /// Repeats a failed trial with a recorder, which gives its failure a trail and better guesses.
-    pub(super) fn with_evidence(&self, failed: TestRun) -> TestRun {
-        /// A longer run could reach the limit of its process if it took three times as long.
-        const STEPS_MAX: u64 = 10_000_000;
-        let is_repeatable =
-            self.config.clock == labrt_host::Clock::Virtual && failed.steps <= STEPS_MAX;
-        if !failed.verdict.is_failure() || !is_repeatable || self.test.is_control {
-            return failed;
-        }
-        let recorder = Recorder::new(Purpose::Trail);
-        let repeat = || self.record_trial(failed.trial.clone(), &recorder).0;
-        // The search reads whatever a submission has sent. A bug in it must not cost the verdict.
-        let again = std::panic::catch_unwind(std::panic::AssertUnwindSafe(repeat));
-        recorder.end();
-        let Ok(again) = again else { return failed };
-        if again.event_hash != failed.event_hash || !again.fails_like(&failed) {
-            return failed;
-        }
-        // A recorder needs memory, so it could change the bytes that a test has measured.
-        if again.violation != failed.violation {
-            return failed;
-        }
-        TestRun { failure: again.failure, text: again.text, guesses: again.guesses, ..failed }
-    }
-
     pub(super) fn run_trial(&self, trial: Trial) -> TestRun {
         let (outcome, notes, overload) = self.play(&trial, None);
         TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
@@ -222,26 +196,7 @@ impl Runner<'_> {
         TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
     }
 
-    /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
-    pub(super) fn record_trial(&self, trial: Trial, recorder: &Recorder) -> (TestRun, Picture) {
-        let (outcome, notes, overload) = self.play(&trial, Some(Arc::new(recorder.clone())));
-        let mut trace = recorder.end();
-        if let Some(passing) = trial.without_needed_dimension() {
-            let passed = self.trace_of(&passing, Purpose::Trail);
-            trace.timeouts_if_passed = passed.is_whole().then_some(passed.threads.timeouts);
-        }
-        let run = TestRun { trial, ..self.judge(&outcome, notes, overload, Some(&trace)) };
-        (run, draw(&trace, outcome.result.as_ref().err()))
-    }
-
-    /// Runs one trial only for its trace.
-    pub(super) fn trace_of(&self, trial: &Trial, purpose: Purpose) -> Trace {
-        let recorder = Recorder::new(purpose);
-        self.play(trial, Some(Arc::new(recorder.clone())));
-        recorder.end()
-    }
-
-    fn play(
+    pub(super) fn play(
         &self,
         trial: &Trial,
         observer: Option<Arc<dyn Observer>>,
@@ -296,7 +251,7 @@ impl Runner<'_> {
         (outcome, referee.notes(), overload)
     }
 
-    fn judge(
+    pub(super) fn judge(
         &self,
         outcome: &Outcome<()>,
         seen: Notes,
