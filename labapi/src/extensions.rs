@@ -1,9 +1,10 @@
-//! Optional items: the types of lab 5, and cheaper saves of large data. They have their own module,
-//! so `use labapi::*` does not import them.
+//! Optional items: a server's state in reports, the types of lab 5, and cheaper saves of large data.
+//! They have their own module, so `use labapi::*` does not import them.
 
 use std::collections::BTreeSet;
 
 pub use crate::persister::{PrefixObserver, save_raft_state, with_prefix_observer};
+pub use crate::shown_state::{StateLock, show_state};
 
 /// The reason why a server does not transfer its leadership, confirm a read, or change the voters.
 ///

@@ -40,6 +40,7 @@ mod kvsrv;
 mod persister;
 mod raft;
 mod shardkv;
+mod shown_state;
 
 pub use apply_msg::ApplyMsg;
 pub use config::{Config, GroupId, Groups, NO_GROUP, SHARD_COUNT, shard_of};

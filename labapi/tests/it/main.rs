@@ -2,4 +2,5 @@
 
 mod leadership;
 mod persister;
+mod shown_state;
 mod student;

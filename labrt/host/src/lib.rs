@@ -38,6 +38,7 @@ pub mod event;
 mod failure;
 pub mod guest;
 pub mod heap;
+mod inspection;
 mod journal;
 mod kill;
 mod machine;

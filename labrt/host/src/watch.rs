@@ -1,10 +1,13 @@
 //! Lets the host watch the threads of a run.
 
 use std::fmt;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use crate::Place;
 use crate::dispatch::{self, Current};
+pub use crate::inspection::{
+    Access, Checkpoint, DESCRIPTION_BYTES_MAX, Inspector, STUCK_IN_DEBUG, Undescribed,
+};
 pub use crate::journal::{Action, Journal, JournalEntry, Position};
 
 pub use crate::thread_report::{ThreadReport, WaitReport};
@@ -33,6 +36,26 @@ pub fn after_turns(hook: impl FnMut(Option<&str>) + 'static) {
 pub fn keep_journal(journal: &Journal) {
     if let Some(engine) = dispatch::engine() {
         engine.with(|s| s.journal = Some(journal.clone()));
+    }
+}
+
+/// From now on, `inspector` gets the states that lab code shows. That changes no step of the run,
+/// unless a `Debug` has effects. Only works under the virtual clock, and only the first call counts.
+pub fn inspect(inspector: impl Inspector + 'static) {
+    if let Some(engine) = dispatch::engine() {
+        engine.inspect(Box::new(inspector));
+    }
+}
+
+/// Shows a value to the inspector, if the run has one. `read` takes a lock of `owner` without a wait,
+/// and lends its value.
+pub fn show_state<S: 'static, T: fmt::Debug + 'static>(
+    owner: &Arc<S>,
+    read: impl Fn(&S, &mut dyn FnMut(&T)) + 'static,
+    place: Place,
+) {
+    if let Some(engine) = dispatch::engine().filter(|it| it.is_inspected()) {
+        engine.show_state(owner, read, place);
     }
 }
 

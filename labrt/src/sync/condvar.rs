@@ -154,12 +154,12 @@ impl Condvar {
         deadline: Option<u64>,
         place: Place,
     ) -> bool {
-        while condition(guard) {
+        while condition(guard.real_mut()) {
             let mutex = parking_lot::MutexGuard::mutex(guard.real());
             let mut has_come_true =
                 || mutex.try_lock().is_some_and(|mut value| !condition(&mut value));
             if !self.wait_at(guard, deadline, place, Some(&mut has_come_true)) {
-                return condition(guard);
+                return condition(guard.real_mut());
             }
         }
         false

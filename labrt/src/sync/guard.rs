@@ -4,6 +4,7 @@ use std::fmt;
 use std::ops::{Deref, DerefMut};
 
 use labrt_host::dispatch::{self, Current};
+use labrt_host::engine::Engine;
 use labrt_host::engine::lock::LockCell;
 use labrt_host::{Operation, Place};
 
@@ -16,6 +17,8 @@ pub struct Guard<'a, G> {
     pub(super) real: Option<G>,
     /// Where the lock was taken, if under the virtual clock.
     virtual_place: Option<Place>,
+    /// Whether the host wants to know of each line that may change the value.
+    is_inspected: bool,
 }
 
 impl<'a, G> Guard<'a, G> {
@@ -31,7 +34,7 @@ impl<'a, G> Guard<'a, G> {
             Current::Virtual(engine) => {
                 cell.lock(engine, operation, place);
                 let real = try_now().unwrap_or_else(|| held_elsewhere());
-                return Self { cell, real: Some(real), virtual_place: Some(place) };
+                return Self::of_engine(engine, cell, real, place);
             }
             Current::Real(thread) => thread.check(),
             Current::Outside => {}
@@ -47,7 +50,7 @@ impl<'a, G> Guard<'a, G> {
             labrt_host::check();
             real
         });
-        Self { cell, real: Some(real), virtual_place: None }
+        Self { cell, real: Some(real), virtual_place: None, is_inspected: false }
     }
 
     /// Takes the lock if it is free. Never waits.
@@ -61,15 +64,25 @@ impl<'a, G> Guard<'a, G> {
             let real = cell
                 .try_lock(engine, operation, place)
                 .then(|| try_now().unwrap_or_else(|| held_elsewhere()))?;
-            return Some(Self { cell, real: Some(real), virtual_place: Some(place) });
+            return Some(Self::of_engine(engine, cell, real, place));
         }
         labrt_host::check();
-        Some(Self { cell, real: Some(try_now()?), virtual_place: None })
+        Some(Self { cell, real: Some(try_now()?), virtual_place: None, is_inspected: false })
+    }
+
+    fn of_engine(engine: &Engine, cell: &'a LockCell, real: G, place: Place) -> Self {
+        let is_inspected = engine.is_inspected();
+        Self { cell, real: Some(real), virtual_place: Some(place), is_inspected }
     }
 
     /// The value's own lock.
     pub(super) fn real(&self) -> &G {
         self.real.as_ref().expect(WAITING)
+    }
+
+    /// The same, for a borrow that the inspector need not know of.
+    pub(super) fn real_mut(&mut self) -> &mut G {
+        self.real.as_mut().expect(WAITING)
     }
 
     #[inline(never)]
@@ -131,8 +144,14 @@ impl<G: Deref> Deref for Guard<'_, G> {
 }
 
 impl<G: DerefMut> DerefMut for Guard<'_, G> {
+    #[track_caller]
     fn deref_mut(&mut self) -> &mut G::Target {
-        self.real.as_mut().expect(WAITING)
+        if self.is_inspected
+            && let Some(engine) = dispatch::engine()
+        {
+            engine.before_write::<G::Target>(self.cell, self.real(), Place::caller());
+        }
+        self.real_mut()
     }
 }
 

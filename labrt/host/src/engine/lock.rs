@@ -26,10 +26,6 @@ impl LockCell {
         })
     }
 
-    pub(super) fn address(&self) -> usize {
-        std::ptr::from_ref(self).addr()
-    }
-
     /// Takes the lock, and waits if it must. A task that is being unwound never waits: if the lock
     /// is not free, the task is frozen.
     pub fn lock(&self, engine: &Engine, operation: Operation, place: Place) {
@@ -121,21 +117,28 @@ impl LockCell {
     /// Releases the lock and wakes the tasks that can take it next. This is no scheduling point.
     pub fn release(&self, engine: &Engine) {
         let address = self.address();
+        let mut exclusive_since = None;
         let asks = self.with(engine, |lock| {
             let release = engine.with(|s| {
-                lock.holder = NOBODY;
+                let was_exclusive = std::mem::replace(&mut lock.holder, NOBODY) != NOBODY;
                 if let Some(position) = lock.readers.iter().position(|it| *it == s.running) {
                     lock.readers.swap_remove(position);
                 }
                 let held = &mut s.tasks.get_mut(s.running as usize)?.held;
                 let position = held.iter().rposition(|held| held.address == address)?;
                 let locked_at = held.remove(position).place;
+                exclusive_since = was_exclusive.then_some(locked_at);
                 // If `attention` is set, the caller may be unwinding.
                 (!s.attention).then_some(Release { locked_at, nanos: s.now })
             });
             engine.with(|s| lock.wake(s));
             if lock.conditions.is_empty() { None } else { release }
         });
+        if engine.is_inspected()
+            && let Some(locked_at) = exclusive_since
+        {
+            engine.after_release(self, locked_at);
+        }
         if let Some(release) = asks {
             self.ask_conditions(engine, release);
         }

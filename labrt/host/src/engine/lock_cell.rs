@@ -78,6 +78,10 @@ impl LockCell {
         Self { owner: AtomicU64::new(0), state: UnsafeCell::new(empty()) }
     }
 
+    pub(super) fn address(&self) -> usize {
+        std::ptr::from_ref(self).addr()
+    }
+
     /// Gives `f` the state, unless another run than the caller's `run` owns the lock. `f` must not
     /// switch stacks and must not run code from outside the engine.
     #[inline]

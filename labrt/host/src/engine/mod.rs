@@ -25,6 +25,7 @@ pub(crate) mod current;
 pub mod deadlock;
 pub(crate) mod entropy;
 mod guest_lock;
+mod inspection;
 mod journal;
 mod last_step;
 pub(crate) mod lifecycle;
@@ -38,6 +39,7 @@ mod receivers;
 mod report;
 pub(crate) mod run;
 pub(crate) mod safety_net;
+mod shown_state;
 pub(crate) mod stack;
 #[cfg(target_os = "linux")]
 mod stack_memory;

@@ -30,6 +30,10 @@ pub(crate) fn freezes() {
 impl Engine {
     /// Handles a panic of the running task.
     pub(crate) fn on_panic(&self, info: &PanicHookInfo<'_>) {
+        if self.with(|s| s.undisturbed) {
+            // The engine catches this panic. A record would change the task's next step.
+            return;
+        }
         let (ending, another) =
             self.with(|s| (s.ending || s.running_is_killed(), s.running_panics()));
         if ending || another {

@@ -1,7 +1,8 @@
 //! The state of a simulation, and the one function that gives access to it.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
@@ -13,6 +14,7 @@ use super::last_step::LastStep;
 use super::own_work::framework;
 use super::policy::Interruptions;
 use super::pulse::Pulse;
+use super::shown_state::ShownState;
 use super::stack::Carrier;
 use super::stack_memory::StackSource;
 use super::task::{RunState, Task};
@@ -21,6 +23,7 @@ use super::timers::Timers;
 use crate::config::{Limits, RunConfig};
 use crate::domain::Domain;
 use crate::failure::{Failure, FailureKind, Finding, FindingKind};
+use crate::inspection::Inspector;
 use crate::journal::Journal;
 use crate::outcome::RunReport;
 use crate::seconds::Seconds;
@@ -44,6 +47,7 @@ pub struct Engine {
     /// Killed threads have numbers of their own, so that they don't change what the living ones
     /// draw.
     dead_rng: RefCell<ChaCha8Rng>,
+    pub(super) inspector: OnceCell<Box<dyn Inspector>>,
 }
 
 /// The state of a simulation. Only code inside [`Engine::with`] touches it.
@@ -99,6 +103,9 @@ pub(crate) struct State {
     /// Called after each turn of a task, with the name of its machine.
     pub(crate) after_turns: Option<TurnHook>,
     pub(crate) journal: Option<Journal>,
+    /// The states that the inspector can see, by the address of their lock.
+    pub(super) shown_states: BTreeMap<usize, Rc<ShownState>>,
+    pub(super) state_count: usize,
     /// The findings about waits under locks that only one thread has taken so far: the address of each
     /// lock, the number of that thread, and the place in `findings`.
     pub(crate) private_waits: BTreeSet<(usize, u64, usize)>,
@@ -129,6 +136,7 @@ impl Engine {
             pulse: pulse.clone(),
             students_rng: RefCell::new(seeded(config.seed, "student")),
             dead_rng: RefCell::new(seeded(config.seed, "dead")),
+            inspector: OnceCell::new(),
             state: RefCell::new(State {
                 config: config.clone(),
                 now: 0,
@@ -165,6 +173,8 @@ impl Engine {
                 watched_locks: BTreeMap::new(),
                 after_turns: None,
                 journal: None,
+                shown_states: BTreeMap::new(),
+                state_count: 0,
                 private_waits: BTreeSet::new(),
             }),
         }

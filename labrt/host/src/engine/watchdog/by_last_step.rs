@@ -76,6 +76,7 @@ fn whereabouts(running: Option<&Running>) -> String {
 }
 
 fn end_process(text: &str) -> ! {
+    super::stuck_debug::exit_if_describing();
     // Not through std's handle: the stuck thread may hold its lock.
     #[cfg(unix)]
     let stderr = std::os::fd::AsFd::as_fd(&io::stderr()).try_clone_to_owned();

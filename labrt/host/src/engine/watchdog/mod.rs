@@ -21,3 +21,4 @@ mod inactivity;
 )]
 mod os_thread;
 pub(crate) mod rounds;
+pub(crate) mod stuck_debug;

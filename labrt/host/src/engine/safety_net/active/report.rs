@@ -58,6 +58,7 @@ pub(super) fn end_process_unnamed(heartbeat: &Heartbeat, has_overflowed: bool) -
 }
 
 fn abort_with(text: &[u8]) -> ! {
+    crate::engine::watchdog::stuck_debug::exit_if_describing();
     // Not through std: the thread may hold its lock on stderr.
     let _ = rustix::io::write(rustix::stdio::stderr(), text);
     std::process::abort()
