@@ -48,6 +48,7 @@ impl labapi::KvServer for KvServer {
             persister,
             snapshot_above,
         });
+        labapi::extensions::show_state(&server, |server| &server.state); // for the report of a failure
 
         let (looping, watching) = (Arc::clone(&server), Arc::clone(&server));
         spawn("apply loop", move || looping.run_apply_loop(&apply_rx)); // K5

@@ -24,6 +24,7 @@ pub(crate) struct Server {
 
 /// The state under the lock. This lock comes before Raft's (L7): a thread that holds it may call
 /// `start`, which never waits, and Raft never takes this lock.
+#[derive(Debug)]
 pub(crate) struct KvState {
     /// Only the apply loop changes it (K5).
     pub(crate) store: Store,

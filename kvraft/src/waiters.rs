@@ -9,12 +9,13 @@ use crate::rpc::{Reply, RequestId};
 /// Each waits for a request, not for an index in the log: `start` may return an index more than
 /// once, and another operation may be applied there (K4). Several handlers may wait for the same
 /// request, if a clerk or the network has repeated it.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Waiters {
     waiting: Vec<Waiter>,
     last_ticket: u64,
 }
 
+#[derive(Debug)]
 struct Waiter {
     request: RequestId,
     /// The term in which the request was started.

@@ -20,7 +20,9 @@ struct Store {
 
 impl labapi::VersionedServer for Server {
     fn make() -> Self {
-        Self { store: Arc::new(Store { entries: Mutex::new(BTreeMap::new()) }) }
+        let store = Arc::new(Store { entries: Mutex::new(BTreeMap::new()) });
+        labapi::extensions::show_state(&store, |store| &store.entries); // for the report of a failure
+        Self { store }
     }
 
     fn services(&self) -> Vec<Service> {

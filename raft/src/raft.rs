@@ -36,6 +36,7 @@ impl labapi::Raft for Raft {
         state.restore();
         let peers = peers.into_iter().map(RaftClient::new).collect();
         let server = Arc::new(Server::new(peers, state));
+        server.show_state();
 
         let (ticker, replicator, applier) = (server.clone(), server.clone(), server.clone());
         spawn("ticker", move || ticker.run_ticker());

@@ -29,6 +29,7 @@ pub(crate) enum Role {
 /// [`Server`](crate::server::Server).
 ///
 /// `invariants.rs` has the conditions that the fields fulfil whenever the lock is free.
+#[derive(Debug)]
 pub(crate) struct RaftState {
     /// The number of this server, from 0.
     pub(crate) me: usize,

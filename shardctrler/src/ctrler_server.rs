@@ -39,6 +39,7 @@ impl labapi::CtrlerServer for CtrlerServer {
                 led_terms: Some(to_watch),
             }),
         });
+        labapi::extensions::show_state(&server, |server| &server.state); // for the report of a failure
 
         let (looping, watching) = (Arc::clone(&server), Arc::clone(&server));
         spawn("apply loop", move || looping.run_apply_loop(&apply_rx)); // K5

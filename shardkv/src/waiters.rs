@@ -10,12 +10,13 @@ use crate::rpc::Reply;
 /// Each waits for a command, not for an index in the log: `start` may return an index more than
 /// once, and another command may be applied there (K4). Several threads may wait for the same
 /// command, if a clerk, a group or the network has repeated it.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Waiters {
     waiting: Vec<Waiter>,
     last_ticket: u64,
 }
 
+#[derive(Debug)]
 struct Waiter {
     command: CommandId,
     /// The term in which the command was started.

@@ -28,6 +28,7 @@ struct Server {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 struct KvState {
     // 3A: the map; the last applied request of each client (K3, K6); the waiting handlers (K2, K4).
 }
@@ -42,16 +43,17 @@ impl labapi::KvServer for KvServer {
     ) -> Self {
         // With a buffer, Raft and the apply loop do not have to take turns for each command.
         let (apply, apply_rx) = bounded(64);
-        let server = Server {
+        let server = Arc::new(Server {
             raft: Raft::make(peers, me, Arc::clone(&persister), apply),
             state: Mutex::new(KvState {}),
             persister,
             snapshot_above,
-        };
+        });
+        labapi::extensions::show_state(&server, |server| &server.state); // for the report of a failure
         // 3A: move `apply_rx` into the thread of the apply loop (K5): `for message in apply_rx`
         // ends when Raft does.
         drop::<Receiver<ApplyMsg>>(apply_rx);
-        Self { server: Arc::new(server) }
+        Self { server }
     }
 
     fn services(&self) -> Vec<Service> {

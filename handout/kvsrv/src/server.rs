@@ -16,13 +16,16 @@ struct Store {
 }
 
 /// The state in the mutex.
+#[derive(Debug)]
 struct State {
     // 1A: the value and the version of each key.
 }
 
 impl labapi::VersionedServer for Server {
     fn make() -> Self {
-        Self { store: Arc::new(Store { state: Mutex::new(State {}) }) }
+        let store = Arc::new(Store { state: Mutex::new(State {}) });
+        labapi::extensions::show_state(&store, |store| &store.state); // for the report of a failure
+        Self { store }
     }
 
     fn services(&self) -> Vec<Service> {

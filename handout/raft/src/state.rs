@@ -4,6 +4,10 @@ use labapi::Persister;
 use labrt::sync::Arc;
 
 /// The state that the threads of a server share. Use it only under its lock.
+///
+/// The report of a failure shows these fields, so each of their types needs `#[derive(Debug)]`. It can say
+/// more if they have the names of Figure 2, such as `current_term`.
+#[derive(Debug)]
 pub(crate) struct RaftState {
     /// The number of this server, from 0.
     pub(crate) me: usize,

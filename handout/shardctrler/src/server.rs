@@ -24,6 +24,7 @@ struct Server {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 struct CtrlerState {
     // 4A: all configurations (G3); the last change of each client (G1); the waiting handlers (K2).
 }
@@ -32,14 +33,15 @@ impl labapi::CtrlerServer for CtrlerServer {
     fn make(peers: Vec<ClientEnd>, me: usize, persister: Arc<Persister>) -> Self {
         // With a buffer, Raft and the apply loop do not have to take turns for each command.
         let (apply, apply_rx) = bounded(64);
-        let server = Server {
+        let server = Arc::new(Server {
             raft: Raft::make(peers, me, persister, apply),
             state: Mutex::new(CtrlerState {}),
-        };
+        });
+        labapi::extensions::show_state(&server, |server| &server.state); // for the report of a failure
         // 4A: move `apply_rx` into the thread of the apply loop (K5): `for message in apply_rx`
         // ends when Raft does. Skip empty commands: they are Raft's no-op entries.
         drop::<Receiver<ApplyMsg>>(apply_rx);
-        Self { server: Arc::new(server) }
+        Self { server }
     }
 
     fn services(&self) -> Vec<Service> {

@@ -31,6 +31,7 @@ struct Server {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 struct ShardKvState {
     // 4B: the configuration; the keys and the state of each shard (M3); the request table (M6, M7);
     // the waiting handlers (K2, K4).
@@ -49,7 +50,7 @@ impl labapi::ShardKvServer for ShardKvServer {
     ) -> Self {
         // With a buffer, Raft and the apply loop do not have to take turns for each command.
         let (apply, apply_rx) = bounded(64);
-        let server = Server {
+        let server = Arc::new(Server {
             group,
             controller,
             directory,
@@ -57,12 +58,13 @@ impl labapi::ShardKvServer for ShardKvServer {
             state: Mutex::new(ShardKvState {}),
             persister,
             snapshot_above,
-        };
+        });
+        labapi::extensions::show_state(&server, |server| &server.state); // for the report of a failure
         // 4B: move `apply_rx` into the thread of the apply loop (M1): `for message in apply_rx`
         // ends when Raft does. Skip empty commands: they are Raft's no-op entries.
         drop::<Receiver<ApplyMsg>>(apply_rx);
         // 4B: start the threads of `moves.rs`. They must end when the apply loop does (S5).
-        Self { server: Arc::new(server) }
+        Self { server }
     }
 
     fn services(&self) -> Vec<Service> {

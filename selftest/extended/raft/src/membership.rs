@@ -11,6 +11,7 @@ use crate::server::Server;
 use crate::state::{RaftState, Role};
 
 /// The voters that a leader works toward.
+#[derive(Debug)]
 pub(crate) struct TargetConfig {
     pub(crate) servers: BTreeSet<usize>,
     /// A learner has caught up when it holds this index. It may never reach the end of a growing log (J5).

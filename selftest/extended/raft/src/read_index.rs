@@ -14,7 +14,7 @@ use crate::state::{RaftState, Role};
 use crate::timing;
 
 /// The reads of one leadership.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Reads {
     /// How many have begun. Each has its number, from 1.
     pub(crate) count: u64,
@@ -22,6 +22,7 @@ pub(crate) struct Reads {
     waiting: VecDeque<Read>,
 }
 
+#[derive(Debug)]
 struct Read {
     number: u64,
     /// The servers that were still in our term after this read had begun, this one included.

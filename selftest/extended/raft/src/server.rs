@@ -3,7 +3,7 @@
 
 use std::ops::{Deref, DerefMut};
 
-use labrt::sync::{Condvar, Mutex, MutexGuard};
+use labrt::sync::{Arc, Condvar, Mutex, MutexGuard};
 use labrt::time::Instant;
 
 use crate::invariants::Observed;
@@ -39,6 +39,12 @@ impl Server {
             replicator: Condvar::new(),
             applier: Condvar::new(),
         }
+    }
+
+    /// Lets the report of a failed test show the state, and the lines that have changed it.
+    #[track_caller]
+    pub(crate) fn show_state(self: &Arc<Self>) {
+        labapi::extensions::show_state(self, |server| &server.state);
     }
 
     /// Takes the lock. The invariants hold again when the caller releases it.
@@ -142,6 +148,7 @@ impl Deref for StateGuard<'_> {
 }
 
 impl DerefMut for StateGuard<'_> {
+    #[track_caller]
     fn deref_mut(&mut self) -> &mut RaftState {
         &mut self.state
     }
