@@ -101,7 +101,7 @@ def has_answered_request(server: Server, match: Match) -> bool:
     return any((it.method, it.term, it.is_accepted) == wanted for it in server.exchanges)
 
 
-@claim(rf"^{SERVER} [^\n]*, commit (?P<index>\d+) by its messages")
+@claim(rf"^{SERVER} [^\n]*, its messages show commit index (?P<index>\d+)")
 def knows_of_commit(server: Server, match: Match) -> bool | None:
     told = [min(it.commit, it.last) for it in server.exchanges if it.is_accepted]
     return int(match["index"]) in told or had_commit(server, match)

@@ -37,7 +37,7 @@ def parameters(failure: dict[str, Any], servers: dict[str, Server]) -> Judged:
     groups = [count for name, count in sizes.items() if name.startswith("group")]
     real = {"servers": len(servers), "groups": len(groups), "servers in each group": min(groups, default=0)}
     for fact in failure["facts"]:
-        pattern = r"(?:only with|the seed drew(?: a run with)?) (\d+) (servers in each group|servers|groups)(?:$|[:,])"
+        pattern = r"(?:only with|this run has) (\d+) (servers in each group|servers|groups)(?:$|[:,])"
         if match := re.match(pattern, fact["words"]):
             yield fact["words"], int(match[1]) == real[match[2]]
 

@@ -119,7 +119,7 @@ class WholeRuns(unittest.TestCase):
                 self.assertEqual([false_count({"guesses": [{"reason": reason.format(it)}]}) for it in (true, false)], [0, 1])
 
     def test_the_number_of_servers_is_that_of_the_run(self):
-        for line in ["only with {} servers: the same run passes with 3 servers", "the seed drew a run with {} servers"]:
+        for line in ["only with {} servers: the same run passes with 3 servers", "this run has {} servers"]:
             self.assertEqual([false_count({"facts": [{"words": line.format(it)}]}) for it in (2, 5)], [0, 1])
 
     def test_a_trail_follows_the_time(self):

@@ -136,7 +136,8 @@ impl fmt::Display for Workload {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let equal =
             if self.has_equal_values { ", where all writes have the same text" } else { "" };
-        let visitors = if self.visitor_pause_ms.is_some() { " and visitors" } else { "" };
+        let visitors =
+            if self.visitor_pause_ms.is_some() { " and short-lived clients" } else { "" };
         let clients = counted(self.client_count, "client", "clients");
         let keys = counted(self.keys.len(), "key", "keys");
         write!(f, "{clients}{visitors} on {keys}{equal}")

@@ -32,7 +32,7 @@ breaches! {
     LEADER_REFUSED: Limit, suggests ["C7", "E9"], follows Actor,
         "a leader refuses or loses a command";
     WRONG_INDEX: Harm, suggests ["C7", "C3"], follows Actor,
-        "a command has another index than it should";
+        "a command gets a wrong index";
     HELD_AND_NOT_COMMITTED: Limit, suggests ["C2", "C6", "C5", "C4"], follows Entry,
         "no agreement: a majority holds the command, and nobody applies it",
         hint "after each success, move match_index and look for a majority, the leader included";

@@ -188,7 +188,7 @@ impl Standstill<'_> {
             (Breach::REFUSED_AGAIN, "")
         };
         let fact = format!(
-            "server {server} has refused {count} requests in a row; their lowest previous index is {after}{why}"
+            "server {server} has refused {count} AppendEntries in a row; their lowest previous index is {after}{why}"
         );
         Some((breach, fact))
     }

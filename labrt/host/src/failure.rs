@@ -70,7 +70,7 @@ impl FailureKind {
             Self::Panic => "a lab thread panicked",
             Self::DeadlockCycle => "deadlock: threads wait for each other in a cycle",
             Self::NobodyCanRun => "deadlock: no thread can run and no timer is pending",
-            Self::WaitUnderLock => "rule L4: nothing that waits happens under a lock",
+            Self::WaitUnderLock => "rule L4: a thread waits while it holds a lock",
             Self::StackOverflow => "stack overflow",
             Self::Stuck => "a lab thread reaches no scheduling point",
             Self::StepLimit => "step limit reached",

@@ -20,7 +20,7 @@ pub(crate) fn clerks(lab: &Lab) {
     let keys = &["a", "b", ""][..pick(random, &[1, 1, 2, 3])];
     let (clients, key_count) =
         (counted(count, "client", "clients"), counted(keys.len(), "key", "keys"));
-    lab.describe_setup(format!("the seed drew {clients} and {key_count}"));
+    lab.describe_setup(format!("this run has {clients} and {key_count}"));
 
     let (server, stop) = (lab.kvsrv(Net::Reliable), Flag::default());
     let start = |me| {
@@ -70,7 +70,7 @@ pub(crate) fn locks(lab: &Lab) {
     let names = &["a", "b"][..pick(random, &[1, 1, 2])];
     let (locks, stop) = (lab.locks(Net::Reliable), Flag::default());
     lab.describe_setup(format!(
-        "the seed drew {} and {}; the store is a fake, so your server and clerk do not run",
+        "this run has {} and {}; the store is a fake, so your server and clerk do not run",
         counted(count, "client", "clients"),
         counted(names.len(), "lock", "locks"),
     ));

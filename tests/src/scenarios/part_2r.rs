@@ -64,7 +64,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     });
     lab.note_parameter(&SERVERS, servers as u64);
     lab.describe_setup(format!(
-        "the seed drew {}{every}, and commands up to {pause_ms} ms apart",
+        "this run has {}{every}, and commands up to {pause_ms} ms apart",
         counted(servers, "server", "servers")
     ));
 

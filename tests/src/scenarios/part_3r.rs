@@ -39,7 +39,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
         .map_or(String::new(), |it| format!(", snapshots above {}", counted(it, "byte", "bytes")));
     lab.note_parameter(&SERVERS, servers as u64);
     lab.describe_setup(format!(
-        "the seed drew {}{above}, and {workload}",
+        "this run has {}{above}, and {workload}",
         counted(servers, "server", "servers")
     ));
 

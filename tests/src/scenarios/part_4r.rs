@@ -26,7 +26,7 @@ pub(crate) fn controller(lab: &Lab) {
     let (servers, admin_count) = (pick(random, &[2, 3, 3, 3, 3, 5]), random.random_range(1..=4));
     let plan = Plan::draw(random, Features { snapshots: false, clients: true }, STEPS);
     lab.describe_setup(format!(
-        "the seed drew {servers} servers, and {}",
+        "this run has {servers} servers, and {}",
         counted(admin_count, "client", "clients")
     ));
 
@@ -117,7 +117,7 @@ fn draw_workload(lab: &Lab, random: &mut Random, setup: ShardedSetup) -> Workloa
     let above = snapshot_above
         .map_or(String::new(), |it| format!(", snapshots above {}", counted(it, "byte", "bytes")));
     lab.describe_setup(format!(
-        "the seed drew {groups} groups of {servers} servers{above}, and {workload}"
+        "this run has {groups} groups of {servers} servers{above}, and {workload}"
     ));
     workload
 }

@@ -82,7 +82,7 @@ impl Drawn {
             lines.push(if choice.is_needed {
                 format!("only with {drawn}: the same run passes with {ordinary}")
             } else {
-                format!("the seed drew a run with {drawn}")
+                format!("this run has {drawn}")
             });
             if let Some(Threshold { passes, fails }) = choice.threshold {
                 let [passes, fails] = [passes, fails].map(dimension.words);

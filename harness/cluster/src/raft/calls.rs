@@ -23,11 +23,15 @@ impl Cluster {
         };
         let Started { index, term } = started;
         if !(1..INDEX_LIMIT).contains(&index) {
+            let is_killed = self.checkers().look_up(|known| known.is_killed(server));
+            let when = if is_killed { " after `kill`" } else { "" };
             self.fail_by(
                 Act::Now(server),
                 Breach::WRONG_INDEX,
-                format!("server {server} to return the index of the command; the first index is 1"),
-                format!("its `start` said index {index}"),
+                format!(
+                    "server {server} to refuse the command, or to return its index; the first is 1"
+                ),
+                format!("its `start` claimed to lead{when}, and said index {index}"),
             );
         }
         self.check_term_possible(server, term);

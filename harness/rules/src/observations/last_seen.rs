@@ -78,7 +78,7 @@ impl fmt::Display for LastSeen {
             None => write!(f, "has shown no term since it last started")?,
         }
         if 0 < self.commit {
-            write!(f, ", commit {} by its messages", self.commit)?;
+            write!(f, ", its messages show commit index {}", self.commit)?;
         }
         Ok(())
     }
@@ -113,8 +113,11 @@ mod tests {
         seen.ask(Rpc::Append { term: 3, prev: 9, last: 9, commit: 5 });
         seen.ask(Rpc::Vote { term: 2 });
         seen.tell(labapi::State { term: 3, is_leader: false });
-        assert_eq!(seen.to_string(), "sent AppendEntries in term 3, commit 5 by its messages");
+        assert_eq!(
+            seen.to_string(),
+            "sent AppendEntries in term 3, its messages show commit index 5"
+        );
         seen.answer(Rpc::Vote { term: 4 }, &Reply { term: Some(4), ..Reply::default() });
-        assert_eq!(seen.to_string(), "answered with term 4, commit 5 by its messages");
+        assert_eq!(seen.to_string(), "answered with term 4, its messages show commit index 5");
     }
 }

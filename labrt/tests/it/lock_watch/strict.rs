@@ -36,7 +36,7 @@ fn strict_fails_at_the_first_one() {
         "both places"
     );
     let first = failure.to_string();
-    let title = "rule L4: nothing that waits happens under a lock, thread 'main', at ";
+    let title = "rule L4: a thread waits while it holds a lock, thread 'main', at ";
     assert!(first.starts_with(title), "{title}\nbegins\n{first}");
     assert_eq!(count, 1, "the wait is also a finding");
 }
