@@ -100,6 +100,7 @@ impl AppliedLog {
                     format!("{} at index {index}, which the scripted leaders commit", shown(known)),
                     format!("server {server} applied {} there", shown(&command)),
                 )
+                .at_index(index)
                 .by(Act::Now(server)));
             }
             Some((known, other)) => {
@@ -108,6 +109,7 @@ impl AppliedLog {
                     format!("{} at index {index}, as server {other} applied it", shown(known)),
                     format!("server {server} applied {} there", shown(&command)),
                 )
+                .at_index(index)
                 .by(Act::Now(server)));
             }
         }
@@ -297,6 +299,7 @@ mod tests {
         applied.begin_incarnation(SECOND, &[]).expect("an empty snapshot means no snapshot");
         let wrong = applied.record(SECOND, 1, vec![9]).expect_err("another command");
         assert_eq!(wrong.breach, Breach::DIFFERENT_COMMANDS);
+        assert_eq!(wrong.index(), Some(1), "the diagnosis links earlier violations by it");
     }
 
     #[test]

@@ -77,13 +77,14 @@ impl Checkers {
     }
 
     /// `server` starts on `machine`, with the saved state in `persister`. Its earlier incarnation is over.
-    /// The server must use the returned persister. `on_change` sees each save that changes something.
+    /// The server must use the returned persister. `on_change` sees each save that changes something,
+    /// with the new Raft state and snapshot.
     pub fn begin_incarnation(
         &self,
         server: usize,
         machine: &Machine,
         persister: Persister,
-        on_change: impl Fn(SaveChange) + Send + Sync + 'static,
+        on_change: impl Fn(SaveChange, &[u8], &[u8]) + Send + Sync + 'static,
     ) -> Persister {
         {
             let mut cluster = self.shared.cluster.lock();
@@ -97,8 +98,12 @@ impl Checkers {
             machines.resize(machines.len().max(number + 1), None);
             machines[number] = Some(who);
         }
-        let on_change = Box::new(on_change);
-        persister.observed_by(Arc::new(Saves { checkers: self.clone(), server, on_change }))
+        persister.observed_by(Arc::new(Saves {
+            checkers: self.clone(),
+            server,
+            change: Mutex::default(),
+            on_change: Box::new(on_change),
+        }))
     }
 
     /// The voters of this group can change. Turns off the checks that count a majority of all servers.
@@ -194,6 +199,7 @@ impl Checkers {
         if let Err(violation) = event(&mut cluster)
             && cluster.admit(&violation)
         {
+            let violation = cluster.observations.with_progress(violation);
             drop(cluster);
             (self.shared.report)(violation);
         }
@@ -299,19 +305,27 @@ impl WatchedCluster {
     }
 }
 
+type OnChange = dyn Fn(SaveChange, &[u8], &[u8]) + Send + Sync;
+
 struct Saves {
     checkers: Checkers,
     server: usize,
-    on_change: Box<dyn Fn(SaveChange) + Send + Sync>,
+    /// The change of the present save. Its bytes come afterwards.
+    change: Mutex<Option<SaveChange>>,
+    on_change: Box<OnChange>,
 }
 
 impl SaveObserver for Saves {
-    fn saved(&self, _raft_state: &[u8], snapshot: &[u8]) {
+    fn saved(&self, raft_state: &[u8], snapshot: &[u8]) {
+        let change = self.change.lock().take();
+        if let Some(change) = change {
+            (self.on_change)(change, raft_state, snapshot);
+        }
         self.checkers.watch(|cluster| cluster.saved(self.server, snapshot));
     }
 
     fn changed(&self, change: SaveChange) {
-        (self.on_change)(change);
+        *self.change.lock() = Some(change);
         self.checkers.shared.cluster.lock().observations.servers[self.server].saved.note(change);
     }
 }

@@ -41,6 +41,12 @@ struct ForReport {
     cause: Option<&'static str>,
     /// The time at which the violation was found.
     found_at: Option<Duration>,
+    /// The entry that it is about, if its act does not name that.
+    index: Option<u64>,
+    /// The term of its server at that time.
+    term: Option<u64>,
+    /// The highest index that a leader had sent by then.
+    last_index: Option<u64>,
     moments: Vec<Moment>,
     /// The text of the write that a read has lost or doubled.
     write: Option<String>,
@@ -121,6 +127,15 @@ impl Act {
             | Self::Snapshot(server)
             | Self::Nothing(server) => Some(server),
             Self::Answer { .. } => None,
+        }
+    }
+
+    /// The index of the entry that it is about.
+    #[doc(hidden)]
+    pub fn index(self) -> Option<u64> {
+        match self {
+            Self::Sent { index, .. } | Self::Applied { index, .. } => Some(index),
+            _ => None,
         }
     }
 }
@@ -223,6 +238,39 @@ impl Violation {
     #[doc(hidden)]
     pub fn found_at(&self) -> Option<Duration> {
         self.report.found_at
+    }
+
+    /// It is about the entry at this index.
+    #[doc(hidden)]
+    pub fn at_index(mut self, index: u64) -> Self {
+        self.report.index = Some(index);
+        self
+    }
+
+    /// The entry that it is about, if it is about one.
+    #[doc(hidden)]
+    pub fn index(&self) -> Option<u64> {
+        self.report.index.or(self.act.as_deref().copied().and_then(Act::index))
+    }
+
+    /// It has happened in this term, when the logs reached up to `last_index`.
+    #[doc(hidden)]
+    pub fn in_term(mut self, term: u64, last_index: u64) -> Self {
+        self.report.term = Some(term);
+        self.report.last_index = Some(last_index);
+        self
+    }
+
+    /// The term that [`Violation::in_term`] has named.
+    #[doc(hidden)]
+    pub fn term(&self) -> Option<u64> {
+        self.report.term
+    }
+
+    /// The index that [`Violation::in_term`] has named.
+    #[doc(hidden)]
+    pub fn last_index(&self) -> Option<u64> {
+        self.report.last_index
     }
 
     /// The rule that explains this run better than those of its kind of violation.

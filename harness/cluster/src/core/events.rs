@@ -19,6 +19,8 @@ pub trait Observer: Send + Sync {
     fn see(&self, event: Event);
     /// A message has reached a stage. The checkers see it afterwards.
     fn see_message(&self, transit: &Transit<'_>);
+    /// The calling thread has saved these bytes, and they are new.
+    fn see_save(&self, _change: SaveChange, _raft_state: &[u8], _snapshot: &[u8]) {}
 }
 
 /// Something that happens in a run, other than a message.

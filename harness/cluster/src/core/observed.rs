@@ -17,15 +17,16 @@ impl<K: GroupKind> Group<K> {
         &self,
         number: usize,
         machine: &Machine,
-    ) -> impl Fn(SaveChange) + Send + Sync + use<K> {
+    ) -> impl Fn(SaveChange, &[u8], &[u8]) + Send + Sync + use<K> {
         let (server, observer) =
             (ServerId { group: self.id(), number }, self.referee.observer.clone());
         if let Some(observer) = observer.clone() {
             observer.see(Event::Server(server, ServerEvent::Starts(machine.id())));
             machine.on_crash(move || observer.see(Event::Server(server, ServerEvent::Crashes)));
         }
-        move |change| {
+        move |change, raft_state, snapshot| {
             if let Some(observer) = &observer {
+                observer.see_save(change, raft_state, snapshot);
                 observer.see(Event::Server(server, ServerEvent::Saves(change)));
             }
         }

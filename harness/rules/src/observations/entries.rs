@@ -55,6 +55,11 @@ impl SentEntry {
 }
 
 impl Entries {
+    /// The highest index that a leader has sent.
+    pub(super) fn last_index(&self) -> u64 {
+        self.by_index.len() as u64
+    }
+
     fn at(&self, index: u64) -> &[SentEntry] {
         let place = index.checked_sub(1).and_then(|place| usize::try_from(place).ok());
         place.and_then(|place| self.by_index.get(place)).map_or(&[], SmallVec::as_slice)

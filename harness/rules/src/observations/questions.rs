@@ -4,8 +4,17 @@ use std::collections::BTreeSet;
 
 use super::cluster::Observations;
 use super::situations::Situation;
+use crate::Violation;
 
 impl Observations {
+    /// Notes in `violation` how far the group has come.
+    pub(crate) fn with_progress(&self, violation: Violation) -> Violation {
+        let actor = violation.act.as_deref().and_then(|act| self.servers.get(act.server()?));
+        let highest = self.servers.iter().map(|server| server.shown.term).max();
+        let term = actor.map(|server| server.shown.term).or(highest).unwrap_or(0);
+        violation.in_term(term, self.entries.last_index())
+    }
+
     /// Whether the scenario has called `kill` in this incarnation of `server`.
     pub fn is_killed(&self, server: usize) -> bool {
         self.servers[server].is_killed
