@@ -109,6 +109,10 @@ fn act(asked: Ordered) {
         }
         "bends_a5" => complete(asked, minor_failure("A5")),
         "fails" => complete(asked, failure()),
+        "has_a_stuck_debug" if asked.order().without_state => complete(asked, failure()),
+        "has_a_stuck_debug" | "always_claims_a_stuck_debug" => {
+            std::process::exit(lab_record::STUCK_IN_DEBUG);
+        }
         "fails_with_a_variable" if std::env::var_os("FAST_TIMERS").is_some() => {
             complete(asked, failure());
         }

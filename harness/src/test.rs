@@ -58,6 +58,10 @@ pub struct Test {
     /// Whether a randomized test under the virtual clock reports its coverage points, in
     /// [`TestRun::coverage`](crate::TestRun::coverage). That costs time, and changes no step.
     pub measures_coverage: bool,
+    /// Whether the replay of a failure formats the servers' state. Only a `Debug` that has ended an
+    /// earlier process turns this off.
+    #[doc(hidden)]
+    pub records_state: bool,
     /// Sets options that only this test needs.
     pub configure: fn(&mut RunConfig),
     /// The requirement that it is about, if MIT's course does not have that.
@@ -107,6 +111,7 @@ impl Test {
             needs_kvsrv: false,
             is_control: false,
             measures_coverage: false,
+            records_state: true,
             configure: |_| {},
             lab_only: None,
         }

@@ -12,6 +12,8 @@ from solutions import ROOT, changed, read_toml, solution
 def faults(case: dict[str, Any], report: Report) -> list[str]:
     examples = [cause["example"] for cause in report["causes"]]
     text = "\n\n".join(run["text"] for run in report["failures"] if run["failure"] in examples)
+    # A report breaks its long lines, and indents the rest.
+    text = re.sub(r"\n {12}(?=\S)|\n {6}(?=\S)", " ", text)
     found = [f"it lacks `{words}`" for words in case["says"] if words not in text]
     own_words = re.sub(r"(?m)^[ >]+\d+ \|.*", "", text)
     found += [f"it has `{words}`" for words in case["never"] if words in own_words]

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use lab_record::coverage::Coverage;
-use lab_record::{Clock, Order, VARIABLE};
+use lab_record::{Clock, Order, STUCK_IN_DEBUG, VARIABLE};
 use parking_lot::Mutex;
 use rustix::process::{Resource, Rlimit, setrlimit};
 use tempfile::TempDir;
@@ -19,7 +19,7 @@ use crate::run::report::RunReport;
 use crate::run::resources::Watch;
 use crate::run::series::Series;
 use crate::run::slowness::may_be_too_slow;
-use crate::run::supervise::{EndedRun, Output, Process, again_while_refused, supervise};
+use crate::run::supervise::{EndedRun, Output, Process, RunEnd, again_while_refused, supervise};
 use crate::run::verdict::{judge, not_started};
 use crate::sandbox::{Job, Sandbox, scratch};
 use crate::support::environment::variables;
@@ -178,6 +178,18 @@ impl Runner {
 
     /// An error means that no process could be started.
     pub(super) fn run(&self, battery: &Path, order: &Order) -> io::Result<EndedRun> {
+        let ended = self.run_once(battery, order)?;
+        if !ended.record.is_empty()
+            || !matches!(ended.end, RunEnd::ByItself(end) if end.code() == Some(STUCK_IN_DEBUG))
+        {
+            return Ok(ended);
+        }
+        let mut order = order.clone();
+        order.without_state = true;
+        self.run_once(battery, &order)
+    }
+
+    fn run_once(&self, battery: &Path, order: &Order) -> io::Result<EndedRun> {
         let home = self.home()?;
         let input = order.to_lines();
         let mut job = Job { input, ..self.job(battery, home.path(), "stdio", order.clock) };

@@ -32,6 +32,12 @@ fn a_failure_is_shown_as_the_battery_tells_it() {
 }
 
 #[test]
+fn a_stuck_debug_costs_no_verdict_and_its_exit_code_gains_none() {
+    assert_run("has_a_stuck_debug", 1, "0 passed, 1 failed");
+    assert_run("always_claims_a_stuck_debug", 1, "0 passed, 1 aborted");
+}
+
+#[test]
 fn exit_zero_is_no_pass() {
     assert_output("exits_zero", 1, "0 passed, 1 aborted");
 }

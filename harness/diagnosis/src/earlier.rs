@@ -1,11 +1,12 @@
 //! Chooses the earlier latent violation that gets the blame for a failure.
 //!
-//! Harmless behaviour shows in most runs, so coming first is not enough.
+//! Harmless behaviour shows in most runs, so coming first is not enough: `link` must agree.
 
 use lab_cluster::Notes;
 use lab_rules::{Breach, Severity, Violation};
 use labrt_host::FailureKind;
 
+use crate::link::is_linked;
 use crate::reasons::Guess;
 use crate::rule_id::RuleId;
 use crate::run::Run;
@@ -16,12 +17,9 @@ pub(crate) enum Earlier<'a> {
     Origin(&'a Violation),
     /// The failure proves a rule itself, but the same server made this step before, which can cause it.
     BeforeProof(&'a Violation),
-    /// Nothing else explains the failure, so its rules are guesses.
-    Unlinked {
-        violation: &'a Violation,
-        /// Whether both have the same main rule.
-        is_origin: bool,
-    },
+    /// It is either near the failure, or has a rule that can cause it. The trail follows the failure, and
+    /// its rule is only a guess: the checkers report the first violation of a kind, and there may be more.
+    Possible(&'a Violation),
 }
 
 /// `proven` and `guesses` are those of the failure alone.
@@ -34,7 +32,7 @@ pub(crate) fn choose<'a>(
     // An assertion in correct code can fail because of the damage that a latent violation has done.
     // Next to any other proof, a latent violation may be a second bug.
     if proven.is_some() && run.failure.kind != FailureKind::Panic {
-        return latent(notes).find(|it| leads_to_violation(it, notes)).map(Earlier::BeforeProof);
+        return linked(run).find(|it| leads_to_violation(it, notes)).map(Earlier::BeforeProof);
     }
     if let Some(origin) = provoked(run).or_else(|| with_common_rule(run)) {
         return Some(Earlier::Origin(origin));
@@ -43,8 +41,16 @@ pub(crate) fn choose<'a>(
     if notes.has_clients || guesses.first().is_some_and(Guess::is_strong) {
         return None;
     }
-    let violation = latent(notes).next()?;
-    Some(Earlier::Unlinked { violation, is_origin: has_same_main_rule(violation, notes) })
+    let can_cause = |earlier: &&Violation| {
+        let rules = notes.violation.as_ref().map_or(&[][..], |it| it.breach.rules);
+        let is_safety = notes.violation.as_ref().is_some_and(|it| it.breach.is_safety());
+        is_safety && earlier.breach.rules.first().is_some_and(|rule| rules.contains(rule))
+    };
+    linked(run).next().or_else(|| latent(notes).find(can_cause)).map(Earlier::Possible)
+}
+
+fn linked<'a>(run: &Run<'a>) -> impl Iterator<Item = &'a Violation> {
+    latent(run.notes).filter(|earlier| is_linked(earlier, run))
 }
 
 /// The earlier latent violations that can have had an effect, in order.
@@ -72,21 +78,16 @@ fn leads_to_violation(earlier: &Violation, notes: &Notes) -> bool {
 
 /// The first one whose main rule the test targets.
 fn provoked<'a>(run: &Run<'a>) -> Option<&'a Violation> {
-    latent(run.notes).find(|it| it.breach.rules.first().is_some_and(|rule| run.test.targets(rule)))
+    linked(run).find(|it| it.breach.rules.first().is_some_and(|rule| run.test.targets(rule)))
 }
 
 /// The first one that is rare in this run, and shares a rule with the failure or the test.
 fn with_common_rule<'a>(run: &Run<'a>) -> Option<&'a Violation> {
     let suspects = run.notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
     let is_common = |rule: &&str| suspects.contains(rule) || run.test.targets(rule);
-    latent(run.notes).find(|it| {
+    linked(run).find(|it| {
         !run.notes.frequent_hazards.contains(&it.breach) && it.breach.rules.iter().any(is_common)
     })
-}
-
-fn has_same_main_rule(earlier: &Violation, notes: &Notes) -> bool {
-    let Some(Violation { breach: last, .. }) = &notes.violation else { return false };
-    last.is_safety() && !last.is_vague && last.rules.first() == earlier.breach.rules.first()
 }
 
 /// The gravest missing save that can cause the failure, and the rule that explains both.

@@ -7,10 +7,11 @@
 //! 4. The other guesses. The more of trail, symptom and test point to one, the earlier it comes.
 //!
 //! In a tie, the order of the violation's own list decides (`reasons`). A rule is no guess if it has no
-//! reason, if this run cannot break it, or if the trail shows that the code has obeyed it.
+//! reason, if this run cannot break it, or if the trail shows that another rule is the broken one.
 
 use lab_record::{Fact, Hint};
 use lab_rules::{Breach, Trail, Violation};
+use lab_trace::Selection;
 
 use crate::earlier::{self, Earlier};
 use crate::evidence::Explanation;
@@ -43,39 +44,42 @@ pub struct Diagnosis {
     pub focus: Vec<String>,
     /// Advice for the proven rule, or else for the likeliest one.
     pub hint: Option<Hint>,
+    /// The line of the first step that has violated an invariant, if that is linked to the failure.
+    pub wrong_write: Option<String>,
+    /// The parts of the servers' state that were not recorded, each with the reason.
+    pub state_gaps: Vec<String>,
+    /// The critical sections that a second replay should record, if the budget was too small for all.
+    pub state_to_record: Option<Selection>,
 }
 
 impl Diagnosis {
     /// Diagnoses the failure alone, and again if an earlier violation may have caused it.
     pub fn of(run: &Run<'_>) -> Self {
-        let alone = run.diagnose(None);
+        let alone = run.diagnose(None, None);
         match earlier::choose(run, alone.proven, &alone.guesses) {
             None => alone,
             Some(Earlier::Origin(origin)) => {
-                Self { origin: Some(origin.breach), ..run.diagnose(Some(origin)) }
+                Self { origin: Some(origin.breach), ..run.diagnose(Some(origin), None) }
             }
             Some(Earlier::BeforeProof(origin)) => {
-                let mut diagnosis = run.diagnose(Some(origin));
+                let mut diagnosis = run.diagnose(Some(origin), None);
                 diagnosis.origin = Some(origin.breach);
                 diagnosis.proven = diagnosis.proven.or(alone.proven);
                 diagnosis.guesses.retain(|it| Some(it.rule) != diagnosis.proven);
                 diagnosis
             }
-            Some(Earlier::Unlinked { violation, is_origin }) => {
-                let unproven = violation.clone().unproven_if(true);
-                Self {
-                    origin: is_origin.then_some(violation.breach),
-                    ..run.diagnose(Some(&unproven))
-                }
-            }
+            Some(Earlier::Possible(violation)) => run.diagnose(None, Some(violation)),
         }
     }
 }
 
 impl Run<'_> {
-    /// The diagnosis if the `earlier` violation has caused the failure.
-    fn diagnose(&self, earlier: Option<&Violation>) -> Diagnosis {
+    /// The diagnosis if the `earlier` violation has caused the failure. An `other` one only adds a guess.
+    fn diagnose(&self, earlier: Option<&Violation>, other: Option<&Violation>) -> Diagnosis {
         let mut suspects = Suspects::of(self, earlier);
+        if let Some(other) = other {
+            suspects.add_other(other, self);
+        }
 
         // The trail of a panic or a deadlock belongs to its own thread.
         let followed = self.violation().map(|own| earlier.unwrap_or(own));
@@ -100,6 +104,9 @@ impl Run<'_> {
             (None, Some(advice)) => (Vec::new(), Some(advice.into_hint(None))),
             _ => {
                 let mut guesses = suspects.guesses(&evidence.obeyed);
+                if let Some(fitting) = evidence.fitting_rules {
+                    guesses.retain(|guess| fitting.contains(&guess.rule));
+                }
                 guesses.truncate(GUESSES_MAX);
                 let known = unsaved.map(|(_, rule)| rule).or(suspects.proven);
                 let likeliest = known.or(supported_guess(&guesses, breach));
@@ -114,14 +121,16 @@ impl Run<'_> {
             suspects: suspects.rules,
             trail: evidence.trail,
             focus: evidence.focus,
+            wrong_write: evidence.wrong_write,
+            state_gaps: evidence.state_gaps,
+            state_to_record: evidence.state_to_record,
             hint,
         }
     }
 
     fn follow(&self, violation: Option<&Violation>) -> Explanation {
         let Some(trace) = self.trace else { return Explanation::default() };
-        Explanation::of(trace, violation, (self.failure, self.findings), self.notes)
-            .unwrap_or_default()
+        Explanation::of(self, trace, violation).unwrap_or_default()
     }
 
     /// Whether the purpose of the test is a reason. A test that gets no leader has provoked nothing yet.

@@ -9,6 +9,7 @@ mod earlier;
 mod evidence;
 mod guesses;
 mod hints;
+mod link;
 mod locks;
 mod reasons;
 mod rule_id;

@@ -98,6 +98,15 @@ impl Suspects {
         self.reasons.add_violation(earlier, "the earlier facts", run.notes.suspect);
     }
 
+    /// Adds the rules of a violation that the run does not link to the failure.
+    pub(crate) fn add_other(&mut self, other: &Violation, run: &Run<'_>) {
+        self.rules.splice(..0, RuleId::parse_all(&other.rules()));
+        self.reasons.add_violation(other, "the facts under `other`", run.notes.suspect);
+        if !run.notes.voters.is_empty() {
+            self.replace_rules_of_fixed_voters();
+        }
+    }
+
     fn add_reasons_of_symptom(&mut self, violation: &Violation, notes: &Notes) {
         self.reasons.add_violation(violation, "the facts above", notes.suspect);
         // If only one rule about moves can have a symptom, that symptom is typical of it.

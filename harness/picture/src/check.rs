@@ -43,6 +43,9 @@ impl Picture {
         if !picture.events.iter().enumerate().all(is_fit) {
             return contradicts("an event refers to something that does not exist");
         }
+        if picture.states.iter().any(|update| picture.servers <= update.lane) {
+            return contradicts("a state belongs to no server");
+        }
         let mut needs = picture.threads.iter().flat_map(|thread| &thread.needs);
         if needs.any(|thread| picture.threads.len() <= *thread) {
             return contradicts("a thread waits for one that does not exist");

@@ -6,6 +6,7 @@ use lab_record::evidence::{Operation, Shards, Standing};
 use serde::{Deserialize, Serialize};
 
 use crate::shards::Group;
+use crate::state_update::StateUpdate;
 
 /// A failed run: the text of its failure, and the events before it.
 ///
@@ -53,6 +54,9 @@ pub struct Picture {
     /// The source around each line that an event or a fact names.
     #[serde(default, skip_serializing_if = "is_default")]
     pub code: Vec<lab_record::Excerpt>,
+    /// The real state of the servers, in the order of time.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub states: Vec<StateUpdate>,
 }
 
 impl Picture {

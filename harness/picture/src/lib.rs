@@ -16,7 +16,9 @@ mod facts;
 mod page;
 mod shards;
 mod shorten;
+mod shorten_states;
 mod sources;
+mod state_update;
 mod terminal;
 
 pub use check::NoPicture;
@@ -26,6 +28,7 @@ pub use lab_record::evidence::{
 };
 pub use page::{fill, page};
 pub use shards::Group;
+pub use state_update::{StateUpdate, UpdateKind};
 pub use terminal::{View, trace};
 
 /// The earlier name of [`trace()`].

@@ -8,19 +8,22 @@ const RECENT: usize = 4_000;
 const RECENT_PRINTS: usize = 1_000;
 /// This many of the last events also keep the fields of their messages.
 const WITH_DETAIL: usize = 1_000;
-/// The largest size of the JSON, so that a page stays below 1 MB.
+/// The largest size of the JSON, so that a page without states stays below 1 MB.
 const JSON_BYTES_MAX: usize = 900_000;
 
 impl Picture {
     /// Removes old events. Those that changed a server's role, term or voter status stay, and so do
     /// those that the facts of the failure name. Removes more until the picture is small enough.
     pub fn shorten(&mut self) {
+        self.shorten_states();
+        let states = std::mem::take(&mut self.states);
         let mut recent = RECENT;
         self.keep(recent);
         while JSON_BYTES_MAX < self.to_json().len() && 1 < recent {
             recent /= 2;
             self.keep(recent);
         }
+        self.states = states;
     }
 
     /// Keeps the last `recent` events, and the earlier ones that decided something.

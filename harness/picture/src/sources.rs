@@ -21,12 +21,16 @@ impl Picture {
         }
         let facts = self.report.iter().flat_map(|it| it.facts.iter().chain(&it.trail));
         let of_facts = facts.filter_map(|fact| fact.source.as_ref());
+        let changes = self.report.iter().flat_map(|it| &it.trail).flat_map(|fact| &fact.changes);
+        let of_changes = changes.filter_map(|change| change.source.as_ref());
+        let of_events = self.events.iter().rev().map(|event| &event.source);
+        let of_states = self.states.iter().rev().map(|update| &update.source);
         let mut known = BTreeSet::new();
-        let places = of_facts.chain(self.events.iter().rev().map(|event| &event.source));
+        let places = of_facts.chain(of_changes).chain(of_events).chain(of_states);
         let places = places.filter(|place| known.insert(*place)).take(EXCERPTS_MAX);
         let excerpt = |place: &String| match &self.report {
             Some(report) if report.focus.contains(place) => {
-                Excerpt::of_critical_section(place, &read)
+                report.sections(place, &read).into_iter().find(|it| it.place == *place)
             }
             _ => Excerpt::of(place, &read),
         };

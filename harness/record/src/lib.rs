@@ -41,13 +41,13 @@ pub mod system;
 
 pub use failure::{
     Cause, Consequence, DEFAULT_MINOR_CAP, EarlierViolation, Excerpt, Fact, FactKind, Failure,
-    FailureKind, FaultKind, Hint, Link, Minor, MinorKind, Note, Parameter, RuleText, Step,
-    busy_loop_notice, causes, counted, seconds, shared_caps,
+    FailureKind, FaultKind, FieldChange, Hint, Link, Minor, MinorKind, Note, Parameter, RuleText,
+    Step, busy_loop_notice, causes, counted, seconds, shared_caps,
 };
 pub use letters::{LETTERS, Letter, lab_page};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};
-pub use protocol::order::{Clock, Order};
+pub use protocol::order::{Clock, Order, STUCK_IN_DEBUG};
 pub use protocol::record::{Figures, Finding, Outcome, RECORD_BYTES_MAX, Record, RecordError};
 pub use protocol::variables::{VariableChange, Variables};
 

@@ -30,6 +30,9 @@ pub(super) struct Args {
     /// The battery gives this to its child processes. They then also print their results as data.
     #[arg(long)]
     pub(super) as_child: bool,
+    /// The battery gives this to a child process if a `Debug` has ended the first one.
+    #[arg(long)]
+    pub(super) without_state: bool,
     /// Rust's own harness knows this spelling of `--nocapture`, too.
     #[arg(long)]
     no_capture: bool,

@@ -37,8 +37,9 @@ pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
             return ExitCode::from(USAGE);
         }
     };
-    let tests: Vec<_> =
-        battery.tests.iter().map(|test| test.with_trials_max(args.trials)).collect();
+    let records_state = !args.without_state;
+    let configured = |test: &Test| Test { records_state, ..test.with_trials_max(args.trials) };
+    let tests: Vec<_> = battery.tests.iter().map(configured).collect();
     let battery = Battery { tests: &tests, ..battery };
     let seed = args.seed.unwrap_or_else(|| labrt_host::random::unseeded() % SEED_LIMIT);
     let replay = Replay { clock: args.clock(), seed };

@@ -79,6 +79,8 @@ impl Report<'_> {
             facts,
             trail: self.diagnosis.trail.clone(),
             focus: self.diagnosis.focus.clone(),
+            wrong_write: self.diagnosis.wrong_write.clone(),
+            state_gaps: self.diagnosis.state_gaps.clone(),
             earlier: notes
                 .warnings
                 .iter()

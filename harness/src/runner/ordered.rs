@@ -45,8 +45,12 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
         let failure = Failure::new(&order.test, Outcome::FrameworkError, message);
         return Finding::not_passed(failure.with_kind(FailureKind::LabError));
     };
-    let (is_control, measures_coverage) = (order.is_control, order.coverage);
-    let test = Test { is_control, measures_coverage, ..test.with_trials_max(order.trials_max) };
+    let test = Test {
+        is_control: order.is_control,
+        measures_coverage: order.coverage,
+        records_state: !order.without_state,
+        ..test.with_trials_max(order.trials_max)
+    };
     let config = config(order.clock, order.seed);
     if order.only_harm {
         let run = run_test(battery, &test, submission, &config);

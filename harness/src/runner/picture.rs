@@ -63,12 +63,20 @@ pub fn run_with_picture(
     config: &RunConfig,
 ) -> (TestRun, Picture) {
     let runner = Runner { battery, test, submission, config };
-    if !test.is_random() {
-        // Nearly always, the first trial decides.
-        let (run, picture) = record_trial(&runner, Trial::of(config.seed));
-        let is_repeated = run.is_minor() && config.clock == Clock::Virtual;
-        if run.breach() != Some(Breach::NOT_REACHED) && !is_repeated {
+    if !test.is_random() && config.clock == Clock::Real {
+        // Real time does not repeat, so the first trial must be recorded.
+        let recorder = Recorder::new(Purpose::Picture);
+        let (run, drawn) = runner.record_trial(Trial::of(config.seed), recorder);
+        if run.breach() != Some(Breach::NOT_REACHED) {
+            let picture = of_recorded(drawn, &run);
             return (run, picture);
+        }
+    } else if !test.is_random() {
+        // Nearly always, the first trial decides. One replay then gives both its trail and its picture.
+        let run = runner.run_extra_trial(Trial::of(config.seed));
+        if run.breach() != Some(Breach::NOT_REACHED) && !run.is_minor() {
+            let (again, picture) = record_again(&runner, &run);
+            return (if again.repeats(&run) { run.explained_by(again) } else { run }, picture);
         }
     }
     let run = runner.run();
@@ -76,17 +84,10 @@ pub fn run_with_picture(
     (run, picture)
 }
 
-fn record_trial(runner: &Runner<'_>, trial: Trial) -> (TestRun, Picture) {
-    let (run, drawn) = runner.record_trial(trial, &Recorder::new(Purpose::Picture));
-    let picture = of_recorded(drawn, &run);
-    (run, picture)
-}
-
 /// Records the trial that decided `run`. The picture gets the run's replay command, which may have
 /// another seed than that trial.
 fn record_again(runner: &Runner<'_>, run: &TestRun) -> (TestRun, Picture) {
-    let (mut again, drawn) =
-        runner.record_trial(run.trial.clone(), &Recorder::new(Purpose::Picture));
+    let (mut again, drawn) = runner.replay(run, Purpose::Picture);
     if let (Some(repeated), Some(first)) = (&mut again.failure, &run.failure) {
         repeated.replay.clone_from(&first.replay);
     }

@@ -7,7 +7,9 @@ use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use lab_record::{Clock, Fact, FactKind, Failure, FailureKind, Finding, Outcome, busy_loop_notice};
+use lab_record::{
+    Clock, Fact, FactKind, Failure, FailureKind, Finding, Outcome, STUCK_IN_DEBUG, busy_loop_notice,
+};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -34,6 +36,9 @@ pub(super) struct TestResult {
 pub(super) const PASSED: u8 = 0;
 /// The exit code if a test did not pass and the process has reported it.
 pub(super) const NOT_PASSED: u8 = 101;
+
+// The grader cannot see the runtime's constant.
+const _: () = assert!(STUCK_IN_DEBUG == labrt_host::watch::STUCK_IN_DEBUG);
 
 /// A process is ended after this time. All runs have shorter limits of their own, so this is only
 /// for a process that cannot check its clock any more.
@@ -67,6 +72,9 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
     };
     let mut printed = if is_shown { String::new() } else { output.clone() };
     let aborted = |symptom: String| failure(Outcome::Aborted, FailureKind::ProcessEnded, symptom);
+    if test.records_state && status.and_then(|it| it.code()) == Some(STUCK_IN_DEBUG) {
+        return run_in_child(&Test { records_state: false, ..*test }, replay, is_shown);
+    }
     let Some(status) = status else {
         let symptom = format!("its process did not end within {} s", PROCESS_LIMIT.as_secs());
         return without_result(
@@ -137,6 +145,7 @@ fn spawn(test: &Test, replay: Replay) -> io::Result<(Child, PipeReader)> {
         .args(["--in-process", "--as-child", "--exact", test.name, "--clock", replay.clock.name()])
         .args(["--seed", &replay.seed.to_string()])
         .args(["--trials", &test.trial_count().to_string()])
+        .args((!test.records_state).then_some("--without-state"))
         .stdin(Stdio::null())
         .stdout(writer.try_clone()?)
         .stderr(writer)

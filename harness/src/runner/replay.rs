@@ -1,40 +1,81 @@
 //! Repeats a trial with a recorder, for its trail and its picture. No verdict depends on that.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use lab_picture::Picture;
-use lab_trace::{Purpose, Recorder, Trace, draw};
+use lab_trace::{Purpose, Recorder, Selection, Trace, draw};
+use labrt_host::Clock;
 
 use super::trial::{Runner, TestRun, Trial};
+
+/// A longer run could reach the limit of its process if it took three times as long.
+const STEPS_MAX: u64 = 10_000_000;
+/// A longer run could have so many critical sections that even their list needs 100 MB.
+const STEPS_WITH_STATE_MAX: u64 = 3_000_000;
+
+/// Even after a panic, a recorder must give the output of this process back.
+struct EndOnDrop<'a>(&'a Recorder);
+
+impl Drop for EndOnDrop<'_> {
+    fn drop(&mut self) {
+        self.0.end();
+    }
+}
 
 impl Runner<'_> {
     /// Repeats a failed trial with a recorder, which gives its failure a trail and better guesses.
     pub(super) fn with_evidence(&self, failed: TestRun) -> TestRun {
-        /// A longer run could reach the limit of its process if it took three times as long.
-        const STEPS_MAX: u64 = 10_000_000;
-        let is_repeatable =
-            self.config.clock == labrt_host::Clock::Virtual && failed.steps <= STEPS_MAX;
+        let is_repeatable = self.config.clock == Clock::Virtual && failed.steps <= STEPS_MAX;
         if !failed.verdict.is_failure() || !is_repeatable || self.test.is_control {
             return failed;
         }
-        let recorder = Recorder::new(Purpose::Trail);
-        let repeat = || self.record_trial(failed.trial.clone(), &recorder).0;
         // The search reads whatever a submission has sent. A bug in it must not cost the verdict.
-        let again = std::panic::catch_unwind(std::panic::AssertUnwindSafe(repeat));
-        recorder.end();
-        let Ok(again) = again else { return failed };
-        if again.event_hash != failed.event_hash || !again.fails_like(&failed) {
-            return failed;
+        let again = catch_unwind(AssertUnwindSafe(|| self.replay(&failed, Purpose::Trail)));
+        match again {
+            Ok((again, _)) if again.repeats(&failed) => failed.explained_by(again),
+            _ => failed,
         }
-        // A recorder needs memory, so it could change the bytes that a test has measured.
-        if again.violation != failed.violation {
-            return failed;
+    }
+
+    /// Repeats the trial that has decided `run`. If that has failed, the servers' state is recorded too.
+    pub(super) fn replay(&self, run: &TestRun, purpose: Purpose) -> (TestRun, Picture) {
+        let without_state = |gap: Option<&str>| {
+            let (mut again, picture) = self.record_trial(run.trial.clone(), Recorder::new(purpose));
+            if let (Some(failure), Some(gap)) = (&mut again.failure, gap) {
+                failure.state_gaps.push(format!("not shown: {gap}"));
+                again.text = format!("{failure}\n");
+            }
+            (again, picture)
+        };
+        if !run.verdict.is_failure() || self.config.clock != Clock::Virtual {
+            return without_state(None);
         }
-        TestRun { failure: again.failure, text: again.text, guesses: again.guesses, ..failed }
+        if !self.test.records_state {
+            return without_state(Some("its `Debug` never returns, or calls itself without end"));
+        }
+        if STEPS_WITH_STATE_MAX < run.steps {
+            return without_state(Some("the run has too many steps"));
+        }
+        self.replay_with_state(run, purpose).unwrap_or_else(|| {
+            without_state(Some("to format it changes the run; does its `Debug` have an effect?"))
+        })
+    }
+
+    /// `None` if the trial takes other steps then.
+    fn replay_with_state(&self, run: &TestRun, purpose: Purpose) -> Option<(TestRun, Picture)> {
+        let record = |selection| {
+            let recorder = Recorder::new(purpose).with_state(selection);
+            Some(self.record_trial(run.trial.clone(), recorder))
+                .filter(|(again, _)| again.event_hash == run.event_hash)
+        };
+        let first = record(Selection::Beginning)?;
+        first.0.state_to_record.clone().and_then(record).or(Some(first))
     }
 
     /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
-    pub(super) fn record_trial(&self, trial: Trial, recorder: &Recorder) -> (TestRun, Picture) {
+    pub(super) fn record_trial(&self, trial: Trial, recorder: Recorder) -> (TestRun, Picture) {
+        let _end = EndOnDrop(&recorder);
         let (outcome, notes, overload) = self.play(&trial, Some(Arc::new(recorder.clone())));
         let mut trace = recorder.end();
         if let Some(passing) = trial.without_needed_dimension() {
@@ -50,5 +91,20 @@ impl Runner<'_> {
         let recorder = Recorder::new(purpose);
         self.play(trial, Some(Arc::new(recorder.clone())));
         recorder.end()
+    }
+}
+
+impl TestRun {
+    /// Whether it is the same run as `first`. A recorder needs memory, so it could change the bytes that
+    /// a test has measured.
+    pub(super) fn repeats(&self, first: &Self) -> bool {
+        self.event_hash == first.event_hash
+            && self.fails_like(first)
+            && self.violation == first.violation
+    }
+
+    /// The same run with the report of its `replay`.
+    pub(super) fn explained_by(self, replay: Self) -> Self {
+        Self { failure: replay.failure, text: replay.text, guesses: replay.guesses, ..self }
     }
 }

@@ -12,7 +12,7 @@ use lab_history::Evidence;
 use lab_record::coverage::Coverage;
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
 use lab_rules::{Breach, Situation, Violation};
-use lab_trace::{Prints, Trace};
+use lab_trace::{Prints, Selection, Trace};
 use labrt_host::{Failure, FailureKind, LockWatch, Outcome, RunConfig, run};
 
 use super::closing_line::closing_line;
@@ -77,6 +77,8 @@ pub struct TestRun {
     pub(super) taken: Vec<usize>,
     /// The parameters that this trial has used.
     pub(super) dimensions: Vec<&'static Dimension>,
+    /// The critical sections that matter, if the budget for the state was too small for all.
+    pub(super) state_to_record: Option<Selection>,
 }
 
 impl TestRun {
@@ -299,6 +301,7 @@ impl Runner<'_> {
             overload,
         };
         let described = report.failure();
+        let state_to_record = report.diagnosis.state_to_record.clone();
         TestRun {
             verdict: report.verdict,
             figures: Figures::default(),
@@ -316,6 +319,7 @@ impl Runner<'_> {
             shards: seen.shards(),
             violation: seen.violation,
             evidence: seen.evidence,
+            state_to_record,
             ..run
         }
     }

@@ -9,6 +9,7 @@
 mod drawing;
 mod lines;
 mod recording;
+mod state;
 mod trigger;
 
 pub use drawing::{draw, labels};
@@ -16,5 +17,8 @@ pub use lines::line_of;
 pub use recording::{
     ActionKind, Call, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry, ServerAction,
     Thread, Trace, WaitEnd,
+};
+pub use state::{
+    Bracket, Compound, Fields, Item, Path, Section, Selection, State, StateHistory, Version,
 };
 pub use trigger::Trigger;

@@ -15,6 +15,7 @@ mod command_line;
 mod idle;
 mod late_machine;
 mod orders;
+mod stuck_debug;
 mod without_net;
 
 use std::process::ExitCode;
@@ -27,6 +28,7 @@ fn main() -> ExitCode {
         Ok(name) => command_line::battery_of(&name)
             .or_else(|| busy_loop::battery_of(&name))
             .or_else(|| late_machine::battery_of(&name))
+            .or_else(|| stuck_debug::battery_of(&name))
             .or_else(|| without_net::battery_of(&name))
             .unwrap_or_else(|| panic!("{SUBMISSION} names no submission `{name}`")),
         Err(_) => {
@@ -34,6 +36,7 @@ fn main() -> ExitCode {
             trials.extend(busy_loop::trials());
             trials.extend(late_machine::trials());
             trials.extend(orders::trials());
+            trials.extend(stuck_debug::trials());
             trials.extend(without_net::trials());
             libtest_mimic::run(&libtest_mimic::Arguments::from_args(), trials).exit_code()
         }

@@ -132,19 +132,41 @@ fn a_witness_shows_its_hazard_and_its_harm() {
 
 #[test]
 fn a_report_begins_with_the_handler_that_made_the_wrong_state() {
-    let _turn = TURN.lock();
-    let folder = "target/results/first-steps";
     for (mutant, test, function, hint) in [
         ("N5b", "2X::partial_snapshot", "handle_install_snapshot", "N5"),
         ("A5a", "2X::vouched", "handle_append_entries", "A5"),
     ] {
-        grade(&["mutants", mutant, "--tests", test, "--reports", folder]);
-        let text = fs::read(root().join(folder).join(format!("{mutant}.json"))).expect("a report");
-        let report: serde_json::Value = serde_json::from_slice(&text).expect("JSON");
-        let example = &report["causes"][0]["example"];
+        let example = first_failure(mutant, test);
         assert_eq!(example["code"][0]["function"], function, "{example:#}");
         assert_eq!(example["hint"]["rule"], hint, "{example:#}");
     }
+}
+
+/// The first failure that `test` finds in `mutant`.
+fn first_failure(mutant: &str, test: &str) -> serde_json::Value {
+    let _turn = TURN.lock();
+    let folder = "target/results/first-steps";
+    grade(&["mutants", mutant, "--tests", test, "--reports", folder]);
+    let text = fs::read(root().join(folder).join(format!("{mutant}.json"))).expect("a report");
+    let mut report: serde_json::Value = serde_json::from_slice(&text).expect("JSON");
+    report["causes"][0]["example"].take()
+}
+
+#[test]
+fn a_trail_begins_where_an_invariant_first_fails() {
+    let failure = first_failure("E12a2", "2X::leads_again");
+    let wrong_write = failure["wrong_write"].as_str().expect("a line");
+    assert!(wrong_write.starts_with("raft/src/election.rs:"), "{failure:#}");
+    assert_eq!(failure["trail"][0]["source"], wrong_write, "{failure:#}");
+    assert!(failure["trail"][0]["changes"].to_string().contains("match_index"), "{failure:#}");
+}
+
+#[test]
+fn a_wrong_commit_explains_a_conflict_at_its_index_many_terms_later() {
+    let failure = first_failure("C1a", "2X::figure8_steps");
+    assert_eq!(failure["broken"]["id"], "C1", "{failure:#}");
+    assert_eq!(failure["code"][0]["function"], "on_append_entries_reply", "{failure:#}");
+    assert!(failure["wrong_write"].is_null(), "a majority has acknowledged it: {failure:#}");
 }
 
 #[test]

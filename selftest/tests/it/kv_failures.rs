@@ -41,7 +41,15 @@ fn shape(run: &TestRun) -> String {
         }
         shape
     };
-    run.text.lines().take(4).map(digits).collect::<Vec<_>>().join("\n")
+    // A long line goes on in the next one, at a place that depends on its numbers.
+    let mut lines: Vec<String> = Vec::new();
+    for line in run.text.lines() {
+        match (line.len() - line.trim_start().len(), lines.last_mut()) {
+            (6 | 12, Some(last)) => *last += &format!(" {}", line.trim_start()),
+            _ => lines.push(line.to_owned()),
+        }
+    }
+    lines.iter().take(4).map(|line| digits(line)).collect::<Vec<_>>().join("\n")
 }
 
 #[test]

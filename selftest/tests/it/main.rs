@@ -32,6 +32,7 @@ mod requirements;
 mod safety_net;
 mod sharding;
 mod stakes;
+mod state;
 mod table;
 mod tidy;
 mod two_references;

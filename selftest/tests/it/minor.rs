@@ -41,7 +41,7 @@ fn harm_behind_a_latent_violation_costs_in_full_and_is_not_blamed_on_a_habit() {
         find(lab, Breach::APPLIED_TWICE);
     });
     let run = failed(harmful, submission::<VotesForAll<false>>());
-    assert!(!run.is_minor() && run.text.contains("\nearlier "), "{}", run.text);
+    assert!(!run.is_minor() && run.text.contains("\nother "), "{}", run.text);
     assert_eq!(run.rule, None, "{}", run.text);
 }
 

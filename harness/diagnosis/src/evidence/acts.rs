@@ -17,6 +17,9 @@ pub(super) const RECENTLY: Duration = Duration::from_secs(1);
 
 impl<'a> FailedRun<'a> {
     pub(super) fn explain_act(&mut self, server: Party, act: Act, violation: &Violation) {
+        if [N1, N2, N3].iter().any(|rule| rule.is_among(violation.breach.rules)) {
+            self.tell_split_save(server);
+        }
         let action = self.action_of(server, act);
         let context = action.and_then(|action| action.context);
         let trigger = self.trigger(server, action);
@@ -52,7 +55,9 @@ impl<'a> FailedRun<'a> {
         }
         if let Some(action) = action {
             self.note_new_snapshot(trigger, action);
-            self.note_role(action);
+            if let ActionKind::Delivers(index) = action.kind {
+                self.note_half(action, index);
+            }
         }
         match (violation.breach, term, act) {
             (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
@@ -193,6 +198,7 @@ impl<'a> FailedRun<'a> {
         let [report] = running[..] else { return };
         let Some(thread) = self.trace.threads.all.get(&report.number) else { return };
         let Some(party) = thread.machine.and_then(|it| self.trace.party_on(it)) else { return };
+        self.tell_split_save(party);
         // A snapshot or a restart moves the indexes of a log, which is the usual way to a panic.
         let mut last = LastWrite::of(last_write::State::Log, self.trace, self.actions(party));
         last.write.take_if(|it| !it.is_of_snapshot());

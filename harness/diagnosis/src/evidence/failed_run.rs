@@ -1,5 +1,6 @@
 //! A failed run as the other files see it, and the choice among them.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use lab_cluster::Notes;
@@ -8,13 +9,15 @@ use lab_record::evidence::{Standing, micros};
 use lab_record::places::is_of_submission;
 use lab_record::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};
-use lab_trace::{ActionKind, Call, ServerAction, Trace};
+use lab_trace::{ActionKind, Call, Selection, ServerAction, Trace};
 use labrt_host::watch::ThreadReport;
-use labrt_host::{Failure, FailureKind, Finding};
+use labrt_host::{Failure, FailureKind, Finding, Place};
 
 use super::timeline::Timeline;
 use crate::hints::Advice;
+use crate::link::Harm;
 use crate::rule_id::RuleId;
+use crate::run::Run;
 
 /// The result of the search.
 #[derive(Clone, Debug, Default)]
@@ -23,6 +26,12 @@ pub(crate) struct Explanation {
     pub(crate) trail: Vec<Fact>,
     /// Their lines. The one that is closest to the bug comes first.
     pub(crate) focus: Vec<String>,
+    /// The line of the first step that has violated an invariant.
+    pub(crate) wrong_write: Option<String>,
+    /// The rules that such a step can break. A guess at another one would lead away from it.
+    pub(crate) fitting_rules: Option<&'static [RuleId]>,
+    pub(crate) state_gaps: Vec<String>,
+    pub(crate) state_to_record: Option<Selection>,
     pub(crate) clues: Vec<Clue>,
     /// The rules that the steps of the trail have obeyed. Their hints would ask for what the code does.
     pub(crate) obeyed: Vec<RuleId>,
@@ -58,17 +67,21 @@ pub(crate) enum Strength {
 pub(super) struct Line {
     pub(super) source: Option<String>,
     pub(super) link: Link,
+    /// The places of the critical sections whose effects belong to the sentence.
+    pub(super) sections: Vec<usize>,
+    /// The lines that have run in its step, if the runtime knows them.
+    pub(super) ran: BTreeSet<Place>,
 }
 
 impl Line {
     pub(super) fn passed(source: Option<String>) -> Self {
-        Self { source, link: Link::Passed }
+        Self { source, link: Link::Passed, ..Self::default() }
     }
 }
 
 impl From<Option<String>> for Line {
     fn from(source: Option<String>) -> Self {
-        Self { source, link: Link::Direct }
+        Self { source, link: Link::Direct, ..Self::default() }
     }
 }
 
@@ -81,31 +94,38 @@ pub(super) struct FailedRun<'a> {
     pub(super) at: Duration,
 
     pub(super) timeline: Timeline,
+    /// The places of the critical sections whose effects the trail shows.
+    pub(super) told_sections: BTreeSet<usize>,
     pub(super) evidence: Explanation,
 }
 
 impl Explanation {
     /// Explains `violation`, or else a failure that the runtime has found. `None` if the run was too
     /// long for its trace.
-    pub(crate) fn of(
-        trace: &Trace,
-        violation: Option<&Violation>,
-        (failure, findings): (&Failure, &[Finding]),
-        notes: &Notes,
-    ) -> Option<Self> {
+    pub(crate) fn of(run: &Run<'_>, trace: &Trace, violation: Option<&Violation>) -> Option<Self> {
         if !trace.is_whole() {
             return None;
         }
-        let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
-        let (timeline, evidence) = Default::default();
-        let mut run = FailedRun { trace, notes, failure, findings, at, timeline, evidence };
+        let Run { notes, failure, findings, .. } = *run;
+        let harm = Harm::of(run, violation);
+        let mut run = FailedRun {
+            trace,
+            notes,
+            failure,
+            findings,
+            at: violation.and_then(Violation::found_at).unwrap_or(failure.at),
+            timeline: Timeline::default(),
+            told_sections: BTreeSet::new(),
+            evidence: Self::default(),
+        };
+        run.tell_broken_invariant(violation, &harm);
         match violation {
             Some(violation) => run.explain(violation),
             None if failure.kind == FailureKind::Panic => run.explain_panic(),
             None if failure.kind == FailureKind::StepLimit => run.explain_traffic(),
             None => {}
         }
-
+        run.note_state_gaps();
         let (trail, focus) = run.timeline.finish();
         Some(Self { trail, focus, ..run.evidence })
     }
@@ -164,6 +184,8 @@ impl<'a> FailedRun<'a> {
             self.follow_operation(waiting);
         } else if violation.breach.is_safety() && !self.notes.has_clients {
             self.explain_last_act(group, violation);
+        } else if !violation.breach.is_safety() {
+            self.explain_stuck_call();
         }
     }
 
@@ -181,17 +203,37 @@ impl<'a> FailedRun<'a> {
 
     /// Adds a line that continues the last one, and names no single event.
     pub(super) fn tell_timeless(&mut self, party: Party, words: String, line: impl Into<Line>) {
-        self.timeline.add(None, self.fact(party, words, line.into()));
+        let fact = self.fact(party, words, line.into());
+        self.timeline.add(None, fact);
     }
 
     /// Adds a line about the state in which the run has ended.
     pub(super) fn tell_final(&mut self, party: Party, words: String, line: impl Into<Line>) {
-        self.timeline.add(Some(Duration::MAX), self.fact(party, words, line.into()));
+        let fact = self.fact(party, words, line.into());
+        self.timeline.add(Some(Duration::MAX), fact);
     }
 
-    pub(super) fn fact(&self, party: Party, words: String, Line { source, link }: Line) -> Fact {
-        let (server, client) = (self.lane(party), party.client());
-        Fact { server, client, source, link, ..Fact::new(FactKind::Seen, words) }
+    /// Adds a line about that state at the beginning of the trail.
+    pub(super) fn tell_first(&mut self, party: Party, words: String, line: impl Into<Line>) {
+        let fact = self.fact(party, words, line.into());
+        self.timeline.add(Some(Duration::ZERO), fact);
+    }
+
+    pub(super) fn fact(&mut self, party: Party, words: String, line: Line) -> Fact {
+        let Line { source, link, sections, ran } = line;
+        let mut lines_run = BTreeMap::<String, Vec<usize>>::new();
+        for place in ran {
+            lines_run.entry(place.file().to_owned()).or_default().push(place.line() as usize);
+        }
+        let fact = Fact {
+            server: self.lane(party),
+            client: party.client(),
+            source,
+            link,
+            lines_run,
+            ..Fact::new(FactKind::Seen, words)
+        };
+        self.with_effects(fact, &sections)
     }
 
     pub(super) fn clue(&mut self, rules: &[RuleId], strength: Strength, reason: &str) {
@@ -210,7 +252,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    fn lane(&self, party: Party) -> Option<usize> {
+    pub(super) fn lane(&self, party: Party) -> Option<usize> {
         let Party::Server(id) = party else { return None };
         Some(self.notes.groups.get(id.group.0)?.offset + id.number)
     }

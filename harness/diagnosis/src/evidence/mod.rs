@@ -8,7 +8,10 @@
 //! * too many messages: `traffic`
 //! * a wrong value: `writes` and `reads`
 //! * the subjects of lab 5: `pre_votes`, `transfers`, `read_index`, `wrong_voters` and `stuck_voters`
-//! * any of these: `threads`
+//! * any of these: `threads` and `stuck_calls`
+//!
+//! With the real state of the servers, `effects` and `restarts` add the changed fields to each step, and
+//! `invariants` looks for the step at which the trail should begin.
 //!
 //! They write the *trail*, and note *clues*: facts of this run that point to a rule. `reasons` turns the
 //! clues into guesses.
@@ -19,18 +22,23 @@
 //! new kind of trail its own type, which reads the trace.
 
 mod acts;
+mod effects;
 mod elections;
 mod failed_run;
 mod findings;
+mod invariants;
 mod last_write;
 mod moves;
 mod operations;
+mod paper_state;
 mod pre_votes;
 mod read_index;
 mod reads;
 mod replication;
+mod restarts;
 mod roles;
 mod signs;
+mod stuck_calls;
 mod stuck_voters;
 mod text;
 mod threads;

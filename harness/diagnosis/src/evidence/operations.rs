@@ -317,7 +317,8 @@ impl<'a> FailedRun<'a> {
         self.tell_idle_threads(last.to);
         let (name, verb) = (self.name(last.to), wait.verb());
         let waits = format!(
-            "its handler on {name} has not returned: it {verb} since {}",
+            "the handler of client {}'s request on {name} has not returned: it {verb} since {}",
+            operation.client,
             seconds(wait.since)
         );
         let group = last.to.group().filter(|group| self.shows_log(*group));
@@ -336,6 +337,6 @@ impl<'a> FailedRun<'a> {
             };
             self.tell_timeless(last.to, words, None);
         }
-        self.tell_final(last.to, waits, line_of(wait.place));
+        self.tell_first(last.to, waits, line_of(wait.place));
     }
 }

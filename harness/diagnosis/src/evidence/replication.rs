@@ -143,19 +143,20 @@ impl<'a> FailedRun<'a> {
         else {
             return false;
         };
-        let name = self.name(server);
         match (self.last_delivery(server), restart) {
             (Some(last), _) => self.tell_action(&ServerAction { context: None, ..*last }),
-            (None, Some(at)) => {
-                self.tell(server, at, format!("{name} restarted at {}", seconds(at)), None)
-            }
+            (None, Some(at)) => self.tell_restart(server, at, None),
             (None, None) => {}
         }
         self.tell_applier(server, first.arrived.unwrap_or_default());
         self.tell_trigger(server, Trigger::Request(place));
+        // The paper's reply to a snapshot has no field that says whether the follower has taken it.
+        let verb = if first.rpc.is_snapshot() { "answered" } else { "accepted" };
+        let count = news.iter().filter(|(_, call)| call.method == first.method).count();
         let words = format!(
-            "it has accepted {} with a commit beyond index {delivered}, and has applied nothing beyond it",
-            counted(news.len(), "request", "requests"),
+            "it has {verb} {} of {} with a commit beyond index {delivered}, and has applied nothing beyond it",
+            counted(count, "call", "calls"),
+            first.method
         );
         self.tell_timeless(server, words, None);
         let saves_it = |action: &ServerAction| {

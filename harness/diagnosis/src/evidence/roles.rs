@@ -4,59 +4,50 @@ use std::time::Duration;
 
 use lab_messages::Party;
 use lab_trace::{ActionKind, Call, ServerAction, line_of};
-use labapi::SaveChange;
 
 use super::failed_run::{FailedRun, Strength};
 use super::text::AT_ONCE;
 use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
-    pub(super) fn note_role(&mut self, action: &ServerAction) {
-        if let ActionKind::Delivers(index) = action.kind {
-            self.note_half(action, index);
-        }
-        self.tell_split_save(action.by);
-    }
-
-    /// Tells of a crash right after the save of a snapshot, if the code always saves its state after that.
-    fn tell_split_save(&mut self, server: Party) {
+    /// Tells of a crash between two saves, if the code always saves a snapshot and its state one after the
+    /// other.
+    pub(super) fn tell_split_save(&mut self, server: Party) {
         let before_restart =
-            self.actions(server).rev().skip_while(|action| action.kind != ActionKind::Restarts);
-        let last_save =
-            before_restart.map(|action| action.kind).find(|it| matches!(it, ActionKind::Saves(_)));
-        let Some(group) =
-            server.group().filter(|_| last_save == Some(ActionKind::Saves(SaveChange::Snapshot)))
-        else {
+            self.actions(server).rev().skip_while(|it| it.kind != ActionKind::Restarts);
+        let mut saves = before_restart.filter(|it| matches!(it.kind, ActionKind::Saves(_)));
+        let (Some(group), Some(last)) = (server.group(), saves.next()) else { return };
+        let place = |save: &ServerAction| (save.kind, save.context.map(|it| it.place));
+        let thread = |save: &ServerAction| save.context.map(|it| it.thread);
+        // The other saves of this kind and line, each with the next action of its server.
+        let mut pairs = Vec::new();
+        for other in self.servers(group) {
+            let actions = Vec::from_iter(self.actions(other));
+            let alike = actions.windows(2).filter(|it| place(it[0]) == place(last));
+            let finished =
+                alike.filter(|it| !std::ptr::eq(it[0], last) && it[1].kind != ActionKind::Restarts);
+            pairs.extend(finished.map(|it| (it[0], it[1])));
+        }
+        let is_split = |(first, second): &(&ServerAction, &ServerAction)| {
+            matches!(second.kind, ActionKind::Saves(_))
+                && second.kind != first.kind
+                && thread(first) == thread(second)
+                && second.at < first.at + AT_ONCE
+        };
+        let Some((_, second)) = pairs.first().filter(|_| pairs.iter().all(is_split)) else {
             return;
         };
-        let thread = |action: &ServerAction| action.context.map(|it| it.thread);
-        for other in self.servers(group) {
-            let actions: Vec<&ServerAction> = self.actions(other).collect();
-            let mut pairs = actions
-                .windows(2)
-                .filter(|it| it[0].kind == ActionKind::Saves(SaveChange::Snapshot));
-            let is_split = |it: &[&ServerAction]| {
-                it[1].kind == ActionKind::Saves(SaveChange::RaftState)
-                    && thread(it[0]) == thread(it[1])
-                    && it[1].at < it[0].at + AT_ONCE
-            };
-            if let Some(first) = pairs.clone().next().filter(|_| pairs.all(is_split)) {
-                let same = if other == server { "" } else { ", which runs the same code," };
-                let words = format!(
-                    "{}{same} saves each snapshot and its state one after the other",
-                    self.name(other)
-                );
-                return self.tell_timeless(
-                    other,
-                    words,
-                    first[0].context.and_then(|it| line_of(it.place)),
-                );
-            }
-        }
+        self.tell_action(last);
+        let words = format!(
+            "this code saves a snapshot and its state one after the other, and {} crashed in between",
+            self.name(server)
+        );
+        self.tell_timeless(server, words, second.context.and_then(|it| line_of(it.place)));
+        self.timeline.settle();
     }
 
     /// Notes a leader that applies an entry which exactly half of the servers hold.
-    fn note_half(&mut self, action: &ServerAction, index: u64) {
+    pub(super) fn note_half(&mut self, action: &ServerAction, index: u64) {
         let Some(group) = action.by.group().filter(|it| self.has_fixed_voters(*it)) else { return };
         let brings_it = |call: &Call| call.to == action.by && Some(index) <= call.rpc.last();
         let (holders, all) =

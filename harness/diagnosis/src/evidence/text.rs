@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
 use lab_record::Link;
+use lab_record::evidence::micros;
 use lab_rules::voters::in_words;
 use lab_rules::{VotersAnswer, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
@@ -51,12 +52,20 @@ impl FailedRun<'_> {
 
     /// The first line of its handler that called labrt. Mostly it takes the lock.
     pub(super) fn handling_line(&self, call: &Call) -> Line {
-        Line::passed(call.handler.and_then(|it| self.trace.line_of_thread(it)))
+        let Some(handler) = call.handler else { return Line::default() };
+        let line = Line::passed(self.trace.line_of_thread(handler));
+        self.with_sections(line, handler, |trigger| {
+            matches!(trigger, Trigger::Request(it) if self.trace.calls[it].handler == call.handler)
+        })
     }
 
     /// The first such line after the call had returned.
     pub(super) fn resuming_line(&self, call: &Call) -> Line {
-        Line { source: call.resumed_at.and_then(line_of), link: Link::Next }
+        let line = Line { link: Link::Next, ..call.resumed_at.and_then(line_of).into() };
+        let Some(sender) = call.sender else { return line };
+        self.with_sections(line, sender.thread, |trigger| {
+            matches!(trigger, Trigger::Reply(it) if std::ptr::eq(&self.trace.calls[it], call))
+        })
     }
 
     /// Tells a request and its reply. `opening` is the beginning of the sentence.
@@ -83,6 +92,11 @@ impl FailedRun<'_> {
 
     /// Tells the event that made a thread of `server` run.
     pub(super) fn tell_trigger(&mut self, server: Party, trigger: Trigger) {
+        self.tell_trigger_at(server, trigger, None);
+    }
+
+    /// The same, with another line than that of the trigger if there is one.
+    pub(super) fn tell_trigger_at(&mut self, server: Party, trigger: Trigger, other: Option<Line>) {
         let name = self.name(server);
         let (at, words, line) = match trigger {
             Trigger::Request(call) => {
@@ -106,7 +120,8 @@ impl FailedRun<'_> {
                         "{name} got no reply from {peer} to {request}, sent at {}",
                         seconds(call.sent)
                     );
-                    return self.tell(server, call.sent, words, self.resuming_line(call));
+                    let line = other.unwrap_or_else(|| self.resuming_line(call));
+                    return self.tell(server, call.sent, words, line);
                 };
                 let (reply, age) = (call.reply_in_words(), span(at - call.sent));
                 let words = format!(
@@ -115,17 +130,21 @@ impl FailedRun<'_> {
                 (at, words, self.resuming_line(call))
             }
             Trigger::Timer(place, at) => {
-                (at, format!("a timer of {name} ran out"), line_of(place).into())
+                let line = self.with_first_sections(line_of(place).into(), |it| it == trigger);
+                (at, format!("a timer of {name} ran out"), line)
             }
             Trigger::Test(thread) => {
                 let called = self.trace.threads.all.get(&thread);
                 let Some(called) = called.filter(|it| it.name != "make") else { return };
                 let words = format!("the test called `{}` of {name}", called.name);
                 let line = Line::passed(self.trace.line_of_thread(thread));
-                return self.timeline.add(called.first_lock, self.fact(server, words, line));
+                let line =
+                    other.unwrap_or_else(|| self.with_sections(line, thread, |it| it == trigger));
+                let fact = self.fact(server, words, line);
+                return self.timeline.add(called.first_lock, fact);
             }
         };
-        self.tell(server, at, format!("at {}, {words}", seconds(at)), line);
+        self.tell(server, at, format!("at {}, {words}", seconds(at)), other.unwrap_or(line));
     }
 
     /// Whether all saves pass through one helper, whose line then says nothing about any of them.
@@ -137,10 +156,11 @@ impl FailedRun<'_> {
     }
 
     pub(super) fn tell_action(&mut self, action: &ServerAction) {
-        let mut line = action.context.and_then(|context| line_of(context.place)).into();
+        let mut line: Line = action.context.and_then(|context| line_of(context.place)).into();
         if matches!(action.kind, ActionKind::Saves(_)) && self.saves_at_one_line() {
             line = Line::default();
         }
+        line = self.line_in(self.section_of(action), line);
         let words = match action.kind {
             ActionKind::Sends(call) => {
                 let call = &self.trace.calls[call];
@@ -156,6 +176,11 @@ impl FailedRun<'_> {
                 format!("applied a snapshot up to index {index}")
             }
             ActionKind::Saves(SaveChange::RaftState) => "saved a new state".to_owned(),
+            ActionKind::Saves(SaveChange::Snapshot)
+                if self.trace.has_erased_snapshot(micros(action.at)) =>
+            {
+                "erased its snapshot with a save that had none".to_owned()
+            }
             ActionKind::Saves(SaveChange::Snapshot) => "saved a new snapshot".to_owned(),
             ActionKind::Accepts(index) => format!("accepted a command for index {index}"),
             ActionKind::Tells(State { term, is_leader }) => {
@@ -181,7 +206,7 @@ impl FailedRun<'_> {
                 let VotersAnswer { index, voters, .. } = &self.trace.voters[answer];
                 format!("named the voters {} for index {index}", in_words(voters))
             }
-            ActionKind::Restarts => "restarted".to_owned(),
+            ActionKind::Restarts => return self.tell_restart(action.by, action.at, None),
         };
         let words = format!("at {}, {} {words}", seconds(action.at), self.name(action.by));
         self.tell(action.by, action.at, words, line);

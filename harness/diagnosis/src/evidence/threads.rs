@@ -105,7 +105,9 @@ impl<'a> FailedRun<'a> {
                     seconds(at),
                     threads[&by].name
                 );
-                self.tell(call.to, at, words, Line::passed(line_of(lock)));
+                let section = self.last_section(by, at, line_of(lock).as_deref());
+                let line = self.line_in(section, Line::passed(line_of(lock)));
+                self.tell(call.to, at, words, line);
             }
             Some(WaitEnd::Timeout(place, length)) => {
                 let words =
@@ -138,10 +140,27 @@ impl<'a> FailedRun<'a> {
         self.tell_waits_of(party, &self.waiting_threads(party));
     }
 
+    /// The same without the threads that wait like this one.
+    pub(super) fn tell_other_waits(&mut self, party: Party, known: &ThreadReport) {
+        let place = |thread: &ThreadReport| thread.waits.as_ref().map(|wait| wait.place);
+        let mut threads = self.waiting_threads(party);
+        threads.retain(|thread| place(thread) != place(known));
+        self.tell_waits_of(party, &threads);
+    }
+
     fn tell_waits_of(&mut self, party: Party, threads: &[&ThreadReport]) {
         const THREADS_MAX: usize = 3;
         let mut places = Vec::new();
-        for thread in threads {
+        // A thread that waits for news may just be idle. Any other one is kept from its work.
+        let is_idle = |thread: &ThreadReport| {
+            thread.holds.is_empty()
+                && thread.waits.as_ref().is_some_and(|wait| {
+                    Self::waits_for_news(wait.operation) || wait.operation == Operation::Sleep
+                })
+        };
+        let mut threads = threads.to_vec();
+        threads.sort_by_key(|thread| is_idle(thread));
+        for thread in &threads {
             let Some(wait) = thread.waits.as_ref().filter(|it| !places.contains(&it.place)) else {
                 continue;
             };
@@ -155,6 +174,9 @@ impl<'a> FailedRun<'a> {
                 );
                 self.tell_final(party, words, line_of(wait.place));
             }
+        }
+        if let Some(blocked) = threads.first().filter(|thread| !is_idle(thread)) {
+            self.timeline.focus_on(blocked.waits.as_ref().and_then(|wait| line_of(wait.place)));
         }
     }
 

@@ -11,13 +11,18 @@ pub(super) struct Timeline {
     now: Duration,
     /// The lines of the submission. The search comes closer to the bug with each one.
     lines: Vec<String>,
+    /// The time of the first sentence, once that is settled.
+    beginning: Option<Duration>,
 }
 
 impl Timeline {
     /// A sentence without a time continues the one that was added before it.
     pub(super) fn add(&mut self, at: Option<Duration>, fact: Fact) {
         self.now = at.unwrap_or(self.now);
-        self.lines.extend(fact.source.clone());
+        if Some(self.now) < self.beginning {
+            return;
+        }
+        self.focus_on(fact.source.clone());
         if self.sentences.iter().all(|(_, known)| known.words != fact.words) {
             self.sentences.push((self.now, fact));
         }
@@ -25,7 +30,14 @@ impl Timeline {
 
     /// Marks a line as the closest to the bug so far.
     pub(super) fn focus_on(&mut self, line: Option<String>) {
-        self.lines.extend(line);
+        if self.beginning.is_none() {
+            self.lines.extend(line);
+        }
+    }
+
+    /// The sentences so far explain the failure. Later ones add no earlier event, and no line to quote.
+    pub(super) fn settle(&mut self) {
+        self.beginning = self.sentences.iter().map(|(at, _)| *at).min();
     }
 
     /// The sentences from the earliest on, and their lines from the closest on.
@@ -58,5 +70,19 @@ mod tests {
         let (trail, focus) = timeline.finish();
         assert_eq!(Vec::from_iter(trail.iter().map(|it| &it.words)), ["cause", "remark", "effect"]);
         assert_eq!(focus, ["cause", "remark", "effect"]);
+    }
+
+    #[test]
+    fn a_settled_trail_takes_only_later_events_and_keeps_its_focus() {
+        let mut timeline = Timeline::default();
+        for (at, words) in [(5, "cause"), (2, "innocent"), (9, "effect")] {
+            let fact =
+                Fact { words: words.to_owned(), source: Some(words.to_owned()), ..Fact::default() };
+            timeline.add(Some(Duration::from_secs(at)), fact);
+            timeline.settle();
+        }
+        let (trail, focus) = timeline.finish();
+        assert_eq!(Vec::from_iter(trail.iter().map(|it| &it.words)), ["cause", "effect"]);
+        assert_eq!(focus, ["cause"]);
     }
 }

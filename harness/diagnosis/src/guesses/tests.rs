@@ -1,6 +1,9 @@
 //! Pins the order of causes. These runs have no trace; `reasons` tests the order of clues.
 
+use std::time::Duration;
+
 use lab_cluster::Notes;
+use lab_rules::Act;
 use labrt_host::{Failure, FailureKind};
 
 use super::*;
@@ -108,9 +111,9 @@ fn an_unlinked_violation_of_raft_explains_no_failure_of_a_service() {
 #[test]
 fn only_an_earlier_step_of_the_same_server_comes_before_a_proof() {
     let after_step_of = |server| {
-        let last = violation(Breach::LEADER_WITHOUT_VOTES).by(lab_rules::Act::Now(0));
+        let last = violation(Breach::LEADER_WITHOUT_VOTES).by(Act::Now(0));
         let mut notes = notes(&[], last);
-        notes.warnings.push(violation(Breach::LATE_VOTE_COUNTED).by(lab_rules::Act::Now(server)));
+        notes.warnings.push(violation(Breach::LATE_VOTE_COUNTED).by(Act::Now(server)));
         causes(&notes, CLASSIC)
     };
     assert_eq!(after_step_of(0), (Some(Breach::LATE_VOTE_COUNTED), Some(E7), vec![]));
@@ -129,4 +132,40 @@ fn a_latent_violation_comes_before_the_rule_of_an_assertion() {
     notes.warnings.push(violation(Breach::TWO_VOTES));
     let diagnosis = diagnose(&panic, &notes, targeting(&["E5"]));
     assert_eq!((diagnosis.proven, diagnosis.guesses[0].rule), (Some(E5), C5));
+}
+
+/// The origin of a failure after one earlier violation, in a test that targets the rules of both.
+fn origin(earlier: Violation, last: Violation) -> Option<Breach> {
+    let mut notes = notes(&[], last);
+    notes.warnings.push(earlier);
+    causes(&notes, targeting(&["E5", "C1"])).0
+}
+
+#[test]
+fn a_double_vote_explains_only_a_failure_in_its_own_term() {
+    let after_vote_in = |term| {
+        let last = violation(Breach::DIFFERENT_COMMANDS).in_term(7, 9);
+        origin(violation(Breach::TWO_VOTES).in_term(term, 9), last)
+    };
+    assert_eq!(after_vote_in(7), Some(Breach::TWO_VOTES));
+    assert_eq!(after_vote_in(6), None);
+}
+
+#[test]
+fn a_wrong_commit_explains_a_failure_under_the_next_leader_or_about_its_entries() {
+    let harm_at = |term, index| {
+        let last = violation(Breach::DIFFERENT_COMMANDS).by(Act::Applied { server: 0, index });
+        origin(violation(Breach::COMMIT_OF_OLD_TERM).in_term(2, 5), last.in_term(term, 9)).is_some()
+    };
+    assert_eq!([harm_at(3, 9), harm_at(7, 5), harm_at(7, 6)], [true, true, false]);
+}
+
+#[test]
+fn an_old_violation_explains_no_timeout() {
+    let seconds = Duration::from_secs;
+    let after_violation_at = |at| {
+        let last = violation(Breach::TEST_TOO_LONG).within(seconds(120)).at(seconds(120));
+        origin(violation(Breach::TWO_VOTES).at(seconds(at)), last).is_some()
+    };
+    assert_eq!([after_violation_at(21), after_violation_at(115)], [false, true]);
 }

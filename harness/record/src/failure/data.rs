@@ -1,7 +1,10 @@
 //! The fields of a failure. Times are microseconds since the run began.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
+use super::change::FieldChange;
 use super::excerpt::Excerpt;
 use super::kind::{FailureKind, FaultKind, Parameter};
 use super::minor::Minor;
@@ -35,7 +38,7 @@ pub struct Failure {
     /// The unusual parameters of the run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub parameters: Vec<Parameter>,
-    /// The kinds of faults in the run. Shrinking leaves out those that the failure does not need.
+    /// The kinds of faults that have happened in the run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<FaultKind>,
     /// Whether it began with a wrong step, and not with a lack of progress.
@@ -54,9 +57,15 @@ pub struct Failure {
     /// These lines, as `file:line`. The one that is closest to the bug comes first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub focus: Vec<String>,
+    /// The line at which the real state became wrong, if an invariant shows that. The trail begins there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub wrong_write: Option<String>,
     /// The source around the most telling of these lines. See [`Failure::quote`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub code: Vec<Excerpt>,
+    /// The parts of the servers' state that the report lacks, each with the reason.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub state_gaps: Vec<String>,
     /// The violations of the same run that did not fail it.
     pub earlier: Vec<EarlierViolation>,
     /// The number of drawn steps before those in `steps`.
@@ -129,12 +138,25 @@ pub struct Fact {
     /// The line of the submission that it is about, as `file:line`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
-    /// For a frame: the function, with its path.
+    /// For a frame: the function, with its path. In a trail: the function that has `source`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub function: Option<String>,
     /// How that line belongs to the sentence.
     #[serde(skip_serializing_if = "Link::is_direct")]
     pub link: Link,
+    /// The fields that this step has changed, the most telling first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub changes: Vec<FieldChange>,
+    /// The number of its further changes.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub changes_left_out: usize,
+    /// For Go: the numbers of the lines that have run in this step, by their files.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub lines_run: BTreeMap<String, Vec<usize>>,
+}
+
+fn is_zero(count: &usize) -> bool {
+    *count == 0
 }
 
 /// How the line of a [`Fact`] belongs to its sentence. The battery sees only calls of the lab's crates,
@@ -234,6 +256,7 @@ const LINE_BYTES_MAX: usize = 2_000;
 const FACTS_MAX: usize = 120;
 const LIST_MAX: usize = 40;
 const EARLIER_MAX: usize = 8;
+const LINES_RUN_MAX: usize = 4_000;
 
 impl Failure {
     /// The family of the failures that show missing code. No other bug explains them.
@@ -263,6 +286,11 @@ impl Failure {
     pub fn change_texts(&mut self, mut change: impl FnMut(&mut String)) {
         self.change_names(&mut change);
         self.change_sentences(&mut change);
+        for FieldChange { name, before, after, source } in
+            self.all_facts().flat_map(|fact| &mut fact.changes)
+        {
+            source.iter_mut().chain([name, before, after]).for_each(&mut change);
+        }
         for Excerpt { place, function, lines, .. } in &mut self.code {
             lines.iter_mut().chain([place]).chain(function).for_each(&mut change);
         }
@@ -286,6 +314,7 @@ impl Failure {
             .chain(&mut self.suspects)
             .chain(&mut self.family)
             .chain(&mut self.panicked_at)
+            .chain(&mut self.wrong_write)
             .chain(&mut self.focus);
         names.for_each(&mut *change);
         for Fact { source, function, .. } in self.all_facts() {
@@ -310,6 +339,7 @@ impl Failure {
             .chain(&mut self.remarks)
             .chain(&mut self.shard)
             .chain(&mut self.voters)
+            .chain(&mut self.state_gaps)
             .chain(&mut self.output)
             .chain(self.steps.iter_mut().map(|it| &mut it.words))
             .chain(self.earlier.iter_mut().map(|it| &mut it.symptom));
@@ -336,12 +366,22 @@ impl Failure {
             &mut self.servers,
             &mut self.locks,
             &mut self.remarks,
+            &mut self.state_gaps,
         ] {
             list.truncate(LIST_MAX);
         }
         self.output.truncate(LIST_MAX);
         self.suspects.truncate(LIST_MAX);
         self.trail.truncate(LIST_MAX);
+        let mut lines_left = LINES_RUN_MAX;
+        for fact in self.all_facts() {
+            fact.changes.truncate(EARLIER_MAX);
+            let count = fact.lines_run.iter().map(|(file, lines)| file.len() + lines.len()).sum();
+            match lines_left.checked_sub(count) {
+                Some(left) => lines_left = left,
+                None => fact.lines_run.clear(),
+            }
+        }
         self.focus.truncate(LIST_MAX);
         self.parameters.truncate(LIST_MAX);
         // The reader of a record quotes the sources itself.

@@ -1,5 +1,6 @@
 //! The source code around a line that a failure names.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::{Component, Path};
 
@@ -24,6 +25,15 @@ pub struct Excerpt {
     pub first: usize,
     /// The lines, without their common indentation.
     pub lines: Vec<String>,
+    /// The numbers of the lines that have changed the state. They get the mark in the place of `place`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub marked: Vec<usize>,
+    /// The numbers of the lines that the terminal leaves out.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub omitted: Vec<usize>,
+    /// Whether those include all lines that have not run.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_path: bool,
 }
 
 impl Excerpt {
@@ -68,12 +78,68 @@ impl Excerpt {
             function,
             first: first + 1,
             lines: lines.iter().map(shown).collect(),
+            ..Self::default()
         })
     }
 
     /// The number of the line that it is about.
     pub fn number(&self) -> Option<usize> {
         self.place.rsplit_once(':')?.1.parse().ok()
+    }
+
+    /// The number of the line `place`, if it has that line.
+    pub fn number_of(&self, place: &str) -> Option<usize> {
+        let (file, number) = place.rsplit_once(':')?;
+        let number = number.parse().ok()?;
+        let is_here = self.place.rsplit_once(':')?.0 == file && self.numbers().contains(&number);
+        is_here.then_some(number)
+    }
+
+    /// The source of the line that it is about.
+    pub(super) fn own_line(&self) -> Option<&str> {
+        Some(self.lines.get(self.number()?.checked_sub(self.first)?)?)
+    }
+
+    pub(super) fn numbers(&self) -> Range<usize> {
+        self.first..self.first.saturating_add(self.lines.len())
+    }
+
+    pub(super) fn is_marked(&self, number: usize) -> bool {
+        if self.marked.is_empty() && !self.is_path {
+            Some(number) == self.number()
+        } else {
+            self.marked.contains(&number)
+        }
+    }
+
+    /// Omits the lines that are not among those that have `run`, by their files.
+    pub(super) fn keep_path(&mut self, run: &BTreeMap<String, Vec<usize>>) {
+        let Some(run) = self.place.rsplit_once(':').and_then(|(file, _)| run.get(file)) else {
+            return;
+        };
+        // A step can lead to a line that has run in the step before it.
+        if self.number().is_some_and(|number| run.contains(&number)) {
+            self.omitted = self.numbers().filter(|number| !run.contains(number)).collect();
+            self.is_path = true;
+        }
+    }
+
+    /// Omits all but the `count` lines that are nearest to a mark, or else to the end. Returns the number
+    /// of the lines that stay.
+    pub(super) fn narrow(&mut self, count: usize) -> usize {
+        let mut shown = Vec::from_iter(self.numbers().filter(|it| !self.omitted.contains(it)));
+        let mut marks = Vec::from_iter(self.numbers().filter(|number| self.is_marked(*number)));
+        if marks.is_empty() {
+            marks.extend(shown.last());
+        }
+        // The conditions that lead to a change come before it.
+        shown.sort_by_key(|number| {
+            let to = |mark: &usize| if number < mark { mark - number } else { 2 * (number - mark) };
+            marks.iter().map(to).min()
+        });
+        self.omitted.extend(shown.iter().skip(count));
+        self.omitted.sort_unstable();
+        shown.len().min(count)
     }
 
     /// The part of it that `shown` lacks. `None` if that has its own line.

@@ -1,4 +1,4 @@
-//! The failures that point to the same rule, or else look the same; and which of them can follow from
+//! The failures that point to the same write or rule, or else look the same; and which of them can follow from
 //! which.
 
 use std::cmp::Reverse;
@@ -9,6 +9,8 @@ use super::kind::Identity;
 
 #[derive(PartialEq)]
 enum Key<'a> {
+    /// The line at which the state became wrong.
+    Write(&'a str),
     Rule(&'a str),
     /// A symptom, or its family. That of a panic also has its file.
     Symptom(Identity<'a>, Option<&'a str>),
@@ -30,7 +32,7 @@ pub(super) fn groups<'a, R: Ord>(
     let founded: BTreeSet<&str> = failures.iter().filter_map(|it| founded_rule(it)).collect();
     let mut keyed: Vec<(Key<'_>, Vec<usize>)> = Vec::new();
     for (place, failure) in failures.iter().enumerate() {
-        let key = match failure.rule().or(failure.first_guess()) {
+        let guessed = match failure.rule().or(failure.first_guess()) {
             Some(rule) if founded.contains(rule) => Key::Rule(rule),
             _ if failure.suspects.is_empty() => Key::Symptom(
                 symptom_of(failure),
@@ -38,6 +40,7 @@ pub(super) fn groups<'a, R: Ord>(
             ),
             _ => Key::Symptom(symptom_of(failure), None),
         };
+        let key = failure.wrong_write.as_deref().map_or(guessed, Key::Write);
         match keyed.iter_mut().find(|(known, _)| *known == key) {
             Some((_, places)) => places.push(place),
             None => keyed.push((key, vec![place])),
@@ -152,6 +155,10 @@ impl<'a> Group<'a> {
         // The services of the later labs run on Raft.
         let runs_on_it = clearer.lab() == RAFT && RAFT < self.lab();
         if self.lab() != clearer.lab() && !runs_on_it {
+            return false;
+        }
+        if self.clearest.wrong_write.is_some() && clearer.clearest.wrong_write.is_some() {
+            // The state has become wrong at two lines, so these are two bugs.
             return false;
         }
         if self.names(clearer.likeliest()) || clearer.names(self.likeliest()) {

@@ -2,6 +2,7 @@
 //! and only `text` turns them into text.
 
 mod cause;
+mod change;
 mod critical_section;
 mod data;
 mod excerpt;
@@ -11,10 +12,13 @@ mod last_output;
 mod minor;
 mod note;
 mod quote;
+mod step_source;
 mod text;
 mod unwritten;
+mod wrap;
 
 pub use cause::{Cause, Consequence, causes};
+pub use change::FieldChange;
 pub use data::{EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText, Step};
 pub use excerpt::Excerpt;
 pub use kind::{FailureKind, FaultKind, Parameter};

@@ -2,32 +2,64 @@
 
 use super::data::Failure;
 use super::excerpt::Excerpt;
+use super::step_source::excerpts_of;
 
 /// The text of a failure quotes at most this many places.
 const EXCERPTS_MAX: usize = 3;
 /// After this many lines, it quotes no third place.
 const ENOUGH_LINES: usize = 50;
+/// If the trail shows the effects of its steps, it quotes only this many lines: in all, and of one place.
+const FEW_LINES: usize = 20;
+const FEW_LINES_EACH: usize = 13;
+/// Fewer lines are not worth another place.
+const LINES_MIN: usize = 4;
 
 impl Failure {
     /// Quotes the lines that its facts name, and the critical sections of its trail.
     /// `read` is as for [`Excerpt::of`].
     pub fn quote(&mut self, read: impl Fn(&str) -> Option<String>) {
-        self.code.clear();
+        for fact in &mut self.trail {
+            let excerpt = fact.source.as_ref().and_then(|place| Excerpt::of(place, &read));
+            fact.function = excerpt.and_then(|it| it.function);
+        }
         let exact = self.facts.iter().filter_map(|it| Excerpt::of(it.source.as_ref()?, &read));
         // The battery of an earlier release sends no `focus`.
         let of_trail = self.trail.iter().rev().filter_map(|fact| fact.source.as_ref());
-        let sections = self
-            .focus
-            .iter()
-            .chain(of_trail)
-            .filter_map(|it| Excerpt::of_critical_section(it, &read));
+        let mut places = Vec::from_iter(&self.focus);
+        if self.wrong_write.is_none() {
+            places.extend(of_trail);
+        }
+        let sections = places.into_iter().flat_map(|it| self.sections(it, &read));
+        let mut code = Vec::new();
         for excerpt in exact.chain(sections) {
-            self.code.extend(self.code.iter().try_fold(excerpt, Excerpt::without));
-            let line_count: usize = self.code.iter().map(|it| it.lines.len()).sum();
-            if self.code.len() == EXCERPTS_MAX || 1 < self.code.len() && ENOUGH_LINES <= line_count
-            {
+            code.extend(code.iter().try_fold(excerpt, Excerpt::without));
+            let line_count: usize = code.iter().map(|it| it.lines.len()).sum();
+            if code.len() == EXCERPTS_MAX || 1 < code.len() && ENOUGH_LINES <= line_count {
                 break;
             }
+        }
+        self.code = code;
+        self.narrow_code();
+    }
+
+    /// The source of the step that has passed the line `place`. `read` is as for [`Excerpt::of`].
+    pub fn sections(&self, place: &str, read: impl Fn(&str) -> Option<String>) -> Vec<Excerpt> {
+        let steps = || self.trail.iter().filter(|fact| fact.source.as_deref() == Some(place));
+        match steps().find(|fact| !fact.changes.is_empty()).or(steps().next_back()) {
+            Some(step) => excerpts_of(step, place, &read),
+            None => Vec::from_iter(Excerpt::of_critical_section(place, read)),
+        }
+    }
+
+    fn narrow_code(&mut self) {
+        let mut changes = self.trail.iter().flat_map(|fact| &fact.changes);
+        if changes.any(|change| change.source.is_some()) || self.code.iter().any(|it| it.is_path) {
+            let mut room = FEW_LINES;
+            self.code.retain_mut(|excerpt| {
+                let has_room = LINES_MIN <= room;
+                room -= excerpt.narrow(room.min(FEW_LINES_EACH));
+                has_room
+            });
         }
         if self.is_unwritten()
             && let Some(excerpt) = self.code.first_mut()
@@ -36,5 +68,82 @@ impl Failure {
             // The lines after a placeholder mostly belong to the next function.
             excerpt.lines.truncate(number + 1 - excerpt.first);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Fact, FieldChange};
+
+    /// `lock` is at line 2, and `handle` locks at line 5 and ends at line 46.
+    fn source() -> String {
+        let body = "step();\n".repeat(40);
+        format!("fn lock() {{\nit.lock()\n}}\nfn handle() {{\nit.lock();\n{body}}}\n")
+    }
+
+    /// The quote for a step that has passed one line, and has changed a field at each of the others.
+    fn quoted(passed: usize, writes: &[usize]) -> Excerpt {
+        let place = |line: &usize| Some(format!("raft/a.rs:{line}"));
+        let change = |line| FieldChange { source: place(line), ..FieldChange::default() };
+        let changes = writes.iter().map(change).collect();
+        let step = Fact { source: place(&passed), changes, ..Fact::default() };
+        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        failure.quote(|_| Some(source()));
+        failure.code.remove(0)
+    }
+
+    fn shown(excerpt: &Excerpt) -> Vec<usize> {
+        excerpt.numbers().filter(|number| !excerpt.omitted.contains(number)).collect()
+    }
+
+    #[test]
+    fn only_the_lines_near_the_writes_of_a_step_are_quoted() {
+        let excerpt = quoted(5, &[40, 20]);
+        assert_eq!(excerpt.marked, [20, 40]);
+        assert_eq!(shown(&excerpt), [16, 17, 18, 19, 20, 21, 22, 36, 37, 38, 39, 40, 41]);
+    }
+
+    #[test]
+    fn a_section_without_recorded_writes_is_quoted_whole() {
+        let excerpt = quoted(5, &[]);
+        assert_eq!(shown(&excerpt), Vec::from_iter(4..=46));
+        assert!(excerpt.is_marked(5));
+    }
+
+    #[test]
+    fn a_helper_that_only_takes_the_lock_gives_way_to_the_function_that_writes() {
+        assert_eq!(quoted(2, &[20]).function.as_deref(), Some("handle"));
+        assert_eq!(quoted(2, &[]).function.as_deref(), Some("lock"));
+    }
+
+    #[test]
+    fn of_a_step_in_go_only_the_lines_that_ran_are_quoted() {
+        let lines_run = [("raft/a.rs".to_owned(), vec![5, 6, 30])].into();
+        let step = Fact { source: Some("raft/a.rs:5".to_owned()), lines_run, ..Fact::default() };
+        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        failure.quote(|_| Some(source()));
+        assert_eq!(shown(&failure.code[0]), [5, 6, 30]);
+    }
+
+    #[test]
+    fn an_assignment_in_a_callee_is_followed_by_the_call() {
+        let source = "func set(x int) {\n\tterm = x\n}\nfunc handle() {\n\tcheck()\n\tset(0)\n}\n";
+        let write = Some("raft/a.go:2".to_owned());
+        let step = Fact {
+            source: write.clone(),
+            changes: vec![FieldChange { source: write, ..FieldChange::default() }],
+            lines_run: [("raft/a.go".to_owned(), vec![2, 5, 6])].into(),
+            ..Fact::default()
+        };
+        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        failure.quote(|_| Some(source.to_owned()));
+        let quoted = Vec::from_iter(failure.code.iter().map(|it| (shown(it), it.marked.clone())));
+        assert_eq!(quoted, [(vec![2], vec![2]), (vec![5, 6], vec![6])]);
+    }
+
+    #[test]
+    fn a_write_that_the_trail_names_is_the_only_mark() {
+        assert_eq!(quoted(20, &[40, 20]).marked, [20]);
     }
 }

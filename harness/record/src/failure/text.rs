@@ -4,9 +4,11 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::data::{Fact, FactKind, Failure, Hint, Link, RuleText};
+use super::change::FieldChange;
+use super::data::{EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText};
 use super::excerpt::Excerpt;
 use super::minor::Minor;
+use super::wrap::{GLUE, WIDTH, wrapped};
 use crate::lab_page;
 
 /// A time for a message, such as "1.250 s".
@@ -26,8 +28,20 @@ pub(super) fn with_rule(symptom: &str, rule: Option<&str>) -> String {
     rule.map_or_else(|| symptom.to_owned(), |rule| format!("{symptom} (rule {rule})"))
 }
 
-/// Indents the lines, and puts `label` in front of the first one.
+/// The text after a label begins in this column, and the rest of a broken line a little further right.
+const INDENT: usize = 8;
+const CONTINUED: usize = INDENT + 4;
+
+/// Indents the lines, puts `label` in front of the first one, and breaks the long ones.
 fn labelled(label: &str, lines: impl IntoIterator<Item = impl fmt::Display>) -> Vec<String> {
+    labelled_verbatim(label, lines).iter().map(|line| wrapped(line, CONTINUED)).collect()
+}
+
+/// The same for text that must keep its form.
+fn labelled_verbatim(
+    label: &str,
+    lines: impl IntoIterator<Item = impl fmt::Display>,
+) -> Vec<String> {
     let labels = std::iter::once(label).chain(std::iter::repeat(""));
     labels.zip(lines).map(|(label, line)| format!("{label:7} {line}")).collect()
 }
@@ -47,10 +61,16 @@ impl fmt::Display for Fact {
 
 impl fmt::Display for Hint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.rule {
-            Some(id) => write!(f, "hint {id} {} ({}, {id})", self.words, page_of(id)),
-            None => write!(f, "hint    {}", self.words),
-        }
+        f.write_str(&self.with_space(" "))
+    }
+}
+
+impl Hint {
+    /// Its text, with this `space` inside the reference to the guide.
+    fn with_space(&self, space: &str) -> String {
+        let Some(id) = &self.rule else { return format!("hint    {}", self.words) };
+        let reference = format!("({}, {id})", page_of(id)).replace(' ', space);
+        format!("hint {id} {} {reference}", self.words)
     }
 }
 
@@ -60,13 +80,29 @@ fn page_of(id: &str) -> String {
 }
 
 impl Excerpt {
-    fn in_lines(&self) -> impl Iterator<Item = String> {
+    fn in_lines(&self) -> Vec<String> {
         let function = self.function.as_ref().map_or(String::new(), |it| format!(", in `{it}`"));
-        let lines = (self.first..=usize::MAX).zip(&self.lines).map(|(number, line)| {
-            let mark = if Some(number) == self.number() { '>' } else { ' ' };
-            format!("{mark}{number:4} | {line}").trim_end().to_owned()
-        });
-        std::iter::once(format!("{}{function}", self.place)).chain(lines)
+        let path = if self.is_path { ", only lines that ran" } else { "" };
+        let mut lines = vec![format!("{}{function}{path}", self.place)];
+        let mut last_shown = None;
+        for (number, line) in self.numbers().zip(&self.lines) {
+            if self.omitted.contains(&number) {
+                continue;
+            }
+            if last_shown.replace(number).is_some_and(|last| last + 1 < number) && !self.is_path {
+                lines.push("  ...".to_owned());
+            }
+            let mark = if self.is_marked(number) { '>' } else { ' ' };
+            lines.push(format!("{mark}{number:4} | {line}").trim_end().to_owned());
+        }
+        lines
+    }
+}
+
+impl EarlierViolation {
+    fn in_lines(&self) -> impl Iterator<Item = String> {
+        let title = with_rule(&self.symptom, self.rule.as_deref());
+        std::iter::once(title).chain(self.facts.iter().map(ToString::to_string))
     }
 }
 
@@ -78,14 +114,38 @@ impl RuleText {
 }
 
 impl Fact {
+    /// A step of the trail: its sentence, and a row for each change.
+    fn in_lines(&self) -> Vec<String> {
+        const NAME_COLUMNS_MAX: usize = 30;
+        let names = self.changes.iter().map(|change| change.name.chars().count());
+        let columns = names.max().unwrap_or(0).min(NAME_COLUMNS_MAX);
+        let mut lines = vec![self.with_source()];
+        for FieldChange { name, before, after, .. } in &self.changes {
+            let row = format!("  {name:columns$}  {before} -> {after}");
+            if INDENT + row.chars().count() <= WIDTH {
+                lines.push(row);
+            } else {
+                lines.push(format!("  {name:columns$}  {before}"));
+                lines.push(format!("  {:columns$}  -> {after}", ""));
+            }
+        }
+        if 0 < self.changes_left_out {
+            let rest = counted(self.changes_left_out, "further change", "further changes");
+            lines.push(format!("  and {rest}"));
+        }
+        lines
+    }
+
     fn with_source(&self) -> String {
+        let Some(source) = &self.source else { return self.to_string() };
         let link = match self.link {
             Link::Direct => "",
             Link::Passed => "by way of ",
             Link::Next => "then ",
         };
-        let source = self.source.as_ref().map_or(String::new(), |it| format!(" [{link}{it}]"));
-        format!("{self}{source}")
+        let function = self.function.as_ref().map_or(String::new(), |it| format!(", in `{it}`"));
+        let place = format!("[{link}{source}{function}]");
+        format!("{self} {}", place.replace(' ', GLUE))
     }
 }
 
@@ -105,6 +165,11 @@ impl Failure {
         format!("{}\nreplay  {}", self.headline(), self.replay)
     }
 
+    /// Whether the failure has followed from this violation.
+    fn follows_from(&self, violation: &EarlierViolation) -> bool {
+        self.origin_identity() == Some(violation.identity())
+    }
+
     fn step_lines(&self) -> impl Iterator<Item = String> {
         let left_out = match self.steps_left_out {
             0 => None,
@@ -122,27 +187,31 @@ impl Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut lines = vec![self.headline()];
-        lines.extend(self.facts.iter().map(|fact| format!("  {fact}")));
-        for breach in &self.earlier {
-            let title = with_rule(&breach.symptom, breach.rule.as_deref());
-            let facts = breach.facts.iter().map(ToString::to_string);
-            lines.extend(labelled("earlier", std::iter::once(title).chain(facts)));
+        lines.extend(self.facts.iter().map(|fact| wrapped(&format!("  {fact}"), 6)));
+        let (origins, others): (Vec<_>, Vec<_>) =
+            self.earlier.iter().partition(|it| self.follows_from(it));
+        for violation in origins {
+            lines.extend(labelled("earlier", violation.in_lines()));
         }
-        lines.extend(labelled("trail", self.trail.iter().map(Fact::with_source)));
-        lines.extend(labelled("code", self.code.iter().flat_map(Excerpt::in_lines)));
+        lines.extend(labelled("trail", self.trail.iter().flat_map(Fact::in_lines)));
+        lines.extend(labelled_verbatim("code", self.code.iter().flat_map(Excerpt::in_lines)));
+        lines.extend(labelled("state", &self.state_gaps));
         lines.extend(labelled("steps", self.step_lines()));
         lines.extend(labelled("shard", &self.shard));
         lines.extend(labelled("voters", &self.voters));
         lines.push(format!("replay  {}", self.replay));
         lines.extend(labelled("servers", &self.servers));
         lines.extend(labelled("locks", &self.locks));
-        lines.extend(self.remarks.iter().map(|remark| format!("note    {remark}")));
+        lines.extend(self.remarks.iter().flat_map(|remark| labelled("note", [remark])));
         lines.extend(labelled("late", &self.late));
         lines.extend(labelled("broken", &self.broken));
         lines.extend(labelled("look at", self.guesses.iter().flat_map(RuleText::in_lines)));
-        lines.extend(self.hint.iter().map(ToString::to_string));
+        lines.extend(self.hint.iter().map(|hint| wrapped(&hint.with_space(GLUE), CONTINUED)));
+        for violation in others {
+            lines.extend(labelled("other", violation.in_lines()));
+        }
         lines.extend(labelled("minor", self.minor.iter().flat_map(Minor::in_lines)));
-        lines.extend(labelled("output", &self.output));
+        lines.extend(labelled_verbatim("output", &self.output));
         lines.extend(labelled("means", &self.means));
         f.write_str(&lines.join("\n"))
     }

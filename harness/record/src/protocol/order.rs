@@ -7,6 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::VERSION;
 
+/// A battery process ends with this code if the `Debug` of a state never returns. That must not decide the
+/// verdict, so the run gets another order, with [`Order::without_state`].
+pub const STUCK_IN_DEBUG: i32 = 86;
+
 /// The clock of a run.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
@@ -82,6 +86,9 @@ pub struct Order {
     /// reached.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub coverage: bool,
+    /// Whether the replay of a failure must leave the servers' state alone. See [`STUCK_IN_DEBUG`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub without_state: bool,
 }
 
 impl Order {
@@ -99,6 +106,7 @@ impl Order {
             only_harm: false,
             variables: false,
             coverage: false,
+            without_state: false,
         }
     }
 

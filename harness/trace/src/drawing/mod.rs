@@ -9,6 +9,7 @@ mod journal;
 mod labels;
 mod lane;
 mod links;
+mod states;
 #[cfg(test)]
 mod tests;
 mod text;

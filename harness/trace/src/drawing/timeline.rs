@@ -33,7 +33,8 @@ pub fn draw(trace: &Trace, failure: Option<&Failure>) -> Picture {
     {
         drawing.ends(failure);
     }
-    Picture { threads: failure.map(threads).unwrap_or_default(), ..drawing.picture() }
+    let states = if trace.timeline.is_some() { drawing.state_updates() } else { Vec::new() };
+    Picture { threads: failure.map(threads).unwrap_or_default(), states, ..drawing.picture() }
 }
 
 impl Drawing<'_> {
@@ -151,6 +152,9 @@ impl Drawing<'_> {
     fn saved(&mut self, server: usize, change: SaveChange, source: String) {
         let words = match change {
             SaveChange::RaftState => "saves",
+            SaveChange::Snapshot if self.trace.has_erased_snapshot(self.now) => {
+                "erases its snapshot"
+            }
             SaveChange::Snapshot => "saves a snapshot",
         };
         let place = self.say_aside(server, words, Kind::Quiet);

@@ -4,12 +4,17 @@ use std::sync::Arc;
 
 use lab_cluster::{Event, Observer};
 use lab_messages::{Parties, Party, Transit};
-use labrt_host::Machine;
-use labrt_host::watch::{Journal, after_turns, keep_journal};
+use labapi::SaveChange;
+use labrt_host::watch::{
+    Checkpoint, Inspector, Journal, Undescribed, after_turns, inspect, keep_journal, position,
+};
+use labrt_host::{Machine, Place, now};
 use parking_lot::Mutex;
 
 use super::prints::Prints;
 use super::trace::{Entry, Trace};
+use crate::state::{Selection, StateHistory};
+use crate::trigger::Trigger;
 
 /// Writes a [`Trace`]. Clones write the same one.
 #[derive(Clone)]
@@ -45,6 +50,12 @@ impl Recorder {
         Self(Arc::new(Mutex::new(Sources { trace, journal: Journal::default(), prints })))
     }
 
+    /// Also records the state of the servers in these critical sections.
+    pub fn with_state(self, selection: Selection) -> Self {
+        self.0.lock().trace.states = Some(StateHistory::new(selection));
+        self
+    }
+
     /// Takes the trace out, when the run is over.
     pub fn end(&self) -> Trace {
         self.add(|| None, |_| {});
@@ -69,12 +80,47 @@ impl Recorder {
         }
         event(trace);
     }
+
+    /// Gives `change` the states, and the reason why `thread` runs. `None` if they are not recorded.
+    fn add_to_states<R>(
+        &self,
+        thread: u64,
+        change: impl FnOnce(&mut StateHistory, Option<Trigger>) -> R,
+    ) -> Option<R> {
+        let Sources { trace, journal, .. } = &mut *self.0.lock();
+        if trace.is_over || !trace.is_whole() || trace.states.is_none() {
+            return None;
+        }
+        journal.take().into_iter().for_each(|entry| trace.read(entry));
+        let trigger = trace.threads.all.get(&thread).map(|thread| thread.trigger);
+        Some(change(trace.states.as_mut()?, trigger))
+    }
+}
+
+impl Inspector for Recorder {
+    fn wants(&self, checkpoint: Checkpoint) -> bool {
+        let wants = |states: &mut StateHistory, trigger| states.wants(checkpoint, trigger);
+        self.add_to_states(checkpoint.by.thread, wants).unwrap_or(false)
+    }
+
+    fn sees(&self, description: Result<String, Undescribed>) {
+        if let Some(states) = &mut self.0.lock().trace.states {
+            states.see(description);
+        }
+    }
+
+    fn sees_lines(&self, thread: u64, lines: &[Place]) {
+        self.add_to_states(thread, |states, trigger| states.see_lines(thread, trigger, lines));
+    }
 }
 
 impl Observer for Recorder {
     fn begin(&self, directory: &Arc<Parties>) {
         self.0.lock().trace.directory = directory.clone();
         keep_journal(&self.0.lock().journal);
+        if self.0.lock().trace.states.is_some() {
+            inspect(self.clone());
+        }
         let recorder = self.clone();
         after_turns(move |machine| recorder.add(|| machine.map(str::to_owned), |_| {}));
     }
@@ -85,6 +131,17 @@ impl Observer for Recorder {
 
     fn see_message(&self, transit: &Transit<'_>) {
         self.add(current_machine, |trace| trace.see_message(transit));
+    }
+
+    fn see_save(&self, change: SaveChange, raft_state: &[u8], snapshot: &[u8]) {
+        if change == SaveChange::Snapshot && snapshot.is_empty() {
+            self.0.lock().trace.erasing_saves.insert(lab_picture::micros(now()));
+        }
+        if let Some(by) = position() {
+            self.add_to_states(by.thread, |states, trigger| {
+                states.see_save(by, trigger, raft_state, snapshot.len());
+            });
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lab_record::places::are_of_one_crate;
+use lab_record::places::{are_of_one_crate, is_of_submission};
 use labrt_host::watch::{Action, JournalEntry, Position};
 use labrt_host::{Operation, Place};
 use smallvec::SmallVec;
@@ -41,6 +41,8 @@ pub struct Thread {
     pub spawned_at: Place,
     /// Whether `make` has started it. Such a thread mostly runs as long as its server.
     pub is_of_make: bool,
+    /// Whether the test has started it, to call a method.
+    pub is_of_test: bool,
     /// The reason why it runs.
     pub trigger: Trigger,
     /// Its last line in its own crate, and the time at which it was there.
@@ -188,6 +190,7 @@ impl Threads {
             machine: new.machine,
             spawned_at: new.place,
             is_of_make: parent.is_some_and(|it| self.all[&it.thread].name == "make"),
+            is_of_test: trigger == Trigger::Test(new.thread) && !is_of_submission(new.place.file()),
             last_step: None,
             waited_since: None,
             wait_end: None,

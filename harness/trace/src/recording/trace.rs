@@ -1,7 +1,7 @@
 //! The data of a recorded run: its calls, the actions of its servers, and the operations of its
 //! clients.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,6 +21,7 @@ use super::call::Call;
 use super::threads::{Context, Threads};
 use super::timeouts::Timeouts;
 use super::variables::Watched;
+use crate::state::StateHistory;
 
 /// Everything that is known of one run.
 #[derive(Default)]
@@ -55,6 +56,10 @@ pub struct Trace {
     pub threads: Threads,
     /// The timeouts of the same trial with an ordinary value of one parameter, if it passes then.
     pub timeouts_if_passed: Option<Timeouts>,
+    /// The times of the saves that have erased a snapshot, in microseconds.
+    pub(crate) erasing_saves: BTreeSet<u64>,
+    /// The real state of the servers. `None` if the run was not recorded for it.
+    pub states: Option<StateHistory>,
     /// The party on each machine.
     pub(crate) machines: BTreeMap<u32, Party>,
     pub(crate) byte_count: usize,
@@ -147,6 +152,13 @@ pub struct Query {
     pub asked: Option<u64>,
     /// The number in the answer.
     pub got: u64,
+}
+
+impl Trace {
+    /// Whether the save at this time has replaced a snapshot by none.
+    pub fn has_erased_snapshot(&self, at_us: u64) -> bool {
+        self.erasing_saves.contains(&at_us)
+    }
 }
 
 impl Operation {

@@ -1,6 +1,7 @@
 //! Small Rafts that break one rule each.
 
 mod reference;
+mod shown;
 mod votes;
 
 use std::sync::Arc;
@@ -14,6 +15,7 @@ use labrt::time::Duration;
 
 pub(crate) use crate::idle::{Behaviour, submission};
 pub(crate) use reference::{DeliversNothing, ForgetsTheTerm, NeverReturns, end_of};
+pub(crate) use shown::{Extra, Shows};
 pub(crate) use votes::VotesForAll;
 
 /// No server ever starts an election (E2).

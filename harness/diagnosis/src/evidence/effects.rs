@@ -1,0 +1,211 @@
+//! Gives a step of the trail the fields that it has changed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use lab_record::places::are_of_one_crate;
+use lab_record::{Fact, FieldChange, Link};
+use lab_trace::{ActionKind, Section, ServerAction, Trigger, line_of};
+use labrt_host::Place;
+use labrt_host::watch::{DESCRIPTION_BYTES_MAX, Undescribed};
+
+use super::failed_run::{FailedRun, Line};
+use super::paper_state::is_of_paper;
+
+/// A step shows only this many changes.
+const CHANGES_MAX: usize = 5;
+/// It shows this many parts of a field that the paper does not have. Next to fields of the paper, it shows
+/// only this many others.
+const OTHERS_MAX: usize = 2;
+/// A thread that runs in a loop keeps its trigger for many sections. The first ones are its reaction.
+const SECTIONS_MAX: usize = 4;
+
+impl<'a> FailedRun<'a> {
+    /// The critical sections up to the violation, with their places.
+    pub(super) fn sections(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = (usize, &'a Section)> + use<'a> {
+        let at = self.at;
+        let all = self.trace.states.iter().flat_map(|states| states.counting());
+        all.filter(move |(_, section)| section.began <= at)
+    }
+
+    /// Adds to `line` the sections in which `thread` has reacted to a trigger. If it has only passed the
+    /// work on, those of the thread that has done it.
+    pub(super) fn with_sections(
+        &self,
+        mut line: Line,
+        thread: u64,
+        is_trigger: impl Fn(Trigger) -> bool,
+    ) -> Line {
+        let own = self.sections().filter(|(_, section)| {
+            section.thread == thread && section.trigger.is_some_and(&is_trigger)
+        });
+        let own = Vec::from_iter(own);
+        line.ran = self.lines_run(thread, &is_trigger);
+        if own.is_empty() {
+            return self.with_first_sections(line, is_trigger);
+        }
+        let in_crate = own.iter().filter(|(_, it)| self.is_in_crate_of(it, line.source.as_deref()));
+        line.sections = in_crate.map(|(place, _)| *place).take(SECTIONS_MAX).collect();
+        line
+    }
+
+    /// The same for the first thread that has written to a state after the trigger.
+    pub(super) fn with_first_sections(
+        &self,
+        mut line: Line,
+        is_trigger: impl Fn(Trigger) -> bool,
+    ) -> Line {
+        let reactions = self.sections().filter(|(_, section)| {
+            section.trigger.is_some_and(&is_trigger)
+                && self.is_in_crate_of(section, line.source.as_deref())
+        });
+        let reactions = Vec::from_iter(reactions);
+        let Some((_, first)) = reactions.first() else { return line };
+        line.ran.extend(self.lines_run(first.thread, &is_trigger));
+        let own = reactions.iter().filter(|(_, section)| section.thread == first.thread);
+        line.sections = own.map(|(place, _)| *place).take(SECTIONS_MAX).collect();
+        line
+    }
+
+    /// The lines with which `thread` has reacted to a trigger.
+    pub(super) fn lines_run(
+        &self,
+        thread: u64,
+        is_trigger: impl Fn(Trigger) -> bool,
+    ) -> BTreeSet<Place> {
+        let paths = self.trace.states.iter().flat_map(|states| &states.paths);
+        let own = paths.filter(|path| {
+            path.thread == thread && path.at <= self.at && path.trigger.is_some_and(&is_trigger)
+        });
+        own.flat_map(|path| path.lines.iter().copied()).collect()
+    }
+
+    /// Adds to `line` the section at this place, and the lines of its step.
+    pub(super) fn line_in(&self, place: Option<usize>, line: Line) -> Line {
+        let (Some(place), Some(states)) = (place, &self.trace.states) else { return line };
+        let section = &states.sections[place];
+        let ran = self.lines_run(section.thread, |trigger| Some(trigger) == section.trigger);
+        Line { sections: vec![place], ran, ..line }
+    }
+
+    /// The section in which `action` has happened, or has been prepared.
+    pub(super) fn section_of(&self, action: &ServerAction) -> Option<usize> {
+        let context = action.context?;
+        let place =
+            self.last_section(context.thread, action.at, line_of(context.place).as_deref())?;
+        let section = &self.trace.states.as_ref()?.sections[place];
+        // Only a save writes a saved state.
+        let fits = self.has_shown_state() || matches!(action.kind, ActionKind::Saves(_));
+        (fits && section.trigger == Some(context.trigger)).then_some(place)
+    }
+
+    /// The last section that `thread` had begun by this time, in the crate of `line`.
+    pub(super) fn last_section(
+        &self,
+        thread: u64,
+        at: Duration,
+        line: Option<&str>,
+    ) -> Option<usize> {
+        let is_it = |(_, section): &(usize, &Section)| {
+            section.thread == thread && section.began <= at && self.is_in_crate_of(section, line)
+        };
+        Some(self.sections().rfind(is_it)?.0)
+    }
+
+    pub(super) fn has_shown_state(&self) -> bool {
+        self.trace.states.as_ref().is_some_and(|states| states.has_shown_state())
+    }
+
+    /// A service calls its Raft, whose changes are no part of the service's step.
+    fn is_in_crate_of(&self, section: &Section, line: Option<&str>) -> bool {
+        line.is_none_or(|line| are_of_one_crate(line, section.place.file()))
+    }
+
+    /// Gives `fact` the changes of those `sections` that the trail does not have yet.
+    pub(super) fn with_effects(&mut self, fact: Fact, sections: &[usize]) -> Fact {
+        let Some(states) = &self.trace.states else { return fact };
+        let mut changes = Vec::new();
+        for place in sections {
+            if self.told_sections.insert(*place) {
+                changes.extend(states.sections[*place].changes());
+            }
+        }
+        if !states.has_shown_state() {
+            // The line of a save has not changed the field.
+            changes.iter_mut().for_each(|change| change.source = None);
+        }
+        self.sort_changes(&mut changes);
+        if fact.link == Link::Direct {
+            changes.sort_by_key(|change| change.source.is_none() || change.source != fact.source);
+        }
+        with_changes(fact, changes)
+    }
+
+    /// The fields of the paper come first. Any other field tells more if it seldom changes.
+    pub(super) fn sort_changes(&self, changes: &mut [FieldChange]) {
+        if changes.len() < 2 {
+            return;
+        }
+        let mut counts = BTreeMap::<&str, usize>::new();
+        for (_, section) in self.sections().filter(|(_, section)| section.has_changes()) {
+            if let (Some(before), Some(after)) = (section.before(), section.after()) {
+                after.changed_since(before).for_each(|name| *counts.entry(name).or_default() += 1);
+            }
+        }
+        changes.sort_by_key(|change| {
+            if is_of_paper(&change.name) {
+                None
+            } else {
+                Some(counts.get(field_of(change)).copied())
+            }
+        });
+    }
+
+    /// Says what the report lacks of the state, and what a second replay should record.
+    pub(super) fn note_state_gaps(&mut self) {
+        let Some(states) = &self.trace.states else { return };
+        for (place, failures) in &states.failures {
+            let why = if failures.contains(&Undescribed::Fails) {
+                "its `Debug` panics or waits".to_owned()
+            } else {
+                format!("its text has more than {} MB", DESCRIPTION_BYTES_MAX >> 20)
+            };
+            let place = line_of(*place).unwrap_or_default();
+            self.evidence.state_gaps.push(format!("the state of {place} is left out where {why}"));
+        }
+        if states.has_skipped() {
+            let recorded = states.counting().filter(|(_, section)| section.after().is_some());
+            self.evidence.state_gaps.push(format!(
+                "too large to record in full: {} of {} critical sections were read",
+                recorded.count(),
+                states.counting().count()
+            ));
+            self.evidence.state_to_record = Some(states.plan(&self.told_sections, self.at));
+        }
+    }
+}
+
+/// Gives `fact` the first of these changes, and counts the rest.
+pub(super) fn with_changes(mut fact: Fact, changes: Vec<FieldChange>) -> Fact {
+    let has_paper = changes.iter().any(|change| is_of_paper(&change.name));
+    for change in changes {
+        let is_rival = |known: &&FieldChange| {
+            !is_of_paper(&known.name) && (has_paper || field_of(known) == field_of(&change))
+        };
+        let has_room =
+            is_of_paper(&change.name) || fact.changes.iter().filter(is_rival).count() < OTHERS_MAX;
+        if has_room && fact.changes.len() < CHANGES_MAX {
+            fact.changes.push(change);
+        } else {
+            fact.changes_left_out += 1;
+        }
+    }
+    fact
+}
+
+/// The field of the state itself that has changed.
+fn field_of(change: &FieldChange) -> &str {
+    change.name.split(['.', '[']).next().unwrap_or_default()
+}

@@ -1,0 +1,149 @@
+//! Checks a few invariants of Figure 2 on the real state, against what the messages prove.
+//!
+//! Some correct designs violate them. So they never fail a run, and a violation is only told if the run
+//! links it to the harm. The first such one begins the trail.
+//!
+//! | file | invariants |
+//! |---|---|
+//! | `log` | A match index and a commit need acknowledgements. A follower keeps the entries that it has acknowledged. The commit index and the last applied index never fall. |
+//! | `terms` | The term never falls, and a vote lasts for its term, also across a restart. |
+
+mod log;
+mod step;
+mod terms;
+
+use std::ops::RangeInclusive;
+
+use lab_messages::{GroupIndex, Party};
+use lab_rules::{Trail, Violation};
+use lab_trace::line_of;
+use labrt_host::FailureKind;
+
+use self::step::{Broken, Damage, Origin};
+use super::failed_run::FailedRun;
+use crate::link::Harm;
+use crate::rule_id::RuleId::{self, *};
+
+/// The rules that a step can break if it leaves a wrong term or vote.
+const OF_TERMS: [RuleId; 9] = [E3, E5, E8, E10, L2, L3, P1, P2, P3];
+/// The same for a wrong log, commit index or match index.
+const OF_ENTRIES: [RuleId; 18] =
+    [A1, A2, A5, A6, A7, C1, C2, C3, C5, C6, E6, E12, L5, N4, N6, R1, R2, S4];
+/// The same for an index that falls.
+const OF_APPLYING: [RuleId; 6] = [A7, C3, N3, N4, N8, N9];
+
+impl FailedRun<'_> {
+    /// Begins the trail with the first violation that is linked to the harm, if there is one.
+    pub(super) fn tell_broken_invariant(&mut self, violation: Option<&Violation>, harm: &Harm) {
+        let Some(broken) = self.first_linked(violation, harm) else { return };
+        let first = broken.cause.as_deref().unwrap_or(&broken);
+        let line = self.tell_broken(first);
+        if broken.cause.is_some() {
+            self.tell_broken(&broken);
+        }
+        self.timeline.focus_on(line.clone());
+        self.timeline.settle();
+        self.evidence.wrong_write = line;
+        self.evidence.fitting_rules = Some(match first.damage {
+            Damage::Terms(_) => &OF_TERMS,
+            Damage::Entries(_) | Damage::MatchIndex(_) => &OF_ENTRIES,
+            Damage::Applied(_) => &OF_APPLYING,
+        });
+    }
+
+    fn first_linked(&self, violation: Option<&Violation>, harm: &Harm) -> Option<Broken> {
+        let is_panic = self.failure.kind == FailureKind::Panic;
+        if !self.has_shown_state() || (violation.is_none() && !is_panic) {
+            return None;
+        }
+        let mut groups = self.notes.groups.iter().filter(|members| members.has_raft);
+        let group = match harm.lane {
+            Some(lane) => groups.rfind(|members| members.offset <= lane)?.group,
+            None => violation?.group.as_ref().map_or(groups.next()?.group, |it| it.group),
+        };
+        let steps = self.steps(group);
+        let mut all = self.check_log(group, &steps);
+        all.extend(self.check_terms(group, &steps));
+        all.retain(|broken| self.is_linked(broken, group, violation, harm));
+        all.into_iter().min_by_key(|broken| broken.cause.as_deref().unwrap_or(broken).at)
+    }
+
+    fn is_linked(
+        &self,
+        broken: &Broken,
+        group: GroupIndex,
+        violation: Option<&Violation>,
+        harm: &Harm,
+    ) -> bool {
+        // A panic has no rules, and may follow from any wrong state of its own server.
+        let has_any = |rules: &[RuleId]| {
+            violation.is_none_or(|it| rules.iter().any(|rule| rule.is_among(it.breach.rules)))
+        };
+        let is_safety = violation.is_none_or(|it| it.breach.is_safety());
+        let is_own = self.lane(broken.server) == harm.lane;
+        if violation.is_none() && !is_own {
+            return false;
+        }
+        let is_lasting = self.at <= broken.until;
+        let lacks_entry = violation.is_some_and(|it| it.breach.trail == Trail::Entry);
+        match &broken.damage {
+            Damage::Terms(terms) => {
+                is_safety && violation.is_some() && has_any(&OF_TERMS) && terms.contains(&harm.term)
+            }
+            Damage::Entries(indexes) if is_safety => match harm.index {
+                Some(index) => indexes.contains(&index),
+                None => {
+                    has_any(&OF_ENTRIES)
+                        && (is_own && is_lasting || self.has_replaced(group, indexes))
+                }
+            },
+            // Its leader believes that the follower has them.
+            Damage::Entries(_) => lacks_entry && is_lasting && broken.term == harm.term,
+            Damage::Applied(indexes) => {
+                is_safety && is_own && harm.index.is_some_and(|index| indexes.contains(&index))
+            }
+            // A leader does not send the entries that it believes a follower to have.
+            Damage::MatchIndex(_) => lacks_entry || violation.is_none(),
+        }
+    }
+
+    /// Whether leaders have sent two different entries for one of these indexes.
+    fn has_replaced(&self, group: GroupIndex, indexes: &RangeInclusive<u64>) -> bool {
+        let range = (group, *indexes.start(), 0)..=(group, *indexes.end(), u64::MAX);
+        let sent = Vec::from_iter(self.trace.entries.range(range).map(|((_, index, _), _)| index));
+        sent.windows(2).any(|pair| pair[0] == pair[1])
+    }
+
+    /// Tells its step and its sentence. Returns the line of that step.
+    fn tell_broken(&mut self, broken: &Broken) -> Option<String> {
+        let line = match broken.origin {
+            Origin::Section(place) => self.tell_write_of(broken.server, place, &broken.path),
+            Origin::Unsaved(place) => {
+                let line = self.tell_write_of(broken.server, place, &broken.path);
+                let words = format!("{} saved nothing after that change", self.name(broken.server));
+                self.tell_timeless(broken.server, words, None);
+                self.tell_restart(broken.server, broken.at, None);
+                line
+            }
+            Origin::Restart(make) => {
+                self.tell_restart(broken.server, broken.at, line_of(make));
+                line_of(make)
+            }
+        };
+        self.tell_timeless(broken.server, broken.words.clone(), None);
+        line
+    }
+
+    /// Tells the section at this place. Returns the line that has written the field `path`.
+    fn tell_write_of(&mut self, server: Party, place: usize, path: &str) -> Option<String> {
+        let section = &self.trace.states.as_ref()?.sections[place];
+        let changes = section.changes();
+        let write = changes.iter().find(|change| change.overlaps(path));
+        // If the step should have written the field and has not, its last write is the nearest line.
+        let last = section.versions.iter().rev().find_map(|version| line_of(version.place?));
+        let source = write.and_then(|change| change.source.clone()).or(last);
+        let line = self.line_in(Some(place), source.clone().into());
+        self.tell_trigger_at(server, section.trigger?, Some(line));
+        source
+    }
+}

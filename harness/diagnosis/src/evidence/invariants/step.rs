@@ -1,0 +1,107 @@
+//! The input and the result of a check.
+
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use lab_messages::{GroupIndex, Party};
+use lab_trace::Section;
+use labrt_host::Place;
+
+use crate::evidence::failed_run::FailedRun;
+use crate::evidence::paper_state::PaperState;
+
+/// A critical section that has changed the state of a Raft.
+pub(super) struct Step<'a> {
+    pub(super) server: Party,
+    /// The place of the section among all.
+    pub(super) place: usize,
+    pub(super) section: &'a Section,
+    pub(super) before: PaperState<'a>,
+    pub(super) after: PaperState<'a>,
+    /// The term after it.
+    pub(super) term: u64,
+}
+
+/// A violation of an invariant.
+#[derive(Clone)]
+pub(super) struct Broken {
+    pub(super) server: Party,
+    pub(super) at: Duration,
+    /// The term of the server then.
+    pub(super) term: u64,
+    pub(super) origin: Origin,
+    /// The path of the wrong field.
+    pub(super) path: String,
+    /// Its value, and the fact that contradicts it.
+    pub(super) words: String,
+    pub(super) damage: Damage,
+    /// The time up to which the server itself can show the damage.
+    pub(super) until: Duration,
+    /// The earlier violation that this one rests on.
+    pub(super) cause: Option<Box<Broken>>,
+}
+
+/// The step that is to blame.
+#[derive(Clone, Copy)]
+pub(super) enum Origin {
+    /// The section at this place.
+    Section(usize),
+    /// The section at this place has made a change that a restart has lost, and no save has followed.
+    Unsaved(usize),
+    /// A restart has not restored a saved change. This is a line of `make`.
+    Restart(Place),
+}
+
+/// The things that a violation can spoil.
+#[derive(Clone)]
+pub(super) enum Damage {
+    /// The elections of these terms.
+    Terms(RangeInclusive<u64>),
+    /// The entries at these indexes, on any server.
+    Entries(RangeInclusive<u64>),
+    /// The server may apply these indexes again.
+    Applied(RangeInclusive<u64>),
+    /// A leader believes that a follower has the entries up to this one.
+    MatchIndex(u64),
+}
+
+impl Step<'_> {
+    pub(super) fn broken(&self, path: &str, words: String, damage: Damage) -> Broken {
+        Broken {
+            server: self.server,
+            at: self.section.began,
+            term: self.term,
+            origin: Origin::Section(self.place),
+            path: path.to_owned(),
+            words,
+            damage,
+            until: Duration::MAX,
+            cause: None,
+        }
+    }
+}
+
+impl<'a> FailedRun<'a> {
+    /// The recorded steps of a group up to the violation. Those of `make` only restore a state.
+    pub(super) fn steps(&self, group: GroupIndex) -> Vec<Step<'a>> {
+        let Some(history) = &self.trace.states else { return Vec::new() };
+        let step = |(place, section): (usize, &'a Section)| {
+            let server = self.trace.party_on(history.states[section.state].machine)?;
+            let thread = self.trace.threads.all.get(&section.thread)?;
+            if server.group() != Some(group) || !section.has_changes() || thread.name == "make" {
+                return None;
+            }
+            let after = PaperState::of(section.after()?);
+            let term = after.term()?.value;
+            Some(Step {
+                server,
+                place,
+                section,
+                before: PaperState::of(section.before()?),
+                after,
+                term,
+            })
+        };
+        self.sections().filter_map(step).collect()
+    }
+}

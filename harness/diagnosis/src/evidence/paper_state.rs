@@ -1,0 +1,188 @@
+//! Reads the fields of Figure 2 in a real state, if they have the paper's names in any letter case.
+//!
+//! It infers no layout: a log is only a list, whose indexes are not known.
+
+use lab_trace::{Bracket, Compound, Fields, Item};
+
+const TERM: &str = "currentterm";
+const VOTE: &str = "votedfor";
+const LOG: &str = "log";
+const COMMIT: &str = "commitindex";
+const APPLIED: &str = "lastapplied";
+const MATCH: &str = "matchindex";
+/// The fields that a step shows first. Figure 2 has no name for the role, so these are the usual ones.
+const SHOWN_FIRST: [&str; 10] =
+    [TERM, VOTE, LOG, "logs", COMMIT, APPLIED, MATCH, "nextindex", "role", "state"];
+/// The fields may be in structs within the state, up to this depth.
+const DEPTH_MAX: usize = 3;
+
+/// Whether this is the path of a field of the paper, or of a part of it.
+pub(super) fn is_of_paper(path: &str) -> bool {
+    let first = path.split(['.', '[']).next().unwrap_or_default();
+    SHOWN_FIRST.iter().any(|name| is_named(first, name))
+}
+
+fn is_named(field: &str, name: &str) -> bool {
+    let letters = field.chars().filter(|symbol| *symbol != '_');
+    letters.map(|symbol| symbol.to_ascii_lowercase()).eq(name.chars())
+}
+
+/// A field with its path.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Field<T> {
+    pub(super) path: String,
+    pub(super) value: T,
+}
+
+/// The fields of a state and of the structs in it, the outer ones first.
+pub(super) struct PaperState<'a>(Vec<(String, Item<'a>)>);
+
+impl<'a> PaperState<'a> {
+    pub(super) fn of(fields: &'a Fields) -> Self {
+        let outer =
+            |(name, value): (&'a str, &'a str)| (name.to_owned(), Item { key: Some(name), value });
+        let mut all = Vec::from_iter(fields.iter().map(outer));
+        let mut level = 0..all.len();
+        for _ in 1..DEPTH_MAX {
+            for place in level.clone() {
+                let (path, item) = all[place].clone();
+                // Only a struct or a wrapper begins with a name.
+                if item.value.starts_with(char::is_alphabetic)
+                    && let Some(inner) = Compound::parse_unwrapped(item.value)
+                    && inner.is_struct()
+                {
+                    let with_path =
+                        |it: Item<'a>| (format!("{path}.{}", it.key.unwrap_or_default()), it);
+                    all.extend(inner.items.into_iter().map(with_path));
+                }
+            }
+            level = level.end..all.len();
+        }
+        Self(all)
+    }
+
+    fn field(&self, name: &str) -> Option<&(String, Item<'a>)> {
+        self.0.iter().find(|(_, item)| item.key.is_some_and(|key| is_named(key, name)))
+    }
+
+    fn number(&self, name: &str) -> Option<Field<u64>> {
+        let (path, item) = self.field(name)?;
+        Some(Field { path: path.clone(), value: item.number()? })
+    }
+
+    pub(super) fn term(&self) -> Option<Field<u64>> {
+        self.number(TERM)
+    }
+
+    pub(super) fn commit_index(&self) -> Option<Field<u64>> {
+        self.number(COMMIT)
+    }
+
+    pub(super) fn last_applied(&self) -> Option<Field<u64>> {
+        self.number(APPLIED)
+    }
+
+    /// Any value but a number means that there is no vote.
+    pub(super) fn vote(&self) -> Option<Field<Option<u64>>> {
+        let (path, item) = self.field(VOTE)?;
+        Some(Field { path: path.clone(), value: item.number() })
+    }
+
+    /// The entries of the log, which is a list, or a struct with one list.
+    pub(super) fn entries(&self) -> Option<Field<Vec<Item<'a>>>> {
+        let (log, item) = self.field(LOG).or_else(|| self.field("logs"))?;
+        let is_list = |item: &Item<'_>| item.value.starts_with('[');
+        let (path, list) = if is_list(item) {
+            (log, item)
+        } else {
+            let is_in_log =
+                |path: &str| path.strip_prefix(log).is_some_and(|it| it.starts_with('.'));
+            let mut lists = self.0.iter().filter(|(path, item)| is_in_log(path) && is_list(item));
+            let (path, only) = lists.next()?;
+            if lists.next().is_some() {
+                return None;
+            }
+            (path, only)
+        };
+        Some(Field { path: path.clone(), value: Compound::parse(list.value)?.items })
+    }
+
+    /// Each server's number and match index. They are in a list or a map, of numbers or of structs.
+    pub(super) fn match_indexes(&self, server_count: usize) -> Vec<(usize, Field<u64>)> {
+        if let Some((path, item)) = self.field(MATCH) {
+            let field = |(server, it): (usize, Item<'_>)| {
+                Some((server, Field { path: format!("{path}[{server}]"), value: it.number()? }))
+            };
+            return by_server(item.value, server_count).into_iter().filter_map(field).collect();
+        }
+        let mut found = Vec::new();
+        for (path, item) in self.0.iter().filter(|(_, item)| item.value.contains("atch")) {
+            for (server, peer) in by_server(item.value, server_count) {
+                let fields =
+                    Compound::parse_unwrapped(peer.value).map_or(Vec::new(), |it| it.items);
+                found.extend(fields.iter().find_map(|field| {
+                    let name = field.key.filter(|key| is_named(key, MATCH))?;
+                    let path = format!("{path}[{server}].{name}");
+                    Some((server, Field { path, value: field.number()? }))
+                }));
+            }
+        }
+        found
+    }
+}
+
+/// A list that leaves out the server itself has no clear numbering.
+fn by_server(text: &str, server_count: usize) -> Vec<(usize, Item<'_>)> {
+    match Compound::parse_unwrapped(text) {
+        Some(list) if list.bracket == Bracket::Square && list.items.len() == server_count => {
+            list.items.into_iter().enumerate().collect()
+        }
+        Some(map) if map.bracket == Bracket::Curly => {
+            let numbered = |item: Item<'_>| item.key?.parse().ok().filter(|it| *it < server_count);
+            map.items.into_iter().filter_map(|item| Some((numbered(item)?, item))).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read<T>(fields: &str, question: impl Fn(&PaperState<'_>) -> T) -> T {
+        question(&PaperState::of(&Fields::default().updated(&format!("State {{ {fields} }}"))))
+    }
+
+    fn matches(fields: &str) -> Vec<String> {
+        let all = read(fields, |state| state.match_indexes(2));
+        all.iter().map(|(_, field)| format!("{}={}", field.path, field.value)).collect()
+    }
+
+    #[test]
+    fn a_name_counts_in_any_letter_case_and_in_an_inner_struct() {
+        let term = |fields| read(fields, |state| state.term()).map(|it| (it.path, it.value));
+        assert_eq!(term("CurrentTerm: 3"), Some(("CurrentTerm".to_owned(), 3)));
+        assert_eq!(
+            term("hard: Hard { current_term: Term(4) }"),
+            Some(("hard.current_term".to_owned(), 4))
+        );
+        assert_eq!(term("copy: Copy { current_term: 1 }, current_term: 2").map(|it| it.1), Some(2));
+        assert_eq!(term("epoch: 3"), None);
+    }
+
+    #[test]
+    fn match_indexes_are_read_only_where_the_server_is_clear() {
+        assert_eq!(matches("matchIndex: [0, 4]"), ["matchIndex[0]=0", "matchIndex[1]=4"]);
+        assert_eq!(matches("role: Leader(L { match_index: {1: 4} })"), ["role.match_index[1]=4"]);
+        assert_eq!(matches("peers: {1: Peer { match_index: 4 }}"), ["peers[1].match_index=4"]);
+        assert_eq!(matches("match_index: [4]"), [""; 0]);
+    }
+
+    #[test]
+    fn a_log_must_have_exactly_one_list() {
+        let count = |fields| read(fields, |state| state.entries().map(|it| it.value.len()));
+        assert_eq!(count("log: [1, 2]"), Some(2));
+        assert_eq!(count("log: Log { base: 3, entries: [1] }"), Some(1));
+        assert_eq!(count("log: Log { terms: [1], commands: [2] }"), None);
+    }
+}

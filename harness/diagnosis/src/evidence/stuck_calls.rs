@@ -1,0 +1,69 @@
+//! The trail of a method that the test has called, and that does not return.
+
+use std::time::Duration;
+
+use lab_messages::Party;
+use lab_rules::seconds;
+use lab_trace::line_of;
+use labrt_host::watch::ThreadReport;
+
+use super::failed_run::FailedRun;
+
+/// No method may wait for this long, unless it waits for its leadership to end.
+const STUCK: Duration = Duration::from_secs(5);
+/// These threads of the test run as long as their server.
+const LASTING: [&str; 2] = ["service", "wait_while_leader"];
+
+impl<'a> FailedRun<'a> {
+    /// Begins with the line at which the oldest such call waits. Goes on with the thread that it needs.
+    pub(super) fn explain_stuck_call(&mut self) {
+        let calls = self.failure.threads.iter().filter_map(|report| {
+            let wait = report.waits.as_ref()?;
+            let thread = self.trace.threads.all.get(&report.number)?;
+            let server = self.trace.party_on(thread.machine?)?;
+            let is_stuck_call = thread.is_of_test
+                && matches!(server, Party::Server(_))
+                && !LASTING.contains(&report.name.as_str())
+                && wait.since + STUCK < self.at;
+            is_stuck_call.then_some((server, report, wait, line_of(wait.place)?))
+        });
+        let Some((server, call, wait, line)) = calls.min_by_key(|(.., wait, _)| wait.since) else {
+            return;
+        };
+        self.evidence.has_wrong_step = true;
+        let words = format!(
+            "`{}` of {} {} since {}",
+            call.name,
+            self.name(server),
+            wait.verb(),
+            seconds(wait.since)
+        );
+        self.tell_first(server, words, Some(line.clone()));
+        match self.needed_thread(call) {
+            Some(needed) => self.tell_needed_thread(server, needed),
+            None => self.tell_other_waits(server, call),
+        }
+        self.timeline.focus_on(Some(line));
+    }
+
+    /// The last thread in the chain of those that `waiting` needs.
+    fn needed_thread(&self, waiting: &'a ThreadReport) -> Option<&'a ThreadReport> {
+        let next = |thread: &&'a ThreadReport| {
+            let needed = thread.waits.as_ref()?.needs_threads.first()?;
+            self.failure.threads.iter().find(|it| it.number == *needed)
+        };
+        // The threads may wait in a circle.
+        std::iter::successors(next(&waiting), next).take(self.failure.threads.len()).last()
+    }
+
+    fn tell_needed_thread(&mut self, server: Party, needed: &ThreadReport) {
+        let Some(wait) = &needed.waits else { return };
+        let words = format!(
+            "it needs thread '{}', which {} since {}",
+            needed.name,
+            wait.verb(),
+            seconds(wait.since)
+        );
+        self.tell_final(server, words, line_of(wait.place));
+    }
+}

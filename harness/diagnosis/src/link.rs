@@ -1,0 +1,67 @@
+//! Decides whether a run links an earlier violation to its failure. A common rule is not enough: both
+//! must be about the same term or the same entries.
+//!
+//! It reads no trace, because the first run and its replay must prove the same rule.
+
+use std::time::Duration;
+
+use lab_rules::{Act, Violation};
+use labrt_host::FailureKind;
+
+use crate::rule_id::RuleId::{self, *};
+use crate::run::Run;
+
+/// A violation explains a missed limit only if it has happened during the wait, or this much before it.
+const BEFORE_WAIT: Duration = Duration::from_secs(2);
+/// The limit of a whole test is no wait for one thing.
+const WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// The place of a failure in the history of its group.
+pub(crate) struct Harm {
+    /// The server that shows it, as its place among all servers.
+    pub(crate) lane: Option<usize>,
+    /// The term of that server, or else the highest one.
+    pub(crate) term: u64,
+    /// The entry that it is about.
+    pub(crate) index: Option<u64>,
+}
+
+impl Harm {
+    /// The harm of `violation`, or else of the panic that has ended the run.
+    pub(crate) fn of(run: &Run<'_>, violation: Option<&Violation>) -> Self {
+        let act = violation.and_then(Violation::act_in_run);
+        let mut names = run.notes.groups.iter().flat_map(|members| &members.names);
+        let lane = match violation {
+            Some(_) => act.and_then(Act::server),
+            None => names.position(|name| Some(name) == run.failure.machine.as_ref()),
+        };
+        let servers = &run.notes.servers;
+        let own = lane.and_then(|lane| servers.get(lane)).map(|status| status.shown.term);
+        let highest = servers.iter().map(|status| status.shown.term).max();
+        let term = violation.and_then(Violation::term).or(own).or(highest).unwrap_or(0);
+        Self { lane, term, index: violation.and_then(Violation::index) }
+    }
+}
+
+pub(crate) fn is_linked(earlier: &Violation, run: &Run<'_>) -> bool {
+    let last = run.violation();
+    if let Some(last) = last.filter(|it| !it.breach.is_safety()) {
+        let wait = last.limit.unwrap_or(WAIT_MAX).min(WAIT_MAX);
+        return last.found_at() <= earlier.found_at().map(|at| at + wait + BEFORE_WAIT);
+    }
+    // The checkers know whether a crash has lost something that was not saved. A violation without a term
+    // comes from the scenario, which has provoked it for its next check.
+    let Some(term) = earlier.term().filter(|_| !earlier.breach.is_missing_save) else {
+        return true;
+    };
+    let harm = Harm::of(run, last);
+    if matches!(RuleId::first_of(earlier.breach.rules), Some(E5 | E8)) {
+        // A vote decides nothing but the election of its term.
+        return harm.term == term;
+    }
+    // A wrong log shows under the next leader, or when its entries are used.
+    let is_same_server = harm.lane == earlier.act_in_run().and_then(Act::server);
+    harm.term <= term + 1
+        || harm.index.is_some_and(|index| Some(index) <= earlier.last_index())
+        || is_same_server && run.failure.kind == FailureKind::Panic
+}

@@ -1,0 +1,93 @@
+//! Turns the recorded states into the updates of a picture.
+
+use std::collections::BTreeMap;
+
+use lab_messages::Party;
+use lab_picture::{StateUpdate, UpdateKind, micros};
+
+use super::events::Drawing;
+use crate::lines::line_of;
+use crate::state::{Compound, Fields, Version, brief};
+
+const VALUE_CHARS: usize = 200;
+/// A struct in the state gets a row for each of its fields. So does a longer one in that struct.
+const STRUCT_CHARS: usize = 60;
+const DEPTH_MAX: usize = 2;
+
+impl Drawing<'_> {
+    pub(super) fn state_updates(&self) -> Vec<StateUpdate> {
+        let Some(history) = &self.trace.states else { return Vec::new() };
+        let mut latest = BTreeMap::<usize, Option<&Fields>>::new();
+        let mut updates = Vec::new();
+        for (_, section) in history.counting() {
+            let state = &history.states[section.state];
+            let Some(server @ Party::Server(_)) = self.trace.party_on(state.machine) else {
+                continue;
+            };
+            let name = state.shown_at.map_or(Some("saved state".to_owned()), line_of);
+            let update = |at, kind, fields| StateUpdate {
+                at: micros(at),
+                lane: self.lane_of(server),
+                state: name.clone().unwrap_or_default(),
+                kind,
+                fields,
+                source: String::new(),
+            };
+            let known = latest.insert(section.state, section.after());
+            if section.versions.is_empty() && known != Some(None) {
+                updates.push(update(section.began, UpdateKind::Unknown, Vec::new()));
+            }
+            let mut known = known.flatten();
+            for (number, Version { at, place, fields }) in section.versions.iter().enumerate() {
+                let kind = if known.is_some() { UpdateKind::Write } else { UpdateKind::Whole };
+                let rows = changed_rows(known.unwrap_or(&Fields::default()), fields);
+                // The first version is the state before the section.
+                let source = if number == 0 { None } else { place.and_then(line_of) };
+                if !rows.is_empty() {
+                    updates.push(StateUpdate {
+                        source: source.unwrap_or_default(),
+                        ..update(*at, kind, rows)
+                    });
+                }
+                known = Some(fields);
+            }
+        }
+        updates.sort_by_key(|update| update.at);
+        updates
+    }
+}
+
+fn changed_rows(before: &Fields, after: &Fields) -> Vec<(String, String)> {
+    let mut old = Vec::new();
+    let mut new = Vec::new();
+    for (name, value) in after.iter().filter(|(name, value)| before.get(name) != Some(value)) {
+        add_rows(name.to_owned(), value, 0, &mut new);
+    }
+    for (name, value) in before.iter().filter(|(name, value)| after.get(name) != Some(value)) {
+        add_rows(name.to_owned(), value, 0, &mut old);
+    }
+    let gone = old.iter().filter(|(path, _)| new.iter().all(|(known, _)| known != path));
+    let gone = gone.map(|(path, _)| (path.clone(), String::new()));
+    let changed = new.iter().filter(|row| !old.contains(row));
+    changed.map(|(path, value)| (path.clone(), brief(value, VALUE_CHARS))).chain(gone).collect()
+}
+
+fn add_rows<'a>(path: String, value: &'a str, depth: usize, rows: &mut Vec<(String, &'a str)>) {
+    if (depth == 0 || STRUCT_CHARS < value.len())
+        && depth < DEPTH_MAX
+        && let Some(inner) = Compound::parse(value).filter(Compound::is_struct)
+    {
+        // The name may be that of a variant, such as a role.
+        rows.push((path.clone(), inner.name));
+        for item in inner.items {
+            add_rows(
+                format!("{path}.{}", item.key.unwrap_or_default()),
+                item.value,
+                depth + 1,
+                rows,
+            );
+        }
+    } else {
+        rows.push((path, value));
+    }
+}

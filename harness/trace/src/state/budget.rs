@@ -1,0 +1,95 @@
+//! Limits the text that a replay formats. A state with a long log has some 100 kB, and a run may have
+//! 100,000 critical sections.
+//!
+//! The first replay records all sections until its budget is spent, which is enough for most failures.
+//! Otherwise a second replay records the sections that matter.
+
+use std::collections::BTreeSet;
+
+use super::section::Section;
+
+/// The budget of the first replay.
+const FIRST_BYTES: usize = 6 << 20;
+/// It grows by this much with each section. So the first replay still samples the size of the states.
+const BYTES_PER_SECTION: usize = 32;
+/// The second replay plans this much for the servers on the trail, and as much for the end of the run.
+const PLANNED_BYTES: usize = 4 << 20;
+/// The plan rests on estimates. This is the real limit.
+const SECOND_BYTES: usize = 32 << 20;
+
+/// The sections that a replay records.
+#[derive(Clone, Debug, Default)]
+pub enum Selection {
+    /// The first ones.
+    #[default]
+    Beginning,
+    /// Those at these places among all sections.
+    Only(BTreeSet<usize>),
+}
+
+#[derive(Default)]
+pub(super) struct Budget {
+    selection: Selection,
+    spent_bytes: usize,
+}
+
+impl Budget {
+    pub(super) fn new(selection: Selection) -> Self {
+        Self { selection, spent_bytes: 0 }
+    }
+
+    /// Whether to record the section at this place.
+    pub(super) fn admits(&self, section: usize) -> bool {
+        match &self.selection {
+            Selection::Beginning => self.spent_bytes < FIRST_BYTES + section * BYTES_PER_SECTION,
+            Selection::Only(sections) => sections.contains(&section) && !self.is_exhausted(),
+        }
+    }
+
+    /// Whether even a section that has begun must be given up.
+    pub(super) fn is_exhausted(&self) -> bool {
+        SECOND_BYTES <= self.spent_bytes
+    }
+
+    pub(super) fn spend(&mut self, bytes: usize) {
+        self.spent_bytes += bytes;
+    }
+}
+
+/// Adds to the `selected` sections the last suspect ones, and then the last ones of all. Only those that
+/// are in time count.
+pub(super) fn plan(
+    sections: &[Section],
+    mut selected: BTreeSet<usize>,
+    is_suspect: impl Fn(&Section) -> bool,
+    is_in_time: impl Fn(&Section) -> bool,
+) -> Selection {
+    let costs = estimated_bytes(sections);
+    let filters: [&dyn Fn(&Section) -> bool; 2] = [&is_suspect, &|_| true];
+    for filter in filters {
+        let mut planned = 0;
+        for (place, section) in sections.iter().enumerate().rev() {
+            if PLANNED_BYTES < planned {
+                break;
+            }
+            if is_in_time(section) && filter(section) && selected.insert(place) {
+                planned += costs[place];
+            }
+        }
+    }
+    Selection::Only(selected)
+}
+
+/// The servers of a run have states of a similar size, which mostly grows. So a section that was not
+/// recorded is estimated from the larger one of the last two that were.
+fn estimated_bytes(sections: &[Section]) -> Vec<usize> {
+    let mut samples = [0; 2];
+    let estimate = |section: &Section| {
+        if let Some(fields) = section.after() {
+            let bytes = fields.iter().map(|(name, value)| name.len() + value.len()).sum();
+            samples = [samples[1], bytes];
+        }
+        section.checkpoint_count * samples[0].max(samples[1])
+    };
+    sections.iter().map(estimate).collect()
+}

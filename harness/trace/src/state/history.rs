@@ -1,0 +1,268 @@
+//! Collects the critical sections of a run, with the state after each of their lines.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use labrt_host::watch::{Access, Checkpoint, DESCRIPTION_BYTES_MAX, Position, Undescribed};
+use labrt_host::{Place, now};
+
+use super::budget::{Budget, Selection, plan};
+use super::fields::Fields;
+use super::saved;
+use super::section::{Section, Version};
+use crate::trigger::Trigger;
+
+/// A description that fails takes time, and gives nothing. So the states of one line are given up after this
+/// many failures.
+const FAILURES_MAX: usize = 10;
+/// No server has this many different paths through its code. The limit only protects the memory.
+const PATHS_MAX: usize = 10_000;
+
+/// The recorded states of a run.
+#[derive(Default)]
+pub struct StateHistory {
+    /// In the order in which they were shown.
+    pub states: Vec<State>,
+    /// In the order of their first writes. Showing a state counts as a section.
+    pub sections: Vec<Section>,
+    /// The descriptions that have failed, by the line that has shown their state.
+    pub failures: BTreeMap<Place, Vec<Undescribed>>,
+    /// The lines that a guest has run, in the order of time.
+    pub paths: Vec<Path>,
+    /// Most paths repeat, so they share their lines.
+    known_lines: BTreeSet<Arc<[Place]>>,
+    /// The places in `states`, by the runtime's numbers.
+    shown: BTreeMap<usize, usize>,
+    /// The place in `states` of each machine's saved state.
+    saved: BTreeMap<u32, usize>,
+    /// The state that is being described, and the line that has last written to it.
+    asked: Option<(usize, Write)>,
+    budget: Budget,
+    has_skipped: bool,
+}
+
+/// A value under a lock, in one incarnation of a server.
+pub struct State {
+    /// The number of its machine.
+    pub machine: u32,
+    /// The line that has shown it. States with the same line have the same type.
+    /// `None` for a saved state.
+    pub shown_at: Option<Place>,
+    /// Its last recorded value.
+    latest: Fields,
+    open: Option<OpenSection>,
+}
+
+/// The lines that a thread has run between two calls of the lab.
+pub struct Path {
+    /// The number of the thread.
+    pub thread: u64,
+    /// The reason why it ran.
+    pub trigger: Option<Trigger>,
+    /// The time.
+    pub at: Duration,
+    /// The lines, in the order of the source.
+    pub lines: Arc<[Place]>,
+}
+
+struct OpenSection {
+    /// Its place in [`StateHistory::sections`].
+    place: usize,
+    is_recorded: bool,
+    last_write: Write,
+}
+
+#[derive(Clone, Copy)]
+struct Write {
+    at: Duration,
+    place: Option<Place>,
+    section: usize,
+}
+
+impl StateHistory {
+    pub(crate) fn new(selection: Selection) -> Self {
+        Self { budget: Budget::new(selection), ..Self::default() }
+    }
+
+    /// Whether [`StateHistory::see`] needs the state at this checkpoint.
+    pub(crate) fn wants(&mut self, checkpoint: Checkpoint, trigger: Option<Trigger>) -> bool {
+        let Checkpoint { state, by, access } = checkpoint;
+        if let (Access::Shows, Some(machine)) = (access, by.machine) {
+            self.shown.insert(state, self.states.len());
+            self.add_state(machine, Some(by.place));
+        }
+        let Some(&state) = self.shown.get(&state) else { return false };
+        self.asked = self.pass(state, by, access, trigger).map(|write| (state, write));
+        self.asked.is_some()
+    }
+
+    fn add_state(&mut self, machine: u32, shown_at: Option<Place>) {
+        self.states.push(State { machine, shown_at, latest: Fields::default(), open: None });
+    }
+
+    /// Moves the section of `state` on. Returns the write whose effect must be recorded now.
+    fn pass(
+        &mut self,
+        state: usize,
+        by: Position,
+        access: Access,
+        trigger: Option<Trigger>,
+    ) -> Option<Write> {
+        let is_own = |open: &mut OpenSection| {
+            let section = &self.sections[open.place];
+            // Code without locks releases nothing, but it waits before its next step.
+            section.thread == by.thread
+                && (access == Access::Releases || section.trigger == trigger)
+        };
+        let mut open = match self.states[state].open.take_if(is_own) {
+            Some(open) if access == Access::Writes && open.last_write.place == Some(by.place) => {
+                // The rounds of a loop count as one write.
+                self.states[state].open = Some(open);
+                return None;
+            }
+            Some(open) => open,
+            None if access == Access::Releases => return None,
+            // Its first description is the state before it, which other code may have changed.
+            None => self.begin_section(state, by, access, trigger),
+        };
+        self.sections[open.place].checkpoint_count += 1;
+        if open.is_recorded && self.budget.is_exhausted() {
+            self.sections[open.place].versions.clear();
+            open.is_recorded = false;
+        }
+        let this_write = Write { at: now(), place: Some(by.place), section: open.place };
+        let (finished, next) = match access {
+            Access::Writes => (open.last_write, Some(this_write)),
+            // If the state changes before the next write, nobody knows the line.
+            Access::HasWritten => (this_write, Some(Write { place: None, ..this_write })),
+            Access::Shows | Access::Releases => (open.last_write, None),
+        };
+        let is_recorded = open.is_recorded;
+        self.states[state].open = next.map(|last_write| OpenSection { last_write, ..open });
+        is_recorded.then_some(finished)
+    }
+
+    fn begin_section(
+        &mut self,
+        state: usize,
+        by: Position,
+        access: Access,
+        trigger: Option<Trigger>,
+    ) -> OpenSection {
+        let place = self.sections.len();
+        self.sections.push(Section {
+            state,
+            thread: by.thread,
+            trigger,
+            began: now(),
+            place: by.place,
+            versions: Vec::new(),
+            checkpoint_count: 0,
+        });
+        let failures = self.states[state].shown_at.and_then(|it| self.failures.get(&it));
+        let is_readable = failures.is_none_or(|it| it.len() < FAILURES_MAX);
+        let is_admitted = access == Access::Shows || self.budget.admits(place);
+        self.has_skipped |= is_readable && !is_admitted;
+        let last_write = Write { at: now(), place: Some(by.place), section: place };
+        OpenSection { place, is_recorded: is_readable && is_admitted, last_write }
+    }
+
+    /// Takes the description that [`StateHistory::wants`] has asked for.
+    pub(crate) fn see(&mut self, description: Result<String, Undescribed>) {
+        let Some((state, write)) = self.asked.take() else { return };
+        let state = &mut self.states[state];
+        let versions = &mut self.sections[write.section].versions;
+        match description {
+            Ok(text) => {
+                self.budget.spend(text.len());
+                let fields = state.latest.updated(&text);
+                if versions.is_empty() || !fields.is_same(&state.latest) {
+                    versions.push(Version {
+                        at: write.at,
+                        place: write.place,
+                        fields: fields.clone(),
+                    });
+                }
+                state.latest = fields;
+            }
+            Err(why) => {
+                versions.clear();
+                state.open.iter_mut().for_each(|open| open.is_recorded = false);
+                if let Some(shown_at) = state.shown_at {
+                    self.failures.entry(shown_at).or_default().push(why);
+                }
+            }
+        }
+    }
+
+    pub(crate) fn see_lines(&mut self, thread: u64, trigger: Option<Trigger>, lines: &[Place]) {
+        let lines = self.known_lines.get(lines).cloned().unwrap_or_else(|| lines.into());
+        if self.known_lines.len() < PATHS_MAX {
+            self.known_lines.insert(lines.clone());
+            self.paths.push(Path { thread, trigger, at: now(), lines });
+        }
+    }
+
+    /// A server has saved these bytes. If the run shows no state, they take its place.
+    pub(crate) fn see_save(
+        &mut self,
+        by: Position,
+        trigger: Option<Trigger>,
+        raft_state: &[u8],
+        snapshot_bytes: usize,
+    ) {
+        let Some(machine) = by.machine.filter(|_| self.shown.is_empty()) else { return };
+        if !self.saved.contains_key(&machine) {
+            self.saved.insert(machine, self.states.len());
+            self.add_state(machine, None);
+        }
+        let state = self.saved[&machine];
+        let last = self.sections.iter().rfind(|section| section.state == state);
+        let before = last.and_then(Section::after).cloned();
+        let open = self.begin_section(state, by, Access::Writes, trigger);
+        self.sections[open.place].checkpoint_count = 1;
+        if !open.is_recorded || DESCRIPTION_BYTES_MAX / 4 < raft_state.len() {
+            return;
+        }
+        self.budget.spend(raft_state.len());
+        let Some(text) = saved::describe(raft_state, snapshot_bytes) else { return };
+        let before = before.map(|fields| Version { at: now(), place: None, fields });
+        self.sections[open.place].versions.extend(before);
+        self.asked = Some((state, open.last_write));
+        self.see(Ok(text));
+    }
+
+    /// Whether the code shows a state itself.
+    pub fn has_shown_state(&self) -> bool {
+        !self.shown.is_empty()
+    }
+
+    /// Whether the budget was too small for some sections.
+    pub fn has_skipped(&self) -> bool {
+        self.has_skipped
+    }
+
+    /// The sections whose states count, with their places. A saved state counts only if no other is shown.
+    pub fn counting(&self) -> impl DoubleEndedIterator<Item = (usize, &Section)> {
+        self.sections.iter().enumerate().filter(|(_, section)| {
+            self.states[section.state].shown_at.is_some() == self.has_shown_state()
+        })
+    }
+
+    /// The selection for a second replay: the `needed` sections, and the last ones up to `until`.
+    pub fn plan(&self, needed: &BTreeSet<usize>, until: Duration) -> Selection {
+        let machine = |section: &Section| self.states[section.state].machine;
+        let suspects = BTreeSet::from_iter(needed.iter().map(|it| machine(&self.sections[*it])));
+        let mut selected = needed.clone();
+        if !self.has_shown_state() {
+            // A save is compared with the one before it.
+            for place in needed {
+                let state = self.sections[*place].state;
+                selected.extend(self.sections[..*place].iter().rposition(|it| it.state == state));
+            }
+        }
+        let is_suspect = |section: &Section| suspects.contains(&machine(section));
+        plan(&self.sections, selected, is_suspect, |section| section.began <= until)
+    }
+}

@@ -1,0 +1,21 @@
+//! The real state of the servers, as the text of their `Debug`. Nothing here knows a field's name.
+//!
+//! * `history` keeps the state after each line that may have changed it, as far as `budget` allows
+//! * `syntax` splits a value into its parts, `difference` compares two, and `brief` shortens one
+//! * `saved` reads the saves of code that shows no state
+
+mod brief;
+mod budget;
+mod difference;
+mod fields;
+mod history;
+mod saved;
+mod section;
+mod syntax;
+
+pub(crate) use brief::brief;
+pub use budget::Selection;
+pub use fields::Fields;
+pub use history::{Path, State, StateHistory};
+pub use section::{Section, Version};
+pub use syntax::{Bracket, Compound, Item};
