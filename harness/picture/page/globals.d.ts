@@ -1,6 +1,7 @@
-// What groups.js uses of the page's other scripts, for the type checker.
+// What the checked scripts use of the page's other scripts, for the type checker.
 declare function make(tag: string, attributes?: object, ...children: (Node | string)[]): HTMLElement;
 declare function draw(tag: string, attributes: object, parent?: Element): SVGElement;
 declare function drawLogs(servers: object[], about: number): HTMLElement;
+declare function drawSource(code: import("./trail.js").Excerpt[], place: string, isOpen: boolean): HTMLElement;
 declare function seconds(microseconds: number): string;
 declare function color(term: number): string;

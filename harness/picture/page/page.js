@@ -278,7 +278,10 @@ function drawMoment() {
     if (cause.source) parts.push(drawSource(whole.code ?? [], cause.source, isFailure));
   }
   const text = make("details", {}, make("summary", {}, "the whole text of the failure"), make("pre", {}, picture.failure));
-  document.getElementById("moment").replaceChildren(drawVoters(servers), whole.is_without_raft ? "" : state, drawWatched(whole, chosen.place), make("section", {}, ...parts, text));
+  const [real, others] = drawStates(whole, chosen.place, new Set(shown.map(event => event.place)), servers, place => choose(picture.events[place], true));
+  const inferred = whole.is_without_raft ? "" : state;
+  const sections = [drawWatched(whole, chosen.place), make("section", {}, ...parts, text)];
+  document.getElementById("moment").replaceChildren(drawVoters(servers), ...(real ? [real, ...sections, others, inferred && foldInferred(inferred)] : [inferred, ...sections]));
 }
 
 /** The log index that an event is about. For the failure, it is that of the event that broke the rule. */

@@ -2,8 +2,9 @@
 // it watches.
 /* global make */
 
-/** @typedef {{place: string, function?: string, first: number, lines: string[]}} Excerpt */
-/** @typedef {{words: string, source?: string}} TrailFact */
+/** @typedef {{place: string, function?: string, first: number, lines: string[], marked?: number[]}} Excerpt */
+/** @typedef {{name: string, before: string, after: string, source?: string}} FieldChange */
+/** @typedef {{words: string, source?: string, changes?: FieldChange[]}} TrailFact */
 /** @typedef {{lane: number, at?: number, kind?: string, now?: {watched?: Record<string, string>}}} Watching */
 
 /**
@@ -18,10 +19,23 @@ function drawSource(code, place, isOpen) {
   if (!excerpt) return make("code", {class: "source"}, place);
   const lines = excerpt.lines.map((line, offset) => {
     const number = excerpt.first + offset;
-    return make(place.endsWith(`:${number}`) ? "mark" : "span", {}, `${`${number}`.padStart(4)}  ${line}\n`);
+    const isMarked = excerpt.marked?.includes(number) ?? place.endsWith(`:${number}`);
+    return make(isMarked ? "mark" : "span", {}, `${`${number}`.padStart(4)}  ${line}\n`);
   });
   const title = make("code", {}, place, excerpt.function ? `, in ${excerpt.function}` : "");
   return make("details", isOpen ? {class: "source", open: ""} : {class: "source"}, make("summary", {}, title), make("pre", {}, ...lines));
+}
+
+/**
+ * The fields that a step has changed.
+ * @param {FieldChange[]} changes
+ * @param {Excerpt[]} code
+ * @returns {HTMLElement | string}
+ */
+function drawChanges(changes, code) {
+  const row = (/** @type {FieldChange} */ {name, before, after, source}, /** @type {number} */ place) =>
+    make("tr", {}, make("th", {scope: "row"}, name), make("td", {}, make("code", {}, `${before} → ${after}`), " ", source && source !== changes[place - 1]?.source ? drawSource(code, source, false) : ""));
+  return changes.length ? make("table", {class: "changes"}, ...changes.map(row)) : "";
 }
 
 /**
@@ -32,7 +46,7 @@ function drawSource(code, place, isOpen) {
  * @returns {HTMLElement}
  */
 function drawTrail(trail, code, linked) {
-  const item = (/** @type {TrailFact} */ fact) => make("li", {}, ...linked(fact), " ", fact.source ? drawSource(code, fact.source, false) : "");
+  const item = (/** @type {TrailFact} */ fact) => make("li", {}, ...linked(fact), " ", fact.source ? drawSource(code, fact.source, false) : "", drawChanges(fact.changes ?? [], code));
   return make("ol", {class: "trail", "aria-label": "the events that led to the failure"}, ...trail.map(item));
 }
 

@@ -1,6 +1,6 @@
 // The checks of an open picture. Each one yields a message for each problem that it finds.
 // They use the mouse and the keyboard, but read the page's variables, because a long story is drawn only in part.
-/* global ROW, laneNames, picture, shown, chosen, failure */
+/* global ROW, laneNames, picture, shown, chosen, failure, whole */
 
 import { errors } from "playwright-core";
 
@@ -15,6 +15,7 @@ import { errors } from "playwright-core";
 export async function* findProblems(page, firstPaint) {
   yield* checkFirstScreen(page, firstPaint);
   yield* checkEvidence(page);
+  yield* checkStates(page);
   yield* checkFilters(page);
   yield* checkNavigation(page);
 }
@@ -48,6 +49,25 @@ async function* checkEvidence(page) {
     const count = await page.locator(selector).count();
     if (count !== expected) yield `${name}: the page shows ${count}, not ${expected}`;
   }
+}
+
+/** @param {Page} page */
+async function* checkStates(page) {
+  const hasStates = await page.evaluate(() => !!whole.states?.length);
+  if (hasStates !== await page.locator("#states").isVisible()) yield "the page does not show the states that it has";
+  if (!hasStates) return;
+  if (await page.locator("#moment .logs").first().isVisible()) yield "the inferred logs are not folded away";
+
+  const field = page.locator("#states th button").first();
+  if (!await field.count()) return;
+  const name = await field.innerText();
+  const time = (await field.getAttribute("title"))?.match(/\d+\.\d+ s/)?.[0] ?? "no time";
+  const opening = page.url();
+  await field.click();
+  if (!(await page.locator("#states h2").innerText()).includes(time)) yield `a click on ${name} does not lead to ${time}`;
+  const changed = await page.locator("#states .changed th").allInnerTexts();
+  if (!changed.includes(name)) yield `a click on ${name} highlights only: ${changed.join(", ")}`;
+  await page.goto(opening);
 }
 
 /** @param {Page} page */

@@ -4,6 +4,7 @@ declare const laneNames: string[];
 declare const shown: PictureEvent[];
 declare const chosen: PictureEvent;
 declare const failure: PictureEvent;
+declare const whole: { states?: unknown[] };
 declare const picture: {
   events: PictureEvent[];
   threads?: unknown[];
