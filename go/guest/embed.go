@@ -5,5 +5,5 @@ import "embed"
 
 // Sources has their files.
 //
-//go:embed codec host lab labgob labrpc
+//go:embed codec host lab labgob labrpc state
 var Sources embed.FS

@@ -60,12 +60,25 @@ func (s *solution) namesForAdapters(a *api) map[string]any {
 		"HasSnapshotTerm": member(a.applyMsg, "SnapshotTerm") != nil,
 		"HasCondInstall":  s.needsCondInstall(a),
 		"Settings":        s.settings(),
+		"Module":          copyModule + "/",
+		"Constants":       s.findFields(a).constants(),
+		"Make":            s.lineOf(s.raft, "Make"),
 	}
 	if s.service != nil {
 		names["Server"], names["ServicePath"] = a.server.Obj().Name(), s.service.path
 		names["ServerHandlers"], names["RaftField"] = handlers(a.server), a.raftField
+		names["StartKVServer"] = s.lineOf(s.service, "StartKVServer")
 	}
 	return names
+}
+
+// lineOf returns a number for the first line of a constructor, like that of a statement.
+func (s *solution) lineOf(p *pkg, constructor string) int {
+	f, decl := s.declaration(p.types.Scope().Lookup(constructor).(*types.Func))
+	if decl == nil {
+		return 0
+	}
+	return s.addStatement(f, decl.Pos(), decl.Pos())
 }
 
 // needsCondInstall reports whether the service must call CondInstallSnapshot. A Raft may also call it

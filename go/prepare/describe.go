@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/constant"
 	"go/types"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -22,6 +23,8 @@ type description struct {
 	Methods      []rpcMethod         `json:"methods,omitempty"`
 	Files        map[string][][2]int `json:"files"`
 	Environment  []string            `json:"environment,omitempty"`
+	Goroutines   map[string]string   `json:"goroutines"`
+	Statements   []statement         `json:"statements,omitempty"`
 }
 
 func (s *solution) describe(a *api) *description {
@@ -33,6 +36,8 @@ func (s *solution) describe(a *api) *description {
 		Unwritten:    s.unwritten(a),
 		Methods:      describeMethods(a.raft),
 		Files:        map[string][][2]int{},
+		Goroutines:   map[string]string{},
+		Statements:   s.statements,
 	}
 	if s.service != nil {
 		d.Methods = append(d.Methods, describeMethods(a.server)...)
@@ -46,6 +51,7 @@ func (s *solution) describe(a *api) *description {
 		for _, f := range p.ownFiles() {
 			if !p.isLibrary() {
 				d.Files[f.name] = s.wrappers(f, a)
+				maps.Copy(d.Goroutines, s.goroutineNames(f))
 				d.Environment = append(d.Environment, s.environment(f)...)
 			}
 		}

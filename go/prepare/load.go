@@ -32,6 +32,8 @@ type solution struct {
 	packages      []*pkg
 	raft, service *pkg
 	byPath        map[string]*pkg
+	// The rewritten files name them by their places in this list.
+	statements []statement
 }
 
 type pkg struct {

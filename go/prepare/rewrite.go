@@ -8,8 +8,9 @@ import (
 	"strconv"
 )
 
-// rewrite connects the copy to the host: its imports, locks, loops and saves.
+// rewrite connects the copy to the host: its imports, locks, loops, statements and saves.
 func (s *solution) rewrite(a *api) {
+	fields := s.findFields(a)
 	loops := &loopRewriter{solution: s}
 	for _, p := range s.packages {
 		for _, f := range p.files {
@@ -24,6 +25,7 @@ func (s *solution) rewrite(a *api) {
 			if !p.isLibrary() && !f.isTester {
 				s.replaceStandardNames(f, a.persister.Obj())
 				loops.rewrite(f, f.Syntax, 0)
+				(&statementRewriter{s, f, fields, s.wrappers(f, a)}).rewrite()
 			}
 		}
 	}

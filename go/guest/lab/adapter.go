@@ -85,7 +85,11 @@ func accepts(snapshot ApplyMsg) bool {
 	if raft.CondInstallSnapshot == nil {
 		return true
 	}
-	if !raft.CondInstallSnapshot(snapshot.SnapshotTerm, snapshot.SnapshotIndex, snapshot.Snapshot) {
+	isAccepted := raft.CondInstallSnapshot(snapshot.SnapshotTerm, snapshot.SnapshotIndex, snapshot.Snapshot)
+	if Inspected {
+		println("CondInstallSnapshot up to index", snapshot.SnapshotIndex, "returns", isAccepted)
+	}
+	if !isAccepted {
 		return false
 	}
 	installed = snapshot.SnapshotIndex

@@ -39,6 +39,7 @@ func (m *Mutex) TryLock() bool { return m.try(runtime.LabTryLock) }
 
 // Unlock is like that of sync.Mutex.
 func (m *Mutex) Unlock() {
+	beforeUnlock()
 	if !m.try(runtime.LabUnlock) {
 		runtime.LabFatal("sync: unlock of unlocked mutex")
 	}

@@ -167,7 +167,8 @@ impl Process {
                 event::after(Duration::ZERO, move || process.pass_on_from_timer(notification));
             } else if notification.is_spawn {
                 let body = move || drop(process.run(goroutine, Values::default()));
-                thread::spawn(None, place.unwrap_or(Place::Guest(&IN_LIBRARY)), body)
+                let name = place.and_then(|place| Program::get().goroutine_name(place));
+                thread::spawn(name, place.unwrap_or(Place::Guest(&IN_LIBRARY)), body)
                     .expect("a run gives threads");
             } else {
                 self.wake(goroutine);

@@ -11,7 +11,7 @@ use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
 use serde::{Deserialize, Serialize};
 
-use crate::build::Description;
+use crate::build::{Description, Statement};
 use crate::fields::Mapping;
 use crate::wasm::{Compiler, Environment, Instance, Module};
 
@@ -38,6 +38,7 @@ pub(crate) struct Program {
     module: Module,
     variables: Vec<String>,
     lines: Mutex<BTreeMap<(&'static str, u32), &'static SourceLine>>,
+    statements: OnceLock<Vec<Vec<Place>>>,
 }
 
 static PROGRAM: OnceLock<Program> = OnceLock::new();
@@ -59,6 +60,7 @@ impl Program {
             module,
             variables,
             lines: Mutex::default(),
+            statements: OnceLock::new(),
         }))
     }
 
@@ -75,9 +77,10 @@ impl Program {
         let mut random = ChaCha8Rng::seed_from_u64(labrt::rand::random());
         let date_nanos = date + random.random_range(0..100);
         let place = |file: &str, line| Self::get().place(file, line);
+        let statements = || Self::get().statements();
         Instance::new(
             &self.module,
-            Environment { variables: &self.variables, date_nanos, random, place },
+            Environment { variables: &self.variables, date_nanos, random, place, statements },
         )
     }
 
@@ -87,8 +90,24 @@ impl Program {
         if wrappers.iter().any(|(first, last)| (first..=last).contains(&&line)) {
             return None;
         }
-        let new = || &*Box::leak(Box::new(SourceLine { file: file.clone(), line }));
-        Some(Place::Guest(self.lines.lock().entry((file, line)).or_insert_with(new)))
+        Some(self.line(file, line))
+    }
+
+    fn line(&self, file: &'static str, line: u32) -> Place {
+        let new = || &*Box::leak(Box::new(SourceLine { file: file.to_owned(), line }));
+        Place::Guest(self.lines.lock().entry((file, line)).or_insert_with(new))
+    }
+
+    fn statements(&self) -> &[Vec<Place>] {
+        let lines = |it: &'static Statement| {
+            (it.first..=it.last).map(|line| self.line(&it.file, line)).collect()
+        };
+        self.statements.get_or_init(|| self.spec.description.statements.iter().map(lines).collect())
+    }
+
+    /// The name of a goroutine that this line starts.
+    pub(super) fn goroutine_name(&self, place: Place) -> Option<String> {
+        self.spec.description.goroutines.get(&place.to_string()).cloned()
     }
 
     /// The method that a call names as `Service.Method`.

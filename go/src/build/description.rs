@@ -27,6 +27,18 @@ pub(crate) struct Description {
     pub(crate) files: BTreeMap<String, Vec<(u32, u32)>>,
     /// The environment variables that the code reads.
     pub(crate) environment: BTreeSet<String>,
+    /// The name of the goroutines that a line starts, by `file:line`.
+    pub(crate) goroutines: BTreeMap<String, String>,
+    /// The guest names them by their places in this list.
+    pub(crate) statements: Vec<Statement>,
+}
+
+/// The lines of a statement, without the blocks in it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Statement {
+    pub(crate) file: String,
+    pub(crate) first: u32,
+    pub(crate) last: u32,
 }
 
 /// An RPC handler.

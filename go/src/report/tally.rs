@@ -51,6 +51,37 @@ pub(crate) struct Cause<'a> {
     pub(super) other_symptoms: Vec<&'a FailedRun>,
 }
 
+impl Cause<'_> {
+    /// Whether both have begun with the same wrong write, or else with the same violation.
+    fn is_same_defect(&self, other: &Self) -> bool {
+        let [own, other] = [self, other].map(|cause| &cause.example.failure);
+        if let (Some(own), Some(other)) = (&own.wrong_write, &other.wrong_write) {
+            return own == other;
+        }
+        let [own_kind, other_kind] =
+            [own, other].map(|it| it.origin_kind.as_ref().or(it.kind.as_ref()));
+        // Many bugs show as the same lack of progress, or as a panic.
+        let is_telling = own.rule().is_some() || own.is_safety && own.panicked_at.is_none();
+        is_telling && own_kind == other_kind && own.rule() == other.rule()
+    }
+}
+
+/// One defect can do harm in one test, and be a mere risk in another. It is listed once, where it matters
+/// most.
+fn merge_same_defects(causes: Vec<Cause<'_>>) -> Vec<Cause<'_>> {
+    let mut merged: Vec<Cause<'_>> = Vec::new();
+    for cause in causes {
+        let is_graver = |known: &&mut Cause<'_>| {
+            known.severity < cause.severity && known.is_same_defect(&cause)
+        };
+        match merged.iter_mut().find(is_graver) {
+            Some(known) => known.members.extend(cause.members),
+            None => merged.push(cause),
+        }
+    }
+    merged
+}
+
 impl Tally {
     pub(crate) fn skip(&mut self, test: &Test, reason: &str) {
         self.tests.entry(test.name).or_default().skipped_because = Some(reason.to_owned());
@@ -127,7 +158,7 @@ impl Tally {
                 Cause { severity, example, members, other_symptoms }
             }));
         }
-        causes
+        merge_same_defects(causes)
     }
 
     pub(crate) fn exit_code(&self) -> u8 {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use wasmtime::{Config, Engine, InstancePre, Linker, PoolingAllocationConfig, Result, Strategy};
 
 use super::state::State;
-use super::{imports, wasi};
+use super::{imports, inspection, wasi};
 
 /// The memory limit of each server.
 const MEMORY_BYTES_MAX: usize = 1 << 30;
@@ -63,6 +63,7 @@ impl Module {
         let mut linker = Linker::new(&engine);
         wasi::add_to(&mut linker, &module)?;
         imports::add_to(&mut linker)?;
+        inspection::add_to(&mut linker)?;
         Ok(Self(linker.instantiate_pre(&module)?))
     }
 }

@@ -5,6 +5,7 @@ use std::task::Poll;
 
 use wasmtime::{Error, Linker, Result};
 
+use super::inspection::tell_lines;
 use super::protocol::{Goroutine, Notification, Request};
 use super::state::{BOOT_NANOS, Caller, GuestMemory, State};
 
@@ -24,10 +25,11 @@ pub(super) fn add_to(linker: &mut Linker<State>) -> Result<()> {
 
 /// Ends the step. Returns the goroutine of the next one.
 async fn suspend(
-    caller: Caller<'_>,
+    mut caller: Caller<'_>,
     (op, argument, goroutine, place, next_timer): (u32, i64, u32, u32, i64),
 ) -> Result<Goroutine> {
     let request = Request::decode(op, argument).ok_or_else(|| Error::msg("an unknown request"))?;
+    tell_lines(&mut caller)?;
     let mut has_waited = false;
     poll_fn(move |_| {
         let mut exchange = caller.data().exchange.lock();

@@ -1,5 +1,6 @@
 //! One running Go program. Its `main` is a future that is pending between two steps.
 
+use std::collections::BTreeMap;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
@@ -25,6 +26,8 @@ impl Instance {
             exchange: exchange.clone(),
             memory: None,
             places: Vec::new(),
+            marks: None,
+            state_numbers: BTreeMap::new(),
             unread_hosts: &[],
         };
         let main = Box::pin(async move {

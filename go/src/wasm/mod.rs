@@ -2,6 +2,7 @@
 
 mod engine;
 mod imports;
+mod inspection;
 mod instance;
 pub(crate) mod protocol;
 mod state;

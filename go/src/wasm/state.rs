@@ -1,5 +1,6 @@
 //! The host's side of an instance, which the imported functions work on.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use labrt_host::Place;
@@ -21,6 +22,8 @@ pub(crate) struct Environment {
     pub(crate) random: ChaCha8Rng,
     /// The place for a file and a line of the program. `None` if reports should name its caller.
     pub(crate) place: fn(&str, u32) -> Option<Place>,
+    /// The lines of each statement. Only the replay of a failure needs them.
+    pub(crate) statements: fn() -> &'static [Vec<Place>],
 }
 
 /// The running program borrows its store, so the caller of a step can only reach this part.
@@ -38,6 +41,10 @@ pub(super) struct State {
     pub(super) memory: Option<Memory>,
     /// The guest numbers them from 1.
     pub(super) places: Vec<Place>,
+    /// The address of the statements' marks, if the run has an inspector.
+    pub(super) marks: Option<u32>,
+    /// The run's number for the state of Raft, and for that of the service.
+    pub(super) state_numbers: BTreeMap<u32, usize>,
     pub(super) unread_hosts: &'static [u8],
 }
 

@@ -8,3 +8,4 @@ mod habits;
 mod replay;
 mod reports;
 mod solution;
+mod state;

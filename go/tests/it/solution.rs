@@ -121,14 +121,20 @@ impl Output {
 
     #[track_caller]
     pub(crate) fn says(self, words: &str) -> Self {
-        assert!(self.text.contains(words), "expected `{words}` in\n{}", self.text);
+        assert!(self.has(words), "expected `{words}` in\n{}", self.text);
         self
     }
 
     #[track_caller]
     pub(crate) fn lacks(self, words: &str) -> Self {
-        assert!(!self.text.contains(words), "expected no `{words}` in\n{}", self.text);
+        assert!(!self.has(words), "expected no `{words}` in\n{}", self.text);
         self
+    }
+
+    /// A report breaks its long lines, and indents the rest.
+    fn has(&self, words: &str) -> bool {
+        let unbroken = self.text.replace("\n            ", " ").replace("\n      ", " ");
+        self.text.contains(words) || unbroken.contains(words)
     }
 
     /// The rest of the first line that begins with `label`.

@@ -121,6 +121,14 @@ func LabRequest(op LabOp, arg int64) {
 // LabWaits counts the calls, sleeps, sends and other waits of the calling goroutine.
 func LabWaits() uint32 { return getg().lab.waits }
 
+// LabAside runs f without an effect on the random numbers, which decide the order of each map.
+func LabAside(f func()) {
+	mp := getg().m
+	chacha8, cheaprand := mp.chacha8, mp.cheaprand
+	f()
+	mp.chacha8, mp.cheaprand = chacha8, cheaprand
+}
+
 // LabFatal ends the program with a traceback.
 func LabFatal(message string) { fatal(message) }
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lab_record::Finding;
-use lab_tests::{Submission, TESTS, run_test};
+use lab_record::{Finding, Minor, MinorKind, Outcome};
+use lab_tests::{Breach, Submission, TESTS, run_test};
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;
@@ -89,4 +89,20 @@ fn scrambled_sentences_change_no_exit_code_and_no_cause() {
         exit_codes.insert(decisions(run).0);
     }
     assert!(exit_codes.contains(&PASSED) && 1 < exit_codes.len(), "all are alike: {exit_codes:?}");
+}
+
+#[test]
+fn a_defect_that_is_both_a_bug_and_a_risk_is_listed_once() {
+    let cause_count = |line_of_risk: &str| {
+        let harm = |line: &str| Failure {
+            wrong_write: Some(line.to_owned()),
+            ..Failure::new("", Outcome::Fail, "").with_kind(Breach::DIFFERENT_COMMANDS.kind())
+        };
+        let minor = Minor { kind: MinorKind::Scripted, rules: Vec::new(), risk: String::new() };
+        let risk = Failure { minor: Some(minor), ..harm(line_of_risk) };
+        let test = |name| TESTS.iter().find(|test| test.name == name).expect("a test");
+        let runs = [(test("2B::rejoin"), 1, harm("raft/log.go:7")), (test("2X::vouched"), 1, risk)];
+        decisions(&runs).1.len()
+    };
+    assert_eq!([cause_count("raft/log.go:7"), cause_count("raft/log.go:9")], [1, 2]);
 }

@@ -1,0 +1,128 @@
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"raftlab/source"
+)
+
+const (
+	// lab.Ran has this many marks.
+	statementsMax = 1 << 16
+	// A report quotes only the first lines of a long statement.
+	linesMax = 4
+)
+
+// statement has the lines that a mark stands for.
+type statement struct {
+	File  string `json:"file"`
+	First int    `json:"first"`
+	Last  int    `json:"last"`
+}
+
+// addStatement returns the number for the lines between two positions.
+func (s *solution) addStatement(f *file, from, to token.Pos) int {
+	first := s.fset.Position(from).Line
+	last := min(s.fset.Position(to).Line, first+linesMax-1)
+	s.statements = append(s.statements, statement{f.name, first, last})
+	return len(s.statements) - 1
+}
+
+// statementRewriter marks each statement when it runs, and lets the host see the server around each
+// one that writes to it. A mark is a single store, so that runs without a failure stay fast.
+type statementRewriter struct {
+	*solution
+	file   *file
+	fields *serverFields
+	// The first and last lines of the functions that only lock, call, save or log.
+	wrappers [][2]int
+}
+
+func (r *statementRewriter) rewrite() {
+	ast.Inspect(r.file.Syntax, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.BlockStmt:
+			r.rewriteList(node.List)
+		case *ast.CaseClause:
+			r.mark(node.Colon+1, node.Pos(), node.Colon)
+			r.rewriteList(node.Body)
+		case *ast.CommClause:
+			r.mark(node.Colon+1, node.Pos(), node.Colon)
+			r.rewriteList(node.Body)
+		case *ast.IfStmt:
+			r.rewriteElse(node.Else)
+		}
+		return true
+	})
+}
+
+// mark inserts a mark for the lines between two positions, and returns its number.
+func (r *statementRewriter) mark(at, from, to token.Pos) int {
+	number := r.addStatement(r.file, from, to)
+	line := r.statements[number].First
+	isInWrapper := slices.ContainsFunc(r.wrappers, func(w [2]int) bool { return w[0] <= line && line <= w[1] })
+	if number < statementsMax && !isInWrapper {
+		r.file.Insert(at, fmt.Sprintf("_lab.Ran[%d] = true;", number))
+	}
+	return number
+}
+
+func (r *statementRewriter) rewriteElse(branch ast.Stmt) {
+	switch branch := branch.(type) {
+	case *ast.BlockStmt:
+		r.mark(branch.Lbrace+1, branch.Lbrace, branch.Lbrace)
+	case *ast.IfStmt:
+		r.file.Insert(branch.Pos(), "{")
+		r.mark(branch.Pos(), branch.Pos(), branch.Body.Lbrace)
+		r.file.Insert(branch.End(), "}")
+	}
+}
+
+func (r *statementRewriter) rewriteList(list []ast.Stmt) {
+	for _, s := range list {
+		switch s.(type) {
+		case *ast.CaseClause, *ast.CommClause, *ast.EmptyStmt:
+			continue
+		}
+		if r.isPrint(s) {
+			continue
+		}
+		number := r.mark(s.Pos(), s.Pos(), endOfHead(s))
+		if server, writes := r.fields.writtenBy(s); writes {
+			const hook = "if _lab.Inspected { _lab.%sWrite(%d, %d) }"
+			r.file.Insert(s.Pos(), fmt.Sprintf(hook+";", "Before", server, number))
+			r.file.Insert(s.End(), fmt.Sprintf(";"+hook, "After", server, number))
+		}
+	}
+}
+
+// endOfHead returns the beginning of the first block in a statement, whose lines have their own marks.
+func endOfHead(s ast.Stmt) token.Pos {
+	if blocks := source.All[*ast.BlockStmt](s); len(blocks) > 0 {
+		return blocks[0].Lbrace
+	}
+	return s.End()
+}
+
+// isPrint reports whether the statement only logs. It would make a report longer, and explain nothing.
+func (r *statementRewriter) isPrint(s ast.Stmt) bool {
+	expression, isExpression := s.(*ast.ExprStmt)
+	if !isExpression {
+		return false
+	}
+	call, isCall := expression.X.(*ast.CallExpr)
+	if !isCall || r.info.TypeOf(call.Fun) == nil {
+		return false
+	}
+	signature, isFunction := r.info.TypeOf(call.Fun).(*types.Signature)
+	if !isFunction || !signature.Variadic() {
+		return false
+	}
+	rest, isSlice := signature.Params().At(signature.Params().Len() - 1).Type().(*types.Slice)
+	isBuiltin := slices.ContainsFunc(r.uses(call.Fun), func(o types.Object) bool { return o.Pkg() == nil })
+	return isSlice && types.IsInterface(rest.Elem()) && !isBuiltin
+}
