@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod aim;
 mod earlier;
 mod evidence;
 mod guesses;
@@ -16,7 +17,7 @@ mod rule_id;
 mod run;
 mod suspects;
 
+pub use aim::Aim;
 pub use guesses::Diagnosis;
-pub use reasons::Aim;
 pub use rule_id::RuleId;
 pub use run::Run;

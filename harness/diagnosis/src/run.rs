@@ -5,7 +5,7 @@ use lab_rules::Violation;
 use lab_trace::Trace;
 use labrt_host::{Failure, FailureKind, Finding};
 
-use crate::reasons::Aim;
+use crate::aim::Aim;
 
 /// All that a failed run has left behind.
 pub struct Run<'a> {

@@ -7,7 +7,7 @@ use lab_rules::Act;
 use labrt_host::{Failure, FailureKind};
 
 use super::*;
-use crate::reasons::Aim;
+use crate::aim::Aim;
 use crate::rule_id::RuleId::*;
 
 const CLASSIC: Aim = Aim { title: "a classic test", rules: &["C2"], is_aimed: false };
