@@ -75,9 +75,9 @@ fn the_hand_out_has_the_skeletons_and_no_part_of_a_solution() {
         assert!(skeleton.is_some(), "{path} does not belong to the skeleton");
         assert_eq!(read(folder.path()), skeleton, "{path}");
     }
-    let gives_away = ["variants/", "hostile/", "broken/", "selftest/", "instructor"];
+    let gives_away = ["/variants/", "/hostile/", "/broken/", "/selftest/", "instructor"];
     for path in files.iter().filter(|path| !path.starts_with("framework/grader/src")) {
-        let word = gives_away.iter().find(|word| path.contains(**word));
+        let word = gives_away.iter().find(|word| format!("/{path}").contains(**word));
         assert!(word.is_none(), "{path} is not for students");
     }
 }
