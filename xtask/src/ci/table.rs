@@ -72,13 +72,13 @@ pub(super) const STEPS: &[Step] = &[
     slow("selftest::builds", "reports about mutants, and rewritten submissions", |sh| {
         test(sh, "-p lab-selftest --test builds")
     }),
-    fast("solutions::cargo", "the usual cargo commands in a staged hand-out", hand_out::fresh),
+    slow("solutions::cargo", "the usual cargo commands in a staged hand-out", hand_out::fresh),
     slow("solutions::updated", "the same in an updated hand-out", hand_out::updated),
     slow("solutions::handout", "unfinished solutions pass their deadlines", hand_out::deadlines),
     fast("solutions::newest", "the last release's reference passes", releases::newest_reference),
     slow("solutions::released", "each earlier one passes", releases::earlier_references),
     slow("solutions::released-tests", "each release's tests still work", releases::tests),
-    fast("solutions::other-raft", "one other Raft passes one seed", implementations::first_raft),
+    slow("solutions::other-raft", "one other Raft passes one seed", implementations::first_raft),
     slow("solutions::other-rafts", "the remaining ones do", implementations::remaining_rafts),
     fast("go::packages", "gofmt, go vet, and the tests of the Go packages", go::packages),
     fast("go::lints", "rustfmt and clippy, on the runner", go::lints),

@@ -11,7 +11,7 @@ use crate::shell::{self, ExitCodes, tail};
 
 const RESULTS: &str = "target/other-rafts";
 /// Its design is far from the reference's.
-const IN_FAST_TIER: &str = "pipeline";
+const FIRST_RAFT: &str = "pipeline";
 
 fn without_old_results<'a>(sh: &Shell, seeds: u32, profile: &'a str) -> Result<Effort<'a>> {
     shell::empty_folder(sh, RESULTS)?;
@@ -30,8 +30,8 @@ fn ensure_no_failure(tallies: &[Tally]) -> Result<usize> {
 
 pub(crate) fn first_raft(sh: &Shell) -> Result<()> {
     let mut chosen = configurations(sh)?;
-    chosen.retain(|it| it.of.name == IN_FAST_TIER);
-    ensure!(!chosen.is_empty(), "there is no Raft `{IN_FAST_TIER}`");
+    chosen.retain(|it| it.of.name == FIRST_RAFT);
+    ensure!(!chosen.is_empty(), "there is no Raft `{FIRST_RAFT}`");
     let grader_flags = &["--profile", "dev"];
     let effort = Effort { grader_flags, ..without_old_results(sh, 1, "dev")? };
     ensure_no_failure(&run(sh, &chosen, &effort)?).map(drop)
@@ -39,7 +39,7 @@ pub(crate) fn first_raft(sh: &Shell) -> Result<()> {
 
 pub(crate) fn remaining_rafts(sh: &Shell) -> Result<()> {
     let mut chosen = configurations(sh)?;
-    chosen.retain(|it| it.is_in_ci && it.of.name != IN_FAST_TIER);
+    chosen.retain(|it| it.is_in_ci && it.of.name != FIRST_RAFT);
     // An optimised build of a library would take longer than it saves.
     ensure_no_failure(&run(sh, &chosen, &without_old_results(sh, 1, "dev")?)?).map(drop)
 }
