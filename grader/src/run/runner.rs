@@ -179,9 +179,10 @@ impl Runner {
     /// An error means that no process could be started.
     pub(super) fn run(&self, battery: &Path, order: &Order) -> io::Result<EndedRun> {
         let ended = self.run_once(battery, order)?;
-        if !ended.record.is_empty()
-            || !matches!(ended.end, RunEnd::ByItself(end) if end.code() == Some(STUCK_IN_DEBUG))
-        {
+        let is_stuck =
+            matches!(ended.end, RunEnd::ByItself(end) if end.code() == Some(STUCK_IN_DEBUG));
+        // Under the real clock, no state is recorded, and a second try could get another verdict.
+        if !is_stuck || !ended.record.is_empty() || order.clock == Clock::Real {
             return Ok(ended);
         }
         let mut order = order.clone();

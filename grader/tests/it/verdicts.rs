@@ -38,6 +38,12 @@ fn a_stuck_debug_costs_no_verdict_and_its_exit_code_gains_none() {
 }
 
 #[test]
+fn that_exit_code_gains_no_second_try_under_the_real_clock() {
+    let output = Fixture::new(&["has_a_stuck_debug"]).run(&["--clock", "real", "--runs", "1"]);
+    assert_eq!(output.counts(), "1 run: 0 passed, 1 aborted", "{}", output.out);
+}
+
+#[test]
 fn exit_zero_is_no_pass() {
     assert_output("exits_zero", 1, "0 passed, 1 aborted");
 }

@@ -72,7 +72,8 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
     };
     let mut printed = if is_shown { String::new() } else { output.clone() };
     let aborted = |symptom: String| failure(Outcome::Aborted, FailureKind::ProcessEnded, symptom);
-    if test.records_state && status.and_then(|it| it.code()) == Some(STUCK_IN_DEBUG) {
+    let has_recorded_state = test.records_state && replay.clock == Clock::Virtual;
+    if has_recorded_state && status.and_then(|it| it.code()) == Some(STUCK_IN_DEBUG) {
         return run_in_child(&Test { records_state: false, ..*test }, replay, is_shown);
     }
     let Some(status) = status else {
