@@ -40,9 +40,9 @@ mod protocol;
 pub mod system;
 
 pub use failure::{
-    Cause, Consequence, DEFAULT_MINOR_CAP, EarlierViolation, Excerpt, Fact, FactKind, Failure,
-    FailureKind, FaultKind, FieldChange, Hint, Link, Minor, MinorKind, Note, Parameter, RuleText,
-    Step, busy_loop_notice, causes, counted, seconds, shared_caps,
+    Beginning, Cause, Consequence, DEFAULT_MINOR_CAP, EarlierViolation, Excerpt, Fact, FactKind,
+    Failure, FailureKind, FaultKind, FieldChange, Hint, Link, Minor, MinorKind, Note, Parameter,
+    RuleText, Step, busy_loop_notice, causes, counted, seconds, shared_caps,
 };
 pub use letters::{LETTERS, Letter, lab_page};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use lab_record::places::are_of_one_crate;
-use lab_record::{Fact, FieldChange, Link};
+use lab_record::{Beginning, Fact, FieldChange, Link};
 use lab_trace::{ActionKind, Section, ServerAction, Trigger, line_of};
 use labrt_host::Place;
 use labrt_host::watch::{DESCRIPTION_BYTES_MAX, Undescribed};
@@ -124,7 +124,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Gives `fact` the changes of those `sections` that the trail does not have yet.
-    pub(super) fn with_effects(&mut self, fact: Fact, sections: &[usize]) -> Fact {
+    pub(super) fn with_effects(&mut self, mut fact: Fact, sections: &[usize]) -> Fact {
         let Some(states) = &self.trace.states else { return fact };
         let mut changes = Vec::new();
         for place in sections {
@@ -136,11 +136,31 @@ impl<'a> FailedRun<'a> {
             // The line of a save has not changed the field.
             changes.iter_mut().for_each(|change| change.source = None);
         }
+        if !changes.is_empty() {
+            fact.beginning = self.beginning_of(&states.sections[sections[0]]);
+        }
         self.sort_changes(&mut changes);
         if fact.link == Link::Direct {
             changes.sort_by_key(|change| change.source.is_none() || change.source != fact.source);
         }
         with_changes(fact, changes)
+    }
+
+    /// `None` if its thread has only been woken by the one that got the trigger.
+    fn beginning_of(&self, section: &Section) -> Option<Beginning> {
+        match section.trigger? {
+            Trigger::Request(call) if self.trace.calls[call].handler == Some(section.thread) => {
+                Some(Beginning::Method(self.trace.calls[call].method.to_owned()))
+            }
+            Trigger::Test(thread) if thread == section.thread => {
+                Some(Beginning::Method(self.trace.threads.all.get(&thread)?.name.clone()))
+            }
+            Trigger::Reply(call) if self.trace.calls[call].sender?.thread == section.thread => {
+                self.sending_line(&self.trace.calls[call]).map(Beginning::Line)
+            }
+            Trigger::Timer(place, _) => line_of(place).map(Beginning::Line),
+            _ => None,
+        }
     }
 
     /// The fields of the paper come first. Any other field tells more if it seldom changes.

@@ -153,6 +153,19 @@ pub struct Fact {
     /// For Go: the numbers of the lines that have run in this step, by their files.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub lines_run: BTreeMap<String, Vec<usize>>,
+    /// The function in which this step has begun.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub beginning: Option<Beginning>,
+}
+
+/// A function in which a step of a trail has begun.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Beginning {
+    /// A handler, or a method that the test has called.
+    Method(String),
+    /// The function with this line, which has waited for a reply or a timer.
+    Line(String),
 }
 
 fn is_zero(count: &usize) -> bool {

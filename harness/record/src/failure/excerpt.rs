@@ -34,6 +34,9 @@ pub struct Excerpt {
     /// Whether those include all lines that have not run.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_path: bool,
+    /// If the calls in the source have led here: the field that the marked lines can change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub field: Option<String>,
 }
 
 impl Excerpt {
@@ -162,7 +165,7 @@ impl Excerpt {
 }
 
 /// The name of the function that this line begins.
-fn function_in(line: &str, keyword: &str) -> Option<String> {
+pub(super) fn function_in(line: &str, keyword: &str) -> Option<String> {
     let code = line.split("//").next()?;
     let name = match code.strip_prefix(keyword).map(str::trim_start) {
         // A method of Go has its receiver first. A closure never begins a line.

@@ -1,6 +1,7 @@
 //! A run that did not pass, as data. `cargo test`, the grader and the picture all read these fields,
 //! and only `text` turns them into text.
 
+mod callees;
 mod cause;
 mod change;
 mod critical_section;
@@ -19,7 +20,7 @@ mod wrap;
 
 pub use cause::{Cause, Consequence, causes};
 pub use change::FieldChange;
-pub use data::{EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText, Step};
+pub use data::{Beginning, EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText, Step};
 pub use excerpt::Excerpt;
 pub use kind::{FailureKind, FaultKind, Parameter};
 pub use last_output::busy_loop_notice;

@@ -9,10 +9,12 @@ const EXCERPTS_MAX: usize = 3;
 /// After this many lines, it quotes no third place.
 const ENOUGH_LINES: usize = 50;
 /// If the trail shows the effects of its steps, it quotes only this many lines: in all, and of one place.
-const FEW_LINES: usize = 20;
+const FEW_LINES: usize = 21;
 const FEW_LINES_EACH: usize = 13;
 /// Fewer lines are not worth another place.
 const LINES_MIN: usize = 4;
+/// Each callee gets this many lines, because the bug is as likely there as in its caller.
+const CALLEE_LINES: usize = 7;
 
 impl Failure {
     /// Quotes the lines that its facts name, and the critical sections of its trail.
@@ -55,9 +57,13 @@ impl Failure {
         let mut changes = self.trail.iter().flat_map(|fact| &fact.changes);
         if changes.any(|change| change.source.is_some()) || self.code.iter().any(|it| it.is_path) {
             let mut room = FEW_LINES;
+            let is_callee = |excerpt: &&Excerpt| excerpt.field.is_some();
+            let mut callee_count = self.code.iter().skip(1).take_while(is_callee).count();
             self.code.retain_mut(|excerpt| {
                 let has_room = LINES_MIN <= room;
-                room -= excerpt.narrow(room.min(FEW_LINES_EACH));
+                let own_room = room.saturating_sub(callee_count * CALLEE_LINES);
+                room -= excerpt.narrow(own_room.min(FEW_LINES_EACH));
+                callee_count = callee_count.saturating_sub(1);
                 has_room
             });
         }
@@ -74,7 +80,7 @@ impl Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Fact, FieldChange};
+    use crate::{Beginning, Fact, FieldChange};
 
     /// `lock` is at line 2, and `handle` locks at line 5 and ends at line 46.
     fn source() -> String {
@@ -140,6 +146,27 @@ mod tests {
         failure.quote(|_| Some(source.to_owned()));
         let quoted = Vec::from_iter(failure.code.iter().map(|it| (shown(it), it.marked.clone())));
         assert_eq!(quoted, [(vec![2], vec![2]), (vec![5, 6], vec![6])]);
+    }
+
+    /// The functions that are quoted for a step of `handle` whose line `write` has changed the term.
+    fn functions_after(write: usize) -> Vec<String> {
+        let source = "fn update() {\ndecide(&mut it.lock());\n}\nfn handle() {\nit.lock().adopt();\n}\n\
+                      fn adopt() {\nif is_new {\nself.term = 1;\n}\n}\n";
+        let write = Some(format!("raft/src/lib.rs:{write}"));
+        let change =
+            FieldChange { name: "term".to_owned(), source: write.clone(), ..Default::default() };
+        let beginning = Some(Beginning::Method("handle".to_owned()));
+        let step = Fact { source: write, changes: vec![change], beginning, ..Fact::default() };
+        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        failure.quote(|_| Some(source.to_owned()));
+        assert!(failure.to_string().contains("lib.rs:9, in `adopt`, which can change `term`"));
+        failure.code.into_iter().filter_map(|it| it.function).collect()
+    }
+
+    #[test]
+    fn a_callee_in_rust_comes_before_a_function_that_only_calls_it_and_before_a_wrapper() {
+        assert_eq!(functions_after(5), ["adopt", "handle"]);
+        assert_eq!(functions_after(2), ["adopt", "handle", "update"]);
     }
 
     #[test]

@@ -82,8 +82,12 @@ fn page_of(id: &str) -> String {
 impl Excerpt {
     fn in_lines(&self) -> Vec<String> {
         let function = self.function.as_ref().map_or(String::new(), |it| format!(", in `{it}`"));
-        let path = if self.is_path { ", only lines that ran" } else { "" };
-        let mut lines = vec![format!("{}{function}{path}", self.place)];
+        let remark = match &self.field {
+            Some(field) => format!(", which can change `{field}`"),
+            None if self.is_path => ", only lines that ran".to_owned(),
+            None => String::new(),
+        };
+        let mut lines = vec![format!("{}{function}{remark}", self.place)];
         let mut last_shown = None;
         for (number, line) in self.numbers().zip(&self.lines) {
             if self.omitted.contains(&number) {
