@@ -20,7 +20,7 @@ pub(crate) fn rule_of_held_lock(failure: &Failure) -> Option<RuleId> {
     })
 }
 
-fn is_for_lock(wait: &WaitReport) -> bool {
+pub(crate) fn is_for_lock(wait: &WaitReport) -> bool {
     matches!(wait.operation, Operation::Lock | Operation::Read | Operation::Write)
 }
 
@@ -43,7 +43,7 @@ pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [RuleId] {
 
 /// The threads that wait for each other in a cycle, and their waits. Other threads may hold locks,
 /// too.
-fn cycle(failure: &Failure) -> Vec<(&ThreadReport, &WaitReport)> {
+pub(crate) fn cycle(failure: &Failure) -> Vec<(&ThreadReport, &WaitReport)> {
     let waiting = failure.threads.iter().filter_map(|it| Some((it, it.waits.as_ref()?)));
     let mut cycle: Vec<_> = waiting.collect();
     loop {

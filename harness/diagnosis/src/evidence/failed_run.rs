@@ -123,6 +123,7 @@ impl Explanation {
             Some(violation) => run.explain(violation),
             None if failure.kind == FailureKind::Panic => run.explain_panic(),
             None if failure.kind == FailureKind::StepLimit => run.explain_traffic(),
+            None if failure.kind == FailureKind::DeadlockCycle => run.focus_on_holder(),
             None => {}
         }
         run.note_state_gaps();

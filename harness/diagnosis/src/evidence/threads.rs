@@ -11,6 +11,7 @@ use labrt_host::watch::ThreadReport;
 
 use super::failed_run::{FailedRun, Line};
 use super::text::span;
+use crate::locks::{cycle, is_for_lock};
 
 /// A thread that has waited for this long takes no part in the work.
 const LONG: Duration = Duration::from_secs(2);
@@ -80,6 +81,14 @@ impl<'a> FailedRun<'a> {
                 format!("thread '{name}' of {machine} holds a lock that another needs, and {verb}");
             self.tell_final(Party::Test, words, line_of(wait.place));
         }
+    }
+
+    /// In a deadlock, the thread that waits for something else under its lock has the bug. The others only
+    /// need that lock.
+    pub(super) fn focus_on_holder(&mut self) {
+        let mut waits = cycle(self.failure).into_iter();
+        let holder = waits.find(|(thread, wait)| !thread.holds.is_empty() && !is_for_lock(wait));
+        self.timeline.focus_on(holder.and_then(|(_, wait)| line_of(wait.place)));
     }
 
     /// Tells where the threads of `make` have long waited on a server that does not answer a client.

@@ -11,6 +11,8 @@ use crate::places::function_keyword;
 
 const LINES_BEFORE: usize = 1;
 const LINES_AFTER: usize = 3;
+/// The lines before a panic should have prevented it.
+const LINES_BEFORE_PANIC: usize = 11;
 const CHARS_MAX: usize = 100;
 
 /// Some lines of a submission.
@@ -45,6 +47,13 @@ impl Excerpt {
     pub fn of(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
         Self::select(place, read, |all, _, at| {
             at.saturating_sub(LINES_BEFORE)..all.len().min(at + 1 + LINES_AFTER)
+        })
+    }
+
+    /// The same for the lines of its function that lead up to it.
+    pub(super) fn up_to(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
+        Self::select(place, read, |_, head, at| {
+            at.saturating_sub(LINES_BEFORE_PANIC).max(head)..at + 1
         })
     }
 

@@ -2,10 +2,13 @@
 
 use super::data::Failure;
 use super::excerpt::Excerpt;
+use super::kind::FailureKind;
 use super::step_source::excerpts_of;
 
 /// The text of a failure quotes at most this many places.
 const EXCERPTS_MAX: usize = 3;
+/// Of a panic, it quotes this many calls, so that the step before it has room.
+const FRAMES_MAX: usize = 2;
 /// After this many lines, it quotes no third place.
 const ENOUGH_LINES: usize = 50;
 /// If the trail shows the effects of its steps, it quotes only this many lines: in all, and of one place.
@@ -24,7 +27,6 @@ impl Failure {
             let excerpt = fact.source.as_ref().and_then(|place| Excerpt::of(place, &read));
             fact.function = excerpt.and_then(|it| it.function);
         }
-        let exact = self.facts.iter().filter_map(|it| Excerpt::of(it.source.as_ref()?, &read));
         // The battery of an earlier release sends no `focus`.
         let of_trail = self.trail.iter().rev().filter_map(|fact| fact.source.as_ref());
         let mut places = Vec::from_iter(&self.focus);
@@ -32,8 +34,15 @@ impl Failure {
             places.extend(of_trail);
         }
         let sections = places.into_iter().flat_map(|it| self.sections(it, &read));
+        let cited = self.cited_lines(&read);
+        // A panic only shows that the state is wrong.
+        let excerpts: Box<dyn Iterator<Item = Excerpt>> = if self.wrong_write.is_some() {
+            Box::new(sections.chain(cited))
+        } else {
+            Box::new(cited.into_iter().chain(sections))
+        };
         let mut code = Vec::new();
-        for excerpt in exact.chain(sections) {
+        for excerpt in excerpts {
             code.extend(code.iter().try_fold(excerpt, Excerpt::without));
             let line_count: usize = code.iter().map(|it| it.lines.len()).sum();
             if code.len() == EXCERPTS_MAX || 1 < code.len() && ENOUGH_LINES <= line_count {
@@ -42,6 +51,28 @@ impl Failure {
         }
         self.code = code;
         self.narrow_code();
+    }
+
+    /// The lines that the facts name. The one in focus comes first.
+    fn cited_lines(&self, read: impl Fn(&str) -> Option<String>) -> Vec<Excerpt> {
+        let mut places = Vec::from_iter(self.facts.iter().filter_map(|it| it.source.as_ref()));
+        places.dedup();
+        if self.kind == Some(FailureKind::Panic) {
+            let frames = places.into_iter().filter_map(|place| self.frame(place, &read));
+            return frames.take(FRAMES_MAX).collect();
+        }
+        places.sort_by_key(|place| self.focus.first() != Some(place));
+        places.into_iter().filter_map(|place| Excerpt::of(place, &read)).collect()
+    }
+
+    /// The lines that have led to this call on the stack of a panic.
+    fn frame(&self, place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Excerpt> {
+        let mut excerpt = Excerpt::up_to(place, read)?;
+        excerpt.marked.extend(excerpt.number());
+        if let Some(last) = self.trail.last() {
+            excerpt.keep_path(&last.lines_run);
+        }
+        Some(excerpt)
     }
 
     /// The source of the step that has passed the line `place`. `read` is as for [`Excerpt::of`].
@@ -167,6 +198,19 @@ mod tests {
     fn a_callee_in_rust_comes_before_a_function_that_only_calls_it_and_before_a_wrapper() {
         assert_eq!(functions_after(5), ["adopt", "handle"]);
         assert_eq!(functions_after(2), ["adopt", "handle", "update"]);
+    }
+
+    #[test]
+    fn a_panic_shows_the_lines_before_it_unless_a_wrong_write_comes_first() {
+        let at = |line| Fact { source: Some(format!("raft/a.rs:{line}")), ..Fact::default() };
+        let kind = Some(FailureKind::Panic);
+        let mut failure = Failure { kind, facts: vec![at(30)], ..Failure::default() };
+        failure.focus = vec!["raft/a.rs:2".to_owned()];
+        failure.quote(|_| Some(source()));
+        assert_eq!(shown(&failure.code[0]), Vec::from_iter(19..=30));
+        failure.wrong_write = Some("raft/a.rs:2".to_owned());
+        failure.quote(|_| Some(source()));
+        assert_eq!(failure.code[0].function.as_deref(), Some("lock"));
     }
 
     #[test]
