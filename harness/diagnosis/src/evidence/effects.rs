@@ -93,25 +93,30 @@ impl<'a> FailedRun<'a> {
     /// The section in which `action` has happened, or has been prepared.
     pub(super) fn section_of(&self, action: &ServerAction) -> Option<usize> {
         let context = action.context?;
-        let place =
-            self.last_section(context.thread, action.at, line_of(context.place).as_deref())?;
+        let line = line_of(context.place);
+        // A service sees a delivery only when the applier may already be in its next section.
+        let is_delivery =
+            matches!(action.kind, ActionKind::Delivers(_) | ActionKind::DeliversSnapshot(_));
+        let count = if is_delivery { context.section_count } else { usize::MAX };
+        let mut own = self.sections_of_thread(context.thread, action.at, line.as_deref());
+        let place = own.rfind(|place| *place < count)?;
         let section = &self.trace.states.as_ref()?.sections[place];
         // Only a save writes a saved state.
         let fits = self.has_shown_state() || matches!(action.kind, ActionKind::Saves(_));
         (fits && section.trigger == Some(context.trigger)).then_some(place)
     }
 
-    /// The last section that `thread` had begun by this time, in the crate of `line`.
-    pub(super) fn last_section(
+    /// The places of the sections that `thread` had begun by this time, in the crate of `line`.
+    pub(super) fn sections_of_thread(
         &self,
         thread: u64,
         at: Duration,
         line: Option<&str>,
-    ) -> Option<usize> {
-        let is_it = |(_, section): &(usize, &Section)| {
+    ) -> impl DoubleEndedIterator<Item = usize> {
+        let is_it = move |(_, section): &(usize, &Section)| {
             section.thread == thread && section.began <= at && self.is_in_crate_of(section, line)
         };
-        Some(self.sections().rfind(is_it)?.0)
+        self.sections().filter(is_it).map(|(place, _)| place)
     }
 
     pub(super) fn has_shown_state(&self) -> bool {

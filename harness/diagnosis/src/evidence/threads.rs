@@ -114,7 +114,7 @@ impl<'a> FailedRun<'a> {
                     seconds(at),
                     threads[&by].name
                 );
-                let section = self.last_section(by, at, line_of(lock).as_deref());
+                let section = self.sections_of_thread(by, at, line_of(lock).as_deref()).next_back();
                 let line = self.line_in(section, Line::passed(line_of(lock)));
                 self.tell(call.to, at, words, line);
             }

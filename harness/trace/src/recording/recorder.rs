@@ -93,7 +93,10 @@ impl Recorder {
         }
         journal.take().into_iter().for_each(|entry| trace.read(entry));
         let trigger = trace.threads.all.get(&thread).map(|thread| thread.trigger);
-        Some(change(trace.states.as_mut()?, trigger))
+        let states = trace.states.as_mut()?;
+        let result = change(states, trigger);
+        trace.threads.section_count = states.sections.len();
+        Some(result)
     }
 }
 

@@ -20,6 +20,8 @@ pub struct Context {
     pub thread: u64,
     pub place: Place,
     pub trigger: Trigger,
+    /// The number of critical sections that had begun. Several may have the same time.
+    pub section_count: usize,
 }
 
 /// The way in which a wait for a channel or a condition has ended.
@@ -87,6 +89,7 @@ pub struct Threads {
     pub all: BTreeMap<u64, Thread>,
     pub gaps: Vec<Gap>,
     pub timeouts: Timeouts,
+    pub(crate) section_count: usize,
     /// The thread that last took a lock on each machine.
     lockers: BTreeMap<u32, Position>,
     /// The call whose handler is the next thread that starts, and its method.
@@ -109,7 +112,8 @@ impl Thread {
 impl Threads {
     pub(crate) fn context(&self, position: Position) -> Option<Context> {
         let Position { thread, place, .. } = position;
-        Some(Context { thread, place, trigger: self.all.get(&thread)?.trigger })
+        let trigger = self.all.get(&thread)?.trigger;
+        Some(Context { thread, place, trigger, section_count: self.section_count })
     }
 
     pub(crate) fn begins_call(&mut self, thread: u64, call: usize) {
