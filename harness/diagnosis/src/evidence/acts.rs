@@ -78,14 +78,9 @@ impl<'a> FailedRun<'a> {
         {
             self.explain_shorter_request(server);
         }
-        let handler = |trigger: Trigger| match trigger {
-            Trigger::Request(call) => self.trace.calls[call].handler,
-            Trigger::Reply(call) => Some(self.trace.calls[call].sender?.thread),
-            Trigger::Test(thread) => Some(thread),
-            Trigger::Timer(..) => None,
-        };
         let saved = last.write.and_then(|it| it.trigger);
-        let handlers = earlier.into_iter().chain(saved).chain(trigger).filter_map(handler);
+        let triggers = earlier.into_iter().chain(saved).chain(trigger);
+        let handlers = triggers.filter_map(|trigger| self.receiver_of(trigger));
         let threads: Vec<u64> = handlers.chain(context.map(|context| context.thread)).collect();
         self.note_gaps(server, self.at, &threads);
     }

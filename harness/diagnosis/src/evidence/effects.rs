@@ -153,19 +153,34 @@ impl<'a> FailedRun<'a> {
 
     /// `None` if its thread has only been woken by the one that got the trigger.
     fn beginning_of(&self, section: &Section) -> Option<Beginning> {
-        match section.trigger? {
-            Trigger::Request(call) if self.trace.calls[call].handler == Some(section.thread) => {
-                Some(Beginning::Method(self.trace.calls[call].method.to_owned()))
-            }
-            Trigger::Test(thread) if thread == section.thread => {
-                Some(Beginning::Method(self.trace.threads.all.get(&thread)?.name.clone()))
-            }
-            Trigger::Reply(call) if self.trace.calls[call].sender?.thread == section.thread => {
-                self.sending_line(&self.trace.calls[call]).map(Beginning::Line)
-            }
-            Trigger::Timer(place, _) => line_of(place).map(Beginning::Line),
-            _ => None,
+        let trigger = section.trigger?;
+        if self.receiver_of(trigger).is_some_and(|thread| thread != section.thread) {
+            return None;
         }
+        match trigger {
+            Trigger::Request(_) | Trigger::Test(_) => {
+                Some(Beginning::Method(self.trace.threads.all.get(&section.thread)?.name.clone()))
+            }
+            Trigger::Reply(call) => self.sending_line(&self.trace.calls[call]).map(Beginning::Line),
+            Trigger::Timer(place, _) => line_of(place).map(Beginning::Line),
+        }
+    }
+
+    /// The thread that a trigger has first made run. For a timer, that is not known.
+    pub(super) fn receiver_of(&self, trigger: Trigger) -> Option<u64> {
+        match trigger {
+            Trigger::Request(call) => self.trace.calls[call].handler,
+            Trigger::Reply(call) => Some(self.trace.calls[call].sender?.thread),
+            Trigger::Test(thread) => Some(thread),
+            Trigger::Timer(..) => None,
+        }
+    }
+
+    /// The time at which that thread began to write to a state.
+    pub(super) fn first_write_after(&self, trigger: Trigger) -> Option<Duration> {
+        let thread = self.receiver_of(trigger)?;
+        let mut sections = self.sections().map(|(_, section)| section);
+        Some(sections.find(|it| it.thread == thread && it.trigger == Some(trigger))?.began)
     }
 
     /// The fields of the paper come first. Any other field tells more if it seldom changes.

@@ -144,7 +144,16 @@ impl FailedRun<'_> {
                 return self.timeline.add(called.first_lock, fact);
             }
         };
-        self.tell(server, at, format!("at {}, {words}", seconds(at)), other.unwrap_or(line));
+        let mut words = format!("at {}, {words}", seconds(at));
+        let mut acted = at;
+        // Other steps may overtake a stalled thread, and the trail has the order of their effects.
+        if let Some(began) = self.first_write_after(trigger)
+            && at + LATE < began
+        {
+            words += &format!(", and acted on it at {}", seconds(began));
+            acted = began;
+        }
+        self.tell(server, acted, words, other.unwrap_or(line));
     }
 
     /// Whether all saves pass through one helper, whose line then says nothing about any of them.
