@@ -103,17 +103,19 @@ impl Explanation {
     /// Explains `violation`, or else a failure that the runtime has found. `None` if the run was too
     /// long for its trace.
     pub(crate) fn of(run: &Run<'_>, trace: &Trace, violation: Option<&Violation>) -> Option<Self> {
-        if !trace.is_whole() {
+        let Run { notes, failure, findings, .. } = *run;
+        let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
+        // An early bug often causes the flood of messages that fills the trace.
+        if !trace.is_whole_until(at) {
             return None;
         }
-        let Run { notes, failure, findings, .. } = *run;
         let harm = Harm::of(run, violation);
         let mut run = FailedRun {
             trace,
             notes,
             failure,
             findings,
-            at: violation.and_then(Violation::found_at).unwrap_or(failure.at),
+            at,
             timeline: Timeline::default(),
             told_sections: BTreeSet::new(),
             evidence: Self::default(),

@@ -15,13 +15,18 @@ use super::threads::{Context, News};
 use super::trace::{ActionKind, Entry, Operation, Query, SentEntry, ServerAction, Trace};
 use crate::lines::line_of;
 
-/// A trace with more bytes of messages keeps only what a picture needs, and gives no trail.
+/// A trace with more bytes of messages keeps only what a picture needs, and gives no trail to later events.
 const BYTES_MAX: usize = 64 << 20;
 
 impl Trace {
     /// Whether it has everything that a trail needs.
     pub fn is_whole(&self) -> bool {
         self.byte_count <= BYTES_MAX
+    }
+
+    /// Whether it had that until after this time.
+    pub fn is_whole_until(&self, at: Duration) -> bool {
+        self.is_whole() || self.actions.last().is_some_and(|last| at < last.at)
     }
 
     pub(super) fn push(&mut self, entry: Entry) {
