@@ -10,6 +10,7 @@ use labrt_host::FailureKind;
 
 use crate::rule_id::RuleId::{self, *};
 use crate::run::Run;
+use crate::suspects::rule_of_assertion;
 
 /// A violation explains a missed limit only if it has happened during the wait, or this much before it.
 const BEFORE_WAIT: Duration = Duration::from_secs(2);
@@ -49,19 +50,25 @@ pub(crate) fn is_linked(earlier: &Violation, run: &Run<'_>) -> bool {
         let wait = last.limit.unwrap_or(WAIT_MAX).min(WAIT_MAX);
         return last.found_at() <= earlier.found_at().map(|at| at + wait + BEFORE_WAIT);
     }
+    let harm = Harm::of(run, last);
+    let is_same_server = harm.lane == earlier.act_in_run().and_then(Act::server);
+    let is_panic = run.failure.kind == FailureKind::Panic;
+    let is_assertion = is_panic && rule_of_assertion(&run.failure.message).is_some();
+    // An assertion of a rule can notice the bug of another server. Any other panic is about its own state.
+    if is_panic && !is_assertion && !is_same_server {
+        return false;
+    }
     // The checkers know whether a crash has lost something that was not saved. A violation without a term
     // comes from the scenario, which has provoked it for its next check.
     let Some(term) = earlier.term().filter(|_| !earlier.breach.is_missing_save) else {
         return true;
     };
-    let harm = Harm::of(run, last);
     if matches!(RuleId::first_of(earlier.breach.rules), Some(E5 | E8)) {
         // A vote decides nothing but the election of its term.
         return harm.term == term;
     }
     // A wrong log shows under the next leader, or when its entries are used.
-    let is_same_server = harm.lane == earlier.act_in_run().and_then(Act::server);
     harm.term <= term + 1
         || harm.index.is_some_and(|index| Some(index) <= earlier.last_index())
-        || is_same_server && run.failure.kind == FailureKind::Panic
+        || is_same_server && is_assertion
 }

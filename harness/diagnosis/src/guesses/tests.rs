@@ -134,6 +134,19 @@ fn a_latent_violation_comes_before_the_rule_of_an_assertion() {
     assert_eq!((diagnosis.proven, diagnosis.guesses[0].rule), (Some(E5), C5));
 }
 
+#[test]
+fn only_an_assertion_of_a_rule_follows_from_the_violation_of_another_server() {
+    let origin = |message: &str| {
+        let message = message.to_owned();
+        let panic = Failure { kind: FailureKind::Panic, message, ..Failure::default() };
+        let mut notes = Notes::default();
+        notes.warnings.push(violation(Breach::COMMIT_OF_OLD_TERM).by(Act::Now(2)));
+        diagnose(&panic, &notes, targeting(&["C1"])).origin
+    };
+    assert_eq!(origin("C3: an entry is lost"), Some(Breach::COMMIT_OF_OLD_TERM));
+    assert_eq!(origin("index out of range"), None);
+}
+
 /// The origin of a failure after one earlier violation, in a test that targets the rules of both.
 fn origin(earlier: Violation, last: Violation) -> Option<Breach> {
     let mut notes = notes(&[], last);
