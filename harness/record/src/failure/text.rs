@@ -211,7 +211,10 @@ impl fmt::Display for Failure {
         lines.extend(labelled("broken", &self.broken));
         lines.extend(labelled("look at", self.guesses.iter().flat_map(RuleText::in_lines)));
         lines.extend(self.hint.iter().map(|hint| wrapped(&hint.with_space(GLUE), CONTINUED)));
-        for violation in others {
+        // Another violation of the broken rule is no second bug.
+        for violation in
+            others.iter().filter(|it| it.rule.is_none() || it.rule.as_deref() != self.rule())
+        {
             lines.extend(labelled("other", violation.in_lines()));
         }
         lines.extend(labelled("minor", self.minor.iter().flat_map(Minor::in_lines)));
