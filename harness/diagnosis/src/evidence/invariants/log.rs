@@ -86,6 +86,7 @@ impl<'a> FailedRun<'a> {
         let lasting = too_high.into_iter().filter(|((leader, follower), (term, broken))| {
             let acknowledged = requests.acknowledged(*leader, servers[*follower], *term, self.at);
             is_current(*leader, *term)
+                && self.is_connected(servers[*follower])
                 && matches!(broken.damage, Damage::MatchIndex(value) if acknowledged < value)
         });
         all.extend(lasting.map(|(_, (_, broken))| broken));

@@ -87,7 +87,11 @@ impl FailedRun<'_> {
         }
         let vote = state.vote()?;
         let term = term.value;
-        let candidate = self.calls().find_map(|call| candidate_of(server, term, call, at))?;
+        let given =
+            |until| self.calls().filter_map(move |it| candidate_of(server, term, it, until));
+        let candidate = given(at).next()?;
+        // A server may forget a vote that it never gives again, for example because it has won.
+        given(Duration::MAX).find(|other| *other != candidate)?;
         let words = format!(
             "{} has lost the vote that {name} gave to server {candidate} in term {term}",
             vote.path
