@@ -71,7 +71,17 @@ impl<'a> PaperState<'a> {
     }
 
     pub(super) fn term(&self) -> Option<Field<u64>> {
-        self.number(TERM)
+        self.number(TERM).or_else(|| self.term_next_to_vote())
+    }
+
+    /// Many structs have a field `term`. The one with the vote has the current term.
+    fn term_next_to_vote(&self) -> Option<Field<u64>> {
+        let owner = |path: &'_ str| path.rsplit_once('.').map(|(owner, _)| owner.to_owned());
+        let (vote, _) = self.field(VOTE)?;
+        let (path, item) = self.0.iter().find(|(path, item)| {
+            owner(path) == owner(vote) && item.key.is_some_and(|key| is_named(key, "term"))
+        })?;
+        Some(Field { path: path.clone(), value: item.number()? })
     }
 
     pub(super) fn commit_index(&self) -> Option<Field<u64>> {
@@ -168,6 +178,8 @@ mod tests {
         );
         assert_eq!(term("copy: Copy { current_term: 1 }, current_term: 2").map(|it| it.1), Some(2));
         assert_eq!(term("epoch: 3"), None);
+        assert_eq!(term("term: 3, voted_for: None").map(|it| it.1), Some(3));
+        assert_eq!(term("base: Entry { term: 3 }, voted_for: None"), None);
     }
 
     #[test]
