@@ -128,8 +128,14 @@ impl<'a> FailedRun<'a> {
         line.is_none_or(|line| are_of_one_crate(line, section.place.file()))
     }
 
-    /// Gives `fact` the changes of those `sections` that the trail does not have yet.
-    pub(super) fn with_effects(&mut self, mut fact: Fact, sections: &[usize]) -> Fact {
+    /// Gives `fact` the changes of those `sections` that the trail does not have yet. The field with the
+    /// `wrong` path comes first.
+    pub(super) fn with_effects(
+        &mut self,
+        mut fact: Fact,
+        sections: &[usize],
+        wrong: Option<&str>,
+    ) -> Fact {
         let Some(states) = &self.trace.states else { return fact };
         let mut changes = Vec::new();
         for place in sections {
@@ -147,6 +153,12 @@ impl<'a> FailedRun<'a> {
         self.sort_changes(&mut changes);
         if fact.link == Link::Direct {
             changes.sort_by_key(|change| change.source.is_none() || change.source != fact.source);
+        }
+        if let Some(place) =
+            changes.iter().position(|it| wrong.is_some_and(|path| it.overlaps(path)))
+        {
+            let change = changes.remove(place);
+            changes.insert(0, FieldChange { source: fact.source.clone(), ..change });
         }
         with_changes(fact, changes)
     }

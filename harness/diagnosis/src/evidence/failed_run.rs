@@ -71,6 +71,8 @@ pub(super) struct Line {
     pub(super) sections: Vec<usize>,
     /// The lines that have run in its step, if the runtime knows them.
     pub(super) ran: BTreeSet<Place>,
+    /// The field to which this line has written a wrong value.
+    pub(super) path: Option<String>,
 }
 
 impl Line {
@@ -223,7 +225,7 @@ impl<'a> FailedRun<'a> {
     }
 
     pub(super) fn fact(&mut self, party: Party, words: String, line: Line) -> Fact {
-        let Line { source, link, sections, ran } = line;
+        let Line { source, link, sections, ran, path } = line;
         let mut lines_run = BTreeMap::<String, Vec<usize>>::new();
         for place in ran {
             lines_run.entry(place.file().to_owned()).or_default().push(place.line() as usize);
@@ -236,7 +238,7 @@ impl<'a> FailedRun<'a> {
             lines_run,
             ..Fact::new(FactKind::Seen, words)
         };
-        self.with_effects(fact, &sections)
+        self.with_effects(fact, &sections, path.as_deref())
     }
 
     pub(super) fn clue(&mut self, rules: &[RuleId], strength: Strength, reason: &str) {

@@ -107,6 +107,9 @@ impl<'a> FailedRun<'a> {
         let check = |follower: Party, path: &str, value: u64| {
             let at = step.section.began;
             let acknowledged = requests.acknowledged(step.server, follower, step.term, at);
+            if value <= acknowledged {
+                return None;
+            }
             let what = match acknowledged {
                 0 => "nothing".to_owned(),
                 index => format!("only index {index}"),
@@ -114,7 +117,11 @@ impl<'a> FailedRun<'a> {
             let name = self.name(follower);
             let words =
                 format!("{path} is {value}, but {name} has acknowledged {what} in this term");
-            (acknowledged < value).then(|| step.broken(path, words, Damage::MatchIndex(value)))
+            let write = step.last_write(|state| {
+                let all = state.match_indexes(servers.len());
+                all.into_iter().find(|(_, field)| field.path == path)
+            });
+            Some(Broken { write, ..step.broken(path, words, Damage::MatchIndex(value)) })
         };
         set.iter().map(|(it, field)| (*it, check(servers[*it], &field.path, field.value))).collect()
     }

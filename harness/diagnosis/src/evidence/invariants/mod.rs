@@ -14,13 +14,13 @@ mod terms;
 
 use std::ops::RangeInclusive;
 
-use lab_messages::{GroupIndex, Party};
+use lab_messages::GroupIndex;
 use lab_rules::{Trail, Violation};
 use lab_trace::line_of;
 use labrt_host::FailureKind;
 
 use self::step::{Broken, Damage, Origin};
-use super::failed_run::FailedRun;
+use super::failed_run::{FailedRun, Line};
 use crate::link::Harm;
 use crate::rule_id::RuleId::{self, *};
 
@@ -117,9 +117,9 @@ impl FailedRun<'_> {
     /// Tells its step and its sentence. Returns the line of that step.
     fn tell_broken(&mut self, broken: &Broken) -> Option<String> {
         let line = match broken.origin {
-            Origin::Section(place) => self.tell_write_of(broken.server, place, &broken.path),
+            Origin::Section(place) => self.tell_write_of(broken, place),
             Origin::Unsaved(place) => {
-                let line = self.tell_write_of(broken.server, place, &broken.path);
+                let line = self.tell_write_of(broken, place);
                 let words = format!("{} saved nothing after that change", self.name(broken.server));
                 self.tell_timeless(broken.server, words, None);
                 self.tell_restart(broken.server, broken.at, None);
@@ -134,16 +134,18 @@ impl FailedRun<'_> {
         line
     }
 
-    /// Tells the section at this place. Returns the line that has written the field `path`.
-    fn tell_write_of(&mut self, server: Party, place: usize, path: &str) -> Option<String> {
+    /// Tells the section at this place. Returns the line that has written the wrong field.
+    fn tell_write_of(&mut self, broken: &Broken, place: usize) -> Option<String> {
         let section = &self.trace.states.as_ref()?.sections[place];
         let changes = section.changes();
-        let write = changes.iter().find(|change| change.overlaps(path));
+        let change = changes.iter().find(|change| change.overlaps(&broken.path));
         // If the step should have written the field and has not, its last write is the nearest line.
         let last = section.versions.iter().rev().find_map(|version| line_of(version.place?));
-        let source = write.and_then(|change| change.source.clone()).or(last);
-        let line = self.line_in(Some(place), source.clone().into());
-        self.tell_trigger_at(server, section.trigger?, Some(line));
+        let write = broken.write.and_then(line_of);
+        let source = write.or(change.and_then(|change| change.source.clone())).or(last);
+        let line = Line { path: Some(broken.path.clone()), ..source.clone().into() };
+        let line = self.line_in(Some(place), line);
+        self.tell_trigger_at(broken.server, section.trigger?, Some(line));
         source
     }
 }

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
-use lab_trace::Section;
+use lab_trace::{Section, Version};
 use labrt_host::Place;
 
 use crate::evidence::failed_run::FailedRun;
@@ -32,6 +32,8 @@ pub(super) struct Broken {
     pub(super) origin: Origin,
     /// The path of the wrong field.
     pub(super) path: String,
+    /// The line that has written the wrong value, if a later one has written another part of that field.
+    pub(super) write: Option<Place>,
     /// Its value, and the fact that contradicts it.
     pub(super) words: String,
     pub(super) damage: Damage,
@@ -66,6 +68,15 @@ pub(super) enum Damage {
 }
 
 impl Step<'_> {
+    /// The last line after which `read` has returned another value.
+    pub(super) fn last_write<T: PartialEq>(
+        &self,
+        read: impl Fn(&PaperState<'_>) -> T,
+    ) -> Option<Place> {
+        let value = |version: &Version| read(&PaperState::of(&version.fields));
+        self.section.versions.windows(2).rfind(|pair| value(&pair[0]) != value(&pair[1]))?[1].place
+    }
+
     pub(super) fn broken(&self, path: &str, words: String, damage: Damage) -> Broken {
         Broken {
             server: self.server,
@@ -73,6 +84,7 @@ impl Step<'_> {
             term: self.term,
             origin: Origin::Section(self.place),
             path: path.to_owned(),
+            write: None,
             words,
             damage,
             until: Duration::MAX,

@@ -63,6 +63,7 @@ impl FailedRun<'_> {
             term: state.term()?.value,
             origin,
             path,
+            write: None,
             words,
             damage,
             until: Duration::MAX,
