@@ -6,9 +6,11 @@
 //! | file | invariants |
 //! |---|---|
 //! | `log` | A match index and a commit need acknowledgements. A follower keeps the entries that it has acknowledged. The commit index and the last applied index never fall. |
+//! | `saves` | An entry that a server has acknowledged or committed survives its restart. |
 //! | `terms` | The term never falls, and a vote lasts for its term, also across a restart. |
 
 mod log;
+mod saves;
 mod step;
 mod terms;
 
@@ -64,6 +66,7 @@ impl FailedRun<'_> {
         let steps = self.steps(group);
         let mut all = self.check_log(group, &steps);
         all.extend(self.check_terms(group, &steps));
+        all.extend(self.check_saves(group, &steps));
         all.retain(|broken| self.is_linked(broken, group, violation, harm));
         all.into_iter().min_by_key(|broken| broken.cause.as_deref().unwrap_or(broken).at)
     }
