@@ -19,7 +19,7 @@ from figures import publish
 from truth import Server, read_servers
 
 # These reasons only refer to other lines of the failure, or to its test.
-NO_FACT = re.compile("the (?:facts above|earlier facts) |this test targets it|the assertion names it")
+NO_FACT = re.compile("the (?:facts above|earlier facts) |this test targets it|the assertion names it|the first step of")
 # The audit can judge only sentences that name a server.
 ABOUT_SERVER = re.compile(r"\b(?:server|leader) \d")
 # It fails if it can read fewer than these shares, so that a rewording cannot switch it off.

@@ -3,7 +3,8 @@
 //! 1. An earlier latent violation, if the run links it to the failure (`earlier`). Its rules then come
 //!    before those of the failure, and the trail leads to it.
 //! 2. The rule that this violation, or else the failure itself, proves to be broken (`suspects`).
-//! 3. Guesses with a strong reason: a check has named the cause, or the trail has a strong clue.
+//! 3. The rule of the step that has violated an invariant. Then other guesses with a strong reason: a check
+//!    has named the cause, or the trail has a strong clue.
 //! 4. The other guesses. The more of trail, symptom and test point to one, the earlier it comes.
 //!
 //! In a tie, the order of the violation's own list decides (`reasons`). A rule is no guess if it has no
@@ -107,8 +108,13 @@ impl Run<'_> {
                 if let Some(fitting) = evidence.fitting_rules {
                     guesses.retain(|guess| fitting.contains(&guess.rule));
                 }
+                guesses.sort_by_key(|guess| Some(guess.rule) != evidence.rule_of_write);
                 guesses.truncate(GUESSES_MAX);
-                let known = unsaved.map(|(_, rule)| rule).or(suspects.proven);
+                let mut known = unsaved.map(|(_, rule)| rule).or(suspects.proven);
+                if self.violation().is_none() {
+                    // An assertion only notices what the wrong write has done.
+                    known = evidence.rule_of_write.or(known);
+                }
                 let likeliest = known.or(supported_guess(&guesses, breach));
                 let hint = hint(likeliest, suspects.proven, breach, evidence.advice);
                 (guesses, hint)

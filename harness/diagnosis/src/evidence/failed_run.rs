@@ -29,7 +29,9 @@ pub(crate) struct Explanation {
     /// The line of the first step that has violated an invariant.
     pub(crate) wrong_write: Option<String>,
     /// The rules that such a step can break. A guess at another one would lead away from it.
-    pub(crate) fitting_rules: Option<&'static [RuleId]>,
+    pub(crate) fitting_rules: Option<Vec<RuleId>>,
+    /// The likeliest one of them, if the kind of that step shows one.
+    pub(crate) rule_of_write: Option<RuleId>,
     pub(crate) state_gaps: Vec<String>,
     pub(crate) state_to_record: Option<Selection>,
     pub(crate) clues: Vec<Clue>,

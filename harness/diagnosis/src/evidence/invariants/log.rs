@@ -10,6 +10,7 @@ use lab_trace::{Call, Trigger};
 use super::step::{Broken, Damage, Step};
 use crate::evidence::acts::RECENTLY;
 use crate::evidence::failed_run::FailedRun;
+use crate::rule_id::RuleId::{self, *};
 
 /// The requests of leaders, by their receiver and their term.
 struct Requests<'a>(BTreeMap<(Party, u64), Vec<&'a Call>>);
@@ -121,9 +122,23 @@ impl<'a> FailedRun<'a> {
                 let all = state.match_indexes(servers.len());
                 all.into_iter().find(|(_, field)| field.path == path)
             });
-            Some(Broken { write, ..step.broken(path, words, Damage::MatchIndex(value)) })
+            let rule = if is_election { Some(E12) } else { self.rule_of_reply(step) };
+            Some(Broken { write, rule, ..step.broken(path, words, Damage::MatchIndex(value)) })
         };
         set.iter().map(|(it, field)| (*it, check(servers[*it], &field.path, field.value))).collect()
+    }
+
+    /// The rule that a step breaks if it takes too high a match index from its reply.
+    fn rule_of_reply(&self, step: &Step<'_>) -> Option<RuleId> {
+        let Some(Trigger::Reply(call)) = step.section.trigger else { return None };
+        let call = &self.trace.calls[call];
+        Some(if call.rpc.term()? < step.term {
+            R1
+        } else if call.is_accepted() {
+            C6
+        } else {
+            C5
+        })
     }
 
     /// Whether the step has counted the vote that completes a majority. It must reset all match indexes.
@@ -182,7 +197,8 @@ impl<'a> FailedRun<'a> {
         };
         let words = format!("{} is {}, but {words}", new.path, new.value);
         let broken = step.broken(&new.path, words, Damage::Entries(allowed + 1..=new.value));
-        Some(Broken { until: at + RECENTLY, ..broken })
+        let rule = if is_follower { None } else { Some(C2) };
+        Some(Broken { until: at + RECENTLY, rule, ..broken })
     }
 
     /// Only a conflict may shorten a log, and a leader's requests do not conflict with each other.
@@ -207,7 +223,7 @@ impl<'a> FailedRun<'a> {
         let again = accepted().filter(|call| Some(held) <= call.rpc.last());
         let repaired = again.filter_map(Call::answered).filter(|answered| at < *answered).min();
         let broken = step.broken(&new.path, words, Damage::Entries(last + 1..=held));
-        Some(Broken { until: repaired.unwrap_or(Duration::MAX), ..broken })
+        Some(Broken { until: repaired.unwrap_or(Duration::MAX), rule: Some(A2), ..broken })
     }
 }
 

@@ -22,7 +22,7 @@ use lab_trace::line_of;
 use labrt_host::FailureKind;
 
 use self::step::{Broken, Damage, Origin};
-use super::failed_run::{FailedRun, Line};
+use super::failed_run::{FailedRun, Line, Strength};
 use crate::link::Harm;
 use crate::rule_id::RuleId::{self, *};
 
@@ -46,11 +46,18 @@ impl FailedRun<'_> {
         self.timeline.focus_on(line.clone());
         self.timeline.settle();
         self.evidence.wrong_write = line;
-        self.evidence.fitting_rules = Some(match first.damage {
+        let fitting: &[RuleId] = match first.damage {
             Damage::Terms(_) => &OF_TERMS,
             Damage::Entries(_) | Damage::MatchIndex(_) => &OF_ENTRIES,
             Damage::Applied(_) => &OF_APPLYING,
-        });
+        };
+        self.evidence.fitting_rules = Some(fitting.iter().copied().chain(first.rule).collect());
+        self.evidence.rule_of_write = first.rule;
+        self.clue(
+            first.rule.as_slice(),
+            Strength::Strong,
+            "the first step of the trail points to it",
+        );
     }
 
     fn first_linked(&self, violation: Option<&Violation>, harm: &Harm) -> Option<Broken> {

@@ -10,6 +10,7 @@ use super::step::{Broken, Damage, Origin, Step};
 use crate::evidence::failed_run::FailedRun;
 use crate::evidence::paper_state::PaperState;
 use crate::evidence::restarts::Restored;
+use crate::rule_id::RuleId::P1;
 
 impl FailedRun<'_> {
     pub(super) fn check_saves(&self, group: GroupIndex, steps: &[Step<'_>]) -> Vec<Broken> {
@@ -56,7 +57,12 @@ impl FailedRun<'_> {
                 self.name(server)
             );
             let broken = step.broken(&log.path, words, Damage::Entries(indexes));
-            Some(Broken { origin: Origin::Unsaved(step.place), at: restart, ..broken })
+            Some(Broken {
+                origin: Origin::Unsaved(step.place),
+                at: restart,
+                rule: Some(P1),
+                ..broken
+            })
         })
     }
 

@@ -9,6 +9,7 @@ use labrt_host::Place;
 
 use crate::evidence::failed_run::FailedRun;
 use crate::evidence::paper_state::PaperState;
+use crate::rule_id::RuleId;
 
 /// A critical section that has changed the state of a Raft.
 pub(super) struct Step<'a> {
@@ -37,6 +38,8 @@ pub(super) struct Broken {
     /// Its value, and the fact that contradicts it.
     pub(super) words: String,
     pub(super) damage: Damage,
+    /// The rule that the step has most likely broken, if the kind of the step shows one.
+    pub(super) rule: Option<RuleId>,
     /// The time up to which the server itself can show the damage.
     pub(super) until: Duration,
     /// The earlier violation that this one rests on.
@@ -87,6 +90,7 @@ impl Step<'_> {
             write: None,
             words,
             damage,
+            rule: None,
             until: Duration::MAX,
             cause: None,
         }

@@ -9,6 +9,7 @@ use super::step::{Broken, Damage, Origin, Step};
 use crate::evidence::failed_run::FailedRun;
 use crate::evidence::paper_state::PaperState;
 use crate::evidence::restarts::Restored;
+use crate::rule_id::RuleId::P1;
 
 /// The path of a wrong field, the sentence about it, and its damage.
 type Finding = (String, String, Damage);
@@ -66,6 +67,7 @@ impl FailedRun<'_> {
             write: None,
             words,
             damage,
+            rule: matches!(origin, Origin::Unsaved(_)).then_some(P1),
             until: Duration::MAX,
             cause: None,
         })
