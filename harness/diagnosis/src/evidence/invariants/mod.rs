@@ -62,7 +62,7 @@ impl FailedRun<'_> {
 
     fn first_linked(&self, violation: Option<&Violation>, harm: &Harm) -> Option<Broken> {
         let is_panic = self.failure.kind == FailureKind::Panic;
-        if !self.has_shown_state() || (violation.is_none() && !is_panic) {
+        if violation.is_none() && !is_panic {
             return None;
         }
         let mut groups = self.notes.groups.iter().filter(|members| members.has_raft);
@@ -147,6 +147,13 @@ impl FailedRun<'_> {
     /// Tells the section at this place. Returns the line that has written the wrong field.
     fn tell_write_of(&mut self, broken: &Broken, place: usize) -> Option<String> {
         let section = &self.trace.states.as_ref()?.sections[place];
+        if !self.has_shown_state() {
+            // Only the line of the save is known, which all steps may share.
+            let source = self.trace.line_of_thread(self.receiver_of(section.trigger?)?);
+            let line = self.line_in(Some(place), Line::passed(source.clone()));
+            self.tell_trigger_at(broken.server, section.trigger?, Some(line));
+            return source;
+        }
         let changes = section.changes();
         let change = changes.iter().find(|change| change.overlaps(&broken.path));
         // If the step should have written the field and has not, its last write is the nearest line.
