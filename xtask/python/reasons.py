@@ -131,11 +131,6 @@ def has_got_term(server: Server, match: Match) -> bool:
     return any(scalars(it)[:1] == [match["term"]] for it in server.values("request", time_us(match)))
 
 
-@claim(rf"{SERVER} [^\n]*and then committed {INDEX}")
-def has_committed(server: Server, match: Match) -> bool:
-    return any(int(match["index"]) <= it.commit for it in server.states) or match["index"] in server.values("applied")
-
-
 @claim(rf"{SERVER} has acted as the leader since [^\n]*no entry of its own")
 def has_sent_no_own_entry(server: Server, _: Match) -> bool:
     term = server.last_led_term()

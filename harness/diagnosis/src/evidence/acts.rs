@@ -55,9 +55,6 @@ impl<'a> FailedRun<'a> {
         }
         if let Some(action) = action {
             self.note_new_snapshot(trigger, action);
-            if let ActionKind::Delivers(index) = action.kind {
-                self.note_half(action, index);
-            }
         }
         match (violation.breach, term, act) {
             (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
@@ -72,11 +69,6 @@ impl<'a> FailedRun<'a> {
             }
             (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(action),
             _ => self.note_deliveries(server, violation),
-        }
-        if A2.is_among(violation.breach.rules)
-            || [Breach::VOTE_AFTER_CRASH, Breach::VOTE_FOR_STALE_LOG].contains(&violation.breach)
-        {
-            self.explain_shorter_request(server);
         }
         let saved = last.write.and_then(|it| it.trigger);
         let triggers = earlier.into_iter().chain(saved).chain(trigger);

@@ -5,9 +5,8 @@ use std::time::Duration;
 use lab_messages::Party;
 use lab_trace::{ActionKind, Call, ServerAction, line_of};
 
-use super::failed_run::{FailedRun, Strength};
+use super::failed_run::FailedRun;
 use super::text::AT_ONCE;
-use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
     /// Tells of a crash between two saves, if the code always saves a snapshot and its state one after the
@@ -44,21 +43,6 @@ impl FailedRun<'_> {
         );
         self.tell_timeless(server, words, second.context.and_then(|it| line_of(it.place)));
         self.timeline.settle();
-    }
-
-    /// Notes a leader that applies an entry which exactly half of the servers hold.
-    pub(super) fn note_half(&mut self, action: &ServerAction, index: u64) {
-        let Some(group) = action.by.group().filter(|it| self.has_fixed_voters(*it)) else { return };
-        let brings_it = |call: &Call| call.to == action.by && Some(index) <= call.rpc.last();
-        let (holders, all) =
-            (self.holder_count(action.by, index, action.at), self.servers(group).len());
-        if self.quorum(group).is_tied_by(holders) && !self.calls().any(brings_it) {
-            let reason = format!(
-                "{} can count {holders} of {all} servers for index {index}, which is exactly half",
-                self.name(action.by)
-            );
-            self.clue(&[C2], Strength::Strong, &reason);
-        }
     }
 
     /// The number of servers that have acknowledged `index` to `leader` by this time, with itself.

@@ -30,30 +30,16 @@ impl FailedRun<'_> {
     fn note_reply(&mut self, call: &Call, action: &ServerAction) {
         let (Some(term), Some(at)) = (call.rpc.term(), call.delivered) else { return };
         let own = self.term_before(action.by, at);
-        let committed = match action.kind {
-            ActionKind::Delivers(index) => index,
-            ActionKind::Sends(sent) => self.trace.calls[sent].rpc.confirmed(),
-            _ => 0,
-        };
-        let (rules, strength, what): (&[_], _, _) = match call.rpc.last() {
-            _ if term < own => {
-                let rules: &[_] = if call.rpc.is_vote() { &[L5, R1] } else { &[R1, L5, S4] };
-                (
-                    rules,
-                    Strength::Sign,
-                    format!("had shown term {own}, and got a reply to a request of term {term}"),
-                )
-            }
-            Some(last) if last < committed && self.had_not_committed(action.by, committed, at) => {
-                let what = format!(
-                    "got a reply about the entries up to {last}, and then committed index {committed}"
-                );
-                (&[C6], Strength::Strong, what)
-            }
-
-            _ => return,
-        };
-        self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(action.by)));
+        if own <= term {
+            return;
+        }
+        let rules: &[_] = if call.rpc.is_vote() { &[L5, R1] } else { &[R1, L5, S4] };
+        let reason = format!(
+            "at {}, {} had shown term {own}, and got a reply to a request of term {term}",
+            seconds(at),
+            self.name(action.by)
+        );
+        self.clue(rules, Strength::Sign, &reason);
     }
 
     /// Whether no action of `server` before this time shows a commit of `index`.

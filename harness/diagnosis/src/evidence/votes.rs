@@ -2,11 +2,9 @@
 
 use lab_messages::{Party, Rpc};
 use lab_rules::counted;
-use lab_trace::{ActionKind, Call, Trigger};
-use labapi::SaveChange;
+use lab_trace::{ActionKind, Call};
 
-use super::failed_run::{FailedRun, Strength};
-use crate::rule_id::RuleId::A2;
+use super::failed_run::FailedRun;
 
 impl<'a> FailedRun<'a> {
     /// The granted votes of this term that have reached `candidate`, one for each voter.
@@ -53,40 +51,6 @@ impl<'a> FailedRun<'a> {
                 vote,
             );
         }
-    }
-
-    /// Tells of a save for a request whose entries `server` had all acknowledged to the same leader, with
-    /// later ones. A correct follower changes nothing then, so no restart is to blame.
-    pub(super) fn explain_shorter_request(&mut self, server: Party) {
-        let (mut held, mut found) = ((0, 0), None);
-        for action in self.actions(server) {
-            match (action.kind, action.context.map(|it| it.trigger)) {
-                (ActionKind::Answers(place), _) if self.trace.calls[place].is_accepted() => {
-                    if let Rpc::Append { term, last, .. } = self.trace.calls[place].rpc {
-                        held = held.max((term, last));
-                    }
-                }
-                (ActionKind::Saves(SaveChange::RaftState), Some(Trigger::Request(place))) => {
-                    if let Rpc::Append { term, last, .. } = self.trace.calls[place].rpc
-                        && term == held.0
-                        && last < held.1
-                    {
-                        found = Some((place, last, held.1));
-                    }
-                }
-                // It may have lost entries in the crash, and get them again.
-                (ActionKind::Restarts, _) => held = (0, 0),
-                _ => {}
-            }
-        }
-        let Some((place, last, acknowledged)) = found else { return };
-        self.tell_trigger(server, Trigger::Request(place));
-        let words = format!(
-            "{} had acknowledged index {acknowledged} in that term, and saved a new state after a request that ends at index {last}",
-            self.name(server)
-        );
-        self.clue(&[A2], Strength::Strong, &words);
-        self.tell_timeless(server, words, None);
     }
 
     /// Whether the last request that `server` has accepted or sent reaches as far as any before it. Then it had
