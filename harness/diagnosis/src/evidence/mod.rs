@@ -3,7 +3,7 @@
 //! The runner repeats a failed run, and `lab-trace` keeps what happens. `FailedRun` then follows the trail
 //! that the violation declares:
 //!
-//! * a wrong step: `acts`, `last_write`, `signs`, `roles` and `votes`
+//! * a wrong step: `acts`, `last_write`, `signs`, `split_save` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
 //! * too many messages: `traffic`
 //! * a wrong value: `writes` and `reads`
@@ -36,8 +36,8 @@ mod read_index;
 mod reads;
 mod replication;
 mod restarts;
-mod roles;
 mod signs;
+mod split_save;
 mod stuck_calls;
 mod stuck_voters;
 mod text;

@@ -85,6 +85,20 @@ impl<'a> FailedRun<'a> {
         Some(Journey { leader, term, index, since })
     }
 
+    /// The number of servers that have acknowledged `index` to `leader` by this time, with itself.
+    pub(super) fn holder_count(&self, leader: Party, index: u64, until: Duration) -> usize {
+        let acknowledges = |call: &&Call| {
+            call.from == leader
+                && Some(index) <= call.rpc.last()
+                && call.delivered.is_some_and(|at| at <= until)
+                && call.is_accepted()
+        };
+        let mut holders: Vec<Party> = self.calls().filter(acknowledges).map(|it| it.to).collect();
+        holders.sort();
+        holders.dedup();
+        holders.len() + 1
+    }
+
     /// The highest commit index that a leader of the group has sent.
     pub(super) fn commit_of(&self, group: GroupIndex) -> u64 {
         let commit = |call: &Call| match call.rpc {

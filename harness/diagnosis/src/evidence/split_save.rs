@@ -1,9 +1,7 @@
-//! A commit with too few copies, and a snapshot that is saved in two steps.
-
-use std::time::Duration;
+//! A crash between the two saves of one snapshot.
 
 use lab_messages::Party;
-use lab_trace::{ActionKind, Call, ServerAction, line_of};
+use lab_trace::{ActionKind, ServerAction, line_of};
 
 use super::failed_run::FailedRun;
 use super::text::AT_ONCE;
@@ -43,19 +41,5 @@ impl FailedRun<'_> {
         );
         self.tell_timeless(server, words, second.context.and_then(|it| line_of(it.place)));
         self.timeline.settle();
-    }
-
-    /// The number of servers that have acknowledged `index` to `leader` by this time, with itself.
-    pub(super) fn holder_count(&self, leader: Party, index: u64, until: Duration) -> usize {
-        let acknowledges = |call: &&Call| {
-            call.from == leader
-                && Some(index) <= call.rpc.last()
-                && call.delivered.is_some_and(|at| at <= until)
-                && call.is_accepted()
-        };
-        let mut holders: Vec<Party> = self.calls().filter(acknowledges).map(|it| it.to).collect();
-        holders.sort();
-        holders.dedup();
-        holders.len() + 1
     }
 }
