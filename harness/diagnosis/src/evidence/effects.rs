@@ -87,6 +87,10 @@ impl<'a> FailedRun<'a> {
         let (Some(place), Some(states)) = (place, &self.trace.states) else { return line };
         let section = &states.sections[place];
         let ran = self.lines_run(section.thread, |trigger| Some(trigger) == section.trigger);
+        let line = match line.source {
+            None if self.has_shown_state() => Line::passed(line_of(section.place)),
+            _ => line,
+        };
         Line { sections: vec![place], ran, ..line }
     }
 

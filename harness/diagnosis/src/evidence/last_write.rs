@@ -65,6 +65,7 @@ impl<'a> LastWrite<'a> {
         actions: impl Iterator<Item = &'a ServerAction>,
     ) -> Self {
         let (mut last, mut seen) = (Self::default(), Seen::default());
+        let mut last_save = None;
         for action in actions {
             let trigger = trigger_of(action, trace);
             let request = match trigger {
@@ -79,6 +80,8 @@ impl<'a> LastWrite<'a> {
             };
             if action.kind == ActionKind::Restarts {
                 last.restart = Some(action);
+                // If no save has changed the snapshot, the last one may have left it out.
+                last.write = last.write.or(last_save);
             } else if seen.is_write(state, &step, trace) && !last.goes_on_with(&step) {
                 last = Self { write: Some(step), restart: None };
             }
@@ -86,6 +89,10 @@ impl<'a> LastWrite<'a> {
                 (&mut last.write, last.restart, action.kind)
             {
                 write.is_saved |= change == SaveChange::Snapshot || !write.is_of_snapshot();
+            }
+            if state == State::Snapshot && matches!(action.kind, ActionKind::Saves(_)) {
+                // The trigger of a service's thread is only the last request before its snapshot.
+                last_save = Some(Write { action, trigger: None, request: None, is_saved: true });
             }
             seen.add(&step, trace);
             // One entry may have been on its way. After a second, the applier has taken over again.
