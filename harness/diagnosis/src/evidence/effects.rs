@@ -123,6 +123,17 @@ impl<'a> FailedRun<'a> {
         self.sections().filter(is_it).map(|(place, _)| place)
     }
 
+    /// The section in which a service has first changed its state after its Raft had got this request.
+    pub(super) fn section_of_service(&self, request: usize) -> Option<usize> {
+        let of_raft = self.trace.line_of_thread(self.trace.calls[request].handler?)?;
+        let is_it = |(_, section): &(usize, &Section)| {
+            section.trigger == Some(Trigger::Request(request))
+                && section.has_changes()
+                && !self.is_in_crate_of(section, Some(&of_raft))
+        };
+        Some(self.sections().find(is_it)?.0)
+    }
+
     pub(super) fn has_shown_state(&self) -> bool {
         self.trace.states.as_ref().is_some_and(|states| states.has_shown_state())
     }

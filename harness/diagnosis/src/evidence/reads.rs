@@ -10,7 +10,7 @@ use lab_trace::{ActionKind, Call, Operation, Query, ServerAction};
 use labapi::shard_of;
 use labgob::Value;
 
-use super::failed_run::{FailedRun, Strength};
+use super::failed_run::{FailedRun, Line, Strength};
 use super::text::span;
 use super::writes::{Logged, contains, written};
 use crate::rule_id::RuleId::*;
@@ -197,7 +197,11 @@ impl FailedRun<'_> {
             seconds(action.at)
         );
         self.clue(&[K8, M9], Strength::Sign, &words);
-        self.tell(action.by, action.at, words, None);
+        let mut line = Line::default();
+        if let ActionKind::Answers(call) = action.kind {
+            line = self.line_in(self.section_of_service(call), line);
+        }
+        self.tell(action.by, action.at, words, line);
         true
     }
 }
