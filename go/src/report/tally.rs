@@ -52,11 +52,14 @@ pub(crate) struct Cause<'a> {
 }
 
 impl Cause<'_> {
-    /// Whether both have begun with the same wrong write, or else with the same violation.
+    /// Whether both have begun with the same wrong write, or else with the same panic or violation.
     fn is_same_defect(&self, other: &Self) -> bool {
         let [own, other] = [self, other].map(|cause| &cause.example.failure);
         if let (Some(own), Some(other)) = (&own.wrong_write, &other.wrong_write) {
             return own == other;
+        }
+        if own.panicked_at.is_some() && own.panicked_at == other.panicked_at {
+            return true;
         }
         let [own_kind, other_kind] =
             [own, other].map(|it| it.origin_kind.as_ref().or(it.kind.as_ref()));

@@ -106,3 +106,20 @@ fn a_defect_that_is_both_a_bug_and_a_risk_is_listed_once() {
     };
     assert_eq!([cause_count("raft/log.go:7"), cause_count("raft/log.go:9")], [1, 2]);
 }
+
+#[test]
+fn a_panic_among_real_servers_and_against_scripted_peers_is_listed_once() {
+    let cause_count = |line_of_risk: &str| {
+        let panic = |line: &str| Failure {
+            panicked_at: Some(line.to_owned()),
+            ..Failure::new("", Outcome::Fail, "").with_kind(FailureKind::Panic)
+        };
+        let minor = Minor { kind: MinorKind::Scripted, rules: Vec::new(), risk: String::new() };
+        let risk = Failure { minor: Some(minor), ..panic(line_of_risk) };
+        let test = |name| TESTS.iter().find(|test| test.name == name).expect("a test");
+        let runs =
+            [(test("2B::rejoin"), 1, panic("raft/log.go:7")), (test("2X::vouched"), 1, risk)];
+        decisions(&runs).1.len()
+    };
+    assert_eq!([cause_count("raft/log.go:7"), cause_count("raft/log.go:9")], [1, 2]);
+}
