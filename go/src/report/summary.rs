@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use console::style;
-use lab_record::{FactKind, Failure, counted};
+use lab_record::{FactKind, Failure, Parameter, counted};
 use lab_tests::{TESTS, Test};
 
 use super::lab_only::lab_only;
@@ -112,6 +112,7 @@ fn in_brief(
             lines.extend(facts.take(FACTS_MAX).map(|it| it.words.trim().to_owned()));
         }
     }
+    lines.extend(needed_parameters(&failure));
     lines.extend(failure.origin.iter().map(|origin| format!("earlier {origin}")));
     if let Some(excerpt) = failure.code.first() {
         let function =
@@ -131,6 +132,19 @@ fn in_brief(
     lines
 }
 
+/// The parameters without which the same run passes. They are often the best clue.
+fn needed_parameters(failure: &Failure) -> impl Iterator<Item = String> {
+    failure.parameters.iter().filter(|it| it.is_needed).map(|Parameter { name, value, .. }| {
+        if name != "servers" {
+            format!("needs   an unusual value of the parameter \"{name}\"")
+        } else if value % 2 == 0 {
+            format!("needs   {value} servers, an even number")
+        } else {
+            format!("needs   {}", counted(value, "server", "servers"))
+        }
+    })
+}
+
 fn failed_tests(tally: &Tally, cause: &Cause<'_>) -> String {
     let mut counts = BTreeMap::<&str, u64>::new();
     for run in &cause.members {
@@ -146,4 +160,21 @@ fn failed_tests(tally: &Tally, cause: &Cause<'_>) -> String {
         names.push(format!("and {} more", counts.len() - NAMES_MAX));
     }
     names.join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lines(value: u64, is_needed: bool) -> Vec<String> {
+        let parameters = vec![Parameter { name: "servers".to_owned(), value, is_needed }];
+        needed_parameters(&Failure { parameters, ..Failure::default() }).collect()
+    }
+
+    #[test]
+    fn a_size_is_named_only_if_the_failure_needs_it() {
+        assert_eq!(lines(4, true), ["needs   4 servers, an even number"]);
+        assert_eq!(lines(7, true), ["needs   7 servers"]);
+        assert_eq!(lines(4, false), [""; 0]);
+    }
 }
