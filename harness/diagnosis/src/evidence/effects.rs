@@ -263,13 +263,19 @@ pub(super) fn with_changes(mut fact: Fact, changes: Vec<FieldChange>) -> Fact {
         };
         let has_room =
             is_of_paper(&change.name) || fact.changes.iter().filter(is_rival).count() < OTHERS_MAX;
-        if has_room && fact.changes.len() < CHANGES_MAX {
+        let is_copy = fact.changes.iter().any(|known| is_copy_of(&change, known));
+        if has_room && !is_copy && fact.changes.len() < CHANGES_MAX {
             fact.changes.push(change);
         } else {
             fact.changes_left_out += 1;
         }
     }
     fact
+}
+
+/// For example, `saved.current_term` may follow `current_term`.
+fn is_copy_of(change: &FieldChange, known: &FieldChange) -> bool {
+    change.name.ends_with(&format!(".{}", known.name)) && change.after == known.after
 }
 
 /// The field of the state itself that has changed.

@@ -18,8 +18,7 @@ const DEPTH_MAX: usize = 3;
 
 /// Whether this is the path of a field of the paper, or of a part of it.
 pub(super) fn is_of_paper(path: &str) -> bool {
-    let first = path.split(['.', '[']).next().unwrap_or_default();
-    SHOWN_FIRST.iter().any(|name| is_named(first, name))
+    path.split(['.', '[']).any(|part| SHOWN_FIRST.iter().any(|name| is_named(part, name)))
 }
 
 fn is_named(field: &str, name: &str) -> bool {
@@ -180,6 +179,12 @@ mod tests {
         assert_eq!(term("epoch: 3"), None);
         assert_eq!(term("term: 3, voted_for: None").map(|it| it.1), Some(3));
         assert_eq!(term("base: Entry { term: 3 }, voted_for: None"), None);
+    }
+
+    #[test]
+    fn a_field_of_the_paper_may_be_in_a_struct() {
+        assert!(is_of_paper("durable.log.entries") && is_of_paper("peers[1].next_index"));
+        assert!(!is_of_paper("peers[1].deadline"));
     }
 
     #[test]
