@@ -118,12 +118,14 @@ impl RuleText {
 }
 
 impl Fact {
-    /// A step of the trail: its sentence, and a row for each change.
-    fn in_lines(&self) -> Vec<String> {
+    /// A step of the trail: its sentence, and a row for each change. It does not repeat the line of the
+    /// step `before` it.
+    fn in_lines(&self, before: Option<&Self>) -> Vec<String> {
         const NAME_COLUMNS_MAX: usize = 30;
         let names = self.changes.iter().map(|change| change.name.chars().count());
         let columns = names.max().unwrap_or(0).min(NAME_COLUMNS_MAX);
-        let mut lines = vec![self.with_source()];
+        let has_same_line = before.is_some_and(|before| before.source == self.source);
+        let mut lines = vec![if has_same_line { self.to_string() } else { self.with_source() }];
         for FieldChange { name, before, after, .. } in &self.changes {
             let row = format!("  {name:columns$}  {before} -> {after}");
             if INDENT + row.chars().count() <= WIDTH {
@@ -174,6 +176,11 @@ impl Failure {
         self.origin_identity() == Some(violation.identity())
     }
 
+    fn trail_lines(&self) -> impl Iterator<Item = String> {
+        let before = std::iter::once(None).chain(self.trail.iter().map(Some));
+        self.trail.iter().zip(before).flat_map(|(step, before)| step.in_lines(before))
+    }
+
     fn step_lines(&self) -> impl Iterator<Item = String> {
         let left_out = match self.steps_left_out {
             0 => None,
@@ -197,7 +204,7 @@ impl fmt::Display for Failure {
         for violation in origins {
             lines.extend(labelled("earlier", violation.in_lines()));
         }
-        lines.extend(labelled("trail", self.trail.iter().flat_map(Fact::in_lines)));
+        lines.extend(labelled("trail", self.trail_lines()));
         lines.extend(labelled_verbatim("code", self.code.iter().flat_map(Excerpt::in_lines)));
         lines.extend(labelled("state", &self.state_gaps));
         lines.extend(labelled("steps", self.step_lines()));
