@@ -1,6 +1,6 @@
 //! Turns the recorded states into the updates of a picture.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lab_messages::Party;
 use lab_picture::{StateUpdate, UpdateKind, micros};
@@ -51,6 +51,16 @@ impl Drawing<'_> {
                 }
                 known = Some(fields);
             }
+        }
+        if let Some(ended) = history.ended {
+            let states = BTreeSet::from_iter(updates.iter().map(|it| (it.lane, it.state.clone())));
+            updates.extend(states.into_iter().map(|(lane, state)| StateUpdate {
+                at: micros(ended),
+                lane,
+                state,
+                kind: UpdateKind::Unknown,
+                ..StateUpdate::default()
+            }));
         }
         updates.sort_by_key(|update| update.at);
         updates

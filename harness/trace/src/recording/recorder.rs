@@ -88,7 +88,11 @@ impl Recorder {
         change: impl FnOnce(&mut StateHistory, Option<Trigger>) -> R,
     ) -> Option<R> {
         let Sources { trace, journal, .. } = &mut *self.0.lock();
-        if trace.is_over || !trace.is_whole() || trace.states.is_none() {
+        if trace.is_over || trace.states.is_none() {
+            return None;
+        }
+        if !trace.is_whole() {
+            trace.states.as_mut()?.ended.get_or_insert_with(now);
             return None;
         }
         journal.take().into_iter().for_each(|entry| trace.read(entry));

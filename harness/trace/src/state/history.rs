@@ -30,6 +30,8 @@ pub struct StateHistory {
     pub failures: BTreeMap<Place, Vec<Undescribed>>,
     /// The lines that a guest has run, in the order of time.
     pub paths: Vec<Path>,
+    /// The time from which nothing is recorded, because the trace is full.
+    pub ended: Option<Duration>,
     /// Most paths repeat, so they share their lines.
     known_lines: BTreeSet<Arc<[Place]>>,
     /// The places in `states`, by the runtime's numbers.
