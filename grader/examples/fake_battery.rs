@@ -109,7 +109,9 @@ fn act(asked: Ordered) {
         }
         "bends_a5" => complete(asked, minor_failure("A5")),
         "fails" => complete(asked, failure()),
-        "has_a_stuck_debug" if asked.order().without_state => complete(asked, failure()),
+        "has_a_stuck_debug" | "has_a_slow_debug" if asked.order().without_state => {
+            complete(asked, failure())
+        }
         "has_a_stuck_debug" | "always_claims_a_stuck_debug" => {
             std::process::exit(lab_record::STUCK_IN_DEBUG);
         }
@@ -232,7 +234,7 @@ fn misbehave(does: &str, asked: Ordered) {
         }
         "aborts" => std::process::abort(),
         "panics" => panic!("index out of bounds"),
-        "hangs" => forever(),
+        "hangs" | "has_a_slow_debug" => forever(),
         "loops" => loop {
             std::hint::black_box(does);
         },

@@ -17,7 +17,7 @@ use crate::lab::points::RunLimits;
 use crate::run::plan::Run;
 use crate::run::report::RunReport;
 use crate::run::resources::Watch;
-use crate::run::series::Series;
+use crate::run::series::{Series, Unfinished};
 use crate::run::slowness::may_be_too_slow;
 use crate::run::supervise::{EndedRun, Output, Process, RunEnd, again_while_refused, supervise};
 use crate::run::verdict::{judge, not_started};
@@ -105,18 +105,20 @@ impl Runner {
     /// Does one run in a process of its own, and judges it. Returns `None` if the user interrupted
     /// it.
     pub(crate) fn make(&self, battery: &Path, run: &Run, purpose: Purpose) -> Option<FinishedRun> {
-        if run.clock == Clock::Virtual
-            && !interrupted()
-            && let Some(finished) = self.make_in_series(battery, run, purpose)
-        {
-            return Some(finished);
+        let mut order = self.order(run, purpose);
+        if run.clock == Clock::Virtual && !interrupted() {
+            match self.make_in_series(battery, run, purpose) {
+                Ok(finished) => return Some(finished),
+                // A second try with state would only reach that limit again.
+                Err(why) => order.without_state = why == Unfinished::AtLimit,
+            }
         }
         if run.clock == Clock::Real {
             // These runs come last, and need the open files of the series that wait.
             let idle = std::mem::take(&mut *self.idle.lock());
             drop(idle);
         }
-        self.make_alone(battery, run, purpose)
+        self.make_by_order(battery, run, &order)
     }
 
     /// Does the same in a sandbox of its own. Only then the result has what the run printed.
@@ -126,12 +128,15 @@ impl Runner {
         run: &Run,
         purpose: Purpose,
     ) -> Option<FinishedRun> {
+        self.make_by_order(battery, run, &self.order(run, purpose))
+    }
+
+    fn make_by_order(&self, battery: &Path, run: &Run, order: &Order) -> Option<FinishedRun> {
         if interrupted() {
             return None;
         }
-        let order = self.order(run, purpose);
-        match self.run(battery, &order) {
-            Ok(ended) => finished(run, &order, ended).map(|it| self.with_replay_flag(it)),
+        match self.run(battery, order) {
+            Ok(ended) => finished(run, order, ended).map(|it| self.with_replay_flag(it)),
             Err(error) => {
                 let ended = EndedRun::default();
                 let report = RunReport::new(run, not_started(run, &error), &ended);
@@ -141,17 +146,22 @@ impl Runner {
         }
     }
 
-    /// Does a run in a series that waits, or in a new one. `None` if that is not possible, or if the
-    /// run left no record.
-    fn make_in_series(&self, battery: &Path, run: &Run, purpose: Purpose) -> Option<FinishedRun> {
+    /// Does a run in a series that waits, or in a new one.
+    fn make_in_series(
+        &self,
+        battery: &Path,
+        run: &Run,
+        purpose: Purpose,
+    ) -> Result<FinishedRun, Unfinished> {
         let order = self.order(run, purpose);
         let waiting = self.idle.lock().pop();
         let waiting = waiting.filter(|series| series.battery == battery);
-        let mut series = waiting.or_else(|| self.new_series(battery).ok())?;
+        let mut series = waiting.map_or_else(|| self.new_series(battery), Ok)?;
         let ended = series.run(&order)?;
         *self.cpu.lock().entry(Some(order.clock)).or_default() += ended.used.cpu;
         self.idle.lock().push(series);
-        finished(run, &order, ended).map(|it| self.with_replay_flag(it))
+        let finished = finished(run, &order, ended).ok_or(Unfinished::Other)?;
+        Ok(self.with_replay_flag(finished))
     }
 
     fn with_replay_flag(&self, mut finished: FinishedRun) -> FinishedRun {
@@ -179,10 +189,14 @@ impl Runner {
     /// An error means that no process could be started.
     pub(super) fn run(&self, battery: &Path, order: &Order) -> io::Result<EndedRun> {
         let ended = self.run_once(battery, order)?;
-        let is_stuck =
-            matches!(ended.end, RunEnd::ByItself(end) if end.code() == Some(STUCK_IN_DEBUG));
-        // Under the real clock, no state is recorded, and a second try could get another verdict.
-        if !is_stuck || !ended.record.is_empty() || order.clock == Clock::Real {
+        // The replay of a failure shares its process and its limits, and its state must decide no verdict.
+        let has_recorded_state = order.clock == Clock::Virtual && !order.without_state;
+        let may_be_stopped_by_state = match ended.end {
+            RunEnd::ByItself(status) => status.code() == Some(STUCK_IN_DEBUG),
+            RunEnd::AtLimit(_) => true,
+            RunEnd::AfterItsRecord | RunEnd::Interrupted => false,
+        };
+        if !(has_recorded_state && may_be_stopped_by_state && ended.record.is_empty()) {
             return Ok(ended);
         }
         let mut order = order.clone();

@@ -2,14 +2,14 @@
 //! which `lab_record` starts: a new sandbox takes longer than most runs.
 
 use std::fs;
-use std::io::Write;
+use std::io::{self, Write};
 use std::path::PathBuf;
 
 use lab_record::Order;
 use tempfile::TempDir;
 
 use crate::run::resources::Usage;
-use crate::run::supervise::{EndedRun, Process};
+use crate::run::supervise::{EndedRun, Process, RunEnd};
 use crate::sandbox::Job;
 
 /// A battery that waits for orders.
@@ -21,19 +21,37 @@ pub(super) struct Series {
     pub(super) home: TempDir,
 }
 
+/// The reason why a series has not finished a run. It is over then.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unfinished {
+    AtLimit,
+    /// The run left no record or did not end after it, or the user has interrupted. A run in a sandbox of
+    /// its own shows which of these it was.
+    Other,
+}
+
+impl From<io::Error> for Unfinished {
+    fn from(_: io::Error) -> Self {
+        Self::Other
+    }
+}
+
 impl Series {
-    /// Does one run. `None` if it left no record, if it reached a limit or did not end after its
-    /// record, or if the user interrupts. A run in a sandbox of its own then shows which of these it
-    /// was. The series is over.
-    pub(super) fn run(&mut self, order: &Order) -> Option<EndedRun> {
-        if fs::read_dir(self.home.path()).ok()?.next().is_some() {
-            return None; // an earlier run has left files, and each run finds an empty folder
+    /// Does one run.
+    pub(super) fn run(&mut self, order: &Order) -> Result<EndedRun, Unfinished> {
+        if fs::read_dir(self.home.path())?.next().is_some() {
+            // An earlier run has left files, and each run finds an empty folder.
+            return Err(Unfinished::Other);
         }
         let (since, mut record) = (self.process.now(), Vec::new());
-        self.process.input.as_mut()?.write_all(order.to_lines().as_bytes()).ok()?;
-        let stopped = self.process.follow(&self.job, &since, &mut record).ok()?;
-        if stopped.is_some() || record.is_empty() || self.process.child.has_ended().ok()? {
-            return None;
+        let input = self.process.input.as_mut().ok_or(Unfinished::Other)?;
+        input.write_all(order.to_lines().as_bytes())?;
+        let stopped = self.process.follow(&self.job, &since, &mut record)?;
+        if let Some(RunEnd::AtLimit(_)) = stopped {
+            return Err(Unfinished::AtLimit);
+        }
+        if stopped.is_some() || record.is_empty() || self.process.child.has_ended()? {
+            return Err(Unfinished::Other);
         }
         let memory_bytes = self.process.memory_bytes();
         let used = Usage {
@@ -42,6 +60,6 @@ impl Series {
             memory_bytes_max: memory_bytes,
             ..Usage::default()
         };
-        Some(EndedRun { record, wall: since.at.elapsed(), used, ..EndedRun::default() })
+        Ok(EndedRun { record, wall: since.at.elapsed(), used, ..EndedRun::default() })
     }
 }

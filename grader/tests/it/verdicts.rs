@@ -38,6 +38,11 @@ fn a_stuck_debug_costs_no_verdict_and_its_exit_code_gains_none() {
 }
 
 #[test]
+fn a_limit_that_only_the_replay_with_state_reaches_changes_no_verdict() {
+    assert_run("has_a_slow_debug", 1, "0 passed, 1 failed");
+}
+
+#[test]
 fn that_exit_code_gains_no_second_try_under_the_real_clock() {
     let output = Fixture::new(&["has_a_stuck_debug"]).run(&["--clock", "real", "--runs", "1"]);
     assert_eq!(output.counts(), "1 run: 0 passed, 1 aborted", "{}", output.out);

@@ -52,7 +52,9 @@ impl Runner<'_> {
             return without_state(None);
         }
         if !self.test.records_state {
-            return without_state(Some("its `Debug` never returns, or calls itself without end"));
+            return without_state(Some(
+                "a first try got stuck or reached a limit; is your `Debug` slow or endless?",
+            ));
         }
         if STEPS_WITH_STATE_MAX < run.steps {
             return without_state(Some("the run has too many steps"));

@@ -60,5 +60,5 @@ fn the_verdict_stays(submission: &str) {
     let ran = ProcessOutput::from(output.expect("this binary can be run"));
     let out = &ran.ends_with(101).out;
     assert!(out.contains("2B::basic_agree FAIL  ") && out.contains("\ntrail "), "{out}");
-    assert!(out.contains("its `Debug` never returns"), "{out}");
+    assert!(out.contains("is your `Debug` slow or endless?"), "{out}");
 }
