@@ -57,6 +57,7 @@ pub(crate) const NEXTEST: Tool = Tool::Conda("cargo-nextest");
 pub(crate) const OLDEST_GO: Tool = Tool::Go("1.22");
 pub(crate) const NEWEST_GO: Tool = Tool::Go("1.26");
 pub(crate) const PERF: Tool = Tool::Program("perf", "linux-perf");
+pub(crate) const TIME: Tool = Tool::Program("time", "time");
 pub(crate) const CURL: Tool = Tool::Program("curl", "curl");
 pub(crate) const WRK: Tool = Tool::Program("wrk", "wrk");
 pub(crate) const CROSS_RUST: Tool =
@@ -81,7 +82,7 @@ const FOR_TESTS: &[Tool] = &[
     Tool::Program("zip", "zip"),
 ];
 const FOR_BOOK: &[Tool] = &[Tool::Conda("mdbook"), Tool::Conda("lychee")];
-const FOR_BENCHMARKS: &[Tool] = &[PERF, CURL, WRK, Tool::Conda("etcd")];
+const FOR_BENCHMARKS: &[Tool] = &[PERF, TIME, CURL, WRK, Tool::Conda("etcd")];
 const FOR_PLATFORMS: &[Tool] = &[
     // Debian's own compiler has the standard library for AArch64, and its source for Windows.
     Tool::Packages("cargo-web rustc-web rust-web-src libstd-rust-web-dev:arm64"),

@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use xshell::Shell;
 
 use super::driver::Bench;
-use super::{checkout, handout, large_store, search, serve};
+use super::{checkout, handout, large_store, search, serve, state};
 use crate::figures::Figures;
 use crate::steps;
 
@@ -24,6 +24,7 @@ const STEPS: &[Step] = &[
     Step::new("handout::run-3", "3A and 3B in a release build", handout::run_3),
     Step::new("search::cost", "the randomized tests of a grading", search::cost),
     Step::new("search::catch", "the time until they catch a rare mutant", search::catch),
+    Step::new("state", "the time and space of real state in reports", state::measure),
     Step::new("lab5", "a grading of lab 5, against one of lab 2", checkout::lab5),
     Step::new("checker", "the linearizability checker", checkout::checker),
     Step::new("serve::etcd", "three real servers, against etcd", serve::measure),

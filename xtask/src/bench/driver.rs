@@ -58,6 +58,16 @@ impl<'a> Bench<'a> {
         println!("  {}", self.compare(&self.baseline.clone(), what, seconds, target));
     }
 
+    /// The same for a size in bytes, which may grow by `added_max`.
+    pub(super) fn report_growth(&mut self, what: &str, bytes: Pair<f64>, added_max: f64) {
+        let [theirs, ours] = bytes;
+        self.figures.fact(what, format!("{:.1} MB", ours / 1e6));
+        println!("  {:+.1} MB against {}", (ours - theirs) / 1e6, self.baseline);
+        if added_max < ours - theirs {
+            self.missed.push(what.to_owned());
+        }
+    }
+
     pub(super) fn report_against(
         &mut self,
         peer: &str,
@@ -149,7 +159,9 @@ mod tests {
         for (what, seconds) in [("met", [10., 10.4]), ("slow", [10., 10.6]), ("none", [0., 0.])] {
             bench.report(what, seconds, 1.05);
         }
-        assert_eq!(bench.missed, ["slow", "none"]);
+        bench.report_growth("small", [5., 7.], 2.);
+        bench.report_growth("large", [5., 8.], 2.);
+        assert_eq!(bench.missed, ["slow", "none", "large"]);
         bench.report_against("etcd", "peer", [10., 5.], 1.0);
         let published = serde_json::to_string(&bench.figures)?;
         assert!(published.contains("5.0 CPU s, 0.50 times that of etcd"), "{published}");

@@ -9,5 +9,6 @@ mod handout;
 mod large_store;
 mod search;
 mod serve;
+mod state;
 
 pub(crate) use command::{Args, publish};
