@@ -189,7 +189,7 @@ fn is_in_name(symbol: char) -> bool {
 }
 
 /// The names before a parenthesis, and those after `::`, which a line may pass as a function.
-fn calls_in(line: &str) -> BTreeSet<&str> {
+pub(super) fn calls_in(line: &str) -> BTreeSet<&str> {
     let called = line.split('(').rev().skip(1);
     let called = called.filter_map(|before| before.rsplit(|symbol| !is_in_name(symbol)).next());
     let passed = line.split("::").skip(1);

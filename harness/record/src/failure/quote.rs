@@ -111,7 +111,7 @@ impl Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Beginning, Fact, FieldChange};
+    use crate::{Beginning, Fact, FieldChange, Link};
 
     /// `lock` is at line 2, and `handle` locks at line 5 and ends at line 46.
     fn source() -> String {
@@ -198,6 +198,24 @@ mod tests {
     fn a_callee_in_rust_comes_before_a_function_that_only_calls_it_and_before_a_wrapper() {
         assert_eq!(functions_after(5), ["adopt", "handle"]);
         assert_eq!(functions_after(2), ["adopt", "handle", "update"]);
+    }
+
+    #[test]
+    fn a_function_that_has_only_waited_for_a_reply_comes_last_and_a_distant_one_is_left_out() {
+        let source = "func send() {\n\tcall()\n}\nfunc onReply() {\n\tterm = 1\n}\n\
+                      func clone() {\n\ta()\n\tb()\n\tc()\n}\n";
+        let line = |number| Some(format!("raft/a.go:{number}"));
+        let step = Fact {
+            source: line(2),
+            link: Link::Next,
+            changes: vec![FieldChange { source: line(5), ..FieldChange::default() }],
+            lines_run: [("raft/a.go".to_owned(), vec![2, 5, 8, 9, 10])].into(),
+            ..Fact::default()
+        };
+        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        failure.quote(|_| Some(source.to_owned()));
+        let functions = Vec::from_iter(failure.code.iter().flat_map(|it| &it.function));
+        assert_eq!(functions, ["onReply", "send"]);
     }
 
     #[test]

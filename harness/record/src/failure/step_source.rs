@@ -1,6 +1,6 @@
 //! The source of one step of a trail, with marks at the lines that have changed the state.
 
-use super::callees::Functions;
+use super::callees::{Functions, calls_in};
 use super::change::FieldChange;
 use super::data::{Beginning, Fact, Link};
 use super::excerpt::Excerpt;
@@ -34,7 +34,9 @@ fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) 
         .iter()
         .flat_map(|(file, lines)| lines.iter().map(move |it| format!("{file}:{it}")));
     let ran = Vec::from_iter(ran);
-    marks.extend(calls_of(&marks, &ran, read));
+    // The caller of a setter has made the decision, so it comes before the other writes.
+    let after_first = marks.len().min(1);
+    marks.splice(after_first..after_first, calls_of(&marks, &ran, read));
 
     let mut excerpts: Vec<Excerpt> = Vec::new();
     for line in [place].into_iter().chain(marks.iter().chain(&ran).map(String::as_str)) {
@@ -49,11 +51,20 @@ fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) 
         excerpt.marked.dedup();
         excerpt.keep_path(&step.lines_run);
     }
+    let is_central = |excerpt: &Excerpt| excerpt.place == place || !excerpt.marked.is_empty();
+    let central = Vec::from_iter(excerpts.iter().filter(|it| is_central(it)).cloned());
     excerpts.retain(|excerpt| {
         let shown = excerpt.lines.len() - excerpt.omitted.len();
-        excerpt.place == place || !excerpt.marked.is_empty() || LINES_MIN <= shown
+        is_central(excerpt) || LINES_MIN <= shown && is_called_by(excerpt, &central)
     });
-    if let [first, second, ..] = &mut excerpts[..]
+    if step.link == Link::Next
+        && let [first, _, ..] = &excerpts[..]
+        && first.marked.is_empty()
+        && !marks.is_empty()
+    {
+        // It has only waited for the reply.
+        excerpts.rotate_left(1);
+    } else if let [first, second, ..] = &mut excerpts[..]
         && first.marked.is_empty()
         && !first.is_path
     {
@@ -68,14 +79,19 @@ fn calls_of(writes: &[String], ran: &[String], read: Read<'_>) -> Vec<String> {
     let Some(callee) = writes.first().and_then(|write| Excerpt::of(write, read)?.function) else {
         return Vec::new();
     };
-    let calls = [format!(".{callee}("), format!(" {callee}(")];
     let is_call = |line: &&String| {
-        Excerpt::of(line, read).is_some_and(|excerpt| {
-            let code = format!(" {}", excerpt.own_line().unwrap_or_default());
-            calls.iter().any(|call| code.contains(call))
-        })
+        Excerpt::of(line, read).is_some_and(|it| calls(it.own_line().unwrap_or_default(), &callee))
     };
     ran.iter().filter(is_call).cloned().collect()
+}
+
+fn is_called_by(callee: &Excerpt, callers: &[Excerpt]) -> bool {
+    let mut lines = callers.iter().flat_map(|caller| &caller.lines);
+    callee.function.as_ref().is_some_and(|name| lines.any(|line| calls(line, name)))
+}
+
+fn calls(line: &str, function: &str) -> bool {
+    calls_in(line).contains(function)
 }
 
 /// Adds the functions on the way from each of these `changes` to its assignment.
