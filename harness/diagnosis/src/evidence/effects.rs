@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use lab_messages::Rpc;
 use lab_record::places::are_of_one_crate;
 use lab_record::{Beginning, Fact, FieldChange, Link};
 use lab_trace::{ActionKind, Section, ServerAction, Trigger, line_of};
@@ -11,6 +12,7 @@ use labrt_host::watch::{DESCRIPTION_BYTES_MAX, Undescribed};
 
 use super::failed_run::{FailedRun, Line};
 use super::paper_state::is_of_paper;
+use crate::link::Harm;
 
 /// A step shows only this many changes.
 const CHANGES_MAX: usize = 5;
@@ -231,7 +233,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Says what the report lacks of the state, and what a second replay should record.
-    pub(super) fn note_state_gaps(&mut self) {
+    pub(super) fn note_state_gaps(&mut self, harm: &Harm) {
         let Some(states) = &self.trace.states else { return };
         for (place, failures) in &states.failures {
             let why = if failures.contains(&Undescribed::Fails) {
@@ -249,8 +251,26 @@ impl<'a> FailedRun<'a> {
                 recorded.count(),
                 states.counting().count()
             ));
-            self.evidence.state_to_record = Some(states.plan(&self.told_sections, self.at));
+            let related = harm.index.map_or(Vec::new(), |index| self.sections_about(index));
+            self.evidence.state_to_record =
+                Some(states.plan(&self.told_sections, &related, self.at));
         }
+    }
+
+    /// The sections that can have stored, counted or cut the entry at `index`: from its first request on,
+    /// those for each AppendEntries that begins before it.
+    fn sections_about(&self, index: u64) -> Vec<usize> {
+        let entries = self.trace.entries.iter().filter(|((_, at, _), _)| *at == index);
+        let Some(first_sent) = entries.map(|(_, entry)| entry.at).min() else { return Vec::new() };
+        let is_about_it = |(_, section): &(usize, &Section)| match section.trigger {
+            Some(Trigger::Request(call) | Trigger::Reply(call)) => {
+                first_sent <= section.began
+                    && self.trace.calls[call].is_accepted()
+                    && matches!(self.trace.calls[call].rpc, Rpc::Append { prev, .. } if prev < index)
+            }
+            _ => false,
+        };
+        self.sections().filter(is_about_it).map(|(place, _)| place).collect()
     }
 }
 

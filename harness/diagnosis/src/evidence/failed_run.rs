@@ -132,7 +132,7 @@ impl Explanation {
             None if failure.kind == FailureKind::DeadlockCycle => run.focus_on_holder(),
             None => {}
         }
-        run.note_state_gaps();
+        run.note_state_gaps(&harm);
         let (trail, focus) = run.timeline.finish();
         Some(Self { trail, focus, ..run.evidence })
     }

@@ -12,7 +12,7 @@ use super::section::Section;
 const FIRST_BYTES: usize = 6 << 20;
 /// It grows by this much with each section. So the first replay still samples the size of the states.
 const BYTES_PER_SECTION: usize = 32;
-/// The second replay plans this much for the servers on the trail, and as much for the end of the run.
+/// The second replay plans this much for each of three groups of sections. See [`plan`].
 const PLANNED_BYTES: usize = 4 << 20;
 /// The plan rests on estimates. This is the real limit.
 const SECOND_BYTES: usize = 32 << 20;
@@ -56,23 +56,26 @@ impl Budget {
     }
 }
 
-/// Adds to the `selected` sections the last suspect ones, and then the last ones of all. Only those that
-/// are in time count.
+/// Adds to the `selected` sections the first `related` ones, the last suspect ones, and the last ones of all.
+/// Only those that are in time count.
 pub(super) fn plan(
     sections: &[Section],
     mut selected: BTreeSet<usize>,
+    related: &[usize],
     is_suspect: impl Fn(&Section) -> bool,
     is_in_time: impl Fn(&Section) -> bool,
 ) -> Selection {
     let costs = estimated_bytes(sections);
-    let filters: [&dyn Fn(&Section) -> bool; 2] = [&is_suspect, &|_| true];
-    for filter in filters {
+    let from_last = Vec::from_iter((0..sections.len()).rev());
+    let suspects =
+        Vec::from_iter(from_last.iter().copied().filter(|it| is_suspect(&sections[*it])));
+    for group in [related, &suspects, &from_last] {
         let mut planned = 0;
-        for (place, section) in sections.iter().enumerate().rev() {
+        for &place in group {
             if PLANNED_BYTES < planned {
                 break;
             }
-            if is_in_time(section) && filter(section) && selected.insert(place) {
+            if is_in_time(&sections[place]) && selected.insert(place) {
                 planned += costs[place];
             }
         }

@@ -252,8 +252,9 @@ impl StateHistory {
         })
     }
 
-    /// The selection for a second replay: the `needed` sections, and the last ones up to `until`.
-    pub fn plan(&self, needed: &BTreeSet<usize>, until: Duration) -> Selection {
+    /// The selection for a second replay: the `needed` sections, the first `related` ones, and the last
+    /// ones up to `until`.
+    pub fn plan(&self, needed: &BTreeSet<usize>, related: &[usize], until: Duration) -> Selection {
         let machine = |section: &Section| self.states[section.state].machine;
         let suspects = BTreeSet::from_iter(needed.iter().map(|it| machine(&self.sections[*it])));
         let mut selected = needed.clone();
@@ -265,6 +266,6 @@ impl StateHistory {
             }
         }
         let is_suspect = |section: &Section| suspects.contains(&machine(section));
-        plan(&self.sections, selected, is_suspect, |section| section.began <= until)
+        plan(&self.sections, selected, related, is_suspect, |section| section.began <= until)
     }
 }
