@@ -146,7 +146,7 @@ fn a_report_begins_with_the_handler_that_made_the_wrong_state() {
 fn first_failure(mutant: &str, test: &str) -> serde_json::Value {
     let _turn = TURN.lock();
     let folder = "target/results/first-steps";
-    grade(&["mutants", mutant, "--tests", test, "--reports", folder]);
+    grade(&["mutants", mutant, "--tests", test, "--seeds", "5", "--reports", folder]);
     let text = fs::read(root().join(folder).join(format!("{mutant}.json"))).expect("a report");
     let mut report: serde_json::Value = serde_json::from_slice(&text).expect("JSON");
     report["causes"][0]["example"].take()
@@ -159,6 +159,33 @@ fn a_trail_begins_where_an_invariant_first_fails() {
     assert!(wrong_write.starts_with("raft/src/election.rs:"), "{failure:#}");
     assert_eq!(failure["trail"][0]["source"], wrong_write, "{failure:#}");
     assert!(failure["trail"][0]["changes"].to_string().contains("match_index"), "{failure:#}");
+}
+
+/// The functions that a failure quotes.
+fn quoted(failure: &serde_json::Value) -> Vec<&str> {
+    let code = failure["code"].as_array().expect("excerpts");
+    code.iter().filter_map(|excerpt| excerpt["function"].as_str()).collect()
+}
+
+#[test]
+fn a_trail_begins_at_the_append_that_a_restart_has_lost() {
+    let failure = first_failure("P1d", "2C::persist3");
+    assert_eq!(quoted(&failure), ["start"], "{failure:#}");
+    assert_eq!(failure["hint"]["rule"], "P1", "{failure:#}");
+}
+
+#[test]
+fn a_long_run_records_the_step_that_cut_the_lost_entry_and_quotes_its_callee() {
+    let failure = first_failure("A2a", "2C::unreliable_churn");
+    assert!(failure["state_gaps"].to_string().contains("too large"), "{failure:#}");
+    assert_eq!(quoted(&failure), ["handle_append_entries", "merge"], "{failure:#}");
+    assert_eq!(failure["hint"]["rule"], "A2", "{failure:#}");
+}
+
+#[test]
+fn a_deadlock_first_quotes_the_thread_that_waits_under_its_lock() {
+    let failure = first_failure("L4b", "2D::snapshot_basic");
+    assert_eq!(quoted(&failure), ["run_applier", "snapshot"], "{failure:#}");
 }
 
 #[test]
