@@ -39,10 +39,11 @@ impl<'a> FailedRun<'a> {
             seconds(wait.since)
         );
         self.tell_first(server, words, Some(line.clone()));
-        match self.needed_thread(call) {
-            Some(needed) => self.tell_needed_thread(server, needed),
-            None => self.tell_other_waits(server, call),
+        if let Some(needed) = self.needed_thread(call) {
+            // That thread has the bug, so its line is quoted first.
+            return self.tell_needed_thread(server, needed);
         }
+        self.tell_other_waits(server, call);
         self.timeline.focus_on(Some(line));
     }
 
