@@ -22,6 +22,7 @@ use lab_trace::line_of;
 use labrt_host::FailureKind;
 
 use self::step::{Broken, Damage, Origin};
+use super::acts::RECENTLY;
 use super::failed_run::{FailedRun, Line, Strength};
 use crate::link::Harm;
 use crate::rule_id::RuleId::{self, *};
@@ -109,6 +110,7 @@ impl FailedRun<'_> {
             },
             // Its leader believes that the follower has them.
             Damage::Entries(_) => lacks_entry && is_lasting && broken.term == harm.term,
+            Damage::Applied(_) if violation.is_none() => self.at <= broken.at + RECENTLY,
             Damage::Applied(indexes) => {
                 is_safety && is_own && harm.index.is_some_and(|index| indexes.contains(&index))
             }
