@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
+use lab_record::evidence::micros;
 use lab_rules::{Act, Breach, Violation, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Thread, Trigger, line_of};
 use labapi::SaveChange;
@@ -35,6 +36,13 @@ impl<'a> FailedRun<'a> {
         }
         let last = self.relevant_write(server, action, trigger, violation.breach);
         self.note_restart(last);
+        // The saves before the restart have kept the snapshot, so `make` has not read it.
+        if let Some(restart) = last.restart
+            && action.is_some_and(|it| self.trace.has_erased_snapshot(micros(it.at)))
+        {
+            self.blame_restart(server, restart.at);
+            self.timeline.settle();
+        }
         let suspect = last.write.filter(|_| last.is_lost() || !is_wrong_decision(violation.breach));
         self.tell_write_and_restart(last);
         // Any request can wake the applier, so it explains less than the write.

@@ -6,10 +6,10 @@ use lab_messages::Party;
 use lab_record::Fact;
 use lab_record::evidence::micros;
 use lab_rules::seconds;
-use lab_trace::{ActionKind, Section, ServerAction};
+use lab_trace::{ActionKind, Section, ServerAction, line_of};
 
 use super::effects::with_changes;
-use super::failed_run::FailedRun;
+use super::failed_run::{FailedRun, Line};
 
 /// One state of a server around a restart.
 pub(super) struct Restored<'a> {
@@ -21,7 +21,7 @@ pub(super) struct Restored<'a> {
 
 impl<'a> FailedRun<'a> {
     /// Tells that `server` has restarted at this time. `line` is that of `make`, if it is to blame.
-    pub(super) fn tell_restart(&mut self, server: Party, at: Duration, line: Option<String>) {
+    pub(super) fn tell_restart(&mut self, server: Party, at: Duration, line: impl Into<Line>) {
         let name = self.name(server);
         let mut changes = Vec::new();
         let mut saved = None;
@@ -45,6 +45,19 @@ impl<'a> FailedRun<'a> {
             None => format!("{name} had never saved anything"),
         };
         self.tell_timeless(server, words, None);
+    }
+
+    /// Tells a restart that has not restored what was saved. Returns a line of `make`.
+    pub(super) fn blame_restart(&mut self, server: Party, at: Duration) -> Option<String> {
+        let make = self.restored(server, at).into_iter().find_map(|it| it.after);
+        let mut line = Line::default();
+        if let Some((_, section)) = make {
+            line = Line::passed(line_of(section.place));
+            line.ran = self.lines_run(section.thread, |_| true);
+        }
+        let source = line.source.clone();
+        self.tell_restart(server, at, line);
+        source
     }
 
     /// The last save of `server` before this time that has changed something.

@@ -137,10 +137,7 @@ impl FailedRun<'_> {
                 self.tell_restart(broken.server, broken.at, None);
                 line
             }
-            Origin::Restart(make) => {
-                self.tell_restart(broken.server, broken.at, line_of(make));
-                line_of(make)
-            }
+            Origin::Restart => self.blame_restart(broken.server, broken.at),
         };
         self.tell_timeless(broken.server, broken.words.clone(), None);
         line

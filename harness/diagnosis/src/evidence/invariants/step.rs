@@ -53,8 +53,8 @@ pub(super) enum Origin {
     Section(usize),
     /// The section at this place has made a change that a restart has lost, and no save has followed.
     Unsaved(usize),
-    /// A restart has not restored a saved change. This is a line of `make`.
-    Restart(Place),
+    /// A restart has not restored a saved change.
+    Restart,
 }
 
 /// The things that a violation can spoil.

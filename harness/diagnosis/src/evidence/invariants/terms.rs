@@ -56,7 +56,7 @@ impl FailedRun<'_> {
         });
         let origin = match last_write {
             Some((place, written)) if last_save < Some(written) => Origin::Unsaved(place),
-            _ => Origin::Restart(make.place),
+            _ => Origin::Restart,
         };
         Some(Broken {
             server,
