@@ -286,6 +286,14 @@ impl<'a> FailedRun<'a> {
             self.tell_exchange("the last answered request is", answered);
         }
         self.tell_timeless(journey.leader, words, self.sending_line(last));
+        // A leader that repeats entries which the follower has accepted has learned nothing from the reply.
+        if let [.., earlier, latest] = answered[..]
+            && earlier.rpc.last() == latest.rpc.last()
+            && !latest.rpc.is_heartbeat()
+        {
+            let words = format!("{leader} got that reply, and one for the same index before it");
+            self.tell_timeless(journey.leader, words, self.resuming_line(latest));
+        }
     }
 
     /// `refusals` are the last replies of one follower, the newest first.
