@@ -1,6 +1,6 @@
 //! Chooses the source that the text of a failure quotes.
 
-use super::data::Failure;
+use super::data::{Failure, Link};
 use super::excerpt::Excerpt;
 use super::kind::FailureKind;
 use super::step_source::excerpts_of;
@@ -50,6 +50,7 @@ impl Failure {
             }
         }
         self.code = code;
+        self.mark_actions();
         self.narrow_code();
     }
 
@@ -84,6 +85,25 @@ impl Failure {
         }
     }
 
+    /// A save or a send is as telling as a write, if its step is quoted anyway.
+    fn mark_actions(&mut self) {
+        if self.wrong_write.is_some() {
+            return;
+        }
+        let actions = self.trail.iter().filter(|fact| fact.link == Link::Direct);
+        for place in actions.filter_map(|fact| fact.source.as_ref()) {
+            for excerpt in self.code.iter_mut().filter(|it| !it.marked.is_empty()) {
+                if let Some(number) = excerpt.number_of(place)
+                    && !excerpt.marked.contains(&number)
+                    && excerpt.place != *place
+                {
+                    excerpt.marked.push(number);
+                    excerpt.marked.sort_unstable();
+                }
+            }
+        }
+    }
+
     fn narrow_code(&mut self) {
         let mut changes = self.trail.iter().flat_map(|fact| &fact.changes);
         if changes.any(|change| change.source.is_some()) || self.code.iter().any(|it| it.is_path) {
@@ -111,7 +131,7 @@ impl Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Beginning, Fact, FieldChange, Link};
+    use crate::{Beginning, Fact, FieldChange};
 
     /// `lock` is at line 2, and `handle` locks at line 5 and ends at line 46.
     fn source() -> String {
@@ -216,6 +236,18 @@ mod tests {
         failure.quote(|_| Some(source.to_owned()));
         let functions = Vec::from_iter(failure.code.iter().flat_map(|it| &it.function));
         assert_eq!(functions, ["onReply", "send"]);
+    }
+
+    #[test]
+    fn a_save_in_a_quoted_step_is_marked_too() {
+        let line = |number| Some(format!("raft/a.rs:{number}"));
+        let changes = vec![FieldChange { source: line(20), ..FieldChange::default() }];
+        let step = Fact { source: line(5), link: Link::Passed, changes, ..Fact::default() };
+        let save = Fact { source: line(40), ..Fact::default() };
+        let focus = vec!["raft/a.rs:5".to_owned()];
+        let mut failure = Failure { trail: vec![step, save], focus, ..Failure::default() };
+        failure.quote(|_| Some(source()));
+        assert_eq!(failure.code[0].marked, [20, 40]);
     }
 
     #[test]
