@@ -12,7 +12,7 @@
 
 use lab_record::{Fact, Hint};
 use lab_rules::{Breach, Trail, Violation};
-use lab_trace::Selection;
+use lab_trace::{Selection, StateHistory};
 
 use crate::earlier::{self, Earlier};
 use crate::evidence::Explanation;
@@ -47,6 +47,8 @@ pub struct Diagnosis {
     pub hint: Option<Hint>,
     /// The line of the first step that has violated an invariant, if that is linked to the failure.
     pub wrong_write: Option<String>,
+    /// Whether the code shows its state.
+    pub has_state: bool,
     /// The parts of the servers' state that were not recorded, each with the reason.
     pub state_gaps: Vec<String>,
     /// The critical sections that a second replay should record, if the budget was too small for all.
@@ -128,6 +130,10 @@ impl Run<'_> {
             trail: evidence.trail,
             focus: evidence.focus,
             wrong_write: evidence.wrong_write,
+            has_state: self
+                .trace
+                .and_then(|it| it.states.as_ref())
+                .is_some_and(StateHistory::has_shown_state),
             state_gaps: evidence.state_gaps,
             state_to_record: evidence.state_to_record,
             hint,

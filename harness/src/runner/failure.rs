@@ -80,6 +80,7 @@ impl Report<'_> {
             trail: self.diagnosis.trail.clone(),
             focus: self.diagnosis.focus.clone(),
             wrong_write: self.diagnosis.wrong_write.clone(),
+            has_state: self.diagnosis.has_state,
             state_gaps: self.diagnosis.state_gaps.clone(),
             earlier: notes
                 .warnings

@@ -63,6 +63,9 @@ pub struct Failure {
     /// The source around the most telling of these lines. See [`Failure::quote`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub code: Vec<Excerpt>,
+    /// Whether the code shows its state, so that the trail has the effect of each step.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_state: bool,
     /// The parts of the servers' state that the report lacks, each with the reason.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub state_gaps: Vec<String>,

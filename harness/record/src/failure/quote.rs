@@ -105,8 +105,7 @@ impl Failure {
     }
 
     fn narrow_code(&mut self) {
-        let mut changes = self.trail.iter().flat_map(|fact| &fact.changes);
-        if changes.any(|change| change.source.is_some()) || self.code.iter().any(|it| it.is_path) {
+        if self.has_state {
             let mut room = FEW_LINES;
             let is_callee = |excerpt: &&Excerpt| excerpt.field.is_some();
             let mut callee_count = self.code.iter().skip(1).take_while(is_callee).count();
@@ -139,13 +138,17 @@ mod tests {
         format!("fn lock() {{\nit.lock()\n}}\nfn handle() {{\nit.lock();\n{body}}}\n")
     }
 
+    fn with_state(trail: Vec<Fact>) -> Failure {
+        Failure { trail, has_state: true, ..Failure::default() }
+    }
+
     /// The quote for a step that has passed one line, and has changed a field at each of the others.
     fn quoted(passed: usize, writes: &[usize]) -> Excerpt {
         let place = |line: &usize| Some(format!("raft/a.rs:{line}"));
         let change = |line| FieldChange { source: place(line), ..FieldChange::default() };
         let changes = writes.iter().map(change).collect();
         let step = Fact { source: place(&passed), changes, ..Fact::default() };
-        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        let mut failure = with_state(vec![step]);
         failure.quote(|_| Some(source()));
         failure.code.remove(0)
     }
@@ -162,8 +165,11 @@ mod tests {
     }
 
     #[test]
-    fn a_section_without_recorded_writes_is_quoted_whole() {
-        let excerpt = quoted(5, &[]);
+    fn a_section_of_code_that_shows_no_state_is_quoted_whole() {
+        let step = Fact { source: Some("raft/a.rs:5".to_owned()), ..Fact::default() };
+        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        failure.quote(|_| Some(source()));
+        let excerpt = failure.code.remove(0);
         assert_eq!(shown(&excerpt), Vec::from_iter(4..=46));
         assert!(excerpt.is_marked(5));
     }
@@ -178,7 +184,7 @@ mod tests {
     fn of_a_step_in_go_only_the_lines_that_ran_are_quoted() {
         let lines_run = [("raft/a.rs".to_owned(), vec![5, 6, 30])].into();
         let step = Fact { source: Some("raft/a.rs:5".to_owned()), lines_run, ..Fact::default() };
-        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        let mut failure = with_state(vec![step]);
         failure.quote(|_| Some(source()));
         assert_eq!(shown(&failure.code[0]), [5, 6, 30]);
     }
@@ -193,7 +199,7 @@ mod tests {
             lines_run: [("raft/a.go".to_owned(), vec![2, 5, 6])].into(),
             ..Fact::default()
         };
-        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        let mut failure = with_state(vec![step]);
         failure.quote(|_| Some(source.to_owned()));
         let quoted = Vec::from_iter(failure.code.iter().map(|it| (shown(it), it.marked.clone())));
         assert_eq!(quoted, [(vec![2], vec![2]), (vec![5, 6], vec![6])]);
@@ -208,7 +214,7 @@ mod tests {
             FieldChange { name: "term".to_owned(), source: write.clone(), ..Default::default() };
         let beginning = Some(Beginning::Method("handle".to_owned()));
         let step = Fact { source: write, changes: vec![change], beginning, ..Fact::default() };
-        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        let mut failure = with_state(vec![step]);
         failure.quote(|_| Some(source.to_owned()));
         assert!(failure.to_string().contains("lib.rs:9, in `adopt`, which can change `term`"));
         failure.code.into_iter().filter_map(|it| it.function).collect()
@@ -232,7 +238,7 @@ mod tests {
             lines_run: [("raft/a.go".to_owned(), vec![2, 5, 8, 9, 10])].into(),
             ..Fact::default()
         };
-        let mut failure = Failure { trail: vec![step], ..Failure::default() };
+        let mut failure = with_state(vec![step]);
         failure.quote(|_| Some(source.to_owned()));
         let functions = Vec::from_iter(failure.code.iter().flat_map(|it| &it.function));
         assert_eq!(functions, ["onReply", "send"]);

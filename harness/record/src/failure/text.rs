@@ -211,8 +211,11 @@ impl fmt::Display for Failure {
         lines.extend(labelled("shard", &self.shard));
         lines.extend(labelled("voters", &self.voters));
         lines.push(format!("replay  {}", self.replay));
-        lines.extend(labelled("servers", &self.servers));
-        lines.extend(labelled("locks", &self.locks));
+        // These show why progress has stopped. A wrong step has its real state in the trail.
+        if !(self.is_safety && self.has_state && !self.trail.is_empty()) {
+            lines.extend(labelled("servers", &self.servers));
+            lines.extend(labelled("locks", &self.locks));
+        }
         lines.extend(self.remarks.iter().flat_map(|remark| labelled("note", [remark])));
         lines.extend(labelled("late", &self.late));
         lines.extend(labelled("broken", &self.broken));
