@@ -189,6 +189,15 @@ fn a_deadlock_first_quotes_the_thread_that_waits_under_its_lock() {
 }
 
 #[test]
+fn a_stuck_call_begins_the_trail_and_the_holder_of_its_lock_is_quoted_first() {
+    let failure = first_failure("L4a", "2X::returns_at_once");
+    assert!(
+        ["start", "state"].contains(&failure["trail"][0]["function"].as_str().expect("a name"))
+    );
+    assert_eq!(failure["code"][0]["place"], failure["trail"][1]["source"], "{failure:#}");
+}
+
+#[test]
 fn a_wrong_commit_explains_a_conflict_at_its_index_many_terms_later() {
     let failure = first_failure("C1a", "2X::figure8_steps");
     assert_eq!(failure["broken"]["id"], "C1", "{failure:#}");
