@@ -9,7 +9,9 @@ use super::excerpt::function_in;
 
 /// Longer chains of calls mostly come from two functions with the same name.
 const DEPTH_MAX: usize = 5;
+/// The grader reads the source of any submission, so its work needs limits.
 const FILES_MAX: usize = 100;
+const LINE_CHARS_MAX: usize = 200;
 /// The methods of the standard library that change a field.
 const MUTATORS: &str = "append clear drain entry extend extend_from_slice fill get_mut insert \
     iter_mut pop pop_front push push_back push_str remove replace resize retain split_off take truncate";
@@ -157,7 +159,7 @@ fn functions_in(file: &str, text: &str) -> Vec<Function> {
             functions.push(Function { name, file, head: index + 1, body: Vec::new() });
         } else if let Some(function) = functions.last_mut() {
             let code = line.split("//").next().unwrap_or_default();
-            function.body.push(code.to_owned());
+            function.body.push(code.chars().take(LINE_CHARS_MAX).collect());
         }
     }
     functions
