@@ -3,22 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use lab_messages::Rpc;
 use lab_record::places::are_of_one_crate;
 use lab_record::{Beginning, Fact, FieldChange, Link};
 use lab_trace::{ActionKind, Section, ServerAction, Trigger, line_of};
 use labrt_host::Place;
-use labrt_host::watch::{DESCRIPTION_BYTES_MAX, Undescribed};
 
 use super::failed_run::{FailedRun, Line};
 use super::paper_state::is_of_paper;
-use crate::link::Harm;
+use super::shown_changes::{field_of, with_changes};
 
-/// A step shows only this many changes.
-const CHANGES_MAX: usize = 5;
-/// It shows this many parts of a field that the paper does not have. Next to fields of the paper, it shows
-/// only this many others.
-const OTHERS_MAX: usize = 2;
 /// A thread that runs in a loop keeps its trigger for many sections. The first ones are its reaction.
 const SECTIONS_MAX: usize = 4;
 
@@ -230,115 +223,5 @@ impl<'a> FailedRun<'a> {
                 Some(counts.get(field_of(change)).copied())
             }
         });
-    }
-
-    /// Says what the report lacks of the state, and what a second replay should record.
-    pub(super) fn note_state_gaps(&mut self, harm: &Harm) {
-        let Some(states) = &self.trace.states else { return };
-        for (place, failures) in &states.failures {
-            let why = if failures.contains(&Undescribed::Fails) {
-                "its `Debug` panics or waits".to_owned()
-            } else {
-                format!("its text has more than {} MB", DESCRIPTION_BYTES_MAX >> 20)
-            };
-            let place = line_of(*place).unwrap_or_default();
-            self.evidence.state_gaps.push(format!("the state of {place} is left out where {why}"));
-        }
-        if states.has_skipped() {
-            let recorded = states.counting().filter(|(_, section)| section.after().is_some());
-            self.evidence.state_gaps.push(format!(
-                "too large to record in full: {} of {} critical sections were read",
-                recorded.count(),
-                states.counting().count()
-            ));
-            let related = harm.index.map_or(Vec::new(), |index| self.sections_about(index));
-            self.evidence.state_to_record =
-                Some(states.plan(&self.told_sections, &related, self.at));
-        }
-    }
-
-    /// The sections that can have stored, counted or cut the entry at `index`: from its first request on,
-    /// those for each AppendEntries that begins before it.
-    fn sections_about(&self, index: u64) -> Vec<usize> {
-        let entries = self.trace.entries.iter().filter(|((_, at, _), _)| *at == index);
-        let Some(first_sent) = entries.map(|(_, entry)| entry.at).min() else { return Vec::new() };
-        let is_about_it = |(_, section): &(usize, &Section)| match section.trigger {
-            Some(Trigger::Request(call) | Trigger::Reply(call)) => {
-                first_sent <= section.began
-                    && self.trace.calls[call].is_accepted()
-                    && matches!(self.trace.calls[call].rpc, Rpc::Append { prev, .. } if prev < index)
-            }
-            _ => false,
-        };
-        self.sections().filter(is_about_it).map(|(place, _)| place).collect()
-    }
-}
-
-/// Gives `fact` the first of these changes, and counts the rest.
-pub(super) fn with_changes(mut fact: Fact, changes: Vec<FieldChange>) -> Fact {
-    let has_paper = changes.iter().any(|change| is_of_paper(&change.name));
-    for mut change in changes {
-        if has_paper && is_time(&change.after) {
-            // Most steps restart a timer, and its line would take the room of those that matter.
-            change.source = None;
-        }
-        let is_rival = |known: &&FieldChange| {
-            !is_of_paper(&known.name) && (has_paper || field_of(known) == field_of(&change))
-        };
-        let has_room =
-            is_of_paper(&change.name) || fact.changes.iter().filter(is_rival).count() < OTHERS_MAX;
-        let is_copy = fact.changes.iter().any(|known| is_copy_of(&change, known));
-        if has_room && !is_copy && fact.changes.len() < CHANGES_MAX {
-            fact.changes.push(change);
-        } else {
-            fact.changes_left_out += 1;
-        }
-    }
-    fact
-}
-
-/// Whether this is the `Debug` text of a duration, such as `1.5s` or `690ms`.
-fn is_time(value: &str) -> bool {
-    let unit = value.trim_start_matches(|symbol: char| symbol.is_ascii_digit() || symbol == '.');
-    unit != value && ["s", "ms", "µs", "ns"].contains(&unit)
-}
-
-/// For example, `saved.current_term` may follow `current_term`.
-fn is_copy_of(change: &FieldChange, known: &FieldChange) -> bool {
-    change.name.ends_with(&format!(".{}", known.name)) && change.after == known.after
-}
-
-/// The field of the state itself that has changed.
-fn field_of(change: &FieldChange) -> &str {
-    change.name.split(['.', '[']).next().unwrap_or_default()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The names of the changes that are shown, each with `>` if its line is marked.
-    fn shown(changes: &[(&str, &str)]) -> Vec<String> {
-        let change = |(name, after): &(&str, &str)| FieldChange {
-            name: (*name).to_owned(),
-            after: (*after).to_owned(),
-            source: Some(">".to_owned()),
-            ..FieldChange::default()
-        };
-        let fact = with_changes(Fact::default(), changes.iter().map(change).collect());
-        fact.changes.into_iter().map(|it| it.source.unwrap_or_default() + &it.name).collect()
-    }
-
-    #[test]
-    fn a_timer_is_marked_only_if_no_field_of_the_paper_has_changed() {
-        assert_eq!(shown(&[("log", "[]"), ("due", "1.5s")]), [">log", "due"]);
-        assert_eq!(shown(&[("log", "[]"), ("votes", "1")]), [">log", ">votes"]);
-        assert_eq!(shown(&[("due", "1.5s")]), [">due"]);
-    }
-
-    #[test]
-    fn a_copy_of_a_field_is_shown_only_if_it_differs() {
-        assert_eq!(shown(&[("log", "[1]"), ("saved.log", "[1]")]), [">log"]);
-        assert_eq!(shown(&[("log", "[1]"), ("saved.log", "[]")]), [">log", ">saved.log"]);
     }
 }

@@ -8,8 +8,8 @@ use lab_record::evidence::micros;
 use lab_rules::seconds;
 use lab_trace::{ActionKind, Section, ServerAction, line_of};
 
-use super::effects::with_changes;
 use super::failed_run::{FailedRun, Line};
+use super::shown_changes::with_changes;
 
 /// One state of a server around a restart.
 pub(super) struct Restored<'a> {
