@@ -188,7 +188,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The thread that a trigger has first made run. For a timer, that is not known.
+    /// The thread that has got a trigger itself. For a timer, that is not known.
     pub(super) fn receiver_of(&self, trigger: Trigger) -> Option<u64> {
         match trigger {
             Trigger::Request(call) => self.trace.calls[call].handler,

@@ -7,7 +7,7 @@ use super::step_source::excerpts_of;
 
 /// The text of a failure quotes at most this many places.
 const EXCERPTS_MAX: usize = 3;
-/// Of a panic, it quotes this many calls, so that the step before it has room.
+/// It quotes this many calls of a panic, so that the step before it has room.
 const FRAMES_MAX: usize = 2;
 /// After this many lines, it quotes no third place.
 const ENOUGH_LINES: usize = 50;
