@@ -9,8 +9,8 @@ use lab_rules::{Act, Violation};
 use labrt_host::FailureKind;
 
 use crate::rule_id::RuleId::{self, *};
+use crate::rule_id::rule_of_assertion;
 use crate::run::Run;
-use crate::suspects::rule_of_assertion;
 
 /// A violation explains a missed limit only if it has happened during the wait, or this much before it.
 const BEFORE_WAIT: Duration = Duration::from_secs(2);

@@ -68,6 +68,14 @@ impl RuleId {
     }
 }
 
+/// An assertion of a submission may begin with the ID of the rule that it checks.
+pub(crate) fn rule_of_assertion(message: &str) -> Option<RuleId> {
+    // `assert_eq` puts its own words before those of the assertion.
+    let own = message.strip_prefix("assertion `").and_then(|it| it.split_once("` failed: "));
+    let (id, _) = own.map_or(message, |(_, own)| own).split_once(": ")?;
+    RuleId::parse(id)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

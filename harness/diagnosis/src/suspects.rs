@@ -8,6 +8,7 @@ use crate::evidence::{Explanation, Strength};
 use crate::locks::{rule_of_held_lock, rules_of_deadlock};
 use crate::reasons::{Guess, Reasons};
 use crate::rule_id::RuleId::{self, *};
+use crate::rule_id::rule_of_assertion;
 use crate::run::Run;
 
 /// Only a leader can break these rules.
@@ -162,14 +163,6 @@ impl Suspects {
         candidates.retain(|rule| Some(*rule) != self.proven && !obeyed.contains(rule));
         self.reasons.guesses(&candidates)
     }
-}
-
-/// An assertion of a submission may begin with the ID of the rule that it checks.
-pub(crate) fn rule_of_assertion(message: &str) -> Option<RuleId> {
-    // `assert_eq` puts its own words before those of the assertion.
-    let own = message.strip_prefix("assertion `").and_then(|it| it.split_once("` failed: "));
-    let (id, _) = own.map_or(message, |(_, own)| own).split_once(": ")?;
-    RuleId::parse(id)
 }
 
 /// Whether a violation of this rule can be a cause in this run.
