@@ -55,7 +55,8 @@ fn releases_lock(line: &str) -> bool {
         || code.to_lowercase().contains("unlock(") && !code.starts_with("defer ")
 }
 
-fn code(line: &str) -> &str {
+/// The line without its comment and its indentation.
+pub(super) fn code(line: &str) -> &str {
     line.split_once("//").map_or(line, |(code, _)| code).trim()
 }
 

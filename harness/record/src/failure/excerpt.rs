@@ -109,7 +109,7 @@ impl Excerpt {
 
     /// The source of the line that it is about.
     pub(super) fn own_line(&self) -> Option<&str> {
-        Some(self.lines.get(self.number()?.checked_sub(self.first)?)?)
+        Some(self.line(self.number()?))
     }
 
     pub(super) fn numbers(&self) -> Range<usize> {
@@ -136,22 +136,9 @@ impl Excerpt {
         }
     }
 
-    /// Omits all but the `count` lines that are nearest to a mark, or else to the end. Returns the number
-    /// of the lines that stay.
-    pub(super) fn narrow(&mut self, count: usize) -> usize {
-        let mut shown = Vec::from_iter(self.numbers().filter(|it| !self.omitted.contains(it)));
-        let mut marks = Vec::from_iter(self.numbers().filter(|number| self.is_marked(*number)));
-        if marks.is_empty() {
-            marks.extend(shown.last());
-        }
-        // The conditions that lead to a change come before it.
-        shown.sort_by_key(|number| {
-            let to = |mark: &usize| if number < mark { mark - number } else { 2 * (number - mark) };
-            marks.iter().map(to).min()
-        });
-        self.omitted.extend(shown.iter().skip(count));
-        self.omitted.sort_unstable();
-        shown.len().min(count)
+    /// The source of the line with this number. Empty if it has no such line.
+    pub(super) fn line(&self, number: usize) -> &str {
+        number.checked_sub(self.first).and_then(|index| self.lines.get(index)).map_or("", |it| it)
     }
 
     /// The part of it that `shown` lacks. `None` if that has its own line.

@@ -11,6 +11,7 @@ mod group;
 mod kind;
 mod last_output;
 mod minor;
+mod narrow;
 mod note;
 mod quote;
 mod step_source;

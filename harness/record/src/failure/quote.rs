@@ -16,7 +16,7 @@ const FEW_LINES: usize = 21;
 const FEW_LINES_EACH: usize = 13;
 /// Fewer lines are not worth another place.
 const LINES_MIN: usize = 4;
-/// Each callee gets this many lines, because the bug is as likely there as in its caller.
+/// Each callee gets up to this many lines, because the bug is as likely there as in its caller.
 const CALLEE_LINES: usize = 7;
 
 impl Failure {
@@ -108,12 +108,14 @@ impl Failure {
         if self.has_state {
             let mut room = FEW_LINES;
             let is_callee = |excerpt: &&Excerpt| excerpt.field.is_some();
-            let mut callee_count = self.code.iter().skip(1).take_while(is_callee).count();
+            let callees = self.code.iter().skip(1).take_while(is_callee);
+            let needs = Vec::from_iter(callees.map(|it| it.statements().len().min(CALLEE_LINES)));
+            let mut later_needs = needs.iter();
             self.code.retain_mut(|excerpt| {
                 let has_room = LINES_MIN <= room;
-                let own_room = room.saturating_sub(callee_count * CALLEE_LINES);
+                let own_room = room.saturating_sub(later_needs.clone().sum());
                 room -= excerpt.narrow(own_room.min(FEW_LINES_EACH));
-                callee_count = callee_count.saturating_sub(1);
+                later_needs.next();
                 has_room
             });
         }
@@ -154,7 +156,7 @@ mod tests {
     }
 
     fn shown(excerpt: &Excerpt) -> Vec<usize> {
-        excerpt.numbers().filter(|number| !excerpt.omitted.contains(number)).collect()
+        excerpt.shown().collect()
     }
 
     #[test]

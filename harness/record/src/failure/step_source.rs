@@ -54,7 +54,7 @@ fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) 
     let is_central = |excerpt: &Excerpt| excerpt.place == place || !excerpt.marked.is_empty();
     let central = Vec::from_iter(excerpts.iter().filter(|it| is_central(it)).cloned());
     excerpts.retain(|excerpt| {
-        let shown = excerpt.lines.len() - excerpt.omitted.len();
+        let shown = excerpt.shown().count();
         is_central(excerpt) || LINES_MIN <= shown && is_called_by(excerpt, &central)
     });
     if step.link == Link::Next

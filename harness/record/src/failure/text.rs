@@ -8,6 +8,7 @@ use super::change::FieldChange;
 use super::data::{EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText};
 use super::excerpt::Excerpt;
 use super::minor::Minor;
+use super::narrow::is_statement;
 use super::wrap::{GLUE, WIDTH, wrapped};
 use crate::lab_page;
 
@@ -88,14 +89,14 @@ impl Excerpt {
             None => String::new(),
         };
         let mut lines = vec![format!("{}{function}{remark}", self.place)];
-        let mut last_shown = None;
-        for (number, line) in self.numbers().zip(&self.lines) {
-            if self.omitted.contains(&number) {
-                continue;
-            }
-            if last_shown.replace(number).is_some_and(|last| last + 1 < number) && !self.is_path {
+        let mut next = self.shown().next().unwrap_or(0);
+        for number in self.shown() {
+            // The numbers show any gap, but a reader must not overlook code that may have run.
+            if !self.is_path && (next..number).any(|it| is_statement(self.line(it))) {
                 lines.push("  ...".to_owned());
             }
+            next = number + 1;
+            let line = self.line(number);
             let mark = if self.is_marked(number) { '>' } else { ' ' };
             lines.push(format!("{mark}{number:4} | {line}").trim_end().to_owned());
         }

@@ -1,0 +1,96 @@
+//! Chooses the lines of an excerpt that the terminal has room for.
+
+use super::critical_section::code;
+use super::excerpt::Excerpt;
+
+/// A line that begins with one of these decides what runs next.
+const BRANCHES: [&str; 11] =
+    ["if", "else", "while", "for", "match", "switch", "case", "return", "break", "continue", "go"];
+
+impl Excerpt {
+    /// Omits all but `count` lines, and returns the number of those that stay. The lines that do nothing
+    /// go first, and then those that are far from a mark, or else from the end.
+    pub(super) fn narrow(&mut self, count: usize) -> usize {
+        let shown_count = self.shown().count();
+        if shown_count <= count {
+            return shown_count;
+        }
+        let statements = self.statements();
+        let mut marks = Vec::from_iter(0..statements.len());
+        marks.retain(|place| self.is_marked(statements[*place]));
+        if marks.is_empty() {
+            marks.push(statements.len().saturating_sub(1));
+        }
+        let mut ranked = Vec::from_iter(statements.into_iter().enumerate());
+        ranked.sort_by_key(|(place, number)| {
+            // The conditions that lead to a change come before it.
+            let to = |mark: &usize| if place < mark { mark - place } else { 2 * (place - mark) };
+            let distance = marks.iter().map(to).min().unwrap_or(0);
+            if is_branch(self.line(*number)) { distance } else { 2 * distance }
+        });
+        ranked.truncate(count);
+        let is_left_out = |number: &usize| ranked.iter().all(|(_, kept)| kept != number);
+        self.omitted = self.numbers().filter(is_left_out).collect();
+        ranked.len()
+    }
+
+    /// The numbers of the shown lines that do something, or have a mark.
+    pub(super) fn statements(&self) -> Vec<usize> {
+        self.shown().filter(|it| self.is_marked(*it) || is_statement(self.line(*it))).collect()
+    }
+
+    pub(super) fn shown(&self) -> impl Iterator<Item = usize> {
+        self.numbers().filter(|number| !self.omitted.contains(number))
+    }
+}
+
+/// Whether this is more than a blank line, a comment, the end of a block, or a message for a log.
+pub(super) fn is_statement(line: &str) -> bool {
+    let code = code(line);
+    !code.chars().all(|symbol| "})];,".contains(symbol)) && !is_message(code)
+}
+
+/// A call with a sentence among its arguments, whose result is not used.
+fn is_message(code: &str) -> bool {
+    let Some((callee, arguments)) = code.split_once('(') else { return false };
+    let has_sentence = arguments.split('"').nth(1).is_some_and(|text| text.contains(' '));
+    has_sentence && !callee.contains(' ')
+}
+
+fn is_branch(line: &str) -> bool {
+    let mut words = code(line).split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
+    words.find(|word| !word.is_empty()).is_some_and(|word| BRANCHES.contains(&word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The lines of `text` are separated by `|`, and the last one has the mark.
+    fn narrowed(text: &str, count: usize) -> String {
+        let lines = Vec::from_iter(text.split('|').map(str::to_owned));
+        let marked = vec![lines.len()];
+        let mut excerpt = Excerpt { first: 1, lines, marked, ..Excerpt::default() };
+        assert_eq!(excerpt.narrow(count), excerpt.shown().count());
+        Vec::from_iter(excerpt.shown().map(|number| excerpt.line(number))).join("|")
+    }
+
+    #[test]
+    fn lines_that_do_nothing_stay_only_if_all_fit() {
+        let text = r#"a()|// why||DPrintf("got %v", a)|});|ok = end.Call("Raft.Vote", a)|mark"#;
+        assert_eq!(narrowed(text, 7), text);
+        assert_eq!(narrowed(text, 6), r#"a()|ok = end.Call("Raft.Vote", a)|mark"#);
+    }
+
+    #[test]
+    fn a_condition_goes_after_a_statement_that_is_a_little_nearer() {
+        assert_eq!(narrowed("if old {|a()|b()|mark", 3), "if old {|b()|mark");
+        assert_eq!(narrowed("iffy()|a()|b()|mark", 3), "a()|b()|mark");
+    }
+
+    #[test]
+    fn a_message_with_a_mark_or_a_result_is_a_statement() {
+        assert_eq!(narrowed(r#"a()|b()|panic("no entry")"#, 1), r#"panic("no entry")"#);
+        assert!(is_statement(r#"let last = log.last().expect("an entry");"#));
+    }
+}
