@@ -18,7 +18,7 @@ use std::ops::RangeInclusive;
 
 use lab_messages::GroupIndex;
 use lab_rules::{Trail, Violation};
-use lab_trace::line_of;
+use lab_trace::{ActionKind, line_of};
 use labrt_host::FailureKind;
 
 use self::step::{Broken, Damage, Origin};
@@ -112,11 +112,21 @@ impl FailedRun<'_> {
             Damage::Entries(_) => lacks_entry && is_lasting && broken.term == harm.term,
             Damage::Applied(_) if violation.is_none() => self.at <= broken.at + RECENTLY,
             Damage::Applied(indexes) => {
-                is_safety && is_own && harm.index.is_some_and(|index| indexes.contains(&index))
+                let is_harmed = harm.index.is_some_and(|index| indexes.contains(&index));
+                is_safety && is_own && (is_harmed || self.has_applied_again(broken, indexes))
             }
             // A leader does not send the entries that it believes a follower to have.
             Damage::MatchIndex(_) => lacks_entry || violation.is_none(),
         }
+    }
+
+    /// Whether the last entry that the server has applied is the first of these, after its index had fallen.
+    fn has_applied_again(&self, broken: &Broken, indexes: &RangeInclusive<u64>) -> bool {
+        let mut deliveries = self.actions(broken.server).filter_map(|action| match action.kind {
+            ActionKind::Delivers(index) if broken.at <= action.at => Some(index),
+            _ => None,
+        });
+        deliveries.next_back() == Some(*indexes.start())
     }
 
     /// Whether leaders have sent two different entries for one of these indexes.
