@@ -71,8 +71,15 @@ impl Runner<'_> {
             Some(self.record_trial(run.trial.clone(), recorder))
                 .filter(|(again, _)| again.event_hash == run.event_hash)
         };
-        let first = record(Selection::Beginning)?;
-        first.0.state_to_record.clone().and_then(record).or(Some(first))
+        let record_planned = |plan: &Option<Selection>| {
+            let (again, picture) = record(plan.clone()?)?;
+            Some((TestRun { state_to_record: plan.clone(), ..again }, picture))
+        };
+        // The replay for a trail has already made the plan for its picture.
+        record_planned(&run.state_to_record).or_else(|| {
+            let first = record(Selection::Beginning)?;
+            record_planned(&first.0.state_to_record).or(Some(first))
+        })
     }
 
     /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
@@ -107,6 +114,7 @@ impl TestRun {
 
     /// The same run with the report of its `replay`.
     pub(super) fn explained_by(self, replay: Self) -> Self {
-        Self { failure: replay.failure, text: replay.text, guesses: replay.guesses, ..self }
+        let Self { failure, text, guesses, state_to_record, .. } = replay;
+        Self { failure, text, guesses, state_to_record, ..self }
     }
 }
