@@ -56,9 +56,10 @@ pub(crate) fn function_keyword(file: &str) -> Option<&'static str> {
 
 /// Whether two files are below the same folder `src`, or else in the same top-level folder.
 pub fn are_of_one_crate(one: &str, other: &str) -> bool {
-    let [one, other] =
-        [one, other].map(|file| Some(file.rsplit_once("src").or_else(|| file.split_once('/'))?.0));
-    one == other
+    fn crate_of(file: &str) -> Option<&str> {
+        Some(file.rsplit_once("src").or_else(|| file.split_once('/'))?.0)
+    }
+    one == other || crate_of(one) == crate_of(other)
 }
 
 /// Whether the harness or the scenarios of this very build have this file. The answer decides verdicts,

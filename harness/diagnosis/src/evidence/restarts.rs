@@ -6,7 +6,7 @@ use lab_messages::Party;
 use lab_record::Fact;
 use lab_record::evidence::micros;
 use lab_rules::seconds;
-use lab_trace::{ActionKind, Section, ServerAction, line_of};
+use lab_trace::{ActionKind, Section, ServerAction, State, line_of};
 
 use super::failed_run::{FailedRun, Line};
 use super::shown_changes::with_changes;
@@ -68,29 +68,30 @@ impl<'a> FailedRun<'a> {
     /// Each state that `server` had when it crashed, before its restart at this time.
     pub(super) fn restored(&self, server: Party, at: Duration) -> Vec<Restored<'a>> {
         let Some(history) = &self.trace.states else { return Vec::new() };
-        let machine = |section: &Section| history.states[section.state].machine;
-        let own =
-            history.counting().filter(|(_, it)| self.trace.party_on(machine(it)) == Some(server));
-        let (earlier, later): (Vec<_>, Vec<_>) = own.partition(|(_, section)| section.began < at);
-        let Some(crashed) = earlier.last().map(|(_, section)| machine(section)) else {
-            return Vec::new();
+        let is_own = |state: &&State| {
+            history.counts(state) && self.trace.party_on(state.machine) == Some(server)
         };
-        let restarted = later.first().map(|(_, section)| machine(section));
-        let states = history.states.iter().enumerate().filter(|(_, it)| it.machine == crashed);
-        let restored = states.map(|(number, state)| {
-            let is_of_make = |(_, section): &(usize, &Section)| {
-                Some(machine(section)) == restarted
-                    && history.states[section.state].shown_at == state.shown_at
-                    && self
-                        .trace
-                        .threads
-                        .all
-                        .get(&section.thread)
-                        .is_some_and(|it| it.name == "make")
-            };
+        let own = Vec::from_iter(history.states.iter().filter(is_own));
+        let with_place = |place: &usize| (*place, &history.sections[*place]);
+        let around = |state: &'a State| {
+            let is_earlier = |place: &usize| history.sections[*place].began < at;
+            state.sections.split_at(state.sections.partition_point(is_earlier))
+        };
+        let last_before = own.iter().filter_map(|it| Some((around(it).0.last()?, it.machine)));
+        let Some((_, crashed)) = last_before.max() else { return Vec::new() };
+        let first_after = own.iter().filter_map(|it| Some((around(it).1.first()?, it.machine)));
+        let restarted = first_after.min().map(|(_, machine)| machine);
+        let is_of_make = |(_, section): &(usize, &Section)| {
+            self.trace.threads.all.get(&section.thread).is_some_and(|it| it.name == "make")
+        };
+        let restored = own.iter().filter(|state| state.machine == crashed).map(|state| {
+            let successors = own
+                .iter()
+                .filter(|it| Some(it.machine) == restarted && it.shown_at == state.shown_at);
+            let later = successors.flat_map(|it| around(it).1).map(with_place);
             Restored {
-                before: earlier.iter().copied().filter(|(_, it)| it.state == number).collect(),
-                after: later.iter().copied().rfind(is_of_make),
+                before: around(state).0.iter().map(with_place).collect(),
+                after: later.filter(is_of_make).max_by_key(|(place, _)| *place),
             }
         });
         restored.collect()

@@ -51,6 +51,8 @@ pub struct State {
     /// The line that has shown it. States with the same line have the same type.
     /// `None` for a saved state.
     pub shown_at: Option<Place>,
+    /// The places of its sections in [`StateHistory::sections`].
+    pub sections: Vec<usize>,
     /// Its last recorded value.
     latest: Fields,
     open: Option<OpenSection>,
@@ -100,7 +102,8 @@ impl StateHistory {
     }
 
     fn add_state(&mut self, machine: u32, shown_at: Option<Place>) {
-        self.states.push(State { machine, shown_at, latest: Fields::default(), open: None });
+        let latest = Fields::default();
+        self.states.push(State { machine, shown_at, sections: Vec::new(), latest, open: None });
     }
 
     /// Moves the section of `state` on. Returns the write whose effect must be recorded now.
@@ -153,6 +156,7 @@ impl StateHistory {
         trigger: Option<Trigger>,
     ) -> OpenSection {
         let place = self.sections.len();
+        self.states[state].sections.push(place);
         self.sections.push(Section {
             state,
             thread: by.thread,
@@ -220,7 +224,7 @@ impl StateHistory {
             self.add_state(machine, None);
         }
         let state = self.saved[&machine];
-        let last = self.sections.iter().rfind(|section| section.state == state);
+        let last = self.states[state].sections.last().map(|place| &self.sections[*place]);
         let before = last.and_then(Section::after).cloned();
         let open = self.begin_section(state, by, Access::Writes, trigger);
         self.sections[open.place].checkpoint_count = 1;
@@ -245,11 +249,15 @@ impl StateHistory {
         self.has_skipped
     }
 
-    /// The sections whose states count, with their places. A saved state counts only if no other is shown.
+    /// Whether this state counts. A saved state counts only if no other is shown.
+    pub fn counts(&self, state: &State) -> bool {
+        state.shown_at.is_some() == self.has_shown_state()
+    }
+
+    /// The sections whose states count, with their places.
     pub fn counting(&self) -> impl DoubleEndedIterator<Item = (usize, &Section)> {
-        self.sections.iter().enumerate().filter(|(_, section)| {
-            self.states[section.state].shown_at.is_some() == self.has_shown_state()
-        })
+        let all = self.sections.iter().enumerate();
+        all.filter(|(_, section)| self.counts(&self.states[section.state]))
     }
 
     /// The selection for a second replay: the `needed` sections, the first `related` ones, and the last

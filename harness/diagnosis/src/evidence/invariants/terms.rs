@@ -93,17 +93,16 @@ impl FailedRun<'_> {
         let given =
             |until| self.calls().filter_map(move |it| candidate_of(server, term, it, until));
         let candidate = given(at).next()?;
+        if vote.value == Some(candidate as u64) {
+            return None;
+        }
         // A server may forget a vote that it never gives again, for example because it has won.
         given(Duration::MAX).find(|other| *other != candidate)?;
         let words = format!(
             "{} has lost the vote that {name} gave to server {candidate} in term {term}",
             vote.path
         );
-        (vote.value != Some(candidate as u64)).then_some((
-            vote.path,
-            words,
-            Damage::Terms(term..=term),
-        ))
+        Some((vote.path, words, Damage::Terms(term..=term)))
     }
 }
 
