@@ -138,7 +138,7 @@ fn add_mark(excerpts: &mut Vec<Excerpt>, place: &str, field: &str, read: Read<'_
         excerpts.push(Excerpt { field: Some(field.to_owned()), ..callee });
     }
     // The marks of any other excerpt come from the run.
-    for callee in excerpts.iter_mut().filter(|it| it.field.as_deref() == Some(field)) {
+    for callee in excerpts.iter_mut().filter(|it| it.field.is_some()) {
         callee.marked.extend(callee.number_of(place));
     }
 }
