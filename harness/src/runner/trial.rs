@@ -209,6 +209,7 @@ impl Runner<'_> {
         referee.note(|notes| {
             notes.steps.omissions = trial.omissions.clone();
             notes.dimensions.choices = trial.choices.clone();
+            notes.limits_each_round = test.has_minor_failures();
             notes.defers_minor = test.has_minor_failures() && trial.on_minor != OnMinor::Stop;
         });
         let mut config = RunConfig { seed: trial.seed, ..self.config.clone() };

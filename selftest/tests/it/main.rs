@@ -35,5 +35,6 @@ mod stakes;
 mod state;
 mod table;
 mod tidy;
+mod time_limits;
 mod two_references;
 mod walls;

@@ -2,6 +2,7 @@
 
 use std::ops::Deref;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 use lab_messages::{GroupIndex, Label, Members, Party, ServerId};
 use lab_record::Figures;
@@ -107,19 +108,41 @@ impl Lab {
     fn watch_time(&self) {
         let mut look_count = 0;
         while look_count < LOOKS {
+            let progress = self.progress();
             thread::sleep(TEST_LIMIT / LOOKS);
             self.groups().iter().for_each(|group| group.check_all_answer());
             if !self.referee.note(|notes| notes.has_own_limits) {
                 self.check_none_hangs();
                 look_count += 1;
             }
+            if self.may_take_long() && progress != self.progress() {
+                look_count = 0;
+            }
         }
+        let goal = if self.may_take_long() { "make progress" } else { "be over" };
         let too_long = Violation::new(
             Breach::TEST_TOO_LONG,
-            format!("the test to be over in under {}", seconds(TEST_LIMIT)),
+            format!("the test to {goal} in under {}", seconds(TEST_LIMIT)),
             "it is still running",
         );
         self.referee.fail(too_long.within(TEST_LIMIT));
+    }
+
+    /// Under the real clock, the grader would stop a longer run.
+    fn may_take_long(&self) -> bool {
+        clock() == Some(Clock::Virtual) && self.referee.note(|notes| notes.limits_each_round)
+    }
+
+    /// A number that grows unless the scenario is blocked. Each wait that pauses has a limit of its own.
+    fn progress(&self) -> u64 {
+        self.pause_count.load(Relaxed) + self.command_count()
+    }
+
+    fn command_count(&self) -> u64 {
+        let applied: u64 = self.groups().iter().map(|group| group.applied_count()).sum();
+        let answered =
+            self.history.lock().operations().iter().filter(|it| it.returned.is_some()).count();
+        applied + answered as u64
     }
 
     fn groups(&self) -> Vec<Arc<dyn AnyGroup>> {
@@ -169,15 +192,12 @@ impl Lab {
     #[doc(hidden)]
     pub fn end(&self) {
         let groups = self.groups();
-        let applied: u64 = groups.iter().map(|group| group.applied_count()).sum();
-        let answered =
-            self.history.lock().operations().iter().filter(|it| it.returned.is_some()).count();
         let figures = Figures {
             time: now(),
             peer_count: groups.iter().map(|group| group.server_count() as u32).sum(),
             rpc_count: self.network().total_count(),
             byte_count: self.network().total_bytes(),
-            command_count: applied + answered as u64,
+            command_count: self.command_count(),
         };
         self.check_linearizable();
         groups.iter().for_each(|group| group.check_at_end());

@@ -65,6 +65,9 @@ pub struct Notes {
     pub dimensions: Drawn,
     /// Whether the scenario gives each wait a limit of its own, instead of the limits of a test.
     pub(crate) has_own_limits: bool,
+    /// Whether the test may take any time, as long as each of its rounds is in time.
+    #[doc(hidden)]
+    pub limits_each_round: bool,
     /// The rare coverage points that the run has reached.
     pub situations: BTreeSet<Situation>,
     /// Whether the scenario has made a client.

@@ -2,7 +2,8 @@
 //! clock and the random numbers.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicU64, AtomicUsize};
 
 use lab_history::History;
 use lab_messages::{Parties, Transit};
@@ -29,6 +30,8 @@ pub struct World {
     pub(crate) checkers: Arc<RwLock<Vec<Checkers>>>,
     pub(crate) history: Mutex<History>,
     pub(crate) client_count: AtomicUsize,
+    /// The number of calls of [`World::sleep_ms`].
+    pub(crate) pause_count: AtomicU64,
     serves_after_kill: bool,
     network: Network,
     random: Mutex<ChaCha8Rng>,
@@ -66,6 +69,7 @@ impl World {
             directory,
             history: Mutex::default(),
             client_count: AtomicUsize::new(0),
+            pause_count: AtomicU64::new(0),
             serves_after_kill: submission.serves_after_kill,
             network,
             random: Mutex::new(random::stream("scenario")),
@@ -230,6 +234,7 @@ impl World {
 
     /// Lets this many milliseconds pass.
     pub fn sleep_ms(&self, millis: u64) {
+        self.pause_count.fetch_add(1, Relaxed);
         let due = now() + Duration::from_millis(millis);
         thread::sleep(Duration::from_millis(millis));
         self.referee.overload.lock().waited(due, now());
