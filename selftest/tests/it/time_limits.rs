@@ -1,10 +1,19 @@
 //! The battery's own rounds and faults make no server miss a limit.
 
+use std::sync::Arc;
+use std::time::Duration;
+
 use lab_harness::Approach;
-use lab_harness::cluster::Lab;
+use lab_harness::cluster::{Lab, Net};
 use lab_tests::{Breach, Submission, Test, run_test};
-use labrt::channel::bounded;
-use labrt_host::RunConfig;
+use labapi::{ApplyMsg, NotLeader, Persister, Started};
+use labrpc::ClientEnd;
+use labrt::channel::{Sender, bounded};
+use labrt::sync::Mutex;
+use labrt_host::{RunConfig, Stalls};
+
+use crate::broken::StartsForEver;
+use crate::idle::{Behaviour, submission};
 
 fn targeted(scenario: fn(&Lab)) -> Test {
     Test::new("2H::limits", "", &["C7"], scenario).naming_costs()
@@ -36,4 +45,36 @@ fn a_targeted_test_that_makes_no_progress_still_ends() {
         let _ = never.recv();
     });
     assert_eq!(breach(blocked, reference()), Some(Breach::TEST_TOO_LONG));
+}
+
+/// Its `start` takes no time, but a stall can hit each of its many critical sections.
+struct LocksOften(Arc<Mutex<()>>);
+
+impl Behaviour for LocksOften {
+    fn make(_: Vec<ClientEnd>, _: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
+        Self(Arc::default())
+    }
+
+    fn start(&self, _: Vec<u8>) -> Result<Started, NotLeader> {
+        for _ in 0..1000 {
+            // A thread that has often been stalled runs freely for a while.
+            let lock = self.0.clone();
+            let _ = labrt::thread::spawn(move || drop(lock.lock())).join();
+        }
+        Err(NotLeader)
+    }
+}
+
+#[test]
+fn a_call_hangs_only_if_it_does_not_return_after_the_stalls_either() {
+    let stalled = targeted(|lab| {
+        let cluster = lab.cluster(1, Net::Reliable);
+        // The second call must not starve either.
+        for _ in 0..2 {
+            cluster.stall_all(Some(Stalls { one_in: 1, longest: Duration::from_secs(5) }));
+            cluster.start_everywhere();
+        }
+    });
+    assert_eq!(breach(stalled, submission::<LocksOften>()), None);
+    assert_eq!(breach(stalled, submission::<StartsForEver>()), Some(Breach::CALL_HANGS));
 }

@@ -22,6 +22,9 @@ use super::referee::ServerStatus;
 use super::server::{Incarnation, ServerParts, is_of_harness, keep};
 use super::world::World;
 
+/// A call that has waited this long will never return.
+pub(super) const HANGS: Duration = Duration::from_secs(20);
+
 /// The name of the only call that may wait.
 pub(crate) const CONFIRM_READ: &str = "confirm_read";
 
@@ -347,24 +350,26 @@ impl<K: GroupKind> Group<K> {
 
     /// No call may wait for its server forever.
     pub fn check_all_answer(&self) {
-        const HANGS: Duration = Duration::from_secs(20);
-        for server in self.all() {
-            let Some(incarnation) = self.incarnation(server) else { continue };
-            let longest =
-                incarnation.unanswered.lock().iter().min_by_key(|(_, asked)| *asked).copied();
-            if let Some((call, asked)) = longest.filter(|(_, asked)| *asked + HANGS < now()) {
-                let (breach, when) = match call {
-                    CONFIRM_READ => (Breach::READ_HANGS, "within ten seconds"),
-                    _ => (Breach::CALL_HANGS, "at once"),
-                };
-                self.fail_after(
-                    now() - asked,
-                    breach,
-                    format!("`{call}` of server {server} to return {when}"),
-                    format!("it was called at {}, and has not returned", seconds(asked)),
-                );
-            }
+        if let Some(violation) = self.hanging_call() {
+            self.fail_with(violation);
         }
+    }
+
+    pub(super) fn hanging_call(&self) -> Option<Violation> {
+        self.all().find_map(|server| {
+            let unanswered = self.incarnation(server)?.unanswered.lock().clone();
+            let (call, asked) = unanswered.into_iter().min_by_key(|(_, asked)| *asked)?;
+            if now() <= asked + HANGS {
+                return None;
+            }
+            let (breach, when) = match call {
+                CONFIRM_READ => (Breach::READ_HANGS, "within ten seconds"),
+                _ => (Breach::CALL_HANGS, "at once"),
+            };
+            let expected = format!("`{call}` of server {server} to return {when}");
+            let seen = format!("it was called at {}, and has not returned", seconds(asked));
+            Some(Violation::new(breach, expected, seen).within(now() - asked))
+        })
     }
 
     /// The largest size of the saved data, in bytes, and its server. Includes servers that are
@@ -428,8 +433,14 @@ impl<K: GroupKind> Group<K> {
     }
 
     /// Stalls the threads of `server` from now on, until its incarnation ends; `None` lets them run freely
-    /// again. Does nothing under the real clock.
+    /// again. Does nothing under the real clock. If a call seems to hang, the lab ends all stalls for good.
     pub fn stall(&self, server: usize, stalls: Option<Stalls>) {
+        if stalls.is_some() {
+            if self.referee.note(|notes| notes.has_ended_stalls) {
+                return;
+            }
+            self.referee.note(|notes| notes.has_stalls = true);
+        }
         if let Some(incarnation) = self.incarnation(server) {
             self.emit(server, || ServerEvent::Stalls(stalls.is_some()));
             incarnation.machine.stall(stalls);

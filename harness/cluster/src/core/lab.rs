@@ -6,14 +6,14 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use lab_messages::{GroupIndex, Label, Members, Party, ServerId};
 use lab_record::Figures;
-use lab_rules::{Breach, SnapshotSource, Violation, seconds};
+use lab_rules::{Breach, SnapshotSource, Violation, k_service, seconds};
 use labrpc_host::Delay;
 use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::{Clock, clock, now};
 use parking_lot::Mutex;
 
-use super::group::{Group, GroupKind};
+use super::group::{Group, GroupKind, HANGS};
 use super::overload;
 use super::referee::Referee;
 use super::world::World;
@@ -56,7 +56,8 @@ impl Deref for Lab {
 trait AnyGroup: Send + Sync {
     fn server_count(&self) -> usize;
     fn applied_count(&self) -> u64;
-    fn check_all_answer(&self);
+    fn hanging_call(&self) -> Option<Violation>;
+    fn end_stalls(&self);
     fn check_at_end(&self);
     fn kill_all(&self);
 }
@@ -70,8 +71,12 @@ impl<K: GroupKind> AnyGroup for Group<K> {
         self.shared.kind.applied_count()
     }
 
-    fn check_all_answer(&self) {
-        Group::check_all_answer(self);
+    fn hanging_call(&self) -> Option<Violation> {
+        Some(Group::hanging_call(self)?.in_group(&self.shared.members))
+    }
+
+    fn end_stalls(&self) {
+        self.stall_all(None);
     }
 
     fn check_at_end(&self) {
@@ -110,9 +115,8 @@ impl Lab {
         while look_count < LOOKS {
             let progress = self.progress();
             thread::sleep(TEST_LIMIT / LOOKS);
-            self.groups().iter().for_each(|group| group.check_all_answer());
+            self.check_none_hangs();
             if !self.referee.note(|notes| notes.has_own_limits) {
-                self.check_none_hangs();
                 look_count += 1;
             }
             if self.may_take_long() && progress != self.progress() {
@@ -126,6 +130,33 @@ impl Lab {
             "it is still running",
         );
         self.referee.fail(too_long.within(TEST_LIMIT));
+    }
+
+    fn check_none_hangs(&self) {
+        // Stalls can starve a correct server, for example if it uses a channel as its lock.
+        let may_be_starved = self.referee.note(|notes| notes.has_stalls && !notes.has_ended_stalls);
+        if may_be_starved && self.hanging_call().or_else(|| self.hanging_operation()).is_some() {
+            self.referee.note(|notes| notes.has_ended_stalls = true);
+            self.groups().iter().for_each(|group| group.end_stalls());
+            thread::sleep(HANGS);
+        }
+        if let Some(call) = self.hanging_call() {
+            self.referee.fail(call);
+        }
+        if let Some(operation) = self.hanging_operation() {
+            self.fail_for_wait(operation);
+        }
+    }
+
+    fn hanging_call(&self) -> Option<Violation> {
+        self.groups().iter().find_map(|group| group.hanging_call())
+    }
+
+    fn hanging_operation(&self) -> Option<Violation> {
+        if self.referee.note(|notes| notes.has_own_limits) {
+            return None;
+        }
+        k_service::check_none_hangs(self.history.lock().operations(), now()).err()
     }
 
     /// Under the real clock, the grader would stop a longer run.

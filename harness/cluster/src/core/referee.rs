@@ -68,6 +68,10 @@ pub struct Notes {
     /// Whether the test may take any time, as long as each of its rounds is in time.
     #[doc(hidden)]
     pub limits_each_round: bool,
+    /// Whether the scenario has stalled any threads.
+    pub(crate) has_stalls: bool,
+    /// Whether the lab has ended the stalls, because a call seemed to hang.
+    pub(crate) has_ended_stalls: bool,
     /// The rare coverage points that the run has reached.
     pub situations: BTreeSet<Situation>,
     /// Whether the scenario has made a client.

@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use lab_history::{Budget, Conclusion, check};
-use lab_rules::{Breach, ONE_ORDER, Violation, counted, k_service, wrong_read};
+use lab_rules::{Breach, ONE_ORDER, Violation, counted, wrong_read};
 use labapi::Persister;
-use labrt_host::now;
 
 use super::group::{Group, GroupKind};
 use super::state_size::{Measure, StateSize};
@@ -31,11 +30,6 @@ impl World {
             Conclusion::GaveUp(gave_up) => Violation::new(Breach::NOT_DECIDED, ONE_ORDER, gave_up),
         };
         self.referee.fail(violation);
-    }
-
-    pub(crate) fn check_none_hangs(&self) {
-        let check = k_service::check_none_hangs(self.history.lock().operations(), now());
-        check.unwrap_or_else(|hangs| self.fail_for_wait(hangs));
     }
 
     /// Ends the run because a client still waits. If the test holds that client's message, the test is
