@@ -47,8 +47,10 @@ impl Test {
         let breach = |violation: &Option<Violation>| violation.as_ref().map(|it| it.breach);
         let is_deferred =
             notes.deferred.is_some() && breach(&notes.deferred) == breach(&notes.violation);
+        let is_lag = notes.violation.as_ref().is_some_and(Violation::is_while_idle);
+        let needs_script = notes.is_scripted && !is_deferred && !is_lag;
         Some(Minor {
-            kind: if notes.is_scripted && !is_deferred { MinorKind::Scripted } else { kind? },
+            kind: if needs_script { MinorKind::Scripted } else { kind? },
             rules: rules.into_iter().map(str::to_owned).collect(),
             risk: risk.to_owned(),
         })

@@ -1,6 +1,7 @@
 //! Keeps the minor failures of a run while its trials go on to look for harm.
 
 use lab_record::{MinorKind, Note};
+use lab_rules::Violation;
 use labrt_host::Clock;
 
 use super::failure::Replay;
@@ -22,6 +23,23 @@ impl Runner<'_> {
         }
         let again = self.repeat(&run, OnMinor::IgnoreLocks);
         if again.shows_harm() { TestRun { has_deferred: true, ..again } } else { run }
+    }
+
+    /// A follower that only lags until the next command misses a limit of this lab, and does no harm.
+    pub(super) fn with_lag_as_limit(&self, mut run: TestRun) -> TestRun {
+        if !run.may_be_lag || !self.test.has_minor_failures() || self.config.clock != Clock::Virtual
+        {
+            return run;
+        }
+        let again = self.repeat(&run, OnMinor::TryNextCommand);
+        if again.violation.as_ref().is_some_and(Violation::is_while_idle)
+            && again.breach() == run.breach()
+            && let Some(failure) = &mut run.failure
+        {
+            failure.minor = again.failure.and_then(|it| it.minor);
+            run.text = format!("{failure}\n");
+        }
+        run
     }
 
     /// The result of a run without harm. It shows the `first` minor failure, and warns of the `later` ones.

@@ -74,7 +74,7 @@ pub fn run_with_picture(
     } else if !test.is_random() {
         // Nearly always, the first trial decides. One replay then gives both its trail and its picture.
         let run = runner.run_extra_trial(Trial::of(config.seed));
-        if run.breach() != Some(Breach::NOT_REACHED) && !run.is_minor() {
+        if run.breach() != Some(Breach::NOT_REACHED) && !run.is_minor() && !run.may_be_lag {
             let (again, picture) = record_again(&runner, &run);
             return (if again.repeats(&run) { run.explained_by(again) } else { run }, picture);
         }
@@ -90,6 +90,7 @@ fn record_again(runner: &Runner<'_>, run: &TestRun) -> (TestRun, Picture) {
     let (mut again, drawn) = runner.replay(run, Purpose::Picture);
     if let (Some(repeated), Some(first)) = (&mut again.failure, &run.failure) {
         repeated.replay.clone_from(&first.replay);
+        repeated.minor.clone_from(&first.minor);
     }
     let picture = of_recorded(drawn, &again);
     (again, picture)

@@ -31,6 +31,10 @@ pub fn run_test(
 
 impl Runner<'_> {
     pub(super) fn run(&self) -> TestRun {
+        self.with_lag_as_limit(self.run_trials())
+    }
+
+    fn run_trials(&self) -> TestRun {
         let mut later = ChaCha8Rng::seed_from_u64(self.config.seed);
         let mut seeds = std::iter::successors(Some(self.config.seed), |_| {
             Some(later.random_range(0..SEED_LIMIT))

@@ -71,6 +71,8 @@ pub struct TestRun {
     pub(super) has_missed: bool,
     /// Whether a wait under a lock ended it.
     pub(super) has_waited_under_lock: bool,
+    /// Whether it has failed for a follower that may only lag until the next command.
+    pub(super) may_be_lag: bool,
     /// The trial that decided the verdict.
     pub(super) trial: Trial,
     /// The numbers of the drawn steps that this trial has taken.
@@ -152,6 +154,8 @@ pub(super) enum OnMinor {
     IgnoreLocks,
     /// It ends at the first one, so that the failure and the picture show that moment.
     Stop,
+    /// It goes on, and gives the next command to a follower that does not apply an entry.
+    TryNextCommand,
 }
 
 impl Trial {
@@ -210,6 +214,7 @@ impl Runner<'_> {
             notes.steps.omissions = trial.omissions.clone();
             notes.dimensions.choices = trial.choices.clone();
             notes.limits_each_round = test.has_minor_failures();
+            notes.tries_next_command = trial.on_minor == OnMinor::TryNextCommand;
             notes.defers_minor = test.has_minor_failures() && trial.on_minor != OnMinor::Stop;
         });
         let mut config = RunConfig { seed: trial.seed, ..self.config.clone() };
@@ -277,6 +282,7 @@ impl Runner<'_> {
             levels: seen.dimensions.used.iter().map(|(it, level)| (it.name, *level)).collect(),
             lateness: overload,
             has_missed: seen.has_missed,
+            may_be_lag: seen.may_be_lag,
             has_deferred: seen.deferred.is_some(),
             ..TestRun::default()
         };

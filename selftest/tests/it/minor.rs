@@ -2,10 +2,12 @@
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net, ScriptedPeers};
+use lab_harness::messages::EntryId;
+use lab_record::MinorKind;
 use lab_tests::{Breach, Submission, Test, TestRun, Verdict, Violation, run_test};
 use labrt_host::{LockWatch, RunConfig};
 
-use crate::broken::{BreaksAnAssertion, VotesForAll, submission};
+use crate::broken::{BreaksAnAssertion, Lags, VotesForAll, submission};
 
 fn test(scenario: fn(&Lab)) -> Test {
     Test::new("2H::minor", "", &["P1"], scenario).naming_costs()
@@ -133,6 +135,38 @@ fn each_failure_against_scripted_peers_is_minor_unless_messages_are_unreadable()
     }
     assert!(with_reference(test(|lab| scripted(lab, Breach::OUT_OF_ORDER))).is_minor());
     assert!(!with_reference(test(|lab| scripted(lab, Breach::UNREADABLE_VALUE))).is_minor());
+}
+
+fn minor_kind(test: Test, submission: Submission) -> Option<MinorKind> {
+    Some(failed(test, submission).failure?.minor?.kind)
+}
+
+#[test]
+fn a_follower_that_only_lags_until_the_next_command_misses_a_limit() {
+    let waits = test(|lab| {
+        let cluster = lab.cluster(3, Net::Reliable);
+        cluster.wait(cluster.agree(1), 3, None);
+    });
+    assert_eq!(minor_kind(waits, submission::<Lags<0, false>>()), Some(MinorKind::Limit));
+    assert_eq!(minor_kind(waits, submission::<Lags<0, true>>()), None);
+    let classic = waits.with_approach(Approach::Classic);
+    assert_eq!(minor_kind(classic, submission::<Lags<0, false>>()), None);
+}
+
+#[test]
+fn that_is_also_true_against_scripted_peers() {
+    let scripted = test(|lab| {
+        let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
+        script.play(|term| {
+            let base = script.base();
+            script.must_match(term, base, &[script.entry(term)], base.index)?;
+            let next = EntryId { index: base.index + 1, term };
+            script.must_match(term, next, &[], next.index)?;
+            script.must_apply_with_heartbeats(next.index)
+        });
+    });
+    assert_eq!(minor_kind(scripted, submission::<Lags<1000, false>>()), Some(MinorKind::Limit));
+    assert_eq!(minor_kind(scripted, submission::<Lags<1000, true>>()), Some(MinorKind::Scripted));
 }
 
 #[test]

@@ -68,6 +68,12 @@ pub struct Notes {
     /// Whether the test may take any time, as long as each of its rounds is in time.
     #[doc(hidden)]
     pub limits_each_round: bool,
+    /// Whether the run has failed for a follower that may only lag until the next command.
+    #[doc(hidden)]
+    pub may_be_lag: bool,
+    /// Whether this trial tries that command. It would hide the cause, so only an extra trial does.
+    #[doc(hidden)]
+    pub tries_next_command: bool,
     /// Whether the scenario has stalled any threads.
     pub(crate) has_stalls: bool,
     /// Whether the lab has ended the stalls, because a call seemed to hang.
@@ -161,6 +167,17 @@ impl Referee {
             self.fail_if_deferred();
         }
         labrt_host::fail(self.found(violation.at(now())))
+    }
+
+    /// The violation of a follower that has not applied an entry. `catches_up` gives the next command, and
+    /// returns whether the follower applies the entry then.
+    pub(crate) fn of_lag(&self, violation: Violation, catches_up: impl Fn() -> bool) -> Violation {
+        self.note(|notes| notes.may_be_lag = true);
+        if self.note(|notes| notes.tries_next_command) && catches_up() {
+            violation.while_idle()
+        } else {
+            violation
+        }
     }
 
     /// Ends the run if it has had a minor violation.

@@ -225,7 +225,13 @@ impl Cluster {
                 self.at_standstill(|it| it.cause_of(breach, index, it.positions()));
             let expected =
                 format!("{} to apply index {index}", counted(expected, "server", "servers"));
-            self.fail_after(WAIT_LIMIT, breach, expected, seen);
+            let catches_up = || {
+                let leader = self.leader_now(&self.committed(index).servers);
+                leader.and_then(|leader| self.start(leader, &self.random_command())).is_some()
+                    && self.wait_until(ATTEMPT_LIMIT, 20, is_applied)
+            };
+            let violation = Violation::new(breach, expected, seen).within(WAIT_LIMIT);
+            self.fail_with(self.referee().of_lag(violation, catches_up));
         }
         if is_applied() { self.committed(index).command } else { None }
     }

@@ -1,7 +1,7 @@
 //! Checks how a server with scripted peers handles entries.
 
 use lab_messages::EntryId;
-use lab_rules::{Act, Breach, seconds};
+use lab_rules::{Act, Breach, Violation, seconds};
 use labrt::time::Duration;
 
 use super::peers::{Overtaken, PlayResult, Reminder, ScriptedPeers};
@@ -85,7 +85,7 @@ impl ScriptedPeers {
     pub fn must_apply_with_heartbeats(&self, index: u64) -> PlayResult {
         if !self.applies_with_heartbeats(index)? {
             let expected = format!("server {} to apply the committed index {index}", self.subject);
-            self.fail_as_unapplied(Breach::NOT_APPLIED_IN_SILENCE, expected);
+            self.fail_as_unapplied(index, Breach::NOT_APPLIED_IN_SILENCE, expected);
         }
         Ok(())
     }
@@ -118,15 +118,28 @@ impl ScriptedPeers {
 
     fn must_reach(&self, index: u64, breach: Breach, expected: String) {
         if !self.wait_until(DELIVERY_LIMIT, 1, || index <= self.last_applied()) {
-            self.fail_as_unapplied(breach, expected);
+            self.fail_as_unapplied(index, breach, expected);
         }
     }
 
-    fn fail_as_unapplied(&self, breach: Breach, expected: String) -> ! {
+    fn fail_as_unapplied(&self, index: u64, breach: Breach, expected: String) -> ! {
         let applied = self.last_applied();
         let seen =
             format!("it has applied up to index {applied} after {}", seconds(DELIVERY_LIMIT));
-        self.fail_after(DELIVERY_LIMIT, breach, expected, seen)
+        let violation = Violation::new(breach, expected, seen).within(DELIVERY_LIMIT);
+        self.fail_with(self.referee().of_lag(violation, || self.applies_with_next_command(index)))
+    }
+
+    /// Whether the subject applies `index` when a new leader commits the next entry.
+    fn applies_with_next_command(&self, index: u64) -> bool {
+        let reminder = *self.reminder.lock();
+        let prev = if index <= self.base().index { self.base() } else { reminder.prev };
+        let term = self.term_above_subject(1);
+        // The scripted leaders may have committed a command at that index already.
+        let known = self.committed((prev.index + 1).saturating_sub(self.hidden_count)).command;
+        let entry = known.map_or_else(|| self.entry(term), |command| (term, command));
+        self.append(term, prev, &[entry], prev.index + 1) == Ok(true)
+            && self.applies_with_heartbeats(index) == Ok(true)
     }
 
     /// The subject must not apply entries after `index`; `why` gives the reason.

@@ -66,7 +66,7 @@ pub struct ScriptedPeers {
     pub(super) reelection: Mutex<Reelection>,
     pub(crate) samples: Samples,
     /// The number of no-op entries that the subject does not apply.
-    hidden_count: u64,
+    pub(super) hidden_count: u64,
 }
 
 impl Deref for ScriptedPeers {
@@ -217,9 +217,9 @@ impl ScriptedPeers {
     /// meanwhile.
     pub fn play(&self, play: impl Fn(u64) -> PlayResult) {
         let over = (1..=TRIES).any(|attempt| {
-            let above = self.state(self.subject).map_or(0, |state| state.term);
+            let term = self.term_above_subject(attempt);
             self.reelection.lock().is_needed = 1 < attempt;
-            let result = play((above / TERM_STEP + attempt) * TERM_STEP);
+            let result = play(term);
             *self.reelection.lock() = Reelection::default();
             result.is_ok()
         });
@@ -230,6 +230,12 @@ impl ScriptedPeers {
                 "in each of several tries, it went to a later term or did not take a request",
             );
         }
+    }
+
+    /// A term that is this many `steps` beyond the reach of the subject's elections.
+    pub(super) fn term_above_subject(&self, steps: u64) -> u64 {
+        let own = self.state(self.subject).map_or(0, |state| state.term);
+        (own / TERM_STEP + steps) * TERM_STEP
     }
 
     /// The scripted leader applies all entries up to `id`. Returns the last one. Its command depends

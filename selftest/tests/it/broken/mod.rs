@@ -1,5 +1,6 @@
 //! Small Rafts that break one rule each.
 
+mod lagging;
 mod reference;
 mod shown;
 mod votes;
@@ -14,6 +15,7 @@ use labrt::thread::{self, Builder};
 use labrt::time::Duration;
 
 pub(crate) use crate::idle::{Behaviour, submission};
+pub(crate) use lagging::Lags;
 pub(crate) use reference::{DeliversNothing, ForgetsTheTerm, NeverReturns, end_of};
 pub(crate) use shown::{Extra, Shows};
 pub(crate) use votes::VotesForAll;
