@@ -1,4 +1,4 @@
-//! Part 2X: links that carry messages in only one direction.
+//! Part 2X: links that carry messages in only one direction, and a cluster that is cut in half.
 
 use super::*;
 
@@ -22,14 +22,23 @@ pub(crate) fn one_way_links(lab: &Lab) {
     cluster.agree(SERVERS);
 }
 
-/// Goal: a leader that can only send commits nothing. A leader that can only receive is replaced.
+/// A failed run is repeated with the odd size, so its report can say that it needs the even one.
+static EVEN_SIZE: Dimension = Dimension {
+    name: "servers",
+    values: &[(5, 0), (4, 1)],
+    words: |count| format!("an {} number of servers, {count}", ["even", "odd"][count as usize % 2]),
+};
+
+/// Goal: a leader that can only send commits nothing. A leader that can only receive is replaced. Half of
+/// the servers are no majority.
 pub(crate) fn half_a_leader(lab: &Lab) {
-    let cluster = lab.cluster(3, Net::Reliable);
-    let index = cluster.one(&cluster.random_command(), 3);
+    let servers = lab.draw(&EVEN_SIZE) as usize;
+    let cluster = lab.cluster(servers, Net::Reliable);
+    let index = cluster.one(&cluster.random_command(), servers);
 
     // The leader can send, but not receive.
     let leader = cluster.check_one_leader();
-    let others = cluster.next_servers::<2>(leader);
+    let others = cluster.all_but(leader);
     others.iter().for_each(|other| cluster.cut(*other, leader));
     let term = cluster.state(leader).map(|state| state.term);
     cluster.start(leader, &cluster.random_command());
@@ -48,13 +57,24 @@ pub(crate) fn half_a_leader(lab: &Lab) {
         }
     }
     cluster.network().mend_all();
-    cluster.agree(3);
+    cluster.agree(servers);
 
     // The leader can receive, but not send.
     let leader = cluster.check_one_leader();
-    let others = cluster.next_servers::<2>(leader);
-    others.iter().for_each(|other| cluster.cut(leader, *other));
-    cluster.agree(2);
+    cluster.all_but(leader).iter().for_each(|other| cluster.cut(leader, *other));
+    cluster.agree(servers - 1);
     cluster.network().mend_all();
-    cluster.agree(3);
+    cluster.agree(servers);
+
+    // The leader reaches only its half. The checkers see whether that commits, or the other half elects.
+    let leader = cluster.check_one_leader();
+    let ring: Vec<usize> = cluster.all().map(|steps| cluster.after(leader, steps)).collect();
+    let (own, other) = ring.split_at(servers / 2);
+    cluster.divide(&[own, other]);
+    for _ in 0..10 {
+        cluster.start_everywhere();
+        cluster.sleep_ms(500);
+    }
+    cluster.connect_only(&ring);
+    cluster.agree(servers);
 }
