@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use lab_harness::random::escalate;
+use lab_harness::rules::Occasion;
 use parking_lot::Mutex;
 
 use super::*;
@@ -154,7 +155,33 @@ pub(crate) fn storm(lab: &Lab) {
     // This also restarts servers that were going to crash later.
     cluster.all().for_each(|server| cluster.restart(server));
     cluster.agree(SERVERS);
+    restart_candidates_of_a_minority(&cluster);
     escalate(&cluster);
+}
+
+/// A minority elects nobody, even if its candidates restart and then ask the same voters again.
+fn restart_candidates_of_a_minority(cluster: &Cluster) {
+    const CANDIDACIES: usize = 8;
+    const LIMIT: Duration = Duration::from_secs(3);
+    let everyone = cluster.everyone();
+    let (minority, majority) = everyone.split_at(cluster.len() / 2);
+    // Both sides begin in the same term, so a wrong leader has a rival.
+    everyone.iter().for_each(|server| cluster.start_server(*server));
+    cluster.divide(&[minority, majority]);
+    for _ in 0..CANDIDACIES {
+        // With pre-votes, a minority has no candidate.
+        let Some(candidate) = cluster.wait_for_occasion(Occasion::Candidacy, None, LIMIT) else {
+            break;
+        };
+        if minority.contains(&candidate) {
+            cluster.sleep_ms(20);
+            cluster.start_server(candidate);
+            cluster.divide(&[minority, majority]);
+            cluster.sleep_ms(20);
+        }
+    }
+    cluster.connect_only(&everyone);
+    cluster.agree(cluster.len());
 }
 
 /// Contains the term and the machine after the crash. The machine crashes when the subject
