@@ -47,6 +47,10 @@ pub(crate) fn lost_replies(lab: &Lab) {
     let clients = cluster.append_at_once(3, 30);
     join_all(clients);
     main.check_all_appends(0..3, 30);
+    // An append may take another path if it creates its key.
+    let new_keys = (0..6).map(|number| (format!("new {number}"), marker(3, number)));
+    new_keys.clone().for_each(|(key, value)| main.append(&key, &value));
+    new_keys.for_each(|(key, value)| main.check_value(&key, &value));
     if !was_repeated {
         cluster.check_linearizable();
         cluster.not_reached("a put that is applied while its reply is held");
