@@ -222,6 +222,42 @@ pub(crate) fn lost_acknowledgements(lab: &Lab) {
     }
     acknowledge_snapshot_late(&cluster, MAKES_SNAPSHOTS);
     refuse_snapshot_late(&cluster, MAKES_SNAPSHOTS);
+    overtake_snapshot(&cluster, MAKES_SNAPSHOTS);
+}
+
+/// A follower gets a snapshot that is newer than its own, when it has applied later entries. If its service
+/// goes back, the next entry shows whether that loses commands.
+fn overtake_snapshot(cluster: &Cluster, leader: usize) {
+    cluster.agree(3);
+    cluster.make_leader(leader);
+    cluster.agree(3);
+    let follower = cluster.after(leader, 1);
+    let is_committed = Flag::default();
+    let passes = is_committed.clone();
+    let entries = cluster.hold(move |message| {
+        message.is_of(Direction::Request, Kind::AppendEntries, leader)
+            && message.called() == Some(follower)
+            && !passes.is_set()
+    });
+    let snapshots = cluster.hold(move |message| {
+        message.is_of(Direction::Request, Kind::InstallSnapshot, leader)
+            && message.called() == Some(follower)
+    });
+    cluster.agree(2);
+    is_committed.set();
+    // A leader that keeps some entries of its snapshot sends these instead.
+    let early = snapshots.wait(1, Duration::from_millis(500)).unwrap_or_default();
+    drop(entries);
+    cluster.sleep_ms(5);
+    // A leader may wait for its reply, so the call fails, and only a copy arrives.
+    discard(snapshots);
+    cluster.agree_times(3, 3);
+    cluster.make_extra_end("repeater", follower);
+    for snapshot in early {
+        let request = snapshot.request_value().bytes().to_vec();
+        cluster.network().call("repeater", snapshot.method(), request);
+    }
+    cluster.agree(3);
 }
 
 /// A follower's reply to a snapshot arrives when `leader` has a newer one.
