@@ -125,6 +125,11 @@ fn act(asked: Ordered) {
             complete(asked, failure());
         }
         "fails_under_the_real_clock" => complete(asked, pass()),
+        "sends_more_under_the_real_clock" | "always_sends_more" => {
+            let is_too_much = does == "always_sends_more" || asked.order().clock == Clock::Real;
+            let fails = is_too_much && !asked.order().ignores_amounts;
+            complete(asked, if fails { failure() } else { pass() });
+        }
         "fails_in_colours" => {
             complete(asked, failed("\u{1b}[2J\u{7}a symptom", Some("A1"), &[]));
         }

@@ -62,6 +62,9 @@ pub struct Test {
     /// earlier process turns this off.
     #[doc(hidden)]
     pub records_state: bool,
+    /// Whether it ignores limits on counts and sizes. A grader sets this under the real clock.
+    #[doc(hidden)]
+    pub ignores_amounts: bool,
     /// Sets options that only this test needs.
     pub configure: fn(&mut RunConfig),
     /// The requirement that it is about, if MIT's course does not have that.
@@ -112,6 +115,7 @@ impl Test {
             is_control: false,
             measures_coverage: false,
             records_state: true,
+            ignores_amounts: false,
             configure: |_| {},
             lab_only: None,
         }

@@ -18,6 +18,7 @@ use crate::lab::version;
 use crate::run::plan::Run;
 use crate::run::report::{PictureLink, RunReport, seconds, wall_s};
 use crate::run::seeds::Seeds;
+use crate::run::verdict::Verdict;
 use crate::sandbox::{Level, Sandbox};
 use crate::students::roster::Cell;
 use crate::students::student::Student;
@@ -283,6 +284,15 @@ impl Report {
         if let Some(failed) = test.runs.iter_mut().find(|it| it.run() == *run) {
             failed.picture = Some(picture);
         }
+    }
+
+    /// Whether `test` has runs under the virtual clock that count, and has passed them all.
+    pub(crate) fn has_passed_virtual_runs(&self, test: &str) -> bool {
+        let counts = |run: &&RunReport| {
+            run.test == test && run.clock == Clock::Virtual && run.verdict.counts()
+        };
+        let mut runs = self.runs().filter(counts).peekable();
+        runs.peek().is_some() && runs.all(|run| run.verdict == Verdict::Pass)
     }
 
     /// Finds a test by its full name, with its part.

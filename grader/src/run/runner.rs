@@ -52,6 +52,8 @@ pub(crate) struct Runner {
 pub(crate) enum Purpose {
     /// The grader judges the run.
     Verdict,
+    /// The same, but limits on counts and sizes do not apply: the virtual clock has accepted those.
+    Timing,
     /// The run must fail at its end, whatever the submission does.
     Control,
     /// The run goes on after a latent violation, and fails only for harm.
@@ -256,6 +258,7 @@ pub(super) fn order(run: &Run, purpose: Purpose) -> Order {
     let nonce = format!("{:032x}", rand::random::<u128>()); // nobody can guess 128 random bits
     let mut order = Order::new(nonce, run.test.clone(), run.clock, run.seed);
     order.is_control = purpose == Purpose::Control;
+    order.ignores_amounts = purpose == Purpose::Timing;
     order.only_harm = purpose == Purpose::Harm;
     order
 }

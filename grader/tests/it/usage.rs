@@ -119,6 +119,17 @@ fn clocks_are_weighted() {
 }
 
 #[test]
+fn the_real_clock_judges_counts_only_if_the_virtual_one_has_not_accepted_them() {
+    let fixture = Fixture::new(&["sends_more_under_the_real_clock"]);
+    assert_eq!(fixture.run(&[]).counts(), "3 runs: 3 passed");
+    assert_eq!(fixture.run(&["--clock", "real"]).counts(), "1 run: 0 passed, 1 failed");
+    assert_eq!(
+        Fixture::new(&["always_sends_more"]).run(&[]).counts(),
+        "3 runs: 0 passed, 3 failed"
+    );
+}
+
+#[test]
 fn a_flag_sets_how_many_runs_overlap() {
     let fixture = Fixture::new(&["waits_slowly"]);
     let args = ["--clock", "real", "--runs", "8"];

@@ -17,17 +17,17 @@ pub(crate) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    SHORT_LOG_IGNORED: Limit + own_limit, suggests ["B1", "B3", "B2", "B4"], follows Traffic,
+    SHORT_LOG_IGNORED: Limit + own_limit (amount), suggests ["B1", "B3", "B2", "B4"], follows Traffic,
         "a leader sends much more than a short log lacks";
     REFUSED_AGAIN: Limit, suggests ["B3", "C5", "A3", "B1", "R3"], follows Entry,
         "no agreement: a follower refuses entries again and again",
         hint "after each refusal, also of a heartbeat, next_index must fall below the refused \
               index";
-    TOO_MANY_BYTES: Limit + own_limit, suggests ["B4", "R3"], follows Traffic,
+    TOO_MANY_BYTES: Limit + own_limit (amount), suggests ["B4", "R3"], follows Traffic,
         "agreement costs too many bytes";
-    CONFLICT_COSTS_TOO_MUCH: Limit + own_limit, suggests ["B2", "B3", "B4", "B1"], follows Traffic,
+    CONFLICT_COSTS_TOO_MUCH: Limit + own_limit (amount), suggests ["B2", "B3", "B4", "B1"], follows Traffic,
         "the repair of a follower's log costs too many bytes";
-    BACK_UP_TOO_SLOW: Limit + own_limit, suggests ["B3", "B2", "B1"], follows Entry,
+    BACK_UP_TOO_SLOW: Limit + own_limit (amount), suggests ["B3", "B2", "B1"], follows Entry,
         "a leader needs too many steps to find where two logs differ";
 }
 

@@ -48,6 +48,9 @@ pub struct Description {
     /// charges for that in full.
     #[doc(hidden)]
     pub is_own_limit: bool,
+    /// Whether it exceeds a limit on a count or a size. Under the real clock, the scheduler can cause that.
+    #[doc(hidden)]
+    pub is_amount: bool,
     /// A targeted test that names only rules fails for it if it names one of these. They decide grades,
     /// so they do not follow `rules`.
     #[doc(hidden)]
@@ -131,11 +134,11 @@ pub enum Severity {
     Letter,
 }
 
-/// Declares kinds of violation. No other list sorts them, and only `+`, `family`, `moves`, `lab_only`
-/// and `hint` are optional:
+/// Declares kinds of violation. No other list sorts them, and only `+`, `(amount)`, `family`, `moves`,
+/// `lab_only` and `hint` are optional:
 ///
 /// ```text
-/// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved | own_limit,
+/// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved | own_limit  (amount),
 ///     proves | suggests | fits [RULES], follows TRAIL,
 ///     "symptom", family FAMILY, moves LIST, lab_only(REQUIREMENT | no), hint "advice";
 /// ```
@@ -149,6 +152,8 @@ macro_rules! breaches {
     (@marks cost) => { (true, false, false) };
     (@marks unsaved) => { (false, true, false) };
     (@marks own_limit) => { (false, false, true) };
+    (@amount) => { false };
+    (@amount amount) => { true };
     (@hazard_of Hazard) => { compile_error!("write `Hazard of [RULES]`: whose tests does it fail?") };
     (@hazard_of $severity:ident) => { [] };
     (@hazard_of $severity:ident $rules:tt) => { $rules };
@@ -158,7 +163,7 @@ macro_rules! breaches {
     (@option) => { None };
     (@option $value:expr) => { Some($value) };
     ($(
-        $name:ident: $severity:ident $(of $priced:tt)? $(+ $mark:ident)?,
+        $name:ident: $severity:ident $(of $priced:tt)? $(+ $mark:ident)? $(($amount:ident))?,
         $verb:ident $rules:tt, follows $trail:ident, $symptom:literal
         $(, family $family:ident)? $(, moves $moves:ident)? $(, lab_only($lab_only:ident))?
         $(, hint $hint:literal)?;
@@ -175,6 +180,7 @@ macro_rules! breaches {
                 is_cost: breaches!(@marks $($mark)?).0,
                 is_missing_save: breaches!(@marks $($mark)?).1,
                 is_own_limit: breaches!(@marks $($mark)?).2,
+                is_amount: breaches!(@amount $($amount)?),
                 hazard_of: &breaches!(@hazard_of $severity $($priced)?),
                 trail: crate::Trail::$trail,
                 family: breaches!(@option $(crate::breach::Family::$family)?),

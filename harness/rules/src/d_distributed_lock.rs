@@ -32,7 +32,7 @@ breaches! {
         "`make` of a lock does not return";
     NAMES_INTERFERE: Limit, suggests ["D4", "D5"], follows Actor,
         "a client cannot acquire a free lock while another lock is held";
-    POLLS_TOO_OFTEN: Limit + own_limit, proves ["D5"], follows Traffic,
+    POLLS_TOO_OFTEN: Limit + own_limit (amount), proves ["D5"], follows Traffic,
         "a waiting client sends too many requests";
 }
 

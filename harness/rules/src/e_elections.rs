@@ -125,7 +125,7 @@ breaches! {
         "a server starts an election although it hears from its leader",
         hint "on each AppendEntries of the current term, become a follower and restart the timer, \
               even if the logs do not match";
-    TOO_MANY_IDLE_RPCS: Limit + own_limit, suggests ["E9", "R3"], follows Traffic,
+    TOO_MANY_IDLE_RPCS: Limit + own_limit (amount), suggests ["E9", "R3"], follows Traffic,
         "an idle cluster sends too many messages";
     TOO_FEW_RPCS: Harm, proves ["E7"], follows Actor,
         "a leader is elected without a message";

@@ -22,7 +22,7 @@ breaches! {
         "a read misses a command that was applied before it";
     READ_NOT_CONFIRMED: Limit, fits ["F1", "F2"], follows Read,
         "an undisturbed leader confirms no read";
-    READS_DECLINED: Limit, suggests ["F1", "F2"], follows Read,
+    READS_DECLINED: Limit (amount), suggests ["F1", "F2"], follows Read,
         "a leader with a majority declines many reads",
         hint "let each read wait for its own majority, whatever other reads and other peers do";
     READ_HANGS: Limit, suggests ["F2", "F1", "L4"], follows Read,
@@ -30,7 +30,7 @@ breaches! {
         hint "decline the waiting reads when you stop leading, or after two seconds";
     READ_INDEX_NOT_DELIVERED: Limit, suggests ["F1", "C4"], follows Read,
         "a server does not apply the index of its read";
-    READS_IN_LOG: Limit, suggests ["F3"], follows Read,
+    READS_IN_LOG: Limit (amount), suggests ["F3"], follows Read,
         "the log grows, although there are only reads";
 }
 

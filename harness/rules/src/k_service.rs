@@ -69,19 +69,19 @@ breaches! {
         "an operation does not end", family HANG, moves HANGS;
     OPERATIONS_TOO_SLOW: Limit + own_limit, proves ["K10", "K7"], follows Actor,
         "operations take too long";
-    LEADER_NOT_REMEMBERED: Limit + own_limit, proves ["K7"], follows Actor,
+    LEADER_NOT_REMEMBERED: Limit + own_limit (amount), proves ["K7"], follows Actor,
         "clients ask other servers although they know the leader",
         hint "begin each operation with the server that answered the last one";
-    LOG_NOT_TRIMMED: Limit + own_limit, suggests ["K8", "N10", "N1"], follows Actor,
+    LOG_NOT_TRIMMED: Limit + own_limit (amount), suggests ["K8", "N10", "N1"], follows Actor,
         "the saved log grows beyond the limit", moves SNAPSHOTS;
     UNWANTED_SNAPSHOT: Letter + cost, suggests ["K8", "N2"], follows Actor,
         "a server saves a snapshot although it was told to make none", moves SNAPSHOTS,
         hint "without a size limit, take no snapshot";
-    SNAPSHOT_TOO_LARGE: Harm + own_limit, suggests ["K6", "K8"], follows Actor,
+    SNAPSHOT_TOO_LARGE: Harm + own_limit (amount), suggests ["K6", "K8"], follows Actor,
         "a snapshot is too large";
-    SERVER_GROWS: Limit + own_limit, proves ["K11", "K8", "K6"], follows Actor,
+    SERVER_GROWS: Limit + own_limit (amount), proves ["K11", "K8", "K6"], follows Actor,
         "a server grows with the number of operations";
-    CLERK_FLOODS: Limit + own_limit, proves ["K7"], follows Traffic,
+    CLERK_FLOODS: Limit + own_limit (amount), proves ["K7"], follows Traffic,
         "a clerk tries again without a pause",
         hint "sleep after each round in which no server has taken the request";
     ANSWERED_FOR_ANOTHER: Harm, suggests ["K2", "K4", "K9"], follows Actor,

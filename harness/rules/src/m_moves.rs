@@ -57,13 +57,13 @@ breaches! {
         "the new owner does not serve a shard, although its move had time to finish", family HANG;
     STAYS_WITH_GROUP: Limit, proves ["M11"], follows Actor,
         "a clerk stays with a group that is gone, and never asks the controller";
-    SHARD_CLERK_FLOODS: Limit + own_limit, proves ["M11"], follows Traffic,
+    SHARD_CLERK_FLOODS: Limit + own_limit (amount), proves ["M11"], follows Traffic,
         "a clerk of the groups tries again without a pause",
         hint "sleep after each round in which no server has taken the request";
-    GROUP_FLOODS: Limit + own_limit, proves ["M8"], follows Traffic,
+    GROUP_FLOODS: Limit + own_limit (amount), proves ["M8"], follows Traffic,
         "a group calls another group or the controller again without a pause",
         hint "sleep between two tries of a move, and between two queries";
-    SHARD_KEPT: Limit + own_limit, suggests ["M12", "M9", "K8"], follows Actor,
+    SHARD_KEPT: Limit + own_limit (amount), suggests ["M12", "M9", "K8"], follows Actor,
         "a group keeps more bytes than its shards need";
     OTHER_SHARD_WAITS: Limit, suggests ["M13", "M8", "M10"], follows Actor,
         "a shard gets no answer while the move of another one cannot finish";

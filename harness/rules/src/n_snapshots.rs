@@ -73,10 +73,10 @@ breaches! {
         "a server with a snapshot sends a wrong term for an entry, or votes for an older log";
     SNAPSHOT_CONTENT: Hazard of ["N1", "N2"], proves ["N1", "N2"], follows Actor,
         "a leader sends a snapshot with the index of another one";
-    SNAPSHOT_SENT_AGAIN: Limit + own_limit, suggests ["N6"], follows Traffic,
+    SNAPSHOT_SENT_AGAIN: Limit + own_limit (amount), suggests ["N6"], follows Traffic,
         "a leader sends a snapshot that no follower needs",
         hint "after the reply to a snapshot, continue with the entry after it";
-    LOG_TOO_LARGE: Limit + own_limit, suggests ["N10", "N1", "C4"], follows Actor,
+    LOG_TOO_LARGE: Limit + own_limit (amount), suggests ["N10", "N1", "C4"], follows Actor,
         "the saved state stays large in a cluster with snapshots";
 }
 

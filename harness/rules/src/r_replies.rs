@@ -23,10 +23,10 @@ breaches! {
     LATE_REPLY_COUNTED: Hazard of ["C2", "R1"], proves ["C2", "R1", "L5", "E12"], follows Actor,
         "a leader commits an entry that no majority has acknowledged, after a late reply",
         hint "drop a reply whose request has an earlier term, before it moves match_index";
-    LEADER_FLOODS: Limit + own_limit, proves ["R3"], follows Traffic,
+    LEADER_FLOODS: Limit + own_limit (amount), proves ["R3"], follows Traffic,
         "a leader calls a peer again without a pause",
         hint "after a call without a reply, wait for the next heartbeat";
-    TOO_MANY_RPCS: Limit + own_limit, suggests ["R3", "E9"], follows Traffic,
+    TOO_MANY_RPCS: Limit + own_limit (amount), suggests ["R3", "E9"], follows Traffic,
         "agreement costs too many messages",
         hint "between heartbeats, send only for new entries, or if a refusal has lowered next index";
 }

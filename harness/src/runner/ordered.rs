@@ -49,6 +49,7 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
         is_control: order.is_control,
         measures_coverage: order.coverage,
         records_state: !order.without_state,
+        ignores_amounts: order.ignores_amounts,
         ..test.with_trials_max(order.trials_max)
     };
     let config = config(order.clock, order.seed);

@@ -215,6 +215,7 @@ impl Runner<'_> {
             notes.dimensions.choices = trial.choices.clone();
             notes.limits_each_round = test.has_minor_failures();
             notes.tries_next_command = trial.on_minor == OnMinor::TryNextCommand;
+            notes.ignores_amounts = test.ignores_amounts;
             notes.defers_minor = test.has_minor_failures() && trial.on_minor != OnMinor::Stop;
         });
         let mut config = RunConfig { seed: trial.seed, ..self.config.clone() };

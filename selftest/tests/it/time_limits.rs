@@ -1,10 +1,11 @@
-//! The battery's own rounds and faults make no server miss a limit.
+//! Neither the battery's own rounds and faults, nor the machine's scheduler, make a server miss a limit.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
+use lab_harness::rules::check_at_most;
 use lab_tests::{Breach, Submission, Test, run_test};
 use labapi::{ApplyMsg, NotLeader, Persister, Started};
 use labrpc::ClientEnd;
@@ -45,6 +46,22 @@ fn a_targeted_test_that_makes_no_progress_still_ends() {
         let _ = never.recv();
     });
     assert_eq!(breach(blocked, reference()), Some(Breach::TEST_TOO_LONG));
+}
+
+#[test]
+fn a_run_that_ignores_counts_goes_on_to_its_other_checks() {
+    fn exceeds(lab: &Lab, breach: Breach) {
+        lab.check(check_at_most(42, 46, breach, "things"));
+    }
+    let counts = targeted(|lab| exceeds(lab, Breach::TOO_MANY_RPCS));
+    assert_eq!(breach(counts, reference()), Some(Breach::TOO_MANY_RPCS));
+    assert_eq!(breach(Test { ignores_amounts: true, ..counts }, reference()), None);
+    let is_slow = targeted(|lab| {
+        exceeds(lab, Breach::TOO_MANY_RPCS);
+        exceeds(lab, Breach::OPERATIONS_TOO_SLOW);
+    });
+    let ignoring = Test { ignores_amounts: true, ..is_slow };
+    assert_eq!(breach(ignoring, reference()), Some(Breach::OPERATIONS_TOO_SLOW));
 }
 
 /// Its `start` takes no time, but a stall can hit each of its many critical sections.

@@ -158,11 +158,11 @@ pub(crate) fn check_steady_reads(cluster: &Cluster, tenure: Tenure, limit: Durat
     let declined: Vec<Declined> = answers.filter_map(Result::err).collect();
     tenure.check_lasts(cluster, Duration::ZERO);
     if DECLINED_MAX < declined.len() {
-        cluster.fail_by(
-            Act::Nothing(leader),
+        let violation = Violation::new(
             Breach::READS_DECLINED,
             format!("leader {leader} to decline at most {DECLINED_MAX} of 100 reads"),
             format!("it declined {}, the first one with `{:?}`", declined.len(), declined[0]),
         );
+        cluster.report(violation.by(Act::Nothing(leader)));
     }
 }

@@ -118,12 +118,13 @@ pub(crate) fn snapshot_once(lab: &Lab) {
         && let Some(last) = requests.last()
         && let Some(sender) = last.from
     {
-        cluster.fail_by(
-            Act::Sent { server: sender, index: last.number(Field::LastIncludedIndex).unwrap_or(0) },
+        let violation = Violation::new(
             Breach::SNAPSHOT_SENT_AGAIN,
             format!("no snapshot sent: all servers have applied index {index}"),
             format!("{} sent within two seconds", counted(more, "was", "were")),
         );
+        let index = last.number(Field::LastIncludedIndex).unwrap_or(0);
+        cluster.report(violation.by(Act::Sent { server: sender, index }));
     }
 }
 

@@ -39,8 +39,7 @@ fn check_only_own_shards_saved(cluster: &ShardedCluster, client: &mut Client) {
         let most = owned_count * SHARD_BYTES + SLACK_BYTES;
         if !group.wait_until(LIMIT, 100, || group.saved_bytes_max(saved).0 <= most) {
             let (bytes, server) = group.saved_bytes_max(saved);
-            group.fail_after(
-                LIMIT,
+            let violation = Violation::new(
                 Breach::SHARD_KEPT,
                 format!(
                     "at most {most} saved bytes for {} of {SHARD_BYTES} bytes",
@@ -48,6 +47,7 @@ fn check_only_own_shards_saved(cluster: &ShardedCluster, client: &mut Client) {
                 ),
                 format!("server {server} has saved {bytes} bytes"),
             );
+            group.report(violation.within(LIMIT));
         }
     }
 }

@@ -108,8 +108,8 @@ fn run_under(
                 }
                 Purpose::Control | Purpose::Harm => return is_decided,
                 // It was left out after it had begun.
-                Purpose::Verdict if !is_needed(task) => return true,
-                Purpose::Verdict
+                Purpose::Verdict | Purpose::Timing if !is_needed(task) => return true,
+                Purpose::Verdict | Purpose::Timing
                     if finished.may_be_too_slow && submission.speed == Speed::Reduced =>
                 {
                     submission.wait_for_faster_battery();
@@ -117,7 +117,7 @@ fn run_under(
                     left_out.lock().extend(waiting);
                     return true;
                 }
-                Purpose::Verdict => {
+                Purpose::Verdict | Purpose::Timing => {
                     progress.tell(if submission.is_controlled { &name } else { "" }, &result);
                     let needless = submission.add(result);
                     if !is_decided {
@@ -131,7 +131,7 @@ fn run_under(
                     needless
                 }
             };
-            let is_planned = task.purpose == Purpose::Verdict && attempts == 1;
+            let is_planned = task.purpose != Purpose::Control && attempts == 1;
             for run in needless.iter().chain(is_planned.then_some(&task.run)) {
                 if run.clock == Clock::Virtual {
                     virtual_count = virtual_count.saturating_sub(1);
@@ -172,9 +172,18 @@ fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
             let controls = runs.sample(&mut rand::rng(), count);
             tasks.extend(controls.map(|run| task(run, Purpose::Control)));
         }
-        tasks.extend(runs.iter().map(|run| task(run, Purpose::Verdict)));
+        tasks.extend(runs.iter().map(|run| task(run, purpose_of(run, submission))));
     }
     tasks
+}
+
+/// Under the real clock, the scheduler can make a correct server send a few more messages.
+fn purpose_of(run: &Run, submission: &Submission) -> Purpose {
+    if run.clock == Clock::Real && submission.report.has_passed_virtual_runs(&run.test) {
+        Purpose::Timing
+    } else {
+        Purpose::Verdict
+    }
 }
 
 /// Repeats each failed run, `width` at the same time, and gives the pictures to their submissions.

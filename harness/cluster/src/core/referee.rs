@@ -78,6 +78,9 @@ pub struct Notes {
     pub(crate) has_stalls: bool,
     /// Whether the lab has ended the stalls, because a call seemed to hang.
     pub(crate) has_ended_stalls: bool,
+    /// Whether the run ignores limits on counts and sizes, because the virtual clock has judged them.
+    #[doc(hidden)]
+    pub ignores_amounts: bool,
     /// The rare coverage points that the run has reached.
     pub situations: BTreeSet<Situation>,
     /// Whether the scenario has made a client.
@@ -211,7 +214,7 @@ impl Referee {
     /// A checker has found a violation. If the test does not fail for it, it is a warning.
     /// Unlike [`Referee::fail`], this returns: observers must not unwind.
     pub(crate) fn report(&self, violation: Violation) {
-        if self.note(|notes| notes.violation.is_some()) {
+        if self.note(|notes| notes.violation.is_some()) || self.ignores(violation.breach) {
             return;
         }
         if (self.fails_for)(violation.breach) && !self.defer(&violation) {
@@ -229,10 +232,17 @@ impl Referee {
     /// The scenario has found a violation. It fails the test, unless it is a cost at which this test does
     /// not aim.
     pub(crate) fn charge(&self, violation: Violation) {
+        if self.ignores(violation.breach) {
+            return;
+        }
         if !self.tolerates(violation.breach) && !self.defer(&violation) {
             self.fail(violation);
         }
         self.report(violation);
+    }
+
+    fn ignores(&self, breach: Breach) -> bool {
+        breach.is_amount && self.note(|notes| notes.ignores_amounts)
     }
 
     pub(crate) fn tolerates(&self, breach: Breach) -> bool {

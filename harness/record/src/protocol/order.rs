@@ -89,6 +89,9 @@ pub struct Order {
     /// Whether the replay of a failure must leave the servers' state alone. See [`STUCK_IN_DEBUG`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub without_state: bool,
+    /// Whether the run ignores limits on counts and sizes, because the virtual clock has accepted them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ignores_amounts: bool,
 }
 
 impl Order {
@@ -107,6 +110,7 @@ impl Order {
             variables: false,
             coverage: false,
             without_state: false,
+            ignores_amounts: false,
         }
     }
 
