@@ -55,8 +55,8 @@ fn canvas_gets_the_current_report_of_each_sender() {
     class.decide("results", "student,points,dropped\nada,7,\nbo,,yes\n");
     let files = delivered(&class, canvas);
     assert_eq!(Vec::from_iter(files.keys()), ["4101 900001", "4103 900001"]);
-    for (file, name) in files.values().zip(["ada_4101", "cyd_4103"]) {
-        assert_eq!(report(file), class.lab.read(&format!("{name}/report.html")));
+    for (report, name) in files.values().map(|it| report(it)).zip(["ada", "cyd"]) {
+        assert!(report.contains(&format!("<h1>{name}<")), "{report}");
     }
     class.run("undo results --to 0");
     assert!(!class.path("results/feedback.zip").exists());
@@ -81,6 +81,25 @@ fn a_group_on_canvas_reads_nothing_about_a_single_member() {
 }
 
 #[test]
+fn partners_on_canvas_who_are_graded_individually_read_no_decision_and_no_late_penalty() {
+    let class = Class::new();
+    for name in ["ada_4101", "bo_4102", "cyd_4103"] {
+        class.lab.write(&format!("group/{name}_900001_lab.zip"), upload(true));
+    }
+    // The export says that cyd is late.
+    let decisions = "student,adjustment,excused\nada,-2,\nbo,,yes\n";
+    class.lab.write("results/decisions.csv", decisions);
+    class.grade(&format!("group {FLAGS}"));
+    let files = delivered(&class, canvas);
+    let personal = [("ada_4101", "decided"), ("bo_4102", "excused"), ("cyd_4103", "% off")];
+    assert_eq!(files.len(), personal.len());
+    for (shared, (name, words)) in files.values().map(|it| report(it)).zip(personal) {
+        assert!(class.lab.read(&format!("{name}/report.html")).contains(words), "{name}");
+        assert!(!shared.contains(words) && !shared.contains("Final grade"), "{shared}");
+    }
+}
+
+#[test]
 fn the_content_fits_the_name_of_the_upload_and_has_its_picture() {
     let class = Class::new();
     class.lab.write("lab/tests/src/lib.rs", DRAWING);
@@ -98,7 +117,7 @@ fn the_content_fits_the_name_of_the_upload_and_has_its_picture() {
     let page = fs::read_to_string(folder.join("report.html")).expect("the report");
     let link = page.split("href=\"").nth(1).and_then(|it| it.split('"').next()).expect("a link");
     assert!(folder.join(link).is_file(), "{link}");
-    assert!(files["4102 900002"].starts_with(b"# bo_4102"));
+    assert!(files["4102 900002"].starts_with(b"# bo\n"));
 }
 
 #[test]

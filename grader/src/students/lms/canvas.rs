@@ -148,16 +148,11 @@ impl LearningPlatform for Canvas {
         if name == ANONYMOUS || name.chars().all(|symbol| symbol.is_ascii_digit()) {
             name.insert_str(0, "for");
         }
-        // The export may have the first and the last name in another order.
-        let sorted = |name: &str| {
-            let mut symbols = Vec::from_iter(letters(name).chars());
-            symbols.sort_unstable();
-            symbols
-        };
         Some(FeedbackFile {
             stem: format!("{name}_{}_{file_id}_report", upload.sender),
             takes_name_of_upload: true,
-            is_shared: student.is_some_and(|it| sorted(&it.name) != sorted(&upload.person)),
+            // A group that is graded individually has personal file names, and still shares comments.
+            is_shared: true,
         })
     }
 
