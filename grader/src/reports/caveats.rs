@@ -1,11 +1,11 @@
-//! The notes about a gradebook whose points do not fit their column.
+//! The notes about a gradebook whose points do not fit their column, or may not reach it.
 
 use super::target::Target;
 use super::{number, part_names};
 use crate::results::Report;
 use crate::students::roster::parts_in;
 
-/// The signs that the column is not the right one for these points.
+/// The signs that the column is not the right one for these points, or will not get them.
 pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
     let column = target.column;
     let mut caveats: Vec<String> = column.caveat.iter().map(|it| (*it).to_owned()).collect();
@@ -40,6 +40,15 @@ pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
         let platform = target.lms.platform().name();
         caveats.push(format!(
             "gets {instead} for {name}, and not {points}: {platform} skips a grade above the maximum"
+        ));
+    }
+    let has_zero = |report: &&Report| target.grade(report).as_deref() == Some("0");
+    let zeros = Vec::from_iter(reports.iter().filter(has_zero).map(|it| it.submission.as_str()));
+    if target.arithmetic().may_skip_zero && !zeros.is_empty() {
+        caveats.push(format!(
+            "gets 0 for {}; some versions of {} skip a 0, so check these cells after the import",
+            zeros.join(", "),
+            target.lms.platform().name()
         ));
     }
     let parts = part_names(reports);

@@ -134,6 +134,20 @@ fn moodle_rounds_and_takes_nothing_above_the_maximum() {
 }
 
 #[test]
+fn moodle_may_skip_a_zero_so_those_students_are_named() {
+    let class = Class::new();
+    class.lab.write("moodle/Ada_1_assignsubmission_file/lab.zip", upload(true));
+    let headings = "Identifier,Full name,Status,Grade,Maximum grade";
+    class.lab.write("export.csv", format!("{headings}\nParticipant 1,Ada,Submitted,,10\n"));
+    let first = class.grade(&format!("moodle {FLAGS}"));
+    assert!(!(first.out + &first.err).contains("skip a 0"), "nobody has 0 points yet");
+    assert_says(
+        &class.decide("results", "student,points\nAda,0\n"),
+        &["gets 0 for Ada_1; some versions of Moodle skip a 0"],
+    );
+}
+
+#[test]
 fn brightspace_gives_zeros_and_caps() {
     let class = Class::new();
     class.lab.write("all/51-88 - Ada Quill - Nov 2, 2026 910 PM/lab.zip", upload(true));

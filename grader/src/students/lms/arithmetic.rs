@@ -10,6 +10,8 @@ pub(crate) struct Arithmetic {
     pub(crate) deducts_for_lateness: bool,
     /// Whether an export can have fewer decimals than the import had.
     pub(crate) rounds: bool,
+    /// Whether some versions ignore a 0 in an import.
+    pub(crate) may_skip_zero: bool,
     pub(crate) above_maximum: AboveMaximum,
 }
 
@@ -27,6 +29,7 @@ impl Arithmetic {
         zeroes_missing_work: false,
         deducts_for_lateness: false,
         rounds: false,
+        may_skip_zero: false,
         above_maximum: AboveMaximum::Kept,
     };
 

@@ -132,6 +132,7 @@ impl LearningPlatform for Blackboard {
             zeroes_missing_work: true,
             deducts_for_lateness: false,
             rounds: false,
+            may_skip_zero: false,
             above_maximum: AboveMaximum::Kept,
         }
     }

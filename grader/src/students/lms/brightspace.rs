@@ -116,6 +116,7 @@ impl LearningPlatform for Brightspace {
             zeroes_missing_work: true,
             deducts_for_lateness: false,
             rounds: true,
+            may_skip_zero: false,
             above_maximum: AboveMaximum::MayBeCapped,
         }
     }

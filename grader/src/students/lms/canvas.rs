@@ -124,6 +124,7 @@ impl LearningPlatform for Canvas {
             zeroes_missing_work: true,
             deducts_for_lateness: true,
             rounds: false,
+            may_skip_zero: false,
             above_maximum: AboveMaximum::Kept,
         }
     }

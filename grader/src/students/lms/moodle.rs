@@ -134,6 +134,7 @@ impl LearningPlatform for Moodle {
             zeroes_missing_work: false,
             deducts_for_lateness: false,
             rounds: true,
+            may_skip_zero: true,
             above_maximum: AboveMaximum::Skipped,
         }
     }
