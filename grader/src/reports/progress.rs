@@ -87,9 +87,9 @@ impl Progress {
         )
     }
 
-    /// Sets the time that is left: for `count` runs like the earlier ones, and `more`.
-    pub(crate) fn expect(&mut self, count: u32, more: Duration) {
-        self.left = Some(self.began.elapsed() / (self.finished as u32 + 1) * count + more);
+    /// Sets the time that is left, if that is known.
+    pub(crate) fn expect(&mut self, left: Option<Duration>) {
+        self.left = left;
     }
 
     /// Lowers the number of planned runs by one.

@@ -1,6 +1,7 @@
 //! Plans the runs of a command: their tests, their seeds, and the share that this process does.
 //! Starts a process for each run, and judges it.
 
+pub(crate) mod estimate;
 mod old_texts;
 mod open_files;
 pub(crate) mod picture;

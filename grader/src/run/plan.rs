@@ -73,8 +73,8 @@ pub(crate) fn default_widths() -> PerClock<usize> {
 }
 
 impl Plan {
-    /// All runs of a submission, in the order in which they begin. Under the virtual clock this is
-    /// the order of the points file; under the real clock the longest tests come first.
+    /// All runs of a submission, under the virtual clock in the order of the points file. Under the
+    /// real clock, the longest tests come first.
     pub(crate) fn runs_of(&self, submission: &str) -> Vec<Run> {
         let mut by_length: Vec<&String> = self.tests.iter().collect();
         let time = |test: &&String| self.grading.test(test).map(|test| test.real_time);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use lab_record::Clock;
 use parking_lot::Mutex;
@@ -13,6 +13,7 @@ use super::submission::{Speed, Submission};
 use crate::error::GradeError;
 use crate::reports::number;
 use crate::reports::progress::Progress;
+use crate::run::estimate::Estimate;
 use crate::run::plan::{Plan, Run};
 use crate::run::pool::{in_parallel, run_all};
 use crate::run::report::RunReport;
@@ -79,7 +80,9 @@ fn run_under(
     progress: &mut Progress,
 ) -> Result<(), GradeError> {
     let open = || submissions.iter().flat_map(|submission| &submission.open);
-    let mut virtual_count = open().filter(|run| run.clock == Clock::Virtual).count() as u32;
+    let began = Instant::now();
+    let virtual_runs = open().filter(|run| run.clock == Clock::Virtual);
+    let mut estimate = Estimate::of(virtual_runs.map(|run| run.test.as_str()));
     let mut real_time: Duration = open().map(|run| plan.real_time(run)).sum();
     let left_out = Mutex::new(BTreeSet::new());
     let mut undecided: BTreeSet<(usize, Run)> = BTreeSet::new();
@@ -95,6 +98,7 @@ fn run_under(
         |task, finished, attempts| {
             let mut result = finished.report;
             result.attempts = attempts;
+            estimate.measure(&task.run.test, result.wall_s);
             let is_decided = result.verdict.counts();
             let submission = &mut submissions[task.submission];
             let name = submission.report.submission.clone();
@@ -134,11 +138,11 @@ fn run_under(
             let is_planned = task.purpose != Purpose::Control && attempts == 1;
             for run in needless.iter().chain(is_planned.then_some(&task.run)) {
                 if run.clock == Clock::Virtual {
-                    virtual_count = virtual_count.saturating_sub(1);
+                    estimate.close(&run.test);
                 }
                 real_time = real_time.saturating_sub(plan.real_time(run));
             }
-            progress.expect(virtual_count, real_time);
+            progress.expect(estimate.left(began.elapsed()).map(|left| left + real_time));
             for run in needless {
                 progress.drop_planned();
                 left_out.lock().insert((task.submission, run));
@@ -161,8 +165,15 @@ fn run_under(
 /// do not all run at the same time.
 fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
     let mut tasks = Vec::new();
+    let mut begun = BTreeSet::new();
     for (index, submission) in submissions.iter().enumerate() {
-        let runs: Vec<&Run> = submission.open.iter().filter(|run| run.clock == clock).collect();
+        let mut runs: Vec<&Run> = submission.open.iter().filter(|run| run.clock == clock).collect();
+        if clock == Clock::Virtual {
+            // The estimate needs the time of each test, so their first runs come first.
+            let (first, later): (Vec<_>, Vec<_>) =
+                runs.into_iter().partition(|run| begun.insert(&run.test));
+            runs = [first, later].concat();
+        }
         let task = |run: &Run, purpose| Task { submission: index, run: run.clone(), purpose };
         // Controls come first. If the grading stops early, the log then has no pass that was not
         // checked.
