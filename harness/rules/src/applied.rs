@@ -35,6 +35,8 @@ struct Progress {
     last_applied: u64,
     /// The last index that it has applied in any incarnation. A snapshot resets it, as in MIT's tests.
     reached: u64,
+    /// The index from which its last apply message, a snapshot, has taken the service back.
+    went_back_from: Option<u64>,
 }
 
 /// The state of one index of the log.
@@ -70,6 +72,7 @@ impl AppliedLog {
         {
             let progress = &mut self.0.lock().servers[who.server];
             (progress.incarnation, progress.last_applied) = (who.incarnation, 0);
+            progress.went_back_from = None;
         }
         if snapshot.is_empty() { Ok(()) } else { self.ingest(who, None, snapshot) }
     }
@@ -79,13 +82,15 @@ impl AppliedLog {
     #[doc(hidden)]
     pub fn record(&self, who: ServerIncarnation, index: u64, command: Vec<u8>) -> Check {
         let (server, mut records) = (who.server, self.0.lock());
-        let Progress { incarnation, last_applied: last, .. } = records.servers[server];
+        let Progress { incarnation, last_applied: last, went_back_from, .. } =
+            records.servers[server];
         if incarnation != who.incarnation {
             return Ok(());
         }
         if index != last + 1 {
+            let has_lost = went_back_from.is_some_and(|from| from + 1 == index);
             return Err(Violation::new(
-                Breach::OUT_OF_ORDER,
+                if has_lost { Breach::COMMANDS_LOST_TO_SNAPSHOT } else { Breach::OUT_OF_ORDER },
                 format!("index {} from server {server}, after index {last}", last + 1),
                 format!("it applied index {index}, {}", shown(&command)),
             )
@@ -115,6 +120,7 @@ impl AppliedLog {
         }
         let progress = &mut records.servers[server];
         progress.last_applied = index;
+        progress.went_back_from = None;
         progress.reached = progress.reached.max(index);
         Ok(())
     }
@@ -155,6 +161,8 @@ impl AppliedLog {
         if let Some(end) = made_for.filter(|end| index.is_none_or(|index| index == *end)) {
             let progress = &mut self.0.lock().servers[who.server];
             if progress.incarnation == who.incarnation {
+                let is_old = index.is_some() && end < progress.last_applied;
+                progress.went_back_from = is_old.then_some(progress.last_applied);
                 (progress.last_applied, progress.reached) = (end, end);
             }
             return Ok(());
@@ -265,6 +273,17 @@ mod tests {
             "incarnation 2 has applied nothing yet"
         );
         assert_eq!(applied.max_index(), 2);
+    }
+
+    #[test]
+    fn a_server_must_apply_the_entries_after_an_old_snapshot_again() {
+        let after_snapshot = |index| {
+            let applied = two_applied();
+            applied.install(FIRST, 1, &applied.snapshot(1)).expect("the service has made it");
+            applied.record(FIRST, index, vec![7]).err().map(|violation| violation.breach)
+        };
+        let expected = [None, Some(Breach::COMMANDS_LOST_TO_SNAPSHOT), Some(Breach::OUT_OF_ORDER)];
+        assert_eq!([2, 3, 4].map(after_snapshot), expected);
     }
 
     #[test]

@@ -35,6 +35,8 @@ pub(crate) const RULES: &[Rule] = &[
 breaches! {
     APPLIED_SET_BACK: Harm, suggests ["N4", "C3", "N8"], follows Actor,
         "a server applies entries again after an old snapshot";
+    COMMANDS_LOST_TO_SNAPSHOT: Harm, suggests ["N4", "N8", "C3"], follows Actor,
+        "an old snapshot takes the service back, and it loses the commands after that snapshot";
     REFUSED_BEHIND_SNAPSHOT: Limit, suggests ["N7", "B3", "A3"], follows Entry,
         "no agreement: a follower refuses entries after one that its snapshot covers",
         hint "a request that begins in your snapshot, or at its end, matches: skip the entries that \

@@ -345,7 +345,9 @@ fn is_wrong_decision(breach: Breach) -> bool {
     match RuleId::first_of(breach.rules) {
         Some(A1 | A3 | A4 | E5 | E6) => true,
         Some(E10 | N1 | N2) => breach.is_proof,
-        Some(N4 | N9) => breach != Breach::APPLIED_SET_BACK,
+        Some(N4 | N9) => {
+            ![Breach::APPLIED_SET_BACK, Breach::COMMANDS_LOST_TO_SNAPSHOT].contains(&breach)
+        }
         _ => [Breach::VOTE_WITH_WRONG_LOG, Breach::VOTE_AFTER_CRASH].contains(&breach),
     }
 }
