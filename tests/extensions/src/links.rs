@@ -58,6 +58,15 @@ impl Cuts {
         Self::around(cluster, &side)
     }
 
+    /// Only the links of `server` work, so it is likely to win the next election.
+    pub(crate) fn all_but_links_of(cluster: &Cluster, server: usize) -> Self {
+        cluster.describe_phase(&format!("only the links of server {server} work"));
+        cluster.network().mend_all();
+        let others = cluster.all_but(server);
+        let links = others.iter().flat_map(|from| others.iter().map(|to| (*from, *to)));
+        Self::apply(cluster, links.filter(|(from, to)| from != to).collect())
+    }
+
     fn apply(cluster: &Cluster, cuts: Vec<(usize, usize)>) -> Self {
         cuts.iter().for_each(|(from, to)| cluster.cut(*from, *to));
         Self(cuts)

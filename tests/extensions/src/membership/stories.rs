@@ -14,7 +14,7 @@ use super::targets::{Operator, Settled, settle_target};
 use crate::links::{Cuts, TWO_TIMEOUTS, heal};
 
 /// A change on ordinary links takes less time, and a leader hardly misses its quorum in it.
-const STEP_TIME: Duration = Duration::from_millis(400);
+pub(crate) const STEP_TIME: Duration = Duration::from_millis(400);
 
 pub(crate) fn crash_all(cluster: &Cluster, which: &[usize]) {
     if !which.is_empty() {
@@ -78,13 +78,7 @@ pub(crate) fn undo_step(cluster: &Cluster, settled: &Settled, limit: Duration) {
     check_quorum_commits(cluster, &Vec::from_iter(settled.voters.clone()), None, limit);
 
     // Now it is likely to lead again.
-    cluster.describe_phase(&format!("only the links of server {leader} work"));
-    for from in cluster.all_but(leader) {
-        cluster
-            .all()
-            .filter(|to| ![from, leader].contains(to))
-            .for_each(|to| cluster.cut(from, to));
-    }
+    Cuts::all_but_links_of(cluster, leader);
     cluster.wait_until(TWO_TIMEOUTS, 100, || cluster.leader_now(&[leader]).is_some());
     Operator::new(cluster, &[leader], None).work_for(STEP_TIME);
 }
@@ -137,7 +131,12 @@ fn hold_among(cluster: &Cluster, servers: Vec<usize>) -> Hold {
 }
 
 /// Releases one message after the other until a server has won, and then `more`. Returns the winner.
-fn step_through(cluster: &Cluster, election: &Hold, among: &[usize], more: usize) -> Option<usize> {
+pub(crate) fn step_through(
+    cluster: &Cluster,
+    election: &Hold,
+    among: &[usize],
+    more: usize,
+) -> Option<usize> {
     cluster.describe_phase("the messages of the next election arrive one by one");
     let end = now() + TWO_TIMEOUTS;
     let release_one = || {

@@ -6,6 +6,7 @@ pub(crate) mod part_5c;
 pub(crate) mod part_5r_calls;
 pub(crate) mod part_5r_changes;
 pub(crate) mod part_5r_links;
+mod part_5r_successions;
 
 // All scenarios use these.
 use std::time::Duration;

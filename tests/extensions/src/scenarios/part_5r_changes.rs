@@ -13,6 +13,7 @@ use rand::RngExt;
 use rand::seq::IndexedRandom;
 
 use super::part_5r_calls::{start_reads, start_transfers};
+use super::part_5r_successions::play_succession;
 use super::*;
 use crate::membership::probe::{ELECTION_TIME, check_quorum_commits, probe};
 use crate::membership::stories::{
@@ -94,7 +95,7 @@ fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
 
 fn play_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     let (cluster, limit) = (&world.cluster().clone(), world.patience());
-    match random.random_range(0..11) {
+    match random.random_range(0..15) {
         0..4 => interrupt_changes(cluster, random),
         4..6 => storm(world, random),
         _ if cluster.begin_step().is_some() => {}
@@ -113,6 +114,7 @@ fn play_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
                 );
             }
         }
+        11.. => play_succession(cluster, settled, random),
         _ => match settled.spares(cluster).choose(random) {
             Some(spare) => drop(add_absent_spare(cluster, settled, *spare, limit)),
             None => interrupt_changes(cluster, random),
@@ -250,7 +252,7 @@ fn draw_target(cluster: &Cluster, random: &mut Random) -> ServerSet {
 }
 
 /// The most dangerous target configuration for one side of a partition is that side itself.
-fn draw_target_for(cluster: &Cluster, side: &[usize], random: &mut Random) -> ServerSet {
+pub(super) fn draw_target_for(cluster: &Cluster, side: &[usize], random: &mut Random) -> ServerSet {
     if random.random_bool(0.6) {
         side.iter().copied().collect()
     } else {
