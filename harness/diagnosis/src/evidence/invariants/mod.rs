@@ -54,11 +54,7 @@ impl FailedRun<'_> {
         };
         self.evidence.fitting_rules = Some(fitting.iter().copied().chain(first.rule).collect());
         self.evidence.rule_of_write = first.rule;
-        self.clue(
-            first.rule.as_slice(),
-            Strength::Strong,
-            "the first step of the trail points to it",
-        );
+        self.clue(first.rule.as_slice(), Strength::Strong, "the first step of the trail fits it");
     }
 
     fn first_linked(&self, violation: Option<&Violation>, harm: &Harm) -> Option<Broken> {
@@ -142,7 +138,12 @@ impl FailedRun<'_> {
             Origin::Section(place) => self.tell_write_of(broken, place),
             Origin::Unsaved(place) => {
                 let line = self.tell_write_of(broken, place);
-                let words = format!("{} saved nothing after that change", self.name(broken.server));
+                // The same step may have saved before that write, and the trail then shows that save too.
+                let name = self.name(broken.server);
+                let words = format!(
+                    "{name} saved nothing between its change of {} and its crash",
+                    broken.path
+                );
                 self.tell_timeless(broken.server, words, None);
                 self.tell_restart(broken.server, broken.at, None);
                 line
