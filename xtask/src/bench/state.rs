@@ -66,7 +66,8 @@ fn run(clone: &Shell, arguments: &str) -> Result<String> {
     let build = cmd!(clone, "cargo test --quiet --no-run -p lab-tests --test battery {JSON}");
     let battery = cargo::executable(build.env_remove("CARGO_INCREMENTAL"))?;
     let battery = battery.strip_prefix(clone.current_dir())?.display();
-    Ok(format!("{battery} --seed 1 {arguments}"))
+    // With the variables of `cargo xtask`, it would read this checkout, and write its pictures here.
+    Ok(format!("env -u CARGO -u CARGO_MANIFEST_DIR {battery} --seed 1 {arguments}"))
 }
 
 /// The same for three tests that must fail.
