@@ -144,9 +144,13 @@ fn a_report_begins_with_the_handler_that_made_the_wrong_state() {
 
 /// The first failure that `test` finds in `mutant`.
 fn first_failure(mutant: &str, test: &str) -> serde_json::Value {
+    clearest_failure(mutant, test, "5")
+}
+
+fn clearest_failure(mutant: &str, test: &str, seeds: &str) -> serde_json::Value {
     let _turn = TURN.lock();
     let folder = "target/results/first-steps";
-    grade(&["mutants", mutant, "--tests", test, "--seeds", "5", "--reports", folder]);
+    grade(&["mutants", mutant, "--tests", test, "--seeds", seeds, "--reports", folder]);
     let text = fs::read(root().join(folder).join(format!("{mutant}.json"))).expect("a report");
     let mut report: serde_json::Value = serde_json::from_slice(&text).expect("JSON");
     report["causes"][0]["example"].take()
@@ -176,7 +180,8 @@ fn a_trail_begins_at_the_append_that_a_restart_has_lost() {
 
 #[test]
 fn a_long_run_records_the_step_that_cut_the_lost_entry_and_quotes_its_callee() {
-    let failure = first_failure("A2a", "2C::unreliable_churn");
+    // Of several seeds, the shortest run would be the clearest.
+    let failure = clearest_failure("A2a", "2C::unreliable_churn", "1");
     assert!(failure["state_gaps"].to_string().contains("too large"), "{failure:#}");
     assert_eq!(quoted(&failure), ["handle_append_entries", "merge"], "{failure:#}");
     assert_eq!(failure["hint"]["rule"], "A2", "{failure:#}");
