@@ -180,7 +180,7 @@ fn a_trail_begins_at_the_append_that_a_restart_has_lost() {
 
 #[test]
 fn a_long_run_records_the_step_that_cut_the_lost_entry_and_quotes_its_callee() {
-    // Of several seeds, the shortest run would be the clearest.
+    // With more seeds, the report would choose a short run.
     let failure = clearest_failure("A2a", "2C::unreliable_churn", "1");
     assert!(failure["state_gaps"].to_string().contains("too large"), "{failure:#}");
     assert_eq!(quoted(&failure), ["handle_append_entries", "merge"], "{failure:#}");
