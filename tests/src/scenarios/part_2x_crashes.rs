@@ -161,13 +161,16 @@ pub(crate) fn storm(lab: &Lab) {
 
 /// A minority elects nobody, even if its candidates restart and then ask the same voters again.
 fn restart_candidates_of_a_minority(cluster: &Cluster) {
-    const CANDIDACIES: usize = 8;
+    const CANDIDACIES: usize = 12;
     const LIMIT: Duration = Duration::from_secs(3);
-    let everyone = cluster.everyone();
-    let (minority, majority) = everyone.split_at(cluster.len() / 2);
-    // Both sides begin in the same term, so a wrong leader has a rival.
-    everyone.iter().for_each(|server| cluster.start_server(*server));
+    /// The threads of a new server race with each other, and with the first replies.
+    const STALLS: Stalls = Stalls { one_in: 2, longest: Duration::from_millis(40) };
+    let leader = cluster.check_one_leader();
+    let ring: Vec<usize> = cluster.all().map(|steps| cluster.after(leader, steps)).collect();
+    let (majority, minority) = ring.split_at(cluster.quorum().size());
     cluster.divide(&[minority, majority]);
+    // A leader of the minority would lack this entry, and overwrite it at the end.
+    cluster.start_many(leader, 1);
     for _ in 0..CANDIDACIES {
         // With pre-votes, a minority has no candidate.
         let Some(candidate) = cluster.wait_for_occasion(Occasion::Candidacy, None, LIMIT) else {
@@ -175,12 +178,13 @@ fn restart_candidates_of_a_minority(cluster: &Cluster) {
         };
         if minority.contains(&candidate) {
             cluster.sleep_ms(20);
-            cluster.start_server(candidate);
-            cluster.divide(&[minority, majority]);
-            cluster.sleep_ms(20);
+            cluster.restart_on_side(candidate, minority, STALLS);
+            cluster.sleep_ms(50);
+            cluster.stall(candidate, None);
         }
     }
-    cluster.connect_only(&everyone);
+    cluster.start_everywhere();
+    cluster.connect_only(&ring);
     cluster.agree(cluster.len());
 }
 

@@ -87,6 +87,8 @@ pub(crate) struct Slot<S: ?Sized> {
     pub(crate) incarnations: u32,
     /// The saved state of the last incarnation, while the server is down.
     saved: Persister,
+    /// The peers and the stalls that the next incarnation has already while it is being made.
+    pub(super) at_start: Option<(Vec<usize>, Stalls)>,
 }
 
 impl<K: GroupKind> Group<K> {
@@ -103,7 +105,12 @@ impl<K: GroupKind> Group<K> {
         let checkers = Checkers::new(&members, snapshots, report);
         world.checkers.write().push(checkers.clone());
         world.referee.add_group(&members, &checkers);
-        let slot = |_| Slot { incarnation: None, incarnations: 0, saved: Persister::default() };
+        let slot = |_| Slot {
+            incarnation: None,
+            incarnations: 0,
+            saved: Persister::default(),
+            at_start: None,
+        };
         let slots = Mutex::new((0..members.len()).map(slot).collect());
         Self { shared: Arc::new(Shared { kind, world, members, checkers, slots }) }
     }
@@ -319,6 +326,13 @@ impl<K: GroupKind> Group<K> {
             network.make_end_on(&machine, &self.end_name(server, to, incarnation), self.name(to))
         };
         let peers = self.all().map(end).collect();
+        let at_start = self.shared.slots.lock()[server].at_start.take();
+        if let Some((side, stalls)) = at_start {
+            machine.stall(Some(stalls));
+            for peer in side {
+                network.enable(&self.end_name(server, peer, incarnation), true);
+            }
+        }
         let on_change = self.observe_incarnation(server, &machine);
         let persister =
             Arc::new(self.checkers().begin_incarnation(server, &machine, saved, on_change));

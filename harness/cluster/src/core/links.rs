@@ -3,6 +3,7 @@
 use lab_messages::Envelope;
 use lab_record::evidence::Standing;
 use labrpc_host::{Event, Hold, Stage};
+use labrt_host::Stalls;
 
 use super::events::ServerEvent;
 use super::group::{Group, GroupKind};
@@ -27,6 +28,16 @@ impl<K: GroupKind> Group<K> {
             self.emit(from, || ServerEvent::Link(to, enabled));
             self.network().enable(&self.end_name(from, to, incarnation), enabled);
         }
+    }
+
+    /// Restarts `server` on its `side` of a partition. Its links and its `stalls` begin before `make`, so
+    /// they apply to its first requests and to the first steps of its threads.
+    #[doc(hidden)]
+    pub fn restart_on_side(&self, server: usize, side: &[usize], stalls: Stalls) {
+        self.shared.slots.lock()[server].at_start = Some((side.to_vec(), stalls));
+        self.start_server(server);
+        self.stall(server, Some(stalls));
+        self.divide(&[side]);
     }
 
     /// Makes an end to `server` for the test itself.
