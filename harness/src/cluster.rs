@@ -14,3 +14,6 @@ pub use lab_cluster::{
     ShardedSetup, SingleServer, StudentCrate, Submission, VersionedClient, Wiretap, World, Writers,
     command, discard, drop_all, join_all,
 };
+
+#[doc(hidden)]
+pub use lab_cluster::Capability;

@@ -2,7 +2,7 @@
 
 use std::num::NonZeroU32;
 
-use lab_cluster::{Lab, StudentCrate, Submission};
+use lab_cluster::{Capability, Lab, StudentCrate, Submission};
 use lab_diagnosis::Aim;
 use lab_rules::{Breach, LabOnly};
 use labrt_host::RunConfig;
@@ -70,6 +70,9 @@ pub struct Test {
     /// The requirement that it is about, if MIT's course does not have that.
     #[doc(hidden)]
     pub lab_only: Option<LabOnly>,
+    /// It cannot reach its goal without these.
+    #[doc(hidden)]
+    pub needs: &'static [Capability],
 }
 
 /// How a test looks for bugs.
@@ -118,6 +121,7 @@ impl Test {
             ignores_amounts: false,
             configure: |_| {},
             lab_only: None,
+            needs: &[],
         }
     }
 
@@ -181,6 +185,12 @@ impl Test {
     #[doc(hidden)]
     pub const fn only_in_this_lab(self, requirement: LabOnly) -> Self {
         Self { lab_only: Some(requirement), ..self }
+    }
+
+    /// The same test, which `needs` these capabilities.
+    #[doc(hidden)]
+    pub const fn needing(self, needs: &'static [Capability]) -> Self {
+        Self { needs, ..self }
     }
 
     /// The same test, whose runs have at most this many trials if it is a random one.

@@ -53,7 +53,7 @@ macro_rules! crates {
 macro_rules! tests {
     ($($part:literal $kind:path: $crates:tt { $(
         $file:ident::$scenario:ident $title:literal [$($rule:ident)+] $({$($breach:ident)+})?
-        $(+ $more:ident)? $(lab_only($requirement:ident))?,
+        $(+ $more:ident)? $(lab_only($requirement:ident))? $(needs($($need:ident)+))?,
     )+ })+) => {
         use lab_harness::Test;
         use lab_harness::rules::Breach;
@@ -74,6 +74,7 @@ macro_rules! tests {
             .naming_costs()
             $(.configured($more))?
             $(.only_in_this_lab(lab_harness::rules::LabOnly::$requirement))?
+            $(.needing(&[$(lab_harness::cluster::Capability::$need),+]))?
         ),)+)+];
     };
 }

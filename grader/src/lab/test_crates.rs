@@ -15,7 +15,7 @@ struct Block {
 macro_rules! tests {
     ($($part:literal $kind:path: [$($krate:ident)+] { $(
         $file:ident::$scenario:ident $title:literal [$($rule:ident)+] $({$($breach:ident)+})?
-        $(+ $more:ident)? $(lab_only($requirement:ident))?,
+        $(+ $more:ident)? $(lab_only($requirement:ident))? $(needs($($need:ident)+))?,
     )+ })+) => {
         pub(super) const BLOCKS: &[super::Block] = &[$(super::Block {
             tests: &[$(concat!($part, "::", stringify!($scenario))),+],

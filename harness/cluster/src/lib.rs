@@ -11,6 +11,7 @@
 
 #![forbid(unsafe_code)]
 
+mod capability;
 mod core;
 mod ctrler;
 mod kv;
@@ -22,6 +23,7 @@ mod submission;
 
 pub use lab_rules::applied::{AppliedLog, Command, Committed};
 
+pub use self::capability::Capability;
 pub use self::core::dimension::{Choice, Choices, Dimension, Threshold};
 pub use self::core::events::{AskedFor, ClientRequest, Event, Observer, ServerEvent};
 pub use self::core::flag::Flag;

@@ -12,6 +12,8 @@ use labapi::{
 use labrpc::ClientEnd;
 use labrt::channel::bounded;
 
+use crate::Capability;
+
 /// A crate that students write. Its name is that of the variant, in lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -42,6 +44,7 @@ pub struct Submission {
     pub(crate) ctrler: Option<CtrlerSubmission>,
     pub(crate) shardkv: Option<ShardKvSubmission>,
     pub(crate) serves_after_kill: bool,
+    pub(crate) lacks: &'static [Capability],
 }
 
 #[derive(Clone, Copy)]
@@ -124,6 +127,7 @@ impl Submission {
             ctrler: None,
             shardkv: None,
             serves_after_kill: true,
+            lacks: &[],
         }
     }
 
@@ -181,6 +185,19 @@ impl Submission {
     #[doc(hidden)]
     pub fn without_calls_after_kill(self) -> Self {
         Self { serves_after_kill: false, ..self }
+    }
+
+    /// For a submission that `lacks` these capabilities. Run only the tests that need none of them.
+    #[doc(hidden)]
+    pub fn lacking(self, lacks: &'static [Capability]) -> Self {
+        Self { lacks, ..self }
+    }
+
+    /// Whether all its votes and entries should have the fields of Figure 2.
+    #[doc(hidden)]
+    pub fn claims_figure2(&self) -> bool {
+        !self.lacks.contains(&Capability::VoteFields)
+            && !self.lacks.contains(&Capability::AppendFields)
     }
 
     /// Whether it has this crate.

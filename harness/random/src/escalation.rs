@@ -30,6 +30,9 @@ pub fn escalate(cluster: &Cluster) {
     if culprits.is_empty() || cluster.len() < 3 || clock() != Some(Clock::Virtual) {
         return;
     }
+    if !cluster.allows_restarts() {
+        return;
+    }
     cluster.network().set_long_delays(false);
     let seeds = [(); ROUNDS].map(|()| cluster.random(0..u64::MAX));
     for (seed, culprit) in seeds.into_iter().zip(culprits.into_iter().cycle()) {

@@ -58,6 +58,10 @@ impl HistoryRun<'_> {
                 script.describe_step(&self.words(request));
                 self.send(request);
             }
+            Event::ArrivesAtCrash(request, _) if !script.allows_restarts() => {
+                self.take(Event::Arrives(request))
+            }
+            Event::Restart if !script.allows_restarts() => {}
             Event::ArrivesAtCrash(request, steps) => {
                 let (words, after) = (self.words(request), counted(steps, "step", "steps"));
                 script.describe_step(&format!(

@@ -87,6 +87,9 @@ impl<K: GroupKind> Nemesis<K> {
             }
         }
         match step.fault {
+            fault if fault.needs_restart() && !self.group.allows_restarts() => {
+                self.network.partition(vec![target])
+            }
             Fault::Work => work(target, random),
             Fault::Isolate => self.network.partition(vec![target]),
             Fault::IsolateWithPeer => {

@@ -107,6 +107,13 @@ pub(crate) enum Fault {
     Work,
 }
 
+impl Fault {
+    pub(crate) fn needs_restart(self) -> bool {
+        use Fault::*;
+        matches!(self, Crash | CrashAtStep | CrashAtSnapshot | Restart | RestartAll | Kill)
+    }
+}
+
 /// Leader changes reach most rare coverage points, so their faults are listed more often.
 const FAULTS: &[Fault] = &[
     Fault::Isolate,

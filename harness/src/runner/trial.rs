@@ -224,13 +224,12 @@ impl Runner<'_> {
             config.lock_watch = LockWatch::Warn;
         }
 
+        let needs_figure2 = test.needs_figure2 && submission.claims_figure2();
         let (cpu_before, of_the_run) = (cpu_time(), referee.clone());
         let mut outcome = run(&config, move || {
             let lab = Lab::begin(submission, of_the_run);
             (test.scenario)(&lab);
-            if test.needs_figure2
-                && let Some(violation) = lab.referee().unreadable()
-            {
+            if needs_figure2 && let Some(violation) = lab.referee().unreadable() {
                 lab.referee().fail(violation);
             }
             lab.end();
@@ -243,7 +242,7 @@ impl Runner<'_> {
         let own_cpu = cpu_time().saturating_sub(cpu_before);
         let overload = referee.overload(&outcome.report, own_cpu);
         if let Err(failure) = &mut outcome.result
-            && test.needs_figure2
+            && needs_figure2
             && let Some(violation) = referee.unreadable()
         {
             // The scenario may have failed only because it could not read some messages.

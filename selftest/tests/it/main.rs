@@ -4,6 +4,7 @@
 mod arbitrary;
 mod broken;
 mod broken_kv;
+mod capabilities;
 mod catalogue;
 mod coverage_points;
 mod crates;

@@ -41,7 +41,9 @@ pub(crate) fn single_server(lab: &Lab) {
     let cluster = lab.cluster(1, Net::Reliable);
     for _ in 0..lab.random(1..=4) {
         cluster.agree_times(lab.random(1..=3), 1);
-        cluster.restart(0);
+        if cluster.allows_restarts() {
+            cluster.restart(0);
+        }
     }
     cluster.agree(1);
 }

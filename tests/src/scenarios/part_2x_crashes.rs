@@ -22,7 +22,7 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
     const TIME_MAX: Duration = Duration::from_secs(60);
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.takes_copies_of(&[Kind::RequestVote]) {
-        return storm(lab);
+        return with_real_peers(lab);
     }
     let [one, other] = script.peers();
     script.network().set_crashed_traffic_arrives(true);
@@ -56,7 +56,7 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
 pub(crate) fn crash_at_candidacy(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.takes_copies_of(&[Kind::RequestVote]) {
-        return storm(lab);
+        return with_real_peers(lab);
     }
     let other = script.peer(1);
     let doomed = crash_at_vote_request(&script);
@@ -75,7 +75,7 @@ pub(crate) fn crash_at_candidacy(lab: &Lab) {
 pub(crate) fn crash_at_append(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.fits_design() {
-        return storm(lab);
+        return with_real_peers(lab);
     }
     let leader = script.peer(1);
     script.network().set_crashed_traffic_arrives(true);
@@ -134,6 +134,11 @@ pub(crate) fn crash_at_snapshot(lab: &Lab) {
     }
     cluster.all().for_each(|server| cluster.restart(server));
     cluster.agree(3);
+}
+
+/// Takes the place of a scripted test, for servers that do not take the requests of scripted peers.
+pub(super) fn with_real_peers(lab: &Lab) {
+    if lab.allows_restarts() { storm(lab) } else { part_2x_stalls::stalled_threads(lab) }
 }
 
 /// Goal: seven servers agree and lose no entry. They crash at any step and are disconnected, and

@@ -7,9 +7,12 @@ use super::*;
 pub(crate) fn conflicts(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.fits_design() {
-        return part_2x_crashes::storm(lab);
+        return part_2x_crashes::with_real_peers(lab);
     }
     script.play(|term| play_conflicts(&script, term, false));
+    if !lab.allows_restarts() {
+        return;
+    }
     // The same requests have just passed without restarts.
     lab.suspect("P1");
     script.play(|term| play_conflicts(&script, term, true));
@@ -20,7 +23,7 @@ pub(crate) fn conflicts(lab: &Lab) {
 pub(crate) fn vouched(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.fits_design() {
-        return part_2x_crashes::storm(lab);
+        return part_2x_crashes::with_real_peers(lab);
     }
     for _ in 0..5 {
         script.play(|term| play_vouched(&script, term));
@@ -32,7 +35,7 @@ pub(crate) fn vouched(lab: &Lab) {
 pub(crate) fn stale_leader(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.fits_design() {
-        return part_2x_crashes::storm(lab);
+        return part_2x_crashes::with_real_peers(lab);
     }
     script.play(|term| play_stale_leader(&script, term));
 }

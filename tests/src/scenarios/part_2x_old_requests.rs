@@ -49,7 +49,9 @@ fn repeat_all(cluster: &Cluster, commands: u64) {
     cluster.check_follows(later, after);
     cluster.check_follows(committed, before);
 
-    cluster.restart(next);
+    if cluster.allows_restarts() {
+        cluster.restart(next);
+    }
     cluster.connect(leader);
     cluster.agree(3);
 }

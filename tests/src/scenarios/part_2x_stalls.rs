@@ -70,7 +70,9 @@ pub(crate) fn stalled_votes(lab: &Lab) {
         script.must_not_be_below(told);
         // Its last save must have its latest state.
         let has_vote = |number: &usize| answers[*number].is_some_and(|answer| answer.yes);
-        if let Some(number) = [1, 3].into_iter().find(has_vote) {
+        if let Some(number) = [1, 3].into_iter().find(has_vote)
+            && lab.allows_restarts()
+        {
             script.restart_subject();
             script.stall(script.subject, often(20));
             let first = format!("it voted for server {}, and then crashed", candidates[number]);

@@ -130,6 +130,8 @@ pub(crate) fn refused_calls(lab: &Lab) {
     let count = (cluster.network().total_count() - before) / (now() - began).as_secs().max(1);
     let what = format!("calls in a second, while each call to server {down} fails after 1 ms");
     cluster.check(check_at_most(CALLS_A_SECOND_MAX, count, Breach::LEADER_FLOODS, &what));
-    cluster.restart(down);
-    cluster.agree(3);
+    if cluster.allows_restarts() {
+        cluster.restart(down);
+        cluster.agree(3);
+    }
 }

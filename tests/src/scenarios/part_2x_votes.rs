@@ -13,16 +13,21 @@ const TERMS_APART: u64 = 100;
 pub(crate) fn one_vote(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.takes_copies_of(&[Kind::RequestVote]) {
-        return part_2x_crashes::storm(lab);
+        return part_2x_crashes::with_real_peers(lab);
     }
     let [one, other] = script.peers();
+    let must_remember = |term, rival, first: &str| {
+        if lab.allows_restarts() {
+            script.restart_subject();
+            script.must_not_vote_again(term, rival, &format!("{first}, and then crashed"));
+        }
+    };
 
     script.play(|term| {
         script.must_grant(term, one, EntryId::BEST)?;
         let first = format!("it voted for server {one}");
         script.must_not_vote_again(term, other, &first);
-        script.restart_subject();
-        script.must_not_vote_again(term, other, &format!("{first}, and then crashed"));
+        must_remember(term, other, &first);
         script.must_not_be_below(term);
         // A vote only counts in its own term. A later term begins without a vote.
         let later = term + TERMS_APART;
@@ -33,13 +38,12 @@ pub(crate) fn one_vote(lab: &Lab) {
         let known = later + TERMS_APART;
         script.try_to_teach_term(known);
         script.must_grant(known, one, EntryId::BEST)?;
-        script.restart_subject();
-        script.must_not_vote_again(known, other, &format!("{first}, and then crashed"));
+        must_remember(known, other, &first);
         Ok(())
     });
 
     // When the subject starts an election, it votes for itself. It must remember this vote, too.
-    for crash in [false, true] {
+    for crash in [false, lab.allows_restarts()] {
         let before = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
         let term = script.next_candidacy(before);
         let first = if crash {
@@ -58,7 +62,7 @@ pub(crate) fn votes_at_once(lab: &Lab) {
     const ROUNDS: u64 = 60;
     let script = ScriptedPeers::take_over(lab.cluster(5, Net::Reliable));
     if !script.takes_copies_of(&[Kind::RequestVote]) {
-        return part_2x_crashes::storm(lab);
+        return part_2x_crashes::with_real_peers(lab);
     }
     let candidates = script.peers::<4>();
     // From now on, the subject hears from no leader, so it listens to every candidate.
@@ -112,7 +116,7 @@ pub(super) fn ask_at_once(
 pub(crate) fn up_to_date(lab: &Lab) {
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.fits_design() {
-        return part_2x_crashes::storm(lab);
+        return part_2x_crashes::with_real_peers(lab);
     }
     let candidate = script.peer(2);
 

@@ -195,7 +195,8 @@ pub(crate) fn no_wait_under_lock(lab: &Lab) {
         match round % 3 {
             0 => cluster.disconnect(leader),
             1 => cluster.disconnect(cluster.after(leader, 1)),
-            _ => cluster.restart(leader),
+            _ if lab.allows_restarts() => cluster.restart(leader),
+            _ => {}
         }
         cluster.agree_times(8, 2);
         cluster.all().for_each(|server| cluster.connect(server));
@@ -216,7 +217,9 @@ pub(crate) fn kill_ends_threads(lab: &Lab) {
     let leader = cluster.check_one_leader();
     cluster.disconnect(cluster.after(leader, 1));
     cluster.sleep_ms(1500);
-    cluster.restart(cluster.after(leader, 2));
+    if cluster.allows_restarts() {
+        cluster.restart(cluster.after(leader, 2));
+    }
     cluster.start(leader, &command(200));
 
     cluster.kill_all();

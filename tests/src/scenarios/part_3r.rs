@@ -94,7 +94,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     let visitors = visitors.join().expect("the visitors stop coming");
     clients.iter().chain(&visitors).for_each(|client| client.check_ends(AFTER_HEALING));
 
-    if restarts && cluster.begin_step().is_none() {
+    if restarts && lab.allows_restarts() && cluster.begin_step().is_none() {
         cluster.describe_step("all faults have ended; then all servers restart");
         cluster.all().for_each(|server| cluster.start_server(server));
         cluster.connect_all();

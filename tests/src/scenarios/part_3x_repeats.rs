@@ -24,9 +24,13 @@ pub(crate) fn late_duplicates(lab: &Lab) {
     for _ in 0..4 {
         cluster.sleep_ms(1000);
         let leader = cluster.leader_among(&cluster.everyone());
-        cluster.crash(leader);
-        cluster.sleep_ms(1000);
-        cluster.start_server(leader);
+        if lab.allows_restarts() {
+            cluster.crash(leader);
+            cluster.sleep_ms(1000);
+            cluster.start_server(leader);
+        } else {
+            cluster.isolate(leader);
+        }
         cluster.connect_all();
     }
     join_all(clients);

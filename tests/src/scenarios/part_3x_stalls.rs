@@ -30,6 +30,9 @@ pub(crate) fn stalled_handlers(lab: &Lab) {
     // Checks the current value, and then the one from the snapshots.
     for _ in 0..2 {
         main.check_all_appends(0..CLIENTS, APPENDS);
+        if !lab.allows_restarts() {
+            break;
+        }
         cluster.all().for_each(|server| cluster.start_server(server));
         cluster.connect_all();
     }

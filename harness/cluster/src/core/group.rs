@@ -316,6 +316,9 @@ impl<K: GroupKind> Group<K> {
             slot.incarnations += 1;
             (slot.saved.hand_over(), slot.incarnations)
         };
+        if 1 < incarnation && !self.allows_restarts() {
+            self.not_reached("servers that save their state, because the test restarts one");
+        }
         self.update(server, |status| {
             *status = ServerStatus { standing: Standing::CutOff, ..ServerStatus::default() };
         });

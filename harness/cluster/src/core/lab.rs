@@ -98,6 +98,7 @@ impl Lab {
             world: Arc::new(World::new(referee, submission)),
             groups: Arc::default(),
         };
+        lab.referee.note(|notes| notes.ignores_missing_saves = !lab.allows_restarts());
         let watched = lab.clone();
         thread::spawn(move || watched.watch_time());
         lab

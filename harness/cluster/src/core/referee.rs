@@ -81,6 +81,8 @@ pub struct Notes {
     /// Whether the run ignores limits on counts and sizes, because the virtual clock has judged them.
     #[doc(hidden)]
     pub ignores_amounts: bool,
+    /// Whether the submission is known not to save its state yet.
+    pub(crate) ignores_missing_saves: bool,
     /// The rare coverage points that the run has reached.
     pub situations: BTreeSet<Situation>,
     /// Whether the scenario has made a client.
@@ -242,7 +244,10 @@ impl Referee {
     }
 
     fn ignores(&self, breach: Breach) -> bool {
-        breach.is_amount && self.note(|notes| notes.ignores_amounts)
+        self.note(|notes| {
+            breach.is_amount && notes.ignores_amounts
+                || breach.is_missing_save && notes.ignores_missing_saves
+        })
     }
 
     pub(crate) fn tolerates(&self, breach: Breach) -> bool {

@@ -20,6 +20,7 @@ use rand::rngs::ChaCha8Rng;
 use super::events::Event;
 use super::referee::Referee;
 use super::steps::{Omission, Steps, TakenStep};
+use crate::Capability;
 use crate::submission::Submission;
 
 /// The shared part of a run. A [`Lab`](crate::Lab) and each [`Group`](crate::Group) have its
@@ -33,6 +34,7 @@ pub struct World {
     /// The number of calls of [`World::sleep_ms`].
     pub(crate) pause_count: AtomicU64,
     serves_after_kill: bool,
+    lacks: &'static [Capability],
     network: Network,
     random: Mutex<ChaCha8Rng>,
 }
@@ -71,6 +73,7 @@ impl World {
             client_count: AtomicUsize::new(0),
             pause_count: AtomicU64::new(0),
             serves_after_kill: submission.serves_after_kill,
+            lacks: submission.lacks,
             network,
             random: Mutex::new(random::stream("scenario")),
         }
@@ -91,6 +94,18 @@ impl World {
     #[doc(hidden)]
     pub fn allows_calls_after_kill(&self) -> bool {
         self.serves_after_kill
+    }
+
+    /// Whether the submission has this capability.
+    #[doc(hidden)]
+    pub fn supports(&self, capability: Capability) -> bool {
+        !self.lacks.contains(&capability)
+    }
+
+    /// Whether servers may restart. A scenario asks this unless its test needs persistence.
+    #[doc(hidden)]
+    pub fn allows_restarts(&self) -> bool {
+        self.supports(Capability::Persistence)
     }
 
     /// The operations of all clients so far.

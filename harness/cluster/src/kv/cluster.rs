@@ -6,6 +6,7 @@ use labrpc_host::Delay;
 use labrt::time::Duration;
 use labrt_host::{Clock, clock};
 
+use crate::Capability;
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
 use crate::submission::KvSubmission;
@@ -101,7 +102,10 @@ impl GroupKind for Kv {
 
 impl Lab {
     /// Makes a group of key/value servers, starts them, and connects them.
-    pub fn kv_cluster(&self, setup: KvSetup) -> KvCluster {
+    pub fn kv_cluster(&self, mut setup: KvSetup) -> KvCluster {
+        if !self.supports(Capability::Snapshots) {
+            setup.snapshot_above = None;
+        }
         let Some(submission) = self.submission.kv else {
             labrt_host::fail(
                 "this battery was built without a key/value service\n\

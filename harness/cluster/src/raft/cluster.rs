@@ -16,6 +16,7 @@ use labrt::time::Duration;
 use labrt_host::now;
 use parking_lot::Mutex;
 
+use crate::Capability;
 use crate::core::events::{AskedFor, ServerEvent};
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
@@ -137,6 +138,7 @@ impl Cluster {
         snapshots: Option<Interval>,
         initial_voters: Option<ServerSet>,
     ) -> Self {
+        let snapshots = if lab.supports(Capability::Snapshots) { snapshots } else { None };
         let rafts = Rafts {
             submission: lab.submission,
             snapshots,

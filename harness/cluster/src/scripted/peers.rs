@@ -278,7 +278,9 @@ impl Cluster {
     /// They restart first, because a server that follows a leader refuses pre-votes.
     fn answer_pre_votes_of(&self, subject: usize) {
         let peers = self.all_but(subject);
-        peers.iter().for_each(|peer| self.start_server(*peer));
+        if self.allows_restarts() {
+            peers.iter().for_each(|peer| self.start_server(*peer));
+        }
         let others = self.hold(move |message| {
             let is_own_pre_vote =
                 message.caller() == Some(subject) && message.kind() == Some(Kind::PreVote);

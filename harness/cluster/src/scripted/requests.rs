@@ -26,8 +26,9 @@ pub struct Answer {
 impl ScriptedPeers {
     /// Asks the subject for its vote. `None` if there is no answer.
     pub fn ask_vote(&self, term: u64, candidate: usize, last: EntryId) -> Option<Answer> {
-        let reply =
-            self.send(self.samples.vote(self.reelection().term_in_message(term), candidate, last))?;
+        let request =
+            self.samples.vote(self.reelection().term_in_message(term), candidate, last)?;
+        let reply = self.send(request)?;
         Some(self.read(&reply, Field::VoteGranted))
     }
 

@@ -9,6 +9,7 @@ use lab_messages::{
 use lab_rules::applied::Command;
 use labrpc::MethodName;
 
+use crate::Capability;
 use crate::raft::cluster::Cluster;
 use crate::raft::wiretap::{RecordedMessage, Wiretap};
 
@@ -18,10 +19,10 @@ pub type PlayedEntry = (u64, Command);
 /// A method, and the bytes of its argument.
 type ScriptedRequest = (MethodName, Vec<u8>);
 
-/// One request of each kind.
+/// One request of each kind that the test can read.
 pub(crate) struct Samples {
-    vote: RecordedMessage,
-    append: RecordedMessage,
+    vote: Option<RecordedMessage>,
+    append: Option<RecordedMessage>,
     snapshot: Option<RecordedMessage>,
     zeros: Zeros,
     counters: Vec<Counter>,
@@ -46,10 +47,19 @@ impl Samples {
             // An additional field may name the receiver, so a request to the subject is best.
             all.iter().filter(fits).max_by_key(|it| it.to == subject).cloned()
         };
-        let (vote, append) = (best(Kind::RequestVote)?, best(Kind::AppendEntries)?);
+        let mut vote = None;
+        if cluster.supports(Capability::VoteFields) {
+            vote = Some(best(Kind::RequestVote)?);
+        }
+        let mut append = None;
+        let mut has_zero_based_entries = false;
+        if cluster.supports(Capability::AppendFields) {
+            let sample = best(Kind::AppendEntries)?;
+            has_zero_based_entries = entries_of(&sample.bytes, numbering)?
+                .all(|(index, entry)| has_zero_based_index(entry, index));
+            append = Some(sample);
+        }
         let counters = counters_of(&all, numbering).unwrap_or_default();
-        let has_zero_based_entries = entries_of(&append.bytes, numbering)?
-            .all(|(index, entry)| has_zero_based_index(entry, index));
         Some(Self {
             vote,
             append,
@@ -62,20 +72,27 @@ impl Samples {
 
     /// The names of the additional fields of an entry.
     pub(crate) fn entry_extras(&self) -> Vec<&str> {
-        sample_entry(&self.append.bytes).into_iter().flat_map(extras_of).map(|it| it.0).collect()
+        let entry = self.append.as_ref().and_then(|sample| sample_entry(&sample.bytes));
+        entry.into_iter().flat_map(extras_of).map(|it| it.0).collect()
     }
 
     /// Whether an AppendEntries or its entries have additional fields.
     pub(crate) fn has_extras(&self) -> bool {
-        self.append.has_extras() || !self.entry_extras().is_empty()
+        self.has_extras_in(Kind::AppendEntries) || !self.entry_extras().is_empty()
     }
 
     /// Whether a vote request or a heartbeat has additional fields.
     pub(crate) fn has_extras_in(&self, kind: Kind) -> bool {
-        [&self.vote, &self.append].iter().any(|it| it.kind == kind && it.has_extras())
+        self.vote.iter().chain(&self.append).any(|it| it.kind == kind && it.has_extras())
     }
 
-    pub(crate) fn vote(&self, term: u64, candidate: usize, last: EntryId) -> ScriptedRequest {
+    pub(crate) fn vote(
+        &self,
+        term: u64,
+        candidate: usize,
+        last: EntryId,
+    ) -> Option<ScriptedRequest> {
+        let vote = self.vote.as_ref()?;
         let numbers = [
             (Field::Term, term),
             (Field::CandidateId, candidate as u64),
@@ -83,7 +100,7 @@ impl Samples {
             // Each entry of a candidate is older than its candidacy.
             (Field::LastLogTerm, last.term.min(term.saturating_sub(1))),
         ];
-        (self.vote.method, self.zeros.rewrite(&self.vote.bytes, &numbers, None))
+        Some((vote.method, self.zeros.rewrite(&vote.bytes, &numbers, None)))
     }
 
     pub(crate) fn append(
@@ -94,7 +111,8 @@ impl Samples {
         entries: &[PlayedEntry],
         commit: u64,
     ) -> Option<ScriptedRequest> {
-        let sample = sample_entry(&self.append.bytes)?;
+        let append = self.append.as_ref()?;
+        let sample = sample_entry(&append.bytes)?;
         let entries = (prev.index + 1..).zip(entries);
         let entries: Vec<_> = entries
             .map(|(index, (term, command))| {
@@ -110,7 +128,7 @@ impl Samples {
             (Field::LeaderCommit, commit),
         ];
         let entries = Some((Field::Entries, sequence(&entries)));
-        Some((self.append.method, self.zeros.rewrite(&self.append.bytes, &numbers, entries)))
+        Some((append.method, self.zeros.rewrite(&append.bytes, &numbers, entries)))
     }
 
     pub(crate) fn snapshot(

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Dimension, Group, GroupKind, World};
+use lab_cluster::{Capability, Dimension, Group, GroupKind, World};
 use labrpc_host::Delay;
 use labrt::thread;
 use labrt_host::{Clock, clock, now};
@@ -67,6 +67,9 @@ pub(super) fn draw_count(world: &World, dimension: &'static Dimension) -> u64 {
 }
 
 pub(super) fn snapshot_above(world: &World) -> Option<usize> {
+    if !world.supports(Capability::Snapshots) {
+        return None;
+    }
     Some(world.draw(&SNAPSHOT_LIMIT) as usize).filter(|above| 0 < *above)
 }
 

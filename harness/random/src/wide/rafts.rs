@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Cluster, Command, Flag, Interval, Lab, Net, Rafts, ServiceLag, discard};
+use lab_cluster::{
+    Capability, Cluster, Command, Flag, Interval, Lab, Net, Rafts, ServiceLag, discard,
+};
 use lab_rules::{Breach, counted, seconds};
 use labapi::{Started, State};
 use labrt::thread;
@@ -68,7 +70,8 @@ impl RaftSubject {
 
     /// `make` gets the drawn snapshots, and chooses the number of servers itself.
     pub fn draw_around(lab: &Lab, make: impl FnOnce(Option<Interval>) -> Cluster) -> Self {
-        let entries = lab.draw(&SNAPSHOT_INTERVAL);
+        let entries =
+            if lab.supports(Capability::Snapshots) { lab.draw(&SNAPSHOT_INTERVAL) } else { 0 };
         let snapshots = (0 < entries)
             .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });
         let cluster = make(snapshots);
