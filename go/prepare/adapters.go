@@ -59,6 +59,7 @@ func (s *solution) namesForAdapters(a *api) map[string]any {
 		"HasSnapshots":    a.hasSnapshots(),
 		"HasSnapshotTerm": member(a.applyMsg, "SnapshotTerm") != nil,
 		"HasCondInstall":  s.needsCondInstall(a),
+		"ConvertsArgs":    s.edition(a) >= 2026,
 		"Settings":        s.settings(),
 		"Module":          copyModule + "/",
 		"Constants":       s.findFields(a).constants(),

@@ -59,7 +59,7 @@ func (s *solution) describe(a *api) *description {
 	return d
 }
 
-// edition returns the year of the course. It only chooses names: the adapters look at the methods.
+// edition returns the year of the course. Where they can, the adapters look at the methods instead.
 func (s *solution) edition(a *api) int {
 	isRecent := a.persister.Obj().Pkg().Name() == "tester"
 	switch {

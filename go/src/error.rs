@@ -46,6 +46,13 @@ impl Error {
         Self { label: "machine", facts, remedy, code: MACHINE }
     }
 
+    /// The solution may be fine, but the runner cannot handle it.
+    pub(crate) fn own(facts: &str) -> Self {
+        let facts = format!("the fault is the runner's, and not your solution's\n{facts}");
+        let remedy = "go test        instead, and please report this message to the lab".to_owned();
+        Self { label: "runner", facts, remedy, code: FRAMEWORK_ERROR }
+    }
+
     /// For `map_err`.
     pub(crate) fn at(path: &Path) -> impl FnOnce(io::Error) -> Self {
         move |error| Self::machine(format!("{}: {error}", path.display()))

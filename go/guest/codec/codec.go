@@ -1,7 +1,7 @@
 // Package codec writes RPC messages in the battery's format, which is MessagePack with field names.
 //
-// A solution must not notice that this is not gob. So only exported fields travel, a zero value leaves
-// its target alone, and the type of an interface value must be registered.
+// A solution must not notice that this is not gob. So the codec refuses the same values, and delivers
+// the others in the same form. gob_test.go compares the two.
 package codec
 
 import (
@@ -40,6 +40,7 @@ type Codec struct {
 	names  map[string]*plan
 	types  map[reflect.Type]*plan
 	buffer []byte
+	stream *stream
 }
 
 type root struct {
@@ -59,6 +60,8 @@ type plan struct {
 	index     int
 	fields    []*plan
 	key, elem *plan
+	// Whether the battery reads this field.
+	isMapped bool
 }
 
 // Kinds that package reflect does not have.
@@ -77,16 +80,45 @@ func (c *Codec) Encode(method string, side Side, value any) []byte {
 	return c.buffer
 }
 
-// Decode fills the value that target points to. It keeps parts of message.
-func (c *Codec) Decode(method string, side Side, message []byte, target any) {
+// Decode fills the value that target points to, from a message that had the type sent. It keeps parts
+// of message. gob sends no zero field, so it returns the name of one that has kept an old value, or "".
+func (c *Codec) Decode(method string, side Side, message []byte, sent reflect.Type, target any) (stale string) {
 	if target == nil {
-		return
+		return ""
 	}
 	v := reflect.ValueOf(target)
 	if v.Kind() != reflect.Pointer || v.IsNil() {
 		panic("gob: attempt to decode into a non-pointer or a nil pointer")
 	}
-	c.decode(&reader{data: message}, c.planOf(root{method, side, v.Type()}), v)
+	for v.Kind() == reflect.Pointer && !v.IsNil() {
+		v = v.Elem()
+	}
+	isSameType := baseOf(v.Type()) == baseOf(sent)
+	if isSameType && v.IsZero() {
+		c.decode(&reader{data: message}, c.planOf(root{method, side, v.Type()}), v)
+		return ""
+	}
+	// gob itself knows best how it merges values, and how it converts them.
+	p := c.planOf(root{method, side, baseOf(sent)})
+	fresh := c.decodeNew(&reader{data: message}, p)
+	c.Transfer(fresh.Addr().Interface(), target)
+	if !isSameType {
+		return ""
+	}
+	for _, field := range p.fields {
+		if isOmitted(field, fresh.Field(field.index)) && !isOmitted(field, v.Field(field.index)) {
+			return p.typ.Field(field.index).Name
+		}
+	}
+	return ""
+}
+
+// baseOf returns the type behind all pointers.
+func baseOf(t reflect.Type) reflect.Type {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t
 }
 
 func (c *Codec) planOf(key root) *plan {
@@ -122,23 +154,39 @@ func (c *Codec) newPlan(t reflect.Type, path string, outer []*plan) *plan {
 			if f := t.Field(i); isSent(f) {
 				field := c.newPlan(f.Type, path+"."+f.Name, outer)
 				field.Field, field.index = c.Field(path+"."+f.Name), i
-				if field.Name == "" {
+				field.isMapped = field.Name != ""
+				if !field.isMapped {
 					field.Name = f.Name
 				}
 				field.label = string(appendString(nil, field.Name))
 				p.fields = append(p.fields, field)
 			}
 		}
+		if t.NumField() > 0 && len(p.fields) == 0 {
+			panic("gob: type " + t.String() + " has no exported fields")
+		}
+	case reflect.Chan, reflect.Func, reflect.UnsafePointer:
+		panic("gob: cannot encode type " + t.String())
 	}
 	return p
 }
 
 func isSent(field reflect.StructField) bool {
-	t := field.Type
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
+	t := baseOf(field.Type)
 	return field.IsExported() && t.Kind() != reflect.Chan && t.Kind() != reflect.Func
+}
+
+// isOmitted reports whether gob would leave out a field with this value. It looks behind pointers.
+func isOmitted(p *plan, v reflect.Value) bool {
+	switch p.kind {
+	case reflect.Pointer:
+		return v.IsNil() || isOmitted(p.elem, v.Elem())
+	case reflect.Slice, kindBytes:
+		return v.Len() == 0
+	case reflect.Struct, reflect.Array, kindMarshaler:
+		return false
+	}
+	return v.IsZero()
 }
 
 // kindOf joins the kinds that have the same encoding.
@@ -156,6 +204,8 @@ func kindOf(t reflect.Type) reflect.Kind {
 		return reflect.Uint
 	case zero.CanFloat():
 		return reflect.Float64
+	case zero.CanComplex():
+		return reflect.Complex128
 	case t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
 		return kindBytes
 	}

@@ -49,7 +49,7 @@ func newCodec(fields map[string]Field) *Codec {
 func assertLikeGob[T any](t *testing.T, c *Codec, value any, target T) {
 	t.Helper()
 	ours, theirs := target, target
-	c.Decode("M", Args, bytes.Clone(c.Encode("M", Args, value)), &ours)
+	c.Decode("M", Args, bytes.Clone(c.Encode("M", Args, value)), reflect.TypeOf(value), &ours)
 	var buffer bytes.Buffer
 	if err := gob.NewEncoder(&buffer).Encode(value); err != nil {
 		t.Fatal(err)
@@ -77,6 +77,16 @@ func TestValuesArriveAsWithGob(t *testing.T) {
 
 func TestAZeroLeavesAReusedReplyAlone(t *testing.T) {
 	assertLikeGob(t, newCodec(nil), plain{Big: 2}, plain{Small: 1, Big: 1, Flag: true, Data: []byte{1}})
+}
+
+func TestAReusedReplyIsStaleOnlyIfAnOldValueSurvives(t *testing.T) {
+	c := newCodec(nil)
+	message := bytes.Clone(c.Encode("M", Reply, plain{Big: 2}))
+	for target, want := range map[*plain]string{{}: "", {Big: 1}: "", {Flag: true}: "Flag"} {
+		if got := c.Decode("M", Reply, message, reflect.TypeOf(target), target); got != want {
+			t.Errorf("%+v: the stale field is %q", target, got)
+		}
+	}
 }
 
 func TestOnlyTheBatterySeesTheMapping(t *testing.T) {

@@ -4,36 +4,25 @@ import (
 	"bytes"
 	"encoding"
 	"encoding/gob"
-	"math"
 	"reflect"
 )
 
+// decode fills v, which has its zero value.
 func (c *Codec) decode(r *reader, p *plan, v reflect.Value) {
-	if r.peek() == markNil {
-		r.at++
-		return
-	}
 	switch p.kind {
 	case reflect.Bool:
-		if (r.head() != 0) != p.Negated {
-			v.SetBool(true)
-		}
+		v.SetBool((r.head() != 0) != p.Negated)
 	case reflect.Int:
-		if n := int64(r.head()) - p.Offset; n != 0 {
-			v.SetInt(n)
-		}
+		v.SetInt(int64(r.head()) - p.Offset)
 	case reflect.Uint:
-		if n := r.head() - uint64(p.Offset); n != 0 {
-			v.SetUint(n)
-		}
+		v.SetUint(r.head() - uint64(p.Offset))
 	case reflect.Float64:
-		if bits := r.head(); bits != 0 {
-			v.SetFloat(math.Float64frombits(bits))
-		}
+		v.SetFloat(r.float())
+	case reflect.Complex128:
+		r.head()
+		v.SetComplex(complex(r.float(), r.float()))
 	case reflect.String:
-		if text := r.bytes(); len(text) > 0 {
-			v.SetString(string(text))
-		}
+		v.SetString(string(r.bytes()))
 	case kindBytes:
 		if data := r.bytes(); len(data) > 0 {
 			v.SetBytes(data)
@@ -41,12 +30,12 @@ func (c *Codec) decode(r *reader, p *plan, v reflect.Value) {
 	case kindMarshaler:
 		unmarshal(r.bytes(), v)
 	case reflect.Pointer:
-		if v.IsNil() {
-			v.Set(reflect.New(p.elem.typ))
-		}
+		v.Set(reflect.New(p.elem.typ))
 		c.decode(r, p.elem, v.Elem())
 	case reflect.Interface:
-		v.Set(c.decodeInterface(r))
+		if !r.skipNil() {
+			v.Set(c.decodeInterface(r))
+		}
 	case reflect.Slice, reflect.Array:
 		n := int(r.head())
 		if p.kind == reflect.Slice && n > 0 {
@@ -56,16 +45,14 @@ func (c *Codec) decode(r *reader, p *plan, v reflect.Value) {
 			c.decode(r, p.elem, v.Index(i))
 		}
 	case reflect.Map:
-		if v.IsNil() {
-			v.Set(reflect.MakeMap(p.typ))
-		}
+		v.Set(reflect.MakeMap(p.typ))
 		for range r.head() {
 			v.SetMapIndex(c.decodeNew(r, p.key), c.decodeNew(r, p.elem))
 		}
 	case reflect.Struct:
 		for position := range int(r.head()) {
 			if field := p.field(position, r.bytes()); field != nil {
-				c.decode(r, field, v.Field(field.index))
+				c.decodeField(r, field, v.Field(field.index))
 			} else {
 				r.skip()
 			}
@@ -73,7 +60,17 @@ func (c *Codec) decode(r *reader, p *plan, v reflect.Value) {
 	}
 }
 
-// field finds a field by its name, because the sender may have used another struct.
+func (c *Codec) decodeField(r *reader, field *plan, v reflect.Value) {
+	if r.skipNil() {
+		return
+	}
+	c.decode(r, field, v)
+	if field.kind == reflect.Pointer && isOmitted(field, v) {
+		v.SetZero()
+	}
+}
+
+// field finds a field by its name. The battery also writes messages, for its scripted peers.
 func (p *plan) field(likely int, name []byte) *plan {
 	if likely < len(p.fields) && p.fields[likely].Name == string(name) {
 		return p.fields[likely]

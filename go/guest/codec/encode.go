@@ -5,7 +5,6 @@ import (
 	"encoding"
 	"encoding/binary"
 	"encoding/gob"
-	"math"
 	"reflect"
 	"slices"
 )
@@ -25,7 +24,10 @@ func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
 	case reflect.Uint:
 		return appendUint(out, v.Uint()+uint64(p.Offset))
 	case reflect.Float64:
-		return binary.BigEndian.AppendUint64(append(out, markFloat64), math.Float64bits(v.Float()))
+		return appendFloat(out, v.Float())
+	case reflect.Complex128:
+		out = appendFloat(append(out, markFixArray|2), real(v.Complex()))
+		return appendFloat(out, imag(v.Complex()))
 	case reflect.String:
 		return appendString(out, v.String())
 	case kindBytes:
@@ -34,7 +36,7 @@ func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
 		return appendBytes(out, marshal(v))
 	case reflect.Pointer:
 		if v.IsNil() {
-			return append(out, markNil)
+			panic("gob: cannot encode a nil element of type " + p.typ.String())
 		}
 		return c.encode(out, p.elem, v.Elem())
 	case reflect.Interface:
@@ -50,11 +52,20 @@ func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
 	case reflect.Struct:
 		out = appendLength(out, len(p.fields), markFixMap, markMap32)
 		for _, field := range p.fields {
-			out = c.encode(append(out, field.label...), field, v.Field(field.index))
+			out = c.encodeField(append(out, field.label...), field, v.Field(field.index))
 		}
 		return out
 	}
 	panic("gob: cannot encode type " + p.typ.String())
+}
+
+func (c *Codec) encodeField(out []byte, field *plan, v reflect.Value) []byte {
+	canBeNil := field.kind == reflect.Pointer || field.kind == reflect.Map
+	// The battery needs the zero behind the pointer in one of its own fields.
+	if canBeNil && isOmitted(field, v) && (v.IsNil() || !field.isMapped) {
+		return append(out, markNil)
+	}
+	return c.encode(out, field, v)
 }
 
 func (c *Codec) encodeInterface(out []byte, value any) []byte {
@@ -79,9 +90,6 @@ func (c *Codec) encodeInterface(out []byte, value any) []byte {
 
 // The pairs are sorted, so that equal commands have equal bytes.
 func (c *Codec) encodeMap(out []byte, p *plan, v reflect.Value) []byte {
-	if v.IsNil() {
-		return append(out, markNil)
-	}
 	var pairs [][]byte
 	for pair := v.MapRange(); pair.Next(); {
 		pairs = append(pairs, c.encode(c.encode(nil, p.key, pair.Key()), p.elem, pair.Value()))

@@ -55,6 +55,10 @@ func appendInt(out []byte, n int64) []byte {
 	return binary.BigEndian.AppendUint64(append(out, markInt64), uint64(n))
 }
 
+func appendFloat(out []byte, number float64) []byte {
+	return binary.BigEndian.AppendUint64(append(out, markFloat64), math.Float64bits(number))
+}
+
 func appendLength(out []byte, n int, short, long byte) []byte {
 	if n < 16 || n < 32 && short == markFixStr {
 		return append(out, short|byte(n))
@@ -80,6 +84,15 @@ type reader struct {
 
 func (r *reader) peek() byte { return r.data[r.at] }
 
+// skipNil reports whether the next value is nil, and reads it if so.
+func (r *reader) skipNil() bool {
+	if r.peek() != markNil {
+		return false
+	}
+	r.at++
+	return true
+}
+
 // head reads a number, a boolean, or the length of any other value.
 func (r *reader) head() uint64 {
 	mark := r.peek()
@@ -103,6 +116,8 @@ func (r *reader) head() uint64 {
 	}
 	return n
 }
+
+func (r *reader) float() float64 { return math.Float64frombits(r.head()) }
 
 func (r *reader) take(n int) []byte {
 	r.at += n

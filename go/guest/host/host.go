@@ -22,6 +22,13 @@ func number(position uint32) int64
 //go:noescape
 func bytes(position uint32, to unsafe.Pointer) (length uint32)
 
+//go:wasmimport lab unsupported
+//go:noescape
+func unsupported(why unsafe.Pointer, length uint32)
+
+// Unsupported ends the run with an error of the lab. It does not blame the solution, as a panic would.
+func Unsupported(why string) { unsupported(unsafe.Pointer(unsafe.StringData(why)), uint32(len(why))) }
+
 // PutInt adds a number to the output.
 func PutInt(value int) { putNumber(int64(value)) }
 

@@ -5,6 +5,8 @@ package labrpc
 
 import (
 	"encoding/gob"
+	"fmt"
+	"reflect"
 	"runtime"
 
 	"raftlab/guest/codec"
@@ -32,16 +34,51 @@ func askForField(path string) codec.Field {
 	return codec.Field{Name: host.String(0), Offset: int64(host.Int(0)), Negated: host.Int(1) != 0}
 }
 
+type signature struct{ args, reply reflect.Type }
+
+var (
+	signatures = map[string]signature{}
+	// ConvertsArgs is set if the course's labrpc decodes a request into the type of the handler's
+	// parameter. Before 2026, it takes the type that the caller has passed.
+	ConvertsArgs bool
+)
+
+// Declare tells callers the types of a handler. A clerk needs them too, and has no server.
+func Declare[S, A, R any](method string, _ func(S, A, *R)) {
+	signatures[method] = signature{reflect.TypeFor[A](), reflect.TypeFor[R]()}
+}
+
 // Call sends a request and waits. It reports whether a reply came.
 func (e *ClientEnd) Call(method string, args any, reply any) bool {
+	// The network ends the run for an unknown method.
+	handler, isKnown := signatures[method]
+	if isKnown && args != nil && reflect.TypeOf(args) != handler.args {
+		args = convert(method, args, handler.args)
+	}
 	host.PutBytes(Codec.Encode(method, codec.Args, args))
 	host.PutString(method)
 	runtime.LabRequest(runtime.LabRPC, int64(e.number))
 	answer := host.Bytes(0)
-	if answer != nil {
-		Codec.Decode(method, codec.Reply, answer, reply)
+	if answer == nil {
+		return false
 	}
-	return answer != nil
+	if stale := Codec.Decode(method, codec.Reply, answer, handler.reply, reply); stale != "" {
+		host.PutString(stale)
+		runtime.LabRequest(runtime.LabStaleReply, 0)
+	}
+	return true
+}
+
+func convert(method string, args any, parameter reflect.Type) any {
+	if parameter.Kind() == reflect.Interface {
+		host.Unsupported("the runner cannot call " + method + ", because its parameter is an interface")
+	}
+	if !ConvertsArgs && !reflect.TypeOf(args).AssignableTo(parameter) {
+		panic(fmt.Sprintf("labrpc: %s takes %v, and this call passes %T", method, parameter, args))
+	}
+	converted := reflect.New(parameter).Interface()
+	Codec.Transfer(args, converted)
+	return converted
 }
 
 // Handler answers an encoded request.
@@ -54,7 +91,7 @@ var Handlers = map[string]Handler{}
 func Handle[A, R any](method string, handler func(A, *R)) {
 	Handlers[method] = func(request []byte) []byte {
 		args, reply := new(A), new(R)
-		Codec.Decode(method, codec.Args, request, args)
+		Codec.Decode(method, codec.Args, request, reflect.TypeFor[A](), args)
 		handler(*args, reply)
 		return Codec.Encode(method, codec.Reply, reply)
 	}

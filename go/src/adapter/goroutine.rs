@@ -143,6 +143,13 @@ impl Process {
                     self.persister.save(&output.take_bytes(0), &output.take_bytes(1))
                 });
             }
+            Request::StaleReply => {
+                Program::get().notes.lock().insert(format!(
+                    "the reply at {place} keeps an old value in `{}`, because gob sends no zero; \
+                     use an empty variable for each call",
+                    output.take_text(0)
+                ));
+            }
             Request::Field => {
                 if let Some((role, field)) = Program::get().spec.mapping.at(&output.take_text(0)) {
                     return Values::new(

@@ -92,7 +92,7 @@ impl Process {
     fn fail(&self, printed: &str, end: &wasmtime::Error) {
         let Some(traceback) = Traceback::find(printed, &Program::get().spec.description) else {
             // Go reports all faults of the solution itself, so the blame is the lab's or the machine's.
-            eprintln!("{printed}wasmtime: {end:#}");
+            eprintln!("{printed}{end:#}");
             std::process::exit(crate::error::FRAMEWORK_ERROR.into());
         };
         self.log(traceback.earlier.as_bytes());

@@ -1,6 +1,6 @@
 //! The one Go program that a worker tests. The battery's constructors have no argument for it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::OnceLock;
 
@@ -35,6 +35,8 @@ pub(crate) struct Program {
     pub(crate) spec: &'static Spec,
     /// The methods of each service.
     pub(super) services: BTreeMap<&'static str, Vec<&'static str>>,
+    /// Notes about Go, which the battery cannot make.
+    pub(crate) notes: Mutex<BTreeSet<String>>,
     module: Module,
     variables: Vec<String>,
     lines: Mutex<BTreeMap<(&'static str, u32), &'static SourceLine>>,
@@ -57,6 +59,7 @@ impl Program {
         Ok(PROGRAM.get_or_init(|| Self {
             spec,
             services,
+            notes: Mutex::default(),
             module,
             variables,
             lines: Mutex::default(),

@@ -5,13 +5,15 @@ use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
 use lab_harness::rules::Breach;
-use lab_record::{Clock, Fact, FactKind, Failure, FailureKind, Finding, Order, Outcome, Record};
+use lab_record::{
+    Clock, Fact, FactKind, Failure, FailureKind, Finding, Note, Order, Outcome, Record,
+};
 use tempfile::TempDir;
 
 use super::plan::{NO_MESSAGES, NO_SNAPSHOTS};
-use super::worker;
+use super::worker::{self, Appendix};
 use crate::adapter::{NEEDS_SNAPSHOTS, Spec};
-use crate::error::{Error, FRAMEWORK_ERROR};
+use crate::error::{Error, FRAMEWORK_ERROR, MACHINE};
 use crate::fields::{Mapping, Observations, infer};
 
 const OUTPUT_LINES_MAX: usize = 12;
@@ -67,6 +69,9 @@ impl Subject {
     pub(crate) fn infer_mapping(&self) -> Result<Mapping, Error> {
         let output = self.work(None)?;
         if output.status.code() == Some(FRAMEWORK_ERROR.into()) {
+            return Err(Error::own(&last_words(&output).join("\n")));
+        }
+        if output.status.code() == Some(MACHINE.into()) {
             return Err(Error::machine(last_words(&output).join("\n")));
         }
         // If the solution has brought the probe down, the tests will show how.
@@ -93,6 +98,9 @@ impl Subject {
             }
             Err(_) => Finding::not_passed(of_dead_worker(&order.test, &output)),
         };
+        let appendix = Appendix::read(&output.stderr);
+        let note = |words| Note::Runtime { words, occasion: String::new(), rule: None };
+        finding.notes.extend(appendix.notes.into_iter().map(note));
         if let Some(failure) = &mut finding.failure {
             // The functions help to tell causes apart.
             failure.quote(|file| self.spec.description.read_source(file));

@@ -1,19 +1,35 @@
 //! The child process that runs Go code. With an order it is an ordinary battery, and without one it infers
 //! the field mapping.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
 use lab_tests::Submission;
+use serde::{Deserialize, Serialize};
 
 use super::probe;
 use crate::adapter::{Clerk, Program, Server};
-use crate::error::FRAMEWORK_ERROR;
+use crate::error::MACHINE;
 use crate::fields::infer;
 
 /// This variable makes the process a worker. It names the file with the `Spec`.
 pub(crate) const VARIABLE: &str = "RAFTLAB_GO_WORKER";
+
+/// The results of a run that the battery's record has no place for. They are the last line of stderr.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Appendix {
+    pub(super) notes: BTreeSet<String>,
+}
+
+impl Appendix {
+    /// A worker that has died has none.
+    pub(super) fn read(stderr: &[u8]) -> Self {
+        let text = String::from_utf8_lossy(stderr);
+        serde_json::from_str(text.lines().last().unwrap_or_default()).unwrap_or_default()
+    }
+}
 
 /// The battery would install a logger of its own, and show wasmtime's lines as the solution's.
 struct NoLogger;
@@ -30,12 +46,13 @@ pub(crate) fn main(spec: &Path) -> ExitCode {
     log::set_logger(&NoLogger).expect("this is the first logger");
     work(spec).unwrap_or_else(|error| {
         eprintln!("the Go program cannot be loaded: {error:#}");
-        ExitCode::from(FRAMEWORK_ERROR)
+        ExitCode::from(MACHINE)
     })
 }
 
 fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
-    let spec = Program::load(serde_json::from_slice(&std::fs::read(spec)?)?)?.spec;
+    let program = Program::load(serde_json::from_slice(&std::fs::read(spec)?)?)?;
+    let spec = program.spec;
     if std::env::var_os(lab_record::VARIABLE).is_none() {
         let mapping = infer(&spec.description.methods, &probe::observe(spec.has_snapshots));
         serde_json::to_writer(std::io::stdout(), &mapping)?;
@@ -47,5 +64,9 @@ fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
         Some((Arc::new(server), Box::new(applied)))
     });
     // MIT's tests disconnect a server before they kill it.
-    Ok(lab_tests::main(submission.with_kv::<Server, Clerk>().without_calls_after_kill()))
+    let submission = submission.with_kv::<Server, Clerk>().without_calls_after_kill();
+    let code = lab_tests::main(submission);
+    let appendix = Appendix { notes: program.notes.lock().clone() };
+    eprintln!("\n{}", serde_json::to_string(&appendix)?);
+    Ok(code)
 }

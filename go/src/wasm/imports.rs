@@ -18,6 +18,7 @@ pub(super) fn add_to(linker: &mut Linker<State>) -> Result<()> {
         .func_wrap("lab", "place", place)?
         .func_wrap("lab", "put_number", put_number)?
         .func_wrap("lab", "put_bytes", put_bytes)?
+        .func_wrap("lab", "unsupported", unsupported)?
         .func_wrap("lab", "number", number)?
         .func_wrap("lab", "bytes", bytes)?;
     Ok(())
@@ -66,6 +67,11 @@ fn place(mut caller: Caller<'_>, file: u32, length: u32, line: u32) -> Result<u3
         state.places.len() - 1
     });
     Ok(position as u32 + 1)
+}
+
+fn unsupported(mut caller: Caller<'_>, why: u32, length: u32) -> Result<()> {
+    let (mut memory, _) = GuestMemory::with_state(&mut caller);
+    Err(Error::msg(String::from_utf8_lossy(memory.slice(why, length)?).into_owned()))
 }
 
 fn put_number(caller: Caller<'_>, number: i64) {

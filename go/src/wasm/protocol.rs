@@ -84,6 +84,8 @@ pub(crate) enum Request {
     Save,
     /// The codec asks how to write a field.
     Field,
+    /// A reply was decoded into a variable that has kept an old value.
+    StaleReply,
 }
 
 impl Request {
@@ -109,6 +111,7 @@ impl Request {
             12 => Self::Rpc(number),
             13 => Self::Save,
             14 => Self::Field,
+            15 => Self::StaleReply,
             _ => return None,
         })
     }

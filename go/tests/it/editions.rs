@@ -105,6 +105,8 @@ fn edition_2026_has_other_packages_and_no_kill() {
         .edit_in("raft1/", "ApplyMsg", "raftapi.ApplyMsg")
         .edit_in("raft1/", "*Persister", "*tester.Persister")
         .edit(") *Raft {", ") raftapi.Raft { tester.Annotate(\"start\")")
+        // Only this edition's labrpc accepts a value for a pointer.
+        .edit("RequestVote\", &args", "RequestVote\", args")
         .edit(") Kill()", ") unused()")
         .run("2A persist1 snapshot_install_crash kill_ends_threads 3A")
         .passes()

@@ -25,6 +25,7 @@ const (
 	LabRPC
 	LabSave
 	LabField
+	LabStaleReply
 )
 
 // The argument of labPark and labSend.

@@ -1,0 +1,56 @@
+//! A solution crashes here if it would under `go test`, and only then.
+
+use crate::solution::Solution;
+
+/// Each request for a vote has one more field, and its handler begins with `statement`.
+fn with_field(of_type: &str, value: &str, statement: &str) -> Solution {
+    Solution::correct()
+        .edit("VoteArgs struct{", &format!("VoteArgs struct{{ Extra {of_type};"))
+        .edit("VoteArgs{rf.", &format!("VoteArgs{{{value}, rf."))
+        .edit("*VoteReply) {", &format!("*VoteReply) {{ {statement}"))
+}
+
+#[test]
+fn a_pointer_to_zero_arrives_as_nil() {
+    let run = |value| with_field("*int", value, "_ = *args.Extra").run("initial_election");
+    run("&rf.currentTerm").passes();
+    run("new(int)").exits(1).says("nil pointer dereference");
+}
+
+#[test]
+fn a_struct_without_exported_fields_is_refused() {
+    let run = |of_type| with_field(of_type, "nil", "").run("initial_election");
+    run("[]struct{ a, B int }").passes();
+    run("[]struct{ a, b int }").exits(1).says("has no exported fields");
+}
+
+#[test]
+fn arguments_must_have_the_type_of_the_handler() {
+    let by_value = Solution::correct().edit("RequestVote\", &args", "RequestVote\", args");
+    by_value
+        .run("initial_election")
+        .exits(1)
+        .says("takes *raft.VoteArgs, and this call passes raft.VoteArgs")
+        .says(&by_value.line_of("Raft.RequestVote"));
+    by_value.edit("args *VoteArgs", "args VoteArgs").run("initial_election").passes();
+}
+
+#[test]
+fn an_old_value_in_a_reply_gets_a_note() {
+    let run = |reply| Solution::correct().edit("var reply AppendReply", reply).run("basic_agree");
+    run("reply := AppendReply{Term: 9}").passes().lacks("old value");
+    run("reply := AppendReply{RetryFrom: 1}").passes().says("keeps an old value in `RetryFrom`");
+}
+
+#[test]
+fn a_handler_that_the_runner_cannot_call_is_no_bug() {
+    Solution::correct()
+        .edit(
+            "args *VoteArgs, reply *VoteReply) {",
+            "boxed interface{}, reply *VoteReply) { args := boxed.(*VoteArgs)",
+        )
+        .run("initial_election")
+        .exits(124)
+        .says("the fault is the runner's")
+        .says("its parameter is an interface");
+}
