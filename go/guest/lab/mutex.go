@@ -11,36 +11,75 @@ import (
 
 // Mutex takes the place of sync.Mutex. The lock itself is in the host.
 type Mutex struct {
-	// A copy of a mutex is another mutex.
+	// A copy of a mutex is another mutex, with a lock of its own in the host.
 	self   *Mutex
 	number int64
+	held   holders
+	// A copy begins with the holders of its original, as in Go. The host does not know them.
+	copied holders
 }
+
+type holders struct{ writers, readers int32 }
 
 var mutexCount int64
 
-func (m *Mutex) request(op runtime.LabOp) {
+// adopt gives the mutex its number when it is first used at this address.
+func (m *Mutex) adopt() {
 	if m.self != m {
-		m.self, m.number = m, mutexCount
+		copied := holders{m.held.writers + m.copied.writers, m.held.readers + m.copied.readers}
+		*m = Mutex{self: m, number: mutexCount, copied: copied}
 		mutexCount++
 	}
-	runtime.LabRequest(op, m.number)
 }
 
-func (m *Mutex) try(op runtime.LabOp) bool {
-	m.request(op)
+// isCopyOfHeld reports whether the holders that it was copied with exclude op.
+func (m *Mutex) isCopyOfHeld(op runtime.LabOp) bool {
+	m.adopt()
+	return m.copied.writers > 0 || m.copied.readers > 0 && (op == runtime.LabLock || op == runtime.LabTryLock)
+}
+
+func (m *Mutex) lock(op runtime.LabOp, held *int32) {
+	if m.isCopyOfHeld(op) {
+		runtime.LabFatal("this mutex was copied while it was locked, so the goroutine waits forever\n" +
+			"look for a receiver or a parameter that lacks its `*`; `go vet` finds them")
+	}
+	runtime.LabRequest(op, m.number)
+	*held++
+}
+
+func (m *Mutex) tryLock(op runtime.LabOp, held *int32) bool {
+	if m.isCopyOfHeld(op) {
+		return false
+	}
+	runtime.LabRequest(op, m.number)
+	if host.Int(0) == 0 {
+		return false
+	}
+	*held++
+	return true
+}
+
+func (m *Mutex) unlock(op runtime.LabOp, held, copied *int32) (wasLocked bool) {
+	m.adopt()
+	if *copied > 0 {
+		*copied--
+		return true
+	}
+	*held--
+	runtime.LabRequest(op, m.number)
 	return host.Int(0) != 0
 }
 
 // Lock is like that of sync.Mutex.
-func (m *Mutex) Lock() { m.request(runtime.LabLock) }
+func (m *Mutex) Lock() { m.lock(runtime.LabLock, &m.held.writers) }
 
 // TryLock is like that of sync.Mutex.
-func (m *Mutex) TryLock() bool { return m.try(runtime.LabTryLock) }
+func (m *Mutex) TryLock() bool { return m.tryLock(runtime.LabTryLock, &m.held.writers) }
 
 // Unlock is like that of sync.Mutex.
 func (m *Mutex) Unlock() {
 	beforeUnlock()
-	if !m.try(runtime.LabUnlock) {
+	if !m.unlock(runtime.LabUnlock, &m.held.writers, &m.copied.writers) {
 		runtime.LabFatal("sync: unlock of unlocked mutex")
 	}
 }
@@ -52,14 +91,14 @@ type RWMutex struct{ writer }
 type writer = Mutex
 
 // RLock is like that of sync.RWMutex.
-func (m *RWMutex) RLock() { m.request(runtime.LabReadLock) }
+func (m *RWMutex) RLock() { m.lock(runtime.LabReadLock, &m.held.readers) }
 
 // TryRLock is like that of sync.RWMutex.
-func (m *RWMutex) TryRLock() bool { return m.try(runtime.LabTryReadLock) }
+func (m *RWMutex) TryRLock() bool { return m.tryLock(runtime.LabTryReadLock, &m.held.readers) }
 
 // RUnlock is like that of sync.RWMutex.
 func (m *RWMutex) RUnlock() {
-	if !m.try(runtime.LabReadUnlock) {
+	if !m.unlock(runtime.LabReadUnlock, &m.held.readers, &m.copied.readers) {
 		runtime.LabFatal("sync: RUnlock of unlocked RWMutex")
 	}
 }

@@ -54,3 +54,14 @@ fn a_handler_that_the_runner_cannot_call_is_no_bug() {
         .says("the fault is the runner's")
         .says("its parameter is an interface");
 }
+
+#[test]
+fn a_copy_of_a_held_mutex_is_locked() {
+    let helper = "package raft\nfunc (rf Raft) touch() { rf.mu.Lock(); rf.mu.Unlock() }";
+    let before = |code: &str| {
+        let solution = Solution::correct().with("raft/touch.go", helper);
+        solution.edit(code, &format!("rf.touch(); {code}")).run("initial_election")
+    };
+    before("go rf.watchLeader()").passes();
+    before("votes := 0").exits(1).says("copied while it was locked").says("raft/touch.go:2");
+}
