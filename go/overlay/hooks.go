@@ -25,6 +25,8 @@ var hooks = map[string][]hook{
 	"runtime/time.go":        {{"timeSleep", prepend("if labOnSleep(ns) { return }")}},
 	"runtime/chan.go":        {{"chansend", prepend("labOnChanSend(c, block)")}},
 	"runtime/select.go":      {{"selectgo", redirect("cheaprandn", "labSelectRand")}},
+	// No signal comes, and the goroutine that waits for one would spin.
+	"os/signal/signal.go": {{"Notify", prepend("if c != nil { return }")}},
 	"encoding/gob/encode.go": {
 		{"encodeArray", prepend("if enc.labEncodeSlice(b, value, op, elemIndir) { return }")},
 	},

@@ -65,3 +65,17 @@ fn a_copy_of_a_held_mutex_is_locked() {
     before("go rf.watchLeader()").passes();
     before("votes := 0").exits(1).says("copied while it was locked").says("raft/touch.go:2");
 }
+
+#[test]
+fn no_signal_arrives() {
+    let handler = r#"package raft
+        import ("context"; "os"; "os/signal"; "syscall")
+        func init() {
+            signals := make(chan os.Signal, 1)
+            signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+            go func() { <-signals; os.Exit(1) }()
+            _, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+            stop()
+        }"#;
+    Solution::correct().with("raft/signals.go", handler).run("initial_election").passes();
+}
