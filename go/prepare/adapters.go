@@ -3,10 +3,13 @@ package main
 import (
 	"bytes"
 	_ "embed"
+	"go/ast"
 	"go/types"
 	"go/version"
 	"path"
 	"text/template"
+
+	"raftlab/source"
 )
 
 // The names of generated files begin with this.
@@ -60,10 +63,20 @@ func (s *solution) namesForAdapters(a *api) map[string]any {
 		"HasSnapshotTerm": member(a.applyMsg, "SnapshotTerm") != nil,
 		"HasCondInstall":  s.needsCondInstall(a),
 		"ConvertsArgs":    s.edition(a) >= 2026,
+		"ReceivesEarly":   s.receivesBeforeMake(a),
+		"IsCommand":       "m.CommandValid",
+		"CommandIndex":    "CommandIndex",
 		"Settings":        s.settings(),
 		"Module":          copyModule + "/",
 		"Constants":       s.findFields(a).constants(),
 		"Make":            s.lineOf(s.raft, "Make"),
+	}
+	if s.hasOldApplyMsg(a) {
+		names["CommandIndex"] = "Index"
+		names["IsCommand"] = "true"
+		if member(a.applyMsg, "UseSnapshot") != nil {
+			names["IsCommand"] = "!m.UseSnapshot"
+		}
 	}
 	if s.service != nil {
 		names["Server"], names["ServicePath"] = a.server.Obj().Name(), s.service.path
@@ -90,6 +103,34 @@ func (s *solution) needsCondInstall(a *api) bool {
 		return false
 	}
 	return s.testerMentions("CondInstallSnapshot") || !s.testerMentions("SnapshotValid")
+}
+
+// hasOldApplyMsg reports whether the tester reads Index and UseSnapshot, as it did until 2017.
+func (s *solution) hasOldApplyMsg(a *api) bool {
+	if member(a.applyMsg, "Index") == nil {
+		return false
+	}
+	return member(a.applyMsg, "CommandIndex") == nil || s.testerMentions("UseSnapshot") && !s.testerMentions("CommandIndex")
+}
+
+// receivesBeforeMake reports whether the tester starts its goroutine for the apply channel first. That
+// changed during the course of 2021.
+func (s *solution) receivesBeforeMake(a *api) bool {
+	constructor := s.raft.types.Scope().Lookup("Make")
+	for _, f := range s.raft.files {
+		if !f.isTester {
+			continue
+		}
+		for _, function := range f.functions() {
+			starts := source.All[*ast.GoStmt](function)
+			for _, name := range source.All[*ast.Ident](function) {
+				if s.info.Uses[name] == constructor && len(starts) > 0 {
+					return starts[0].Pos() < name.Pos()
+				}
+			}
+		}
+	}
+	return s.edition(a) <= 2020
 }
 
 // settings returns the GODEBUG values. Go takes their defaults from the main module, which is not the solution's.

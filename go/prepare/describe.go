@@ -75,6 +75,8 @@ func (s *solution) edition(a *api) int {
 		return 2022
 	case a.hasSnapshots():
 		return 2021
+	case s.hasOldApplyMsg(a):
+		return 2017
 	}
 	return 2020
 }

@@ -3,9 +3,6 @@
 package lab
 
 import (
-	"reflect"
-	"runtime"
-
 	"raftlab/guest/host"
 	"raftlab/guest/labrpc"
 )
@@ -54,13 +51,6 @@ var (
 	// The index of the last snapshot that CondInstallSnapshot has accepted.
 	installed int
 )
-
-// ApplyChannel makes the channel for Raft's constructor.
-func ApplyChannel[M any]() chan M {
-	channel := make(chan M)
-	runtime.LabApplyChannel = reflect.ValueOf(channel).UnsafePointer()
-	return channel
-}
 
 // receive returns the next message that the service must apply, or nothing if the channel is closed.
 func receive() {

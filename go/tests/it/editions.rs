@@ -77,6 +77,21 @@ fn edition_2020_has_no_module_and_gets_no_snapshot_tests() {
 }
 
 #[test]
+fn edition_2017_has_a_gopath_and_another_apply_msg() {
+    with_old_persister()
+        .without("go.mod")
+        .edit("\"6.5840/", "\"")
+        .edit("CommandValid, ", "")
+        .edit("CommandValid: true, ", "")
+        .edit("CommandIndex", "Index")
+        .edit("SnapshotValid", "UseSnapshot")
+        .run("basic_agree persist1 conflicts snapshot_rpc")
+        .passes()
+        .says("the edition of 2017")
+        .says("in 4 runs");
+}
+
+#[test]
 fn edition_2026_has_other_packages_and_no_kill() {
     let annotations = "package tester\nimport \"example.org/viewer\"\n\
         func Annotate(tag string) int64 { return viewer.Draw(tag) }";

@@ -79,3 +79,40 @@ fn no_signal_arrives() {
         }"#;
     Solution::correct().with("raft/signals.go", handler).run("initial_election").passes();
 }
+
+fn with_tester(start: &str) -> Solution {
+    let tester = format!(
+        "package raft\nimport \"testing\"\ntype config struct{{ t *testing.T }}
+        func drain(c chan ApplyMsg) {{}}
+        func (*config) start(c chan ApplyMsg) {{ {start} }}"
+    );
+    Solution::correct().with("raft/config.go", &tester)
+}
+
+const RECEIVES_FIRST: &str = "go drain(c); Make(nil, 0, nil, c)";
+
+#[test]
+fn make_may_apply_entries_only_if_its_tester_receives_first() {
+    let replay = "for rf.lastApplied < rf.commitIndex { rf.lastApplied++; \
+        applyCh <- ApplyMsg{CommandValid: true, CommandIndex: rf.lastApplied, Command: rf.log[rf.lastApplied].Command} }";
+    let replaying = |start| {
+        with_tester(start)
+            .edit("Term, Vote, Base int", "Commit, Term, Vote, Base int")
+            .edit("durable{rf.", "durable{rf.commitIndex, rf.")
+            .edit("ReadSnapshot(), rf.base,", "ReadSnapshot(), saved.Commit,")
+            .edit("\trf.restore()", &format!("rf.restore(); {replay}"))
+    };
+    replaying(RECEIVES_FIRST).run("persist1 persist2").passes();
+    let late = replaying("Make(nil, 0, nil, c); go drain(c)");
+    late.run("persist1").exits(1).says("`Make` sends on the apply").says(&late.line_of(replay));
+}
+
+#[test]
+fn the_goroutine_that_receives_during_make_gets_no_blame() {
+    with_tester(RECEIVES_FIRST)
+        .edit("\trf.restore()", "rf.restore(); time.Sleep(5 * time.Millisecond)")
+        .edit("\t\trf.startElection()", "")
+        .run("initial_election")
+        .exits(1)
+        .lacks("has ended");
+}

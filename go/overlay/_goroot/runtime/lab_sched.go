@@ -60,6 +60,8 @@ type labState struct {
 var (
 	// LabApplyChannel is the channel on which Raft sends to its service.
 	LabApplyChannel unsafe.Pointer
+	// LabBeforeApply, if it is set, runs before each send on that channel that may block.
+	LabBeforeApply func()
 	// LabRequests counts the requests and spawns of all goroutines.
 	LabRequests uint32
 
@@ -121,6 +123,9 @@ func LabRequest(op LabOp, arg int64) {
 
 // LabWaits counts the calls, sleeps, sends and other waits of the calling goroutine.
 func LabWaits() uint32 { return getg().lab.waits }
+
+// LabGoroutine identifies the calling goroutine.
+func LabGoroutine() uint32 { return labID(getg()) }
 
 // LabAside runs f without an effect on the random numbers, which decide the order of each map.
 func LabAside(f func()) {
@@ -244,6 +249,9 @@ func labOnSleep(ns int64) bool {
 func labOnChanSend(c *hchan, block bool) {
 	if gp := getg(); block {
 		gp.lab.applying = c != nil && unsafe.Pointer(c) == LabApplyChannel
+		if gp.lab.applying && LabBeforeApply != nil {
+			LabBeforeApply()
+		}
 		LabRequest(labSend, labSendKind(gp))
 	}
 }
