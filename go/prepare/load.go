@@ -34,6 +34,7 @@ type solution struct {
 	byPath        map[string]*pkg
 	// The rewritten files name them by their places in this list.
 	statements []statement
+	stubs      stubs
 }
 
 type pkg struct {
@@ -133,6 +134,13 @@ func (s *solution) parseFiles(p *pkg) (err error) {
 	return nil
 }
 
+func (s *solution) allFiles() (files []*file) {
+	for _, p := range s.packages {
+		files = append(files, p.files...)
+	}
+	return files
+}
+
 // ownFiles returns the files that are not part of the course's tester.
 func (p *pkg) ownFiles() []*file {
 	return slices.DeleteFunc(slices.Clone(p.files), func(f *file) bool { return f.isTester })
@@ -203,7 +211,7 @@ func (s *solution) checkPackage(p *pkg, external types.Importer) (messages []str
 		Error: func(err error) {
 			// The compiler reports soft errors, and a tab begins the continuation of another one.
 			if e, ok := err.(types.Error); ok && !e.Soft && !strings.HasPrefix(e.Msg, "\t") {
-				if slices.ContainsFunc(p.ownFiles(), func(f *file) bool { return f.has(e.Pos) }) {
+				if slices.ContainsFunc(p.ownFiles(), func(f *file) bool { return f.has(e.Pos) && !s.isMissingAt(f, e.Pos) }) {
 					messages = append(messages, e.Error())
 				}
 			}

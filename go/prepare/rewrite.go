@@ -39,6 +39,8 @@ func (s *solution) rewrite(a *api) {
 func (s *solution) replaceStandardNames(f *file, persister types.Object) {
 	ast.Inspect(f.Syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
+		case *ast.BlockStmt:
+			return s.stubs[node] == ""
 		case *ast.TypeSpec:
 			return s.info.Defs[node.Name] != persister
 		case *ast.SelectorExpr:

@@ -34,36 +34,48 @@ func isTester(f *file) bool {
 
 // dropTester removes the tester from the copy, except for root and the declarations that the solution uses.
 func (s *solution) dropTester(root types.Object) {
-	declarations := map[types.Object][]ast.Decl{}
+	s.stubs = s.findStubs()
 	needed := []types.Object{root}
-	var testerFiles []*file
+	isKept := map[ast.Decl]bool{}
+	keep := func(f *file, decl ast.Decl) {
+		if !isKept[decl] {
+			isKept[decl] = true
+			for _, name := range s.stubs.apply(f, decl) {
+				needed = append(needed, s.uses(name)...)
+			}
+		}
+	}
+	declarations := map[types.Object][]testerDecl{}
 	for _, p := range s.packages {
 		for _, f := range p.files {
 			if f.isTester {
-				testerFiles = append(testerFiles, f)
 				s.indexDeclarations(f, declarations)
 				needed = append(needed, s.setUps(p, f)...)
-			} else {
-				needed = append(needed, s.uses(f.Syntax)...)
+				continue
+			}
+			for _, decl := range f.Syntax.Decls {
+				keep(f, decl)
 			}
 		}
 	}
-	isUsed, isKept := map[types.Object]bool{}, map[ast.Decl]bool{}
+	isUsed := map[types.Object]bool{}
 	for ; len(needed) > 0; needed = needed[1:] {
 		isUsed[needed[0]] = true
-		for _, decl := range declarations[needed[0]] {
-			if function := annotation(decl); function != nil {
-				needed = append(needed, s.uses(function.Type)...)
-			} else {
-				needed = append(needed, s.uses(decl)...)
-			}
-			isKept[decl] = true
+		for _, found := range declarations[needed[0]] {
+			keep(found.file, found.decl)
 		}
-		delete(declarations, needed[0])
 	}
-	for _, f := range testerFiles {
-		s.keepOnly(f, isKept, isUsed)
+	for _, f := range s.allFiles() {
+		if f.isTester {
+			keepOnly(f, isKept)
+		}
+		s.dropImports(f, isUsed)
 	}
+}
+
+type testerDecl struct {
+	file *file
+	decl ast.Decl
 }
 
 // setUps returns the init functions that a user has added to the tester, to prepare the solution.
@@ -80,7 +92,7 @@ func (s *solution) setUps(p *pkg, tester *file) (functions []types.Object) {
 }
 
 // indexDeclarations notes which declarations each object needs. A type needs its methods.
-func (s *solution) indexDeclarations(f *file, index map[types.Object][]ast.Decl) {
+func (s *solution) indexDeclarations(f *file, index map[types.Object][]testerDecl) {
 	for _, decl := range f.Syntax.Decls {
 		if isImport(decl) {
 			continue
@@ -94,26 +106,32 @@ func (s *solution) indexDeclarations(f *file, index map[types.Object][]ast.Decl)
 		}
 		for _, object := range objects {
 			if object != nil {
-				index[object] = append(index[object], decl)
+				index[object] = append(index[object], testerDecl{f, decl})
 			}
 		}
 	}
 }
 
-func (s *solution) keepOnly(f *file, isKept map[ast.Decl]bool, isUsed map[types.Object]bool) {
+func keepOnly(f *file, isKept map[ast.Decl]bool) {
 	f.isDropped = true
 	for _, decl := range f.Syntax.Decls {
 		if isKept[decl] {
 			f.isDropped = false
-			if function := annotation(decl); function != nil {
-				f.Replace(function.Body, emptyBody(f, function))
-			}
 		} else if !isImport(decl) {
 			f.Replace(decl, "")
 		}
 	}
+}
+
+// dropImports removes the imports that only removed code has used.
+func (s *solution) dropImports(f *file, isUsed map[types.Object]bool) {
+	usedBefore := s.uses(f.Syntax)
 	for _, spec := range f.Syntax.Imports {
-		if !isUsed[s.info.Implicits[spec]] && !isUsed[s.info.Defs[spec.Name]] {
+		name := s.info.Implicits[spec]
+		if spec.Name != nil {
+			name = s.info.Defs[spec.Name]
+		}
+		if !isUsed[name] && (f.isTester || slices.Contains(usedBefore, name)) {
 			f.Replace(spec, `_ "unsafe"`)
 			delete(f.imports, spec)
 		}
@@ -125,12 +143,9 @@ func isImport(decl ast.Decl) bool {
 	return ok && general.Tok == token.IMPORT
 }
 
-// annotation returns decl if it draws into the course's timeline. Such a function does nothing here.
-func annotation(decl ast.Decl) *ast.FuncDecl {
-	if function, ok := decl.(*ast.FuncDecl); ok && strings.Contains(function.Name.Name, "Annotat") {
-		return function
-	}
-	return nil
+// isAnnotation reports whether a function draws into the course's timeline. It does nothing here.
+func isAnnotation(function *ast.FuncDecl) bool {
+	return strings.Contains(function.Name.Name, "Annotat")
 }
 
 func emptyBody(f *file, function *ast.FuncDecl) string {

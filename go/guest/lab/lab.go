@@ -91,3 +91,8 @@ func Save(state, snapshot []byte) {
 	host.PutBytes(snapshot)
 	runtime.LabRequest(runtime.LabSave, 0)
 }
+
+// NeedsTester is the body of a function that cannot be compiled without the course's tester.
+func NeedsTester(function string) {
+	host.Unsupported("the runner cannot call " + function + ", because it needs the course's tester")
+}

@@ -4,6 +4,7 @@ mod bugs;
 mod editions;
 mod errors;
 mod fields;
+mod go_build;
 mod go_test;
 mod habits;
 mod replay;

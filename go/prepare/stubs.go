@@ -1,0 +1,86 @@
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"raftlab/source"
+)
+
+// The names of the course's labrpc that only a tester needs. Ours lacks them.
+var networkNames = []string{"Network", "Server", "Service", "MakeNetwork", "MakeServer", "MakeService"}
+
+// isMissing reports whether a name is in a package that the copy lacks: the course's network, or one that
+// only its tester imports.
+func (s *solution) isMissing(f *file, selector *ast.SelectorExpr) bool {
+	qualifier, _ := selector.X.(*ast.Ident)
+	imported, isPackage := s.info.Uses[qualifier].(*types.PkgName)
+	if !isPackage || s.info.Uses[selector.Sel] != nil {
+		return false
+	}
+	if f.isTester {
+		return !s.isStandard(imported.Imported().Path())
+	}
+	return imported.Imported().Path() == labrpcPath && slices.Contains(networkNames, selector.Sel.Name)
+}
+
+func (s *solution) missingIn(f *file, node ast.Node) []*ast.SelectorExpr {
+	isPresent := func(selector *ast.SelectorExpr) bool { return !s.isMissing(f, selector) }
+	return slices.DeleteFunc(source.All[*ast.SelectorExpr](node), isPresent)
+}
+
+func (s *solution) isMissingAt(f *file, pos token.Pos) bool {
+	return slices.ContainsFunc(s.missingIn(f, f.Syntax), func(name *ast.SelectorExpr) bool { return name.Sel.Pos() == pos })
+}
+
+// stubs has the text that replaces each node that cannot be compiled without the course's tester.
+type stubs map[ast.Node]string
+
+// findStubs lets a helper name the tester's types. A missing type becomes an empty struct, and a
+// function that works with one loses its body. Only the course's tests can call such a function.
+func (s *solution) findStubs() stubs {
+	found := stubs{}
+	hasMissingType := map[types.Object]bool{}
+	for _, f := range s.allFiles() {
+		for _, name := range s.missingIn(f, f.Syntax) {
+			found[name] = "struct{}"
+		}
+		for _, field := range source.All[*ast.Field](f.Syntax) {
+			for _, name := range field.Names {
+				hasMissingType[s.info.Defs[name]] = len(s.missingIn(f, field.Type)) > 0
+			}
+		}
+		for _, function := range f.functions() {
+			hasMissingType[s.info.Defs[function.Name]] = len(s.missingIn(f, function.Type)) > 0
+		}
+	}
+	for _, f := range s.allFiles() {
+		for _, function := range f.functions() {
+			usesMissingType := slices.ContainsFunc(s.uses(function.Body), func(o types.Object) bool { return hasMissingType[o] })
+			if f.isTester && isAnnotation(function) {
+				found[function.Body] = emptyBody(f, function)
+			} else if usesMissingType || len(s.missingIn(f, function.Body)) > 0 {
+				found[function.Body] = fmt.Sprintf("{ _lab.NeedsTester(%q); for {} }", function.Name.Name)
+			}
+		}
+	}
+	return found
+}
+
+// apply replaces the stubs below root, and returns the identifiers that remain.
+func (all stubs) apply(f *file, root ast.Node) (remaining []*ast.Ident) {
+	ast.Inspect(root, func(node ast.Node) bool {
+		if text, isStub := all[node]; isStub {
+			f.Replace(node, text)
+			return false
+		}
+		if name, isName := node.(*ast.Ident); isName {
+			remaining = append(remaining, name)
+		}
+		return true
+	})
+	return remaining
+}
