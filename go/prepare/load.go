@@ -26,8 +26,10 @@ type solution struct {
 	root   string
 	goroot string
 	module *module
-	fset   *token.FileSet
-	info   *types.Info
+	// Its build tags select the files.
+	platform build.Context
+	fset     *token.FileSet
+	info     *types.Info
 	// Each comes after those that it imports.
 	packages      []*pkg
 	raft, service *pkg
@@ -56,20 +58,18 @@ type file struct {
 	imports map[*ast.ImportSpec]string
 }
 
-func load(folder string, withService bool) (*solution, error) {
-	raftFolder, err := locate(folder)
-	if err != nil {
-		return nil, err
-	}
-	s := &solution{
-		root:   filepath.Dir(raftFolder),
-		goroot: build.Default.GOROOT,
-		fset:   token.NewFileSet(),
-		byPath: map[string]*pkg{},
+func load(raftFolder string, withService bool, platform build.Context) (s *solution, err error) {
+	s = &solution{
+		platform: platform,
+		root:     filepath.Dir(raftFolder),
+		goroot:   build.Default.GOROOT,
+		fset:     token.NewFileSet(),
+		byPath:   map[string]*pkg{},
 	}
 	if s.module, err = readModule(raftFolder); err != nil {
 		return nil, err
 	}
+	s.module.addWorkspace()
 	if s.raft, err = s.parse(raftFolder); err == nil && withService {
 		s.service, err = s.parse(filepath.Join(s.root, "kvraft"))
 	}
@@ -106,11 +106,9 @@ func (s *solution) parse(folder string) (*pkg, error) {
 func importPathOf(spec *ast.ImportSpec) string { return strings.Trim(spec.Path.Value, "\"`") }
 
 func (s *solution) parseFiles(p *pkg) (err error) {
-	target := build.Default
-	target.GOOS, target.GOARCH, target.CgoEnabled = "wasip1", "wasm", false
 	var testerFiles []*file
 	for _, base := range goFiles(p.folder) {
-		if matches, err := target.MatchFile(p.folder, base); !matches && err == nil {
+		if matches, err := s.platform.MatchFile(p.folder, base); !matches && err == nil {
 			continue
 		}
 		f := &file{name: path.Join(s.relative(p.folder), base), imports: map[*ast.ImportSpec]string{}}

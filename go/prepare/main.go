@@ -9,8 +9,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"go/build"
 	"log"
 	"os"
+	"os/exec"
+	"path/filepath"
 )
 
 // A problem is an error that the host can give advice for. See src/build/description.rs.
@@ -42,7 +45,49 @@ func main() {
 }
 
 func prepare(folder string, withService bool, work string) (*description, error) {
-	s, err := load(folder, withService)
+	raftFolder, err := locate(folder)
+	if err != nil {
+		return nil, err
+	}
+	described, err := compile(raftFolder, withService, work, build.Default)
+	var failure *problem
+	if !errors.As(err, &failure) || failure.Kind != "compile" && failure.Kind != "module" {
+		return described, err
+	}
+	tested := raftFolder
+	if withService {
+		tested = filepath.Join(raftFolder, "../kvraft")
+	}
+	// The files for this machine may need its system calls, and have a fallback for other systems.
+	wasi := build.Default
+	wasi.GOOS = "wasip1"
+	wasi.GOARCH = "wasm"
+	if described, err := compile(raftFolder, withService, work, wasi); err == nil {
+		return described, nil
+	}
+	if buildsNatively(tested) {
+		return nil, problemf("unsupported", "%s", failure.Message)
+	}
+	return nil, err
+}
+
+// buildsNatively reports whether `go build` accepts the package. It writes nothing into its folder.
+func buildsNatively(folder string) bool {
+	builds := func(settings ...string) bool {
+		command := exec.Command("go", "build", "-o", os.DevNull, ".")
+		command.Dir = folder
+		command.Env = append(append(command.Environ(), "CGO_ENABLED="), settings...)
+		return command.Run() == nil
+	}
+	if enclosing(folder, "go.mod") != "" {
+		return builds()
+	}
+	// Relative imports work only outside a GOPATH, and the others only inside.
+	return builds("GO111MODULE=off") || builds("GO111MODULE=off", "GOPATH="+filepath.Join(folder, "../.."))
+}
+
+func compile(raftFolder string, withService bool, work string, platform build.Context) (*description, error) {
+	s, err := load(raftFolder, withService, platform)
 	if err != nil {
 		return nil, err
 	}

@@ -3,8 +3,10 @@ package main
 import (
 	"encoding/json"
 	"go/build"
+	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
@@ -24,23 +26,82 @@ type module struct {
 	Module  moduleVersion
 	Go      string
 	Require []moduleVersion
-	Replace []struct{ Old, New moduleVersion }
+	Replace []replacement
 }
+
+type replacement struct{ Old, New moduleVersion }
 
 // readModule reads the go.mod that applies to folder. Without one, each iteration gets its own loop
 // variables, which suits code of any age.
 func readModule(folder string) (*module, error) {
+	home := enclosing(folder, "go.mod")
+	if home == "" {
+		return &module{folder: filepath.Dir(folder), Go: "1.22"}, nil
+	}
+	text, err := runGo("", "mod", "edit", "-json", filepath.Join(home, "go.mod"))
+	if err != nil {
+		return nil, problemf("compile", "%v", err)
+	}
+	found := &module{folder: home, Go: "1.16"}
+	return found, json.Unmarshal(text, found)
+}
+
+// enclosing returns the nearest folder at or above this one that has the file, or "".
+func enclosing(folder, file string) string {
 	for at := folder; at != filepath.Dir(at); at = filepath.Dir(at) {
-		if exists(at, "go.mod") {
-			text, err := runGo("", "mod", "edit", "-json", filepath.Join(at, "go.mod"))
-			if err != nil {
-				return nil, problemf("compile", "%v", err)
-			}
-			found := &module{folder: at, Go: "1.16"}
-			return found, json.Unmarshal(text, found)
+		if exists(at, file) {
+			return at
 		}
 	}
-	return &module{folder: filepath.Dir(folder), Go: "1.22"}, nil
+	return ""
+}
+
+// addWorkspace treats the other modules of a go.work as replacements. A broken file adds none.
+func (m *module) addWorkspace() {
+	home := enclosing(m.folder, "go.work")
+	if home == "" {
+		return
+	}
+	var work struct{ Use []struct{ DiskPath string } }
+	text, err := runGo("", "work", "edit", "-json", filepath.Join(home, "go.work"))
+	if err != nil || json.Unmarshal(text, &work) != nil {
+		return
+	}
+	for _, use := range work.Use {
+		folder := use.DiskPath
+		if !filepath.IsAbs(folder) {
+			folder = filepath.Join(home, folder)
+		}
+		if used, err := readModule(folder); err == nil {
+			m.Replace = append(m.Replace, replacement{used.Module, moduleVersion{Path: folder}})
+		}
+	}
+}
+
+var vendoredLanguage = regexp.MustCompile(`^## .*\bgo (1[0-9.]+)`)
+
+// languageOf returns the Go version of a package that another module has, and "" for one of m.
+func (m *module) languageOf(folder string) string {
+	vendor := filepath.Join(m.folder, "vendor")
+	if importPath, isVendored := strings.CutPrefix(folder, vendor+"/"); isVendored {
+		list, _ := os.ReadFile(filepath.Join(vendor, "modules.txt")) // a GOPATH has none
+		language := ""
+		for _, line := range strings.Split(string(list), "\n") {
+			if strings.HasPrefix(line, "# ") {
+				language = ""
+			} else if found := vendoredLanguage.FindStringSubmatch(line); found != nil {
+				language = "go" + found[1]
+			} else if strings.TrimSpace(line) == importPath {
+				return language
+			}
+		}
+	}
+	if home := enclosing(folder, "go.mod"); home != "" && home != m.folder {
+		if other, err := readModule(home); err == nil {
+			return "go" + other.Go
+		}
+	}
+	return ""
 }
 
 func below(importPath, prefix string) (rest string, ok bool) {

@@ -30,6 +30,14 @@ type workspace struct {
 // goVersion returns the release that has built this program, and will build the solution.
 func goVersion() string { return build.Default.ReleaseTags[len(build.Default.ReleaseTags)-1] }
 
+// usableLanguage returns the language of a version such as "go1.22.3", or the newest one of this Go.
+func usableLanguage(wanted string) string {
+	if version.Compare(version.Lang(wanted), goVersion()) > 0 {
+		return goVersion()
+	}
+	return version.Lang(wanted)
+}
+
 func runGo(folder string, args ...string) ([]byte, error) {
 	command := exec.Command("go", args...)
 	command.Dir = folder
@@ -42,6 +50,10 @@ func runGo(folder string, args ...string) ([]byte, error) {
 }
 
 func newWorkspace(folder string, s *solution) (w *workspace, err error) {
+	// An earlier attempt may have copied other files.
+	if err := os.RemoveAll(filepath.Join(folder, copyModule)); err != nil {
+		return nil, err
+	}
 	w = &workspace{folder: folder, module: s.module}
 	if w.overlay, err = overlay.Write(s.goroot, filepath.Join(folder, "_overlay")); err != nil {
 		return nil, problemf("toolchain", "%v", err)
@@ -60,10 +72,7 @@ func newWorkspace(folder string, s *solution) (w *workspace, err error) {
 }
 
 func (w *workspace) moduleFiles() map[string][]byte {
-	language := version.Lang("go" + w.module.Go)
-	if version.Compare(language, goVersion()) > 0 {
-		language = goVersion()
-	}
+	language := usableLanguage("go" + w.module.Go)
 	outer := fmt.Sprintf("module raftlab\ngo 1.22\nrequire %s v0.0.0\nreplace %[1]s => ./%[1]s\n", copyModule)
 	files := map[string][]byte{copyModule + "/go.mod": fmt.Appendf(nil, "module %s\ngo %s\n", copyModule, language[2:])}
 	// A module that only the tester or another lab needs may be missing.
@@ -129,12 +138,8 @@ func (w *workspace) exports(importPaths []string) (map[string]string, error) {
 
 // build adds the copy to the generated files, and compiles them.
 func (w *workspace) build(s *solution, files map[string][]byte) error {
-	for _, p := range s.packages {
-		for _, f := range p.files {
-			if !f.isDropped {
-				files[path.Join(copyModule, strings.Replace(f.name, "_test.go", "_tester.go", 1))] = f.Edited()
-			}
-		}
+	if err := s.copyInto(files); err != nil {
+		return err
 	}
 	if err := w.write(files); err != nil {
 		return err
@@ -148,7 +153,7 @@ func (w *workspace) build(s *solution, files map[string][]byte) error {
 		if place, message, _ := strings.Cut(line, ": "); strings.Contains(place, adapterPrefix) {
 			kind, lines = "interface", append(lines, message)
 		} else if !strings.HasPrefix(line, "#") {
-			lines = append(lines, strings.TrimPrefix(line, copyModule+"/"))
+			lines = append(lines, strings.TrimPrefix(strings.TrimPrefix(line, sourceRoot), copyModule+"/"))
 		}
 	}
 	return problemf(kind, "%s", strings.Join(lines, "\n"))

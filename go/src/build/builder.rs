@@ -49,10 +49,11 @@ pub(crate) struct Built {
 impl Builder {
     /// Builds `prepare` from `sources`. Only the user's own Go can read the packages that it compiles.
     pub(crate) fn new(sources: &Path, cache: &Path) -> Result<Self, Error> {
-        let go = Toolchain::find()?;
+        let mut go = Toolchain::find()?;
         for folder in ["work", "code"].map(|name| cache.join(name)) {
             fs::create_dir_all(&folder).map_err(Error::at(&folder))?;
         }
+        go.allow_overlay(cache)?;
         let prepare = cache.join(format!("prepare-{}", go.version));
         let mut build = go.command("go");
         build.current_dir(sources).args(["build", "-o"]).arg(&prepare).arg("./prepare");

@@ -81,7 +81,7 @@ impl Method {
 impl Description {
     /// The path from `root` of a file in a traceback, if it is one of the user's.
     pub(crate) fn own_file<'a>(&self, compiled: &'a str) -> Option<&'a str> {
-        compiled.strip_prefix("course@v0.0.0/").filter(|file| self.files.contains_key(*file))
+        compiled.strip_prefix("/course/").filter(|file| self.files.contains_key(*file))
     }
 
     pub(crate) fn read_source(&self, file: &str) -> Option<String> {
@@ -97,6 +97,7 @@ pub(super) enum Problem {
     Compile(String),
     Module(String),
     Interface(String),
+    Unsupported(String),
     Toolchain(String),
     Machine(String),
 }
@@ -123,6 +124,9 @@ impl From<Problem> for Error {
             Problem::Toolchain(why) => {
                 Error::toolchain(format!("the runtime of this Go release is not supported\n{why}"))
             }
+            Problem::Unsupported(errors) => Error::own(&format!(
+                "`go build` accepts it, but its copy does not compile to WebAssembly:\n{errors}"
+            )),
             Problem::Machine(why) => Error::machine(why),
         }
     }

@@ -1,6 +1,9 @@
 //! The installed Go.
 
 use std::ffi::OsStr;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::error::Error;
@@ -10,13 +13,11 @@ const OLDEST: u32 = 22;
 const NEWEST: u32 = 26;
 
 /// The user's settings must neither change the build, nor let it download anything.
-const SETTINGS: [(&str, &str); 10] = [
+const SETTINGS: [(&str, &str); 8] = [
     ("CGO_ENABLED", "0"),
     ("GO111MODULE", "on"),
-    ("GOARCH", ""),
     ("GOFLAGS", "-buildvcs=false"),
     ("GONOPROXY", "none"),
-    ("GOOS", ""),
     ("GOPROXY", "off"),
     ("GOSUMDB", "off"),
     ("GOTOOLCHAIN", "local"),
@@ -26,22 +27,53 @@ const SETTINGS: [(&str, &str); 10] = [
 pub(crate) struct Toolchain {
     /// For example `go1.26.3`.
     pub(crate) version: String,
-    root: String,
+    root: PathBuf,
+    module_cache: PathBuf,
+    /// Those of this machine. Go would replace an empty value with the one of `go env -w`.
+    os: String,
+    arch: String,
 }
 
 impl Toolchain {
     pub(super) fn find() -> Result<Self, Error> {
-        let answer = output(Command::new("go").envs(SETTINGS).args(["env", "GOVERSION", "GOROOT"]))
+        let names = ["GOVERSION", "GOROOT", "GOMODCACHE", "GOHOSTOS", "GOHOSTARCH"];
+        let answer = output(Command::new("go").envs(SETTINGS).arg("env").args(names))
             .map_err(|why| Error::toolchain(format!("`go` does not run: {why}")))?;
-        let (version, root) = answer.split_once('\n').unwrap_or_default();
+        let mut lines = answer.lines();
+        let [version, root, module_cache, os, arch] =
+            names.map(|_| lines.next().unwrap_or_default());
         let version = version.split(' ').find(|it| it.starts_with("go1.")).unwrap_or("this Go");
-        let found = Self { version: version.to_owned(), root: root.trim_end().to_owned() };
+        let found = Self {
+            version: version.to_owned(),
+            root: root.into(),
+            module_cache: module_cache.into(),
+            os: os.to_owned(),
+            arch: arch.to_owned(),
+        };
         if found.release() < OLDEST {
             return Err(Error::toolchain(format!(
                 "{version} is too old; your go.mod can stay as it is"
             )));
         }
         Ok(found)
+    }
+
+    /// Go refuses an overlay in its module cache, where it keeps the releases that it has downloaded. So
+    /// such a release gets a link in `folder`.
+    pub(super) fn allow_overlay(&mut self, folder: &Path) -> Result<(), Error> {
+        if !self.root.starts_with(&self.module_cache) {
+            return Ok(());
+        }
+        let mut hasher = DefaultHasher::new();
+        self.root.hash(&mut hasher);
+        let link = folder.join(format!("goroot-{:016x}", hasher.finish()));
+        if let Err(error) = std::os::unix::fs::symlink(&self.root, &link)
+            && error.kind() != ErrorKind::AlreadyExists
+        {
+            return Err(Error::at(&link)(error));
+        }
+        self.root = link;
+        Ok(())
     }
 
     fn release(&self) -> u32 {
@@ -55,7 +87,11 @@ impl Toolchain {
 
     pub(super) fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
-        command.envs(SETTINGS).env("GOROOT", &self.root);
+        command
+            .envs(SETTINGS)
+            .env("GOROOT", &self.root)
+            .env("GOOS", &self.os)
+            .env("GOARCH", &self.arch);
         command
     }
 }

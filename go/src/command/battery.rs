@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use rayon::prelude::*;
 
 use super::solution::Solution;
-use crate::error::{DOES_NOT_COMPILE, Error, PASSED};
+use crate::error::{Error, PASSED};
 use crate::report::{self, Cause, FailedRun, Progress, Severity, Tally, say};
 use crate::run::{RunResult, cost, is_randomized};
 
@@ -41,7 +41,7 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
     }
     report::print_causes(&tally, &causes, |run| solution.present(run.test, run.seed, &run.failure));
     let code = tally.exit_code();
-    Ok(if code == PASSED && solution.is_service_broken { DOES_NOT_COMPILE } else { code })
+    Ok(if code == PASSED { solution.service_error.unwrap_or(code) } else { code })
 }
 
 fn run_all(solution: &Solution<'_>) -> Result<Tally, Error> {

@@ -11,7 +11,7 @@ use crate::adapter::Spec;
 use crate::build::{Builder, Built, Description, Package};
 use crate::cli::Cli;
 use crate::edition::{Edition, untested_labs};
-use crate::error::{DOES_NOT_COMPILE, Error};
+use crate::error::{DOES_NOT_COMPILE, Error, FRAMEWORK_ERROR};
 use crate::fields::{FILE_NAME, Mapping};
 use crate::report::{self, Wording, labelled, say};
 use crate::run::{self, NO_MESSAGES, Subject, package_of};
@@ -24,7 +24,8 @@ pub(super) struct Solution<'a> {
     pub(super) tests: Vec<&'static Test>,
     /// The others, each with the reason.
     pub(super) skipped: Vec<(&'static Test, String)>,
-    pub(super) is_service_broken: bool,
+    /// The exit code of the service's build, if that has failed.
+    pub(super) service_error: Option<u8>,
     subjects: Vec<(Package, Subject)>,
 }
 
@@ -54,7 +55,7 @@ impl<'a> Solution<'a> {
             edition,
             tests,
             skipped: Vec::new(),
-            is_service_broken: false,
+            service_error: None,
             subjects: Vec::new(),
         };
         solution.introduce(&builder, &raft.description);
@@ -134,10 +135,11 @@ impl<'a> Solution<'a> {
     ) -> Result<(), Error> {
         let built = match built {
             Err(error)
-                if error.code == DOES_NOT_COMPILE && !self.tests_of(Package::Raft).is_empty() =>
+                if matches!(error.code, DOES_NOT_COMPILE | FRAMEWORK_ERROR)
+                    && !self.tests_of(Package::Raft).is_empty() =>
             {
                 say(labelled("kvraft", error.facts.lines()));
-                self.is_service_broken = true;
+                self.service_error = Some(error.code);
                 self.skip(|it| {
                     (package_of(it) == Package::KvRaft)
                         .then(|| "kvraft does not build; see above".to_owned())

@@ -98,6 +98,7 @@ fn make_may_apply_entries_only_if_its_tester_receives_first() {
     let replaying = |start| {
         with_tester(start)
             .edit("Term, Vote, Base int", "Commit, Term, Vote, Base int")
+            .edit("rf.committed.Signal()", "rf.committed.Signal(); rf.persist()")
             .edit("durable{rf.", "durable{rf.commitIndex, rf.")
             .edit("ReadSnapshot(), rf.base,", "ReadSnapshot(), saved.Commit,")
             .edit("\trf.restore()", &format!("rf.restore(); {replay}"))
