@@ -71,7 +71,7 @@ pub(crate) fn last_vote(lab: &Lab) {
 
         let leads = check_leads_no_term_after(&cluster, candidate, term);
         discard(votes);
-        if leads {
+        if leads && lab.allows_restarts() {
             cluster.restart(candidate);
         }
     }

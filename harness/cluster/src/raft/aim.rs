@@ -1,11 +1,12 @@
 //! Puts the cluster into a wanted state: who leads, and who is connected.
 
-use lab_messages::Kind;
+use lab_messages::{Field, Kind, Zeros};
 use lab_rules::{Act, Breach, Violation, seconds};
 use labrpc_host::Hold;
 use labrt::time::Duration;
 
 use super::cluster::Cluster;
+use super::wiretap::{RecordedMessage, Wiretap};
 use crate::core::group::{Group, GroupKind};
 
 /// The time for an election with only one candidate.
@@ -68,6 +69,9 @@ impl Cluster {
     /// rise as fast. Afterwards all connected servers are connected again.
     pub fn get_ahead(&self, server: usize) {
         const TERMS: u64 = 3;
+        if !self.allows_restarts() {
+            return self.get_ahead_by_request(server);
+        }
         let others: Vec<(usize, bool)> = self
             .all()
             .filter(|other| *other != server && self.is_up(*other))
@@ -90,6 +94,29 @@ impl Cluster {
                 self.connect(other);
             }
         }
+    }
+
+    /// The same without a crash: `server` gets a copy of a vote request, with a much later term.
+    fn get_ahead_by_request(&self, server: usize) {
+        const TERMS: u64 = 100;
+        let connected = self.connected();
+        let wiretap = Wiretap::on(self);
+        self.connect_only(&[]);
+        let is_of_rival = |it: &RecordedMessage| {
+            it.kind == Kind::RequestVote && it.to == server && it.from != Some(server)
+        };
+        let sample = self.wait_for(ELECTION_LIMIT / 2, 10, || wiretap.requests(is_of_rival).pop());
+        let sample = self.reached(sample, "a vote request of a server that is cut off");
+        let term_of = |server| self.state(server).map_or(0, |state| state.term);
+        let later = self.all().map(term_of).max().unwrap_or_default() + TERMS;
+        let request = Zeros::default().rewrite(&sample.bytes, &[(Field::Term, later)], None);
+        let end = format!("candidate of term {later}");
+        self.make_extra_end(&end, server);
+        self.network().call(&end, sample.method, request);
+        if !self.wait_until(ELECTION_LIMIT / 2, 10, || later < term_of(server)) {
+            self.not_reached(format!("server {server} to start an election after term {later}"));
+        }
+        self.connect_only(&connected);
     }
 
     /// Waits until `server` has applied `index`, at most for `limit`. Returns whether it has.
