@@ -50,6 +50,24 @@ fn a_late_vote_counts() {
         .says("a vote of an earlier term");
 }
 
+/// The timer of the new incarnation ends the resumed election at once, unless its goroutine is late.
+#[test]
+fn a_candidate_resumes_its_count_in_make() {
+    Solution::correct()
+        .edit("busy []bool", "busy []bool; votes int")
+        .edit("Term, Vote, Base int", "Role role; Votes, Term, Vote, Base int")
+        .edit("durable{rf.", "durable{rf.role, rf.votes, rf.")
+        .edit("\tvotes := 0", "")
+        .edit("\n\tcount()\n", "\n")
+        .edit("\targs := VoteArgs", "rf.votes = 1; rf.canvass() }\nfunc (rf *Raft) canvass() { args := VoteArgs")
+        .edit("if votes++; rf.isMajority(votes)", "if rf.currentTerm == args.Term { rf.votes++; rf.persist() }; if rf.isMajority(rf.votes)")
+        .edit("rf.base, rf.base", "rf.base, rf.base; if saved.Role == candidate { rf.role, rf.votes = candidate, saved.Votes; rf.canvass() }")
+        .edit("rf.restore()\n\trf.postponeElection()", "rf.mu.Lock(); rf.restore(); rf.mu.Unlock()")
+        .run("storm --runs 3")
+        .exits(1)
+        .says("(rule E7)");
+}
+
 #[test]
 fn an_old_request_cuts_the_log() {
     with_bug("rf.termAt(index) != entry.Term", "entry.Term > 0", "conflicts").says("A2");
