@@ -34,13 +34,13 @@ func (s *solution) describe(a *api) *description {
 		HasKill:      method(a.raft, "Kill") != nil,
 		HasSnapshots: a.hasSnapshots(),
 		Unwritten:    s.unwritten(a),
-		Methods:      describeMethods(a.raft),
+		Methods:      s.describeMethods(a.raft),
 		Files:        map[string][][2]int{},
 		Goroutines:   map[string]string{},
 		Statements:   s.statements,
 	}
 	if s.service != nil {
-		d.Methods = append(d.Methods, describeMethods(a.server)...)
+		d.Methods = append(d.Methods, s.describeMethods(a.server)...)
 	}
 	for _, folder := range subfolders(s.root) {
 		if hasGoFiles(folder) {
@@ -112,7 +112,7 @@ func (s *solution) unwritten(a *api) map[string]string {
 	isAboutSnapshots := func(o types.Object) bool { return strings.Contains(strings.ToLower(o.Name()), "snapshot") }
 
 	parts := map[string]string{}
-	if !slices.ContainsFunc(describeMethods(a.raft), func(m rpcMethod) bool { return len(m.Fields)+len(m.Unexported) > 0 }) {
+	if !slices.ContainsFunc(s.describeMethods(a.raft), func(m rpcMethod) bool { return len(m.Fields)+len(m.Unexported) > 0 }) {
 		parts["2A"] = "no RPC message has a field"
 	}
 	if ignoresLastParam(method(a.raft, "Start")) {

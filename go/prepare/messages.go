@@ -2,6 +2,7 @@ package main
 
 import (
 	"go/types"
+	"strings"
 )
 
 // The battery finds the paper's fields down to this depth.
@@ -16,22 +17,23 @@ type rpcMethod struct {
 
 type rpcField struct {
 	// For example "args.Entries.Term".
-	Path string `json:"path"`
-	Kind string `json:"kind"`
+	Path  string `json:"path"`
+	Kind  string `json:"kind"`
+	Codes []code `json:"codes,omitempty"`
 }
 
-func describeMethods(server *types.Named) []rpcMethod {
+func (s *solution) describeMethods(server *types.Named) []rpcMethod {
 	var methods []rpcMethod
 	for _, handler := range handlers(server) {
 		m := rpcMethod{Service: server.Obj().Name(), Name: handler.Name()}
-		m.addFields("args", paramsOf(handler).At(0).Type(), 1)
-		m.addFields("reply", paramsOf(handler).At(1).Type(), 1)
+		s.addFields(&m, "args", paramsOf(handler).At(0).Type(), 1)
+		s.addFields(&m, "reply", paramsOf(handler).At(1).Type(), 1)
 		methods = append(methods, m)
 	}
 	return methods
 }
 
-func (m *rpcMethod) addFields(parent string, of types.Type, depth int) {
+func (s *solution) addFields(m *rpcMethod, parent string, of types.Type, depth int) {
 	if depth > depthMax {
 		return
 	}
@@ -44,8 +46,12 @@ func (m *rpcMethod) addFields(parent string, of types.Type, depth int) {
 			continue
 		}
 		kind, inner := kindOf(field.Type())
-		m.Fields = append(m.Fields, rpcField{path, kind})
-		m.addFields(path, inner, depth+1)
+		described := rpcField{Path: path, Kind: kind}
+		if strings.HasPrefix(path, "reply") {
+			described.Codes = s.codesOf(field)
+		}
+		m.Fields = append(m.Fields, described)
+		s.addFields(m, path, inner, depth+1)
 	}
 }
 
@@ -58,6 +64,9 @@ func kindOf(t types.Type) (string, types.Type) {
 		}
 		if under.Info()&types.IsBoolean != 0 {
 			return "boolean", t
+		}
+		if under.Info()&types.IsString != 0 {
+			return "text", t
 		}
 	case *types.Interface:
 		return "interface", t

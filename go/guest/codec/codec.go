@@ -24,6 +24,8 @@ type Field struct {
 	Name    string
 	Offset  int64
 	Negated bool
+	// A status code keeps its own name. Name is an additional boolean: whether it is one of these.
+	Codes []string
 }
 
 // Codec encodes and decodes messages.
@@ -60,6 +62,8 @@ type plan struct {
 	index     int
 	fields    []*plan
 	key, elem *plan
+	// The booleans that the battery reads in place of the status codes of a struct.
+	flags []*plan
 	// Whether the battery reads this field.
 	isMapped bool
 }
@@ -154,6 +158,10 @@ func (c *Codec) newPlan(t reflect.Type, path string, outer []*plan) *plan {
 			if f := t.Field(i); isSent(f) {
 				field := c.newPlan(f.Type, path+"."+f.Name, outer)
 				field.Field, field.index = c.Field(path+"."+f.Name), i
+				if field.Codes != nil {
+					p.flags = append(p.flags, &plan{Field: field.Field, index: i})
+					field.Field = Field{}
+				}
 				field.isMapped = field.Name != ""
 				if !field.isMapped {
 					field.Name = f.Name

@@ -94,12 +94,23 @@ func TestOnlyTheBatterySeesTheMapping(t *testing.T) {
 		Prev     int
 		Rejected bool
 	}
-	c := newCodec(map[string]Field{"M.args.Prev": {"p", 1, false}, "M.args.Rejected": {"s", 0, true}})
+	c := newCodec(map[string]Field{"M.args.Prev": {Name: "p", Offset: 1}, "M.args.Rejected": {Name: "s", Negated: true}})
 	if got := string(c.Encode("M", Args, args{Prev: -1})); got != "\x82\xa1p\x00\xa1s\xc3" {
 		t.Errorf("the message is %q", got)
 	}
 	assertLikeGob(t, c, args{Prev: -1}, args{})
 	assertLikeGob(t, c, args{Rejected: true}, args{Prev: 5})
+}
+
+func TestAStatusCodeTravelsNextToItsBoolean(t *testing.T) {
+	type status struct{ C int }
+	c := newCodec(map[string]Field{"M.args.C": {Name: "s", Codes: []string{"0", "2"}}})
+	for code, want := range []string{"\x82\xa1C\x00\xa1s\xc3", "\x82\xa1C\x01\xa1s\xc2", "\x82\xa1C\x02\xa1s\xc3"} {
+		if got := string(c.Encode("M", Args, status{code})); got != want {
+			t.Errorf("the message for %d is %q", code, got)
+		}
+		assertLikeGob(t, c, status{code}, status{})
+	}
 }
 
 func TestEqualCommandsHaveEqualBytes(t *testing.T) {

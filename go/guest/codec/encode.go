@@ -7,6 +7,7 @@ import (
 	"encoding/gob"
 	"reflect"
 	"slices"
+	"strconv"
 )
 
 // The battery compares commands as bytes. This prefix tells those of other types from strings.
@@ -15,10 +16,7 @@ const typedPrefix = "\xc1\xfeGo\xff\xc1"
 func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
 	switch p.kind {
 	case reflect.Bool:
-		if v.Bool() != p.Negated {
-			return append(out, markTrue)
-		}
-		return append(out, markFalse)
+		return appendBool(out, v.Bool() != p.Negated)
 	case reflect.Int:
 		return appendInt(out, v.Int()+p.Offset)
 	case reflect.Uint:
@@ -50,13 +48,28 @@ func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
 	case reflect.Map:
 		return c.encodeMap(out, p, v)
 	case reflect.Struct:
-		out = appendLength(out, len(p.fields), markFixMap, markMap32)
+		out = appendLength(out, len(p.fields)+len(p.flags), markFixMap, markMap32)
 		for _, field := range p.fields {
 			out = c.encodeField(append(out, field.label...), field, v.Field(field.index))
+		}
+		for _, flag := range p.flags {
+			isListed := slices.Contains(flag.Codes, codeText(v.Field(flag.index)))
+			out = appendBool(appendString(out, flag.Name), isListed != flag.Negated)
 		}
 		return out
 	}
 	panic("gob: cannot encode type " + p.typ.String())
+}
+
+// codeText calls no String method of the solution, as fmt would.
+func codeText(code reflect.Value) string {
+	switch code = reflect.Indirect(code); {
+	case code.CanInt():
+		return strconv.FormatInt(code.Int(), 10)
+	case code.CanUint():
+		return strconv.FormatUint(code.Uint(), 10)
+	}
+	return code.String()
 }
 
 func (c *Codec) encodeField(out []byte, field *plan, v reflect.Value) []byte {

@@ -35,6 +35,13 @@ var widths = [32]uint8{
 	1, 2, 4, 8, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,
 }
 
+func appendBool(out []byte, value bool) []byte {
+	if value {
+		return append(out, markTrue)
+	}
+	return append(out, markFalse)
+}
+
 func appendUint(out []byte, n uint64) []byte {
 	switch {
 	case n < markFixMap:

@@ -31,7 +31,11 @@ var Codec = codec.Codec{Field: askForField, NameOf: gob.LabName, TypeOf: gob.Lab
 func askForField(path string) codec.Field {
 	host.PutString(path)
 	runtime.LabRequest(runtime.LabField, 0)
-	return codec.Field{Name: host.String(0), Offset: int64(host.Int(0)), Negated: host.Int(1) != 0}
+	field := codec.Field{Name: host.String(0), Offset: int64(host.Int(0)), Negated: host.Int(1) != 0}
+	for i := range uint32(host.Int(2)) {
+		field.Codes = append(field.Codes, host.String(1+i))
+	}
+	return field
 }
 
 type signature struct{ args, reply reflect.Type }

@@ -152,9 +152,10 @@ impl Process {
             }
             Request::Field => {
                 if let Some((role, field)) = Program::get().spec.mapping.at(&output.take_text(0)) {
+                    let codes = field.codes.iter().map(|code| code.value.to_string().into_bytes());
                     return Values::new(
-                        &[field.offset, field.is_negated.into()],
-                        [role.wire_name().into()],
+                        &[field.offset, field.is_negated.into(), field.codes.len() as i64],
+                        [role.wire_name().into()].into_iter().chain(codes),
                     );
                 }
             }

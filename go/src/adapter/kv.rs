@@ -8,7 +8,6 @@ use labrpc::{ClientEnd, Service};
 use parking_lot::Mutex;
 
 use super::process::{Process, engine};
-use super::program::Program;
 use super::raft::Server;
 use crate::wasm::protocol::{Call, Values};
 
@@ -19,9 +18,6 @@ impl KvServer for Server {
         persister: Arc<Persister>,
         snapshot_above: Option<usize>,
     ) -> Self {
-        if snapshot_above.is_some() {
-            Program::get().require_snapshots();
-        }
         Self::new(Call::MakeServer, peers, me, persister, snapshot_above)
     }
 

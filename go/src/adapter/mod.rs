@@ -9,5 +9,5 @@ mod raft;
 mod traceback;
 
 pub(crate) use kv::Clerk;
-pub(crate) use program::{NEEDS_SNAPSHOTS, Program, Spec};
+pub(crate) use program::{Program, Spec};
 pub(crate) use raft::Server;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::OnceLock;
 
+use lab_harness::cluster::Capability;
 use labrpc::MethodName;
 use labrt_host::{Place, SourceLine};
 use parking_lot::Mutex;
@@ -14,9 +15,6 @@ use serde::{Deserialize, Serialize};
 use crate::build::{Description, Statement};
 use crate::fields::Mapping;
 use crate::wasm::{Compiler, Environment, Instance, Module};
-
-/// The exit code of a worker whose test needs snapshots, which the solution does not have.
-pub(crate) const NEEDS_SNAPSHOTS: i32 = 77;
 
 /// With the default, a small heap would be collected all the time.
 const GC_SETTINGS: [&str; 2] = ["GOGC=200", "GOMEMLIMIT=768MiB"];
@@ -29,6 +27,20 @@ pub(crate) struct Spec {
     pub(crate) mapping: Mapping,
     /// Whether a test may ask for snapshots.
     pub(crate) has_snapshots: bool,
+}
+
+impl Spec {
+    pub(crate) fn lacks(&self) -> Vec<Capability> {
+        let mut lacks = Vec::new();
+        if self.description.unwritten.contains_key("2C") {
+            lacks.push(Capability::Persistence);
+        }
+        if !self.has_snapshots {
+            lacks.push(Capability::Snapshots);
+        }
+        lacks.extend(self.mapping.lacks());
+        lacks
+    }
 }
 
 pub(crate) struct Program {
@@ -128,13 +140,6 @@ impl Program {
             None => {
                 MethodName { service: service.to_owned().leak(), method: method.to_owned().leak() }
             }
-        }
-    }
-
-    /// Ends the worker if the solution has no snapshots. Only a run shows whether its test needs them.
-    pub(super) fn require_snapshots(&self) {
-        if !self.spec.has_snapshots {
-            std::process::exit(NEEDS_SNAPSHOTS);
         }
     }
 }

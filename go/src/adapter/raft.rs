@@ -86,7 +86,6 @@ impl Raft for Server {
     }
 
     fn snapshot(&self, index: u64, data: Vec<u8>) {
-        Program::get().require_snapshots();
         self.0.call(Call::Snapshot, Values::new(&[index as i64], [data]));
     }
 

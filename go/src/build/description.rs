@@ -1,6 +1,7 @@
 //! The answer of `prepare`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
@@ -57,6 +58,32 @@ pub(crate) struct Field {
     /// For example `args.Entries.Term`, or `reply.Success`.
     pub(crate) path: String,
     pub(crate) kind: FieldKind,
+    /// The constants that a field of a reply is known to have.
+    #[serde(default)]
+    pub(crate) codes: Vec<Code>,
+}
+
+/// A status code. A literal is its own name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Code {
+    pub(crate) name: String,
+    pub(crate) value: CodeValue,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(untagged)]
+pub(crate) enum CodeValue {
+    Integer(i64),
+    Text(String),
+}
+
+impl fmt::Display for CodeValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Integer(number) => number.fmt(f),
+            Self::Text(text) => text.fmt(f),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,6 +91,7 @@ pub(crate) struct Field {
 pub(crate) enum FieldKind {
     Integer,
     Boolean,
+    Text,
     Bytes,
     Interface,
     List,

@@ -5,4 +5,4 @@ mod description;
 mod toolchain;
 
 pub(crate) use builder::{Builder, Built, Package};
-pub(crate) use description::{Description, Field, FieldKind, Method, Statement};
+pub(crate) use description::{Code, CodeValue, Description, Field, FieldKind, Method, Statement};

@@ -14,7 +14,7 @@ use crate::edition::{Edition, untested_labs};
 use crate::error::{DOES_NOT_COMPILE, Error, FRAMEWORK_ERROR};
 use crate::fields::{FILE_NAME, Mapping};
 use crate::report::{self, Wording, labelled, say};
-use crate::run::{self, NO_MESSAGES, Subject, package_of};
+use crate::run::{self, Subject, package_of};
 use crate::wasm::Compiler;
 
 pub(super) struct Solution<'a> {
@@ -116,13 +116,13 @@ impl<'a> Solution<'a> {
         lines.extend(file.map(|it| format!("with the corrections in {}", it.display())));
         lines.push(if mapping.is_complete() {
             "all message checks are on".to_owned()
+        } else if !mapping.can_be_corrected() {
+            "some message checks are off".to_owned()
         } else {
             format!("some message checks are off; {FILE_NAME} can name the fields (docs/go.md)")
         });
         say(labelled("fields", lines));
-        if !mapping.has_figure2() {
-            self.skip(|test| test.needs_figure2.then(|| NO_MESSAGES.to_owned()));
-        }
+        self.skip(|test| run::unknown_fields(test, &mapping));
         self.subjects.push((Package::Raft, subject.with_mapping(mapping.clone())?));
         Ok(mapping)
     }
@@ -172,10 +172,7 @@ impl<'a> Solution<'a> {
                 method.unexported.join(", ")
             ));
         }
-        let are_written =
-            ["2D", "3B"].iter().all(|part| !description.unwritten.contains_key(*part));
-        let has_snapshots =
-            are_written && (description.has_snapshots || package == Package::KvRaft);
+        let has_snapshots = run::lack_of_snapshots(package, &description).is_none();
         Subject::new(
             Spec { code, compiler, description, mapping: Mapping::default(), has_snapshots },
             folder,

@@ -6,6 +6,7 @@ use serde::Deserialize;
 
 use super::mapping::{Mapping, MethodMapping, Source};
 use super::role::{Role, Rpc};
+use super::status;
 use crate::build::{FieldKind, Method};
 
 /// Without `--fields`, this file next to the folder of Raft is used, if it exists.
@@ -39,6 +40,7 @@ impl Mapping {
                 service: method.service.clone(),
                 rpc: Rpc::Other,
                 fields: BTreeMap::new(),
+                candidates: BTreeMap::new(),
             };
             let mapping = self.0.entry(name.clone()).or_insert(unused);
             mapping.correct(roles, method).map_err(|why| format!("[{name}]: {why}"))?;
@@ -59,6 +61,7 @@ impl MethodMapping {
             .find(has_all)
             .ok_or("a key belongs to another kind of message")?;
         self.fields.retain(|role, _| self.rpc.roles().contains(role) && !roles.contains_key(role));
+        self.candidates.retain(|role, _| !roles.contains_key(role));
         for (&role, expression) in roles.iter().filter(|(_, it)| !it.is_empty()) {
             let source = parse(role, expression, method)
                 .map_err(|why| format!("{role} = {expression:?}: {why}"))?;
@@ -73,6 +76,9 @@ impl MethodMapping {
 }
 
 fn parse(role: Role, expression: &str, method: &Method) -> Result<Source, String> {
+    if expression.contains('=') {
+        return status::parse(role, expression, method);
+    }
     let expression = expression.replace(' ', "");
     let rest = expression.strip_prefix('!').unwrap_or(&expression);
     let is_negated = rest != expression;
@@ -88,10 +94,11 @@ fn parse(role: Role, expression: &str, method: &Method) -> Result<Source, String
     }
     let path = format!("{}.{name}", role.side());
     if role.candidates(method).all(|it| it.path != path) {
-        let names =
-            Vec::from_iter(role.candidates(method).map(|it| Source::plain(&it.path).to_string()));
-        let names = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
-        return Err(format!("the fields of the right type are: {names}"));
+        if status::candidates(role, method).any(|it| it.path == path && !it.codes.is_empty()) {
+            return Err(format!("compare a status code with a constant, as in `{name} == OK`"));
+        }
+        let names = role.candidates(method).map(|it| Source::plain(&it.path).to_string());
+        return Err(format!("the fields of the right type are: {}", status::listed(names)));
     }
-    Ok(Source { path, offset, is_negated })
+    Ok(Source { path, offset, is_negated, codes: Vec::new() })
 }

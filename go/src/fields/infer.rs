@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::mapping::{Mapping, MethodMapping, Source};
 use super::observation::{Numbering, Observations, Sample};
 use super::role::{Role, Rpc, Spelling};
+use super::status;
 use crate::build::{Field, FieldKind, Method};
 
 /// With fewer leaders, terms and indexes are too much alike to tell fields apart.
@@ -33,10 +34,9 @@ pub(crate) fn infer(methods: &[Method], run: &Observations) -> Mapping {
             rpc == Rpc::Other || all.iter().any(|it| it.rpc() == rpc && !it.samples.is_empty());
         if !evidence.samples.is_empty() || !has_rival {
             let Method { service, name, .. } = evidence.method.clone();
-            mapping.0.insert(
-                name,
-                MethodMapping { service, rpc, fields: evidence.assign(rpc, is_shifted) },
-            );
+            let fields = evidence.assign(rpc, is_shifted);
+            let candidates = evidence.candidates(rpc, &fields);
+            mapping.0.insert(name, MethodMapping { service, rpc, fields, candidates });
         }
     }
     mapping
@@ -92,7 +92,7 @@ impl Evidence<'_> {
                 let fitting = Vec::from_iter(
                     role.candidates(self.method)
                         .filter(|it| role.spelling_of(&it.path) == spelling)
-                        .filter(|it| fields.values().all(|taken| taken.path != it.path))
+                        .filter(|it| is_free(it, &fields))
                         .filter_map(|it| self.source(role, it, is_shifted)),
                 );
                 if let Some(source) = self.without_rival(role, fitting) {
@@ -100,12 +100,62 @@ impl Evidence<'_> {
                 }
             }
         }
+        for &role in rpc.roles() {
+            if let Some(source) = self.status_code(role, &fields) {
+                fields.entry(role).or_insert(source);
+            }
+        }
         fields
+    }
+
+    fn status_code(&self, role: Role, taken: &BTreeMap<Role, Source>) -> Option<Source> {
+        let free = status::candidates(role, self.method).filter(|it| is_free(it, taken));
+        let mut fitting = Vec::from_iter(
+            free.filter_map(|field| status::infer(role, field, self.method, self.run)),
+        );
+        if 1 < fitting.len() {
+            // A named code says more than a -1 or an empty message next to it.
+            fitting.retain(|source| {
+                source.codes.iter().all(|code| code.name.starts_with(char::is_alphabetic))
+            });
+        }
+        if fitting.len() == 1 { fitting.pop() } else { None }
+    }
+
+    /// The fields that the user could still name for each role that is not `taken`.
+    fn candidates(&self, rpc: Rpc, taken: &BTreeMap<Role, Source>) -> BTreeMap<Role, Vec<String>> {
+        let mut candidates = BTreeMap::<Role, Vec<String>>::new();
+        for &role in rpc.roles().iter().filter(|role| !taken.contains_key(role)) {
+            // A boolean may be negated.
+            let may_fit = |field: &&Field| {
+                field.kind == FieldKind::Boolean
+                    || readings(role, field).iter().any(|it| self.is_plausible(role, it))
+            };
+            let with_codes =
+                status::candidates(role, self.method).filter(|it| !it.codes.is_empty());
+            for field in role.candidates(self.method).filter(may_fit).chain(with_codes) {
+                if is_free(field, taken) {
+                    candidates
+                        .entry(role)
+                        .or_default()
+                        .push(Source::plain(&field.path).to_string());
+                }
+            }
+        }
+        candidates
+    }
+
+    fn is_plausible(&self, role: Role, source: &Source) -> bool {
+        self.agreement(role, source).is_none_or(|share| MOSTLY <= share)
     }
 
     fn without_rival(&self, role: Role, mut fitting: Vec<Source>) -> Option<Source> {
         if 1 < fitting.len() {
             fitting.retain(|it| it.is_plain() && self.agreement(role, it) == Some(1.0));
+        }
+        // The probe elects only when all entries are committed, so it cannot tell these apart.
+        if 1 < fitting.len() && matches!(role, Role::LastLogIndex | Role::LastLogTerm) {
+            fitting.retain(|it| !it.path.to_lowercase().contains("commit"));
         }
         if fitting.len() == 1 { fitting.pop() } else { None }
     }
@@ -129,7 +179,7 @@ impl Evidence<'_> {
                 return Some(confirmed);
             }
         }
-        let is_plausible = self.agreement(role, &plain).is_none_or(|share| MOSTLY <= share);
+        let is_plausible = self.is_plausible(role, &plain);
         let is_trusted = match spelling {
             // Its name does not say how it counts.
             _ if is_shifted && role.is_index() => false,
@@ -184,6 +234,10 @@ impl Evidence<'_> {
         let right_count = results.iter().filter(|it| **it).count();
         (!results.is_empty()).then(|| right_count as f64 / results.len() as f64)
     }
+}
+
+fn is_free(field: &Field, taken: &BTreeMap<Role, Source>) -> bool {
+    taken.values().all(|source| source.path != field.path)
 }
 
 /// The ways to read a field, the simplest first.

@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use lab_harness::cluster::Capability;
 use serde::{Deserialize, Serialize};
 
 use super::role::{Role, Rpc, Spelling};
+use crate::build::Code;
 
 /// The mapping of each method of Raft that is in use.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -16,6 +18,8 @@ pub(super) struct MethodMapping {
     pub(super) service: String,
     pub(super) rpc: Rpc,
     pub(super) fields: BTreeMap<Role, Source>,
+    /// For a role without a field: those that the run has not ruled out.
+    pub(super) candidates: BTreeMap<Role, Vec<String>>,
 }
 
 /// How to compute the paper's value from a Go field.
@@ -24,15 +28,22 @@ pub(crate) struct Source {
     pub(super) path: String,
     pub(crate) offset: i64,
     pub(crate) is_negated: bool,
+    /// If there are any, the value is whether the field has one of these.
+    pub(crate) codes: Vec<Code>,
 }
 
 impl Source {
     pub(super) fn plain(path: &str) -> Self {
-        Self { path: path.to_owned(), offset: 0, is_negated: false }
+        Self { path: path.to_owned(), offset: 0, is_negated: false, codes: Vec::new() }
     }
 
     pub(super) fn is_plain(&self) -> bool {
-        self.offset == 0 && !self.is_negated
+        self.offset == 0 && !self.is_negated && self.codes.is_empty()
+    }
+
+    /// The operator that compares with each code, and the one between these comparisons.
+    pub(super) fn operators(is_negated: bool) -> (&'static str, &'static str) {
+        if is_negated { ("!=", "&&") } else { ("==", "||") }
     }
 }
 
@@ -40,6 +51,12 @@ impl Source {
 impl fmt::Display for Source {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (_side, name) = self.path.split_once('.').unwrap_or_default();
+        if !self.codes.is_empty() {
+            let (operator, connective) = Self::operators(self.is_negated);
+            let comparisons =
+                self.codes.iter().map(|code| format!("{name} {operator} {}", code.name));
+            return f.write_str(&Vec::from_iter(comparisons).join(&format!(" {connective} ")));
+        }
         match self.offset {
             _ if self.is_negated => write!(f, "!{name}"),
             0 => write!(f, "{name}"),
@@ -49,10 +66,18 @@ impl fmt::Display for Source {
 }
 
 impl MethodMapping {
-    fn missing(&self) -> Vec<String> {
+    fn missing(&self) -> Vec<Role> {
         let is_missing = |role: &&Role| !role.is_optional() && !self.fields.contains_key(role);
         let roles = if self.rpc == Rpc::Other { &[] } else { self.rpc.roles() };
-        roles.iter().filter(is_missing).map(Role::to_string).collect()
+        roles.iter().filter(is_missing).copied().collect()
+    }
+
+    fn missing_in_words(&self) -> String {
+        let describe = |role| match self.candidates.get(&role) {
+            Some(names) => format!("{role} (perhaps {})", names.join(" or ")),
+            None => format!("{role}"),
+        };
+        Vec::from_iter(self.missing().into_iter().map(describe)).join(", ")
     }
 
     fn is_readable(&self) -> bool {
@@ -69,14 +94,33 @@ impl Mapping {
         method.fields.iter().find(|(_, it)| it.path == path).map(|(role, it)| (*role, it))
     }
 
-    /// Whether the battery can read and write RequestVote and AppendEntries.
-    pub(crate) fn has_figure2(&self) -> bool {
-        let has = |rpc| self.0.values().any(|it| it.rpc == rpc && it.is_readable());
-        has(Rpc::Vote) && has(Rpc::Append)
+    /// Whether the battery can read and write this kind of message.
+    fn has(&self, rpc: Rpc) -> bool {
+        self.0.values().any(|it| it.rpc == rpc && it.is_readable())
+    }
+
+    /// The messages that it cannot.
+    pub(crate) fn lacks(&self) -> Vec<Capability> {
+        let all = [
+            (Rpc::Vote, Capability::VoteFields),
+            (Rpc::Append, Capability::AppendFields),
+            (Rpc::Snapshot, Capability::SnapshotFields),
+        ];
+        all.into_iter().filter(|(rpc, _)| !self.has(*rpc)).map(|(_, lacking)| lacking).collect()
     }
 
     pub(crate) fn is_complete(&self) -> bool {
-        self.has_figure2() && self.0.values().all(MethodMapping::is_readable)
+        self.has(Rpc::Vote)
+            && self.has(Rpc::Append)
+            && self.0.values().all(MethodMapping::is_readable)
+    }
+
+    /// Whether the mapping file could make one more message readable.
+    pub(crate) fn can_be_corrected(&self) -> bool {
+        self.0
+            .values()
+            .filter(|it| it.rpc != Rpc::Mixed && !it.is_readable())
+            .any(|method| method.missing().iter().all(|role| method.candidates.contains_key(role)))
     }
 
     /// The Go expression for a field of the paper, if all messages have the same.
@@ -84,7 +128,7 @@ impl Mapping {
         let all = self.0.values().flat_map(|it| &it.fields);
         let mut names = all.filter(|(role, _)| role.wire_name() == wire_name).map(|(_, source)| {
             let name = source.path.rsplit('.').next().unwrap_or_default();
-            Source { path: format!(".{name}"), ..*source }.to_string()
+            Source { path: format!(".{name}"), ..source.clone() }.to_string()
         });
         let first = names.next()?;
         names.all(|name| name == first).then_some(first)
@@ -96,13 +140,15 @@ impl Mapping {
             let differing = method.fields.iter().filter(|(role, it)| {
                 !it.is_plain() || role.spelling_of(&it.path) != Spelling::Exact
             });
-            let mut facts =
-                Vec::from_iter(differing.map(|(role, it)| format!("{role} = \"{it}\"")));
+            let mut facts = Vec::from_iter(
+                differing
+                    .map(|(role, it)| format!("{role} = {}", toml::Value::from(it.to_string()))),
+            );
             match method.rpc {
                 Rpc::Mixed => facts.push("it carries several kinds of messages".to_owned()),
                 Rpc::Other => facts.push("it has no entries, vote or snapshot".to_owned()),
                 _ if !method.is_readable() => {
-                    facts.push(format!("not found: {}", method.missing().join(", ")))
+                    facts.push(format!("not found: {}", method.missing_in_words()))
                 }
                 _ if facts.is_empty() => facts.push("the paper's names".to_owned()),
                 _ => {}

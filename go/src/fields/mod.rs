@@ -6,11 +6,12 @@ mod infer;
 mod mapping;
 mod observation;
 mod role;
+mod status;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use file::FILE_NAME;
 pub(crate) use infer::infer;
 pub(crate) use mapping::Mapping;
-pub(crate) use observation::{Observations, Sample, ServerState, TICK};
+pub(crate) use observation::{Observations, Repetition, Sample, ServerState, TICK};
 pub(crate) use role::is_wire_name;

@@ -34,8 +34,19 @@ pub(crate) struct Sample {
     pub(crate) tick: usize,
     pub(crate) args: Vec<u8>,
     pub(crate) reply: Option<Vec<u8>>,
-    /// Whether the probe has repeated it in a later term.
-    pub(crate) is_stale: bool,
+    /// Set if the probe has sent it again.
+    pub(crate) repetition: Option<Repetition>,
+}
+
+/// The receiver's view of a request that the probe repeats.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Repetition {
+    /// It has an old term.
+    Stale,
+    /// Its entries begin beyond the end of the log.
+    BeyondLog,
+    /// It was accepted before, in this term.
+    Duplicate,
 }
 
 #[derive(Default)]
@@ -124,10 +135,12 @@ impl Observations {
         let in_log = |index| {
             Some(if hides_no_ops { index + self.leader_count(self.term_at(index)?) } else { index })
         };
+        let must_refuse =
+            matches!(sample.repetition, Some(Repetition::Stale | Repetition::BeyondLog));
         match role {
             Role::ReplyTerm => Some(receiver.term..=receiver_next.term),
-            Role::VoteGranted | Role::Success if sample.is_stale => exactly(0),
-            _ if sample.is_stale => None,
+            Role::VoteGranted | Role::Success if must_refuse => exactly(0),
+            _ if sample.repetition.is_some() => None,
             // With one server isolated, the winner has needed this vote.
             Role::VoteGranted if !sender.is_leader && sender_next.is_leader => {
                 self.ticks[sample.tick].iter().any(|it| it.is_isolated).then_some(1..=1)

@@ -1,8 +1,8 @@
 //! The mapping without a run, and its file. `tests/it/fields.rs` tests the inference from behaviour.
 
 use super::*;
-use crate::build::FieldKind::{Boolean, Integer, Interface, List};
-use crate::build::{Field, Method};
+use crate::build::FieldKind::{Boolean, Integer, Interface, List, Text};
+use crate::build::{Code, CodeValue, Field, Method};
 
 fn methods() -> Vec<Method> {
     let fields = [
@@ -16,7 +16,11 @@ fn methods() -> Vec<Method> {
         ("reply.Term", Integer),
         ("reply.Bad", Boolean),
     ];
-    let fields = fields.map(|(path, kind)| Field { path: path.to_owned(), kind }).to_vec();
+    let field = |(path, kind): (&str, _)| Field { path: path.to_owned(), kind, codes: Vec::new() };
+    let mut fields = fields.map(field).to_vec();
+    let code =
+        |name: &str| Code { name: name.to_owned(), value: CodeValue::Text(name.to_lowercase()) };
+    fields.push(Field { codes: vec![code("OK"), code("Stale")], ..field(("reply.Err", Text)) });
     vec![Method {
         service: "Raft".into(),
         name: "AppendEntries".into(),
@@ -34,7 +38,7 @@ fn corrected(text: &str) -> Result<String, String> {
 #[test]
 fn without_evidence_only_types_and_typos_count() {
     let expected = "[AppendEntries] prev_log_term = PervLogTerm, entries = Batch, entry_command = Batch.Op, \
-        not found: prev_log_index, entry_term, success";
+        not found: prev_log_index (perhaps Before), entry_term (perhaps Batch.Epoch), success (perhaps Bad or Err)";
     assert_eq!(corrected("").as_deref(), Ok(expected));
 }
 
@@ -56,11 +60,31 @@ fn a_wrong_file_is_refused_with_the_cause() {
         ("AppendEntries.previous = 'Before'", "unknown variant `previous`"),
         ("AppendEntries.success = 'Term'", "of the right type are: Bad"),
         ("AppendEntries.term = 'Term + 1'", "only an index"),
+        ("AppendEntries.success = 'Err == Fine'", "the known ones are: OK, Stale"),
+        ("AppendEntries.success = 'Err == 1'", "the known ones are: OK, Stale"),
+        ("AppendEntries.success = 'Code == OK'", "of the reply are: Term, Err"),
+        ("AppendEntries.success = 'Err = OK'", "write `Field == A`"),
+        ("AppendEntries.success = 'Err == OK || Term == 1'", "write `Field == A`"),
+        ("AppendEntries.success = 'Err'", "compare a status code"),
+        ("AppendEntries.term = 'Term == 1'", "only success and"),
         ("AppendEntries.term = '!Term'", "only a boolean"),
         ("AppendEntries.vote_granted = 'Bad'", "another kind of message"),
         ("AppendEntries = { term = 'Before', leader_id = 'Before' }", "the same field"),
     ] {
         let error = corrected(text).expect_err(text);
         assert!(error.contains(cause), "{text}: {error}");
+    }
+}
+
+#[test]
+fn a_comparison_is_printed_as_it_can_be_written() {
+    for line in [
+        r#"success = "Err == OK""#,
+        r#"success = "Err != Stale""#,
+        r#"success = 'Err == OK || Err == "all right"'"#,
+    ] {
+        let mut mapping = infer(&methods(), &Observations::default());
+        mapping.correct(&format!("AppendEntries.{line}"), &methods()).expect(line);
+        assert!(mapping.in_lines().concat().contains(line), "{:?}", mapping.in_lines());
     }
 }

@@ -6,6 +6,7 @@ mod subject;
 pub(crate) mod worker;
 
 pub(crate) use plan::{
-    NO_MESSAGES, cost, is_quick, is_randomized, package_of, reason_to_skip, select,
+    cost, is_quick, is_randomized, lack_of_snapshots, package_of, reason_to_skip, select,
+    unknown_fields,
 };
 pub(crate) use subject::{RunResult, Subject};

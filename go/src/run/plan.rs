@@ -1,14 +1,15 @@
 //! Decides which tests apply to a solution.
 
 use lab_harness::Approach;
+use lab_harness::cluster::Capability;
 use lab_tests::{TESTS, Test};
 
 use crate::build::{Description, Package};
 use crate::edition::Edition;
 use crate::error::Error;
+use crate::fields::Mapping;
 
-pub(crate) const NO_SNAPSHOTS: &str = "the solution has no snapshots that a test can ask for";
-pub(crate) const NO_MESSAGES: &str = "the test cannot read the messages that it needs";
+pub(super) const NO_MESSAGES: &str = "the test cannot read the messages that it needs";
 
 pub(crate) fn package_of(test: &Test) -> Package {
     if test.part.starts_with('2') { Package::Raft } else { Package::KvRaft }
@@ -64,20 +65,15 @@ fn unknown_name(word: &str, all: &[&Test], edition: Edition) -> String {
 
 /// Why the sources alone rule this test out.
 pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<String> {
-    let needed: &[&str] = match test.part {
-        "2A" => &["2A"],
-        "2B" => &["2A", "2B"],
-        "2C" | "2X" | "2R" => &["2A", "2B", "2C"],
-        "2D" => &["2A", "2B", "2C", "2D"],
-        "3B" => &["2A", "2B", "2C", "3A", "2D", "3B"],
-        _ => &["2A", "2B", "2C", "3A"],
+    let needed: &[&str] = match package_of(test) {
+        Package::Raft if test.part == "2A" => &["2A"],
+        Package::Raft => &["2A", "2B"],
+        Package::KvRaft => &["2A", "2B", "3A"],
     };
-    let edition = Edition(solution.edition);
-    if let Some((part, evidence)) =
-        needed.iter().find_map(|it| solution.unwritten.get_key_value(*it))
-    {
-        return Some(format!("part {} is not written yet: {evidence}", edition.both_names(part)));
+    if let Some(reason) = unwritten(needed, solution) {
+        return Some(reason);
     }
+    let edition = Edition(solution.edition);
     let reason = match (package_of(test), test.name) {
         (Package::KvRaft, _) if !edition.has_our_service() => {
             "the key/value service of this edition has another interface"
@@ -85,12 +81,42 @@ pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<Stri
         (Package::KvRaft, _) if !solution.folders.iter().any(|it| it == "kvraft") => {
             "there is no folder kvraft"
         }
-        _ if test.part == "2D" && !solution.has_snapshots => NO_SNAPSHOTS,
         (_, "2X::kill_ends_threads") if !solution.has_kill => "this Raft has no `Kill`",
         (_, "3X::steady_memory") => "the lab cannot measure Go's heap",
+        _ if test.needs.contains(&Capability::Snapshots) => {
+            return lack_of_snapshots(package_of(test), solution);
+        }
+        _ if test.needs.contains(&Capability::Persistence) => return unwritten(&["2C"], solution),
         _ => return None,
     };
     Some(reason.to_owned())
+}
+
+fn unwritten(parts: &[&str], solution: &Description) -> Option<String> {
+    let (part, evidence) = parts.iter().find_map(|it| solution.unwritten.get_key_value(*it))?;
+    let part = Edition(solution.edition).both_names(part);
+    Some(format!("part {part} is not written yet: {evidence}"))
+}
+
+/// Why no test can ask this package for snapshots.
+pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Option<String> {
+    match package {
+        Package::Raft if !solution.has_snapshots => {
+            Some("the solution has no snapshots that a test can ask for".to_owned())
+        }
+        Package::Raft => unwritten(&["2C", "2D"], solution),
+        Package::KvRaft => unwritten(&["2C", "2D", "3B"], solution),
+    }
+}
+
+/// Why the mapping rules this test out.
+pub(crate) fn unknown_fields(test: &Test, mapping: &Mapping) -> Option<String> {
+    let message = match mapping.lacks().into_iter().find(|it| test.needs.contains(it))? {
+        Capability::VoteFields => "RequestVote",
+        Capability::AppendFields => "AppendEntries",
+        _ => "InstallSnapshot",
+    };
+    Some(format!("some of the paper's fields of {message} were not found"))
 }
 
 pub(crate) fn is_randomized(test: &Test) -> bool {

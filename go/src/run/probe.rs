@@ -13,7 +13,7 @@ use labrt_host::{Machine, RunConfig, sleep};
 use parking_lot::Mutex;
 
 use crate::adapter::Server;
-use crate::fields::{Observations, Sample, ServerState, TICK};
+use crate::fields::{Observations, Repetition, Sample, ServerState, TICK};
 
 const COMMANDS_PER_ROUND: [usize; 5] = [7, 4, 5, 6, 3];
 /// It lies in the fourth round, so the server that returns in the last one needs the snapshot.
@@ -42,6 +42,10 @@ pub(super) fn observe(has_snapshots: bool) -> Observations {
         best = std::cmp::max_by_key(best, observed, |it| it.rounds);
     }
     best
+}
+
+fn command_for(round: usize, number: usize) -> Vec<u8> {
+    format!("probe {round}.{number}").into_bytes()
 }
 
 #[derive(Default)]
@@ -81,7 +85,7 @@ impl Probe {
         for (round, count) in COMMANDS_PER_ROUND.into_iter().enumerate() {
             let leader = self.stable_leader()?;
             for number in 0..count {
-                let command = format!("probe {round}.{number}").into_bytes();
+                let command = command_for(round, number);
                 let given = command.clone();
                 let started = self.ask(leader, move |server| server.start(given))?.ok()?;
                 self.observed.lock().commands.insert(command, started);
@@ -96,6 +100,10 @@ impl Probe {
             self.observed.lock().rounds += 1;
             if round == 2 {
                 self.repeat_old_requests(leader);
+            }
+            if round + 1 == COMMANDS_PER_ROUND.len() {
+                self.repeat_recent_requests(round);
+                break;
             }
             for (server, state) in self.states.lock().iter_mut().enumerate() {
                 state.is_isolated = server == leader;
@@ -150,8 +158,31 @@ impl Probe {
             let states = *self.states.lock();
             let follower = (0..3).find(|it| *it != leader && !states[*it].is_isolated);
             let to = if sample.from == leader { follower.unwrap_or(leader) } else { leader };
-            self.record(Sample { to, is_stale: true, reply: None, ..sample });
+            self.record(Sample { to, repetition: Some(Repetition::Stale), reply: None, ..sample });
         }
+    }
+
+    /// Shows the status codes for a known entry, for a heartbeat, and for a log that is too short.
+    /// It comes last, because the isolated server learns a new term.
+    fn repeat_recent_requests(&self, round: usize) -> Option<()> {
+        let samples = self.observed.lock().samples.clone();
+        let carries = |sample: &Sample, number| {
+            let command = command_for(round, number);
+            sample.args.windows(command.len()).any(|bytes| bytes == command)
+        };
+        let second = samples.iter().find(|it| carries(it, 1) && !carries(it, 0))?;
+        let isolated = self.states.lock().iter().position(|it| it.is_isolated)?;
+        let last = samples.last()?;
+        let repeat = |sample: &Sample, to, repetition| {
+            self.record(Sample { to, repetition: Some(repetition), reply: None, ..sample.clone() });
+        };
+        // A server may use the first request only to adopt the term.
+        self.deliver(Sample { to: isolated, ..second.clone() });
+        repeat(second, isolated, Repetition::BeyondLog);
+        self.idle()?;
+        repeat(last, last.to, Repetition::Duplicate);
+        repeat(second, second.to, Repetition::Duplicate);
+        Some(())
     }
 
     fn record(&self, mut sample: Sample) -> Option<Vec<u8>> {

@@ -10,9 +10,9 @@ use lab_record::{
 };
 use tempfile::TempDir;
 
-use super::plan::{NO_MESSAGES, NO_SNAPSHOTS};
+use super::plan::NO_MESSAGES;
 use super::worker::{self, Appendix};
-use crate::adapter::{NEEDS_SNAPSHOTS, Spec};
+use crate::adapter::Spec;
 use crate::error::{Error, FRAMEWORK_ERROR, MACHINE};
 use crate::fields::{Mapping, Observations, infer};
 
@@ -93,9 +93,6 @@ impl Subject {
         let output = self.work(Some(order))?;
         let mut finding = match Record::parse(&output.stdout, order) {
             Ok(record) => record.finding,
-            Err(_) if output.status.code() == Some(NEEDS_SNAPSHOTS) => {
-                return Ok(RunResult::Skipped(NO_SNAPSHOTS));
-            }
             Err(_) => Finding::not_passed(of_dead_worker(&order.test, &output)),
         };
         let appendix = Appendix::read(&output.stderr);

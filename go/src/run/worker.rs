@@ -65,7 +65,7 @@ fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
     });
     // MIT's tests disconnect a server before they kill it.
     let submission = submission.with_kv::<Server, Clerk>().without_calls_after_kill();
-    let code = lab_tests::main(submission);
+    let code = lab_tests::main(submission.lacking(spec.lacks().leak()));
     let appendix = Appendix { notes: program.notes.lock().clone() };
     eprintln!("\n{}", serde_json::to_string(&appendix)?);
     Ok(code)

@@ -49,8 +49,8 @@ fn a_field_with_a_rival_is_left_to_the_user() {
     solution
         .run(tests)
         .passes()
-        .says("not found: last_log_term")
-        .says("some message checks are off")
+        .says("not found: last_log_term (perhaps Newest or Twin)")
+        .says("some message checks are off; raftlab-fields.toml can")
         .says("skipped 2X::up_to_date");
     let solution = solution.with("raftlab-fields.toml", "[RequestVote]\nlast_log_term = 'Newest'");
     solution.run(tests).passes().says("all message checks are on").lacks("skipped");
@@ -59,6 +59,17 @@ fn a_field_with_a_rival_is_left_to_the_user() {
         .run(tests)
         .exits(3)
         .says("raftlab-fields.toml: [RequestVote]");
+}
+
+#[test]
+fn a_commit_index_is_no_rival_of_the_last_index() {
+    Solution::correct()
+        .edit("VoteArgs struct{", "VoteArgs struct{ Committed,")
+        .edit("VoteArgs{rf.", "VoteArgs{rf.commitIndex, rf.")
+        .edit("LastLogIndex", "Newest")
+        .run("up_to_date")
+        .passes()
+        .says(r#"last_log_index = "Newest""#);
 }
 
 #[test]
@@ -76,12 +87,19 @@ fn a_mapping_file_of_0_8_0_means_the_same() {
 
 #[test]
 fn a_missing_field_accuses_nobody() {
-    for key in ["RequestVote.candidate_id", "AppendBatch.entries", "InstallSnapshot.term"] {
+    for (key, skipped) in [
+        ("RequestVote.candidate_id", "one_vote"),
+        ("AppendBatch.entries", "conflicts"),
+        ("InstallSnapshot.term", "snapshot_once"),
+    ] {
         let solution = obscure().with("raftlab-fields.toml", &format!("{key} = ''"));
         solution
-            .run("rejoin snapshot_install snapshot_once")
+            .run("rejoin snapshot_install 2X")
             .passes()
-            .says("skipped 2X::snapshot_once");
+            .says(&format!("2X::{skipped}"))
+            .lacks("2X::stalled_threads")
+            .lacks("cannot read the messages")
+            .lacks("Warnings");
         solution.run("snapshot_install --replay").passes().lacks("warning");
     }
 }
@@ -127,4 +145,68 @@ fn with_hidden_no_ops_the_index_in_the_log_counts_and_not_that_of_the_command() 
         .says(r#"last_included_index = "Position""#)
         .says("all message checks are on")
         .lacks("Number");
+}
+
+/// AppendEntries answers with numbers, two of which mean yes, and RequestVote with texts.
+fn with_status_codes() -> Solution {
+    let codes = "package raft\ntype status uint8\nconst ( refused status = iota; stored; alive )
+        func accepting(count int) status { if count == 0 { return alive }; return stored }";
+    Solution::correct()
+        .with("raft/codes.go", codes)
+        .edit("Success bool", "Status status")
+        .edit("if reply.Success", "if reply.Status != refused")
+        .edit("reply.Success = true", "reply.Status = accepting(len(args.Entries))")
+        .edit("VoteGranted bool", "Err string")
+        .edit("; reply.VoteGranted {", "; reply.Err == `` {")
+        .edit("\tisFree :=", "reply.Err = `no, ` + rf.deadline.String(); isFree :=")
+        .edit("VoteGranted = args.CandidateId, true", "Err = args.CandidateId, ``")
+}
+
+#[test]
+fn status_codes_take_the_place_of_booleans() {
+    with_status_codes()
+        .run("conflicts vouched stale_leader one_vote late_votes old_requests")
+        .passes()
+        .says(r#"success = "Status == stored || Status == alive""#)
+        .says(r#"vote_granted = 'Err == ""'"#)
+        .lacks("skipped");
+    let cutting = with_status_codes().edit("rf.termAt(index) != entry.Term", "entry.Term > 0");
+    cutting.run("conflicts").exits(1).says("A2");
+}
+
+#[test]
+fn the_file_compares_with_a_known_constant() {
+    let run = |expression| {
+        let file = format!("AppendEntries.success = '{expression}'");
+        with_status_codes().with("raftlab-fields.toml", &file).run("conflicts")
+    };
+    run("Status != refused").passes().lacks("skipped");
+    run("Status == fine").exits(3).says("the known ones are: refused, stored, alive");
+}
+
+#[test]
+fn a_code_that_only_refuses_old_terms_is_not_taken_for_success() {
+    Solution::correct()
+        .edit("Success bool", "Err string")
+        .edit("case !isCurrent:", "case !isCurrent: reply.Err = `old term`")
+        .edit("if reply.Success", "if reply.Err == `` && reply.RetryFrom == 0")
+        .edit("reply.Success = true", "")
+        .run("conflicts one_vote")
+        .passes()
+        .says("not found: success")
+        .says("skipped 2X::conflicts");
+}
+
+#[test]
+fn without_a_field_to_name_the_file_is_not_recommended_and_votes_are_still_tested() {
+    Solution::correct()
+        .edit("PrevLogTerm, LeaderCommit int", "PrevLogTerm int; LeaderCommit float64")
+        .edit("rf.commitIndex, entries", "float64(rf.commitIndex), entries")
+        .edit("args.LeaderCommit", "int(args.LeaderCommit)")
+        .edit("rf.votedFor == nobody ||", "true ||")
+        .run("one_vote vouched")
+        .exits(1)
+        .says("E5")
+        .says("skipped 2X::vouched")
+        .lacks("raftlab-fields.toml");
 }

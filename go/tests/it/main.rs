@@ -11,3 +11,4 @@ mod replay;
 mod reports;
 mod solution;
 mod state;
+mod unfinished;

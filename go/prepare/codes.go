@@ -1,0 +1,115 @@
+package main
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"raftlab/source"
+)
+
+// code is a constant that a field of a reply can have, such as ErrOldTerm. A literal is its own name.
+type code struct {
+	Name string `json:"name"`
+	// An int64 or a string.
+	Value any `json:"value"`
+}
+
+// codesOf returns the constants that the solution assigns to a field or compares it with. Then come
+// those that are declared together with them, and those of the field's own type.
+func (s *solution) codesOf(field *types.Var) (codes []code) {
+	add := func(name string, value constant.Value) {
+		found := code{name, constant.Val(value)}
+		switch found.Value.(type) {
+		case int64, string:
+			if !slices.Contains(codes, found) {
+				codes = append(codes, found)
+			}
+		}
+	}
+	isUsed := map[types.Object]bool{}
+	for _, f := range s.allFiles() {
+		for _, expression := range s.valuesOf(field, f) {
+			value := s.info.Types[expression].Value
+			if named, isNamed := s.objectOf(expression).(*types.Const); isNamed {
+				isUsed[named] = true
+				add(named.Name(), named.Val())
+			} else if value != nil {
+				add(value.ExactString(), value)
+			}
+		}
+	}
+	belongs := func(c *types.Const) bool {
+		return isUsed[c] || named(c.Type()) != nil && types.Identical(c.Type(), field.Type())
+	}
+	for _, group := range s.constantGroups() {
+		for _, c := range group {
+			if slices.ContainsFunc(group, belongs) && types.AssignableTo(c.Type(), field.Type()) {
+				add(c.Name(), c.Val())
+			}
+		}
+	}
+	return codes
+}
+
+// valuesOf returns the expressions that a file assigns to a field, or tests it for.
+func (s *solution) valuesOf(field *types.Var, f *file) (values []ast.Expr) {
+	pair := func(left ast.Expr, right ...ast.Expr) {
+		if s.objectOf(left) == field {
+			values = append(values, right...)
+		}
+	}
+	ast.Inspect(f.Syntax, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.AssignStmt:
+			for i, value := range node.Rhs {
+				pair(node.Lhs[i], value)
+			}
+		case *ast.KeyValueExpr:
+			pair(node.Key, node.Value)
+		case *ast.BinaryExpr:
+			if node.Op == token.EQL || node.Op == token.NEQ {
+				pair(node.X, node.Y)
+				pair(node.Y, node.X)
+			}
+		case *ast.SwitchStmt:
+			for _, clause := range node.Body.List {
+				pair(node.Tag, clause.(*ast.CaseClause).List...)
+			}
+		}
+		return true
+	})
+	return values
+}
+
+// objectOf returns the meaning of `name` or `x.name`, and nil for any other expression.
+func (s *solution) objectOf(expression ast.Expr) types.Object {
+	switch expression := ast.Unparen(expression).(type) {
+	case *ast.Ident:
+		return s.info.Uses[expression]
+	case *ast.SelectorExpr:
+		return s.info.Uses[expression.Sel]
+	}
+	return nil
+}
+
+// constantGroups returns the constants of each `const` at the top of a file.
+func (s *solution) constantGroups() (groups [][]*types.Const) {
+	for _, f := range s.allFiles() {
+		for _, decl := range f.Syntax.Decls {
+			if general, isGeneral := decl.(*ast.GenDecl); !isGeneral || general.Tok != token.CONST {
+				continue
+			}
+			var group []*types.Const
+			for _, name := range source.All[*ast.Ident](decl) {
+				if declared, isConstant := s.info.Defs[name].(*types.Const); isConstant && name.Name != "_" {
+					group = append(group, declared)
+				}
+			}
+			groups = append(groups, group)
+		}
+	}
+	return groups
+}

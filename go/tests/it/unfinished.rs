@@ -1,0 +1,36 @@
+//! An unfinished solution gets each test that needs only what it has.
+
+use crate::solution::Solution;
+
+fn without_persistence() -> Solution {
+    Solution::correct().edit("rf.disk.Save(buffer.Bytes(), rf.snapshot)", "")
+}
+
+#[test]
+fn no_test_blames_a_solution_that_does_not_persist_yet() {
+    without_persistence()
+        .run("2C 2X 2R 3X 3R")
+        .passes()
+        .says("2X::crash_at_vote")
+        .says("part 2C is not written yet")
+        .says("in 42 runs")
+        .lacks("Warnings");
+}
+
+#[test]
+fn a_bug_is_found_without_persistence() {
+    let cutting = without_persistence().edit("rf.termAt(index) != entry.Term", "entry.Term > 0");
+    cutting.run("old_requests").exits(1).says("A2");
+    let counting = without_persistence().edit(" && rf.currentTerm == args.Term {", " {");
+    counting.run("late_votes").exits(1).says("a vote of an earlier term");
+}
+
+#[test]
+fn a_test_that_only_happens_to_use_snapshots_runs_without_them() {
+    Solution::correct()
+        .edit("rf.compact(index, rf.termAt(index), data)", "panic(`not written`)")
+        .run("short_absences no_wait_under_lock crash_before_reply duplicate_table")
+        .passes()
+        .says("skipped 3X::duplicate_table, because part 2D is not written yet")
+        .says("in 4 runs");
+}
