@@ -13,7 +13,7 @@ fn no_test_blames_a_solution_that_does_not_persist_yet() {
         .passes()
         .says("2X::crash_at_vote")
         .says("part 2C is not written yet")
-        .says("in 42 runs")
+        .says("in 47 runs")
         .lacks("Warnings");
 }
 

@@ -102,14 +102,13 @@ impl Cluster {
         let connected = self.connected();
         let wiretap = Wiretap::on(self);
         self.connect_only(&[]);
-        let is_of_rival = |it: &RecordedMessage| {
-            it.kind == Kind::RequestVote && it.to == server && it.from != Some(server)
-        };
-        let sample = self.wait_for(ELECTION_LIMIT / 2, 10, || wiretap.requests(is_of_rival).pop());
+        let is_vote = |it: &RecordedMessage| it.kind == Kind::RequestVote;
+        let sample = self.wait_for(ELECTION_LIMIT / 2, 10, || wiretap.requests(is_vote).pop());
         let sample = self.reached(sample, "a vote request of a server that is cut off");
         let term_of = |server| self.state(server).map_or(0, |state| state.term);
         let later = self.all().map(term_of).max().unwrap_or_default() + TERMS;
-        let request = Zeros::default().rewrite(&sample.bytes, &[(Field::Term, later)], None);
+        let numbers = [(Field::Term, later), (Field::CandidateId, self.after(server, 1) as u64)];
+        let request = Zeros::default().rewrite(&sample.bytes, &numbers, None);
         let end = format!("candidate of term {later}");
         self.make_extra_end(&end, server);
         self.network().call(&end, sample.method, request);
