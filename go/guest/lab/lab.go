@@ -39,7 +39,7 @@ func serve() {
 	salt = 0
 	switch call := host.Int(0); call {
 	case callHandler:
-		host.PutBytes(labrpc.Handlers[host.String(0)](host.Bytes(1)))
+		host.PutBytes(labrpc.Serve(host.String(0), host.Bytes(1)))
 	case callMakeRaft:
 		labrpc.Codec.StringCommands = true
 		raft = MakeRaft(readSetup())

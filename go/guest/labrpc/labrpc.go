@@ -38,10 +38,14 @@ func askForField(path string) codec.Field {
 	return field
 }
 
-type signature struct{ args, reply reflect.Type }
+type handler struct {
+	args, reply reflect.Type
+	serve       func(request []byte) []byte
+}
 
 var (
-	signatures = map[string]signature{}
+	// By names such as "Raft.RequestVote".
+	handlers = map[string]*handler{}
 	// ConvertsArgs is set if the course's labrpc decodes a request into the type of the handler's
 	// parameter. Before 2026, it takes the type that the caller has passed.
 	ConvertsArgs bool
@@ -49,13 +53,13 @@ var (
 
 // Declare tells callers the types of a handler. A clerk needs them too, and has no server.
 func Declare[S, A, R any](method string, _ func(S, A, *R)) {
-	signatures[method] = signature{reflect.TypeFor[A](), reflect.TypeFor[R]()}
+	handlers[method] = &handler{args: reflect.TypeFor[A](), reply: reflect.TypeFor[R]()}
 }
 
 // Call sends a request and waits. It reports whether a reply came.
 func (e *ClientEnd) Call(method string, args any, reply any) bool {
 	// The network ends the run for an unknown method.
-	handler, isKnown := signatures[method]
+	handler, isKnown := handlers[method]
 	if isKnown && args != nil && reflect.TypeOf(args) != handler.args {
 		args = convert(method, args, handler.args)
 	}
@@ -85,15 +89,12 @@ func convert(method string, args any, parameter reflect.Type) any {
 	return converted
 }
 
-// Handler answers an encoded request.
-type Handler func(request []byte) []byte
+// Serve answers an encoded request.
+func Serve(method string, request []byte) []byte { return handlers[method].serve(request) }
 
-// Handlers has the server's methods, by names such as "Raft.RequestVote".
-var Handlers = map[string]Handler{}
-
-// Handle adds a method to Handlers.
+// Handle binds a declared method to its server.
 func Handle[A, R any](method string, handler func(A, *R)) {
-	Handlers[method] = func(request []byte) []byte {
+	handlers[method].serve = func(request []byte) []byte {
 		args, reply := new(A), new(R)
 		Codec.Decode(method, codec.Args, request, reflect.TypeFor[A](), args)
 		handler(*args, reply)
