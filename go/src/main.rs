@@ -27,7 +27,7 @@ fn main() -> ExitCode {
     if let Some(spec) = std::env::var_os(run::worker::VARIABLE) {
         return run::worker::main(spec.as_ref());
     }
-    ExitCode::from(match cli::Cli::try_parse() {
+    let code = match cli::Cli::try_parse() {
         Ok(cli) => command::run(&cli).unwrap_or_else(|error| {
             report::remark(&error);
             error.code
@@ -36,5 +36,7 @@ fn main() -> ExitCode {
             let _ = answer.print(); // if this fails, nobody reads the output
             if answer.use_stderr() { error::USAGE } else { error::PASSED }
         }
-    })
+    };
+    run::interrupt::finish();
+    ExitCode::from(code)
 }

@@ -2,6 +2,8 @@
 
 use std::cmp::Reverse;
 use std::num::NonZeroUsize;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
 
 use lab_record::{Finding, counted};
 use lab_tests::Test;
@@ -10,20 +12,24 @@ use rayon::prelude::*;
 
 use super::solution::Solution;
 use crate::error::{Error, PASSED};
-use crate::report::{self, Cause, FailedRun, Progress, Severity, Tally, say};
-use crate::run::{RunResult, cost, is_randomized};
+use crate::report::{self, Cause, FailedRun, Progress, Severity, Tally, labelled, say};
+use crate::run::{RunResult, cost, interrupt, is_randomized};
 
 /// Drawn seeds are small, because people copy them.
 const SEED_LIMIT: u64 = 1_000_000;
 /// Only the first causes get their whole evidence. A replay shows that of the others.
 const DETAILED_MAX: usize = 3;
+const REFRESH: Duration = Duration::from_millis(100);
 
 pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
     let jobs = solution.cli.jobs.map_or(0, NonZeroUsize::get);
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build();
     let pool =
         pool.map_err(|error| Error::machine(format!("no thread can be started: {error}")))?;
-    let mut tally = pool.install(|| run_all(solution))?;
+    interrupt::catch()
+        .map_err(|error| Error::machine(format!("Ctrl-C cannot be caught: {error}")))?;
+    let mut tally = run_all(solution, &pool)?;
+    tally.is_interrupted = interrupt::has_come();
     solution.skipped.iter().for_each(|(test, reason)| tally.skip(test, reason));
     let causes = tally.causes();
     let is_detailed =
@@ -40,11 +46,13 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
         say(format!("note    {}", solution.wording(test).text(note)));
     }
     report::print_causes(&tally, &causes, |run| solution.present(run.test, run.seed, &run.failure));
+    report::print_warnings(&tally, solution.cli, |test, text| solution.wording(test).text(text));
+    report::print_result(&tally, &causes);
     let code = tally.exit_code();
     Ok(if code == PASSED { solution.service_error.unwrap_or(code) } else { code })
 }
 
-fn run_all(solution: &Solution<'_>) -> Result<Tally, Error> {
+fn run_all(solution: &Solution<'_>, pool: &rayon::ThreadPool) -> Result<Tally, Error> {
     let Solution { cli, tests, .. } = solution;
     if tests.is_empty() {
         return Ok(Tally::default());
@@ -54,26 +62,15 @@ fn run_all(solution: &Solution<'_>) -> Result<Tally, Error> {
     let seeds =
         if runs == 1 { format!("seed {first}") } else { format!("{runs} seeds from {first}") };
     say(format!("run     {}, {seeds}", counted(tests.len(), "test", "tests")));
-    let (tally, progress) =
-        (Mutex::new(Tally::default()), Progress::new(tests.len() as u64 * runs));
-    let run_tests = |tests: &[&'static Test]| -> Result<(), Error> {
+    let tally = Mutex::new(Tally::default());
+    let progress = Progress::new(tests, runs);
+    let run_tests = |tests: &[&'static Test]| {
         let all = (0..runs)
-            .flat_map(|run| tests.iter().map(move |test| (*test, first.wrapping_add(run))));
-        all.par_bridge().try_for_each(|(test, seed)| {
-            let subject = solution.subject(test);
-            // A later picture would repeat all trials, and the shrinking too.
-            let result = if is_randomized(test) {
-                subject.run_with_picture(test.name, seed)?
-            } else {
-                subject.run(test.name, seed)?
-            };
-            let is_first_failure = tally.lock().add(test, seed, result);
-            // A long stress run may be interrupted before its summary.
-            if is_first_failure && 1 < runs {
-                progress.interject(format!("failed  {}", cli.replay_command(test.name, seed)));
-            }
-            progress.advance(test.name);
-            Ok(())
+            .flat_map(|run| tests.iter().map(move |test| (*test, first.wrapping_add(run))))
+            .take_while(|_| !interrupt::has_come());
+        supervise(pool, &progress, || {
+            all.par_bridge()
+                .try_for_each(|(test, seed)| run_one(solution, test, seed, &tally, &progress))
         })
     };
     let (elections, mut later): (Vec<&Test>, Vec<_>) =
@@ -81,12 +78,60 @@ fn run_all(solution: &Solution<'_>) -> Result<Tally, Error> {
     // With the longest runs first, no core is idle at the end.
     later.sort_by_key(|test| Reverse(cost(test)));
     run_tests(&elections)?;
-    if 1 < elections.len() && tally.lock().has_only_failures() {
+    if 1 < elections.len() && tally.lock().has_only_failures() && !interrupt::has_come() {
         later.iter().for_each(|test| tally.lock().skip(test, "no election test passes yet"));
     } else {
         run_tests(&later)?;
     }
     Ok(tally.into_inner())
+}
+
+/// Lets `pool` do the `work`. Meanwhile, this thread shows the progress and looks for a signal.
+fn supervise(
+    pool: &rayon::ThreadPool,
+    progress: &Progress,
+    work: impl FnOnce() -> Result<(), Error> + Send,
+) -> Result<(), Error> {
+    let (sender, receiver) = mpsc::channel();
+    pool.in_place_scope(|scope| {
+        scope.spawn(move |_| drop(sender.send(work())));
+        loop {
+            match receiver.recv_timeout(REFRESH) {
+                Ok(result) => return result,
+                // The scope passes the panic on.
+                Err(RecvTimeoutError::Disconnected) => return Ok(()),
+                Err(RecvTimeoutError::Timeout) => {
+                    progress.refresh();
+                    interrupt::pass_on();
+                }
+            }
+        }
+    })
+}
+
+fn run_one(
+    solution: &Solution<'_>,
+    test: &'static Test,
+    seed: u64,
+    tally: &Mutex<Tally>,
+    progress: &Progress,
+) -> Result<(), Error> {
+    let subject = solution.subject(test);
+    let result = progress.during(test, || {
+        // A later picture would repeat all trials, and the shrinking too.
+        if is_randomized(test) {
+            subject.run_with_picture(test.name, seed)
+        } else {
+            subject.run(test.name, seed)
+        }
+    })?;
+    if let Some(FailedRun { failure, .. }) = tally.lock().add(test, seed, result) {
+        let title = solution.wording(test).text(&report::title(failure));
+        let finding = format!("{}: {title}", Severity::of(test, failure).label());
+        progress
+            .interject(labelled("failed", [solution.cli.replay_command(test.name, seed), finding]));
+    }
+    Ok(())
 }
 
 fn in_detail(solution: &Solution<'_>, run: &FailedRun) -> Result<String, Error> {
@@ -95,6 +140,7 @@ fn in_detail(solution: &Solution<'_>, run: &FailedRun) -> Result<String, Error> 
     let Some(hash) = event_hash else { return Ok(text) };
     let mut picture = run.picture.clone();
     if picture.is_none()
+        && !interrupt::has_come()
         && let RunResult::Finished(again) =
             solution.subject(test).run_with_picture(test.name, seed)?
         && again.event_hash == event_hash

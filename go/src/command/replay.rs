@@ -6,7 +6,7 @@ use lab_picture::{Kind, Picture, View};
 use lab_record::seconds;
 
 use super::solution::Solution;
-use crate::error::{Error, NOT_REPRODUCED, NOTHING_SELECTED, PASSED};
+use crate::error::{Error, INCONCLUSIVE, NOT_REPRODUCED, NOTHING_SELECTED, PASSED};
 use crate::report::{Severity, say};
 use crate::run::RunResult;
 
@@ -26,6 +26,7 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     let finding = match solution.subject(test).run_with_picture(test.name, seed)? {
         RunResult::Finished(finding) => finding,
         RunResult::Skipped(reason) => return skipped(reason),
+        RunResult::Interrupted => return Ok(INCONCLUSIVE),
     };
     let hash = finding.event_hash.map_or("none".to_owned(), |hash| format!("{hash:016x}"));
     if let Some(expected) = cli.expect.filter(|it| Some(*it) != finding.event_hash) {
@@ -57,13 +58,10 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     }
     match &finding.failure {
         Some(failure) => say(solution.present(test, seed, failure)),
-        None => {
-            say(format!("{} passed", test.name));
-            finding
-                .notes
-                .iter()
-                .for_each(|it| say(format!("note    {}", solution.wording(test).text(&it.gist()))));
-        }
+        None => say(format!("{} passed", test.name)),
+    }
+    for note in &finding.notes {
+        say(format!("note    {}", solution.wording(test).text(&note.gist())));
     }
     written.iter().for_each(|(_, file)| say(format!("picture {}", file.display())));
     say(format!("version event hash {hash}"));

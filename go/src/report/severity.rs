@@ -37,6 +37,16 @@ impl Severity {
         }
     }
 
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            Self::Bug => "bug",
+            Self::Risk => "risk",
+            Self::FrameworkError => "error of the lab",
+            Self::Inconclusive => "inconclusive",
+            Self::LabOnly => "lab only",
+        }
+    }
+
     pub(super) fn heading(self) -> &'static str {
         match self {
             Self::Bug => "Bugs with observable harm",

@@ -1,4 +1,4 @@
-//! The end of the output: a table of the parts, and the causes of the failures.
+//! A table of the parts, the causes of the failures, and the warnings.
 
 use std::collections::BTreeMap;
 
@@ -8,10 +8,10 @@ use lab_tests::{TESTS, Test};
 
 use super::lab_only::lab_only;
 use super::severity::Severity;
-use super::tally::{Cause, FailedRun, Tally};
+use super::tally::{Cause, FailedRun, Tally, Warning};
 use super::terminal::{say, say_styled};
+use crate::cli::Cli;
 use crate::edition::Edition;
-use crate::error::PASSED;
 
 const NAMES_MAX: usize = 4;
 const FACTS_MAX: usize = 2;
@@ -22,18 +22,6 @@ pub(crate) fn print_table(tally: &Tally, edition: Edition) {
         say("\nRuns by outcome; one bug can fail many runs");
         say("part  yours    runs  passed    bugs   risks  lab only  no verdict");
         parts().filter_map(|tests| row(tally, tests, edition)).for_each(say);
-    }
-    let mut skipped = BTreeMap::<&str, Vec<&str>>::new();
-    let reason = |test: &Test| tally.tests.get(test.name)?.skipped_because.as_deref();
-    for tests in parts() {
-        for (test, why) in tests.iter().filter_map(|test| Some((test, reason(test)?))) {
-            let is_whole_part = tests.iter().all(|other| reason(other) == Some(why));
-            skipped.entry(why).or_default().push(if is_whole_part { test.part } else { test.name });
-        }
-    }
-    for (why, mut names) in skipped {
-        names.dedup();
-        say(format!("skipped {}, because {why}", names.join(", ")));
     }
 }
 
@@ -69,29 +57,26 @@ pub(crate) fn print_causes(
             say(format!("{number:2}. {}", in_brief(tally, cause, &present).join("\n    ")));
         }
     }
-    let count = |severity| causes.iter().filter(|it| it.severity == severity).count();
-    let (bugs, risks, runs) = (count(Severity::Bug), count(Severity::Risk), tally.run_count());
-    let in_runs = counted(runs, "run", "runs");
-    say(match (runs, bugs + risks) {
-        (0, _) => "result  no test was run".to_owned(),
-        (_, 0) if tally.exit_code() != PASSED => "\nresult  some runs have no verdict".to_owned(),
-        (_, 0) => {
-            format!("\nresult  no bug and no risk found in {in_runs}; --runs N tries more seeds")
-        }
-        _ => format!(
-            "\nresult  {} and {} found in {in_runs}",
-            counted(bugs, "bug", "bugs"),
-            counted(risks, "risk", "risks")
-        ),
-    });
-    let is_classic = |test: &Test| !test.part.ends_with(['X', 'R']);
-    let mut selected = TESTS.iter().filter(|test| tally.tests.contains_key(test.name));
-    if 0 < runs && tally.exit_code() == PASSED && selected.all(is_classic) {
-        say("next    these were only MIT's tests; parts 2X and 2R look for bugs that they miss");
+}
+
+/// `reword` gives a sentence Go's names.
+pub(crate) fn print_warnings(tally: &Tally, cli: &Cli, reword: impl Fn(&Test, &str) -> String) {
+    let warnings = tally.warnings();
+    if !warnings.is_empty() {
+        say_styled(format!(
+            "\n{}",
+            style("Warnings: violations that did not fail these tests").bold()
+        ));
+    }
+    for (number, Warning { note, test, seed, count }) in (1..).zip(warnings) {
+        let text = note.as_warning().unwrap_or_else(|| note.gist());
+        say(format!("{number:2}. {}", reword(test, &text)));
+        say(format!("    seen    in {}", counted(count, "run", "runs")));
+        say(format!("    replay  {}", cli.replay_command(test.name, *seed)));
     }
 }
 
-fn title(failure: &Failure) -> String {
+pub(crate) fn title(failure: &Failure) -> String {
     let rule = failure.rule().map(|rule| format!(" (rule {rule})")).unwrap_or_default();
     format!("{}{rule}", failure.symptom)
 }

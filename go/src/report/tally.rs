@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lab_record::{Failure, FailureKind, Note};
+use lab_record::{Failure, FailureKind, MinorKind, Note};
 use lab_tests::Test;
 
 use super::lab_only::lab_only;
@@ -19,6 +19,18 @@ pub(crate) struct Tally {
     pub(super) failures: BTreeMap<Way, FailedRun>,
     /// The notes that no test turns into a failure, each with a test that has it.
     pub(crate) notes: BTreeMap<String, &'static Test>,
+    /// By their kind of failure.
+    warnings: BTreeMap<FailureKind, Warning>,
+    pub(super) has_checks_off: bool,
+    pub(crate) is_interrupted: bool,
+}
+
+/// A violation that has not failed its test, with the first run that had it.
+pub(super) struct Warning {
+    pub(super) note: Note,
+    pub(super) test: &'static Test,
+    pub(super) seed: u64,
+    pub(super) count: u64,
 }
 
 /// The severity, the test, the kind, and the line of a panic or else the proven rule.
@@ -40,6 +52,12 @@ pub(crate) struct FailedRun {
     pub(crate) picture: Option<String>,
     pub(crate) failure: Failure,
     pub(super) count: u64,
+}
+
+impl FailedRun {
+    fn is_scripted(&self) -> bool {
+        self.failure.minor.as_ref().is_some_and(|minor| minor.kind == MinorKind::Scripted)
+    }
 }
 
 /// The failures that one bug can explain.
@@ -90,25 +108,27 @@ impl Tally {
         self.tests.entry(test.name).or_default().skipped_because = Some(reason.to_owned());
     }
 
-    /// Returns whether this is the first failure of its test.
-    pub(crate) fn add(&mut self, test: &'static Test, seed: u64, result: RunResult) -> bool {
+    /// Returns the run if it is the first of its test to fail in this way.
+    pub(crate) fn add(
+        &mut self,
+        test: &'static Test,
+        seed: u64,
+        result: RunResult,
+    ) -> Option<&FailedRun> {
         let finding = match result {
             RunResult::Finished(finding) => finding,
             RunResult::Skipped(reason) => {
                 self.skip(test, reason);
-                return false;
+                return None;
             }
+            RunResult::Interrupted => return None,
         };
-        let is_kept = |note: &&Note| match note {
-            Note::Runtime { rule, .. } => rule.is_none(),
-            note => matches!(note, Note::ChecksOff { .. }),
-        };
-        self.notes.extend(finding.notes.iter().filter(is_kept).map(|note| (note.gist(), test)));
+        self.add_notes(test, seed, finding.notes);
         let counts = self.tests.entry(test.name).or_default();
         counts.runs += 1;
         let Some(failure) = finding.failure else {
             counts.passed += 1;
-            return false;
+            return None;
         };
         let line = failure.facts.first().and_then(|it| it.source.clone());
         let way = (
@@ -129,8 +149,50 @@ impl Tally {
             let count = known.count + 1;
             run = FailedRun { count, ..std::cmp::min_by_key(known, run, |it| it.seed) };
         }
-        self.failures.insert(way, run);
-        counts.runs - counts.passed == 1
+        let run = &*self.failures.entry(way).or_insert(run);
+        (run.count == 1).then_some(run)
+    }
+
+    fn add_notes(&mut self, test: &'static Test, seed: u64, notes: Vec<Note>) {
+        let mut warnings = BTreeMap::new();
+        for note in notes {
+            match &note {
+                Note::Warning { violation: Some(name), .. } => {
+                    warnings.entry(FailureKind::Violation(name.clone())).or_insert(note);
+                }
+                Note::Runtime { rule: Some(rule), .. } if rule == "L4" => {
+                    warnings.entry(FailureKind::WaitUnderLock).or_insert(note);
+                }
+                Note::Runtime { .. } => {
+                    self.notes.insert(note.gist(), test);
+                }
+                Note::ChecksOff { .. } => self.has_checks_off = true,
+                _ => {}
+            }
+        }
+        for (kind, note) in warnings {
+            let mut warning = Warning { note, test, seed, count: 1 };
+            if let Some(known) = self.warnings.remove(&kind) {
+                let count = known.count + 1;
+                let first = std::cmp::min_by_key(known, warning, |it| {
+                    (is_randomized(it.test), it.test.name, it.seed)
+                });
+                warning = Warning { count, ..first };
+            }
+            self.warnings.insert(kind, warning);
+        }
+    }
+
+    /// The warnings that no failure shows as its symptom or its origin.
+    pub(super) fn warnings(&self) -> Vec<&Warning> {
+        let kinds =
+            self.failures.values().flat_map(|run| [&run.failure.kind, &run.failure.origin_kind]);
+        let shown = BTreeSet::from_iter(kinds.flatten());
+        self.warnings
+            .iter()
+            .filter(|(kind, _)| !shown.contains(kind))
+            .map(|(_, warning)| warning)
+            .collect()
     }
 
     pub(crate) fn has_only_failures(&self) -> bool {
@@ -153,14 +215,20 @@ impl Tally {
             // A randomized test takes longest to repeat.
             let found = lab_record::causes(&failures, |it| is_randomized(runs[it].test));
             causes.extend(found.into_iter().map(|cause| {
-                let example = runs[cause.example];
                 let members = Vec::from_iter(cause.members.iter().map(|it| runs[*it]));
+                let mut example = runs[cause.example];
+                if example.is_scripted() {
+                    let real = members.iter().copied().filter(|it| !it.is_scripted());
+                    example = real.min_by_key(|it| is_randomized(it.test)).unwrap_or(example);
+                }
                 let mut kinds = BTreeSet::from([&example.failure.kind]);
                 let mut other_symptoms = members.clone();
                 other_symptoms.retain(|it| kinds.insert(&it.failure.kind));
                 Cause { severity, example, members, other_symptoms }
             }));
         }
+        // Real servers may never send what scripted peers do.
+        causes.sort_by_key(|cause| (cause.severity, cause.example.is_scripted()));
         merge_same_defects(causes)
     }
 

@@ -3,15 +3,13 @@
 use std::fmt::Display;
 use std::io::{self, Write};
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
-use parking_lot::Mutex;
 
 const FRAME: Duration = Duration::from_millis(120);
 /// Without a terminal, a step gets a line if it takes this long.
 const SLOW_STEP: Duration = Duration::from_secs(3);
-const LOG_INTERVAL: Duration = Duration::from_secs(20);
 
 /// The text may quote the solution, which must not control the terminal.
 fn printable(text: impl Display) -> String {
@@ -36,7 +34,7 @@ pub(crate) fn labelled(label: &str, lines: impl IntoIterator<Item = impl Display
     format!("{label:7} {}", lines.join("\n        "))
 }
 
-fn bar(length: u64, template: &str) -> ProgressBar {
+pub(super) fn bar(length: u64, template: &str) -> ProgressBar {
     let style = ProgressStyle::with_template(template).expect("the template is valid");
     let bar = ProgressBar::new(length).with_style(style).with_finish(ProgressFinish::AndClear);
     bar.enable_steady_tick(FRAME);
@@ -57,36 +55,4 @@ pub(crate) fn during<T>(what: &str, work: impl FnOnce() -> T) -> T {
         });
     }
     work()
-}
-
-pub(crate) struct Progress {
-    bar: ProgressBar,
-    logged: Mutex<Instant>,
-}
-
-impl Progress {
-    pub(crate) fn new(run_count: u64) -> Self {
-        Self {
-            bar: bar(run_count, "{bar:24} {pos}/{len} {elapsed} {wide_msg}"),
-            logged: Mutex::new(Instant::now()),
-        }
-    }
-
-    pub(crate) fn advance(&self, test: &'static str) {
-        self.bar.inc(1);
-        self.bar.set_message(test);
-        let mut logged = self.logged.lock();
-        if self.bar.is_hidden() && LOG_INTERVAL < logged.elapsed() {
-            *logged = Instant::now();
-            remark(format!(
-                "done    {} of {} runs",
-                self.bar.position(),
-                self.bar.length().unwrap_or_default()
-            ));
-        }
-    }
-
-    pub(crate) fn interject(&self, line: String) {
-        self.bar.suspend(|| remark(line));
-    }
 }

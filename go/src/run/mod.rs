@@ -1,5 +1,6 @@
 //! Chooses the tests, and runs each in a process of its own.
 
+pub(crate) mod interrupt;
 mod plan;
 mod probe;
 mod subject;

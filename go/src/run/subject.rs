@@ -10,6 +10,7 @@ use lab_record::{
 };
 use tempfile::TempDir;
 
+use super::interrupt;
 use super::plan::NO_MESSAGES;
 use super::worker::{self, Appendix};
 use crate::adapter::Spec;
@@ -28,6 +29,8 @@ pub(crate) enum RunResult {
     Finished(Box<Finding>),
     /// The run has shown that its test does not apply.
     Skipped(&'static str),
+    /// A signal has ended the command.
+    Interrupted,
 }
 
 impl Subject {
@@ -61,7 +64,7 @@ impl Subject {
             if let (Some(order), Some(mut stdin)) = (order, child.stdin.take()) {
                 let _ = stdin.write_all(order.to_lines().as_bytes()); // its output says why it has ended
             }
-            child.wait_with_output()
+            interrupt::wait_for(child)
         };
         run().map_err(|error| Error::machine(format!("no process can be started: {error}")))
     }
@@ -93,6 +96,7 @@ impl Subject {
         let output = self.work(Some(order))?;
         let mut finding = match Record::parse(&output.stdout, order) {
             Ok(record) => record.finding,
+            Err(_) if interrupt::has_come() => return Ok(RunResult::Interrupted),
             Err(_) => Finding::not_passed(of_dead_worker(&order.test, &output)),
         };
         let appendix = Appendix::read(&output.stderr);

@@ -11,4 +11,5 @@ mod replay;
 mod reports;
 mod solution;
 mod state;
+mod summary;
 mod unfinished;

@@ -82,8 +82,16 @@ impl Solution {
         self.run_with(arguments, &[])
     }
 
-    /// Each run also checks that the user's folder stays as it was.
     pub(crate) fn run_with(&self, arguments: &str, variables: &[(&str, &str)]) -> Output {
+        self.run_by(arguments, |command| command.envs(variables.iter().copied()).output())
+    }
+
+    /// Each run also checks that the user's folder stays as it was.
+    pub(crate) fn run_by(
+        &self,
+        arguments: &str,
+        execute: impl FnOnce(&mut Command) -> std::io::Result<std::process::Output>,
+    ) -> Output {
         let home = TempDir::new().expect("a folder");
         for (name, text) in &self.files {
             let path = home.path().join("my lab/src").join(name);
@@ -91,15 +99,14 @@ impl Solution {
             fs::write(path, text).expect("a file");
         }
         let before = read_all(home.path());
-        let output = Command::new(env!("CARGO_BIN_EXE_raftlab-go"))
+        let mut command = Command::new(env!("CARGO_BIN_EXE_raftlab-go"));
+        command
             .args(["my lab", "--seed=1", "--jobs=1"])
             .args(arguments.split_whitespace())
             .current_dir(&home)
             .env("RAFTLAB_GO_SOURCES", env!("CARGO_MANIFEST_DIR"))
-            .env("RAFTLAB_GO_CACHE", env!("CARGO_TARGET_TMPDIR"))
-            .envs(variables.iter().copied())
-            .output()
-            .expect("the runner starts");
+            .env("RAFTLAB_GO_CACHE", env!("CARGO_TARGET_TMPDIR"));
+        let output = execute(&mut command).expect("the runner starts");
         assert!(read_all(home.path()) == before, "the command has changed the user's files");
         let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         Output { text, code: output.status.code() }

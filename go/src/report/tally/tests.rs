@@ -123,3 +123,22 @@ fn a_panic_among_real_servers_and_against_scripted_peers_is_listed_once() {
     };
     assert_eq!([cause_count("raft/log.go:7"), cause_count("raft/log.go:9")], [1, 2]);
 }
+
+#[test]
+fn a_risk_among_real_servers_comes_before_one_against_scripted_peers() {
+    let risk = |name: &str, breach: Breach, kind| {
+        let test = TESTS.iter().find(|test| test.name == name).expect("a test");
+        let minor = Some(Minor { kind, rules: Vec::new(), risk: String::new() });
+        let failure = Failure::new(name, Outcome::Fail, "").with_kind(breach.kind());
+        (test, 1, Failure { minor, is_safety: true, ..failure })
+    };
+    let first = |of_vouched, of_storm| {
+        let runs = [
+            risk("2X::vouched", Breach::APPLIED_UNVERIFIED, of_vouched),
+            risk("2X::storm", Breach::TWO_VOTES, of_storm),
+        ];
+        decisions(&runs).1[0].1[0].clone()
+    };
+    assert!(first(MinorKind::Scripted, MinorKind::Latent).starts_with("2X::storm"));
+    assert!(first(MinorKind::Latent, MinorKind::Scripted).starts_with("2X::vouched"));
+}

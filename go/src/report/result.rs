@@ -1,0 +1,106 @@
+//! The last lines of the output: what was found, and what was not looked at.
+
+use std::collections::BTreeMap;
+
+use lab_record::counted;
+use lab_tests::{TESTS, Test};
+
+use super::severity::Severity;
+use super::tally::{Cause, Tally};
+use super::terminal::say;
+use crate::error::PASSED;
+
+const LINE_CHARS_MAX: usize = 120;
+
+pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
+    say("");
+    print_skipped(tally);
+    let mut clauses = vec![findings(tally, causes)];
+    if tally.is_interrupted {
+        clauses.push("the command was interrupted".to_owned());
+    }
+    clauses.extend(skipped_in_brief(tally));
+    if tally.has_checks_off {
+        clauses.push("some message checks were off".to_owned());
+    }
+    let has_passed = tally.exit_code() == PASSED && !tally.is_interrupted;
+    if has_passed && clauses.len() == 1 {
+        clauses.push("--runs N tries more seeds".to_owned());
+    }
+    say(format!("result  {}", clauses.join("; ")));
+
+    let selected = || TESTS.iter().filter(|test| tally.tests.contains_key(test.name));
+    if has_passed && selected().all(|test| !test.part.ends_with(['X', 'R'])) {
+        let mut tested = selected().filter(|test| 0 < tally.tests[test.name].runs);
+        let lab = tested.next_back().map_or("2", |test| &test.part[..1]);
+        say(format!(
+            "next    these were only MIT's tests; parts {lab}X and {lab}R look for bugs that they miss"
+        ));
+    }
+}
+
+fn findings(tally: &Tally, causes: &[Cause<'_>]) -> String {
+    let count = |severity| causes.iter().filter(|it| it.severity == severity).count();
+    let bugs = counted(count(Severity::Bug), "bug", "bugs");
+    let risks = counted(count(Severity::Risk), "risk", "risks");
+    let runs = counted(tally.run_count(), "run", "runs");
+    let has_failures = 0 < count(Severity::Bug) + count(Severity::Risk);
+    if tally.run_count() == 0 {
+        "no test was run".to_owned()
+    } else if !has_failures && tally.exit_code() != PASSED {
+        "some runs have no verdict".to_owned()
+    } else if !tally.warnings().is_empty() {
+        let warnings = counted(tally.warnings().len(), "warning", "warnings");
+        format!("{bugs}, {risks} and {warnings} found in {runs}")
+    } else if has_failures {
+        format!("{bugs} and {risks} found in {runs}")
+    } else {
+        format!("no bug and no risk found in {runs}")
+    }
+}
+
+fn parts() -> impl Iterator<Item = &'static [Test]> {
+    TESTS.chunk_by(|a, b| a.part == b.part)
+}
+
+fn reason<'a>(tally: &'a Tally, test: &Test) -> Option<&'a str> {
+    tally.tests.get(test.name)?.skipped_because.as_deref()
+}
+
+fn print_skipped(tally: &Tally) {
+    let mut skipped = BTreeMap::<&str, Vec<&str>>::new();
+    for tests in parts() {
+        for test in tests {
+            let Some(why) = reason(tally, test) else { continue };
+            let is_whole_part = tests.iter().all(|other| reason(tally, other) == Some(why));
+            skipped.entry(why).or_default().push(if is_whole_part { test.part } else { test.name });
+        }
+    }
+    for (why, mut names) in skipped {
+        names.dedup();
+        let mut line = "skipped".to_owned();
+        for piece in names.iter().map(|name| format!(" {name},")).chain([format!(" because {why}")])
+        {
+            if LINE_CHARS_MAX < line.len() + piece.len() {
+                say(std::mem::replace(&mut line, " ".repeat("skipped".len())));
+            }
+            line += &piece;
+        }
+        say(line);
+    }
+}
+
+/// For example `skipped all of 2D, 8 of the 45 tests of 2X`.
+fn skipped_in_brief(tally: &Tally) -> Option<String> {
+    let mut pieces = Vec::new();
+    for tests in parts() {
+        let part = tests[0].part;
+        let count = tests.iter().filter(|test| reason(tally, test).is_some()).count();
+        if count == tests.len() {
+            pieces.push(format!("all of {part}"));
+        } else if 0 < count {
+            pieces.push(format!("{count} of the {} tests of {part}", tests.len()));
+        }
+    }
+    (!pieces.is_empty()).then(|| format!("skipped {}", pieces.join(", ")))
+}
