@@ -26,7 +26,13 @@ var hooks = map[string][]hook{
 	"runtime/chan.go":        {{"chansend", prepend("labOnChanSend(c, block)")}},
 	"runtime/select.go":      {{"selectgo", redirect("cheaprandn", "labSelectRand")}},
 	// No signal comes, and the goroutine that waits for one would spin.
-	"os/signal/signal.go": {{"Notify", prepend("if c != nil { return }")}},
+	"os/signal/signal.go":  {{"Notify", prepend("if c != nil { return }")}},
+	"encoding/gob/type.go": {{"userType", redirect("validUserType", "labUserType")}},
+	"encoding/gob/encoder.go": {
+		{"sendActualType", redirect("enc.encode", "enc.labDescribeType")},
+		{"EncodeValue", redirect("validUserType", "labUserType")},
+		{"EncodeValue", prepend("enc.labBorrowBuffer(); defer enc.labReturnBuffer()")},
+	},
 	"encoding/gob/encode.go": {
 		{"encodeArray", prepend("if enc.labEncodeSlice(b, value, op, elemIndir) { return }")},
 	},

@@ -16,7 +16,9 @@ type labFrame struct {
 	place uint32
 }
 
-var labFrames [1021]labFrame
+const labFrameBits = 11
+
+var labFrames [1 << labFrameBits]labFrame
 
 //go:wasmimport lab place
 //go:noescape
@@ -24,7 +26,8 @@ func labPlace(file unsafe.Pointer, fileLen, line uint32) uint32
 
 // labFrameAt describes the frame that has this return address.
 func labFrameAt(pc uintptr) *labFrame {
-	frame := &labFrames[pc%uintptr(len(labFrames))]
+	// Fibonacci hashing. A division would take longer than the rest of a lookup.
+	frame := &labFrames[uint64(pc)*0x9e3779b97f4a7c15>>(64-labFrameBits)]
 	if frame.pc == pc {
 		return frame
 	}

@@ -1,4 +1,4 @@
-// Memo changes a log at random, and compares gob's bytes with and without the overlay's memo.
+// Memo changes a log at random, and compares gob's bytes with and without the overlay's memo and caches.
 package main
 
 import (
@@ -25,6 +25,7 @@ type entry struct {
 
 func encode(memoMin int, values ...any) []byte {
 	gob.LabMemoMin = memoMin
+	gob.LabCaches = memoMin < math.MaxInt
 	var buffer bytes.Buffer
 	encoder := gob.NewEncoder(&buffer)
 	for _, value := range values {
@@ -38,15 +39,17 @@ func encode(memoMin int, values ...any) []byte {
 func main() {
 	gob.Register(op{})
 	gob.Register(list{})
+	gob.Register(map[int]int{})
 	random, shared := rand.New(rand.NewSource(1)), []int{0}
+	data := make([]byte, 43)
 	draw := func() entry {
 		key := fmt.Sprint(random.Intn(99))
-		commands := []any{nil, key, 7, op{key, nil}, op{key, list{}}, list{shared}}
+		commands := []any{nil, key, 7, op{key, nil}, op{key, list{}}, list{shared}, data, &op{key, data}, map[int]int{1: 1}}
 		return entry{random.Intn(3), commands[random.Intn(len(commands))], []*int{nil, nil, &shared[0]}[random.Intn(3)]}
 	}
 	entries := []entry{{}}
 	for step := range 20000 {
-		switch at := random.Intn(len(entries)); random.Intn(16) {
+		switch at := random.Intn(len(entries)); random.Intn(20) {
 		case 0:
 			entries = entries[at:]
 		case 1:
@@ -55,12 +58,28 @@ func main() {
 			entries[at] = draw()
 		case 4:
 			shared[0]++
+		case 5:
+			data[random.Intn(len(data))]++
+		case 6:
+			switch command := entries[at].Command.(type) {
+			case *op:
+				command.Key += "x"
+			case map[int]int:
+				command[1]++
+			}
 		default:
 			entries = append(entries, draw())
 		}
 		// An earlier value may have described a type already.
 		before := draw()
-		if !bytes.Equal(encode(1, before, entries), encode(math.MaxInt, before, entries)) {
+		var pointers []*entry
+		var commands []any
+		for i := range entries {
+			pointers = append(pointers, &entries[i])
+			commands = append(commands, entries[i].Command)
+		}
+		form := []any{entries, pointers, commands}[random.Intn(3)]
+		if !bytes.Equal(encode(1, before, form), encode(math.MaxInt, before, form)) {
 			log.Fatalf("the bytes differ in step %d: %v", step, entries)
 		}
 	}

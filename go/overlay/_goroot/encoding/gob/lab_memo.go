@@ -19,10 +19,18 @@ type labMemo struct {
 	// Element i is bytes[starts[i]:starts[i+1]].
 	bytes  []byte
 	starts []int
-	// The elements without bytes here. They point to something that can change, or they are the first
+	// The elements without bytes here. They have a map or an encoder of their own, or they are the first
 	// with some type in an interface, which gob may have to describe at that place.
 	volatile  []int
 	firstUses map[reflect.Type]int
+	// The memory behind the pointers and slices of the elements, in their order.
+	regions []labRegion
+}
+
+type labRegion struct {
+	element    int
+	live, copy unsafe.Pointer
+	size       uintptr
 }
 
 var labMemos = map[reflect.Type]*labMemo{}
@@ -30,8 +38,8 @@ var labMemos = map[reflect.Type]*labMemo{}
 // labEncodeSlice reports whether it has encoded value.
 func (enc *Encoder) labEncodeSlice(b *encBuffer, value reflect.Value, op encOp, elemIndir int) bool {
 	t := value.Type()
-	if t.Kind() != reflect.Slice || value.Len() < LabMemoMin || elemIndir != 0 ||
-		t.Elem().Kind() != reflect.Struct || t.Elem().Align() != 8 || t.Elem().Size() == 0 {
+	if t.Kind() != reflect.Slice || value.Len() < LabMemoMin || t.Elem().Size() == 0 ||
+		t.Elem().Kind() != reflect.Struct && t.Elem().Kind() != reflect.Pointer && t.Elem().Kind() != reflect.Interface {
 		return false
 	}
 	memo := labMemos[t]
@@ -46,16 +54,25 @@ func (enc *Encoder) labEncodeSlice(b *encBuffer, value reflect.Value, op encOp, 
 	defer enc.freeEncoderState(state)
 	state.fieldnum, state.sendZero = -1, true
 	state.encodeUint(uint64(value.Len()))
+	encodeElement := func(i int) {
+		element := value.Index(i)
+		if elemIndir > 0 {
+			if element = encIndirect(element, elemIndir); !valid(element) {
+				errorf("encodeArray: nil element")
+			}
+		}
+		op(nil, state, element)
+	}
 	written := 0
 	for _, i := range memo.volatile {
 		b.Write(memo.bytes[written:memo.starts[i]])
 		written = memo.starts[i]
-		op(nil, state, value.Index(i))
+		encodeElement(i)
 	}
 	b.Write(memo.bytes[written:])
 	for i := known; i < value.Len(); i++ {
 		start := b.Len()
-		op(nil, state, value.Index(i))
+		encodeElement(i)
 		if memo.isStable(value.Index(i), i) {
 			memo.bytes = append(memo.bytes, b.Bytes()[start:]...)
 		} else {
@@ -70,30 +87,85 @@ func (enc *Encoder) labEncodeSlice(b *encBuffer, value reflect.Value, op encOp, 
 
 // keepPrefixOf forgets the elements from the first one whose memory differs, and returns how many are left.
 func (m *labMemo) keepPrefixOf(value reflect.Value) int {
-	wordsEach := int(value.Type().Elem().Size() / 8)
-	words := min(value.Len(), m.elements.Len()) * wordsEach
-	before := unsafe.Slice((*uint64)(m.elements.UnsafePointer()), words)
-	now := unsafe.Slice((*uint64)(value.UnsafePointer()), words)
-	same := 0
-	for same < words && before[same] == now[same] {
-		same++
+	size := value.Type().Elem().Size()
+	shared := uintptr(min(value.Len(), m.elements.Len())) * size
+	count := int(labEqualPrefix(m.elements.UnsafePointer(), value.UnsafePointer(), shared) / size)
+	for i := range m.regions {
+		r := &m.regions[i]
+		if r.element >= count || labEqualPrefix(r.live, r.copy, r.size) < r.size {
+			count = min(count, r.element)
+			break
+		}
 	}
-	count := same / wordsEach
 	if count < m.elements.Len() {
 		m.elements, m.starts, m.bytes = m.elements.Slice(0, count), m.starts[:count+1], m.bytes[:m.starts[count]]
 		m.volatile = slices.DeleteFunc(m.volatile, func(i int) bool { return i >= count })
+		m.regions = slices.DeleteFunc(m.regions, func(r labRegion) bool { return r.element >= count })
 		maps.DeleteFunc(m.firstUses, func(_ reflect.Type, i int) bool { return i >= count })
 	}
 	return count
 }
 
-// isStable reports whether the memory of this part of an element decides its bytes.
+// labEqualPrefix returns the number of equal bytes at the beginning. Go's own comparison takes one byte at
+// a time in wasm.
+func labEqualPrefix(a, b unsafe.Pointer, size uintptr) (equal uintptr) {
+	for ; equal+32 <= size; equal += 32 {
+		x := (*[4]uint64)(unsafe.Add(a, equal))
+		y := (*[4]uint64)(unsafe.Add(b, equal))
+		if (x[0]^y[0])|(x[1]^y[1])|(x[2]^y[2])|(x[3]^y[3]) != 0 {
+			break
+		}
+	}
+	for equal+8 <= size && *(*uint64)(unsafe.Add(a, equal)) == *(*uint64)(unsafe.Add(b, equal)) {
+		equal += 8
+	}
+	for equal < size && *(*byte)(unsafe.Add(a, equal)) == *(*byte)(unsafe.Add(b, equal)) {
+		equal++
+	}
+	return equal
+}
+
+// watch keeps a copy of the memory behind a pointer or a slice.
+func (m *labMemo) watch(v reflect.Value, element int) {
+	size := v.Type().Elem().Size()
+	var kept reflect.Value
+	if v.Kind() == reflect.Pointer {
+		kept = reflect.New(v.Type().Elem())
+		kept.Elem().Set(v.Elem())
+	} else {
+		kept = reflect.AppendSlice(reflect.Zero(v.Type()), v)
+		size *= uintptr(v.Len())
+	}
+	m.regions = append(m.regions, labRegion{element, v.UnsafePointer(), kept.UnsafePointer(), size})
+}
+
+// isStable reports whether the memory of this part of an element decides its bytes, together with the
+// regions that it adds.
 func (m *labMemo) isStable(v reflect.Value, element int) bool {
 	switch v.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Map:
+	case reflect.Map:
 		return v.IsNil()
-	case reflect.Array:
-		return v.Type().Elem().Kind() == reflect.Uint8
+	case reflect.Pointer:
+		if v.IsNil() {
+			return true
+		}
+		m.watch(v, element)
+		return m.isStable(v.Elem(), element)
+	case reflect.Slice, reflect.Array:
+		if userType(v.Type()).externalEnc != 0 {
+			return false
+		}
+		if v.Kind() == reflect.Slice && v.Len() > 0 {
+			m.watch(v, element)
+		}
+		if v.Type().Elem().Kind() == reflect.Uint8 {
+			return true
+		}
+		for i := range v.Len() {
+			if !m.isStable(v.Index(i), element) {
+				return false
+			}
+		}
 	case reflect.Interface:
 		if v.IsNil() {
 			return true
