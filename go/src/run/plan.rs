@@ -136,6 +136,6 @@ pub(crate) fn cost(test: &Test) -> u64 {
 
 /// Whether these runs take less time than the optimising compiler would.
 pub(crate) fn is_quick(tests: &[&Test], runs: u32) -> bool {
-    const COST_OF_COMPILER: u64 = 60;
+    const COST_OF_COMPILER: u64 = 150;
     tests.iter().copied().map(cost).sum::<u64>() * u64::from(runs) <= COST_OF_COMPILER
 }
