@@ -17,8 +17,8 @@ func (s *solution) rewrite(a *api) {
 			for spec, resolved := range f.imports {
 				f.Replace(spec.Path, strconv.Quote(resolved))
 			}
-			f.Insert(f.Syntax.Name.End(), fmt.Sprintf("; import _lab %q", labPath))
-			f.Insert(f.Syntax.FileEnd, "\nvar _ _lab.Loop\n")
+			f.Insert(f.Syntax.Name.End(), fmt.Sprintf(`; import (_lab %q; _runtime "runtime")`, labPath))
+			f.Insert(f.Syntax.FileEnd, "\nvar _ _lab.Loop\nvar _ _runtime.Error\n")
 			if slices.ContainsFunc(s.uses(f.Syntax), isFrom("time", "LoadLocation")) {
 				f.Insert(f.Syntax.Name.End(), `; import _ "time/tzdata"`) // the machine's files are out of reach
 			}

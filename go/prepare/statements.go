@@ -19,17 +19,28 @@ const (
 
 // statement has the lines that a mark stands for.
 type statement struct {
-	File  string `json:"file"`
-	First int    `json:"first"`
-	Last  int    `json:"last"`
+	File     string `json:"file"`
+	First    int    `json:"first"`
+	Last     int    `json:"last"`
+	Function string `json:"function"`
 }
 
 // addStatement returns the number for the lines between two positions.
 func (s *solution) addStatement(f *file, from, to token.Pos) int {
 	first := s.fset.Position(from).Line
 	last := min(s.fset.Position(to).Line, first+linesMax-1)
-	s.statements = append(s.statements, statement{f.name, first, last})
+	s.statements = append(s.statements, statement{f.name, first, last, f.functionAt(from)})
 	return len(s.statements) - 1
+}
+
+// functionAt returns the name of the declared function around pos, or "".
+func (f *file) functionAt(pos token.Pos) string {
+	for _, function := range f.functions() {
+		if function.Pos() <= pos && pos < function.End() {
+			return function.Name.Name
+		}
+	}
+	return ""
 }
 
 // statementRewriter marks each statement when it runs, and lets the host see the server around each
@@ -89,14 +100,28 @@ func (r *statementRewriter) rewriteList(list []ast.Stmt) {
 			continue
 		}
 		if r.isPrint(s) {
+			r.showToSampler(s, r.addStatement(r.file, s.Pos(), s.Pos()))
 			continue
 		}
 		number := r.mark(s.Pos(), s.Pos(), endOfHead(s))
+		r.showToSampler(s, number)
 		if server, writes := r.fields.writtenBy(s); writes {
 			const hook = "if _lab.Inspected { _lab.%sWrite(%d, %d) }"
 			r.file.Insert(s.Pos(), fmt.Sprintf(hook+";", "Before", server, number))
 			r.file.Insert(s.End(), fmt.Sprintf(";"+hook, "After", server, number))
 		}
+	}
+}
+
+// showToSampler lets the time count for s until the next statement begins. A getter is left out, or it
+// would get the time of the call that its result goes to.
+func (r *statementRewriter) showToSampler(s ast.Stmt, number int) {
+	isFunction := func(o types.Object) bool {
+		_, is := o.(*types.Func)
+		return is
+	}
+	if _, isReturn := s.(*ast.ReturnStmt); !isReturn || slices.ContainsFunc(r.uses(s), isFunction) {
+		r.file.Insert(s.Pos(), fmt.Sprintf("_runtime.LabStatement = %d;", number+1))
 	}
 }
 

@@ -35,6 +35,10 @@ pub(crate) struct Cli {
     #[arg(long, value_name = "FILE")]
     pub(crate) fields: Option<PathBuf>,
 
+    /// Show which of your functions take the time of the slowest run, even if that is fast
+    #[arg(long, conflicts_with = "replay")]
+    pub(crate) profile: bool,
+
     /// Repeat one run, show its last events with your prints, and write its picture
     #[arg(long, requires = "seed", conflicts_with = "runs")]
     pub(crate) replay: bool,
@@ -73,14 +77,15 @@ pub(crate) struct Launcher {
 
 const EXIT_CODES: &str = "\
 Exit codes:
-  0          no bug and no risk was found; requirements of this lab alone do not count
+  0          no bug and no risk was found; warnings and requirements of this lab do not count
   1          a bug or a risk was found
   2          neither was found, but a run was inconclusive
   3          usage: a wrong folder, flag, part or mapping file
   4          no selected test applies to this solution
   5          the code does not compile, or a module is missing
   6          a replay had another event hash
-  120..124   120 no supported Go; 121 the runner does not build; 122 the machine; 124 the lab itself";
+  120..124   120 no supported Go; 121 the runner does not build; 122 the machine; 124 the lab itself
+  130        interrupted; the summary so far was printed";
 
 impl Cli {
     pub(crate) fn replay_command(&self, test: &str, seed: u64) -> String {

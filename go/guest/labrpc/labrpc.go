@@ -98,6 +98,7 @@ func Handle[A, R any](method string, handler func(A, *R)) {
 		args, reply := new(A), new(R)
 		Codec.Decode(method, codec.Args, request, reflect.TypeFor[A](), args)
 		handler(*args, reply)
+		runtime.LabStatement = 0
 		return Codec.Encode(method, codec.Reply, reply)
 	}
 }

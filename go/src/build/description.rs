@@ -40,6 +40,8 @@ pub(crate) struct Statement {
     pub(crate) file: String,
     pub(crate) first: u32,
     pub(crate) last: u32,
+    /// Empty outside a declared function.
+    pub(crate) function: String,
 }
 
 /// An RPC handler.

@@ -31,6 +31,8 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
     let mut tally = run_all(solution, &pool)?;
     tally.is_interrupted = interrupt::has_come();
     solution.skipped.iter().for_each(|(test, reason)| tally.skip(test, reason));
+    // The runs for the pictures would be the slowest.
+    let profiles = solution.profiles();
     let causes = tally.causes();
     let is_detailed =
         |it: &&Cause<'_>| it.severity == causes[0].severity && it.severity != Severity::LabOnly;
@@ -45,6 +47,7 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
     for (note, test) in &tally.notes {
         say(format!("note    {}", solution.wording(test).text(note)));
     }
+    profiles.iter().for_each(say);
     report::print_causes(&tally, &causes, |run| solution.present(run.test, run.seed, &run.failure));
     report::print_warnings(&tally, solution.cli, |test, text| solution.wording(test).text(text));
     report::print_result(&tally, &causes);
@@ -120,9 +123,9 @@ fn run_one(
     let result = progress.during(test, || {
         // A later picture would repeat all trials, and the shrinking too.
         if is_randomized(test) {
-            subject.run_with_picture(test.name, seed)
+            subject.run_with_picture(test, seed)
         } else {
-            subject.run(test.name, seed)
+            subject.run(test, seed)
         }
     })?;
     if let Some(FailedRun { failure, .. }) = tally.lock().add(test, seed, result) {
@@ -141,8 +144,7 @@ fn in_detail(solution: &Solution<'_>, run: &FailedRun) -> Result<String, Error> 
     let mut picture = run.picture.clone();
     if picture.is_none()
         && !interrupt::has_come()
-        && let RunResult::Finished(again) =
-            solution.subject(test).run_with_picture(test.name, seed)?
+        && let RunResult::Finished(again) = solution.subject(test).run_with_picture(test, seed)?
         && again.event_hash == event_hash
     {
         picture = again.picture;

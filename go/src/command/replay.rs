@@ -23,7 +23,7 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
         return skipped(reason);
     }
     let (cli, test) = (solution.cli, solution.tests[0]);
-    let finding = match solution.subject(test).run_with_picture(test.name, seed)? {
+    let finding = match solution.subject(test).run_with_picture(test, seed)? {
         RunResult::Finished(finding) => finding,
         RunResult::Skipped(reason) => return skipped(reason),
         RunResult::Interrupted => return Ok(INCONCLUSIVE),

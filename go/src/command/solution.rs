@@ -194,6 +194,22 @@ impl<'a> Solution<'a> {
         &found.expect("each test that applies has its package").1
     }
 
+    /// For the slowest run of each package so far, if it was slow or the user has asked.
+    pub(super) fn profiles(&self) -> Vec<String> {
+        let mut texts = Vec::new();
+        for (_, subject) in &self.subjects {
+            if let Some(profile) = &*subject.slowest.lock()
+                && (self.cli.profile || profile.is_slow())
+            {
+                texts.push(labelled(
+                    "slowest",
+                    profile.in_lines(&subject.spec.description.statements),
+                ));
+            }
+        }
+        texts
+    }
+
     pub(super) fn wording(&self, test: &Test) -> Wording<'_> {
         Wording(&self.subject(test).spec.mapping)
     }

@@ -3,6 +3,7 @@
 pub(crate) mod interrupt;
 mod plan;
 mod probe;
+mod profile;
 mod subject;
 pub(crate) mod worker;
 

@@ -3,15 +3,19 @@
 use std::io::{self, Write};
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
+use std::time::Instant;
 
 use lab_harness::rules::Breach;
 use lab_record::{
     Clock, Fact, FactKind, Failure, FailureKind, Finding, Note, Order, Outcome, Record,
 };
+use lab_tests::Test;
+use parking_lot::Mutex;
 use tempfile::TempDir;
 
 use super::interrupt;
 use super::plan::NO_MESSAGES;
+use super::profile::Profile;
 use super::worker::{self, Appendix};
 use crate::adapter::Spec;
 use crate::error::{Error, FRAMEWORK_ERROR, MACHINE};
@@ -22,6 +26,8 @@ const OUTPUT_LINES_MAX: usize = 12;
 /// A package under test.
 pub(crate) struct Subject {
     pub(crate) spec: Spec,
+    /// The profile of its slowest run so far.
+    pub(crate) slowest: Mutex<Option<Profile>>,
     folder: TempDir,
 }
 
@@ -36,7 +42,7 @@ pub(crate) enum RunResult {
 impl Subject {
     /// `folder` has the machine code.
     pub(crate) fn new(spec: Spec, folder: TempDir) -> Result<Self, Error> {
-        let subject = Self { spec, folder };
+        let subject = Self { spec, slowest: Mutex::default(), folder };
         let file = subject.spec_file();
         let json = serde_json::to_vec(&subject.spec).map_err(io::Error::from);
         json.and_then(|json| std::fs::write(&file, json)).map_err(Error::at(&file))?;
@@ -82,17 +88,29 @@ impl Subject {
         Ok(serde_json::from_slice(&output.stdout).unwrap_or_else(by_spelling))
     }
 
-    pub(crate) fn run(&self, test: &str, seed: u64) -> Result<RunResult, Error> {
-        self.answer(&order(test, seed))
+    pub(crate) fn run(&self, test: &'static Test, seed: u64) -> Result<RunResult, Error> {
+        self.answer(test, &order(test.name, seed))
     }
 
-    pub(crate) fn run_with_picture(&self, test: &str, seed: u64) -> Result<RunResult, Error> {
-        let mut order = order(test, seed);
+    pub(crate) fn run_with_picture(
+        &self,
+        test: &'static Test,
+        seed: u64,
+    ) -> Result<RunResult, Error> {
+        let mut order = order(test.name, seed);
         order.picture = true;
-        self.answer(&order)
+        self.answer(test, &order)
     }
 
-    fn answer(&self, order: &Order) -> Result<RunResult, Error> {
+    fn keep_if_slowest(&self, profile: Profile) {
+        let mut slowest = self.slowest.lock();
+        if slowest.as_ref().is_none_or(|known| known.time_per_trial() < profile.time_per_trial()) {
+            *slowest = Some(profile);
+        }
+    }
+
+    fn answer(&self, test: &'static Test, order: &Order) -> Result<RunResult, Error> {
+        let began = Instant::now();
         let output = self.work(Some(order))?;
         let mut finding = match Record::parse(&output.stdout, order) {
             Ok(record) => record.finding,
@@ -100,6 +118,13 @@ impl Subject {
             Err(_) => Finding::not_passed(of_dead_worker(&order.test, &output)),
         };
         let appendix = Appendix::read(&output.stderr);
+        if !appendix.samples.is_empty() {
+            self.keep_if_slowest(Profile {
+                test,
+                time: began.elapsed(),
+                samples: appendix.samples,
+            });
+        }
         let note = |words| Note::Runtime { words, occasion: String::new(), rule: None };
         finding.notes.extend(appendix.notes.into_iter().map(note));
         if let Some(failure) = &mut finding.failure {

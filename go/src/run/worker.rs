@@ -13,6 +13,7 @@ use super::probe;
 use crate::adapter::{Clerk, Program, Server};
 use crate::error::MACHINE;
 use crate::fields::infer;
+use crate::wasm::sampler::{self, Samples};
 
 /// This variable makes the process a worker. It names the file with the `Spec`.
 pub(crate) const VARIABLE: &str = "RAFTLAB_GO_WORKER";
@@ -21,6 +22,7 @@ pub(crate) const VARIABLE: &str = "RAFTLAB_GO_WORKER";
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Appendix {
     pub(super) notes: BTreeSet<String>,
+    pub(super) samples: Samples,
 }
 
 impl Appendix {
@@ -65,8 +67,9 @@ fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
     });
     // MIT's tests disconnect a server before they kill it.
     let submission = submission.with_kv::<Server, Clerk>().without_calls_after_kill();
+    sampler::start();
     let code = lab_tests::main(submission.lacking(spec.lacks().leak()));
-    let appendix = Appendix { notes: program.notes.lock().clone() };
+    let appendix = Appendix { notes: program.notes.lock().clone(), samples: sampler::samples() };
     eprintln!("\n{}", serde_json::to_string(&appendix)?);
     Ok(code)
 }

@@ -7,6 +7,7 @@ use wasmtime::{Error, Linker, Result};
 
 use super::inspection::tell_lines;
 use super::protocol::{Goroutine, Notification, Request};
+use super::sampler::Word;
 use super::state::{BOOT_NANOS, Caller, GuestMemory, State};
 
 pub(super) fn add_to(linker: &mut Linker<State>) -> Result<()> {
@@ -15,6 +16,7 @@ pub(super) fn add_to(linker: &mut Linker<State>) -> Result<()> {
             Box::new(suspend(caller, arguments))
         })?
         .func_wrap("lab", "notify", notify)?
+        .func_wrap("lab", "sample", sample)?
         .func_wrap("lab", "place", place)?
         .func_wrap("lab", "put_number", put_number)?
         .func_wrap("lab", "put_bytes", put_bytes)?
@@ -67,6 +69,12 @@ fn place(mut caller: Caller<'_>, file: u32, length: u32, line: u32) -> Result<u3
         state.places.len() - 1
     });
     Ok(position as u32 + 1)
+}
+
+fn sample(mut caller: Caller<'_>, word: u32) -> Result<()> {
+    let (mut memory, state) = GuestMemory::with_state(&mut caller);
+    state.exchange.lock().sampled = Word::of(memory.slice(word, 4)?);
+    Ok(())
 }
 
 fn unsupported(mut caller: Caller<'_>, why: u32, length: u32) -> Result<()> {

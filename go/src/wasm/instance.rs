@@ -10,6 +10,7 @@ use wasmtime::{Error, Result, Store};
 
 use super::engine::Module;
 use super::protocol::{Goroutine, Step, Values};
+use super::sampler;
 use super::state::{Environment, Exchange, State};
 
 pub(crate) struct Instance {
@@ -34,6 +35,7 @@ impl Instance {
             let mut store = Store::new(module.0.module().engine(), state);
             let instance = module.0.instantiate_async(&mut store).await?;
             store.data_mut().memory = instance.get_memory(&mut store, "memory");
+            let _before_the_store = scopeguard::guard((), |()| sampler::unwatch());
             instance.get_typed_func(&mut store, "_start")?.call_async(&mut store, ()).await
         });
         Self { main, exchange }
@@ -45,8 +47,11 @@ impl Instance {
         exchange.next = goroutine;
         exchange.input = input;
         exchange.now_nanos = now_nanos;
+        // SAFETY: `main` owns the instance, and its guard runs before that is dropped.
+        unsafe { sampler::watch(exchange.sampled) };
         drop(exchange);
         let polled = self.main.as_mut().poll(&mut Context::from_waker(Waker::noop()));
+        sampler::unwatch();
         let mut step = std::mem::take(&mut self.exchange.lock().step);
         if let Poll::Ready(result) = polled {
             step.end = Some(result.err().unwrap_or_else(|| Error::msg("the program has ended")));

@@ -5,6 +5,7 @@ mod imports;
 mod inspection;
 mod instance;
 pub(crate) mod protocol;
+pub(crate) mod sampler;
 mod state;
 mod wasi;
 

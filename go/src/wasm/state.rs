@@ -9,6 +9,7 @@ use rand::rngs::ChaCha8Rng;
 use wasmtime::{Error, Memory, Result};
 
 use super::protocol::{Goroutine, Step, Values};
+use super::sampler::Word;
 
 /// Go's runtime refuses a monotonic clock that begins at 0.
 pub(super) const BOOT_NANOS: u64 = 1_000_000_000;
@@ -33,6 +34,7 @@ pub(super) struct Exchange {
     pub(super) input: Values,
     pub(super) now_nanos: u64,
     pub(super) step: Step,
+    pub(super) sampled: Option<Word>,
 }
 
 pub(super) struct State {

@@ -56,3 +56,19 @@ fn a_failure_shows_at_once_and_an_interrupt_prints_the_summary() {
         output.says("result  1 bug").says("was interrupted").lacks("1000 runs").lacks("Errors of");
     }
 }
+
+#[test]
+fn the_profile_names_a_slow_helper_and_not_its_caller() {
+    let helper = "package raft\nimport \"crypto/md5\"\nvar block [1 << 20]byte\nfunc digest() { md5.Sum(block[:]) }";
+    let output = Solution::correct()
+        .with("raft/digest.go", helper)
+        .edit("isCurrent :=", "if len(rf.peers) == 7 { digest() }; isCurrent :=")
+        .run("many_elections --profile")
+        .passes();
+    let first = output.text.lines().skip_while(|line| !line.starts_with("slowest")).nth(1);
+    assert!(
+        first.is_some_and(|line| line.ends_with("`digest`, above all at raft/digest.go:4")),
+        "{}",
+        output.text
+    );
+}

@@ -64,6 +64,8 @@ var (
 	LabBeforeApply func()
 	// LabRequests counts the requests and spawns of all goroutines.
 	LabRequests uint32
+	// LabStatement is 1 + the number of the running statement, or 0. See src/wasm/sampler.rs.
+	LabStatement uint32
 
 	labEntry       func()
 	labEntering    bool
@@ -83,6 +85,9 @@ func labSuspend(op uint32, arg int64, goroutine, place uint32, nextTimer int64) 
 //go:wasmimport lab notify
 func labNotify(kind, goroutine, place uint32)
 
+//go:wasmimport lab sample
+func labSample(statement unsafe.Pointer)
+
 // LabStart gives the calling goroutine to the host, and so all that it starts. Each call from the
 // host runs entry in a new goroutine.
 func LabStart(entry func()) {
@@ -95,6 +100,7 @@ func LabStart(entry func()) {
 	// An endless recursion must reach Go's limit before wasmtime's, to get a traceback.
 	maxstacksize = 2 << 20
 	labEntry, labSelectState = entry, rand()
+	labSample(unsafe.Pointer(&LabStatement))
 	getg().lab.hasThread = true
 }
 
@@ -114,11 +120,14 @@ func LabRequest(op LabOp, arg int64) {
 	if op == LabRPC || op == labSleep || op == labSend {
 		gp.lab.waits++
 	}
+	statement := LabStatement
+	LabStatement = 0
 	next := labSuspend(uint32(op), arg, labID(gp), labCallerPlace(0), timeSleepUntil())
 	if next != labID(gp) {
 		labEnqueue(next)
 		gopark(nil, nil, waitReasonIOWait, traceBlockGeneric, 1)
 	}
+	LabStatement = statement
 }
 
 // LabWaits counts the calls, sleeps, sends and other waits of the calling goroutine.
@@ -174,6 +183,7 @@ func labSendKind(gp *g) int64 {
 
 //go:yeswritebarrierrec
 func labOnIdle() bool {
+	LabStatement = 0
 	report := labPending
 	labPending.op, labPending.goroutine = labIdle, 0
 	labEnqueue(labSuspend(uint32(report.op), report.arg, report.goroutine, report.place, timeSleepUntil()))
