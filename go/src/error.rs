@@ -37,7 +37,7 @@ impl Error {
     }
 
     pub(crate) fn toolchain(facts: String) -> Self {
-        let remedy = "the same command with Go 1.22 to 1.26 on the PATH; see https://go.dev/dl";
+        let remedy = "the same command with Go 1.22 to 1.27 on the PATH; see https://go.dev/dl";
         Self { label: "toolchain", facts, remedy: remedy.to_owned(), code: NO_TOOLCHAIN }
     }
 

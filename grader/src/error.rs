@@ -56,7 +56,7 @@ pub(crate) enum GradeError {
     NoToolchain { source: io::Error },
     #[error(
         "error[toolchain]: `go` cannot be started: {source}\n\
-         run     the same command with Go 1.22 to 1.26 on the PATH; see https://go.dev/dl\n\
+         run     the same command with Go 1.22 to 1.27 on the PATH; see https://go.dev/dl\n\
          means   no test was run; exit code 120"
     )]
     NoGo { source: io::Error },

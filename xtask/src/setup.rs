@@ -55,6 +55,7 @@ pub(crate) enum Tool {
 pub(crate) const ACTIONLINT: Tool = Tool::Conda("actionlint");
 pub(crate) const NEXTEST: Tool = Tool::Conda("cargo-nextest");
 pub(crate) const OLDEST_GO: Tool = Tool::Go("1.22");
+/// The newest one on conda-forge, which can be behind the newest that the runner supports.
 pub(crate) const NEWEST_GO: Tool = Tool::Go("1.26");
 pub(crate) const PERF: Tool = Tool::Program("perf", "linux-perf");
 pub(crate) const TIME: Tool = Tool::Program("time", "time");

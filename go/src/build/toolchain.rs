@@ -10,7 +10,7 @@ use crate::error::Error;
 
 /// The releases, as 1.N, whose runtimes the overlay is known to fit.
 const OLDEST: u32 = 22;
-const NEWEST: u32 = 26;
+const NEWEST: u32 = 27;
 
 /// The user's settings must neither change the build, nor let it download anything.
 const SETTINGS: [(&str, &str); 8] = [

@@ -89,9 +89,13 @@ fn log_files_and_listeners_reach_nothing() {
 fn go_mod_decides_about_loop_variables_and_timers() {
     let check = "package raft\nimport \"time\"\nfunc init() { var all []*int; for i := 0; i < 2; i++ { all = append(all, &i) }\n\
         println(\"shared\", all[0] == all[1], cap(time.NewTimer(1).C)) }";
-    for (line, expected) in [("go 1.15", "shared true 1"), ("go 1.24.1", "shared false 0")] {
+    for (line, is_old) in [("go 1.15", true), ("go 1.24.1", false)] {
         let solution = Solution::correct().with("raft/check.go", check).edit("go 1.15", line);
-        solution.run("initial_election --replay --all").passes().says(expected);
+        let output = solution.run("initial_election --replay --all").passes();
+        // From Go 1.27 on, no go.mod brings the old timers back.
+        let release = output.after("found").rsplit(' ').next();
+        let capacity = u8::from(is_old && release < Some("go1.27"));
+        output.says(&format!("shared {is_old} {capacity}"));
     }
 }
 
