@@ -25,7 +25,7 @@ jobs:
       # The cache turns incremental builds off. The students' crates need them, as they do for users.
       - run: env -u CARGO_INCREMENTAL .ci/run ${{ matrix.job }}
       - if: matrix.job == 'manual'
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: manual
           path: target/book/html

@@ -1,6 +1,7 @@
 //! Builds the runner for Go solutions, and hands the command line to it.
 //!
 //! The runner is the workspace `go/`. It needs wasmtime, so only this command builds it, and hand-outs lack it.
+//! A release archive has it built already.
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
@@ -14,6 +15,7 @@ use cargo_metadata::Message;
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::installed;
+use crate::lab::version::VERSION;
 use crate::support::print::{self, remark};
 
 pub(crate) fn run(workspace: &Path, words: &[OsString]) -> Result<u8, GradeError> {
@@ -41,10 +43,22 @@ pub(crate) fn run(workspace: &Path, words: &[OsString]) -> Result<u8, GradeError
     let go = Command::new("go").arg("version").env("GOTOOLCHAIN", "local").output();
     go.map_err(|source| GradeError::NoGo { source })?;
 
-    let mut runner = Command::new(build(&sources)?);
+    let program = match prebuilt() {
+        Some(program) => program,
+        None => build(&sources)?,
+    };
+    let mut runner = Command::new(program);
     runner.args(words).env("RAFTLAB_GO_COMMAND", installed::command());
     runner.env("RAFTLAB_GO_SOURCES", sources).env("RAFTLAB_GO_CACHE", workspace.join("target/go"));
     Err(GradeError::NoProcess(runner.exec()))
+}
+
+/// The runner next to an installed program. Its name has the version, because it must fit the Go sources
+/// that this program carries.
+fn prebuilt() -> Option<PathBuf> {
+    let own = env::current_exe().and_then(fs::canonicalize).ok()?;
+    let runner = own.with_file_name(format!("raftlab-go-{VERSION}"));
+    (installed::is_installed() && runner.is_file()).then_some(runner)
 }
 
 fn build(sources: &Path) -> Result<PathBuf, GradeError> {
@@ -58,7 +72,12 @@ fn build(sources: &Path) -> Result<PathBuf, GradeError> {
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
-        .map_err(|source| GradeError::NoToolchain { source })?;
+        .map_err(|source| {
+            if installed::is_installed() {
+                remark!("note    Go solutions need no Rust if raftlab-go-{VERSION} from the release archive is next to raftlab");
+            }
+            GradeError::NoToolchain { source }
+        })?;
     let progress = BufReader::new(cargo.stderr.take().expect("it is piped"));
     let shown = thread::Builder::new().spawn(move || show_progress(progress, &target));
     let output = cargo.wait_with_output().map_err(GradeError::NoProcess)?;

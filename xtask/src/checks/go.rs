@@ -9,7 +9,7 @@ use xshell::{Shell, cmd};
 use crate::setup::{NEWEST_GO, OLDEST_GO, Tool};
 use crate::shell::{self, ExitCodes, find, root};
 
-const SOLUTION: &str = "go/tests/fixtures/src";
+pub(super) const SOLUTION: &str = "go/tests/fixtures/src";
 
 /// A copy of `sh` that finds this release of Go.
 pub(crate) fn with_go(sh: &Shell, go: Tool) -> Result<Shell> {
@@ -60,10 +60,22 @@ pub(crate) fn try_command(sh: &Shell, grader: &Path) -> Result<()> {
     Ok(())
 }
 
-pub(crate) fn runner(sh: &Shell) -> Result<()> {
-    let sh = shell::at(&with_go(sh, NEWEST_GO)?, "go");
+/// The folder in which `./grade.sh go` builds the runner.
+fn target_folder(sh: &Shell) -> Result<PathBuf> {
     let in_home = || Some(env::home_dir()?.join(".cache"));
     let cache = sh.var_os("XDG_CACHE_HOME").map(PathBuf::from).or_else(in_home);
-    sh.set_var("CARGO_TARGET_DIR", cache.context("there is no home folder")?.join("raftlab/go"));
-    Ok(cmd!(sh, "cargo test --release --locked").run()?)
+    Ok(cache.context("there is no home folder")?.join("raftlab/go"))
+}
+
+pub(crate) fn build_runner(sh: &Shell) -> Result<PathBuf> {
+    let sh = shell::at(sh, "go");
+    let target = target_folder(&sh)?;
+    cmd!(sh, "cargo build --release --locked --target-dir {target}").run()?;
+    Ok(target.join("release/raftlab-go"))
+}
+
+pub(crate) fn runner(sh: &Shell) -> Result<()> {
+    let sh = shell::at(&with_go(sh, NEWEST_GO)?, "go");
+    let target = target_folder(&sh)?;
+    Ok(cmd!(sh, "cargo test --release --locked --target-dir {target}").run()?)
 }

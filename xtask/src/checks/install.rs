@@ -28,6 +28,25 @@ impl Outside {
         Ok(Outside { sh, url: format!("file://{}/lab.git", folder.path().display()), folder })
     }
 
+    /// The unpacked archive must test a Go solution without Rust, also through a link.
+    fn try_with_only_go(&self) -> Result<()> {
+        let sh = &self.sh;
+        let folder = self.folder.path();
+        let bin = sh.create_dir("home/bin")?;
+        let go = NEWEST_GO.prefix().join("bin/go");
+        let solution = root().join(go::SOLUTION);
+        cmd!(sh, "ln -s {go} {folder}/raftlab {bin}").run()?;
+        cmd!(sh, "cp -r {solution} home/course").run()?;
+        let command =
+            || cmd!(sh, "env -i HOME={folder}/home PATH={bin} raftlab go home/course 2A 3A::basic");
+        let output = command().read_expecting(&[0])?;
+        println!("{}", find("^result  no bug and no risk found in 4 runs", &output)?);
+
+        // A copy has no runner next to it, and there is no cargo to build one.
+        cmd!(sh, "cp --remove-destination raftlab {bin}").run()?;
+        command().read_expecting(&[120]).map(drop)
+    }
+
     /// The program must work in an empty folder, and leave nothing else there.
     fn try_program(&self, program: impl AsRef<Path>) -> Result<()> {
         let (project, folder) = (root(), self.folder.path());
@@ -71,6 +90,7 @@ pub(crate) fn program(sh: &Shell) -> Result<()> {
 pub(crate) fn archive(sh: &Shell) -> Result<()> {
     let (archive, outside) = (build_archive(sh)?, Outside::new(sh)?);
     cmd!(outside.sh, "tar xzf {archive} --strip-components=1").run()?;
+    outside.try_with_only_go()?;
     outside.try_program("raftlab")
 }
 
@@ -84,6 +104,8 @@ pub(crate) fn build_archive(sh: &Shell) -> Result<PathBuf> {
     let folder = sh.create_dir(stage.join(&name))?;
     let texts = ["CHANGELOG.md", "LICENSE-APACHE", "LICENSE-MIT", "README.md", "docs", "recipes"];
     cmd!(sh, "cp -r {stage}/bin/raftlab {texts...} {folder}").run()?;
+    let runner = folder.join(concat!("raftlab-go-", env!("CARGO_PKG_VERSION")));
+    sh.copy_file(go::build_runner(sh)?, runner)?;
     sh.write_file(folder.join(GUIDE_FILE), guide(&Catalogue::read(&root())?))?;
     let archive = root().join(format!("target/{name}.tar.gz"));
     cmd!(sh, "tar czf {archive} -C {stage} {name}").run()?;

@@ -47,7 +47,7 @@ pub(super) const STEPS: &[Step] = &[
     ),
     check("compatibility::lab5", "its solution of lab 5 gets all points", compatibility::lab5),
     check("install::program", "cargo install --git, then a grading", install::program),
-    check("install::archive", "the same with the release archive", install::archive),
+    check("install::archive", "the same with the archive, and Go without Rust", install::archive),
     check("install::adapter", "the battery as a git dependency", install::adapter),
     check("install::package", "cargo package", install::package),
     check("platforms::macos", "type check, link, and the bans on Mach-O", platforms::macos),
