@@ -8,6 +8,7 @@ import (
 	"encoding"
 	"encoding/gob"
 	"reflect"
+	"slices"
 )
 
 // Side tells a request from its reply.
@@ -60,12 +61,15 @@ type plan struct {
 	label string
 	// Its position in its struct.
 	index     int
+	offset    uintptr
 	fields    []*plan
 	key, elem *plan
 	// The booleans that the battery reads in place of the status codes of a struct.
 	flags []*plan
 	// Whether the battery reads this field.
 	isMapped bool
+	// Whether it is a struct with only fields of the types int, int64 and any, as most entries are.
+	isFlat bool
 }
 
 // Kinds that package reflect does not have.
@@ -158,6 +162,7 @@ func (c *Codec) newPlan(t reflect.Type, path string, outer []*plan) *plan {
 			if f := t.Field(i); isSent(f) {
 				field := c.newPlan(f.Type, path+"."+f.Name, outer)
 				field.Field, field.index = c.Field(path+"."+f.Name), i
+				field.offset = f.Offset
 				if field.Codes != nil {
 					p.flags = append(p.flags, &plan{Field: field.Field, index: i})
 					field.Field = Field{}
@@ -170,6 +175,7 @@ func (c *Codec) newPlan(t reflect.Type, path string, outer []*plan) *plan {
 				p.fields = append(p.fields, field)
 			}
 		}
+		p.isFlat = p.flags == nil && !slices.ContainsFunc(p.fields, needsReflection)
 		if t.NumField() > 0 && len(p.fields) == 0 {
 			panic("gob: type " + t.String() + " has no exported fields")
 		}
@@ -177,6 +183,10 @@ func (c *Codec) newPlan(t reflect.Type, path string, outer []*plan) *plan {
 		panic("gob: cannot encode type " + t.String())
 	}
 	return p
+}
+
+func needsReflection(field *plan) bool {
+	return field.typ != reflect.TypeFor[any]() && (field.kind != reflect.Int || field.typ.Size() != 8)
 }
 
 func isSent(field reflect.StructField) bool {

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"unsafe"
 )
 
 // The battery compares commands as bytes. This prefix tells those of other types from strings.
@@ -41,6 +42,9 @@ func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
 		return c.encodeInterface(out, v.Interface())
 	case reflect.Slice, reflect.Array:
 		out = appendLength(out, v.Len(), markFixArray, markArray32)
+		if p.kind == reflect.Slice && p.elem.isFlat {
+			return c.encodeFlat(out, p.elem, v)
+		}
 		for i := range v.Len() {
 			out = c.encode(out, p.elem, v.Index(i))
 		}
@@ -59,6 +63,26 @@ func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
 		return out
 	}
 	panic("gob: cannot encode type " + p.typ.String())
+}
+
+// encodeFlat reads the elements of a slice without reflection. A leader sends its whole log to a lost
+// follower again and again, which can be most of a run.
+func (c *Codec) encodeFlat(out []byte, element *plan, slice reflect.Value) []byte {
+	first := slice.UnsafePointer()
+	size := element.typ.Size()
+	for i := range uintptr(slice.Len()) {
+		out = appendLength(out, len(element.fields), markFixMap, markMap32)
+		for _, field := range element.fields {
+			out = append(out, field.label...)
+			value := unsafe.Add(first, i*size+field.offset)
+			if field.kind == reflect.Int {
+				out = appendInt(out, *(*int64)(value)+field.Offset)
+			} else {
+				out = c.encodeInterface(out, *(*any)(value))
+			}
+		}
+	}
+	return out
 }
 
 // codeText calls no String method of the solution, as fmt would.

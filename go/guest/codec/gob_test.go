@@ -13,7 +13,12 @@ import (
 type (
 	private struct{ term int }
 	label   string
-	tree    struct {
+	entry   struct {
+		Term    int
+		skipped bool
+		Command any
+	}
+	tree struct {
 		Value    *int
 		Children []tree
 		Next     *tree
@@ -29,7 +34,7 @@ func typesOf(values ...any) (types []reflect.Type) {
 
 var (
 	keyTypes  = typesOf(0, int8(0), int64(0), uint8(0), uint64(0), false, "", label(""), [2]int{})
-	leafTypes = append(typesOf(0, false, "", float32(0), 0.0, 0i, []byte{}, time.Time{}, struct{}{}, tree{}),
+	leafTypes = append(typesOf(0, false, "", float32(0), 0.0, 0i, []byte{}, time.Time{}, struct{}{}, tree{}, []entry{}),
 		reflect.TypeFor[any](), reflect.TypeFor[any]())
 	// gob refuses these in some places.
 	oddTypes        = typesOf(private{}, make(chan int), func() {})
