@@ -126,6 +126,12 @@ impl Evidence<'_> {
     fn candidates(&self, rpc: Rpc, taken: &BTreeMap<Role, Source>) -> BTreeMap<Role, Vec<String>> {
         let mut candidates = BTreeMap::<Role, Vec<String>>::new();
         for &role in rpc.roles().iter().filter(|role| !taken.contains_key(role)) {
+            // If no list has begun with a command, its elements are not the paper's entries.
+            let has_entry = |sample: &&Sample| self.run.first_entry(sample, self.method).is_some();
+            if role == Role::EntryTerm && 0 < self.run.rounds && !self.samples.iter().any(has_entry)
+            {
+                continue;
+            }
             // A boolean may be negated.
             let may_fit = |field: &&Field| {
                 field.kind == FieldKind::Boolean

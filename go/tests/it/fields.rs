@@ -210,3 +210,15 @@ fn without_a_field_to_name_the_file_is_not_recommended_and_votes_are_still_teste
         .says("skipped 2X::vouched")
         .lacks("raftlab-fields.toml");
 }
+
+#[test]
+fn the_file_is_not_recommended_for_entries_behind_a_dummy() {
+    obscure()
+        .edit("[]Entry(nil)", "[]Entry{{}}")
+        .edit("args.Batch", "args.Batch[1:]")
+        .run("rejoin")
+        .passes()
+        .says("entry_term")
+        .lacks("entry_term (perhaps")
+        .lacks("raftlab-fields.toml");
+}
