@@ -7,7 +7,7 @@ use clap::Parser;
 
 /// Tests an unchanged Go solution of MIT's lab in deterministic simulation.
 ///
-/// It tests Raft of the editions 2020 to 2026, and kvraft up to 2024. It needs Go 1.22 to 1.27, and never
+/// It tests Raft of the editions 2017 to 2026, and kvraft up to 2024. It needs Go 1.22 to 1.27, and never
 /// writes into FOLDER. docs/go.md has the details.
 #[derive(Debug, Parser)]
 #[command(override_usage = "./grade.sh go [OPTIONS] <FOLDER> [PART]...", verbatim_doc_comment, after_help = EXIT_CODES)]
