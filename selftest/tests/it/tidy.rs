@@ -4,8 +4,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The only places that may have `unsafe` code. Each block needs a reason.
-const UNSAFE_ALLOWED: [&str; 10] = [
+const UNSAFE_ALLOWED: [&str; 12] = [
     "go/src/wasm/engine.rs",
+    // The profiler reads one word of a guest while that runs, which wasmtime has no safe call for.
+    "go/src/wasm/instance.rs",
+    "go/src/wasm/sampler.rs",
     "labgob/src/byte.rs",
     "labrt/host/src/dispatch.rs",
     "labrt/host/src/engine/",
