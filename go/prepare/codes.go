@@ -15,23 +15,26 @@ type code struct {
 	Name string `json:"name"`
 	// An int64 or a string.
 	Value any `json:"value"`
+	// The conditions and cases that test for it, by their positions. Codes with the same ones mean the same.
+	Tests []token.Pos `json:"tests,omitempty"`
 }
 
 // codesOf returns the constants that the solution assigns to a field or compares it with. Then come
 // those that are declared together with them, and those of the field's own type.
 func (s *solution) codesOf(field *types.Var) (codes []code) {
+	tests := s.testsOf(field)
 	add := func(name string, value constant.Value) {
-		found := code{name, constant.Val(value)}
-		switch found.Value.(type) {
+		isKnown := slices.ContainsFunc(codes, func(known code) bool { return known.Name == name })
+		switch value := constant.Val(value).(type) {
 		case int64, string:
-			if !slices.Contains(codes, found) {
-				codes = append(codes, found)
+			if !isKnown {
+				codes = append(codes, code{name, value, tests[value]})
 			}
 		}
 	}
 	isUsed := map[types.Object]bool{}
 	for _, f := range s.allFiles() {
-		for _, expression := range s.valuesOf(field, f) {
+		for _, expression := range s.valuesOf(field, f.Syntax) {
 			value := s.info.Types[expression].Value
 			if named, isNamed := s.objectOf(expression).(*types.Const); isNamed {
 				isUsed[named] = true
@@ -54,14 +57,52 @@ func (s *solution) codesOf(field *types.Var) (codes []code) {
 	return codes
 }
 
-// valuesOf returns the expressions that a file assigns to a field, or tests it for.
-func (s *solution) valuesOf(field *types.Var, f *file) (values []ast.Expr) {
+// testsOf returns the Tests of each value of a field.
+func (s *solution) testsOf(field *types.Var) map[any][]token.Pos {
+	tests := map[any][]token.Pos{}
+	add := func(test ast.Node, expressions []ast.Expr) {
+		for _, expression := range expressions {
+			if value := s.info.Types[expression].Value; value != nil {
+				tests[constant.Val(value)] = append(tests[constant.Val(value)], test.Pos())
+			}
+		}
+	}
+	for _, f := range s.allFiles() {
+		ast.Inspect(f.Syntax, func(node ast.Node) bool {
+			switch node := node.(type) {
+			case *ast.BinaryExpr:
+				add(node, s.valuesOf(field, node))
+				return false
+			case *ast.SwitchStmt:
+				if s.isField(node.Tag, field) {
+					for _, clause := range node.Body.List {
+						add(clause, clause.(*ast.CaseClause).List)
+					}
+				}
+			}
+			return true
+		})
+	}
+	return tests
+}
+
+// isField also accepts any other variable of the field's own type, such as the receiver of `isOK()`.
+func (s *solution) isField(expression ast.Expr, field *types.Var) bool {
+	variable, isVariable := s.objectOf(expression).(*types.Var)
+	if !isVariable || variable.IsField() {
+		return variable == field
+	}
+	return named(field.Type()) != nil && types.Identical(variable.Type(), field.Type())
+}
+
+// valuesOf returns the expressions that the code in root assigns to a field, or tests it for.
+func (s *solution) valuesOf(field *types.Var, root ast.Node) (values []ast.Expr) {
 	pair := func(left ast.Expr, right ...ast.Expr) {
-		if s.objectOf(left) == field {
+		if s.isField(left, field) {
 			values = append(values, right...)
 		}
 	}
-	ast.Inspect(f.Syntax, func(node ast.Node) bool {
+	ast.Inspect(root, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.AssignStmt:
 			for i, value := range node.Rhs {

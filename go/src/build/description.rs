@@ -70,6 +70,9 @@ pub(crate) struct Field {
 pub(crate) struct Code {
     pub(crate) name: String,
     pub(crate) value: CodeValue,
+    /// Identifies the conditions and cases that test for it.
+    #[serde(default)]
+    pub(crate) tests: Vec<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

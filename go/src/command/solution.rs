@@ -103,6 +103,7 @@ impl<'a> Solution<'a> {
             .fields
             .clone()
             .or(Some(description.root.join(FILE_NAME)).filter(|it| it.exists()));
+        let inferred = mapping.clone();
         if let Some(file) = &file {
             let text = fs::read_to_string(file).map_err(|error| error.to_string());
             text.and_then(|text| mapping.correct(&text, &description.methods)).map_err(|why| {
@@ -113,7 +114,18 @@ impl<'a> Solution<'a> {
             })?;
         }
         let mut lines = mapping.in_lines();
+        if file.is_none() && mapping.has_status_codes() {
+            lines.push(format!(
+                "any other code counts as a refusal; if one means yes, add it in {FILE_NAME}"
+            ));
+        }
         lines.extend(file.map(|it| format!("with the corrections in {}", it.display())));
+        lines.extend(
+            inferred
+                .replaced_in(&mapping)
+                .iter()
+                .map(|it| format!("the file overrides what the runner has inferred: {it}")),
+        );
         lines.push(if mapping.is_complete() {
             "all message checks are on".to_owned()
         } else if !mapping.can_be_corrected() {

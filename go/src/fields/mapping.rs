@@ -115,6 +115,27 @@ impl Mapping {
             && self.0.values().all(MethodMapping::is_readable)
     }
 
+    pub(crate) fn has_status_codes(&self) -> bool {
+        self.0.values().flat_map(|it| it.fields.values()).any(|source| !source.codes.is_empty())
+    }
+
+    /// The roles that mean something else in `corrected`, each as in the mapping file.
+    pub(crate) fn replaced_in(&self, corrected: &Self) -> Vec<String> {
+        let mut replaced = Vec::new();
+        for (name, method) in &self.0 {
+            for (role, source) in &method.fields {
+                let other = corrected.0.get(name).and_then(|it| it.fields.get(role));
+                if other.is_some_and(|other| other != source) {
+                    replaced.push(format!(
+                        "[{name}] {role} = {}",
+                        toml::Value::from(source.to_string())
+                    ));
+                }
+            }
+        }
+        replaced
+    }
+
     /// Whether the mapping file could make one more message readable.
     pub(crate) fn can_be_corrected(&self) -> bool {
         self.0

@@ -36,7 +36,7 @@ pub(super) fn infer(
             None => continue,
         };
     }
-    if accepting.is_empty() || refusing.is_empty() || !accepting.is_disjoint(&refusing) {
+    if accepting.is_empty() || !accepting.is_disjoint(&refusing) {
         return None;
     }
     // A number that is no constant is an index or a term. A text may just explain a refusal.
@@ -45,8 +45,34 @@ pub(super) fn infer(
     }
     // A heartbeat, or an entry that the follower has already, may get a code of its own.
     accepting.extend(of_duplicates.difference(&refusing).cloned());
-    let codes = accepting.iter().map(|value| code_for(value, field)).collect::<Option<_>>()?;
+    let mut codes: Vec<Code> =
+        accepting.iter().map(|value| code_for(value, field)).collect::<Option<_>>()?;
+    // A bug may have ended the run before any refusal. Then only names are left.
+    if refusing.is_empty() && !codes.iter().all(is_named_like_yes) {
+        return None;
+    }
+    add_equivalents(&mut codes, field, &refusing);
     Some(Source { codes, ..Source::plain(&field.path) })
+}
+
+fn is_named_like_yes(code: &Code) -> bool {
+    let name = code.name.to_lowercase();
+    ["ok", "succe", "accept", "grant", "matched"].iter().any(|word| name.contains(word))
+}
+
+/// Adds the rare codes that the solution treats like one of the `accepting` ones.
+fn add_equivalents(accepting: &mut Vec<Code>, field: &Field, refusing: &BTreeSet<CodeValue>) {
+    if field.codes.iter().all(|code| code.tests.is_empty()) {
+        return;
+    }
+    let refusing = Vec::from_iter(refusing.iter().filter_map(|value| code_for(value, field)));
+    for code in &field.codes {
+        let is_alike = |other: &Code| other.tests == code.tests;
+        let is_new = accepting.iter().all(|known| known.value != code.value);
+        if is_new && accepting.iter().any(is_alike) && !refusing.iter().any(is_alike) {
+            accepting.push(code.clone());
+        }
+    }
 }
 
 fn value_in(sample: &Sample, field: &Field) -> Option<CodeValue> {
@@ -68,7 +94,7 @@ fn literal(text: &str, field: &Field) -> Option<Code> {
         FieldKind::Integer => CodeValue::Integer(text.parse().ok()?),
         _ => CodeValue::Text(serde_json::from_str(text).ok()?),
     };
-    Some(Code { name: text.to_owned(), value })
+    Some(Code { name: text.to_owned(), value, tests: Vec::new() })
 }
 
 /// Reads `Status == A || Status == B`, or `Status != C && Status != D`.
@@ -81,6 +107,9 @@ pub(super) fn parse(role: Role, expression: &str, method: &Method) -> Result<Sou
     let wrong_form =
         "write `Field == A`, `Field == A || Field == B`, or `Field != A && Field != B`";
     let name = expression.split_once(operator).ok_or(wrong_form)?.0.trim();
+    if name.contains('(') {
+        return Err(wrong_form.to_owned());
+    }
     let path = format!("{}.{name}", role.side());
     let Some(field) = candidates(role, method).find(|it| it.path == path) else {
         let names = candidates(role, method).map(|it| Source::plain(&it.path).to_string());
@@ -89,7 +118,7 @@ pub(super) fn parse(role: Role, expression: &str, method: &Method) -> Result<Sou
     let mut codes = Vec::new();
     for comparison in expression.split(connective) {
         let (left, right) = comparison.split_once(operator).ok_or(wrong_form)?;
-        if left.trim() != name {
+        if left.trim() != name || right.contains(['|', '&']) {
             return Err(wrong_form.to_owned());
         }
         codes.push(parse_code(right.trim(), field)?);

@@ -18,8 +18,11 @@ fn methods() -> Vec<Method> {
     ];
     let field = |(path, kind): (&str, _)| Field { path: path.to_owned(), kind, codes: Vec::new() };
     let mut fields = fields.map(field).to_vec();
-    let code =
-        |name: &str| Code { name: name.to_owned(), value: CodeValue::Text(name.to_lowercase()) };
+    let code = |name: &str| Code {
+        name: name.to_owned(),
+        value: CodeValue::Text(name.to_lowercase()),
+        tests: Vec::new(),
+    };
     fields.push(Field { codes: vec![code("OK"), code("Stale")], ..field(("reply.Err", Text)) });
     vec![Method {
         service: "Raft".into(),
@@ -65,6 +68,8 @@ fn a_wrong_file_is_refused_with_the_cause() {
         ("AppendEntries.success = 'Code == OK'", "of the reply are: Term, Err"),
         ("AppendEntries.success = 'Err = OK'", "write `Field == A`"),
         ("AppendEntries.success = 'Err == OK || Term == 1'", "write `Field == A`"),
+        ("AppendEntries.success = '(Err == OK)'", "write `Field == A`"),
+        ("AppendEntries.success = 'Err != OK || Err != Stale'", "write `Field == A`"),
         ("AppendEntries.success = 'Err'", "compare a status code"),
         ("AppendEntries.term = 'Term == 1'", "only success and"),
         ("AppendEntries.term = '!Term'", "only a boolean"),

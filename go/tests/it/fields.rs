@@ -180,7 +180,10 @@ fn the_file_compares_with_a_known_constant() {
         let file = format!("AppendEntries.success = '{expression}'");
         with_status_codes().with("raftlab-fields.toml", &file).run("conflicts")
     };
-    run("Status != refused").passes().lacks("skipped");
+    run("Status != refused")
+        .passes()
+        .says("overrides what the runner has inferred")
+        .lacks("skipped");
     run("Status == fine").exits(3).says("the known ones are: refused, stored, alive");
 }
 
@@ -221,4 +224,26 @@ fn the_file_is_not_recommended_for_entries_behind_a_dummy() {
         .says("entry_term")
         .lacks("entry_term (perhaps")
         .lacks("raftlab-fields.toml");
+}
+
+#[test]
+fn a_rare_code_means_what_the_leader_takes_it_for() {
+    with_status_codes()
+        .edit("stored; alive", "stored; alive; replaced; mismatch")
+        .edit("reply.Status != refused", "s := reply.Status; s == stored || s == alive || s == replaced")
+        .edit("accepting(len(args.Entries))", "accepting(len(args.Entries)); if prev >= rf.base && prev < rf.lastIndex() && rf.termAt(prev+1) < args.Term { reply.Status = replaced }")
+        .edit("\t\treply.ConflictTerm, reply", "reply.Status = mismatch; reply.ConflictTerm, reply")
+        .run("conflicts")
+        .passes()
+        .says(r#"Status == alive || Status == replaced""#);
+}
+
+#[test]
+fn a_bug_does_not_hide_the_status_codes() {
+    let careless = with_status_codes().edit("isUpToDate := ", "isUpToDate := true || ");
+    careless.run("up_to_date").exits(1).says("E6").lacks("skipped");
+    let panicking = with_status_codes()
+        .edit("stored", "accepted")
+        .edit("isCurrent :=", "if args.PrevLogIndex > 8 { panic(1) }; isCurrent :=");
+    panicking.run("basic_agree").says(r#"success = "Status == accepted || Status == alive""#);
 }
