@@ -3,6 +3,7 @@ package main
 import (
 	"go/ast"
 	"go/constant"
+	"go/token"
 	"go/types"
 	"maps"
 	"path/filepath"
@@ -104,7 +105,7 @@ func (s *solution) unwritten(a *api) map[string]string {
 		if function == nil || paramsOf(function).Len() == 0 {
 			return false
 		}
-		return !slices.Contains(inRaft, types.Object(paramsOf(function).At(paramsOf(function).Len()-1)))
+		return !s.worksWith(function, paramsOf(function).At(paramsOf(function).Len()-1))
 	}
 	isSave := func(o types.Object) bool {
 		return slices.ContainsFunc(a.saves, func(save *types.Func) bool { return save.Name() == o.Name() })
@@ -131,6 +132,31 @@ func (s *solution) unwritten(a *api) map[string]string {
 		parts["3B"] = "the service does not use snapshots"
 	}
 	return parts
+}
+
+// worksWith reports whether a function does more with a parameter than to print it, or to assign it to _.
+func (s *solution) worksWith(function *types.Func, parameter types.Object) bool {
+	_, decl := s.declaration(function)
+	if decl == nil {
+		return true
+	}
+	isNamed := func(target ast.Expr) bool { return types.ExprString(target) != "_" }
+	for _, statement := range decl.Body.List {
+		assignment, isAssignment := statement.(*ast.AssignStmt)
+		discards := isAssignment && !slices.ContainsFunc(assignment.Lhs, isNamed) && source.All[*ast.CallExpr](statement) == nil
+		if !discards && !s.printsText(statement) && slices.Contains(s.uses(statement), parameter) {
+			return true
+		}
+	}
+	return false
+}
+
+// printsText also asks for a literal text, because `rf.append(command)` can have the type of a print.
+func (s *solution) printsText(statement ast.Stmt) bool {
+	isText := func(literal *ast.BasicLit) bool {
+		return literal.Kind == token.STRING && strings.ContainsAny(literal.Value, " %")
+	}
+	return s.isPrint(statement) && slices.ContainsFunc(source.All[*ast.BasicLit](statement), isText)
 }
 
 // wrappers returns the first and last lines of the functions that only lock, call, save or log.

@@ -134,20 +134,20 @@ func endOfHead(s ast.Stmt) token.Pos {
 }
 
 // isPrint reports whether the statement only logs. It would make a report longer, and explain nothing.
-func (r *statementRewriter) isPrint(s ast.Stmt) bool {
-	expression, isExpression := s.(*ast.ExprStmt)
+func (s *solution) isPrint(statement ast.Stmt) bool {
+	expression, isExpression := statement.(*ast.ExprStmt)
 	if !isExpression {
 		return false
 	}
 	call, isCall := expression.X.(*ast.CallExpr)
-	if !isCall || r.info.TypeOf(call.Fun) == nil {
+	if !isCall || s.info.TypeOf(call.Fun) == nil {
 		return false
 	}
-	signature, isFunction := r.info.TypeOf(call.Fun).(*types.Signature)
+	signature, isFunction := s.info.TypeOf(call.Fun).(*types.Signature)
 	if !isFunction || !signature.Variadic() {
 		return false
 	}
 	rest, isSlice := signature.Params().At(signature.Params().Len() - 1).Type().(*types.Slice)
-	isBuiltin := slices.ContainsFunc(r.uses(call.Fun), func(o types.Object) bool { return o.Pkg() == nil })
+	isBuiltin := slices.ContainsFunc(s.uses(call.Fun), func(o types.Object) bool { return o.Pkg() == nil })
 	return isSlice && types.IsInterface(rest.Elem()) && !isBuiltin
 }

@@ -95,15 +95,28 @@ impl<'a> Solution<'a> {
     }
 
     fn add_raft(&mut self, builder: &Builder, built: Built) -> Result<Mapping, Error> {
-        let subject = self.compile(builder, built, Package::Raft)?;
-        let mut mapping = report::during("the field mapping", || subject.infer_mapping())?;
-        let description = &subject.spec.description;
+        let mut subject = self.compile(builder, built, Package::Raft)?;
+        let probed = report::during("the field mapping", || subject.probe())?;
+        if probed.saves_nothing {
+            let evidence = "Raft has committed commands without saving any state".to_owned();
+            subject.spec.description.unwritten.entry("2C".to_owned()).or_insert(evidence);
+            subject.spec.has_snapshots = false;
+            self.skip(|test| run::reason_to_skip(test, &subject.spec.description));
+        }
+        let mapping = self.corrected(&probed.mapping, &subject.spec.description)?;
+        self.skip(|test| run::unknown_fields(test, &mapping));
+        self.subjects.push((Package::Raft, subject.with_mapping(mapping.clone())?));
+        Ok(mapping)
+    }
+
+    /// Applies the user's mapping file, and prints the result.
+    fn corrected(&self, inferred: &Mapping, description: &Description) -> Result<Mapping, Error> {
         let file = self
             .cli
             .fields
             .clone()
             .or(Some(description.root.join(FILE_NAME)).filter(|it| it.exists()));
-        let inferred = mapping.clone();
+        let mut mapping = inferred.clone();
         if let Some(file) = &file {
             let text = fs::read_to_string(file).map_err(|error| error.to_string());
             text.and_then(|text| mapping.correct(&text, &description.methods)).map_err(|why| {
@@ -134,8 +147,6 @@ impl<'a> Solution<'a> {
             format!("some message checks are off; {FILE_NAME} can name the fields (docs/go.md)")
         });
         say(labelled("fields", lines));
-        self.skip(|test| run::unknown_fields(test, &mapping));
-        self.subjects.push((Package::Raft, subject.with_mapping(mapping.clone())?));
         Ok(mapping)
     }
 
@@ -145,7 +156,7 @@ impl<'a> Solution<'a> {
         built: Result<Built, Error>,
         mapping: Mapping,
     ) -> Result<(), Error> {
-        let built = match built {
+        let mut built = match built {
             Err(error)
                 if matches!(error.code, DOES_NOT_COMPILE | FRAMEWORK_ERROR)
                     && !self.tests_of(Package::Raft).is_empty() =>
@@ -160,6 +171,9 @@ impl<'a> Solution<'a> {
             }
             built => built?,
         };
+        for (_, raft) in &self.subjects {
+            built.description.unwritten.extend(raft.spec.description.unwritten.clone());
+        }
         self.skip(|test| run::reason_to_skip(test, &built.description));
         if !self.tests_of(Package::KvRaft).is_empty() {
             let subject = self.compile(builder, built, Package::KvRaft)?;

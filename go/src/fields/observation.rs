@@ -58,6 +58,8 @@ pub(crate) struct Observations {
     pub(crate) snapshot: Option<(u64, Vec<u8>)>,
     /// The number of leaders that have committed their commands.
     pub(crate) rounds: usize,
+    /// Whether the first leader has committed its commands, and no server has saved a byte by then.
+    pub(crate) saves_nothing: bool,
 }
 
 /// The entries that the indexes in messages count.

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labapi::{ApplyMsg, Raft};
+use labapi::{ApplyMsg, Persister, Raft};
 use labrpc::{ClientEnd, MethodName, Place, Transport};
 use labrt_host::{Machine, RunConfig, sleep};
 use parking_lot::Mutex;
@@ -51,6 +51,7 @@ fn command_for(round: usize, number: usize) -> Vec<u8> {
 #[derive(Default)]
 struct Probe {
     servers: Mutex<Vec<(Machine, Server)>>,
+    persisters: [Arc<Persister>; 3],
     states: Mutex<[ServerState; 3]>,
     observed: Mutex<Observations>,
     /// The server that has just returned. A bug in the votes could elect it, and its short log would end the run.
@@ -100,6 +101,10 @@ impl Probe {
             }
             self.idle()?;
             self.observed.lock().rounds += 1;
+            if round == 0 {
+                let saves_nothing = self.persisters.iter().all(|it| it.raft_state_bytes() == 0);
+                self.observed.lock().saves_nothing = saves_nothing;
+            }
             if round == 2 {
                 self.repeat_old_requests(leader);
             }
@@ -119,7 +124,8 @@ impl Probe {
         let machine = Machine::new(format!("server {me}"));
         let end = |to| ClientEnd::new(Arc::new(Link { probe: self.clone(), from: me, to }));
         let peers = (0..3).map(end).collect();
-        let server = machine.call("make", move || Server::raft(peers, me, Arc::default()))?;
+        let persister = self.persisters[me].clone();
+        let server = machine.call("make", move || Server::raft(peers, me, persister))?;
         self.servers.lock().push((machine.clone(), server.clone()));
         let probe = self.clone();
         machine.dispatch("service", move || {

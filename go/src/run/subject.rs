@@ -16,7 +16,7 @@ use tempfile::TempDir;
 use super::interrupt;
 use super::plan::NO_MESSAGES;
 use super::profile::Profile;
-use super::worker::{self, Appendix};
+use super::worker::{self, Appendix, Probed};
 use crate::adapter::Spec;
 use crate::error::{Error, FRAMEWORK_ERROR, MACHINE};
 use crate::fields::{Mapping, Observations, infer};
@@ -75,7 +75,7 @@ impl Subject {
         run().map_err(|error| Error::machine(format!("no process can be started: {error}")))
     }
 
-    pub(crate) fn infer_mapping(&self) -> Result<Mapping, Error> {
+    pub(crate) fn probe(&self) -> Result<Probed, Error> {
         let output = self.work(None)?;
         if output.status.code() == Some(FRAMEWORK_ERROR.into()) {
             return Err(Error::own(&last_words(&output).join("\n")));
@@ -84,7 +84,10 @@ impl Subject {
             return Err(Error::machine(last_words(&output).join("\n")));
         }
         // If the solution has brought the probe down, the tests will show how.
-        let by_spelling = |_| infer(&self.spec.description.methods, &Observations::default());
+        let by_spelling = |_| Probed {
+            mapping: infer(&self.spec.description.methods, &Observations::default()),
+            saves_nothing: false,
+        };
         Ok(serde_json::from_slice(&output.stdout).unwrap_or_else(by_spelling))
     }
 

@@ -12,11 +12,18 @@ use serde::{Deserialize, Serialize};
 use super::probe;
 use crate::adapter::{Clerk, Program, Server};
 use crate::error::MACHINE;
-use crate::fields::infer;
+use crate::fields::{Mapping, infer};
 use crate::wasm::sampler::{self, Samples};
 
 /// This variable makes the process a worker. It names the file with the `Spec`.
 pub(crate) const VARIABLE: &str = "RAFTLAB_GO_WORKER";
+
+/// The answer of a worker without an order.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Probed {
+    pub(crate) mapping: Mapping,
+    pub(crate) saves_nothing: bool,
+}
 
 /// The results of a run that the battery's record has no place for. They are the last line of stderr.
 #[derive(Default, Serialize, Deserialize)]
@@ -56,8 +63,12 @@ fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
     let program = Program::load(serde_json::from_slice(&std::fs::read(spec)?)?)?;
     let spec = program.spec;
     if std::env::var_os(lab_record::VARIABLE).is_none() {
-        let mapping = infer(&spec.description.methods, &probe::observe(spec.has_snapshots));
-        serde_json::to_writer(std::io::stdout(), &mapping)?;
+        let observed = probe::observe(spec.has_snapshots);
+        let mapping = infer(&spec.description.methods, &observed);
+        serde_json::to_writer(
+            std::io::stdout(),
+            &Probed { mapping, saves_nothing: observed.saves_nothing },
+        )?;
         return Ok(ExitCode::SUCCESS);
     }
     let submission = Submission::with_own_channel(|peers, me, _, persister| {

@@ -28,9 +28,22 @@ fn a_bug_is_found_without_persistence() {
 #[test]
 fn a_test_that_only_happens_to_use_snapshots_runs_without_them() {
     Solution::correct()
-        .edit("rf.compact(index, rf.termAt(index), data)", "panic(`not written`)")
+        .edit(
+            "if index > rf.base {\n\t\trf.compact(index, rf.termAt(index), data)\n\t}",
+            "_ = data; panic(`not written`)",
+        )
         .run("short_absences no_wait_under_lock crash_before_reply duplicate_table")
         .passes()
         .says("skipped 3X::duplicate_table, because part 2D is not written yet")
         .says("in 4 runs");
+}
+
+#[test]
+fn a_persist_that_returns_at_once_is_not_written_yet() {
+    Solution::correct()
+        .edit("persist() {", "persist() { return")
+        .run("persist1 one_vote stalled_handlers")
+        .passes()
+        .says("skipped 2C::persist1, because part 2C is not written yet")
+        .says("in 2 runs");
 }
