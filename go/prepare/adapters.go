@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"go/version"
 	"path"
+	"slices"
 	"text/template"
 
 	"raftlab/source"
@@ -62,7 +63,8 @@ func (s *solution) namesForAdapters(a *api) map[string]any {
 		"HasSnapshots":    a.hasSnapshots(),
 		"HasSnapshotTerm": member(a.applyMsg, "SnapshotTerm") != nil,
 		"HasCondInstall":  s.needsCondInstall(a),
-		"ConvertsArgs":    s.edition(a) >= 2026,
+		"Edition":         s.edition(a),
+		"ReadsTestFlags":  s.readsTestFlags(),
 		"ReceivesEarly":   s.receivesBeforeMake(a),
 		"IsCommand":       "m.CommandValid",
 		"CommandIndex":    "CommandIndex",
@@ -131,6 +133,14 @@ func (s *solution) receivesBeforeMake(a *api) bool {
 		}
 	}
 	return s.edition(a) <= 2020
+}
+
+// readsTestFlags reports whether the solution may ask for a flag of `go test`, such as -v.
+func (s *solution) readsTestFlags() bool {
+	asks := func(o types.Object) bool {
+		return isFrom("testing", "Verbose", "Short")(o) || isFrom("flag", "Lookup", "Parsed")(o)
+	}
+	return slices.ContainsFunc(s.allFiles(), func(f *file) bool { return !f.isTester && slices.ContainsFunc(s.uses(f.Syntax), asks) })
 }
 
 // settings returns the GODEBUG values. Go takes their defaults from the main module, which is not the solution's.

@@ -12,7 +12,7 @@ import (
 )
 
 // Errors and tracebacks name each file of the solution by its path below this. See src/build/description.rs.
-const sourceRoot = "/course/"
+const sourceRoot = "/course/src/"
 
 // copyInto adds the rewritten files and those that they embed, by their paths in the workspace.
 func (s *solution) copyInto(files map[string][]byte) error {

@@ -195,6 +195,9 @@ func isStraight(function *ast.FuncDecl) bool {
 // environment returns the names of the variables that the solution reads, as far as they are constant.
 func (s *solution) environment(f *file) []string {
 	var names []string
+	if slices.ContainsFunc(s.uses(f.Syntax), isFrom("os", "UserHomeDir", "UserCacheDir", "UserConfigDir")) {
+		names = append(names, "HOME")
+	}
 	for _, call := range source.All[*ast.CallExpr](f.Syntax) {
 		function, ok := call.Fun.(*ast.SelectorExpr)
 		if !ok || !isFrom("os", "Getenv", "LookupEnv")(s.info.Uses[function.Sel]) {

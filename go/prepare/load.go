@@ -121,6 +121,12 @@ func (s *solution) parseFiles(p *pkg) (err error) {
 			scanner.PrintError(&text, err)
 			return problemf("compile", "%s", &text)
 		}
+		if slices.ContainsFunc(f.Syntax.Imports, func(spec *ast.ImportSpec) bool { return importPathOf(spec) == "C" }) {
+			if s.platform.GOARCH == "wasm" {
+				continue // as Go does without cgo
+			}
+			return problemf("compile", "%s: it needs cgo", f.name)
+		}
 		if f.isTester = isTester(f); f.isTester {
 			testerFiles = append(testerFiles, f)
 		} else {

@@ -76,11 +76,11 @@ func buildsNatively(folder string) bool {
 	builds := func(settings ...string) bool {
 		command := exec.Command("go", "build", "-o", os.DevNull, ".")
 		command.Dir = folder
-		command.Env = append(append(command.Environ(), "CGO_ENABLED="), settings...)
+		command.Env = append(command.Environ(), settings...)
 		return command.Run() == nil
 	}
 	if enclosing(folder, "go.mod") != "" {
-		return builds()
+		return builds() || builds("CGO_ENABLED=1")
 	}
 	// Relative imports work only outside a GOPATH, and the others only inside.
 	return builds("GO111MODULE=off") || builds("GO111MODULE=off", "GOPATH="+filepath.Join(folder, "../.."))

@@ -46,9 +46,8 @@ type handler struct {
 var (
 	// By names such as "Raft.RequestVote".
 	handlers = map[string]*handler{}
-	// ConvertsArgs is set if the course's labrpc decodes a request into the type of the handler's
-	// parameter. Before 2026, it takes the type that the caller has passed.
-	ConvertsArgs bool
+	// Edition is the year of the labrpc that this package stands for.
+	Edition int
 )
 
 // Declare tells callers the types of a handler. A clerk needs them too, and has no server.
@@ -70,6 +69,10 @@ func (e *ClientEnd) Call(method string, args any, reply any) bool {
 	if answer == nil {
 		return false
 	}
+	// Plain gob would discard the reply.
+	if reply == nil && Edition > 2017 {
+		panic("labgob: cannot decode the reply of " + method + " into nil")
+	}
 	if stale := Codec.Decode(method, codec.Reply, answer, handler.reply, reply); stale != "" {
 		host.PutString(stale)
 		runtime.LabRequest(runtime.LabStaleReply, 0)
@@ -81,7 +84,8 @@ func convert(method string, args any, parameter reflect.Type) any {
 	if parameter.Kind() == reflect.Interface {
 		host.Unsupported("the runner cannot call " + method + ", because its parameter is an interface")
 	}
-	if !ConvertsArgs && !reflect.TypeOf(args).AssignableTo(parameter) {
+	// Before 2026, labrpc decodes a request into the type that the caller has passed.
+	if Edition < 2026 && !reflect.TypeOf(args).AssignableTo(parameter) {
 		panic(fmt.Sprintf("labrpc: %s takes %v, and this call passes %T", method, parameter, args))
 	}
 	converted := reflect.New(parameter).Interface()

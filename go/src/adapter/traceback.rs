@@ -55,8 +55,8 @@ mod tests {
     use super::*;
 
     const STACK: &str = "\n\ngoroutine 7 [running]:\nsort.Ints({0x1, 0x2})\n\tsort/sort.go:9 +0x3\n\
-        course/raft.(*Raft).commit(...)\n\t/course/raft/raft.go:41\n\
-        created by course/raft.Make in goroutine 1\n\t/course/raft/raft.go:12 +0x5\n";
+        course/raft.(*Raft).commit(...)\n\t/course/src/raft/raft.go:41\n\
+        created by course/raft.Make in goroutine 1\n\t/course/src/raft/raft.go:12 +0x5\n";
 
     fn description() -> Description {
         Description {

@@ -114,7 +114,7 @@ impl Method {
 impl Description {
     /// The path from `root` of a file in a traceback, if it is one of the user's.
     pub(crate) fn own_file<'a>(&self, compiled: &'a str) -> Option<&'a str> {
-        compiled.strip_prefix("/course/").filter(|file| self.files.contains_key(*file))
+        compiled.strip_prefix("/course/src/").filter(|file| self.files.contains_key(*file))
     }
 
     pub(crate) fn read_source(&self, file: &str) -> Option<String> {

@@ -106,3 +106,11 @@ fn saved_settings_and_a_downloaded_release_change_nothing() {
     let variables = [("GOENV", &*settings.to_string_lossy()), ("GOMODCACHE", above_root)];
     Solution::correct().run_with("initial_election", &variables).passes();
 }
+
+#[test]
+fn cgo_is_named() {
+    let file =
+        "package raft\n// static int one() { return 1; }\nimport \"C\"\nvar one = int(C.one())";
+    let solution = demanding("one == 1").with("raft/native.go", file);
+    solution.run_with("2A", &[("CC", "cc")]).exits(124).says("raft/native.go: it needs cgo");
+}

@@ -117,3 +117,26 @@ fn the_goroutine_that_receives_during_make_gets_no_blame() {
         .exits(1)
         .lacks("has ended");
 }
+
+#[test]
+fn a_reply_cannot_be_nil() {
+    let solution = Solution::correct().edit("Vote\", &args, &reply", "Vote\", &args, nil");
+    solution.run("initial_election").exits(1).says("into nil");
+}
+
+#[test]
+fn a_logger_finds_the_flags_and_paths_of_a_test() {
+    let logger = r#"package raft
+        import ("flag"; "os"; "runtime"; "strings"; "testing")
+        func debug() {
+            if _, err := os.UserHomeDir(); err != nil { panic(err) }
+            _, file, _, _ := runtime.Caller(1)
+            println(testing.Verbose(), flag.Lookup("test.v").Name, strings.Split(file, "/src/")[1])
+        }"#;
+    Solution::correct()
+        .with("raft/debug.go", logger)
+        .edit("\trf.restore()", "debug(); rf.restore()")
+        .run("initial_election --replay --prints")
+        .passes()
+        .says("false test.v raft/raft.go");
+}
