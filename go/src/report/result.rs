@@ -8,7 +8,7 @@ use lab_tests::{TESTS, Test};
 use super::severity::Severity;
 use super::tally::{Cause, Tally};
 use super::terminal::say;
-use crate::error::PASSED;
+use crate::error::{FAILED, PASSED};
 
 const LINE_CHARS_MAX: usize = 120;
 
@@ -16,6 +16,11 @@ pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
     say("");
     print_skipped(tally);
     let mut clauses = vec![findings(tally, causes)];
+    let is_undecided =
+        |it: &Cause<'_>| matches!(it.severity, Severity::Inconclusive | Severity::FrameworkError);
+    if tally.exit_code() == FAILED && causes.iter().any(is_undecided) {
+        clauses.push("some runs have no verdict".to_owned());
+    }
     if tally.is_interrupted {
         clauses.push("the command was interrupted".to_owned());
     }
