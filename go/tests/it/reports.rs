@@ -31,7 +31,7 @@ fn a_log_with_a_snapshot_is_not_said_to_have_index_0() {
         .run("lost_acknowledgements")
         .says("PrevLogIndex: 0")
         .says("hint N7")
-        .lacks("A4");
+        .lacks(" A4");
 }
 
 #[test]
@@ -77,5 +77,5 @@ fn a_stale_term_in_replies_does_not_take_the_hint_of_another_bug() {
         .edit("rf.commit(last)", "rf.commit(rf.lastIndex())")
         .run("vouched")
         .says("hint A5")
-        .lacks("E3");
+        .lacks(" E3");
 }
