@@ -1,8 +1,9 @@
 //! Puts the cluster into a wanted state: who leads, and who is connected.
 
 use lab_messages::{Field, Kind, Zeros};
-use lab_rules::{Act, Breach, Violation, seconds};
+use lab_rules::{Act, Breach, Occasion, Violation, seconds};
 use labrpc_host::Hold;
+use labrt::thread;
 use labrt::time::Duration;
 
 use super::cluster::Cluster;
@@ -115,7 +116,14 @@ impl Cluster {
         if !self.wait_until(ELECTION_LIMIT / 2, 10, || later < term_of(server)) {
             self.not_reached(format!("server {server} to start an election after term {later}"));
         }
+        // If a rival learned the term from a reply, its own could keep up with it.
+        let unanswered = self.hold(move |it| it.is_request() && it.called() == Some(server));
         self.connect_only(&connected);
+        let cluster = self.clone();
+        thread::spawn(move || {
+            cluster.wait_for_occasion(Occasion::Candidacy, Some(server), ELECTION_LIMIT);
+            discard(unanswered);
+        });
     }
 
     /// Waits until `server` has applied `index`, at most for `limit`. Returns whether it has.
