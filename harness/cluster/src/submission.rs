@@ -12,7 +12,7 @@ use labapi::{
 use labrpc::ClientEnd;
 use labrt::channel::bounded;
 
-use crate::Capability;
+use crate::capability::Capability;
 
 /// A crate that students write. Its name is that of the variant, in lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

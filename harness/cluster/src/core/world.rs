@@ -20,7 +20,7 @@ use rand::rngs::ChaCha8Rng;
 use super::events::Event;
 use super::referee::Referee;
 use super::steps::{Omission, Steps, TakenStep};
-use crate::Capability;
+use crate::capability::Capability;
 use crate::submission::Submission;
 
 /// The shared part of a run. A [`Lab`](crate::Lab) and each [`Group`](crate::Group) have its

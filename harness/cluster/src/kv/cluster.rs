@@ -6,7 +6,7 @@ use labrpc_host::Delay;
 use labrt::time::Duration;
 use labrt_host::{Clock, clock};
 
-use crate::Capability;
+use crate::capability::Capability;
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
 use crate::submission::KvSubmission;

@@ -16,7 +16,7 @@ use labrt::time::Duration;
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use crate::Capability;
+use crate::capability::Capability;
 use crate::core::events::{AskedFor, ServerEvent};
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};

@@ -9,7 +9,7 @@ use lab_messages::{
 use lab_rules::applied::Command;
 use labrpc::MethodName;
 
-use crate::Capability;
+use crate::capability::Capability;
 use crate::raft::cluster::Cluster;
 use crate::raft::wiretap::{RecordedMessage, Wiretap};
 
