@@ -113,7 +113,7 @@ fn measure_mutants(act: &Act, course: &Shell) {
         (quote("").and("V5a"), "caught at least once: 1 of 1"),
         (quote("E5"), "caught at least once: 3 of 3"),
         (quote("L5b2").with("150", "3"), "caught at least once: 1 of 1"),
-        (quote("K3").with("K3", "K3a").with("20", "2"), "caught in 2 of 2 gradings: 1 of 1"),
+        (quote("K3").with("K3", "K3a").with("20", "2"), "caught in 2 of 2 gradings: 2 of 2"),
         (quote("--tests 2R,3R").and("E5a"), "caught in 1 of 1 gradings: 1 of 1"),
         (quote("--variants").and("kvsrv-long-pauses"), "no test failed: 1 of 1"),
         (quote("--clock real").and("C7c"), "caught at least once: 1 of 1"),
