@@ -2,7 +2,7 @@ package main
 
 import (
 	"bytes"
-	_ "embed"
+	"embed"
 	"go/ast"
 	"go/types"
 	"go/version"
@@ -16,8 +16,8 @@ import (
 // The names of generated files begin with this.
 const adapterPrefix = "raftlab_adapter_"
 
-//go:embed adapters.tmpl
-var adapterTemplates string
+//go:embed templates
+var adapterTemplates embed.FS
 
 // adapters generates the files that call the solution, by their paths in the workspace. Most are inside
 // its packages, because the course's tester uses unexported fields too.
@@ -25,7 +25,7 @@ func (s *solution) adapters(a *api) (map[string][]byte, error) {
 	param := func(name string, position int) string {
 		return types.TypeString(paramsOf(method(a.raft, name)).At(position).Type(), types.RelativeTo(s.raft.types))
 	}
-	templates := template.Must(template.New("").Funcs(template.FuncMap{"param": param}).Parse(adapterTemplates))
+	templates := template.Must(template.New("").Funcs(template.FuncMap{"param": param}).ParseFS(adapterTemplates, "templates/*"))
 	homes := map[string]*types.Package{"main": nil, "raft": s.raft.types, "persister": a.persister.Obj().Pkg()}
 	if s.service != nil {
 		homes["service"] = s.service.types
