@@ -13,7 +13,7 @@ use crate::engine::task::Needs;
 use crate::failure::{FailureKind, FindingKind};
 use crate::operation::Operation;
 
-/// Runs `call`, which is a save or an RPC for the guest's line `place`.
+/// Runs `call`, which saves, calls or sleeps for the guest's line `place`.
 pub fn at<R>(place: Place, call: impl FnOnce() -> R) -> R {
     let set = |place| {
         if let Some(engine) = engine() {
@@ -26,7 +26,7 @@ pub fn at<R>(place: Place, call: impl FnOnce() -> R) -> R {
     result
 }
 
-/// The place that reports show for a save or an RPC from `caller`.
+/// The place that reports show for a save, an RPC or a sleep from `caller`.
 pub fn place_of(caller: &'static Location<'static>) -> Place {
     let of_guest =
         engine().and_then(|it| it.with(|s| s.tasks.get(s.running as usize)?.guest_place));

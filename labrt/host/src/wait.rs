@@ -251,7 +251,7 @@ pub fn choose(count: usize) -> usize {
 /// this.
 #[track_caller]
 pub fn sleep(duration: Duration) {
-    let place = Place::caller();
+    let place = crate::guest::place_of(std::panic::Location::caller());
     if let Some(engine) = engine() {
         return engine.sleep(duration, place);
     }
