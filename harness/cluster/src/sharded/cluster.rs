@@ -11,6 +11,7 @@ use labapi::{GroupId, ShardKvServer, State};
 use super::handles::Wiring;
 use super::roster::{A, Roster};
 use super::tap;
+use crate::capability::Capability;
 use crate::core::events::Event;
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
@@ -153,7 +154,10 @@ impl Lab {
                  `Submission::with_shardkv` in tests/tests/battery.rs binds one",
             )
         };
-        let ShardedSetup { net, snapshot_above, .. } = setup;
+        let ShardedSetup { net, mut snapshot_above, .. } = setup;
+        if !self.supports(Capability::Snapshots) {
+            snapshot_above = None;
+        }
         self.set_network(net, latency());
         let wiring = Arc::new(Wiring::new(ctrler, self.referee().observer.clone()));
         let add_group = |(id, &servers): (GroupId, &usize)| {
