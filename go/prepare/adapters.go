@@ -3,9 +3,11 @@ package main
 import (
 	"bytes"
 	"embed"
+	"errors"
 	"go/ast"
 	"go/types"
 	"go/version"
+	"maps"
 	"path"
 	"slices"
 	"text/template"
@@ -26,29 +28,62 @@ func (s *solution) adapters(a *api) (map[string][]byte, error) {
 		return types.TypeString(paramsOf(method(a.raft, name)).At(position).Type(), types.RelativeTo(s.raft.types))
 	}
 	templates := template.Must(template.New("").Funcs(template.FuncMap{"param": param}).ParseFS(adapterTemplates, "templates/*"))
-	homes := map[string]*types.Package{"main": nil, "raft": s.raft.types, "persister": a.persister.Obj().Pkg()}
-	if s.service != nil {
-		homes["service"] = s.service.types
-	}
-	files, names := map[string][]byte{}, s.namesForAdapters(a)
-	for name, home := range homes {
-		var text bytes.Buffer
-		file := adapterPrefix + name + ".go"
-		if home != nil {
-			file = path.Join(home.Path(), file)
-			if err := templates.ExecuteTemplate(&text, "head", home.Name()); err != nil {
-				return nil, err
-			}
-		}
-		if err := templates.ExecuteTemplate(&text, name, names); err != nil {
-			return nil, err
-		}
+	names := s.namesForAdapters(a)
+	files := map[string][]byte{}
+	var errs []error
+	add := func(file, name string, data any) {
+		text := bytes.NewBuffer(files[file])
+		errs = append(errs, templates.ExecuteTemplate(text, name, data))
 		files[file] = text.Bytes()
 	}
-	return files, nil
+	addToPackage := func(home *types.Package, name string, data any) {
+		file := path.Join(home.Path(), adapterPrefix+name+".go")
+		add(file, "head", home.Name())
+		add(file, name, data)
+		add(file, "tail", nil)
+	}
+	if s.raft != nil {
+		maps.Copy(names, s.namesForRaft(a))
+		addToPackage(s.raft.types, "raft", names)
+		addToPackage(a.persister.Obj().Pkg(), "persister", names)
+	}
+	services := map[string]any{}
+	for _, service := range s.services {
+		name := service.kind.name
+		services[name] = s.namesForService(service)
+		addToPackage(service.types, name, services[name])
+	}
+	names["Services"] = services
+	add(adapterPrefix+"main.go", "main", names)
+	return files, errors.Join(errs...)
 }
 
 func (s *solution) namesForAdapters(a *api) map[string]any {
+	return map[string]any{
+		"Edition":        s.edition(a),
+		"ReadsTestFlags": s.readsTestFlags(),
+		"Settings":       s.settings(),
+		"Module":         copyModule + "/",
+		"Constants":      s.findFields(a).constants(),
+	}
+}
+
+func (s *solution) namesForService(v *service) map[string]any {
+	names := map[string]any{
+		"Path":       v.path,
+		"Handlers":   handlers(v.server),
+		"RaftField":  v.raftField,
+		"Line":       s.lineOf(v.pkg, v.kind.constructor),
+		"RPCPath":    path.Join(copyModule, rpcFolder),
+		"TesterPath": path.Join(copyModule, testerFolder),
+	}
+	if v.server != nil {
+		names["Server"] = v.server.Obj().Name()
+	}
+	return names
+}
+
+func (s *solution) namesForRaft(a *api) map[string]any {
 	names := map[string]any{
 		"Raft":            a.raft.Obj().Name(),
 		"RaftPath":        s.raft.path,
@@ -63,14 +98,9 @@ func (s *solution) namesForAdapters(a *api) map[string]any {
 		"HasSnapshots":    a.hasSnapshots(),
 		"HasSnapshotTerm": member(a.applyMsg, "SnapshotTerm") != nil,
 		"HasCondInstall":  s.needsCondInstall(a),
-		"Edition":         s.edition(a),
-		"ReadsTestFlags":  s.readsTestFlags(),
 		"ReceivesEarly":   s.receivesBeforeMake(a),
 		"IsCommand":       "m.CommandValid",
 		"CommandIndex":    "CommandIndex",
-		"Settings":        s.settings(),
-		"Module":          copyModule + "/",
-		"Constants":       s.findFields(a).constants(),
 		"Make":            s.lineOf(s.raft, "Make"),
 	}
 	if s.hasOldApplyMsg(a) {
@@ -79,11 +109,6 @@ func (s *solution) namesForAdapters(a *api) map[string]any {
 		if member(a.applyMsg, "UseSnapshot") != nil {
 			names["IsCommand"] = "!m.UseSnapshot"
 		}
-	}
-	if s.service != nil {
-		names["Server"], names["ServicePath"] = a.server.Obj().Name(), s.service.path
-		names["ServerHandlers"], names["RaftField"] = handlers(a.server), a.raftField
-		names["StartKVServer"] = s.lineOf(s.service, "StartKVServer")
 	}
 	return names
 }

@@ -8,21 +8,32 @@ import (
 	"raftlab/source"
 )
 
-// api has the types through which the course's tester uses a solution.
+// api has the types through which the course's tester uses Raft. It is empty in lab 1.
 type api struct {
 	raft, applyMsg, persister *types.Named
 	// The fields of the Persister.
 	state, snapshot types.Object
 	// The methods that write them.
 	saves []*types.Func
-	// The key/value server, and the name of its Raft. Only with a service.
-	server    *types.Named
-	raftField string
 }
 
 func (s *solution) findAPI() (*api, error) {
 	a := &api{}
-	if constructor := signatureOf(s.raft, "Make"); constructor != nil {
+	if s.raft != nil {
+		if err := s.findRaft(a); err != nil {
+			return nil, err
+		}
+	}
+	for _, service := range s.services {
+		if err := service.findServer(a); err != nil {
+			return nil, err
+		}
+	}
+	return a, nil
+}
+
+func (s *solution) findRaft(a *api) error {
+	if constructor := signatureOf(s.raft, "Make", 4); constructor != nil {
 		a.raft = named(constructor.Results().At(0).Type())
 		if own := s.raft.types.Scope().Lookup("Raft"); own != nil && (a.raft == nil || types.IsInterface(a.raft)) {
 			a.raft = named(own.Type())
@@ -33,24 +44,9 @@ func (s *solution) findAPI() (*api, error) {
 		}
 	}
 	if a.raft == nil || a.persister == nil || a.applyMsg == nil {
-		return nil, problemf("interface", "package raft has no `Make(peers, me, persister, applyCh)`")
+		return problemf("interface", "package raft has no `Make(peers, me, persister, applyCh)`")
 	}
-	if err := s.findStorage(a); err != nil || s.service == nil {
-		return a, err
-	}
-	if constructor := signatureOf(s.service, "StartKVServer"); constructor != nil {
-		a.server = named(constructor.Results().At(0).Type())
-	}
-	if a.server == nil {
-		return nil, problemf("interface", "package kvraft has no `StartKVServer(servers, me, persister, maxraftstate)`")
-	}
-	a.raftField = "rf"
-	for _, field := range fieldsOf(a.server) {
-		if named(field.Type()) == a.raft {
-			a.raftField = field.Name()
-		}
-	}
-	return a, nil
+	return s.findStorage(a)
 }
 
 // findStorage looks into the solution's own Persister, which may have additional methods.
@@ -93,6 +89,8 @@ func (s *solution) writesStorage(a *api, candidate *types.Func) bool {
 	return false
 }
 
+func (a *api) isPersister(o types.Object) bool { return a.persister != nil && o == a.persister.Obj() }
+
 // hasSnapshots reports whether Raft has the snapshot interface of 2021 and later.
 func (a *api) hasSnapshots() bool {
 	for _, field := range []string{"SnapshotValid", "Snapshot", "SnapshotIndex"} {
@@ -109,6 +107,9 @@ func endsWithBytes(function *types.Func, paramCount int) bool {
 
 // handlers returns the methods that the course's labrpc would serve.
 func handlers(server *types.Named) []*types.Func {
+	if server == nil {
+		return nil
+	}
 	var found []*types.Func
 	methods := types.NewMethodSet(types.NewPointer(server))
 	for i := range methods.Len() {
@@ -123,10 +124,10 @@ func handlers(server *types.Named) []*types.Func {
 	return found
 }
 
-// signatureOf returns the type of a constructor, if that has the course's four parameters.
-func signatureOf(p *pkg, name string) *types.Signature {
+// signatureOf returns the type of a constructor, if that has at least this many parameters.
+func signatureOf(p *pkg, name string, paramCount int) *types.Signature {
 	if function, ok := p.types.Scope().Lookup(name).(*types.Func); ok {
-		if signature := function.Type().(*types.Signature); signature.Params().Len() >= 4 && signature.Results().Len() == 1 {
+		if signature := function.Type().(*types.Signature); signature.Params().Len() >= paramCount && signature.Results().Len() == 1 {
 			return signature
 		}
 	}
@@ -135,7 +136,11 @@ func signatureOf(p *pkg, name string) *types.Signature {
 
 func paramsOf(function *types.Func) *types.Tuple { return function.Type().(*types.Signature).Params() }
 
+// member returns nil if the type lacks it, or if there is no type.
 func member(of *types.Named, name string) types.Object {
+	if of == nil {
+		return nil
+	}
 	found, _, _ := types.LookupFieldOrMethod(of, true, of.Obj().Pkg(), name)
 	return found
 }

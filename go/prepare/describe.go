@@ -5,7 +5,6 @@ import (
 	"go/constant"
 	"go/types"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -16,7 +15,6 @@ import (
 type description struct {
 	Root         string              `json:"root"`
 	Edition      int                 `json:"edition"`
-	Folders      []string            `json:"folders,omitempty"`
 	HasKill      bool                `json:"has_kill"`
 	HasSnapshots bool                `json:"has_snapshots"`
 	Unwritten    map[string]string   `json:"unwritten"`
@@ -39,13 +37,8 @@ func (s *solution) describe(a *api) *description {
 		Goroutines:   map[string]string{},
 		Statements:   s.statements,
 	}
-	if s.service != nil {
-		d.Methods = append(d.Methods, s.describeMethods(a.server)...)
-	}
-	for _, folder := range subfolders(s.root) {
-		if hasGoFiles(folder) {
-			d.Folders = append(d.Folders, filepath.Base(folder))
-		}
+	for _, service := range s.services {
+		d.Methods = append(d.Methods, s.describeMethods(service.server)...)
 	}
 	for _, p := range s.packages {
 		for _, f := range p.ownFiles() {
@@ -61,6 +54,12 @@ func (s *solution) describe(a *api) *description {
 
 // edition returns the year of the course. Where they can, the adapters look at the methods instead.
 func (s *solution) edition(a *api) int {
+	if a.raft == nil {
+		if s.testerType("TesterClnt") != nil {
+			return 2026
+		}
+		return 2025
+	}
 	isRecent := a.persister.Obj().Pkg().Name() == "tester"
 	switch {
 	case isRecent && (method(a.persister, "Checkpoint") != nil || method(a.raft, "Kill") == nil):
@@ -101,8 +100,8 @@ func (s *solution) wrappers(f *file, a *api) [][2]int {
 		wrapsCall := !locks && len(function.Body.List) <= statementsMax &&
 			slices.ContainsFunc(uses, isFrom(labrpcPath, "Call")) && isStraight(function)
 		wrapsSave := !locks && strings.HasPrefix(name, "persist") && isStraight(function) ||
-			function.Recv != nil && slices.Contains(s.uses(function.Recv), types.Object(a.persister.Obj()))
-		if wrapsLock || wrapsCall || wrapsSave || s.isLikePrintf(function) {
+			function.Recv != nil && slices.ContainsFunc(s.uses(function.Recv), a.isPersister)
+		if wrapsLock || wrapsCall || wrapsSave || function == s.redirected || s.isLikePrintf(function) {
 			lines = append(lines, [2]int{s.fset.Position(function.Pos()).Line, s.fset.Position(function.End()).Line})
 		}
 	}

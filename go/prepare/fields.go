@@ -33,9 +33,13 @@ type fieldOwner struct {
 func (s *solution) findFields(a *api) *serverFields {
 	fields := &serverFields{s, map[types.Object]fieldOwner{}}
 	seen := map[types.Type]bool{a.persister: true}
-	fields.add(a.raft, ofRaft, seen)
-	if a.server != nil {
-		fields.add(a.server, ofService, seen)
+	if a.raft != nil {
+		fields.add(a.raft, ofRaft, seen)
+	}
+	for _, service := range s.services {
+		if service.server != nil {
+			fields.add(service.server, ofService, seen)
+		}
 	}
 	return fields
 }

@@ -20,9 +20,9 @@ import (
 
 const errorsMax = 10
 
-// solution is the Raft package, perhaps the service, and the user's packages that they import.
+// solution is the package under test, and the user's packages that it needs.
 type solution struct {
-	// The folder that has the Raft package.
+	// The folder that has the packages.
 	root   string
 	goroot string
 	module *module
@@ -31,12 +31,17 @@ type solution struct {
 	fset     *token.FileSet
 	info     *types.Info
 	// Each comes after those that it imports.
-	packages      []*pkg
-	raft, service *pkg
-	byPath        map[string]*pkg
+	packages []*pkg
+	// Lab 1 has none.
+	raft *pkg
+	// The one under test is the last.
+	services []*service
+	byPath   map[string]*pkg
 	// The rewritten files name them by their places in this list.
 	statements []statement
 	stubs      stubs
+	// The method whose calls go to the battery's controller.
+	redirected *ast.FuncDecl
 }
 
 type pkg struct {
@@ -58,22 +63,43 @@ type file struct {
 	imports map[*ast.ImportSpec]string
 }
 
-func load(raftFolder string, withService bool, platform build.Context) (s *solution, err error) {
+func load(found *layout, name string, platform build.Context) (s *solution, err error) {
 	s = &solution{
 		platform: platform,
-		root:     filepath.Dir(raftFolder),
+		root:     found.Root,
 		goroot:   build.Default.GOROOT,
 		fset:     token.NewFileSet(),
 		byPath:   map[string]*pkg{},
 	}
-	if s.module, err = readModule(raftFolder); err != nil {
+	if s.module, err = readModule(found.Packages[name]); err != nil {
 		return nil, err
 	}
 	s.module.addWorkspace()
-	if s.raft, err = s.parse(raftFolder); err == nil && withService {
-		s.service, err = s.parse(filepath.Join(s.root, "kvraft"))
+	kind := slices.IndexFunc(serviceKinds, func(kind *serviceKind) bool { return kind.name == name })
+	if kind < 0 || serviceKinds[kind].hasRaft {
+		s.raft, err = s.parse(found.Packages["raft"])
+	} else {
+		err = s.loadKVTester()
+	}
+	if err == nil && kind >= 0 {
+		err = s.loadService(serviceKinds[kind])
 	}
 	return s, err
+}
+
+// loadKVTester loads the packages whose types are in the interfaces of lab 1. The imports of a tester are
+// not followed, so each must come after those that it needs.
+func (s *solution) loadKVTester() error {
+	for _, name := range []string{rpcFolder, testerFolder, kvTesterFolder} {
+		folder := filepath.Join(s.root, name)
+		if !hasGoFiles(folder) {
+			return problemf("compile", "kvsrv1 needs the course's folder `%s`, which is not in %s", name, s.root)
+		}
+		if _, err := s.parse(folder); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *solution) parse(folder string) (*pkg, error) {
@@ -153,7 +179,7 @@ func (p *pkg) ownFiles() []*file {
 // isLibrary reports whether the user has not written it. Reports show neither its locks nor its lines.
 func (p *pkg) isLibrary() bool {
 	base := path.Base(p.path)
-	return base == "labgob" || base == testerFolder || strings.Contains(p.path, "/vendored/")
+	return base == "labgob" || isTesterFolder(p.path) || strings.Contains(p.path, "/vendored/")
 }
 
 // externalImports lists the imported packages that are not copied.

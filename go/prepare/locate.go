@@ -13,11 +13,62 @@ import (
 
 const searchDepth = 4
 
-// locate finds the folder of the Raft package: folder itself, the nearest one below, or one next to it.
-func locate(folder string) (string, error) {
-	if sibling := filepath.Join(folder, "../raft"); filepath.Base(folder) == "kvraft" && isNamedRaft(sibling) {
-		return sibling, nil
+// layout says where the packages of a solution are. See src/build/description.rs.
+type layout struct {
+	Root string `json:"root"`
+	// The folder of each package that can be tested, by its name on the command line.
+	Packages map[string]string `json:"packages"`
+	// All folders with Go files in the root.
+	Folders []string `json:"folders,omitempty"`
+}
+
+// locate finds the solution at or below folder, or the one that folder is a service of.
+func locate(folder string) (*layout, error) {
+	for _, kind := range serviceKinds {
+		for _, name := range kind.folders {
+			if root, isService := strings.CutSuffix(folder, "/"+name); isService && isRoot(root) {
+				folder = root
+			}
+		}
 	}
+	raftFolder, err := locateRaft(folder)
+	if err != nil {
+		return nil, err
+	}
+	found := &layout{Packages: map[string]string{}}
+	if raftFolder != "" {
+		found.Root = filepath.Dir(raftFolder)
+		found.Packages["raft"] = raftFolder
+	} else if roots := nearest(folder, isRoot); len(roots) == 1 {
+		found.Root = roots[0]
+	} else if len(roots) > 1 {
+		return nil, severalSolutions(folder, roots)
+	} else {
+		return nil, problemf("folder", "%s has no folder `raft` or `raft1` with Go files, and no `kvsrv1`", folder)
+	}
+	for _, kind := range serviceKinds {
+		if folder := kind.folderIn(found.Root); folder != "" {
+			found.Packages[kind.name] = folder
+		}
+	}
+	for _, folder := range subfolders(found.Root) {
+		if hasGoFiles(folder) {
+			found.Folders = append(found.Folders, filepath.Base(folder))
+		}
+	}
+	return found, nil
+}
+
+func isRoot(folder string) bool {
+	return slices.ContainsFunc(subfolders(folder), isNamedRaft) || kvsrv.folderIn(folder) != ""
+}
+
+func severalSolutions(folder string, found []string) error {
+	return problemf("folder", "%s has several solutions:\n%s", folder, strings.Join(found, "\n"))
+}
+
+// locateRaft returns the folder of the Raft package: folder itself, the nearest one below, or "".
+func locateRaft(folder string) (string, error) {
 	isBoth := func(folder string) bool { return isNamedRaft(folder) && declaresMake(folder) }
 	for _, fits := range []func(string) bool{isBoth, isNamedRaft, declaresMake} {
 		found := nearest(folder, fits)
@@ -26,10 +77,10 @@ func locate(folder string) (string, error) {
 			return found[len(found)-1], nil
 		}
 		if len(found) > 1 {
-			return "", problemf("folder", "%s has several solutions:\n%s", folder, strings.Join(found, "\n"))
+			return "", severalSolutions(folder, found)
 		}
 	}
-	return "", problemf("folder", "%s has no folder `raft` or `raft1` with Go files", folder)
+	return "", nil
 }
 
 func nearest(folder string, fits func(string) bool) (found []string) {

@@ -1,8 +1,10 @@
 // Prepare compiles one package of a solution to wasm, and describes it for the host.
 //
-//	prepare FOLDER raft|kvraft WORK
+//	prepare FOLDER
+//	prepare FOLDER PACKAGE WORK
 //
-// It rewrites a copy in WORK, builds WORK/solution.wasm, and prints the description or the problem as JSON.
+// The first form lists the packages. The second rewrites a copy in WORK, and builds WORK/solution.wasm.
+// Each prints its result or the problem as JSON.
 package main
 
 import (
@@ -29,11 +31,14 @@ func problemf(kind, format string, args ...any) error {
 }
 
 func main() {
-	if len(os.Args) != 4 {
-		log.Fatal("usage: prepare FOLDER raft|kvraft WORK")
+	if len(os.Args) != 2 && len(os.Args) != 4 {
+		log.Fatal("usage: prepare FOLDER [PACKAGE WORK]")
 	}
-	described, err := prepare(os.Args[1], os.Args[2] == "kvraft", os.Args[3])
-	result := map[string]any{"Ok": described}
+	found, err := locate(os.Args[1])
+	result := map[string]any{"Ok": found}
+	if err == nil && len(os.Args) == 4 {
+		result["Ok"], err = prepare(found, os.Args[2], os.Args[3])
+	}
 	if err != nil {
 		failure := &problem{"machine", err.Error()}
 		errors.As(err, &failure)
@@ -44,28 +49,20 @@ func main() {
 	}
 }
 
-func prepare(folder string, withService bool, work string) (*description, error) {
-	raftFolder, err := locate(folder)
-	if err != nil {
-		return nil, err
-	}
-	described, err := compile(raftFolder, withService, work, build.Default)
+func prepare(found *layout, name, work string) (*description, error) {
+	described, err := compile(found, name, work, build.Default)
 	var failure *problem
 	if !errors.As(err, &failure) || failure.Kind != "compile" && failure.Kind != "module" {
 		return described, err
-	}
-	tested := raftFolder
-	if withService {
-		tested = filepath.Join(raftFolder, "../kvraft")
 	}
 	// The files for this machine may need its system calls, and have a fallback for other systems.
 	wasi := build.Default
 	wasi.GOOS = "wasip1"
 	wasi.GOARCH = "wasm"
-	if described, err := compile(raftFolder, withService, work, wasi); err == nil {
+	if described, err := compile(found, name, work, wasi); err == nil {
 		return described, nil
 	}
-	if buildsNatively(tested) {
+	if buildsNatively(found.Packages[name]) {
 		return nil, problemf("unsupported", "%s", failure.Message)
 	}
 	return nil, err
@@ -86,8 +83,8 @@ func buildsNatively(folder string) bool {
 	return builds("GO111MODULE=off") || builds("GO111MODULE=off", "GOPATH="+filepath.Join(folder, "../.."))
 }
 
-func compile(raftFolder string, withService bool, work string, platform build.Context) (*description, error) {
-	s, err := load(raftFolder, withService, platform)
+func compile(found *layout, name, work string, platform build.Context) (*description, error) {
+	s, err := load(found, name, platform)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +103,12 @@ func compile(raftFolder string, withService bool, work string, platform build.Co
 	if err != nil {
 		return nil, err
 	}
-	s.dropTester(api.persister.Obj().Pkg().Scope().Lookup("MakePersister"))
+	s.dropTester(api)
+	if s.service(shardkv) != nil {
+		if err := s.redirectQueries(); err != nil {
+			return nil, err
+		}
+	}
 	s.rewrite(api)
 	files, err := s.adapters(api)
 	if err != nil {

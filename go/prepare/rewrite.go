@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"go/ast"
-	"go/types"
 	"slices"
 	"strconv"
 )
@@ -23,7 +22,7 @@ func (s *solution) rewrite(a *api) {
 				f.Insert(f.Syntax.Name.End(), `; import _ "time/tzdata"`) // the machine's files are out of reach
 			}
 			if !p.isLibrary() && !f.isTester {
-				s.replaceStandardNames(f, a.persister.Obj())
+				s.replaceStandardNames(f, a)
 				loops.rewrite(f, f.Syntax, 0)
 				(&statementRewriter{s, f, fields, s.wrappers(f, a)}).rewrite()
 			}
@@ -36,13 +35,13 @@ func (s *solution) rewrite(a *api) {
 	}
 }
 
-func (s *solution) replaceStandardNames(f *file, persister types.Object) {
+func (s *solution) replaceStandardNames(f *file, a *api) {
 	ast.Inspect(f.Syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.BlockStmt:
 			return s.stubs[node] == ""
 		case *ast.TypeSpec:
-			return s.info.Defs[node.Name] != persister
+			return !a.isPersister(s.info.Defs[node.Name])
 		case *ast.SelectorExpr:
 			object := s.info.Uses[node.Sel]
 			// The declaration at the end keeps the import in use.

@@ -67,7 +67,24 @@ func (s *solution) findStubs() stubs {
 			}
 		}
 	}
+	s.redirectCalls(found)
 	return found
+}
+
+// redirectCalls sends the calls of a tester.Clnt through the battery's network.
+func (s *solution) redirectCalls(found stubs) {
+	clnt := s.testerType("Clnt")
+	if clnt == nil || s.service(kvsrv) == nil {
+		return
+	}
+	call := method(clnt, "Call")
+	if _, decl := s.declaration(call); decl != nil {
+		arguments := call.Type().(*types.Signature).Recv().Name()
+		for i := range paramsOf(call).Len() {
+			arguments += ", " + paramsOf(call).At(i).Name()
+		}
+		found[decl.Body] = "{ return _lab.CallThrough(" + arguments + ") }"
+	}
 }
 
 // apply replaces the stubs below root, and returns the identifiers that remain.

@@ -11,13 +11,32 @@ import (
 	"raftlab/source"
 )
 
-// The package of the tester since 2025. It has the Persister.
-const testerFolder = "tester1"
+// The packages of the tester since 2025.
+const (
+	// It has the Persister, and the Clnt through which a clerk calls.
+	testerFolder = "tester1"
+	// It has the interface of a clerk.
+	kvTesterFolder = "kvtest1"
+)
+
+func isTesterFolder(folder string) bool {
+	return path.Base(folder) == testerFolder || path.Base(folder) == kvTesterFolder
+}
+
+// testerType returns a type of the package in testerFolder, or nil.
+func (s *solution) testerType(name string) *types.Named {
+	if tester := s.byPath[path.Join(copyModule, testerFolder)]; tester != nil {
+		if declared := tester.types.Scope().Lookup(name); declared != nil {
+			return named(declared.Type())
+		}
+	}
+	return nil
+}
 
 // isTester reports whether a file belongs to the course's tester. Several of these are no _test files,
 // and a solution may have a config.go or a server.go of its own.
 func isTester(f *file) bool {
-	if strings.HasSuffix(f.name, "_test.go") || path.Base(path.Dir(f.name)) == testerFolder {
+	if strings.HasSuffix(f.name, "_test.go") || isTesterFolder(path.Dir(f.name)) {
 		return true
 	}
 	usesTesting := slices.ContainsFunc(f.Syntax.Imports, func(spec *ast.ImportSpec) bool {
@@ -25,17 +44,21 @@ func isTester(f *file) bool {
 	})
 	for _, spec := range source.All[*ast.TypeSpec](f.Syntax) {
 		name := strings.ToLower(spec.Name.Name)
-		if name == "rfsrv" || name == "rfproxy" || usesTesting && (name == "config" || name == "test") {
+		if name == "rfsrv" || name == "rfproxy" || usesTesting && (name == "config" || name == "test" || name == "testkv") {
 			return true
 		}
 	}
 	return false
 }
 
-// dropTester removes the tester from the copy, except for root and the declarations that the solution uses.
-func (s *solution) dropTester(root types.Object) {
+// dropTester removes the tester from the copy, except for the declarations that the solution and its
+// adapters use.
+func (s *solution) dropTester(a *api) {
 	s.stubs = s.findStubs()
-	needed := []types.Object{root}
+	var needed []types.Object
+	if a.raft != nil {
+		needed = append(needed, a.persister.Obj().Pkg().Scope().Lookup("MakePersister"))
+	}
 	isKept := map[ast.Decl]bool{}
 	keep := func(f *file, decl ast.Decl) {
 		if !isKept[decl] {

@@ -12,47 +12,107 @@ import (
 
 // unwritten returns the parts that are still as in the course's skeleton, each with the evidence.
 func (s *solution) unwritten(a *api) map[string]string {
-	var inRaft, inService []types.Object
-	uses := &inRaft
-	for _, p := range s.packages {
-		for _, f := range p.ownFiles() {
-			*uses = append(*uses, s.uses(f.Syntax)...)
-		}
-		if p == s.raft {
-			uses = &inService
-		}
+	parts := map[string]string{}
+	if s.raft != nil {
+		s.addUnwrittenRaft(a, parts)
 	}
-	ignoresLastParam := func(function *types.Func) bool {
-		if function == nil || paramsOf(function).Len() == 0 {
-			return false
-		}
-		return !s.worksWith(function, paramsOf(function).At(paramsOf(function).Len()-1))
+	for _, service := range s.services {
+		s.addUnwrittenService(service, parts)
 	}
+	return parts
+}
+
+func (s *solution) addUnwrittenRaft(a *api, parts map[string]string) {
 	isSave := func(o types.Object) bool {
 		return slices.ContainsFunc(a.saves, func(save *types.Func) bool { return save.Name() == o.Name() })
 	}
-	isAboutSnapshots := func(o types.Object) bool { return strings.Contains(strings.ToLower(o.Name()), "snapshot") }
-
-	parts := map[string]string{}
 	if !slices.ContainsFunc(s.describeMethods(a.raft), func(m rpcMethod) bool { return len(m.Fields)+len(m.Unexported) > 0 }) {
 		parts["2A"] = "no RPC message has a field"
 	}
-	if ignoresLastParam(method(a.raft, "Start")) {
+	if s.ignoresLastParam(method(a.raft, "Start")) {
 		parts["2B"] = "`Start` does not use its command"
 	}
-	if !slices.ContainsFunc(inRaft, isSave) {
+	if !slices.ContainsFunc(s.usesFrom(s.raft), isSave) {
 		parts["2C"] = "Raft never saves its state"
 	}
-	if a.hasSnapshots() && ignoresLastParam(method(a.raft, "Snapshot")) {
+	if a.hasSnapshots() && s.ignoresLastParam(method(a.raft, "Snapshot")) {
 		parts["2D"] = "`Snapshot` does not use its data"
 	}
-	if s.service != nil && !slices.ContainsFunc(inService, isFrom(labrpcPath, "Call")) {
-		parts["3A"] = "the clerk calls no server"
+}
+
+func (s *solution) addUnwrittenService(v *service, parts map[string]string) {
+	uses := s.usesFrom(v.pkg)
+	usesSnapshots := slices.ContainsFunc(uses, func(o types.Object) bool { return strings.Contains(strings.ToLower(o.Name()), "snapshot") })
+	usesFunction := func(name string) bool {
+		return slices.ContainsFunc(uses, func(o types.Object) bool { return o.Name() == name })
 	}
-	if s.service != nil && !slices.ContainsFunc(inService, isAboutSnapshots) {
-		parts["3B"] = "the service does not use snapshots"
+	replies := slices.ContainsFunc(handlers(v.server), func(handler *types.Func) bool { return !s.ignoresLastParam(handler) })
+	require := func(isWritten bool, part, evidence string) {
+		if !isWritten {
+			parts[part] = evidence
+		}
 	}
-	return parts
+	switch v.kind {
+	case kvsrv:
+		require(replies, "1A", "no handler uses its reply")
+		require(usesFunction("Call"), "1A", "the clerk calls no server")
+	case lock:
+		require(usesFunction("Put"), "1B", "the lock never calls `Put`")
+	case kvraft:
+		require(slices.ContainsFunc(uses, isFrom(labrpcPath, "Call")), "3A", "the clerk calls no server")
+		require(usesSnapshots, "3B", "the service does not use snapshots")
+	case shardctrler:
+		require(replies, "4A", "no handler uses its reply")
+	case shardkv:
+		require(replies, "4B", "no handler uses its reply")
+		require(s.usesMakeEnd(v), "moves", "the server never uses `make_end`")
+		require(usesSnapshots, "snapshots", "the service does not use snapshots")
+	}
+}
+
+// usesFrom returns the objects that a package and its helper packages refer to. Raft and the services are
+// no helpers.
+func (s *solution) usesFrom(root *pkg) (objects []types.Object) {
+	isSeen := map[*pkg]bool{s.raft: true}
+	for _, service := range s.services {
+		isSeen[service.pkg] = true
+	}
+	for queue := []*pkg{root}; len(queue) > 0; queue = queue[1:] {
+		for _, f := range queue[0].ownFiles() {
+			objects = append(objects, s.uses(f.Syntax)...)
+			for _, path := range f.imports {
+				if imported := s.byPath[path]; imported != nil && !isSeen[imported] {
+					isSeen[imported] = true
+					queue = append(queue, imported)
+				}
+			}
+		}
+	}
+	return objects
+}
+
+// usesMakeEnd reports whether a server does more with that argument than to store it in a field.
+func (s *solution) usesMakeEnd(v *service) bool {
+	count := len(v.kind.params)
+	makeEnd := signatureOf(v.pkg, v.kind.constructor, count).Params().At(count - 1)
+	fields := fieldsOf(v.server)
+	var ofParam, ofField int
+	for _, used := range s.usesFrom(v.pkg) {
+		variable, _ := used.(*types.Var)
+		if variable == makeEnd {
+			ofParam++
+		} else if slices.Contains(fields, variable) && types.Identical(variable.Type(), makeEnd.Type()) {
+			ofField++
+		}
+	}
+	return ofField > 1 || ofParam > ofField
+}
+
+func (s *solution) ignoresLastParam(function *types.Func) bool {
+	if function == nil || paramsOf(function).Len() == 0 {
+		return false
+	}
+	return !s.worksWith(function, paramsOf(function).At(paramsOf(function).Len()-1))
 }
 
 // worksWith reports whether a function does more with a parameter than to print it, or to assign it to _.

@@ -1,26 +1,57 @@
 //! The names of the labs in each year of MIT's course.
 
+use crate::build::Package;
+
 /// The year.
 #[derive(Clone, Copy)]
 pub(crate) struct Edition(pub(crate) u32);
 
 /// The folders of the labs that the battery cannot run in Go.
-const UNTESTED: [&str; 8] =
-    ["mr", "kvsrv", "kvsrv1", "kvraft1", "shardmaster", "shardctrler", "shardkv", "shardkv1"];
+const UNTESTED: [&str; 4] = ["mr", "kvsrv", "kvraft1", "shardkv1"];
 
 impl Edition {
-    /// Since 2025, the service has versioned puts, and no `Append`.
-    pub(crate) fn has_our_service(self) -> bool {
-        self.0 < 2025
+    /// Why the battery cannot test this edition's form of a package.
+    pub(crate) fn lacks(self, package: Package) -> Option<&'static str> {
+        match (self.0, package) {
+            (2024, Package::KvSrv | Package::Lock) => {
+                Some("the kvsrv of this edition has no versions and no lock")
+            }
+            (2025.., Package::KvRaft) => {
+                Some("the key/value service of this edition has another interface")
+            }
+            (2025.., Package::ShardCtrler | Package::ShardKv) => {
+                Some("the sharded service of this edition has another design")
+            }
+            _ => None,
+        }
+    }
+
+    /// A note for a user who names a part that has another meaning in this edition.
+    pub(crate) fn renumbering(self, name: &str) -> Option<&'static str> {
+        match (self.0, name.chars().next()?) {
+            (2024.., '3') => {
+                Some("lab 3 is the key/value service here; for your 3A to 3D, write 2A to 2D")
+            }
+            (2024, '4') => {
+                Some("lab 4 is the sharded service here; for your 4A and 4B, write 3A and 3B")
+            }
+            _ => None,
+        }
     }
 
     /// The edition's name for one of our parts, if it has that part.
     pub(crate) fn name_of(self, part: &str) -> Option<String> {
         match (self.0, part.split_at_checked(1)?) {
-            (_, (_, "X" | "R")) | (..=2020, ("2", "D")) | (2025.., ("3", _)) => None,
+            (_, (_, "X" | "R") | ("4", "C"))
+            | (..=2020, ("2", "D"))
+            | (2025.., ("3" | "4", _))
+            | (..=2024, ("1", _)) => None,
+            (_, ("1", _)) => Some("lab 2".to_owned()),
+
             (..=2023, _) => Some(part.to_owned()),
             (_, ("2", letter)) => Some(format!("3{letter}")),
-            (_, (_, letter)) => Some(format!("4{letter}")),
+            (_, ("3", letter)) => Some(format!("4{letter}")),
+            (_, (_, letter)) => Some(format!("5{letter}")),
         }
     }
 
@@ -47,5 +78,8 @@ mod tests {
         assert_eq!(names(2023), ["2D", "2X", "3A"]);
         assert_eq!(names(2024), ["2D (your 3D)", "2X", "3A (your 4A)"]);
         assert_eq!(names(2026), ["2D (your 3D)", "2X", "3A"]);
+        assert_eq!(Edition(2023).both_names("4B"), "4B");
+        assert_eq!(Edition(2024).both_names("4B"), "4B (your 5B)");
+        assert_eq!(Edition(2025).both_names("1B"), "1B (your lab 2)");
     }
 }

@@ -12,6 +12,8 @@ type Setup struct {
 	Peers            []*labrpc.ClientEnd
 	Me, MaxRaftState int
 	State, Snapshot  []byte
+	// Only the sharded service has a group, and the numbers of these two handles.
+	Group, controller, directory int
 }
 
 // Raft is a server of any edition. The methods that it lacks are nil.
@@ -33,21 +35,40 @@ type ApplyMsg struct {
 	Snapshot                                  []byte
 }
 
-// Clerk is a client of the key/value service.
+// Client is a clerk of any service, or a lock.
+type Client interface {
+	// serve calls one of its methods. The arguments follow the numbers of the call and of the client.
+	serve(call int)
+}
+
+// Clerk is a client of kvraft or shardkv.
 type Clerk struct {
 	Get         func(key string) string
 	Put, Append func(key, value string)
 }
 
-// The generated files in the solution's packages set these.
+func (c Clerk) serve(call int) {
+	switch call {
+	case callGet:
+		host.PutString(c.Get(host.String(0)))
+	case callPut:
+		c.Put(host.String(0), host.String(1))
+	case callAppend:
+		c.Append(host.String(0), host.String(1))
+	}
+}
+
+// The generated files set the constructors of the package under test.
 var (
-	MakeRaft, MakeServer func(Setup) Raft
-	MakeClerk            func([]*labrpc.ClientEnd) Clerk
+	MakeRaft, MakeServer, MakeController func(Setup) Raft
+	MakeSingleServer                     func()
+	MakeClerk, MakeControllerClerk       func(Setup) Client
+	MakeLock                             func(store Store, name string) Client
 )
 
 var (
-	raft   Raft
-	clerks []Clerk
+	raft    Raft
+	clients []Client
 	// The index of the last snapshot that CondInstallSnapshot has accepted.
 	installed int
 )

@@ -67,7 +67,10 @@ func Show(server uint32, pointer any, shown Shown) {
 	describer.Module = shown.Module
 	describer.Constants = shown.Constants
 	// A service refers to its Raft, and the parts of a server may refer to the whole.
-	describer.Hidden = append(describer.Hidden, reflect.TypeOf(pointer).Elem(), reflect.TypeOf(shown.Persister).Elem())
+	describer.Hidden = append(describer.Hidden, reflect.TypeOf(pointer).Elem())
+	if shown.Persister != nil {
+		describer.Hidden = append(describer.Hidden, reflect.TypeOf(shown.Persister).Elem())
+	}
 	servers[server] = pointer
 	checkpoint(server, shows, shown.Statement)
 }

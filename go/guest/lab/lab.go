@@ -26,6 +26,18 @@ const (
 	callGet
 	callPut
 	callAppend
+	callMakeController
+	callMakeControllerClerk
+	callQuery
+	callJoin
+	callLeave
+	callMove
+	callMakeSingleServer
+	callVersionedGet
+	callVersionedPut
+	callMakeLock
+	callAcquire
+	callRelease
 )
 
 func init() {
@@ -43,6 +55,7 @@ func serve() {
 	case callMakeRaft:
 		labrpc.Codec.StringCommands = true
 		raft = MakeRaft(readSetup())
+		labrpc.PutHandlers()
 	case callStart:
 		index, term, isLeader := raft.Start(host.String(0))
 		host.PutBool(isLeader)
@@ -62,17 +75,27 @@ func serve() {
 		receive()
 	case callMakeServer:
 		raft = MakeServer(readSetup())
+		labrpc.PutHandlers()
+	case callMakeController:
+		raft = MakeController(readSetup())
+		labrpc.PutHandlers()
+	case callMakeSingleServer:
+		MakeSingleServer()
+		labrpc.PutHandlers()
 	case callMakeClerk:
-		clerk := MakeClerk(readSetup().Peers)
-		host.PutInt(len(clerks))
-		clerks = append(clerks, clerk)
-	case callGet:
-		host.PutString(clerks[host.Int(1)].Get(host.String(0)))
-	case callPut:
-		clerks[host.Int(1)].Put(host.String(0), host.String(1))
-	case callAppend:
-		clerks[host.Int(1)].Append(host.String(0), host.String(1))
+		addClient(MakeClerk(readSetup()))
+	case callMakeControllerClerk:
+		addClient(MakeControllerClerk(readSetup()))
+	case callMakeLock:
+		addClient(MakeLock(Store{host.Int(1)}, host.String(0)))
+	default:
+		clients[host.Int(1)].serve(call)
 	}
+}
+
+func addClient(client Client) {
+	host.PutInt(len(clients))
+	clients = append(clients, client)
 }
 
 func readSetup() Setup {
@@ -80,6 +103,9 @@ func readSetup() Setup {
 		Peers:        labrpc.Ends(host.Int(1), host.Int(2)),
 		Me:           host.Int(3),
 		MaxRaftState: host.Int(4),
+		Group:        host.Int(5),
+		controller:   host.Int(6),
+		directory:    host.Int(7),
 		State:        host.Bytes(0),
 		Snapshot:     host.Bytes(1),
 	}

@@ -14,13 +14,18 @@ import (
 )
 
 // ClientEnd leads to one server.
-type ClientEnd struct{ number int }
+type ClientEnd struct {
+	// The number of the host's handle.
+	number int
+	// Such an end takes no calls. It only tells the controller's clerk which handle to query.
+	isController bool
+}
 
 // Ends returns the host's ends from first on.
 func Ends(first, count int) []*ClientEnd {
 	ends := make([]*ClientEnd, count)
 	for i := range ends {
-		ends[i] = &ClientEnd{first + i}
+		ends[i] = &ClientEnd{number: first + i}
 	}
 	return ends
 }
@@ -46,6 +51,8 @@ type handler struct {
 var (
 	// By names such as "Raft.RequestVote".
 	handlers = map[string]*handler{}
+	// The names of those that are bound to a server.
+	served []string
 	// Edition is the year of the labrpc that this package stands for.
 	Edition int
 )
@@ -57,6 +64,9 @@ func Declare[S, A, R any](method string, _ func(S, A, *R)) {
 
 // Call sends a request and waits. It reports whether a reply came.
 func (e *ClientEnd) Call(method string, args any, reply any) bool {
+	if e.isController {
+		host.Unsupported("the runner cannot call " + method + ", because shardkv reaches the controller only through `Clerk.Query`")
+	}
 	// The network ends the run for an unknown method.
 	handler, isKnown := handlers[method]
 	if isKnown && args != nil && reflect.TypeOf(args) != handler.args {
@@ -96,8 +106,16 @@ func convert(method string, args any, parameter reflect.Type) any {
 // Serve answers an encoded request.
 func Serve(method string, request []byte) []byte { return handlers[method].serve(request) }
 
+// PutHandlers adds the names of the methods that this process serves to the output.
+func PutHandlers() {
+	for _, method := range served {
+		host.PutString(method)
+	}
+}
+
 // Handle binds a declared method to its server.
 func Handle[A, R any](method string, handler func(A, *R)) {
+	served = append(served, method)
 	handlers[method].serve = func(request []byte) []byte {
 		args, reply := new(A), new(R)
 		Codec.Decode(method, codec.Args, request, reflect.TypeFor[A](), args)

@@ -1,12 +1,10 @@
 //! Runs a goroutine on a lab thread: each of its requests becomes an operation of that thread. So the seed
 //! decides which goroutine runs, and the lab's reports about threads show Go lines.
 
-use std::panic::Location;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use labapi::Persister;
-use labrpc::Transport;
 use labrt_host::wait::{self, Waiter};
 use labrt_host::{
     Operation, Place, SourceLine, event, guest, moment, moment_after, point, thread, watch,
@@ -131,12 +129,11 @@ impl Process {
                     guest::spin(place, pause);
                 }
             }
-            Request::Rpc(end) => {
-                let (args, method) =
-                    (output.take_bytes(0), Program::get().method(&output.take_text(1)));
-                let end = self.ends.lock().get(end).cloned();
-                let call = || Transport::call(&end?, method, args, Location::caller());
-                return Values::new(&[], guest::at(place, call));
+            Request::Rpc(number) => {
+                let handle = self.handles.lock().get(number).cloned();
+                if let Some(handle) = handle {
+                    return guest::at(place, || handle.call(self, output));
+                }
             }
             Request::Save => {
                 guest::at(place, || {

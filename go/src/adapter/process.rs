@@ -1,10 +1,9 @@
 //! The state that the goroutines of one instance share.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use labapi::Persister;
-use labrpc::ClientEnd;
 use labrt_host::engine::Engine;
 use labrt_host::engine::deadlock::Receivers;
 use labrt_host::engine::lock::LockCell;
@@ -12,6 +11,7 @@ use labrt_host::wait::Waiter;
 use labrt_host::{Machine, guest, moment, watch};
 use parking_lot::Mutex;
 
+use super::handle::Handle;
 use super::program::Program;
 use super::traceback::Traceback;
 use crate::wasm::Instance;
@@ -19,11 +19,14 @@ use crate::wasm::protocol::{Goroutine, Request, Step, Values};
 
 const LINE_BYTES_MAX: usize = 1 << 16;
 
+/// The processes by the IDs of their runs and machines.
+static PROCESSES: Mutex<BTreeMap<(u64, u32), Weak<Process>>> = Mutex::new(BTreeMap::new());
+
 /// A Go process on a simulated machine. No thread waits while it holds one of these locks.
 pub(super) struct Process {
     pub(super) machine: Machine,
     pub(super) persister: Arc<Persister>,
-    pub(super) ends: Mutex<Vec<ClientEnd>>,
+    pub(super) handles: Mutex<Vec<Handle>>,
     /// Lets the engine find a deadlock through the apply channel.
     pub(super) apply_receivers: Receivers,
     pub(super) alarm: Mutex<Alarm>,
@@ -52,7 +55,7 @@ impl Process {
         let process = Arc::new(Self {
             machine: Machine::current().expect("the battery calls a submission on a machine"),
             persister,
-            ends: Mutex::default(),
+            handles: Mutex::default(),
             apply_receivers: Receivers::default(),
             alarm: Mutex::default(),
             instance: Mutex::new(Some(Program::get().start())),
@@ -62,15 +65,23 @@ impl Process {
         });
         let kept = process.clone();
         process.machine.on_crash(move || *kept.instance.lock() = None);
+        let mut processes = PROCESSES.lock();
+        processes.retain(|(run, _), _| *run == engine().id);
+        processes.insert((engine().id, process.machine.id()), Arc::downgrade(&process));
         process
     }
 
-    /// Adds ends for the guest. Returns the number of the first, and their count.
-    pub(super) fn add_ends(&self, new: Vec<ClientEnd>) -> [i64; 2] {
-        let mut ends = self.ends.lock();
-        let range = [ends.len() as i64, new.len() as i64];
-        ends.extend(new);
-        range
+    /// The process on the caller's machine, if that has one.
+    pub(super) fn of_caller() -> Option<Arc<Self>> {
+        PROCESSES.lock().get(&(engine().id, Machine::current()?.id()))?.upgrade()
+    }
+
+    /// Adds handles for the guest, and returns the number of the first.
+    pub(super) fn add_handles(&self, new: impl IntoIterator<Item = Handle>) -> i64 {
+        let mut handles = self.handles.lock();
+        let first = handles.len() as i64;
+        handles.extend(new);
+        first
     }
 
     /// Runs the guest until its next request. `None` if the process has ended, and with it its machine

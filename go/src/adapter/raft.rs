@@ -1,42 +1,42 @@
 //! A Go server as a `labapi::Raft`.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;
 
+use super::handle::Setup;
 use super::process::Process;
 use super::program::Program;
 use crate::wasm::protocol::{Call, Values};
 
-/// A Raft, or a key/value server with its Raft.
+/// A Raft, or the server of any service.
 #[derive(Clone)]
-pub(crate) struct Server(Arc<Process>);
+pub(crate) struct Server {
+    process: Arc<Process>,
+    /// The names of its RPC services. The program may have those of other servers too.
+    services: BTreeSet<&'static str>,
+}
 
 impl Server {
     pub(crate) fn raft(peers: Vec<ClientEnd>, me: usize, persister: Arc<Persister>) -> Self {
-        Self::new(Call::MakeRaft, peers, me, persister, None)
+        Self::new(Call::MakeRaft, Setup { peers, me, ..Setup::default() }, persister)
     }
 
-    pub(super) fn new(
-        constructor: Call,
-        peers: Vec<ClientEnd>,
-        me: usize,
-        persister: Arc<Persister>,
-        snapshot_above: Option<usize>,
-    ) -> Self {
+    pub(super) fn new(constructor: Call, setup: Setup, persister: Arc<Persister>) -> Self {
         let saved = [persister.raft_state(), persister.snapshot()];
         let process = Process::boot(persister);
-        let [first, count] = process.add_ends(peers);
-        let max_raft_state = snapshot_above.map_or(-1, |bytes| bytes as i64);
-        process.call(constructor, Values::new(&[first, count, me as i64, max_raft_state], saved));
-        Self(process)
+        let handlers = process.call(constructor, Values::new(&setup.into_numbers(&process), saved));
+        let service_of =
+            |name: &Vec<u8>| Program::get().method(&String::from_utf8_lossy(name)).service;
+        Self { process, services: handlers.bytes.iter().map(service_of).collect() }
     }
 
     /// Receives from Go's own apply channel, so a `select` or a `close` on it works as usual.
     pub(crate) fn applied(&self) -> impl Iterator<Item = ApplyMsg> + Send + use<> {
-        let process = self.0.clone();
+        let process = self.process.clone();
         std::iter::from_fn(move || {
             process.apply_receivers.note_caller();
             let mut message = process.call(Call::Receive, Values::default());
@@ -63,33 +63,34 @@ impl Raft for Server {
     }
 
     fn services(&self) -> Vec<Service> {
-        let service = |(&name, methods): (&&'static str, &'static Vec<&str>)| {
-            let process = self.0.clone();
+        let service = |&name: &&'static str| {
+            let methods = &Program::get().services[name];
+            let process = self.process.clone();
             Service::__new(name, methods, move |method, args| {
                 let request = Values::new(&[], [[name, method].join(".").into(), args.to_vec()]);
                 Ok(process.call(Call::Handler, request).take_bytes(0))
             })
         };
-        Program::get().services.iter().map(service).collect()
+        self.services.iter().map(service).collect()
     }
 
     fn start(&self, command: Vec<u8>) -> Result<Started, NotLeader> {
-        match self.0.call(Call::Start, Values::new(&[], [command])).numbers[..] {
+        match self.process.call(Call::Start, Values::new(&[], [command])).numbers[..] {
             [1, term, index] => Ok(Started { index: unsigned(index), term: unsigned(term) }),
             _ => Err(NotLeader),
         }
     }
 
     fn state(&self) -> State {
-        let answer = self.0.call(Call::GetState, Values::default());
+        let answer = self.process.call(Call::GetState, Values::default());
         State { is_leader: answer.number(0) == 1, term: unsigned(answer.number(1)) }
     }
 
     fn snapshot(&self, index: u64, data: Vec<u8>) {
-        self.0.call(Call::Snapshot, Values::new(&[index as i64], [data]));
+        self.process.call(Call::Snapshot, Values::new(&[index as i64], [data]));
     }
 
     fn kill(&self) {
-        self.0.call(Call::Kill, Values::default());
+        self.process.call(Call::Kill, Values::default());
     }
 }

@@ -1,13 +1,16 @@
 //! Compiles a package of the solution to wasm, and that to machine code.
 
+use std::ffi::OsStr;
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use serde::de::DeserializeOwned;
 use tempfile::TempDir;
 
-use super::description::{Description, Problem};
+use super::description::{Description, Layout, Problem};
+use super::package::Package;
 use super::toolchain::{Toolchain, output};
 use crate::error::Error;
 use crate::wasm::Compiler;
@@ -16,22 +19,6 @@ use crate::wasm::Compiler;
 const CACHED_MAX: usize = 12;
 /// A work folder of this age belongs to a command that was killed.
 const ABANDONED: Duration = Duration::from_secs(7 * 24 * 3600);
-
-/// Each has a module of its own, so that a broken service does not stop the tests of Raft.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Package {
-    Raft,
-    KvRaft,
-}
-
-impl Package {
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::Raft => "raft",
-            Self::KvRaft => "kvraft",
-        }
-    }
-}
 
 pub(crate) struct Builder {
     pub(crate) go: Toolchain,
@@ -63,15 +50,23 @@ impl Builder {
         Ok(Self { go, prepare, cache: cache.to_owned() })
     }
 
+    pub(crate) fn layout(&self, solution: &Path) -> Result<Layout, Error> {
+        self.prepare(&[solution.as_ref()])
+    }
+
     pub(crate) fn wasm(&self, solution: &Path, package: Package) -> Result<Built, Error> {
         let work = self.cache.join("work");
         let folder = TempDir::with_prefix_in(package.name(), &work).map_err(Error::at(&work))?;
-        let mut prepare = self.go.command(&self.prepare);
-        prepare.arg(solution).arg(package.name()).arg(folder.path());
-        let answer: Result<Description, Problem> = output(&mut prepare)
+        let description =
+            self.prepare(&[solution.as_ref(), package.name().as_ref(), folder.path().as_ref()])?;
+        Ok(Built { description, folder })
+    }
+
+    fn prepare<T: DeserializeOwned>(&self, arguments: &[&OsStr]) -> Result<T, Error> {
+        let answer: Result<T, Problem> = output(self.go.command(&self.prepare).args(arguments))
             .and_then(|json| serde_json::from_str(&json).map_err(|error| error.to_string()))
             .map_err(|why| Error::machine(format!("the reader of Go sources has failed: {why}")))?;
-        Ok(Built { description: answer?, folder })
+        Ok(answer?)
     }
 
     /// Returns the file with the machine code, and its compiler. That is the optimising one if its code

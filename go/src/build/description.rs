@@ -6,7 +6,24 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use super::package::Package;
 use crate::error::Error;
+
+/// The places of a solution's packages.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Layout {
+    /// The folders of those that can be tested, by [`Package::name`].
+    packages: BTreeMap<String, PathBuf>,
+    /// The names of all folders with Go files next to them.
+    pub(crate) folders: Vec<String>,
+}
+
+impl Layout {
+    pub(crate) fn has(&self, package: Package) -> bool {
+        self.packages.contains_key(package.name())
+    }
+}
 
 /// The facts that Go's type checker has found in a solution.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -16,12 +33,11 @@ pub(crate) struct Description {
     pub(crate) root: PathBuf,
     /// The year of the course.
     pub(crate) edition: u32,
-    /// The folders with Go files in `root`.
-    pub(crate) folders: Vec<String>,
     pub(crate) has_kill: bool,
     /// Whether Raft has the snapshot interface of 2021 and later.
     pub(crate) has_snapshots: bool,
-    /// The parts that are not written yet, each with the evidence.
+    /// The parts that are not written yet, each with the evidence. Part 4B also has the steps `moves`
+    /// and `snapshots`.
     pub(crate) unwritten: BTreeMap<String, String>,
     pub(crate) methods: Vec<Method>,
     /// The user's own files. Each has the first and last lines of the functions that only lock, call or save.

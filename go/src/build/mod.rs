@@ -2,7 +2,11 @@
 
 mod builder;
 mod description;
+mod package;
 mod toolchain;
 
-pub(crate) use builder::{Builder, Built, Package};
-pub(crate) use description::{Code, CodeValue, Description, Field, FieldKind, Method, Statement};
+pub(crate) use builder::{Builder, Built};
+pub(crate) use description::{
+    Code, CodeValue, Description, Field, FieldKind, Layout, Method, Statement,
+};
+pub(crate) use package::Package;

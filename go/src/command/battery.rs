@@ -13,7 +13,7 @@ use rayon::prelude::*;
 use super::solution::Solution;
 use crate::error::{Error, PASSED};
 use crate::report::{self, Cause, FailedRun, Progress, Severity, Tally, labelled, say};
-use crate::run::{RunResult, cost, interrupt, is_randomized};
+use crate::run::{RunResult, cost, interrupt, is_randomized, package_of};
 
 /// Drawn seeds are small, because people copy them.
 const SEED_LIMIT: u64 = 1_000_000;
@@ -82,10 +82,11 @@ fn run_all(solution: &Solution<'_>, pool: &rayon::ThreadPool) -> Result<Tally, E
     later.sort_by_key(|test| Reverse(cost(test)));
     run_tests(&elections)?;
     if 1 < elections.len() && tally.lock().has_only_failures() && !interrupt::has_come() {
-        later.iter().for_each(|test| tally.lock().skip(test, "no election test passes yet"));
-    } else {
-        run_tests(&later)?;
+        for test in later.extract_if(.., |test| package_of(test).has_raft()) {
+            tally.lock().skip(test, "no election test passes yet");
+        }
     }
+    run_tests(&later)?;
     Ok(tally.into_inner())
 }
 

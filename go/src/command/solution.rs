@@ -1,5 +1,6 @@
 //! Builds the packages that the selected tests need, and says what it has found.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
@@ -8,7 +9,7 @@ use lab_record::{Failure, Finding};
 use lab_tests::Test;
 
 use crate::adapter::Spec;
-use crate::build::{Builder, Built, Description, Package};
+use crate::build::{Builder, Built, Description, Layout, Package};
 use crate::cli::Cli;
 use crate::edition::{Edition, untested_labs};
 use crate::error::{DOES_NOT_COMPILE, Error, FRAMEWORK_ERROR};
@@ -24,9 +25,21 @@ pub(super) struct Solution<'a> {
     pub(super) tests: Vec<&'static Test>,
     /// The others, each with the reason.
     pub(super) skipped: Vec<(&'static Test, String)>,
-    /// The exit code of the service's build, if that has failed.
+    /// The exit code of a service's build, if one has failed.
     pub(super) service_error: Option<u8>,
     subjects: Vec<(Package, Subject)>,
+}
+
+/// The package that is built first, and tells the edition. The tests of lab 1 do not need Raft to compile.
+fn first_package(tests: &[&Test], layout: &Layout) -> Package {
+    let is_needed = |package: &Package| {
+        let mut tested = tests.iter().copied().map(package_of);
+        tested.any(|other| other == *package || other.has_raft() && *package == Package::Raft)
+    };
+    let mut candidates = vec![Package::Raft, Package::KvSrv, Package::Lock];
+    candidates.retain(|package| layout.has(*package));
+    // `prepare` finds no solution without one of them.
+    candidates.iter().copied().find(is_needed).unwrap_or(candidates[0])
 }
 
 impl<'a> Solution<'a> {
@@ -37,12 +50,24 @@ impl<'a> Solution<'a> {
                 "the same command with the folder of your solution",
             )
         })?;
-        let (builder, raft) = report::during("raft, with Go", || {
-            let builder = Builder::new(&cli.launcher.sources, &cli.launcher.cache)?;
-            builder.wasm(&folder, Package::Raft).map(|raft| (builder, raft))
+        let builder = report::during("the lab's Go code", || {
+            Builder::new(&cli.launcher.sources, &cli.launcher.cache)
         })?;
-        let edition = Edition(raft.description.edition);
-        let tests = run::select(&cli.tests, edition)?;
+        let layout = builder.layout(&folder)?;
+        let build = |package: Package| {
+            report::during(&format!("{}, with Go", package.name()), || {
+                builder.wasm(&folder, package)
+            })
+        };
+        let mut tests = run::select(&cli.tests);
+        let first = first_package(&tests, &layout);
+        let built = build(first)?;
+        let edition = Edition(built.description.edition);
+        run::check_names(&cli.tests, edition)?;
+        let absence = |test: &Test| run::absence(package_of(test), &layout, edition);
+        if cli.tests.is_empty() {
+            tests.retain(|test| !package_of(test).is_optional() || absence(test).is_none());
+        }
         if cli.replay && tests.len() != 1 {
             let why = format!("a replay needs one test, and {} are selected", tests.len());
             return Err(Error::usage(
@@ -58,20 +83,26 @@ impl<'a> Solution<'a> {
             service_error: None,
             subjects: Vec::new(),
         };
-        solution.introduce(&builder, &raft.description);
-        solution.skip(|test| run::reason_to_skip(test, &raft.description));
-        if !solution.tests.is_empty() {
-            let mapping = solution.add_raft(&builder, raft)?;
-            if !solution.tests_of(Package::KvRaft).is_empty() {
-                let service =
-                    report::during("kvraft, with Go", || builder.wasm(&folder, Package::KvRaft));
-                solution.add_service(&builder, service, mapping)?;
+        solution.introduce(&builder, &layout, &built.description);
+        solution.skip(absence);
+        if first == Package::Raft {
+            solution.add_raft(&builder, built)?;
+        } else {
+            solution.add_service(&builder, first, built)?;
+        }
+        for package in Package::ALL {
+            if package == first || solution.tests_of(package).is_empty() {
+                continue;
+            }
+            match build(package) {
+                Ok(built) => solution.add_service(&builder, package, built)?,
+                Err(error) => solution.leave_out(package, error)?,
             }
         }
         Ok(solution)
     }
 
-    fn introduce(&self, builder: &Builder, description: &Description) {
+    fn introduce(&self, builder: &Builder, layout: &Layout, description: &Description) {
         let Description { root, edition, .. } = description;
         say(format!(
             "found   the edition of {edition} in {}; built with {}",
@@ -81,32 +112,35 @@ impl<'a> Solution<'a> {
         if builder.go.is_untested() {
             say("note    this Go is newer than any that the lab was tested with");
         }
-        let untested = untested_labs(&description.folders);
+        let untested = untested_labs(&layout.folders);
         if self.cli.tests.is_empty() && !untested.is_empty() {
             say(format!("note    these labs of yours are not tested: {}", untested.join(", ")));
         }
-        if self.edition.name_of("2A").is_some_and(|it| it != "2A")
-            && self.cli.tests.iter().any(|it| it.starts_with('3'))
-        {
-            say("note    lab 3 is the key/value service here; for your 3A to 3D, write 2A to 2D");
+        let notes = self.cli.tests.iter().filter_map(|name| self.edition.renumbering(name));
+        for note in BTreeSet::from_iter(notes) {
+            say(format!("note    {note}"));
         }
         let set = description.environment.iter().filter(|name| std::env::var(name).is_ok());
         set.for_each(|name| say(format!("note    your code gets the variable {name}")));
     }
 
-    fn add_raft(&mut self, builder: &Builder, built: Built) -> Result<Mapping, Error> {
+    fn add_raft(&mut self, builder: &Builder, built: Built) -> Result<(), Error> {
+        self.skip_unwritten(Package::Raft, &built.description);
+        if !self.tests.iter().any(|test| package_of(test).has_raft()) {
+            return Ok(());
+        }
         let mut subject = self.compile(builder, built, Package::Raft)?;
         let probed = report::during("the field mapping", || subject.probe())?;
         if probed.saves_nothing {
             let evidence = "Raft has committed commands without saving any state".to_owned();
             subject.spec.description.unwritten.entry("2C".to_owned()).or_insert(evidence);
             subject.spec.has_snapshots = false;
-            self.skip(|test| run::reason_to_skip(test, &subject.spec.description));
+            self.skip_unwritten(Package::Raft, &subject.spec.description);
         }
         let mapping = self.corrected(&probed.mapping, &subject.spec.description)?;
         self.skip(|test| run::unknown_fields(test, &mapping));
-        self.subjects.push((Package::Raft, subject.with_mapping(mapping.clone())?));
-        Ok(mapping)
+        self.subjects.push((Package::Raft, subject.with_mapping(mapping)?));
+        Ok(())
     }
 
     /// Applies the user's mapping file, and prints the result.
@@ -153,33 +187,53 @@ impl<'a> Solution<'a> {
     fn add_service(
         &mut self,
         builder: &Builder,
-        built: Result<Built, Error>,
-        mapping: Mapping,
+        package: Package,
+        mut built: Built,
     ) -> Result<(), Error> {
-        let mut built = match built {
-            Err(error)
-                if matches!(error.code, DOES_NOT_COMPILE | FRAMEWORK_ERROR)
-                    && !self.tests_of(Package::Raft).is_empty() =>
-            {
-                say(labelled("kvraft", error.facts.lines()));
-                self.service_error = Some(error.code);
-                self.skip(|it| {
-                    (package_of(it) == Package::KvRaft)
-                        .then(|| "kvraft does not build; see above".to_owned())
-                });
-                return Ok(());
-            }
-            built => built?,
-        };
-        for (_, raft) in &self.subjects {
+        let mut mapping = Mapping::default();
+        if let Some((Package::Raft, raft)) = self.subjects.first()
+            && package.has_raft()
+        {
             built.description.unwritten.extend(raft.spec.description.unwritten.clone());
+            mapping = raft.spec.mapping.clone();
         }
-        self.skip(|test| run::reason_to_skip(test, &built.description));
-        if !self.tests_of(Package::KvRaft).is_empty() {
-            let subject = self.compile(builder, built, Package::KvRaft)?;
-            self.subjects.push((Package::KvRaft, subject.with_mapping(mapping)?));
+        self.skip_unwritten(package, &built.description);
+        if !self.tests_of(package).is_empty() {
+            let subject = self.compile(builder, built, package)?;
+            self.subjects.push((package, subject.with_mapping(mapping)?));
         }
         Ok(())
+    }
+
+    /// Goes on without a service that does not build, if other tests remain.
+    fn leave_out(&mut self, package: Package, error: Error) -> Result<(), Error> {
+        let is_alone = self.tests_of(package).len() == self.tests.len();
+        if is_alone || !matches!(error.code, DOES_NOT_COMPILE | FRAMEWORK_ERROR) {
+            return Err(error);
+        }
+        let name = package.name();
+        say(labelled("build", format!("{name}: {}", error.facts).lines()));
+        // A change of Raft can break the skeleton of a later lab, which the user has not asked about.
+        if !package.is_optional() || !self.cli.tests.is_empty() {
+            self.service_error = Some(error.code);
+        }
+        self.skip(|test| {
+            (package_of(test) == package).then(|| format!("{name} does not build; see above"))
+        });
+        Ok(())
+    }
+
+    /// Skips the tests of `package` that its sources rule out. Those of Raft count for its services too.
+    fn skip_unwritten(&mut self, package: Package, description: &Description) {
+        self.skip(|test| {
+            if package_of(test) == package {
+                run::reason_to_skip(test, description)
+            } else if package == Package::Raft {
+                run::unwritten_part(test, description)
+            } else {
+                None
+            }
+        });
     }
 
     fn compile(&self, builder: &Builder, built: Built, package: Package) -> Result<Subject, Error> {
@@ -188,10 +242,16 @@ impl<'a> Solution<'a> {
         let step = format!("{}, with wasmtime", package.name());
         let (code, compiler) = report::during(&step, || builder.machine_code(&built, wanted))?;
         let Built { description, folder } = built;
-        let known =
-            self.subjects.first().map_or(0, |(_, raft)| raft.spec.description.methods.len());
-        for method in description.methods.iter().skip(known).filter(|it| !it.unexported.is_empty())
-        {
+        let earlier = self
+            .subjects
+            .iter()
+            .filter(|(other, _)| other.has_raft() == package.has_raft())
+            .flat_map(|(_, subject)| &subject.spec.description.methods);
+        let known = BTreeSet::from_iter(earlier.map(|method| &method.service));
+        for method in &description.methods {
+            if method.unexported.is_empty() || known.contains(&method.service) {
+                continue;
+            }
             say(format!(
                 "note    gob does not send the lower-case fields of {}: {}",
                 method.name,

@@ -13,6 +13,8 @@ pub(crate) enum Severity {
     Risk,
     FrameworkError,
     Inconclusive,
+    /// A failure in part 4C.
+    Challenge,
     LabOnly,
 }
 
@@ -20,6 +22,7 @@ impl Severity {
     pub(crate) fn of(test: &Test, failure: &Failure) -> Self {
         match failure.outcome {
             Outcome::FrameworkError => Self::FrameworkError,
+            _ if test.part == "4C" => Self::Challenge,
             Outcome::Inconclusive => Self::Inconclusive,
             _ if Breach::of_failure(failure) == Some(Breach::NOT_REACHED) => Self::Inconclusive,
             _ if lab_only(test, failure).is_some() => Self::LabOnly,
@@ -33,7 +36,7 @@ impl Severity {
             Self::Bug | Self::Risk => FAILED,
             Self::FrameworkError => FRAMEWORK_ERROR,
             Self::Inconclusive => INCONCLUSIVE,
-            Self::LabOnly => PASSED,
+            Self::Challenge | Self::LabOnly => PASSED,
         }
     }
 
@@ -43,6 +46,7 @@ impl Severity {
             Self::Risk => "risk",
             Self::FrameworkError => "error of the lab",
             Self::Inconclusive => "inconclusive",
+            Self::Challenge => "challenge",
             Self::LabOnly => "lab only",
         }
     }
@@ -55,6 +59,9 @@ impl Severity {
             }
             Self::FrameworkError => "Errors of the lab itself",
             Self::Inconclusive => "Inconclusive: these runs have neither passed nor shown a bug",
+            Self::Challenge => {
+                "Challenges, which are optional in MIT's course: they do not change the exit code"
+            }
             Self::LabOnly => "Requirements of this lab alone: they do not change the exit code",
         }
     }

@@ -30,14 +30,14 @@ fn row(tally: &Tally, tests: &[Test], edition: Edition) -> Option<String> {
     let counts = || tests.iter().filter_map(|test| tally.tests.get(test.name));
     let runs: u64 = counts().map(|it| it.runs).sum();
     let passed: u64 = counts().map(|it| it.passed).sum();
-    let [bugs, risks, lab_only] =
-        [Severity::Bug, Severity::Risk, Severity::LabOnly].map(|severity| {
-            let failures = tally
-                .failures
-                .iter()
-                .filter(|(way, run)| way.0 == severity && run.test.part == part);
-            failures.map(|(_, run)| run.count).sum::<u64>()
-        });
+    let count = |severity| {
+        let failures =
+            tally.failures.iter().filter(|(way, run)| way.0 == severity && run.test.part == part);
+        failures.map(|(_, run)| run.count).sum::<u64>()
+    };
+    let bugs = count(Severity::Bug);
+    let risks = count(Severity::Risk);
+    let lab_only = count(Severity::LabOnly) + count(Severity::Challenge);
     let rest = runs - passed - bugs - risks - lab_only;
     let own = edition.name_of(part).unwrap_or("-".to_owned());
     (0 < runs).then(|| {

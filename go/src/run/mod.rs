@@ -4,11 +4,13 @@ pub(crate) mod interrupt;
 mod plan;
 mod probe;
 mod profile;
+mod selection;
 mod subject;
 pub(crate) mod worker;
 
 pub(crate) use plan::{
-    cost, is_quick, is_randomized, lack_of_snapshots, package_of, reason_to_skip, select,
-    unknown_fields,
+    absence, cost, is_quick, is_randomized, lack_of_snapshots, package_of, reason_to_skip,
+    unknown_fields, unwritten_part,
 };
+pub(crate) use selection::{check_names, select};
 pub(crate) use subject::{RunResult, Subject};

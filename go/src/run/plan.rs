@@ -1,88 +1,73 @@
 //! Decides which tests apply to a solution.
 
 use lab_harness::Approach;
-use lab_harness::cluster::Capability;
-use lab_tests::{TESTS, Test};
+use lab_harness::cluster::{Capability, StudentCrate};
+use lab_tests::Test;
 
-use crate::build::{Description, Package};
+use crate::build::{Description, Layout, Package};
 use crate::edition::Edition;
-use crate::error::Error;
 use crate::fields::Mapping;
 
 pub(super) const NO_MESSAGES: &str = "the test cannot read the messages that it needs";
 
 pub(crate) fn package_of(test: &Test) -> Package {
-    if test.part.starts_with('2') { Package::Raft } else { Package::KvRaft }
+    match test.crates {
+        // The rules of the lock have this letter.
+        [StudentCrate::KvSrv] if test.rules.iter().any(|rule| rule.starts_with('D')) => {
+            Package::Lock
+        }
+        [StudentCrate::KvSrv] => Package::KvSrv,
+        [StudentCrate::Raft] => Package::Raft,
+        [StudentCrate::KvRaft] => Package::KvRaft,
+        [StudentCrate::ShardCtrler] => Package::ShardCtrler,
+        _ => Package::ShardKv,
+    }
 }
 
-/// The tests of labs 2 and 3 that the words name: parts, full names, or names without their part.
-pub(crate) fn select(words: &[String], edition: Edition) -> Result<Vec<&'static Test>, Error> {
-    let all = TESTS.iter().filter(|test| test.part.starts_with(['2', '3']));
-    let names = |word: &String, test: &Test| {
-        test.name.split("::").chain([test.name]).any(|it| it.eq_ignore_ascii_case(word))
-    };
-    if let Some(word) = words.iter().find(|word| !all.clone().any(|test| names(word, test))) {
-        let why = unknown_name(word, &Vec::from_iter(all), edition);
-        return Err(Error::usage(
-            why,
-            "the same command with this lab's name of the part or the test",
-        ));
+/// Why the solution has nothing that the tests of `package` could run.
+pub(crate) fn absence(package: Package, layout: &Layout, edition: Edition) -> Option<String> {
+    if package.has_raft() && !layout.has(Package::Raft) {
+        return Some("there is no folder raft or raft1".to_owned());
     }
-    Ok(all.filter(|test| words.is_empty() || words.iter().any(|word| names(word, test))).collect())
+    // Lab 1 needs no Raft, so it may come from another edition.
+    if !package.has_raft() && layout.has(package) {
+        return None;
+    }
+    match edition.lacks(package) {
+        Some(reason) => Some(reason.to_owned()),
+        None if layout.has(package) => None,
+        None => Some(format!("there is no folder {}", package.folder())),
+    }
 }
 
-fn unknown_name(word: &str, all: &[&Test], edition: Edition) -> String {
-    let mut lines = vec![format!("there is no part and no test `{word}`")];
-    for tests in all.chunk_by(|a, b| package_of(a) == package_of(b)) {
-        let mut parts = Vec::from_iter(tests.iter().map(|test| edition.both_names(test.part)));
-        parts.dedup();
-        lines.push(format!(
-            "the parts of {} are {}",
-            package_of(tests[0]).name(),
-            parts.join(", ")
-        ));
-    }
-    let (part, name) = word.split_once("::").unwrap_or(("", word));
-    let bare = |test: &Test| test.name.rsplit(':').next().unwrap_or_default();
-    let of_part = Vec::from_iter(
-        all.iter().filter(|it| it.part.eq_ignore_ascii_case(part)).map(|it| bare(it)),
-    );
-    // MIT's names have the form `TestBackup2B`.
-    let similarity = |test: &Test| {
-        strsim::sorensen_dice(
-            name.to_lowercase().trim_start_matches("test"),
-            &bare(test).replace('_', ""),
-        )
-    };
-    let nearest = all.iter().max_by(|a, b| similarity(a).total_cmp(&similarity(b)));
-    if !of_part.is_empty() {
-        lines.push(format!("part {part} has {}", of_part.join(", ")));
-    } else if let Some(test) = nearest.filter(|it| 0.5 < similarity(it)) {
-        lines.push(format!("the nearest test is {}", test.name));
-    }
-    lines.join("\n")
-}
-
-/// Why the sources alone rule this test out.
-pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<String> {
+/// The first part that this test builds on, if it is not written.
+pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<String> {
     let needed: &[&str] = match package_of(test) {
         Package::Raft if test.part == "2A" => &["2A"],
         Package::Raft => &["2A", "2B"],
         Package::KvRaft => &["2A", "2B", "3A"],
+        Package::KvSrv => &["1A"],
+        Package::Lock => &["1B"],
+        Package::ShardCtrler => &["2A", "2B", "2C", "4A"],
+        Package::ShardKv if test.name == "4B::static_shards" => &["2A", "2B", "2C", "4B"],
+        Package::ShardKv if test.crates.contains(&StudentCrate::ShardCtrler) => {
+            &["2A", "2B", "2C", "4B", "moves", "4A"]
+        }
+        Package::ShardKv => &["2A", "2B", "2C", "4B", "moves"],
     };
-    if let Some(reason) = unwritten(needed, solution) {
+    unwritten(needed, solution)
+}
+
+/// Why the sources alone rule this test out.
+pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<String> {
+    if let Some(reason) = unwritten_part(test, solution) {
         return Some(reason);
     }
-    let edition = Edition(solution.edition);
-    let reason = match (package_of(test), test.name) {
-        (Package::KvRaft, _) if !edition.has_our_service() => {
-            "the key/value service of this edition has another interface"
+    let reason = match test.name {
+        "2X::kill_ends_threads" if !solution.has_kill => "this Raft has no `Kill`",
+        "1A::many_clerks" | "3X::steady_memory" | "4X::steady_memory" => {
+            "the lab cannot measure Go's heap"
         }
-        (Package::KvRaft, _) if !solution.folders.iter().any(|it| it == "kvraft") => {
-            "there is no folder kvraft"
-        }
-        (_, "2X::kill_ends_threads") if !solution.has_kill => "this Raft has no `Kill`",
-        (_, "3X::steady_memory") => "the lab cannot measure Go's heap",
         _ if test.needs.contains(&Capability::Snapshots) => {
             return lack_of_snapshots(package_of(test), solution);
         }
@@ -94,8 +79,13 @@ pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<Stri
 
 fn unwritten(parts: &[&str], solution: &Description) -> Option<String> {
     let (part, evidence) = parts.iter().find_map(|it| solution.unwritten.get_key_value(*it))?;
-    let part = Edition(solution.edition).both_names(part);
-    Some(format!("part {part} is not written yet: {evidence}"))
+    let edition = Edition(solution.edition);
+    Some(match part.as_str() {
+        "moves" | "snapshots" => {
+            format!("part {} is not finished: {evidence}", edition.both_names("4B"))
+        }
+        _ => format!("part {} is not written yet: {evidence}", edition.both_names(part)),
+    })
 }
 
 /// Why no test can ask this package for snapshots.
@@ -106,6 +96,8 @@ pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Opt
         }
         Package::Raft => unwritten(&["2C", "2D"], solution),
         Package::KvRaft => unwritten(&["2C", "2D", "3B"], solution),
+        Package::ShardKv => unwritten(&["2C", "2D", "snapshots"], solution),
+        Package::KvSrv | Package::Lock | Package::ShardCtrler => None,
     }
 }
 
@@ -126,11 +118,12 @@ pub(crate) fn is_randomized(test: &Test) -> bool {
 /// The rough CPU time of a run, in units of a short test.
 pub(crate) fn cost(test: &Test) -> u64 {
     match (test.approach, test.part) {
+        (_, "1R") => 2,
         (Approach::Random { trials }, _) => 4 * u64::from(trials),
         (_, "2C") if test.name.contains("reliable") => 20,
         (_, "2C" | "2D") => 3,
-        _ if package_of(test) == Package::Raft => 1,
-        _ => 15,
+        _ if matches!(package_of(test), Package::KvRaft | Package::ShardKv) => 15,
+        _ => 1,
     }
 }
 

@@ -14,7 +14,7 @@ use parking_lot::Mutex;
 use tempfile::TempDir;
 
 use super::interrupt;
-use super::plan::NO_MESSAGES;
+use super::plan::{NO_MESSAGES, package_of};
 use super::profile::Profile;
 use super::worker::{self, Appendix, Probed};
 use crate::adapter::Spec;
@@ -135,8 +135,9 @@ impl Subject {
             failure.quote(|file| self.spec.description.read_source(file));
             let breach = Breach::of_failure(failure);
             // A test may also wait in vain for a message that it cannot recognise.
-            let has_missed_message =
-                breach == Some(Breach::NOT_REACHED) && !self.spec.mapping.is_complete();
+            let has_missed_message = breach == Some(Breach::NOT_REACHED)
+                && package_of(test).has_raft()
+                && !self.spec.mapping.is_complete();
             if has_missed_message || breach.is_some_and(Breach::is_unreadable) {
                 return Ok(RunResult::Skipped(NO_MESSAGES));
             }

@@ -10,7 +10,7 @@ use lab_tests::Submission;
 use serde::{Deserialize, Serialize};
 
 use super::probe;
-use crate::adapter::{Clerk, Program, Server};
+use crate::adapter::{Client, Program, Server};
 use crate::error::MACHINE;
 use crate::fields::{Mapping, infer};
 use crate::wasm::sampler::{self, Samples};
@@ -76,8 +76,14 @@ fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
         let applied = server.applied();
         Some((Arc::new(server), Box::new(applied)))
     });
+    // The command sends a worker only the tests of its package.
+    let submission = submission
+        .with_kvsrv::<Server, Client, Client>()
+        .with_kv::<Server, Client>()
+        .with_ctrler::<Server, Client>()
+        .with_shardkv::<Server, Client>();
     // MIT's tests disconnect a server before they kill it.
-    let submission = submission.with_kv::<Server, Clerk>().without_calls_after_kill();
+    let submission = submission.without_calls_after_kill();
     sampler::start();
     let code = lab_tests::main(submission.lacking(spec.lacks().leak()));
     let appendix = Appendix { notes: program.notes.lock().clone(), samples: sampler::samples() };

@@ -28,6 +28,18 @@ pub(crate) enum Call {
     Get,
     Put,
     Append,
+    MakeController,
+    MakeControllerClerk,
+    Query,
+    Join,
+    Leave,
+    Move,
+    MakeSingleServer,
+    VersionedGet,
+    VersionedPut,
+    MakeLock,
+    Acquire,
+    Release,
 }
 
 /// The arguments or the results of a call or a request.
@@ -79,7 +91,7 @@ pub(crate) enum Request {
     Unlock(usize, Operation),
     /// A busy loop needs a pause, for this time in a row.
     Spin(u32),
-    /// With the number of the end.
+    /// With the number of the handle.
     Rpc(usize),
     Save,
     /// The codec asks how to write a field.

@@ -1,0 +1,160 @@
+package main
+
+import (
+	"fmt"
+	"go/types"
+	"path/filepath"
+	"strings"
+)
+
+// serviceKind describes a package of the course other than Raft.
+type serviceKind struct {
+	// The name on the command line, and that of its template.
+	name string
+	// Its folder in each edition, the latest first.
+	folders     []string
+	constructor string
+	// The parameters that the constructor has at least.
+	params  []string
+	hasRaft bool
+	// The service that it needs in the same program.
+	base *serviceKind
+}
+
+var (
+	kvsrv = &serviceKind{
+		name: "kvsrv", folders: []string{"kvsrv1"},
+		constructor: "StartKVServer", params: []string{"ends", "gid", "srv", "persister"},
+	}
+	lock = &serviceKind{
+		name: "lock", folders: []string{"kvsrv1/lock"},
+		constructor: "MakeLock", params: []string{"clerk", "name"},
+	}
+	kvraft = &serviceKind{
+		name: "kvraft", folders: []string{"kvraft"}, hasRaft: true,
+		constructor: "StartKVServer", params: []string{"servers", "me", "persister", "maxraftstate"},
+	}
+	shardctrler = &serviceKind{
+		name: "shardctrler", folders: []string{"shardctrler", "shardmaster"}, hasRaft: true,
+		constructor: "StartServer", params: []string{"servers", "me", "persister"},
+	}
+	shardkv = &serviceKind{
+		name: "shardkv", folders: []string{"shardkv"}, hasRaft: true, base: shardctrler,
+		constructor: "StartServer", params: []string{"servers", "me", "persister", "maxraftstate", "gid", "ctrlers", "make_end"},
+	}
+
+	serviceKinds = []*serviceKind{kvsrv, lock, kvraft, shardctrler, shardkv}
+)
+
+// The package with the messages and the errors of kvsrv1.
+const rpcFolder = "kvsrv1/rpc"
+
+// service is a loaded package of one of these kinds.
+type service struct {
+	*pkg
+	kind *serviceKind
+	// A lock has no server.
+	server *types.Named
+	// The path from the server to its Raft, if it has one.
+	raftField string
+}
+
+// folderIn returns the service's folder, or "" if the solution lacks it.
+func (k *serviceKind) folderIn(root string) string {
+	for _, name := range k.folders {
+		if folder := filepath.Join(root, name); hasGoFiles(folder) {
+			return folder
+		}
+	}
+	return ""
+}
+
+func (s *solution) loadService(kind *serviceKind) error {
+	if kind.base != nil {
+		if err := s.loadService(kind.base); err != nil {
+			return err
+		}
+	}
+	folder := kind.folderIn(s.root)
+	if folder == "" {
+		return problemf("compile", "there is no folder %s in %s", kind.folders[0], s.root)
+	}
+	p, err := s.parse(folder)
+	s.services = append(s.services, &service{pkg: p, kind: kind})
+	return err
+}
+
+// service returns nil if this kind is not loaded.
+func (s *solution) service(kind *serviceKind) *service {
+	for _, candidate := range s.services {
+		if candidate.kind == kind {
+			return candidate
+		}
+	}
+	return nil
+}
+
+// findServer sets the fields that need the type checker.
+func (v *service) findServer(a *api) error {
+	missing := problemf("interface", "package %s has no `%s(%s)`", v.types.Name(), v.kind.constructor, strings.Join(v.kind.params, ", "))
+	constructor := signatureOf(v.pkg, v.kind.constructor, len(v.kind.params))
+	if constructor == nil {
+		return missing
+	}
+	result := constructor.Results().At(0).Type()
+	switch v.kind {
+	case lock:
+		return nil
+	case kvsrv:
+		server := v.types.Scope().Lookup("KVServer")
+		if _, isList := result.Underlying().(*types.Slice); !isList || server == nil {
+			return problemf("interface", "`StartKVServer` does not return a slice with a `KVServer`")
+		}
+		result = server.Type()
+	}
+	if v.server = named(result); v.server == nil {
+		return missing
+	}
+	if v.kind.hasRaft {
+		v.raftField = raftFieldOf(v.server, a.raft)
+	}
+	return nil
+}
+
+func raftFieldOf(server, raft *types.Named) string {
+	// The controller's tester uses this method, and the others use the field.
+	if method(server, "Raft") != nil {
+		return "Raft()"
+	}
+	path := "rf"
+	for _, field := range fieldsOf(server) {
+		if named(field.Type()) == raft {
+			path = field.Name()
+		}
+	}
+	return path
+}
+
+// redirectQueries lets the clerks that shardkv makes ask the battery's controller, which a test can script.
+func (s *solution) redirectQueries() error {
+	controller := s.service(shardctrler)
+	missing := problemf("interface", "package %s has no `MakeClerk(servers)` whose clerk has `Query(num)`", controller.types.Name())
+	constructor := signatureOf(controller.pkg, "MakeClerk", 1)
+	if constructor == nil || named(constructor.Results().At(0).Type()) == nil {
+		return missing
+	}
+	query := method(named(constructor.Results().At(0).Type()), "Query")
+	f, decl := s.declaration(query)
+	if decl == nil || paramsOf(query).Len() != 1 || decl.Type.Results.NumFields() != 1 {
+		return missing
+	}
+	signature := query.Type().(*types.Signature)
+	result := "*labConfig(_config)"
+	if _, isPointer := signature.Results().At(0).Type().(*types.Pointer); isPointer {
+		result = "labConfig(_config)"
+	}
+	const hook = "if _config, _ok := _lab.QueryHost(%s, %s); _ok { return %s };"
+	f.Insert(decl.Body.Lbrace+1, fmt.Sprintf(hook, signature.Recv().Name(), paramsOf(query).At(0).Name(), result))
+	s.redirected = decl
+	return nil
+}

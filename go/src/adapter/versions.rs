@@ -1,0 +1,80 @@
+//! The server, the clerks and the locks of a Go `kvsrv1`.
+//!
+//! An answer travels as the name of its error, the value, and the version; see `guest/lab/versions.go`.
+
+use std::sync::Arc;
+
+use labapi::{
+    NamedLock, PutOutcome, Raft, Versioned, VersionedClerk, VersionedServer, VersionedStore,
+};
+use labrpc::{ClientEnd, Service};
+
+use super::client::Client;
+use super::handle::{Handle, Setup};
+use super::raft::Server;
+use super::store::{SharedStore, error_of};
+use crate::wasm::protocol::{Call, Values};
+
+impl VersionedServer for Server {
+    fn make() -> Self {
+        Self::new(Call::MakeSingleServer, Setup::default(), Arc::default())
+    }
+
+    fn services(&self) -> Vec<Service> {
+        Raft::services(self)
+    }
+}
+
+impl VersionedClerk for Client {
+    fn make(server: ClientEnd) -> Self {
+        Self::clerk(Call::MakeClerk, Setup { peers: vec![server], ..Setup::default() })
+    }
+}
+
+impl VersionedStore for Client {
+    fn get(&mut self, key: &str) -> Option<Versioned> {
+        let mut answer = self.call(Call::VersionedGet, Values::new(&[], [key.into()]));
+        match outcome("Get", &answer.take_text(0), &[PutOutcome::Done, PutOutcome::NoKey]) {
+            PutOutcome::NoKey => None,
+            _ => Some(Versioned {
+                value: answer.take_text(1),
+                version: answer.number(0).cast_unsigned(),
+            }),
+        }
+    }
+
+    fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
+        use PutOutcome::{Done, Maybe, NoKey, WrongVersion};
+        let arguments = Values::new(&[version.cast_signed()], [key.into(), value.into()]);
+        let error = self.call(Call::VersionedPut, arguments).take_text(0);
+        outcome("Put", &error, &[Done, NoKey, WrongVersion, Maybe])
+    }
+}
+
+/// Fails the run unless `error` is one of the `allowed` ones. In Rust, the types rule that out.
+fn outcome(method: &str, error: &str, allowed: &[PutOutcome]) -> PutOutcome {
+    let found = allowed.iter().copied().find(|outcome| error_of(*outcome) == error);
+    found.unwrap_or_else(|| {
+        let names = Vec::from_iter(allowed.iter().copied().map(error_of)).join(", ");
+        labrt_host::fail(format!(
+            "the clerk's `{method}` returns the error {error}\nit must return one of {names}"
+        ))
+    })
+}
+
+impl NamedLock for Client {
+    fn make(clerk: Box<dyn VersionedStore>, name: &str) -> Self {
+        let store = Handle::Store(SharedStore::new(clerk));
+        Self::new(Call::MakeLock, |process| {
+            Values::new(&[process.add_handles([store])], [name.into()])
+        })
+    }
+
+    fn acquire(&mut self) {
+        self.call(Call::Acquire, Values::default());
+    }
+
+    fn release(&mut self) {
+        self.call(Call::Release, Values::default());
+    }
+}

@@ -1,0 +1,49 @@
+//! The packages of a solution that can be tested.
+
+/// Each has a module of its own, so that a broken service does not stop the tests of the others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Package {
+    KvSrv,
+    Lock,
+    Raft,
+    KvRaft,
+    ShardCtrler,
+    /// Its module has the controller too.
+    ShardKv,
+}
+
+impl Package {
+    /// In the order of their builds. The services need the field mapping of Raft.
+    pub(crate) const ALL: [Self; 6] =
+        [Self::Raft, Self::KvSrv, Self::Lock, Self::KvRaft, Self::ShardCtrler, Self::ShardKv];
+
+    /// As in `prepare/services.go`.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::KvSrv => "kvsrv",
+            Self::Lock => "lock",
+            Self::Raft => "raft",
+            Self::KvRaft => "kvraft",
+            Self::ShardCtrler => "shardctrler",
+            Self::ShardKv => "shardkv",
+        }
+    }
+
+    /// Its folder in the latest edition that has it.
+    pub(crate) fn folder(self) -> &'static str {
+        match self {
+            Self::KvSrv => "kvsrv1",
+            Self::Lock => "kvsrv1/lock",
+            _ => self.name(),
+        }
+    }
+
+    pub(crate) fn has_raft(self) -> bool {
+        !matches!(self, Self::KvSrv | Self::Lock)
+    }
+
+    /// Whether it belongs to lab 1 or lab 4, which a solution may leave out.
+    pub(crate) fn is_optional(self) -> bool {
+        !matches!(self, Self::Raft | Self::KvRaft)
+    }
+}

@@ -1,0 +1,71 @@
+//! Finds the tests that the command line names.
+
+use lab_tests::{TESTS, Test};
+
+use super::plan::package_of;
+use crate::edition::Edition;
+use crate::error::Error;
+
+/// The labs by the first character of their parts.
+const LABS: [(char, &str); 4] = [
+    ('1', "kvsrv1 and its lock"),
+    ('2', "raft"),
+    ('3', "kvraft"),
+    ('4', "shardctrler and shardkv"),
+];
+
+/// The tests that `names` select, or all for no name.
+pub(crate) fn select(names: &[String]) -> Vec<&'static Test> {
+    let named =
+        Vec::from_iter(names.iter().flat_map(|name| tests_named(name)).map(|test| test.name));
+    TESTS.iter().filter(|test| names.is_empty() || named.contains(&test.name)).collect()
+}
+
+/// `name` is a part, a full name, or a name without its part.
+fn tests_named(name: &str) -> Vec<&'static Test> {
+    let has_name = |test: &&Test| {
+        test.name.split("::").chain([test.name]).any(|it| it.eq_ignore_ascii_case(name))
+    };
+    let (optional, required): (Vec<_>, Vec<_>) =
+        TESTS.iter().filter(has_name).partition(|test| package_of(test).is_optional());
+    // Scripts rely on a name such as `concurrent` to select a single test of lab 3.
+    if required.is_empty() { optional } else { required }
+}
+
+pub(crate) fn check_names(names: &[String], edition: Edition) -> Result<(), Error> {
+    match names.iter().find(|name| tests_named(name).is_empty()) {
+        Some(name) => Err(Error::usage(
+            unknown_name(name, edition),
+            "the same command with this lab's name of the part or the test",
+        )),
+        None => Ok(()),
+    }
+}
+
+fn unknown_name(word: &str, edition: Edition) -> String {
+    let mut lines = vec![format!("there is no part and no test `{word}`")];
+    for (lab, packages) in LABS {
+        let tests = TESTS.iter().filter(|test| test.part.starts_with(lab));
+        let mut parts = Vec::from_iter(tests.map(|test| edition.both_names(test.part)));
+        parts.dedup();
+        lines.push(format!("the parts of {packages} are {}", parts.join(", ")));
+    }
+    let (part, name) = word.split_once("::").unwrap_or(("", word));
+    let bare = |test: &Test| test.name.rsplit(':').next().unwrap_or_default();
+    let of_part =
+        Vec::from_iter(TESTS.iter().filter(|it| it.part.eq_ignore_ascii_case(part)).map(bare));
+    // MIT's names have the form `TestBackup2B`.
+    let similarity = |test: &Test| {
+        strsim::sorensen_dice(
+            name.to_lowercase().trim_start_matches("test"),
+            &bare(test).replace('_', ""),
+        )
+    };
+    let nearest = TESTS.iter().max_by(|a, b| similarity(a).total_cmp(&similarity(b)));
+    if !of_part.is_empty() {
+        lines.push(format!("part {part} has {}", of_part.join(", ")));
+    } else if let Some(test) = nearest.filter(|it| 0.5 < similarity(it)) {
+        lines.push(format!("the nearest test is {}", test.name));
+    }
+    lines.join("\n")
+}
