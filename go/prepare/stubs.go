@@ -49,6 +49,10 @@ func (s *solution) findStubs() stubs {
 			found[name] = "struct{}"
 		}
 		for _, field := range source.All[*ast.Field](f.Syntax) {
+			// An embedded type needs a name.
+			if missing := s.missingIn(f, field.Type); len(missing) > 0 && isEmbedded(f, field) {
+				found[field.Type] = missing[0].Sel.Name + " struct{}"
+			}
 			for _, name := range field.Names {
 				hasMissingType[s.info.Defs[name]] = len(s.missingIn(f, field.Type)) > 0
 			}
@@ -62,13 +66,27 @@ func (s *solution) findStubs() stubs {
 			usesMissingType := slices.ContainsFunc(s.uses(function.Body), func(o types.Object) bool { return hasMissingType[o] })
 			if f.isTester && isAnnotation(function) {
 				found[function.Body] = emptyBody(f, function)
-			} else if usesMissingType || len(s.missingIn(f, function.Body)) > 0 {
+			} else if usesMissingType || len(s.missingIn(f, function.Body)) > 0 || s.usesMissingMember(function.Body) {
 				found[function.Body] = fmt.Sprintf("{ _lab.NeedsTester(%q); for {} }", function.Name.Name)
 			}
 		}
 	}
 	s.redirectCalls(found)
 	return found
+}
+
+func isEmbedded(f *file, field *ast.Field) bool {
+	hasIt := func(structure *ast.StructType) bool { return slices.Contains(structure.Fields.List, field) }
+	return field.Names == nil && slices.ContainsFunc(source.All[*ast.StructType](f.Syntax), hasIt)
+}
+
+// usesMissingMember reports whether a body uses a field or a method that an embedded missing type would have.
+func (s *solution) usesMissingMember(body *ast.BlockStmt) bool {
+	isMissing := func(field *types.Var) bool { return field.Embedded() && pointee(field.Type()) == types.Typ[types.Invalid] }
+	return slices.ContainsFunc(source.All[*ast.SelectorExpr](body), func(selector *ast.SelectorExpr) bool {
+		owner := s.info.TypeOf(selector.X)
+		return s.info.Uses[selector.Sel] == nil && owner != nil && slices.ContainsFunc(fieldsOf(owner), isMissing)
+	})
 }
 
 // redirectCalls sends the calls of a tester.Clnt through the battery's network.

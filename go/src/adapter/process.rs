@@ -63,8 +63,12 @@ impl Process {
             mutexes: Mutex::default(),
             unfinished_line: Mutex::default(),
         });
-        let kept = process.clone();
-        process.machine.on_crash(move || *kept.instance.lock() = None);
+        // The end of a run drops the hook without a call. A handle may have a clerk of this process.
+        let kept = scopeguard::guard(process.clone(), |process| {
+            *process.instance.lock() = None;
+            drop(std::mem::take(&mut *process.handles.lock()));
+        });
+        process.machine.on_crash(move || drop(kept));
         let mut processes = PROCESSES.lock();
         processes.retain(|(run, _), _| *run == engine().id);
         processes.insert((engine().id, process.machine.id()), Arc::downgrade(&process));

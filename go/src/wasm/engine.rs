@@ -10,8 +10,8 @@ use super::{imports, inspection, wasi};
 
 /// The memory limit of each server.
 const MEMORY_BYTES_MAX: usize = 1 << 30;
-/// No test has this many servers.
-const INSTANCES_MAX: u32 = 32;
+/// The largest test has eleven groups of five or seven servers.
+const INSTANCES_MAX: u32 = 80;
 /// Go's own limit for a stack must come first, because only that gives a traceback.
 const STACK_BYTES: usize = 32 << 20;
 /// A restart clears this much of the old memory, which is faster than new page faults.
