@@ -12,7 +12,7 @@ use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
 use serde::{Deserialize, Serialize};
 
-use crate::build::{Description, Statement};
+use crate::build::{Description, Package, Statement};
 use crate::fields::Mapping;
 use crate::wasm::{Compiler, Environment, Instance, Module};
 
@@ -21,6 +21,7 @@ const GC_SETTINGS: [&str; 2] = ["GOGC=200", "GOMEMLIMIT=768MiB"];
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Spec {
+    pub(crate) package: Package,
     pub(crate) code: PathBuf,
     pub(crate) compiler: Compiler,
     pub(crate) description: Description,
@@ -37,6 +38,15 @@ impl Spec {
         }
         if !self.has_snapshots {
             lacks.push(Capability::Snapshots);
+        }
+        // Most solutions miss one of these, which would end each randomized test before it finds a bug.
+        if matches!(self.package, Package::ShardCtrler | Package::ShardKv) {
+            lacks.extend([
+                Capability::Duplicates,
+                Capability::ProgressInPartitions,
+                Capability::NoGroups,
+                Capability::LargeGroupIds,
+            ]);
         }
         lacks.extend(self.mapping.lacks());
         lacks

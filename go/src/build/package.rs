@@ -1,7 +1,9 @@
 //! The packages of a solution that can be tested.
 
+use serde::{Deserialize, Serialize};
+
 /// Each has a module of its own, so that a broken service does not stop the tests of the others.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Package {
     KvSrv,
     Lock,

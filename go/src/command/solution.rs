@@ -260,7 +260,14 @@ impl<'a> Solution<'a> {
         }
         let has_snapshots = run::lack_of_snapshots(package, &description).is_none();
         Subject::new(
-            Spec { code, compiler, description, mapping: Mapping::default(), has_snapshots },
+            Spec {
+                package,
+                code,
+                compiler,
+                description,
+                mapping: Mapping::default(),
+                has_snapshots,
+            },
             folder,
         )
     }

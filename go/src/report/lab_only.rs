@@ -20,10 +20,16 @@ pub(super) fn lab_only(test: &Test, failure: &Failure) -> Option<LabOnly> {
 
 fn of_test(test: &Test, failure: &Failure) -> Option<LabOnly> {
     let requirement = test.lab_only?;
-    // An aborted run may not have reported its parameters. Any other failure is judged by them.
-    let is_exhausted =
-        failure.outcome == Outcome::Aborted || failure.kind == Some(FailureKind::MemoryLimit);
-    (requirement != LabOnly::ExtremeParameters || is_exhausted).then_some(requirement)
+    let breach = Breach::of_failure(failure);
+    let explains = match requirement {
+        // An aborted run may not have reported its parameters. Any other failure is judged by them.
+        LabOnly::ExtremeParameters => {
+            failure.outcome == Outcome::Aborted || failure.kind == Some(FailureKind::MemoryLimit)
+        }
+        LabOnly::ProgressInPartitions => breach.is_some_and(|it| !it.is_safety()),
+        _ => true,
+    };
+    explains.then_some(requirement)
 }
 
 fn of_parameter(parameter: &Parameter, failure: &Failure) -> Option<LabOnly> {
@@ -107,6 +113,13 @@ mod tests {
         assert_eq!(with(&BATCH, 1200, true, failure(Breach::COMMAND_LOST.kind())), None);
         assert_eq!(with(&SERVERS, 4, true, late()), None);
         assert_eq!(with(&COMMAND_GAP, 0, true, late()), None, "MIT's tests start commands at once");
+    }
+
+    #[test]
+    fn a_partition_excuses_a_wait_but_no_stale_read() {
+        let with = |breach: Breach| in_test("4X::stale_owner", &failure(breach.kind()));
+        assert_eq!(with(Breach::OPERATION_HANGS), Some(LabOnly::ProgressInPartitions));
+        assert_eq!(with(Breach::STALE_READ), None);
     }
 
     #[test]

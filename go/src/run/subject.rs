@@ -187,7 +187,12 @@ fn of_dead_worker(test: &str, output: &Output) -> Failure {
             ..Failure::new(test, Outcome::Aborted, stuck).with_kind(FailureKind::Stuck)
         };
     }
-    let facts =
+    let mut facts =
         vec![Fact::new(FactKind::Seen, format!("its process ended with {}", output.status))];
-    Failure { facts, output: last_words(output), ..own_failure(test) }
+    let mut lines = last_words(output);
+    // With this code, the worker has given the reason. The summary shows only facts.
+    if output.status.code() == Some(FRAMEWORK_ERROR.into()) {
+        facts.extend(lines.pop().map(|reason| Fact::new(FactKind::Seen, reason)));
+    }
+    Failure { facts, output: lines, ..own_failure(test) }
 }

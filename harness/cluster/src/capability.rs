@@ -14,15 +14,28 @@ pub enum Capability {
     AppendFields,
     /// InstallSnapshot and its reply have the fields of Figure 13.
     SnapshotFields,
+    /// A randomized test may deliver a request twice. MIT's network never does.
+    Duplicates,
+    /// Its service makes progress while callers reach a leader that is cut off from its peers, and while
+    /// the controller does not answer. MIT's course lets it wait until such a fault ends.
+    ProgressInPartitions,
+    /// Its sharded service copes with a later configuration that has no groups.
+    NoGroups,
+    /// Its group IDs have all 64 bits.
+    LargeGroupIds,
 }
 
 impl Capability {
     /// All of them.
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 9] = [
         Self::Persistence,
         Self::Snapshots,
         Self::VoteFields,
         Self::AppendFields,
         Self::SnapshotFields,
+        Self::Duplicates,
+        Self::ProgressInPartitions,
+        Self::NoGroups,
+        Self::LargeGroupIds,
     ];
 }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Recording, ShardKv, ShardedCluster};
+use lab_cluster::{Capability, Recording, ShardKv, ShardedCluster};
 use lab_rules::{seconds, servers};
 use labapi::{GroupId, SHARD_COUNT};
 use labrpc_host::Direction;
@@ -277,6 +277,9 @@ impl Between {
     }
 
     fn repeat_old_transfers(&self) {
+        if !self.cluster.supports(Capability::Duplicates) {
+            return;
+        }
         self.say("all earlier requests between groups arrive again");
         self.cluster.repeat(&self.recording);
     }

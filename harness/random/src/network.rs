@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Group, GroupKind};
+use lab_cluster::{Capability, Group, GroupKind};
 use lab_messages::{Envelope, Kind};
 use lab_rules::{Occasion, seconds, servers};
 use labrpc_host::{Delay, Duplicates};
@@ -182,6 +182,9 @@ impl<K: GroupKind> NetworkFaults<K> {
 
     /// Repeated requests do not hinder progress, so they go on after the network has healed.
     pub(crate) fn duplicate(&mut self, random: &mut Random) {
+        if !self.group.supports(Capability::Duplicates) {
+            return;
+        }
         let per_mille = pick(random, &[100, 400, 1000]);
         let longest = millis_up_to(random, 4000).max(Duration::from_millis(5));
         self.say(format!(

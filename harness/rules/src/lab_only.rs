@@ -16,6 +16,8 @@ pub enum LabOnly {
     AfterKill,
     /// A service executes a request once, even if the network delivers it again.
     DuplicateRequests,
+    /// A service makes progress next to a leader that is cut off, and without its controller.
+    ProgressInPartitions,
     /// The cluster makes progress with extreme sizes, rates and durations.
     ExtremeParameters,
     /// A server stays within a limit on time or resources that no classic test has.
@@ -44,7 +46,10 @@ impl LabOnly {
             }
             Self::AfterKill => "MIT's tests do not look at a server after `Kill`",
             Self::DuplicateRequests => {
-                "MIT's network never delivers a client's request twice, although a real one can"
+                "MIT's network never delivers a request twice, although a real one can"
+            }
+            Self::ProgressInPartitions => {
+                "MIT's course lets a service wait until such a partition heals"
             }
             Self::ExtremeParameters => {
                 "MIT's tests require no progress under such extreme parameters"

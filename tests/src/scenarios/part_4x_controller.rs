@@ -1,5 +1,6 @@
 //! Part 4X: targeted tests of the shard controller. Rules G1, G2, G3, G4, G5.
 
+use lab_harness::cluster::Capability;
 use labapi::{GroupId, SHARD_COUNT};
 
 use super::*;
@@ -126,7 +127,8 @@ pub(crate) fn stale_query(lab: &Lab) {
 pub(crate) fn many_groups(lab: &Lab) {
     let cluster = lab.ctrler_cluster(3, Net::Reliable);
     let mut admin = cluster.admin();
-    let groups: Vec<GroupId> = (1..=12).chain([GroupId::MAX]).collect();
+    let last = if lab.supports(Capability::LargeGroupIds) { GroupId::MAX } else { 13 };
+    let groups: Vec<GroupId> = (1..=12).chain([last]).collect();
     groups.iter().for_each(|group| admin.join(&[*group]));
     // Owners leave first, so that groups without shards must take over.
     for shard in 0..groups.len() {

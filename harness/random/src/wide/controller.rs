@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Admin, Ctrler, CtrlerCluster, Flag, Lab, Net};
+use lab_cluster::{Admin, Capability, Ctrler, CtrlerCluster, Flag, Lab, Net};
 use labapi::{GroupId, SHARD_COUNT};
 use labrt::thread::{self, JoinHandle};
 use rand::{RngExt, SeedableRng};
@@ -47,7 +47,8 @@ struct Owner {
 impl Owner {
     /// The IDs of the clients alternate, and are far enough apart to share their low bits.
     fn new(cluster: &CtrlerCluster, number: u64) -> Self {
-        let id = |group| cluster.draw(&FIRST_ID) + 128 * group + number;
+        let level_max = if cluster.supports(Capability::LargeGroupIds) { usize::MAX } else { 0 };
+        let id = |group| cluster.draw_up_to(&FIRST_ID, level_max) + 128 * group + number;
         let strangers = (0..cluster.draw(&MEMBERS)).map(id).collect();
         Self { admin: cluster.admin(), members: Vec::new(), strangers, request_count: 0 }
     }

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Group, GroupKind};
+use lab_cluster::{Capability, Group, GroupKind};
 use lab_rules::{seconds, servers};
 use labrpc_host::Delay;
 use labrt::thread;
@@ -106,7 +106,11 @@ fn draw_minority<K: GroupKind>(group: &Group<K>, random: &mut Random) -> (Vec<us
     (order, majority)
 }
 
-fn begin<K: GroupKind>(fate: Fate, group: &Group<K>, minority: &[usize], majority: &[usize]) {
+fn begin<K: GroupKind>(mut fate: Fate, group: &Group<K>, minority: &[usize], majority: &[usize]) {
+    let is_cut = matches!(fate, Fate::CutOffTogether | Fate::CutOffAlone);
+    if is_cut && !group.supports(Capability::ProgressInPartitions) {
+        fate = Fate::Crash;
+    }
     let who = servers(minority);
     match fate {
         Fate::Crash => {

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Group, GroupKind, Lab};
+use lab_cluster::{Capability, Group, GroupKind, Lab};
 use lab_rules::{Occasion, servers};
 use labrt::thread;
 use labrt_host::Stalls;
@@ -69,6 +69,9 @@ pub(super) fn repeat_during_replay<K: GroupKind>(
     random: &mut Random,
     repeat: impl Fn(),
 ) {
+    if !group.supports(Capability::Duplicates) {
+        return;
+    }
     say(group, "threads stall for a moment, and recent requests arrive again");
     group.stall_all(Some(SLOW_REPLAY));
     let gap_ms = pick(random, &[20, 60]);

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use lab_cluster::{A, Background, Flag, KEYS, ShardGroup};
+use lab_cluster::{A, Background, Capability, Flag, KEYS, ShardGroup};
 use lab_rules::Occasion;
 use labapi::{GroupId, SHARD_COUNT, shard_of};
 use labrpc_host::Direction;
@@ -168,7 +168,7 @@ fn serve_alone(shards: &mut Shards, random: &mut Random) {
     let (cluster, (key, owner, _)) = (shards.cluster.clone(), draw_move(shards, random));
     // No test can see whether a group has finished its moves, so it gets the whole time for them.
     let time = shards.patience() - Duration::from_secs(20);
-    if Duration::from_secs(15) < time {
+    if Duration::from_secs(15) < time || !cluster.supports(Capability::ProgressInPartitions) {
         return late_message(shards, random);
     }
     thread::sleep(time + Duration::from_secs(3));

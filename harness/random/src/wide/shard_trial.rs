@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::{A, Lab, Net, ShardGroup, ShardKv, ShardedSetup};
+use lab_cluster::{A, Capability, Lab, Net, ShardGroup, ShardKv, ShardedSetup};
 use lab_rules::seconds;
 use labapi::GroupId;
 use rand::RngExt;
@@ -34,7 +34,8 @@ pub fn run_shards_as(lab: &Lab, trial: Trial) {
     let sizes: Vec<usize> = (0..groups).map(|place| servers + more * (place % 2)).collect();
     let cluster = lab.sharded_cluster_of(setup, &sizes);
     set_latency(lab);
-    let (begins_empty, ends_empty) = (lab.chance(100), lab.chance(200));
+    let begins_empty = lab.chance(100) && lab.supports(Capability::NoGroups);
+    let ends_empty = lab.chance(200) && lab.supports(Capability::NoGroups);
     if begins_empty && lab.begin_step().is_none() {
         lab.describe_phase("configuration 1 has no group");
         cluster.configure_no_groups();

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use lab_cluster::{Group, GroupKind, World};
+use lab_cluster::{Capability, Group, GroupKind, World};
 use lab_rules::counted;
 use labrpc_host::{Delay, Hold};
 use labrt::thread;
@@ -31,6 +31,9 @@ pub(super) fn hold_some_replies<K: GroupKind>(group: &Group<K>, server: usize) -
 
 /// Lets the requests that the network has kept arrive again.
 pub fn repeat_old_requests(world: &World, random: &mut Random) {
+    if !world.supports(Capability::Duplicates) {
+        return;
+    }
     let spread = millis_up_to(random, 200);
     let count = world.network().repeat_copies(Delay::uniform(Duration::ZERO, spread));
     let requests = counted(count, "old request arrives", "old requests arrive");
