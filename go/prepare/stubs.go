@@ -82,7 +82,9 @@ func isEmbedded(f *file, field *ast.Field) bool {
 
 // usesMissingMember reports whether a body uses a field or a method that an embedded missing type would have.
 func (s *solution) usesMissingMember(body *ast.BlockStmt) bool {
-	isMissing := func(field *types.Var) bool { return field.Embedded() && pointee(field.Type()) == types.Typ[types.Invalid] }
+	isMissing := func(field *types.Var) bool {
+		return field.Embedded() && pointee(field.Type()) == types.Typ[types.Invalid]
+	}
 	return slices.ContainsFunc(source.All[*ast.SelectorExpr](body), func(selector *ast.SelectorExpr) bool {
 		owner := s.info.TypeOf(selector.X)
 		return s.info.Uses[selector.Sel] == nil && owner != nil && slices.ContainsFunc(fieldsOf(owner), isMissing)
