@@ -37,6 +37,8 @@ breaches! {
         "a put is reported as refused, although it took effect";
     NEEDLESS_MAYBE: Harm, proves ["V6", "V4"], follows Actor,
         "a put ends as `Maybe`, although the clerk could know its outcome";
+    CAUTIOUS_MAYBE: Letter + cost, proves ["V6"], follows Nothing,
+        "a retried put ends as `Maybe`, although the server's answer was definite";
     VERSIONS_NOT_LINEARIZABLE: Harm, fits ["V3", "V2", "V1", "V5", "V4"], follows Actor,
         "the history is not linearizable: no order of the gets and puts explains their answers";
     CLERK_HANGS: Limit, suggests ["V4", "V3"], follows Actor,
@@ -66,14 +68,14 @@ pub fn check_maybe(put: &Operation, delivery: Delivery) -> Check {
     } else {
         "it has not repeated a call that had no reply"
     };
-    Err(needless_maybe(put, why))
+    Err(needless_maybe(Breach::NEEDLESS_MAYBE, put, why))
 }
 
-fn needless_maybe(put: &Operation, why: &str) -> Violation {
+fn needless_maybe(breach: Breach, put: &Operation, why: &str) -> Violation {
     let (client, called) = (put.client, seconds(put.call));
     let until = put.returned.as_ref().map_or(put.call, |(at, _)| *at);
     Violation::new(
-        Breach::NEEDLESS_MAYBE,
+        breach,
         "`Maybe` only after the server has refused a repeated put",
         format!("client {client} called {put} at {called}; {why}"),
     )
@@ -96,7 +98,7 @@ pub fn check_linearizable(operations: &[Operation]) -> Result<(), Box<(Violation
 }
 
 /// Checks V6 in a linearizable history. If a put took effect and no reply was lost, the clerk has
-/// heard of it.
+/// heard of it. That does no harm: a caller must cope with `Maybe` after any retry.
 pub fn check_successes_reported(operations: &[Operation]) -> Check {
     let heard_all =
         |put: &Operation| !put.has_missed_reply && put.outcome() == Some(PutOutcome::Maybe);
@@ -108,7 +110,10 @@ pub fn check_successes_reported(operations: &[Operation]) -> Check {
     }
     let mut doubted = operations.iter().filter(|put| heard_all(put));
     match doubted.find(|put| needs_one_of(&|other| other.call == put.call)) {
-        Some(put) => Err(needless_maybe(put, "it took effect, and no reply to it was lost")),
+        Some(put) => {
+            let why = "it took effect, and no reply to it was lost";
+            Err(needless_maybe(Breach::CAUTIOUS_MAYBE, put, why))
+        }
         None => Ok(()),
     }
 }

@@ -122,6 +122,37 @@ fn a_clerk_must_say_maybe_if_and_only_if_it_cannot_know() {
     assert_breach(&run("1X::same_value", misreporting::<MAYBE, DONE>()), Breach::WRONG_OUTCOME);
 }
 
+/// The reference's clerk, which says `Maybe` for a put that has taken long, as a retried one has.
+struct Cautious(kvsrv::Clerk);
+
+impl VersionedClerk for Cautious {
+    fn make(server: ClientEnd) -> Self {
+        Self(kvsrv::Clerk::make(server))
+    }
+}
+
+impl VersionedStore for Cautious {
+    fn get(&mut self, key: &str) -> Option<Versioned> {
+        self.0.get(key)
+    }
+
+    fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
+        let began = labrt::time::Instant::now();
+        let outcome = self.0.put(key, value, version);
+        if began.elapsed() < Duration::from_millis(100) { outcome } else { PutOutcome::Maybe }
+    }
+}
+
+#[test]
+fn maybe_after_any_retry_fails_only_the_test_that_targets_it() {
+    let cautious = of::<kvsrv::Server, Cautious, kvsrv::Lock>();
+    assert_breach(&run("1X::lost_request", cautious), Breach::CAUTIOUS_MAYBE);
+    for name in ["1A::lost_messages", "1X::long_outage"] {
+        let run = run(name, cautious);
+        assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    }
+}
+
 #[test]
 fn a_history_that_is_not_linearizable_has_a_picture_without_raft() {
     let (test, config) = (test("1A::racing_puts"), RunConfig::virtual_time(1));

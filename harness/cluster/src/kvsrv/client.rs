@@ -76,7 +76,7 @@ impl VersionedClient {
     ) {
         let outcome = self.put(key, value, version);
         if !expected.contains(&outcome) {
-            self.fail_for_outcome(&put_in_words(key, value, version), outcome, expected, why);
+            self.report_outcome(&put_in_words(key, value, version), outcome, expected, why);
         }
     }
 
@@ -91,14 +91,14 @@ impl VersionedClient {
             && self.get(key).as_ref() == Some(&written)
         {
             let (client, written) = (self.number(), found_in_words(Some(&written)));
-            self.fail(Violation::new(
+            self.report(Violation::new(
                 Breach::REFUSED_BUT_APPLIED,
                 format!("{put} of client {client} to return `Maybe`: a reply to it was lost"),
                 format!("it returned `WrongVersion`, but the next get returned {written}"),
             ));
         }
         if !matches!(outcome, PutOutcome::Done | PutOutcome::Maybe) {
-            self.fail_for_outcome(&put, outcome, &[PutOutcome::Done], "it names the right version");
+            self.report_outcome(&put, outcome, &[PutOutcome::Done], "it names the right version");
         }
         self.check_get(key, Some((value, version + 1)));
     }
@@ -121,33 +121,25 @@ impl VersionedClient {
                 format!("{get} of client {client} to return {}", found_in_words(expected.as_ref())),
                 format!("it returned {}", found_in_words(found.as_ref())),
             );
-            self.fail(violation.likely_caused_by(has_given_up.then_some("V4")));
+            self.report(violation.likely_caused_by(has_given_up.then_some("V4")));
         }
     }
 
-    fn fail_for_outcome(
-        &self,
-        put: &str,
-        outcome: PutOutcome,
-        expected: &[PutOutcome],
-        why: &str,
-    ) -> ! {
+    fn report_outcome(&self, put: &str, outcome: PutOutcome, expected: &[PutOutcome], why: &str) {
         let may_be_maybe = expected.contains(&PutOutcome::Maybe);
         let expected: Vec<_> = expected.iter().map(|outcome| format!("`{outcome:?}`")).collect();
+        // The record of the clerk has already failed a `Maybe` that follows no retry.
+        let is_cautious = outcome == PutOutcome::Maybe;
         let violation = Violation::new(
-            Breach::WRONG_OUTCOME,
+            if is_cautious { Breach::CAUTIOUS_MAYBE } else { Breach::WRONG_OUTCOME },
             format!("{put} of client {} to return {}: {why}", self.number(), expected.join(" or ")),
             format!("it returned `{outcome:?}`"),
         );
-        let cause = match outcome {
-            PutOutcome::Maybe => Some("V6"),
-            _ if may_be_maybe && self.delivery().is_repeated => Some("V5"),
-            _ => None,
-        };
-        self.fail(violation.likely_caused_by(cause))
+        let has_guessed = may_be_maybe && self.delivery().is_repeated;
+        self.report(violation.likely_caused_by(has_guessed.then_some("V5")));
     }
 
-    fn fail(&self, violation: Violation) -> ! {
-        self.0.server.fail_with(violation.by(Act::Answer { client: self.number(), until: now() }))
+    fn report(&self, violation: Violation) {
+        self.0.server.report(violation.by(Act::Answer { client: self.number(), until: now() }));
     }
 }

@@ -11,8 +11,8 @@ use super::operation::{Answer, Operation, Request, outcome_of};
 
 /// Checks whether one order explains all answers. `operations` are in the order of their calls.
 ///
-/// A put that ended as `Maybe` either takes effect or is refused for its version, at one moment
-/// between its call and its return.
+/// A put that ended as `Maybe` either takes effect or is refused, at one moment between its call and its
+/// return.
 pub fn check(operations: &[Operation]) -> Result<(), Box<Misfit>> {
     let mut by_key: BTreeMap<&str, Vec<&Operation>> = BTreeMap::new();
     for operation in operations {
@@ -160,8 +160,7 @@ fn fits_without_effect(operation: &Operation, state: &State<'_>) -> bool {
         (Request::Put { version, .. }, Some(Answer::Outcome(outcome))) => {
             match outcome_of(*version, state.version) {
                 PutOutcome::Done => false,
-                PutOutcome::WrongVersion if *outcome == PutOutcome::Maybe => true,
-                refusal => refusal == *outcome,
+                refusal => [refusal, PutOutcome::Maybe].contains(outcome),
             }
         }
         _ => false,

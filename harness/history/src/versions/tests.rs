@@ -50,7 +50,7 @@ fn maybe_takes_effect_before_it_returns_or_is_refused() {
     let rival = put([2, 3], "b", 0, Done);
     assert_eq!(blocked(&[maybe.clone(), rival, get([5, 6], "b", 1)]), None, "it was refused");
     assert_eq!(blocked(&[maybe, get([5, 6], "", 0)]), Some(1), "nothing could refuse it");
-    assert_eq!(blocked(&[put([1, 2], "a", 3, Maybe)]), Some(0), "`NoKey` is certain");
+    assert_eq!(blocked(&[put([1, 2], "a", 3, Maybe)]), None, "there was no key");
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn has_order(left: &[&Operation], value: &str, version: u64) -> bool {
             };
             match (left[number].outcome(), outcome_of(*named, version)) {
                 (Some(Done | Maybe), Done) => has_order(&rest, new, version + 1),
-                (Some(WrongVersion | Maybe), WrongVersion) | (Some(NoKey), NoKey) => {
+                (Some(WrongVersion | Maybe), WrongVersion) | (Some(NoKey | Maybe), NoKey) => {
                     has_order(&rest, value, version)
                 }
                 _ => false,
