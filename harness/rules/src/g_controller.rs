@@ -38,13 +38,19 @@ breaches! {
         "two queries return different configurations with the same number";
     CONFIG_UNEXPLAINED: Harm, suggests ["G1", "G3", "G5", "G2"], follows Actor,
         "no change explains a configuration";
-    WRONG_OWNER: Harm, proves ["G4"], follows Nothing,
+    WRONG_OWNER: Harm, proves ["G4"], follows Actor,
         "a shard has an owner that is no group of its configuration",
-        hint "give all shards of a group that leaves to the others, or to no group if none is left";
-    UNBALANCED: Letter + cost, proves ["G4"], follows Nothing,
+        hint "give all shards of a group that leaves to the others";
+    OWNER_WITHOUT_GROUPS: Letter + cost, proves ["G4"], follows Actor,
+        "a shard has an owner, although the last group has left",
+        hint "if no group is left, give every shard the owner 0";
+    UNBALANCED: Letter + cost, proves ["G4"], follows Actor,
         "the shards are not spread evenly";
-    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Nothing,
+    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Actor,
         "a change moves more shards than necessary";
+    MOVE_BALANCES: Letter + cost, proves ["G5"], follows Actor,
+        "a move changes other owners too, or is undone at once",
+        hint "a move changes one owner, and does not balance";
     CONTROLLER_HANGS: Limit, fits ["G1", "K2", "K7", "C4"], follows Actor,
         "a request to the controller does not end";
 }
@@ -73,9 +79,8 @@ impl Change {
             Self::Join(new) => groups.extend(new.clone()),
             Self::Leave(gone) => groups.retain(|group, _| !gone.contains(group)),
             Self::Move { shard, group } => {
-                let mut shards = before.shards;
-                shards[*shard] = *group;
-                if shards != after.shards {
+                // A controller that balances after each change may give the shard back.
+                if after.shards[*shard] != *group && unevenness(after).is_some() {
                     return false;
                 }
             }
@@ -85,10 +90,11 @@ impl Change {
 
     /// Checks G4 and G5: this change has turned `before` into `after`.
     pub(crate) fn check_balance(&self, before: &Config, after: &Config) -> Check {
-        if matches!(self, Self::Move { .. }) {
-            return Ok(());
-        }
-        let Some((breach, expected, seen)) = flaw(before, after) else { return Ok(()) };
+        let found = match self {
+            Self::Move { shard, group } => flaw_of_move(*shard, *group, before, after),
+            Self::Join(_) | Self::Leave(_) => flaw(before, after),
+        };
+        let Some((breach, expected, seen)) = found else { return Ok(()) };
         let seen = format!("{seen}\n{}\n{}", in_words(before), in_words(after));
         Err(Violation::new(breach, format!("{expected} after {self}"), seen))
     }
@@ -104,22 +110,48 @@ impl fmt::Display for Change {
     }
 }
 
-/// The violation in the result of a join or a leave, with the expected and the seen fact.
-fn flaw(before: &Config, after: &Config) -> Option<(Breach, String, String)> {
+/// A violation, with the expected and the seen fact.
+type Flaw = (Breach, String, String);
+
+fn flaw_of_move(moved: usize, group: GroupId, before: &Config, after: &Config) -> Option<Flaw> {
+    let mut owners = before.shards;
+    owners[moved] = group;
+    let shard = (0..SHARD_COUNT).find(|shard| after.shards[*shard] != owners[*shard])?;
+    let expected = format!("the owner {} for shard {shard}", owners[shard]);
+    let seen = format!("it has the owner {}", after.shards[shard]);
+    wrong_owner(after).or(Some((Breach::MOVE_BALANCES, expected, seen)))
+}
+
+fn unevenness(config: &Config) -> Option<Flaw> {
+    let counts = || config.groups.keys().map(|group| (owned_count(config, *group), *group));
+    let (least, poorest) = counts().min()?;
+    let (most, richest) = counts().max()?;
+    let expected = "numbers of shards that differ by at most one".to_owned();
+    let seen = format!("group {richest} has {most}, and group {poorest} has {least}");
+    (least + 1 < most).then_some((Breach::UNBALANCED, expected, seen))
+}
+
+fn wrong_owner(config: &Config) -> Option<Flaw> {
     let is_owner = |owner: &GroupId| {
-        after.groups.contains_key(owner) || after.groups.is_empty() && *owner == NO_GROUP
+        config.groups.contains_key(owner) || config.groups.is_empty() && *owner == NO_GROUP
     };
-    if let Some(shard) = after.shards.iter().position(|owner| !is_owner(owner)) {
-        let owner = if after.groups.is_empty() { "the owner 0" } else { "one of the groups" };
-        let seen = format!("shard {shard} has the owner {}", after.shards[shard]);
-        return Some((Breach::WRONG_OWNER, format!("{owner} for each shard"), seen));
+    let shard = config.shards.iter().position(|owner| !is_owner(owner))?;
+    let seen = format!("shard {shard} has the owner {}", config.shards[shard]);
+    // Without groups, a clerk finds no server for a shard, whatever its owner is.
+    Some(if config.groups.is_empty() {
+        (Breach::OWNER_WITHOUT_GROUPS, "the owner 0 for each shard".to_owned(), seen)
+    } else {
+        (Breach::WRONG_OWNER, "one of the groups for each shard".to_owned(), seen)
+    })
+}
+
+/// The flaw in the result of a join or a leave.
+fn flaw(before: &Config, after: &Config) -> Option<Flaw> {
+    if let Some(flaw) = wrong_owner(after).or_else(|| unevenness(after)) {
+        return Some(flaw);
     }
-    let counts = || after.groups.keys().map(|group| (owned_count(after, *group), *group));
-    let ((least, poorest), (most, richest)) = (counts().min()?, counts().max()?);
-    if least + 1 < most {
-        let seen = format!("group {richest} has {most}, and group {poorest} has {least}");
-        let expected = "numbers of shards that differ by at most one".to_owned();
-        return Some((Breach::UNBALANCED, expected, seen));
+    if after.groups.is_empty() {
+        return None;
     }
     let moved = before.shards.iter().zip(after.shards).filter(|(old, new)| *old != new).count();
     let fewest = fewest_moves(before, &after.groups);
@@ -163,11 +195,28 @@ mod tests {
         assert_eq!(breach([1, 1, 1, 1, 3, 3, 3, 2, 2, 2], &[1, 2, 3]), None);
         assert_eq!(breach([3, 3, 3, 1, 1, 1, 1, 2, 2, 2], &[1, 2, 3]), None, "just as good");
         assert_eq!(breach([NO_GROUP; SHARD_COUNT], &[]), None);
-        assert_eq!(breach(before.shards, &[]), Some(Breach::WRONG_OWNER));
+        assert_eq!(breach(before.shards, &[]), Some(Breach::OWNER_WITHOUT_GROUPS));
         assert_eq!(breach([NO_GROUP; SHARD_COUNT], &[1]), Some(Breach::WRONG_OWNER));
         assert_eq!(breach([1, 1, 1, 1, 3, 3, 2, 2, 2, 2], &[1, 2, 3]), Some(Breach::UNBALANCED));
         let one_more = [1, 1, 1, 3, 3, 3, 3, 2, 2, 2];
         assert_eq!(breach(one_more, &[1, 2, 3]), Some(Breach::TOO_MANY_MOVES));
+    }
+
+    #[test]
+    fn a_move_may_change_only_its_own_shard() {
+        let before = config([1, 1, 1, 1, 1, 2, 2, 2, 2, 2], &[1, 2]);
+        let change = Change::Move { shard: 0, group: 2 };
+        let breach = |shards| {
+            let after = config(shards, &[1, 2]);
+            assert!(change.explains(&before, &after));
+            change.check_balance(&before, &after).err().map(|violation| violation.breach)
+        };
+        assert_eq!(breach([2, 1, 1, 1, 1, 2, 2, 2, 2, 2]), None);
+        assert_eq!(breach([2, 1, 1, 1, 1, 2, 2, 2, 2, 1]), Some(Breach::MOVE_BALANCES));
+        assert_eq!(breach([2, 1, 1, 1, 1, 2, 2, 2, 2, 0]), Some(Breach::WRONG_OWNER));
+        assert_eq!(breach(before.shards), Some(Breach::MOVE_BALANCES));
+        let uneven = config([1, 1, 1, 1, 1, 1, 2, 2, 2, 2], &[1, 2]);
+        assert!(!change.explains(&before, &uneven), "no balancing has given its shard back");
     }
 
     #[test]

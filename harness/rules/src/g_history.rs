@@ -9,7 +9,7 @@ use std::time::Duration;
 use labapi::Config;
 
 use crate::g_controller::{Change, in_words};
-use crate::{Breach, Check, Violation, seconds};
+use crate::{Act, Breach, Check, Violation, seconds};
 
 /// The requests of all clients to the controller. Its moments count calls and returns.
 #[derive(Default)]
@@ -26,6 +26,18 @@ struct ChangeCall {
     called: u64,
     /// `u64::MAX` until it returns.
     returned: u64,
+    /// The answer to its client.
+    answer: Option<Act>,
+}
+
+impl ChangeCall {
+    /// The trail then follows this change, and not the query that has shown its result.
+    fn blame(&self, violation: Violation) -> Violation {
+        match self.answer {
+            Some(answer) => violation.by(answer),
+            None => violation,
+        }
+    }
 }
 
 struct QueryCall {
@@ -51,13 +63,14 @@ impl ConfigHistory {
     /// Adds a change before it begins, and returns its place.
     pub fn begin_change(&mut self, change: Change) -> usize {
         let called = self.next_moment();
-        self.changes.push(ChangeCall { change, called, returned: u64::MAX });
+        self.changes.push(ChangeCall { change, called, returned: u64::MAX, answer: None });
         self.changes.len() - 1
     }
 
     /// The change at this place has returned.
-    pub fn end_change(&mut self, place: usize) {
+    pub fn end_change(&mut self, place: usize, answer: Act) {
         self.changes[place].returned = self.next_moment();
+        self.changes[place].answer = Some(answer);
     }
 
     /// Adds a query for configuration `asked` that returns now, and checks its answer.
@@ -124,12 +137,17 @@ impl ConfigHistory {
             let expected = "a configuration 0 without groups and owners";
             return vec![Violation::new(Breach::CONFIG_UNEXPLAINED, expected, in_words(first))];
         }
-        let mut search = Search { history: self, configs, tried: BTreeSet::new(), longest: vec![] };
-        let is_explained = search.extend(&mut Vec::new());
-        let Search { configs, longest: order, .. } = &search;
+        let search = |allows_flaws| Search::run(self, &configs, allows_flaws);
+        // Concurrent moves also fit in a wrong order, if each may change other shards.
+        let order = search(false).or_else(|_| search(true));
+        let is_explained = order.is_ok();
+        let (Ok(order) | Err(order)) = &order;
         let mut found = Vec::new();
         for (pair, place) in configs.windows(2).zip(order) {
-            found.extend(self.changes[*place].change.check_balance(pair[0], pair[1]).err());
+            let call = &self.changes[*place];
+            if let Err(violation) = call.change.check_balance(pair[0], pair[1]) {
+                found.push(call.blame(violation));
+            }
         }
         if is_explained {
             return found;
@@ -142,7 +160,11 @@ impl ConfigHistory {
             seen += &format!("\nits servers are {:?}", after.groups);
         }
         let expected = format!("configuration {} to be the result of {next}", after.number);
-        found.push(Violation::new(Breach::CONFIG_UNEXPLAINED, expected, seen));
+        let violation = Violation::new(Breach::CONFIG_UNEXPLAINED, expected, seen);
+        found.push(match self.may_follow(order).next() {
+            Some(place) => self.changes[place].blame(violation),
+            None => violation,
+        });
         found
     }
 
@@ -165,13 +187,34 @@ impl ConfigHistory {
 /// A depth-first search for the order of the changes.
 struct Search<'a> {
     history: &'a ConfigHistory,
-    configs: Vec<&'a Config>,
+    configs: &'a [&'a Config],
+    /// Whether a move may also balance the shards.
+    allows_flaws: bool,
     /// The sets of changes with which no complete order begins.
     tried: BTreeSet<BTreeSet<usize>>,
     longest: Vec<usize>,
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
+    /// An order that explains all configurations, or else the one that explains most.
+    fn run(
+        history: &'a ConfigHistory,
+        configs: &'a [&'a Config],
+        allows_flaws: bool,
+    ) -> Result<Vec<usize>, Vec<usize>> {
+        let mut search =
+            Self { history, configs, allows_flaws, tried: BTreeSet::new(), longest: Vec::new() };
+        if search.extend(&mut Vec::new()) { Ok(search.longest) } else { Err(search.longest) }
+    }
+
+    fn fits(&self, call: &ChangeCall, before: &Config, after: &Config) -> bool {
+        let is_flawed_move = matches!(call.change, Change::Move { .. })
+            && call.change.check_balance(before, after).is_err();
+        call.change.explains(before, after)
+            && (self.allows_flaws || !is_flawed_move)
+            && self.history.may_have_made(call, after.number)
+    }
+
     /// Whether an order that begins with `order` explains all configurations.
     fn extend(&mut self, order: &mut Vec<usize>) -> bool {
         if self.longest.len() < order.len() {
@@ -184,9 +227,7 @@ impl Search<'_> {
             return false;
         }
         for place in self.history.may_follow(order).collect::<Vec<_>>() {
-            let call = &self.history.changes[place];
-            if call.change.explains(before, after) && self.history.may_have_made(call, after.number)
-            {
+            if self.fits(&self.history.changes[place], before, after) {
                 order.push(place);
                 if self.extend(order) {
                     return true;
@@ -217,12 +258,13 @@ mod tests {
         history.end_query(called, asked, answer, Duration::ZERO).err().map(|it| it.breach)
     }
 
+    const ANSWER: Act = Act::Answer { client: 0, until: Duration::ZERO };
     const HALF: [usize; 5] = [5, 6, 7, 8, 9];
 
     fn after_join() -> ConfigHistory {
         let mut history = ConfigHistory::default();
         let join = history.begin_change(Change::Join(config(1, &[]).groups));
-        history.end_change(join);
+        history.end_change(join, ANSWER);
         assert_eq!(query(&mut history, Some(0), &config(0, &[])), None);
         assert_eq!(query(&mut history, Some(7), &config(1, &HALF)), None, "7 is too high");
         history
@@ -252,12 +294,22 @@ mod tests {
     }
 
     #[test]
+    fn concurrent_moves_get_the_order_in_which_each_changes_one_owner() {
+        let mut history = after_join();
+        history.begin_change(Change::Move { shard: 5, group: 2 });
+        history.begin_change(Change::Move { shard: 6, group: 1 });
+        assert_eq!(query(&mut history, Some(2), &config(2, &[5, 7, 8, 9])), None);
+        assert_eq!(query(&mut history, Some(3), &config(3, &[5, 7, 8, 9])), None);
+        assert_eq!(history.violations(), []);
+    }
+
+    #[test]
     fn only_concurrent_changes_may_take_effect_in_any_order() {
         let second_comes_first = |are_concurrent: bool| {
             let mut history = after_join();
             let first = history.begin_change(Change::Move { shard: 5, group: 1 });
             if !are_concurrent {
-                history.end_change(first);
+                history.end_change(first, ANSWER);
             }
             history.begin_change(Change::Move { shard: 6, group: 1 });
             assert_eq!(query(&mut history, Some(2), &config(2, &[5, 7, 8, 9])), None);

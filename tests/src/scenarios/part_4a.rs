@@ -40,13 +40,13 @@ pub(crate) fn join_leave(lab: &Lab) {
     run(lab, |_, admin| join_and_leave(admin));
 }
 
-/// Goal: old configurations stay the same while each server in turn is down.
+/// Goal: old configurations stay the same while each server in turn is down. Number 5 does not exist yet.
 pub(crate) fn old_configurations(lab: &Lab) {
     run(lab, |cluster, admin| {
         join_and_leave(admin);
         for server in cluster.all() {
             cluster.crash(server);
-            (0..=4).for_each(|number| drop(admin.query(Some(number))));
+            (0..=5).for_each(|number| drop(admin.query(Some(number))));
             cluster.restart_servers(&[server]);
         }
     });

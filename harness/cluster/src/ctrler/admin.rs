@@ -63,7 +63,7 @@ impl CtrlerCluster {
     pub fn check_configs(&self) {
         let mut admin = self.admin();
         let latest = admin.query(None).number;
-        for number in 0..=latest + 1 {
+        for number in 0..=latest {
             admin.query(Some(number));
         }
         let violations = self.shared.kind.history.lock().violations();
@@ -115,7 +115,8 @@ impl Admin {
             Change::Move { shard, group } => clerk.move_shard(shard, group),
         });
         self.tell_answer("done");
-        self.cluster.shared.kind.history.lock().end_change(place);
+        let answer = Act::Answer { client: self.number, until: now() };
+        self.cluster.shared.kind.history.lock().end_change(place, answer);
     }
 
     fn request<T: Send + 'static>(
