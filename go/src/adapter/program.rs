@@ -45,7 +45,7 @@ impl Spec {
                 Capability::Duplicates,
                 Capability::ProgressInPartitions,
                 Capability::NoGroups,
-                Capability::LargeGroupIds,
+                Capability::LargeNumbers,
             ]);
         }
         lacks.extend(self.mapping.lacks());

@@ -21,8 +21,8 @@ pub enum Capability {
     ProgressInPartitions,
     /// Its sharded service copes with a later configuration that has no groups.
     NoGroups,
-    /// Its group IDs have all 64 bits.
-    LargeGroupIds,
+    /// Its group IDs and configuration numbers have all 64 bits.
+    LargeNumbers,
 }
 
 impl Capability {
@@ -36,6 +36,6 @@ impl Capability {
         Self::Duplicates,
         Self::ProgressInPartitions,
         Self::NoGroups,
-        Self::LargeGroupIds,
+        Self::LargeNumbers,
     ];
 }

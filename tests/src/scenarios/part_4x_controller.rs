@@ -5,19 +5,23 @@ use labapi::{GroupId, SHARD_COUNT};
 
 use super::*;
 
-/// Goal: a change whose reply is lost makes one configuration.
-/// Method: the replies to a client are lost for a while, so it repeats each kind of change.
+/// Goal: a change whose reply is lost makes one configuration, and such a query still gets its answer.
+/// Method: the replies to a client are lost for a while, so it repeats each kind of request.
 pub(crate) fn change_without_reply(lab: &Lab) {
     let cluster = lab.ctrler_cluster(3, Net::Reliable);
     let mut admin = cluster.admin();
     admin.join(&[1]);
-    let changes: [fn(&mut Admin); 3] =
-        [|it| it.join(&[2, 3]), |it| it.move_shard(4, 3), |it| it.leave(&[1])];
-    for (round, change) in changes.into_iter().enumerate() {
+    let requests: [fn(&mut Admin); 4] = [
+        |admin| admin.join(&[2, 3]),
+        |admin| admin.move_shard(4, 3),
+        |admin| admin.leave(&[1]),
+        |admin| drop(admin.query(None)),
+    ];
+    for (round, request) in requests.into_iter().enumerate() {
         let client = format!("client {}", admin.number);
         cluster.all().for_each(|server| cluster.network().cut(cluster.name(server), &client));
         let repeating = thread::spawn(move || {
-            change(&mut admin);
+            request(&mut admin);
             admin
         });
         cluster.sleep_ms(1000);
@@ -113,7 +117,8 @@ pub(crate) fn stale_query(lab: &Lab) {
         cluster.connect_admin(stale.number, &[old]);
         (stale.number, thread::spawn(move || stale.query(number)))
     };
-    let queries = [None, Some(3), Some(u64::MAX)].map(ask);
+    let too_high = if lab.supports(Capability::LargeNumbers) { u64::MAX } else { 1000 };
+    let queries = [None, Some(3), Some(too_high)].map(ask);
     cluster.sleep_ms(2000);
     cluster.connect_all();
     for (client, query) in queries {
@@ -127,7 +132,7 @@ pub(crate) fn stale_query(lab: &Lab) {
 pub(crate) fn many_groups(lab: &Lab) {
     let cluster = lab.ctrler_cluster(3, Net::Reliable);
     let mut admin = cluster.admin();
-    let last = if lab.supports(Capability::LargeGroupIds) { GroupId::MAX } else { 13 };
+    let last = if lab.supports(Capability::LargeNumbers) { GroupId::MAX } else { 13 };
     let groups: Vec<GroupId> = (1..=12).chain([last]).collect();
     groups.iter().for_each(|group| admin.join(&[*group]));
     // Owners leave first, so that groups without shards must take over.

@@ -47,7 +47,7 @@ struct Owner {
 impl Owner {
     /// The IDs of the clients alternate, and are far enough apart to share their low bits.
     fn new(cluster: &CtrlerCluster, number: u64) -> Self {
-        let level_max = if cluster.supports(Capability::LargeGroupIds) { usize::MAX } else { 0 };
+        let level_max = if cluster.supports(Capability::LargeNumbers) { usize::MAX } else { 0 };
         let id = |group| cluster.draw_up_to(&FIRST_ID, level_max) + 128 * group + number;
         let strangers = (0..cluster.draw(&MEMBERS)).map(id).collect();
         Self { admin: cluster.admin(), members: Vec::new(), strangers, request_count: 0 }
