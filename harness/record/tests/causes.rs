@@ -65,6 +65,17 @@ fn a_symptom_that_a_clearer_one_explains_stands_below_it() {
 }
 
 #[test]
+fn a_bug_of_the_controller_explains_no_failure_of_the_groups() {
+    let count = |suspects| {
+        let all =
+            [of_test("4X::query", Some("G3"), &["G3", "K2"]), of_test("4B::hang", None, suspects)];
+        causes(&all.each_ref(), |_| ()).len()
+    };
+    assert_eq!(count(&["M8", "K2"]), 2);
+    assert_eq!(count(&["G1", "K2"]), 1);
+}
+
+#[test]
 fn the_example_has_the_most_common_guess_and_then_the_fewest_circumstances() {
     let with = |guess, circumstance_count, facts| Failure {
         circumstance_count,

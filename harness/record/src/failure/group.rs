@@ -129,6 +129,14 @@ impl<'a> Group<'a> {
         self.members.iter().flat_map(|failure| &failure.suspects).map(String::as_str).collect()
     }
 
+    fn is_of_controller(&self) -> bool {
+        !self.is_of_groups() && self.suspects().iter().any(|rule| rule.starts_with('G'))
+    }
+
+    fn is_of_groups(&self) -> bool {
+        self.suspects().iter().any(|rule| rule.starts_with('M'))
+    }
+
     fn symptoms(&self) -> BTreeSet<Identity<'_>> {
         self.members.iter().map(|failure| symptom_of(failure)).collect()
     }
@@ -155,6 +163,12 @@ impl<'a> Group<'a> {
         // The services of the later labs run on Raft.
         let runs_on_it = clearer.lab() == RAFT && RAFT < self.lab();
         if self.lab() != clearer.lab() && !runs_on_it {
+            return false;
+        }
+        if self.is_of_controller() && clearer.is_of_groups()
+            || self.is_of_groups() && clearer.is_of_controller()
+        {
+            // They have the rules of lab 3 in common, but no code.
             return false;
         }
         if self.clearest.wrong_write.is_some() && clearer.clearest.wrong_write.is_some() {
