@@ -22,15 +22,15 @@ pub(crate) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    TWO_HOLDERS: Harm, proves ["D1", "D2", "D3"], follows Actor,
+    TWO_HOLDERS: Harm, proves ["D1", "D2", "D3"], follows Lock,
         "two clients hold one lock";
-    ACQUIRE_HANGS: Limit, suggests ["D2", "D3", "D5"], follows Actor,
+    ACQUIRE_HANGS: Limit, suggests ["D2", "D3", "D5"], follows Lock,
         "`acquire` does not return";
-    RELEASE_HANGS: Limit, suggests ["D3"], follows Actor,
+    RELEASE_HANGS: Limit, suggests ["D3"], follows Lock,
         "`release` does not return";
-    MAKE_HANGS: Limit, suggests ["D4"], follows Actor,
+    MAKE_HANGS: Limit, suggests ["D4"], follows Lock,
         "`make` of a lock does not return";
-    NAMES_INTERFERE: Limit, suggests ["D4", "D5"], follows Actor,
+    NAMES_INTERFERE: Limit, suggests ["D4", "D5"], follows Lock,
         "a client cannot acquire a free lock while another lock is held";
     POLLS_TOO_OFTEN: Limit + own_limit (amount), proves ["D5"], follows Traffic,
         "a waiting client sends too many requests";

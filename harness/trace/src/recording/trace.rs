@@ -140,6 +140,8 @@ pub struct Operation {
     pub called: Duration,
     /// Its end.
     pub returned: Option<Duration>,
+    /// Its result as text. Empty until it returns.
+    pub answer: String,
 }
 
 /// A server or a clerk has got a configuration from the controller.

@@ -86,9 +86,15 @@ impl Trace {
             Event::Server(server, event) => place = self.see_server(Party::Server(*server), event),
             Event::Calls(client, request) => {
                 let (client, request) = (*client, request.clone());
-                self.operations.push(Operation { client, request, called: now(), returned: None });
+                self.operations.push(Operation {
+                    client,
+                    request,
+                    called: now(),
+                    returned: None,
+                    answer: String::new(),
+                });
             }
-            Event::Returns(client, _) => self.ends_operation(*client),
+            Event::Returns(client, answer) => self.ends_operation(*client, answer),
             Event::Configuration(config) => self.configs.push((now(), config.clone())),
             &Event::Query { ref by, asked, got } => {
                 self.queries.push(Query { at: now(), by: self.directory.party(by), asked, got });
@@ -283,10 +289,11 @@ impl Trace {
     }
 
     /// The operations of a lock consist of those of its clerk, so the innermost one ends.
-    fn ends_operation(&mut self, client: usize) {
+    fn ends_operation(&mut self, client: usize, answer: &str) {
         let is_open = |it: &&mut Operation| it.client == client && it.returned.is_none();
         if let Some(operation) = self.operations.iter_mut().rfind(is_open) {
             operation.returned = Some(now());
+            answer.clone_into(&mut operation.answer);
         }
     }
 }

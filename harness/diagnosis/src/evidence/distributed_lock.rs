@@ -1,0 +1,57 @@
+//! The trail of a lock of lab 1: its gets and puts, with their answers. The messages of the fake store have
+//! neither.
+
+use lab_cluster::ClientRequest;
+use lab_history::versions::{Answer, Request};
+use lab_messages::Party;
+use lab_rules::{Violation, seconds};
+use lab_trace::Operation;
+use labapi::PutOutcome;
+
+use super::failed_run::FailedRun;
+
+/// Enough for the put of the holder, one that frees its lock, and that of the next holder.
+const WRITES_MAX: usize = 3;
+/// One round of a lock's loop has a get and a put.
+const OWN_MAX: usize = 2;
+
+impl FailedRun<'_> {
+    pub(super) fn follow_lock(&mut self, violation: &Violation) {
+        let call = self.wrong_answer(violation).or_else(|| self.waiting_operation(violation));
+        let Some(client) = call.map(|call| call.client) else { return self.explain_stuck_call() };
+        let answered = || self.trace.operations.iter().rev().filter(|it| it.returned.is_some());
+        let own = answered().filter(|it| it.client == client && key_of(it).is_some());
+        let own: Vec<&Operation> = own.take(OWN_MAX).collect();
+        let Some(last) = own.first() else { return self.tell_waits(Party::Client(client)) };
+        let writes = answered().filter(|it| key_of(it) == key_of(last) && may_have_written(it));
+        let mut told: Vec<&Operation> = writes.take(WRITES_MAX).collect();
+        // The line that is told last is quoted first.
+        told.reverse();
+        told.extend(own.iter().rev());
+        for operation in told {
+            self.tell_store_operation(operation);
+        }
+    }
+
+    fn tell_store_operation(&mut self, operation: &Operation) {
+        let Operation { client, request, returned: Some(at), answer, .. } = operation else {
+            return;
+        };
+        let line = self.calls_of(operation).first().and_then(|call| self.sending_line(call));
+        let text = format!("at {}, client {client} got {answer} for {request}", seconds(*at));
+        self.tell(Party::Client(*client), *at, text, line);
+    }
+}
+
+fn key_of(operation: &Operation) -> Option<&str> {
+    match &operation.request {
+        ClientRequest::Versioned(key, _) => Some(key),
+        _ => None,
+    }
+}
+
+fn may_have_written(operation: &Operation) -> bool {
+    let has_outcome = |outcome| operation.answer == Answer::Outcome(outcome).to_string();
+    matches!(operation.request, ClientRequest::Versioned(_, Request::Put { .. }))
+        && (has_outcome(PutOutcome::Done) || has_outcome(PutOutcome::Maybe))
+}
