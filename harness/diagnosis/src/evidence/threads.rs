@@ -108,14 +108,18 @@ impl<'a> FailedRun<'a> {
         let threads = &self.trace.threads.all;
         let name = self.name(call.to);
         match call.handler.and_then(|it| threads.get(&it)?.wait_end) {
-            Some(WaitEnd::Woken(by, at, lock)) => {
+            Some(WaitEnd::Woken(waker, at)) => {
                 let words = format!(
                     "at {}, thread '{}' of {name} woke the handler of that request",
                     seconds(at),
-                    threads[&by].name
+                    threads[&waker.thread].name
                 );
-                let section = self.sections_of_thread(by, at, line_of(lock).as_deref()).next_back();
-                let line = self.line_in(section, Line::passed(line_of(lock)));
+                let lock = line_of(waker.place);
+                // It may apply further entries at the same time.
+                let section = self
+                    .sections_of_thread(waker.thread, at, lock.as_deref())
+                    .rfind(|section| *section < waker.section_count);
+                let line = self.line_in(section, Line::passed(lock));
                 self.tell(call.to, at, words, line);
             }
             Some(WaitEnd::Timeout(place, length)) => {

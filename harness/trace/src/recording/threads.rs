@@ -27,8 +27,8 @@ pub struct Context {
 /// The way in which a wait for a channel or a condition has ended.
 #[derive(Clone, Copy, Debug)]
 pub enum WaitEnd {
-    /// This thread has ended it at this time. The place is its last lock in its own crate.
-    Woken(u64, Duration, Place),
+    /// This thread has ended it at this time. Its place is its last lock in its own crate.
+    Woken(Context, Duration),
     /// The wait at this line has run out after this time.
     Timeout(Place, Duration),
 }
@@ -235,7 +235,7 @@ impl Threads {
         let is_channel = matches!(operation, Operation::Send | Operation::Receive);
         let lock = self.all[&from.thread].own_lock.unwrap_or(from.place);
         if let Some(receiver) = self.all.get_mut(&to.thread) {
-            receiver.wait_end = Some(WaitEnd::Woken(from.thread, at, lock));
+            receiver.wait_end = Some(WaitEnd::Woken(Context { place: lock, ..context }, at));
             receiver.trigger = context.trigger;
             receiver.sender = is_channel.then_some(context);
         }
