@@ -212,6 +212,10 @@ impl<'a> FailedRun<'a> {
         };
         let name = self.name(leader);
         if recent.iter().all(|call| call.to != leader) {
+            // During a move, the leader may lack the shard too.
+            if self.calls_other_groups(group) && self.follow_move(operation) {
+                return;
+            }
             let words = format!(
                 "{name} acts as the leader, and client {} has not asked it recently",
                 operation.client
