@@ -91,6 +91,8 @@ impl Observations {
                 Ok(())
             }
             Content::PreVote | Content::Other { .. } => Ok(()),
+            // Some leaders send themselves heartbeats, only to restart their timers.
+            Content::Append { .. } if call.from == server => Ok(()),
             Content::Append { prev, .. } if reply.success == Some(true) => {
                 self.accepted(server, call, *prev)
             }

@@ -174,3 +174,17 @@ fn a_refused_pre_vote_may_name_the_candidate_whose_vote_is_then_saved() {
     after_answer(false).is_accepted();
     after_answer(true).breaks(Breach::UNSAVED_VOTE);
 }
+
+#[test]
+fn only_the_leader_itself_may_accept_its_heartbeat_without_a_check() {
+    let accepted_by = |server| {
+        let mut h = History::of(3);
+        h.elect(0, 1, (0, 0), &[1, 2]);
+        let heartbeat = h.append(0, 1, (3, 1), &[], 0);
+        h.arrive(heartbeat, server);
+        h.accept(heartbeat, server);
+        h
+    };
+    accepted_by(0).is_accepted();
+    accepted_by(2).breaks(Breach::SUCCESS_BEYOND_END);
+}
