@@ -54,7 +54,7 @@ impl LabOnly {
             Self::ExtremeParameters => {
                 "MIT's tests require no progress under such extreme parameters"
             }
-            Self::Limit => "MIT's tests do not have this limit",
+            Self::Limit => "MIT's tests do not check this",
             Self::ScriptedPeers => "MIT's tests have no scripted peers",
             Self::NoDeviation => {
                 "this deviates from the paper, but it has no known harm on its own, and MIT's tests accept it"

@@ -54,7 +54,7 @@ breaches! {
     SERVED_WITHOUT_OWNER: Harm, suggests ["M3", "M2", "K1"], follows Actor,
         "a client gets an answer while the owner of its shard is down";
     MOVE_UNFINISHED: Limit, fits ["M8", "M12", "M9", "M5", "M2"], follows Actor,
-        "the new owner does not serve a shard, although its move had time to finish", family HANG;
+        "a shard gets no answer, although its move had time to finish", family HANG;
     STAYS_WITH_GROUP: Limit, proves ["M11"], follows Actor,
         "a clerk stays with a group that is gone, and never asks the controller";
     SHARD_CLERK_FLOODS: Limit + own_limit (amount), proves ["M11"], follows Traffic,
