@@ -77,7 +77,11 @@ func NewClnt[C any](end *labrpc.ClientEnd) *C {
 	if endsOfClients == nil {
 		endsOfClients = map[any]*labrpc.ClientEnd{}
 	}
-	clnt := new(C)
+	// Values of an empty type would share their address.
+	clnt := &new(struct {
+		value C
+		_     byte
+	}).value
 	endsOfClients[clnt] = end
 	return clnt
 }
