@@ -28,6 +28,7 @@ func (s *solution) rewrite(a *api) {
 			}
 		}
 	}
+	s.registerEarly()
 	for _, save := range a.saves {
 		f, decl := s.declaration(save)
 		// The first deferred call runs last, after the Persister's own lock is released.

@@ -92,6 +92,16 @@ fn a_command_is_not_registered() {
         .says("type not registered for interface: kvraft.Op");
 }
 
+/// The course's tests have one process, in which the first server has registered it.
+#[test]
+fn a_command_may_be_registered_after_raft_has_read_its_log() {
+    Solution::correct()
+        .edit("labgob.Register(Op{})", "defer register()")
+        .edit("type store struct", "func register() { labgob.Register(Op{}) }\ntype store struct")
+        .run("crash_before_reply")
+        .passes();
+}
+
 #[test]
 fn an_entry_is_applied_under_the_lock() {
     with_bug(

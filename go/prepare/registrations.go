@@ -1,0 +1,69 @@
+package main
+
+import (
+	"go/ast"
+	"go/types"
+	"path"
+	"slices"
+
+	"raftlab/source"
+)
+
+// registerEarly repeats the constructors' calls of Register when the program starts. The course's tests have
+// only one process, so gob knows these types before a restarted server decodes its log.
+func (s *solution) registerEarly() {
+	for _, function := range s.reachableFrom(s.constructors()) {
+		f, decl := s.declaration(function)
+		for _, call := range source.All[*ast.CallExpr](decl.Body) {
+			if s.isRegistration(call) && !slices.ContainsFunc(s.uses(call.Args[0]), needsFunction) {
+				f.Insert(f.Syntax.FileEnd, "func init() { "+f.Text(call)+" }\n")
+			}
+		}
+	}
+}
+
+func (s *solution) constructors() (functions []types.Object) {
+	if s.raft != nil {
+		functions = append(functions, s.raft.types.Scope().Lookup("Make"))
+	}
+	for _, service := range s.services {
+		functions = append(functions, service.types.Scope().Lookup(service.kind.constructor))
+	}
+	return functions
+}
+
+// reachableFrom returns the user's functions among these objects, and all that they name in turn.
+func (s *solution) reachableFrom(queue []types.Object) (functions []*types.Func) {
+	for ; len(queue) > 0; queue = queue[1:] {
+		function, isFunction := queue[0].(*types.Func)
+		if !isFunction || slices.Contains(functions, function) {
+			continue
+		}
+		if f, decl := s.declaration(function); decl != nil && !f.isTester && s.stubs[decl.Body] == "" {
+			functions = append(functions, function)
+			queue = append(queue, s.uses(decl.Body)...)
+		}
+	}
+	return functions
+}
+
+func (s *solution) isRegistration(call *ast.CallExpr) bool {
+	selector, isSelector := call.Fun.(*ast.SelectorExpr)
+	if !isSelector {
+		return false
+	}
+	called := s.info.Uses[selector.Sel]
+	if called == nil || called.Pkg() == nil || called.Name() != "Register" || len(call.Args) != 1 {
+		return false
+	}
+	return slices.Contains([]string{"gob", "labgob"}, path.Base(called.Pkg().Path()))
+}
+
+// needsFunction reports whether a name is anything but a package, a builtin or a global type.
+func needsFunction(o types.Object) bool {
+	if _, isPackage := o.(*types.PkgName); isPackage || o.Pkg() == nil {
+		return false
+	}
+	_, isType := o.(*types.TypeName)
+	return !isType || o.Parent() != o.Pkg().Scope()
+}
