@@ -48,6 +48,9 @@ impl Client {
 
     pub(super) fn call(&self, method: Call, mut arguments: Values) -> Values {
         arguments.numbers.insert(0, self.number);
-        self.process.call(method, arguments)
+        let results = self.process.call(method, arguments);
+        // Each call has a new thread here. For a clerk's own mutex, they are all the same goroutine.
+        self.process.forget_users_of_mutexes();
+        results
     }
 }

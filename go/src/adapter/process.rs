@@ -143,6 +143,10 @@ impl Process {
         }
     }
 
+    pub(super) fn forget_users_of_mutexes(&self) {
+        self.mutexes.lock().values().for_each(|mutex| mutex.forget_user(engine()));
+    }
+
     pub(super) fn mutex(&self, number: usize) -> Arc<LockCell> {
         let new = || Arc::new(LockCell::without_guards(engine()));
         self.mutexes.lock().entry(number).or_insert_with(new).clone()

@@ -51,6 +51,15 @@ impl LockCell {
         }
     }
 
+    /// The next thread that wants this lock counts as its first user, unless it is shared already.
+    pub fn forget_user(&self, engine: &Engine) {
+        self.with(engine, |lock| {
+            if !lock.is_shared && lock.holder == NOBODY {
+                lock.first_user = None;
+            }
+        });
+    }
+
     fn take_from(&self, lock: &mut LockState, s: &mut State, holder: u32) {
         s.unlocker = Unlocker::Anybody;
         self.pass(lock, s, holder, s.running);
