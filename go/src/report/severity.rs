@@ -13,7 +13,7 @@ pub(crate) enum Severity {
     Risk,
     FrameworkError,
     Inconclusive,
-    /// A failure in part 4C.
+    /// A missed limit in part 4C.
     Challenge,
     LabOnly,
 }
@@ -22,7 +22,8 @@ impl Severity {
     pub(crate) fn of(test: &Test, failure: &Failure) -> Self {
         match failure.outcome {
             Outcome::FrameworkError => Self::FrameworkError,
-            _ if test.part == "4C" => Self::Challenge,
+            // A wrong answer or a panic is a bug in any test.
+            _ if test.part == "4C" && !failure.is_safety => Self::Challenge,
             Outcome::Inconclusive => Self::Inconclusive,
             _ if Breach::of_failure(failure) == Some(Breach::NOT_REACHED) => Self::Inconclusive,
             _ if lab_only(test, failure).is_some() => Self::LabOnly,
@@ -72,6 +73,17 @@ mod tests {
     use lab_tests::TESTS;
 
     use super::*;
+
+    #[test]
+    fn a_challenge_excuses_only_a_missed_limit() {
+        let test = TESTS.iter().find(|test| test.part == "4C").expect("a challenge");
+        let severity = |breach: Breach| {
+            let failure = Failure::new("", Outcome::Fail, "").with_kind(breach.kind());
+            Severity::of(test, &Failure { is_safety: breach.is_safety(), ..failure })
+        };
+        assert_eq!(severity(Breach::SHARD_KEPT), Severity::Challenge);
+        assert_eq!(severity(Breach::APPEND_LOST), Severity::Bug);
+    }
 
     #[test]
     fn a_missed_precondition_is_neither_a_pass_nor_a_bug() {
