@@ -304,7 +304,7 @@ impl<'a> Solution<'a> {
     }
 
     pub(super) fn wording(&self, test: &Test) -> Wording<'_> {
-        Wording(&self.subject(test).spec.mapping)
+        Wording { mapping: &self.subject(test).spec.mapping, package: package_of(test) }
     }
 
     /// The failure as the user reads it: with Go's names, excerpts, and the command that repeats it.

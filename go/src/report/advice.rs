@@ -4,6 +4,12 @@ use lab_record::Hint;
 
 /// Each hint has the ID of the one that it replaces: that of a rule, a violation or a trail.
 const HINTS: &[(&str, &str)] = &[
+    ("V3", "lock the Mutex once, and hold it from the comparison to the write"),
+    (
+        "G2",
+        "each iteration over a map has another order: sort the groups, and break ties by their IDs",
+    ),
+    ("G3", "put queries into the log too, and copy the map `Groups` before you change it"),
     ("L1", "hold the Mutex whenever you touch shared data"),
     ("L6", "unlock on every path, and do not lock again in a helper that runs under the lock"),
     ("E7", "a majority is more than half of `len(peers)`, with the disconnected servers"),
@@ -35,12 +41,13 @@ mod tests {
     use lab_tests::{Breach, RULES};
 
     use super::*;
+    use crate::build::Package;
     use crate::fields::Mapping;
     use crate::report::Wording;
 
-    /// The ID and the Rust words of each hint of labs 2 and 3.
+    /// The ID and the Rust words of each hint of labs 1 to 4.
     fn hints() -> Vec<(&'static str, &'static str)> {
-        let is_tested = |id| Letter::of(id).is_some_and(|it| matches!(it.lab, 2 | 3));
+        let is_tested = |id| Letter::of(id).is_some_and(|it| it.lab <= 4);
         let rules = RULES.iter().filter(|rule| is_tested(rule.id));
         let mut hints = Vec::from_iter(rules.map(|rule| (rule.id, rule.hint)));
         for breach in Breach::all() {
@@ -53,11 +60,23 @@ mod tests {
     }
 
     #[test]
-    fn no_hint_of_labs_2_and_3_speaks_rust() {
+    fn no_hint_of_labs_1_to_4_speaks_rust() {
         for (id, words) in hints() {
             let hint = Hint { id: Some(id.to_owned()), rule: None, words: words.to_owned() };
-            let text = Wording(&Mapping::default()).text(in_go(&hint));
-            let of_rust = ["_", ".len()", "&mut", "::", "thread", "`None`", "labrt", "its points"];
+            let text =
+                Wording { mapping: &Mapping::default(), package: Package::Raft }.text(in_go(&hint));
+            let of_rust = [
+                "_",
+                ".len()",
+                "&mut",
+                "::",
+                "thread",
+                "`None`",
+                "labrt",
+                "its points",
+                "HashMap",
+                "guard",
+            ];
             assert_eq!(of_rust.into_iter().find(|it| text.contains(it)), None, "{id}: {text}");
         }
     }

@@ -11,6 +11,7 @@ use regex_lite::{Captures, Regex};
 
 use super::advice;
 use super::lab_only::lab_only;
+use crate::build::Package;
 use crate::fields::{Mapping, is_wire_name};
 
 /// The methods of a server, which a text names in quotes.
@@ -23,13 +24,28 @@ const METHODS: [(&str, &str); 6] = [
     ("save", "Save"),
 ];
 
+/// The same for a lock.
+const METHODS_OF_LOCK: [(&str, &str); 3] =
+    [("acquire", "Acquire"), ("release", "Release"), ("make", "MakeLock")];
+
+/// The outcomes of a put in lab 1.
+const OUTCOMES: [(&str, &str); 4] =
+    [("Done", "OK"), ("NoKey", "ErrNoKey"), ("WrongVersion", "ErrVersion"), ("Maybe", "ErrMaybe")];
+
 const QUOTES: [char; 2] = ['`', '\''];
 
 /// The state of Figure 2.
 const VARIABLES: [&str; 6] =
     ["current_term", "voted_for", "commit_index", "last_applied", "next_index", "match_index"];
 
-pub(crate) struct Wording<'a>(pub(crate) &'a Mapping);
+pub(crate) struct Wording<'a> {
+    pub(crate) mapping: &'a Mapping,
+    pub(crate) package: Package,
+}
+
+fn look_up(names: &[(&str, &'static str)], word: &str) -> Option<&'static str> {
+    names.iter().find(|(rust, _)| *rust == word).map(|(_, go)| *go)
+}
 
 impl Wording<'_> {
     pub(crate) fn text(&self, text: &str) -> String {
@@ -48,8 +64,10 @@ impl Wording<'_> {
             let before = &text[..word.start()];
             let is_quoted = before.ends_with(QUOTES) && text[word.end()..].starts_with(QUOTES);
             let is_key = token.get(1).and(token.get(3)).is_some() && before.contains('{');
-            let name = match METHODS.iter().find(|(rust, _)| *rust == word.as_str()) {
-                Some((_, go)) if is_quoted => (*go).to_owned(),
+            let methods: &[_] =
+                if self.package == Package::Lock { &METHODS_OF_LOCK } else { &METHODS };
+            let name = match look_up(methods, word.as_str()) {
+                Some(go) if is_quoted => go.to_owned(),
                 _ => self.word(word.as_str(), is_key),
             };
             token[0].replace(word.as_str(), &name)
@@ -58,12 +76,18 @@ impl Wording<'_> {
     }
 
     fn word(&self, word: &str, is_key: bool) -> String {
+        if !self.package.has_raft()
+            && !is_key
+            && let Some(error) = look_up(&OUTCOMES, word)
+        {
+            return error.to_owned();
+        }
         match word {
             "thread" | "lab thread" => "goroutine".to_owned(),
             "threads" | "lab threads" => "goroutines".to_owned(),
             "snapshot_above" => "maxraftstate".to_owned(),
             _ if VARIABLES.contains(&word) => word.to_lower_camel_case(),
-            _ if is_key || word.contains('_') => match self.0.go_name(word) {
+            _ if is_key || word.contains('_') => match self.mapping.go_name(word) {
                 // Only a shown value has the offset. A hint compares the solution's own indexes.
                 Some(name) if !is_key => {
                     name.trim_end_matches("+1").trim_end_matches("-1").to_owned()
@@ -119,9 +143,21 @@ impl Wording<'_> {
 mod tests {
     use super::*;
 
+    fn in_package(package: Package, text: &str) -> String {
+        Wording { mapping: &Mapping::default(), package }.text(text)
+    }
+
+    #[test]
+    fn the_names_of_lab_1_change_only_there() {
+        let text = "`acquire` got Maybe after `make`, and {Done: true}";
+        let expected = "`Acquire` got ErrMaybe after `MakeLock`, and {Done: true}";
+        assert_eq!(in_package(Package::Lock, text), expected);
+        assert_eq!(in_package(Package::KvRaft, text), text.replace("make", "Make"));
+    }
+
     #[test]
     fn the_labs_words_change_and_the_users_stay() {
-        let text = |text| Wording(&Mapping::default()).text(text);
+        let text = |text| in_package(Package::Raft, text);
         assert_eq!(
             text("a lab thread sets next_index in `start`"),
             "a goroutine sets nextIndex in `Start`"
@@ -134,10 +170,10 @@ mod tests {
     }
 
     #[test]
-    fn no_rule_of_labs_2_and_3_has_a_name_of_rust() {
-        let is_tested = |id| lab_record::Letter::of(id).is_some_and(|it| matches!(it.lab, 2 | 3));
+    fn no_rule_of_labs_1_to_4_has_a_name_of_rust() {
+        let is_tested = |id| lab_record::Letter::of(id).is_some_and(|it| it.lab <= 4);
         for rule in lab_tests::RULES.iter().filter(|rule| is_tested(rule.id)) {
-            let text = Wording(&Mapping::default()).text(rule.text);
+            let text = in_package(Package::Raft, rule.text);
             let rust = ["_", "::", "thread", "`start`"].into_iter().find(|it| text.contains(it));
             assert_eq!(rust, None, "{}: {text}", rule.id);
         }
