@@ -11,6 +11,8 @@ use super::terminal::say;
 use crate::error::{FAILED, PASSED};
 
 const LINE_CHARS_MAX: usize = 120;
+/// More skipped tests of one part are only counted.
+const NAMES_MAX: usize = 4;
 
 pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
     say("");
@@ -73,12 +75,19 @@ fn reason<'a>(tally: &'a Tally, test: &Test) -> Option<&'a str> {
 }
 
 fn print_skipped(tally: &Tally) {
-    let mut skipped = BTreeMap::<&str, Vec<&str>>::new();
+    let mut skipped = BTreeMap::<&str, Vec<String>>::new();
     for tests in parts() {
         for test in tests {
             let Some(why) = reason(tally, test) else { continue };
-            let is_whole_part = tests.iter().all(|other| reason(tally, other) == Some(why));
-            skipped.entry(why).or_default().push(if is_whole_part { test.part } else { test.name });
+            let count = tests.iter().filter(|other| reason(tally, other) == Some(why)).count();
+            let name = if count == tests.len() {
+                test.part.to_owned()
+            } else if NAMES_MAX < count {
+                format!("{count} tests of {}", test.part)
+            } else {
+                test.name.to_owned()
+            };
+            skipped.entry(why).or_default().push(name);
         }
     }
     for (why, mut names) in skipped {
