@@ -59,7 +59,7 @@ impl<'a> Solution<'a> {
                 builder.wasm(&folder, package)
             })
         };
-        let mut tests = run::select(&cli.tests);
+        let mut tests = run::select(&cli.tests, &layout);
         let first = first_package(&tests, &layout);
         let built = build(first)?;
         let edition = Edition(built.description.edition);

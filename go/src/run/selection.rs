@@ -3,6 +3,7 @@
 use lab_tests::{TESTS, Test};
 
 use super::plan::package_of;
+use crate::build::Layout;
 use crate::edition::Edition;
 use crate::error::Error;
 
@@ -15,9 +16,9 @@ const LABS: [(char, &str); 4] = [
 ];
 
 /// The tests that `names` select, or all for no name.
-pub(crate) fn select(names: &[String]) -> Vec<&'static Test> {
-    let named =
-        Vec::from_iter(names.iter().flat_map(|name| tests_named(name)).map(|test| test.name));
+pub(crate) fn select(names: &[String], layout: &Layout) -> Vec<&'static Test> {
+    let named = names.iter().flat_map(|name| preferred(tests_named(name), layout));
+    let named = Vec::from_iter(named.map(|test| test.name));
     TESTS.iter().filter(|test| names.is_empty() || named.contains(&test.name)).collect()
 }
 
@@ -26,10 +27,16 @@ fn tests_named(name: &str) -> Vec<&'static Test> {
     let has_name = |test: &&Test| {
         test.name.split("::").chain([test.name]).any(|it| it.eq_ignore_ascii_case(name))
     };
-    let (optional, required): (Vec<_>, Vec<_>) =
-        TESTS.iter().filter(has_name).partition(|test| package_of(test).is_optional());
-    // Scripts rely on a name such as `concurrent` to select a single test of lab 3.
-    if required.is_empty() { optional } else { required }
+    TESTS.iter().filter(has_name).collect()
+}
+
+/// Scripts rely on a name such as `concurrent` to select a single test of lab 3, if the solution has that lab.
+fn preferred(mut tests: Vec<&'static Test>, layout: &Layout) -> Vec<&'static Test> {
+    let is_required = |test: &&Test| !package_of(test).is_optional();
+    if tests.iter().any(|test| is_required(test) && layout.has(package_of(test))) {
+        tests.retain(is_required);
+    }
+    tests
 }
 
 pub(crate) fn check_names(names: &[String], edition: Edition) -> Result<(), Error> {
