@@ -7,6 +7,8 @@ mod fields;
 mod go_build;
 mod go_test;
 mod habits;
+mod lab1;
+mod lab4;
 mod replay;
 mod reports;
 mod solution;

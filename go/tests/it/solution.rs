@@ -31,8 +31,24 @@ fn read_all(root: &Path) -> BTreeMap<String, String> {
 }
 
 impl Solution {
+    /// Raft and `kvraft`.
     pub(crate) fn correct() -> Self {
-        Self { files: read_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/src")) }
+        Self::of_folders(&["raft/", "kvraft/"])
+    }
+
+    pub(crate) fn of_lab_1() -> Self {
+        Self::of_folders(&["kvsrv1/", "kvtest1/", "tester1/"])
+    }
+
+    pub(crate) fn of_lab_4() -> Self {
+        Self::of_folders(&["raft/", "shardctrler/", "shardkv/"])
+    }
+
+    fn of_folders(folders: &[&str]) -> Self {
+        let prefixes = [folders, &["go.mod", "labgob/", "labrpc/"]].concat();
+        let mut files = read_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/src"));
+        files.retain(|name, _| prefixes.iter().any(|prefix| name.starts_with(prefix)));
+        Self { files }
     }
 
     /// Replaces `old` everywhere.
@@ -76,6 +92,12 @@ impl Solution {
             Some(format!("{name}:{}", text.lines().position(|line| line.contains(code))? + 1))
         };
         self.files.iter().find_map(find).expect(code)
+    }
+
+    /// The beginning of an excerpt's line that has `code`, with its mark.
+    pub(crate) fn marked(&self, code: &str) -> String {
+        let place = self.line_of(code);
+        format!(">{:>4} | ", place.rsplit(':').next().expect("a number"))
     }
 
     pub(crate) fn run(&self, arguments: &str) -> Output {

@@ -2,12 +2,6 @@
 
 use crate::solution::Solution;
 
-/// The line of the excerpt that has `code`, with its mark.
-fn marked(solution: &Solution, code: &str) -> String {
-    let place = solution.line_of(code);
-    format!(">{:>4} | ", place.rsplit(':').next().expect("a number"))
-}
-
 #[test]
 fn a_wrong_assignment_in_a_callee_begins_the_trail_and_is_marked() {
     let cut = "rf.log = rf.log[:end-rf.base]";
@@ -27,7 +21,7 @@ fn a_wrong_assignment_in_a_callee_begins_the_trail_and_is_marked() {
         .run("2X::old_requests")
         .says("log has lost its last")
         .says("only lines that ran")
-        .says(&marked(&solution, cut))
+        .says(&solution.marked(cut))
         .lacks("never runs");
 }
 

@@ -1,0 +1,157 @@
+//! The controller and the sharded service: the correct solution passes, and each planted bug is found.
+
+use crate::solution::{Output, Solution};
+
+#[track_caller]
+fn with_bug(old: &str, new: &str, tests: &str) -> Output {
+    Solution::of_lab_4().edit(old, new).run(tests).exits(1).lacks(".rs:").lacks("cargo")
+}
+
+#[test]
+fn edition_2023_passes() {
+    Solution::of_lab_4()
+        .run("4A 4B 4C 4X 4R::controller 4R::moves_with_snapshots whole_system")
+        .passes()
+        .says("skipped 4X::steady_memory, because the lab cannot measure Go's heap")
+        .says("in 68 runs")
+        .lacks("Warnings");
+}
+
+#[test]
+fn edition_2020_has_a_shardmaster_and_no_module() {
+    Solution::of_lab_4()
+        .without("go.mod")
+        .edit("\"6.5840/", "\"../")
+        .edit("shardctrler", "shardmaster")
+        .edit("ShardCtrler", "ShardMaster")
+        .moved("shardctrler/", "shardmaster/")
+        .edit(") Save(", ") SaveStateAndSnapshot(")
+        .edit("disk.Save(", "disk.SaveStateAndSnapshot(")
+        .edit(") Snapshot(", ") Discard(")
+        .edit("rf.Snapshot(", "rf.Discard(")
+        .run("4A::moves 4B::snapshot")
+        .passes()
+        .says("the edition of 2020")
+        .says("in 2 runs");
+}
+
+#[test]
+fn edition_2024_calls_it_lab_5() {
+    Solution::of_lab_4()
+        .with("raft/raft_test.go", "package raft\nfunc TestInitialElection3A() {}")
+        .run("4A::moves")
+        .passes()
+        .says("4A    5A")
+        .says("lab 4 is the sharded service here");
+}
+
+#[test]
+fn a_service_that_moves_no_shard_gets_a_short_answer() {
+    let output = Solution::of_lab_4()
+        .edit("kv.makeEnd(call.server).Call(\"ShardKV.Receive\", &Transfer{call.move, data}, &result) && ", "")
+        .edit("shard.Stage = awaited", "*shard = shard.copyAt(served)")
+        .edit("shard.Stage = leaving", "shard.Stage = elsewhere")
+        .run("4A::moves 4B 4C")
+        .passes()
+        .says("skipped 10 tests of 4B, 4C, because part 4B is not finished");
+    assert!(output.text.lines().count() <= 20, "{}", output.text);
+}
+
+#[test]
+fn a_missed_challenge_does_not_change_the_exit_code() {
+    Solution::of_lab_4()
+        .edit(
+            "s.Shards[command.Shard] = Shard{Stage: elsewhere}",
+            "s.Shards[command.Shard].Stage = elsewhere",
+        )
+        .run("4C::delete 4B::join_leave")
+        .exits(0)
+        .says("Challenges, which are optional")
+        .says("a group keeps more bytes than its shards need");
+}
+
+#[test]
+fn the_balance_depends_on_the_order_of_a_map() {
+    with_bug("sort.Ints(groups)", "", "every_leader")
+        .says("two queries return different configurations")
+        .says("each iteration over a map has another order");
+}
+
+#[test]
+fn the_trail_of_a_wrong_balance_follows_its_change() {
+    let solution =
+        Solution::of_lab_4().edit("groups[shard%len(groups)]", "groups[shard/9%len(groups)]");
+    solution
+        .run("4A::join_leave")
+        .exits(1)
+        .says("(rule G4)")
+        .says("the request of client 0 for `join [2]`")
+        .says(&solution.marked("sc.configs = append"));
+}
+
+/// The apply loop handles the joins of several clients at one virtual time.
+#[test]
+fn the_trail_shows_the_entry_that_has_woken_the_handler() {
+    let channels = "func (sc *ShardCtrler) of(clerk int64) chan int {
+        if sc.channels[clerk] == nil { sc.channels[clerk] = make(chan int, 99) }
+        return sc.channels[clerk]
+    }";
+    Solution::of_lab_4()
+        .with("shardctrler/channels.go", &format!("package shardctrler\n{channels}"))
+        .edit_in(
+            "shardctrler/",
+            "configs   []Config",
+            "configs []Config; channels map[int64]chan int",
+        )
+        .edit_in("shardctrler/", "&ShardCtrler{", "&ShardCtrler{channels: map[int64]chan int{}, ")
+        .edit_in("shardctrler/", "changed := sc.changed", "changed := sc.of(request.Clerk)")
+        .edit_in("shardctrler/", "close(sc.changed)", "sc.of(request.Clerk) <- 0")
+        .edit_in(
+            "shardctrler/",
+            "\treturn next",
+            "if next.Num == 3 { next.Shards[0] = 7 }; return next",
+        )
+        .run("4A::concurrent")
+        .exits(1)
+        .says("-> [3 unchanged, {Num: 3, ");
+}
+
+#[test]
+fn a_retried_change_is_executed_twice() {
+    with_bug("request.Sequence <= sc.", "request.Sequence < sc.", "change_without_reply")
+        .says("(rule G1)");
+}
+
+#[test]
+fn the_request_table_stays_behind() {
+    with_bug("copied.Sequences[clerk] = sequence", "_, _ = clerk, sequence", "retry_at_new_owner")
+        .says("a write takes effect twice")
+        .says("look at M6")
+        .says("the path of shard 0");
+}
+
+#[test]
+fn a_configuration_is_adopted_during_a_move() {
+    Solution::of_lab_4()
+        .edit("if !isSettled {", "if _ = isSettled; false {")
+        .edit(" && s.isSettled()", "")
+        .run("relay")
+        .exits(1)
+        .says("M2");
+}
+
+#[test]
+fn a_shard_is_confirmed_before_it_is_committed() {
+    with_bug(
+        "result.Done = kv.replicate(*transfer, hasArrived)",
+        "_, _, result.Done = kv.rf.Start(*transfer)",
+        "receiver_loses_leader",
+    )
+    .says("although its move had time to finish");
+}
+
+#[test]
+fn a_snapshot_lacks_the_configuration() {
+    with_bug("kv.store = restored", "kv.store.Shards = restored.Shards", "snapshot_has_everything")
+        .says("M9");
+}
