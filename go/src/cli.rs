@@ -7,15 +7,16 @@ use clap::Parser;
 
 /// Tests an unchanged Go solution of MIT's lab in deterministic simulation.
 ///
-/// It tests Raft of the editions 2017 to 2026, and kvraft up to 2024. It needs Go 1.22 to 1.27, and never
-/// writes into FOLDER. docs/go.md has the details.
+/// It tests Raft of the editions 2017 to 2026, kvraft, shardctrler and shardkv up to 2024, and kvsrv1 with its
+/// lock. It does not test rsm, kvraft1 or shardkv1. It needs Go 1.22 to 1.27, and never writes into FOLDER.
+/// docs/go.md has the details.
 #[derive(Debug, Parser)]
 #[command(override_usage = "./grade.sh go [OPTIONS] <FOLDER> [PART]...", verbatim_doc_comment, after_help = EXIT_CODES)]
 pub(crate) struct Cli {
     /// Your copy of the course, or its folder `src`
     pub(crate) folder: PathBuf,
 
-    /// Parts or tests, by this lab's names: 2A to 2D, 2X and 2R are Raft, and 3A, 3B, 3X and 3R kvraft
+    /// Parts or tests, by this lab's names: 1A is kvsrv1, 1B its lock, 2A to 2D Raft, 3A and 3B kvraft, 4A shardctrler, and 4B and 4C shardkv. Each lab also has the parts X and R, such as 2X
     #[arg(value_name = "PART")]
     pub(crate) tests: Vec<String>,
 
@@ -77,7 +78,7 @@ pub(crate) struct Launcher {
 
 const EXIT_CODES: &str = "\
 Exit codes:
-  0          no bug and no risk was found; warnings and requirements of this lab do not count
+  0          no bug and no risk was found; warnings, challenges and requirements of this lab do not count
   1          a bug or a risk was found
   2          neither was found, but a run was inconclusive
   3          usage: a wrong folder, flag, part or mapping file

@@ -6,8 +6,14 @@ use crate::build::Package;
 #[derive(Clone, Copy)]
 pub(crate) struct Edition(pub(crate) u32);
 
-/// The folders of the labs that the battery cannot run in Go.
-const UNTESTED: [&str; 4] = ["mr", "kvsrv", "kvraft1", "shardkv1"];
+/// The labs that the battery cannot run in Go, by their folders.
+const UNTESTED: [(&str, &str); 5] = [
+    ("mr", "mr"),
+    ("kvsrv", "kvsrv"),
+    ("kvraft1", "rsm"),
+    ("kvraft1", "kvraft1"),
+    ("shardkv1", "shardkv1"),
+];
 
 impl Edition {
     /// Why the battery cannot test this edition's form of a package.
@@ -47,7 +53,6 @@ impl Edition {
             | (2025.., ("3" | "4", _))
             | (..=2024, ("1", _)) => None,
             (_, ("1", _)) => Some("lab 2".to_owned()),
-
             (..=2023, _) => Some(part.to_owned()),
             (_, ("2", letter)) => Some(format!("3{letter}")),
             (_, ("3", letter)) => Some(format!("4{letter}")),
@@ -65,7 +70,8 @@ impl Edition {
 }
 
 pub(crate) fn untested_labs(folders: &[String]) -> Vec<&'static str> {
-    UNTESTED.into_iter().filter(|lab| folders.iter().any(|it| it == lab)).collect()
+    let present = UNTESTED.into_iter().filter(|(folder, _)| folders.iter().any(|it| it == folder));
+    present.map(|(_, lab)| lab).collect()
 }
 
 #[cfg(test)]
