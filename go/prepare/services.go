@@ -107,8 +107,8 @@ func (v *service) findServer(a *api) error {
 		return nil
 	case kvsrv:
 		server := v.types.Scope().Lookup("KVServer")
-		if _, isList := result.Underlying().(*types.Slice); !isList || server == nil {
-			return problemf("interface", "`StartKVServer` does not return a slice with a `KVServer`")
+		if server == nil {
+			return problemf("interface", "package %s has no type `KVServer`", v.types.Name())
 		}
 		result = server.Type()
 	}

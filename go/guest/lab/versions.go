@@ -97,8 +97,8 @@ func CallThrough(clnt any, server, method string, args, reply any) bool {
 	return endsOfClients[clnt].Call(method, args, reply)
 }
 
-// StartSingle calls kvsrv1's constructor, and returns the server among its services. The parameters differ
-// between the editions, and a single server has no use for them.
+// StartSingle calls kvsrv1's constructor, and returns the server among its services. The signature differs
+// between the editions, and a single server has no use for the parameters.
 func StartSingle[S any](constructor any) *S {
 	function := reflect.ValueOf(constructor)
 	arguments := make([]reflect.Value, function.Type().NumIn())
@@ -110,6 +110,9 @@ func StartSingle[S any](constructor any) *S {
 		}
 	}
 	services := function.Call(arguments)[0]
+	if services.Kind() != reflect.Slice {
+		services = reflect.ValueOf([]any{services.Interface()})
+	}
 	for i := range services.Len() {
 		if server, isServer := services.Index(i).Interface().(*S); isServer {
 			return server

@@ -33,6 +33,26 @@ fn edition_2026_has_another_constructor() {
 }
 
 #[test]
+fn an_early_skeleton_of_2025_returns_the_server_alone() {
+    Solution::of_lab_1()
+        .with(
+            "raft/raft.go",
+            "package raft\nimport \"6.5840/labrpc\"\ntype Raft struct{ End *labrpc.ClientEnd }",
+        )
+        .edit_in("tester1/", "package tester\n", "package tester\nimport \"6.5840/raft\"\n")
+        .edit("interface{ Kill() }", "interface{ Raft() *raft.Raft }")
+        .edit_in("kvsrv1/server.go", "\"sync\"", "\"sync\"; \"6.5840/raft\"")
+        .edit("Kill() {}", "Raft() *raft.Raft { return nil }")
+        .edit("Persister) []tester.IService", "Persister, _ int) tester.IService")
+        .edit(
+            "[]tester.IService{&KVServer{records: map[string]record{}}}",
+            "&KVServer{records: map[string]record{}}",
+        )
+        .run("1A::one_client")
+        .passes();
+}
+
+#[test]
 fn an_unwritten_lock_gets_a_short_answer() {
     let solution = Solution::of_lab_1().edit("l.store.Put(l.name, l.id, version)", "_ = version");
     solution
