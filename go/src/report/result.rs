@@ -104,16 +104,24 @@ fn print_skipped(tally: &Tally) {
     }
 }
 
-/// For example `skipped all of 2D, 8 of the 45 tests of 2X`.
+/// For example `skipped all of 2C and 2D, 8 of the 45 tests of 2X`.
 fn skipped_in_brief(tally: &Tally) -> Option<String> {
+    let mut whole_parts = Vec::new();
     let mut pieces = Vec::new();
     for tests in parts() {
         let part = tests[0].part;
         let count = tests.iter().filter(|test| reason(tally, test).is_some()).count();
         if count == tests.len() {
-            pieces.push(format!("all of {part}"));
+            whole_parts.push(part);
         } else if 0 < count {
             pieces.push(format!("{count} of the {} tests of {part}", tests.len()));
+        }
+    }
+    match whole_parts[..] {
+        [] => {}
+        [only] => pieces.insert(0, format!("all of {only}")),
+        [ref others @ .., last] => {
+            pieces.insert(0, format!("all of {} and {last}", others.join(", ")));
         }
     }
     (!pieces.is_empty()).then(|| format!("skipped {}", pieces.join(", ")))

@@ -16,6 +16,8 @@ fn the_result_line_names_what_was_skipped() {
         output.after("result  "),
         "no bug and no risk found in 1 run; skipped all of 2D, 1 of the 45 tests of 2X"
     );
+    let unwritten = Solution::correct().edit("rf.currentTerm, command}", "rf.currentTerm, nil}");
+    unwritten.run("2B 2C 2D").exits(4).says("no test was run; skipped all of 2B, 2C and 2D");
     solution.run("one_vote").passes().lacks("skipped");
 }
 
