@@ -71,6 +71,14 @@ fn a_missed_challenge_does_not_change_the_exit_code() {
 }
 
 #[test]
+fn a_balance_after_a_move_is_a_bug_only_if_mits_test_would_fail() {
+    let assignment = "next.Shards[change.Shard] = change.Group";
+    let with = |code: &str| Solution::of_lab_4().edit(assignment, code).run("4A::moves");
+    with(&format!("{assignment}; next.balance()")).exits(0).says("Requirements of this lab");
+    with("next.Shards[change.Shard] = 503").exits(1).says("does not stay with the group");
+}
+
+#[test]
 fn the_balance_depends_on_the_order_of_a_map() {
     with_bug("sort.Ints(groups)", "", "every_leader")
         .says("two queries return different configurations")

@@ -49,7 +49,10 @@ breaches! {
     TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Actor,
         "a change moves more shards than necessary";
     MOVE_BALANCES: Letter + cost, proves ["G5"], follows Actor,
-        "a move changes other owners too, or is undone at once",
+        "a move changes other owners too, or is undone at once", lab_only(Limit),
+        hint "a move changes one owner, and does not balance";
+    MOVE_LOST: Harm, proves ["G5"], follows Nothing,
+        "a shard does not stay with the group to which it was moved",
         hint "a move changes one owner, and does not balance";
     CONTROLLER_HANGS: Limit, fits ["G1", "K2", "K7", "C4"], follows Actor,
         "a request to the controller does not end";

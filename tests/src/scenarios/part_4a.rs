@@ -54,16 +54,28 @@ pub(crate) fn old_configurations(lab: &Lab) {
 
 /// Goal: a move changes one owner, and makes a configuration even if that owner stays the same.
 pub(crate) fn moves(lab: &Lab) {
-    run(lab, |_, admin| {
+    let halves = |low: GroupId, high: GroupId| -> [GroupId; SHARD_COUNT] {
+        std::array::from_fn(|shard| if shard < SHARD_COUNT / 2 { low } else { high })
+    };
+    let move_all = |admin: &mut Admin, owners: [GroupId; SHARD_COUNT]| {
+        for (shard, owner) in owners.into_iter().enumerate() {
+            admin.move_shard(shard, owner);
+            admin.query(None);
+        }
+    };
+    run(lab, |cluster, admin| {
         admin.join(&[503]);
         admin.join(&[504]);
-        // Each shard gets a new owner in at least one of the rounds.
-        for (low, high) in [(503, 504), (504, 503)] {
-            for shard in 0..SHARD_COUNT {
-                admin.move_shard(shard, if shard < SHARD_COUNT / 2 { low } else { high });
-                admin.query(None);
-            }
+        let owners = halves(503, 504);
+        move_all(admin, owners);
+        // MIT's test checks only this.
+        let found = admin.query(None).shards;
+        if found != owners {
+            let expected = format!("the owners {owners:?} after a move of each shard");
+            cluster.fail(Breach::MOVE_LOST, expected, format!("they are {found:?}"));
         }
+        // Each shard gets a new owner in at least one of the rounds.
+        move_all(admin, halves(504, 503));
         admin.leave(&[503]);
         admin.leave(&[504]);
     });
