@@ -122,6 +122,7 @@ pub(crate) fn cost(test: &Test) -> u64 {
         (Approach::Random { trials }, _) => 4 * u64::from(trials),
         (_, "2C") if test.name.contains("reliable") => 20,
         (_, "2C" | "2D") => 3,
+        (_, "4B") if test.name.contains("concurrent") => 40,
         _ if matches!(package_of(test), Package::KvRaft | Package::ShardKv) => 15,
         _ => 1,
     }
