@@ -138,6 +138,18 @@ fn acquire_trusts_its_put() {
 }
 
 #[test]
+fn release_panics_after_a_lost_reply() {
+    let put = "l.store.Put(l.name, free, version)";
+    with_bug(
+        put,
+        &format!("if {put} != \"OK\" {{ panic(`not released`) }}"),
+        "unconfirmed_release",
+    )
+    .says("panic: not released")
+    .says("client 0 got ErrMaybe for put(\"a\", \"\", 1)");
+}
+
+#[test]
 fn release_waits_for_a_free_lock() {
     let put = "l.store.Put(l.name, free, version)";
     let wait = "for holder := l.id; holder != free; { holder, _, _ = l.store.Get(l.name) }";

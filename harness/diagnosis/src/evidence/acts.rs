@@ -193,6 +193,9 @@ impl<'a> FailedRun<'a> {
         let [report] = running[..] else { return };
         let Some(thread) = self.trace.threads.all.get(&report.number) else { return };
         let Some(party) = thread.machine.and_then(|it| self.trace.party_on(it)) else { return };
+        if party.client().is_some_and(|client| self.tell_store_operations(client)) {
+            return;
+        }
         self.tell_split_save(party);
         // A snapshot or a restart moves the indexes of a log, which is the usual way to a panic.
         let mut last = LastWrite::of(last_write::State::Log, self.trace, self.actions(party));

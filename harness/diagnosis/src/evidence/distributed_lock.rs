@@ -19,11 +19,22 @@ impl FailedRun<'_> {
     pub(super) fn follow_lock(&mut self, violation: &Violation) {
         let call = self.wrong_answer(violation).or_else(|| self.waiting_operation(violation));
         let Some(client) = call.map(|call| call.client) else { return self.explain_stuck_call() };
-        let answered = || self.trace.operations.iter().rev().filter(|it| it.returned.is_some());
+        if !self.tell_store_operations(client) {
+            self.tell_waits(Party::Client(client));
+        }
+    }
+
+    /// Returns `false` unless `client` has a lock, which has used the store.
+    pub(super) fn tell_store_operations(&mut self, client: usize) -> bool {
+        let operations = &self.trace.operations;
+        let is_of_lock = |it: &Operation| it.client == client && key_of(it).is_none();
+        let answered = || operations.iter().rev().filter(|it| it.returned.is_some());
         let own = answered().filter(|it| it.client == client && key_of(it).is_some());
         let own: Vec<&Operation> = own.take(OWN_MAX).collect();
-        let Some(last) = own.first() else { return self.tell_waits(Party::Client(client)) };
-        let writes = answered().filter(|it| key_of(it) == key_of(last) && may_have_written(it));
+        if own.is_empty() || !operations.iter().any(is_of_lock) {
+            return false;
+        }
+        let writes = answered().filter(|it| key_of(it) == key_of(own[0]) && may_have_written(it));
         let mut told: Vec<&Operation> = writes.take(WRITES_MAX).collect();
         // The line that is told last is quoted first.
         told.reverse();
@@ -31,6 +42,7 @@ impl FailedRun<'_> {
         for operation in told {
             self.tell_store_operation(operation);
         }
+        true
     }
 
     fn tell_store_operation(&mut self, operation: &Operation) {
