@@ -146,11 +146,14 @@ impl<'a> FailedRun<'a> {
         self.tell_new_leader(group, Duration::ZERO);
     }
 
-    /// Whether `group` and a partner in one of its moves still call each other.
-    pub(super) fn calls_other_groups(&self, group: GroupIndex) -> bool {
+    /// Whether `group` lacks the configuration of one of its moves, or still calls its partner.
+    pub(super) fn has_open_move(&self, group: GroupIndex) -> bool {
         let is_recent = |call: &&Call| self.at < call.sent + RECENTLY;
         let mut own = self.moves().into_iter().filter(|step| step.partner_of(group).is_some());
-        own.any(|step| self.calls_between(&step).last().is_some_and(is_recent))
+        own.any(|step| {
+            self.config_number(group) < step.number
+                || self.calls_between(&step).last().is_some_and(is_recent)
+        })
     }
 
     fn calls_between(&self, step: &Move) -> Vec<&'a Call> {

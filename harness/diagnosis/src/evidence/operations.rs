@@ -213,7 +213,7 @@ impl<'a> FailedRun<'a> {
         let name = self.name(leader);
         if recent.iter().all(|call| call.to != leader) {
             // During a move, the leader may lack the shard too.
-            if self.calls_other_groups(group) && self.follow_move(operation) {
+            if self.has_open_move(group) && self.follow_move(operation) {
                 return;
             }
             let words = format!(
