@@ -36,7 +36,7 @@ impl FailedRun<'_> {
         }
         let writes = answered().filter(|it| key_of(it) == key_of(own[0]) && may_have_written(it));
         let mut told: Vec<&Operation> = writes.take(WRITES_MAX).collect();
-        // The line that is told last is quoted first.
+        // The report quotes the line of the last step first.
         told.reverse();
         told.extend(own.iter().rev());
         for operation in told {
