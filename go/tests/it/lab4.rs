@@ -93,7 +93,7 @@ fn the_trail_of_a_wrong_balance_follows_its_change() {
         .run("4A::join_leave")
         .exits(1)
         .says("(rule G4)")
-        .says("the request of client 0 for `join [2]`")
+        .says("for `join [2]` at ")
         .says(&solution.marked("sc.configs = append"));
 }
 

@@ -103,6 +103,8 @@ pub enum Trail {
     Read,
     /// The way on which a server came to its voters.
     Voters,
+    /// The join, leave or move that has made a configuration.
+    Change,
     /// The gets and puts of a distributed lock.
     Lock,
     /// No line of the submission has led to it.

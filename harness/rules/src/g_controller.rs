@@ -36,19 +36,19 @@ breaches! {
               exist yet";
     CONFIG_DIFFERS: Harm, suggests ["G2", "G3", "G1"], follows Actor,
         "two queries return different configurations with the same number";
-    CONFIG_UNEXPLAINED: Harm, suggests ["G1", "G3", "G5", "G2"], follows Actor,
+    CONFIG_UNEXPLAINED: Harm, suggests ["G1", "G3", "G5", "G2"], follows Change,
         "no change explains a configuration";
-    WRONG_OWNER: Harm, proves ["G4"], follows Actor,
+    WRONG_OWNER: Harm, proves ["G4"], follows Change,
         "a shard has an owner that is no group of its configuration",
         hint "give all shards of a group that leaves to the others";
-    OWNER_WITHOUT_GROUPS: Letter + cost, proves ["G4"], follows Actor,
+    OWNER_WITHOUT_GROUPS: Letter + cost, proves ["G4"], follows Change,
         "a shard has an owner, although the last group has left",
         hint "if no group is left, give every shard the owner 0";
-    UNBALANCED: Letter + cost, proves ["G4"], follows Actor,
+    UNBALANCED: Letter + cost, proves ["G4"], follows Change,
         "the shards are not spread evenly";
-    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Actor,
+    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Change,
         "a change moves more shards than necessary";
-    MOVE_BALANCES: Letter + cost, proves ["G5"], follows Actor,
+    MOVE_BALANCES: Letter + cost, proves ["G5"], follows Change,
         "a move changes other owners too, or is undone at once", lab_only(Limit),
         hint "a move changes one owner, and does not balance";
     MOVE_LOST: Harm, proves ["G5"], follows Nothing,

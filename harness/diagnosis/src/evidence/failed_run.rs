@@ -166,6 +166,7 @@ impl<'a> FailedRun<'a> {
             Trail::Majority => self.explain_stuck_majority(group),
             Trail::Transfer => self.follow_transfer(),
             Trail::Read => self.explain_read(group, actor, breach),
+            Trail::Change => self.follow_change(violation),
             Trail::Lock => self.follow_lock(violation),
             Trail::Nothing => return,
         }

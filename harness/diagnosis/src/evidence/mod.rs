@@ -7,6 +7,7 @@
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
 //! * too many messages: `traffic`
 //! * a wrong value: `writes` and `reads`
+//! * a wrong configuration: `changes`
 //! * the lock of lab 1: `distributed_lock`
 //! * the subjects of lab 5: `pre_votes`, `transfers`, `read_index`, `wrong_voters` and `stuck_voters`
 //! * any of these: `threads` and `stuck_calls`
@@ -23,6 +24,7 @@
 //! new kind of trail its own type, which reads the trace.
 
 mod acts;
+mod changes;
 mod distributed_lock;
 mod effects;
 mod elections;
