@@ -9,9 +9,10 @@ use super::severity::Severity;
 use super::tally::{Cause, Tally};
 use super::terminal::say;
 use crate::error::{FAILED, PASSED};
+use crate::run::package_of;
 
 const LINE_CHARS_MAX: usize = 120;
-/// More skipped tests of one part are only counted.
+/// If a package has more tests in a part, and all are skipped, they are only counted.
 const NAMES_MAX: usize = 4;
 
 pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
@@ -79,11 +80,12 @@ fn print_skipped(tally: &Tally) {
     for tests in parts() {
         for test in tests {
             let Some(why) = reason(tally, test) else { continue };
-            let count = tests.iter().filter(|other| reason(tally, other) == Some(why)).count();
-            let name = if count == tests.len() {
+            let is_skipped = |other: &Test| reason(tally, other) == Some(why);
+            let of_package = || tests.iter().filter(|other| package_of(other) == package_of(test));
+            let name = if tests.iter().all(is_skipped) {
                 test.part.to_owned()
-            } else if NAMES_MAX < count {
-                format!("{count} tests of {}", test.part)
+            } else if NAMES_MAX < of_package().count() && of_package().all(is_skipped) {
+                format!("{} tests of {}", of_package().count(), test.part)
             } else {
                 test.name.to_owned()
             };

@@ -53,7 +53,8 @@ fn a_service_that_moves_no_shard_gets_a_short_answer() {
         .edit("shard.Stage = leaving", "shard.Stage = elsewhere")
         .run("4A::moves 4B 4C")
         .passes()
-        .says("skipped 10 tests of 4B, 4C, because part 4B is not finished");
+        .says("because part 4B is not finished: the server never uses `make_end`")
+.says("in 2 runs");
     assert!(output.text.lines().count() <= 20, "{}", output.text);
 }
 
