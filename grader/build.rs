@@ -46,7 +46,8 @@ fn bundle(root: &Path) -> Result<String, Box<dyn Error>> {
     files.sort();
     files.dedup();
 
-    let (mut table, mut hasher) = (String::new(), DefaultHasher::new());
+    let mut table = String::new();
+    let mut hasher = DefaultHasher::new();
     for file in &files {
         let name = file.strip_prefix(root)?;
         (name, fs::read(file)?).hash(&mut hasher);

@@ -61,7 +61,8 @@ func (s *solution) findStorage(a *api) error {
 		}
 		return nil
 	}
-	a.state, a.snapshot = fieldBehind("ReadRaftState"), fieldBehind("ReadSnapshot")
+	a.state = fieldBehind("ReadRaftState")
+	a.snapshot = fieldBehind("ReadSnapshot")
 	if a.state == nil || a.snapshot == nil {
 		return problemf("interface", "the Persister does not keep the state and the snapshot in two byte slices")
 	}
@@ -114,7 +115,8 @@ func handlers(server *types.Named) []*types.Func {
 	methods := types.NewMethodSet(types.NewPointer(server))
 	for i := range methods.Len() {
 		candidate := methods.At(i).Obj().(*types.Func)
-		params, results := paramsOf(candidate), candidate.Type().(*types.Signature).Results()
+		params := paramsOf(candidate)
+		results := candidate.Type().(*types.Signature).Results()
 		if candidate.Exported() && params.Len() == 2 && results.Len() == 0 {
 			if _, ok := types.Unalias(params.At(1).Type()).(*types.Pointer); ok {
 				found = append(found, candidate)

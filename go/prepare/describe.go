@@ -93,7 +93,8 @@ func (s *solution) wrappers(f *file, a *api) [][2]int {
 	const statementsMax = 3
 	lines := [][2]int{}
 	for _, function := range f.functions() {
-		name, uses := strings.ToLower(function.Name.Name), s.uses(function.Body)
+		name := strings.ToLower(function.Name.Name)
+		uses := s.uses(function.Body)
 		locks := slices.ContainsFunc(uses, isFrom("sync", "Lock", "RLock"))
 		unlocks := slices.ContainsFunc(uses, isFrom("sync", "Unlock", "RUnlock"))
 		wrapsLock := locks != unlocks && strings.Contains(name, "lock")

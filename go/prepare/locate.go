@@ -84,7 +84,8 @@ func locateRaft(folder string) (string, error) {
 }
 
 func nearest(folder string, fits func(string) bool) (found []string) {
-	for level, depth := []string{folder}, 0; depth <= searchDepth && found == nil; depth++ {
+	level := []string{folder}
+	for depth := 0; depth <= searchDepth && found == nil; depth++ {
 		var below []string
 		for _, candidate := range level {
 			if fits(candidate) {

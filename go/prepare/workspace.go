@@ -148,10 +148,12 @@ func (w *workspace) build(s *solution, files map[string][]byte) error {
 	if err == nil {
 		return nil
 	}
-	kind, lines := "compile", []string{}
+	kind := "compile"
+	lines := []string{}
 	for _, line := range strings.Split(err.Error(), "\n") {
 		if place, message, _ := strings.Cut(line, ": "); strings.Contains(place, adapterPrefix) {
-			kind, lines = "interface", append(lines, message)
+			kind = "interface"
+			lines = append(lines, message)
 		} else if !strings.HasPrefix(line, "#") {
 			lines = append(lines, strings.TrimPrefix(strings.TrimPrefix(line, sourceRoot), copyModule+"/"))
 		}

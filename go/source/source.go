@@ -55,7 +55,8 @@ func (f *File) Replace(node ast.Node, text string) {
 // Edited returns the file with all edits.
 func (f *File) Edited() []byte {
 	sort.SliceStable(f.edits, func(i, j int) bool {
-		a, b := f.edits[i], f.edits[j]
+		a := f.edits[i]
+		b := f.edits[j]
 		return a.from < b.from || a.from == b.from && a.to < b.to
 	})
 	var out bytes.Buffer

@@ -325,7 +325,8 @@ fn failed(symptom: &str, rule: Option<&str>, facts: &[&str]) -> Finding {
 
 fn minor_failure(rule: &str) -> Finding {
     let mut finding = failed("a habit", Some(rule), &[]);
-    let (rules, risk) = (vec![rule.to_owned()], "a risk".to_owned());
+    let rules = vec![rule.to_owned()];
+    let risk = "a risk".to_owned();
     if let Some(failure) = &mut finding.failure {
         failure.minor = Some(Minor { kind: MinorKind::Latent, rules, risk });
     }

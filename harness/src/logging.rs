@@ -50,7 +50,8 @@ impl Log for Logger {
         if !(is_printed || is_recorded) || !labrt_host::is_alive() {
             return;
         }
-        let (level, text) = (record.level(), watch::format_aside(*record.args()));
+        let level = record.level();
+        let text = watch::format_aside(*record.args());
         if self.filter.as_ref().is_some_and(|filter| !has_wanted_text(filter, record, &text)) {
             return;
         }

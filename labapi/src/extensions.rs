@@ -28,7 +28,8 @@ pub enum Declined {
 /// use std::collections::BTreeSet;
 /// use labapi::extensions::Voters;
 ///
-/// let (old, new) = (BTreeSet::from([0, 1, 2]), BTreeSet::from([2, 3, 4]));
+/// let old = BTreeSet::from([0, 1, 2]);
+/// let new = BTreeSet::from([2, 3, 4]);
 /// let before = Voters::from(old.clone());
 /// let joint = Voters { sets: BTreeSet::from([old, new]) };
 /// assert!(before.sets.is_subset(&joint.sets));

@@ -112,7 +112,8 @@ impl DecodeError {
     /// An error in the first value, at its first byte.
     #[cold]
     pub(crate) fn new(kind: DecodeErrorKind) -> Self {
-        let (path, decoding) = (String::new(), String::new());
+        let path = String::new();
+        let decoding = String::new();
         Self(Box::new(Details { value: 1, position: 0, path, decoding, saved_as: None, kind }))
     }
 }
@@ -145,7 +146,8 @@ impl serde::de::Error for DecodeError {
     }
 
     fn invalid_type(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
-        let (expected, found) = (expected.to_string(), found.to_string());
+        let expected = expected.to_string();
+        let found = found.to_string();
         Self::new(DecodeErrorKind::Type { expected, found })
     }
 }

@@ -47,7 +47,8 @@ impl Encoder {
     /// # Errors
     /// The error of the value's own `Serialize`. The buffer does not change then.
     pub fn encode<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), EncodeError> {
-        let (start, name) = (self.bytes.len(), type_name::<T>());
+        let start = self.bytes.len();
+        let name = type_name::<T>();
         type_tag::write(&mut self.bytes, name, self.values.last().map(|(_, before)| *before));
         if let Err(error) = write(&mut self.bytes, value) {
             self.bytes.truncate(start);

@@ -11,7 +11,8 @@
 //!
 //! ```
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
-//! let (current_term, voted_for): (u64, Option<usize>) = (3, Some(1));
+//! let current_term: u64 = 3;
+//! let voted_for: Option<usize> = Some(1);
 //!
 //! let mut encoder = labgob::Encoder::new();
 //! encoder.encode(&current_term)?;

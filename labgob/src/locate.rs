@@ -59,7 +59,8 @@ pub(crate) fn wrong_part<'de>(
     decode: fn(&'de [u8]) -> Option<Error>,
 ) -> (String, usize) {
     let bytes = value.bytes();
-    let (mut too_short, mut enough) = (0, bytes.len());
+    let mut too_short = 0;
+    let mut enough = bytes.len();
     while too_short + 1 < enough {
         let middle = too_short.midpoint(enough);
         match decode(&bytes[..middle]) {

@@ -143,7 +143,8 @@ fn lock() {
         let ours = Mutex::new(0_u64);
         let theirs = parking_lot::Mutex::new(0_u64);
         let mut ratios = Vec::new();
-        let (mut our_nanos, mut their_nanos) = (Vec::new(), Vec::new());
+        let mut our_nanos = Vec::new();
+        let mut their_nanos = Vec::new();
         for _ in 0..9 {
             let our = each(|| *black_box(&ours).lock() += 1);
             let their = each(|| *black_box(&theirs).lock() += 1);

@@ -70,7 +70,8 @@ impl Observed {
 
 /// Figure 2: applied entries are committed, committed ones are in the log or in the snapshot.
 fn check_indexes(state: &RaftState) {
-    let (base, last) = (state.log.base().index, state.log.last_index());
+    let base = state.log.base().index;
+    let last = state.log.last_index();
     assert!(state.last_applied <= state.commit_index, "C3: applied before it is committed");
     assert!(state.commit_index <= last, "A5: committed beyond the log's end");
     assert!(base <= state.commit_index, "N1: the snapshot covers uncommitted entries");
@@ -97,7 +98,8 @@ fn check_leader(state: &RaftState) {
     assert_eq!(state.voted_for, Some(state.me), "E8: a leader has its own vote");
     assert_eq!(state.match_index[state.me], last_index, "P1: the leader's own log");
     for peer in state.peers() {
-        let (next_index, match_index) = (state.next_index[peer], state.match_index[peer]);
+        let next_index = state.next_index[peer];
+        let match_index = state.match_index[peer];
         assert!(match_index < next_index, "B3: backed up below what server {peer} has");
         assert!(next_index <= last_index + 1, "C5: sent beyond the log's end");
     }

@@ -135,7 +135,8 @@ impl ServeArgs {
             return wrong(format!("--peers has {count} addresses, and the limit is {SERVERS_MAX}"));
         }
         if count <= usize::from(self.me) {
-            let (me, last) = (self.me, count - 1);
+            let me = self.me;
+            let last = count - 1;
             return wrong(format!("--me is {me}, but --peers has only the servers 0 to {last}"));
         }
         for (number, peer) in self.peers.iter().enumerate() {

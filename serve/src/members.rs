@@ -76,19 +76,22 @@ mod tests {
 
     #[test]
     fn the_servers_of_another_cluster_are_strangers() {
-        let ([ours, ..], [.., theirs]) = (met([0, 1, 2]), met([2, 3, 4]));
+        let [ours, ..] = met([0, 1, 2]);
+        let [.., theirs] = met([2, 3, 4]);
         assert!(ours.are_strangers_to(&theirs) && theirs.are_strangers_to(&ours));
     }
 
     #[test]
     fn two_parts_of_a_new_cluster_are_no_strangers() {
-        let ([first, _], [second, _]) = (met([0, 1]), met([2, 3]));
+        let [first, _] = met([0, 1]);
+        let [second, _] = met([2, 3]);
         assert!(!first.are_strangers_to(&second));
     }
 
     #[test]
     fn a_new_folder_may_replace_one_and_all_notice_it_once() {
-        let ([mut first, mut away, lost], [mut new]) = (met([0, 1, 2]), met([2]));
+        let [mut first, mut away, lost] = met([0, 1, 2]);
+        let [mut new] = met([2]);
         assert!(!first.are_strangers_to(&new));
         assert_eq!(
             [first.learn(&new), new.learn(&first), first.learn(&new)],

@@ -21,7 +21,8 @@ impl Sign {
 
     /// Keeps the sign until the process ends, and answers [`owner_of`] with `owner`.
     pub(crate) fn publish(&self, owner: &str) -> io::Result<()> {
-        let (socket, answer) = (self.0.try_clone()?, format!("{ANSWER_PREFIX}{owner}"));
+        let socket = self.0.try_clone()?;
+        let answer = format!("{ANSWER_PREFIX}{owner}");
         let answer_questions = move || {
             let mut buffer = [0; 64];
             while let Ok((length, sender)) = socket.recv_from(&mut buffer) {

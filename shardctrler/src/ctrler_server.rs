@@ -41,7 +41,8 @@ impl labapi::CtrlerServer for CtrlerServer {
         });
         labapi::extensions::show_state(&server, |server| &server.state); // for the report of a failure
 
-        let (looping, watching) = (Arc::clone(&server), Arc::clone(&server));
+        let looping = Arc::clone(&server);
+        let watching = Arc::clone(&server);
         spawn("apply loop", move || looping.run_apply_loop(&apply_rx)); // K5
         spawn("leadership watch", move || watching.run_leadership_watch(&led_terms)); // K2
         Self { server }

@@ -45,7 +45,8 @@ impl Server {
 
             let transfer = Arc::new(transfer);
             for receiver in receivers {
-                let (server, transfer) = (Arc::clone(self), Arc::clone(&transfer));
+                let server = Arc::clone(self);
+                let transfer = Arc::clone(&transfer);
                 let client = ends.to(&receiver).clone();
                 thread::spawn(move || {
                     server.send_shard(&client, &transfer);

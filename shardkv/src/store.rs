@@ -163,7 +163,8 @@ mod tests {
 
     /// Two groups, just after A has taken a write and then lost shard 0 to B.
     fn moving() -> (Store, Store) {
-        let (mut a, mut b) = (Store::default(), Store::default());
+        let mut a = Store::default();
+        let mut b = Store::default();
         both_adopt(&mut a, &mut b, 1, A);
         append(&mut a, 1, "a");
         both_adopt(&mut a, &mut b, 2, B);

@@ -47,8 +47,10 @@ class Audit:
         self.failure_count += 1
         if run["variables"] is None:
             return
-        failure, variables = run["failure"], run["variables"]
-        servers, before = read_servers(variables), self.fact_count
+        failure = run["failure"]
+        variables = run["variables"]
+        servers = read_servers(variables)
+        before = self.fact_count
         compared = [
             *sentences(failure, servers),
             *consistency.parameters(failure, servers),

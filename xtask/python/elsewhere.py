@@ -64,7 +64,8 @@ def function_around(lines: list[str], at: int) -> range:
 def changed_functions(case: Case) -> set[str]:
     """Each line of each changed function, as `file:line`."""
     [bug] = case.bugs
-    before, after = solution(bug.solution), case.sources()
+    before = solution(bug.solution)
+    after = case.sources()
     places: set[str] = set()
     for file in {change["file"] for change in bug.changes}:
         lines = after[file].splitlines()
@@ -102,7 +103,8 @@ def draw(name: str, seed: int) -> dict[str, list[Bug]]:
 
 def diff(case: Case) -> str:
     [bug] = case.bugs
-    before, after = solution(bug.solution), case.sources()
+    before = solution(bug.solution)
+    after = case.sources()
     return "".join(
         line
         for file in before

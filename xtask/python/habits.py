@@ -38,7 +38,8 @@ def main_rule(failure: Failure) -> str | None:
 
 def shows_mutant_first(pair: Case) -> bool:
     """Whether the first cause is not minor, and names a rule of the mutant or of its first cause alone."""
-    example, own = first_example(pair), first_example(alone(pair))
+    example = first_example(pair)
+    own = first_example(alone(pair))
     if example is None or "minor" in example or (rule := main_rule(example)) is None:
         return False
     return rule in pair.bugs[0].rules or (own is not None and rule == main_rule(own))

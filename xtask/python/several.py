@@ -93,7 +93,9 @@ def print_share(what: str, cases: list[Case], results: list[bool]) -> None:
 def draw(seed: int) -> tuple[list[Case], list[Case], list[Case]]:
     """Graded single mutants, pairs and triples."""
     dice = random.Random(seed)
-    singles, pairs, triples = [], [], []
+    singles = []
+    pairs = []
+    triples = []
     for crates, mutant_count, pair_count, triple_count in PLANS:
         alone = [Case([it], crates) for it in draw_mutants(crates, mutant_count, dice)]
         grade(alone)

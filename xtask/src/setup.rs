@@ -140,7 +140,8 @@ impl Toolset {
     pub(crate) fn require_only(self, sh: &Shell, tools: &[Tool]) -> Result<()> {
         let missing =
             Vec::from_iter(tools.iter().filter(|it| !it.is_installed(sh)).map(Tool::name));
-        let (missing, name) = (missing.join(", "), self.name());
+        let missing = missing.join(", ");
+        let name = self.name();
         ensure!(missing.is_empty(), "not installed: {missing}; run `cargo xtask setup {name}`");
         Ok(())
     }
@@ -185,7 +186,8 @@ impl Tool {
     }
 
     fn install(&self, sh: &Shell) -> Result<()> {
-        let (prefix, bin) = (self.prefix(), sh.create_dir("target/tools/bin")?);
+        let prefix = self.prefix();
+        let bin = sh.create_dir("target/tools/bin")?;
         let link = |name: &str| cmd!(sh, "ln -sf {prefix}/bin/{name} {bin}").run();
         match *self {
             Tool::Program(..) | Tool::Packages(_) => {} // `install_packages` takes them all at once
@@ -284,7 +286,8 @@ mod tests {
 
     #[test]
     fn a_missing_tool_is_named_with_the_command_that_installs_it() -> Result<()> {
-        let (sh, present) = (Shell::new()?, Tool::Program("sh", "dash"));
+        let sh = Shell::new()?;
+        let present = Tool::Program("sh", "dash");
         Toolset::Bench.require_only(&sh, &[present])?;
         let error = Toolset::Bench.require_only(&sh, &[present, Tool::Conda("no-such-tool")]);
         assert_eq!(

@@ -55,7 +55,8 @@ pub(crate) fn run_all<F>(
     steps: &[&Step<F>],
     mut run: impl FnMut(&Step<F>) -> Result<()>,
 ) -> Result<()> {
-    let (mut summary, mut failed) = (String::new(), Vec::new());
+    let mut summary = String::new();
+    let mut failed = Vec::new();
     let start = Instant::now();
     for step in steps {
         println!("\n== {}: {}", step.name, step.about);

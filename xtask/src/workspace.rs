@@ -68,7 +68,8 @@ pub fn share_build_with_hand_out(hand_out: &Path) -> Result<()> {
 
 /// Writes a hand-out into `lab`, and builds all but the students' crates, which differ for each user.
 fn build_hand_out(project: &Shell, lab: &Shell) -> Result<()> {
-    let (folder, new) = (lab.current_dir(), shell::empty_folder(project, "target/new-hand-out")?);
+    let folder = lab.current_dir();
+    let new = shell::empty_folder(project, "target/new-hand-out")?;
     cmd!(project, "./grade.sh handout {new}").quiet().ignore_stderr().run()?;
     if lab.path_exists("target") {
         fs::rename(folder.join("target"), new.join("target"))?;
@@ -103,7 +104,8 @@ mod tests {
 
     #[test]
     fn a_copy_has_new_files_but_no_deleted_or_ignored_ones() -> Result<()> {
-        let (from, to) = (tempfile::tempdir()?, tempfile::tempdir()?);
+        let from = tempfile::tempdir()?;
+        let to = tempfile::tempdir()?;
         let sh = &shell::at(&Shell::new()?, &from);
         for file in ["kept", "deleted", "new", "ignored"] {
             sh.write_file(file, "")?;

@@ -131,7 +131,9 @@ func baseOf(t reflect.Type) reflect.Type {
 
 func (c *Codec) planOf(key root) *plan {
 	if c.plans == nil {
-		c.plans, c.names, c.types = map[root]*plan{}, map[string]*plan{}, map[reflect.Type]*plan{}
+		c.plans = map[root]*plan{}
+		c.names = map[string]*plan{}
+		c.types = map[reflect.Type]*plan{}
 	}
 	found := c.plans[key]
 	if found == nil {
@@ -154,14 +156,16 @@ func (c *Codec) newPlan(t reflect.Type, path string, outer []*plan) *plan {
 	}
 	switch p.kind {
 	case reflect.Map:
-		p.key, p.elem = inner(t.Key()), inner(t.Elem())
+		p.key = inner(t.Key())
+		p.elem = inner(t.Elem())
 	case reflect.Pointer, reflect.Slice, reflect.Array:
 		p.elem = inner(t.Elem())
 	case reflect.Struct:
 		for i := range t.NumField() {
 			if f := t.Field(i); isSent(f) {
 				field := c.newPlan(f.Type, path+"."+f.Name, outer)
-				field.Field, field.index = c.Field(path+"."+f.Name), i
+				field.Field = c.Field(path+"."+f.Name)
+				field.index = i
 				field.offset = f.Offset
 				if field.Codes != nil {
 					p.flags = append(p.flags, &plan{Field: field.Field, index: i})

@@ -48,7 +48,8 @@ func newCodec(fields map[string]Field) *Codec {
 // assertLikeGob sends value into two copies of target.
 func assertLikeGob[T any](t *testing.T, c *Codec, value any, target T) {
 	t.Helper()
-	ours, theirs := target, target
+	ours := target
+	theirs := target
 	c.Decode("M", Args, bytes.Clone(c.Encode("M", Args, value)), reflect.TypeOf(value), &ours)
 	var buffer bytes.Buffer
 	if err := gob.NewEncoder(&buffer).Encode(value); err != nil {
@@ -63,7 +64,8 @@ func assertLikeGob[T any](t *testing.T, c *Codec, value any, target T) {
 }
 
 func TestValuesArriveAsWithGob(t *testing.T) {
-	c, random := newCodec(nil), rand.New(rand.NewSource(1))
+	c := newCodec(nil)
+	random := rand.New(rand.NewSource(1))
 	for i := range 200 {
 		c.StringCommands = i%2 == 0
 		drawn, _ := quick.Value(reflect.TypeOf(plain{}), random)
@@ -114,7 +116,8 @@ func TestAStatusCodeTravelsNextToItsBoolean(t *testing.T) {
 }
 
 func TestEqualCommandsHaveEqualBytes(t *testing.T) {
-	c, command := newCodec(nil), op{Shards: map[int][]string{1: nil, 2: nil, 3: nil, 4: nil}}
+	c := newCodec(nil)
+	command := op{Shards: map[int][]string{1: nil, 2: nil, 3: nil, 4: nil}}
 	first := string(c.Encode("M", Args, command))
 	for range 50 {
 		if string(c.Encode("M", Args, command)) != first {

@@ -117,7 +117,8 @@ func PutHandlers() {
 func Handle[A, R any](method string, handler func(A, *R)) {
 	served = append(served, method)
 	handlers[method].serve = func(request []byte) []byte {
-		args, reply := new(A), new(R)
+		args := new(A)
+		reply := new(R)
 		Codec.Decode(method, codec.Args, request, reflect.TypeFor[A](), args)
 		handler(*args, reply)
 		runtime.LabStatement = 0

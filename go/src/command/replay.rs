@@ -22,7 +22,8 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     if let Some((_, reason)) = solution.skipped.first() {
         return skipped(reason);
     }
-    let (cli, test) = (solution.cli, solution.tests[0]);
+    let cli = solution.cli;
+    let test = solution.tests[0];
     let finding = match solution.subject(test).run_with_picture(test, seed)? {
         RunResult::Finished(finding) => finding,
         RunResult::Skipped(reason) => return skipped(reason),

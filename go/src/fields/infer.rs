@@ -168,7 +168,8 @@ impl Evidence<'_> {
 
     /// The way in which `field` can have `role`.
     fn source(&self, role: Role, field: &Field, is_shifted: bool) -> Option<Source> {
-        let (plain, spelling) = (Source::plain(&field.path), role.spelling_of(&field.path));
+        let plain = Source::plain(&field.path);
+        let spelling = role.spelling_of(&field.path);
         if role == Role::Entries {
             let mut commands = Role::EntryCommand.candidates(self.method);
             let has_command = commands

@@ -122,8 +122,8 @@ impl Role {
     /// How close the last name in `path` is to the paper's.
     pub(super) fn spelling_of(self, path: &str) -> Spelling {
         let plain = |name: &str| name.to_lowercase().replace('_', "");
-        let (own, papers) =
-            (plain(path.rsplit('.').next().unwrap_or(path)), plain(&self.wire_name()));
+        let own = plain(path.rsplit('.').next().unwrap_or(path));
+        let papers = plain(&self.wire_name());
         if own == papers {
             return Spelling::Exact;
         }

@@ -103,7 +103,8 @@ pub(crate) enum Request {
 impl Request {
     pub(super) fn decode(op: u32, argument: i64) -> Option<Self> {
         use Operation::{ConditionWait, Join, Lock, Read, Receive, Send};
-        let (number, is_apply) = (usize::try_from(argument).ok()?, argument == 2);
+        let number = usize::try_from(argument).ok()?;
+        let is_apply = argument == 2;
         Some(match op {
             0 => Self::Idle,
             1 => Self::Exit,

@@ -18,7 +18,8 @@ pub(crate) struct Output {
 }
 
 fn read_all(root: &Path) -> BTreeMap<String, String> {
-    let (mut files, mut paths) = (BTreeMap::new(), vec![root.to_owned()]);
+    let mut files = BTreeMap::new();
+    let mut paths = vec![root.to_owned()];
     while let Some(path) = paths.pop() {
         if let Ok(entries) = fs::read_dir(&path) {
             paths.extend(entries.map(|it| it.expect("an entry").path()));

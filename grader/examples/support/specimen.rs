@@ -138,7 +138,8 @@ impl Specimen {
             texts.entry(path.clone()).or_default().push_str(text);
         }
         for (path, depth) in &self.nested {
-            let (open, close) = ("(".repeat(*depth), ")".repeat(*depth));
+            let open = "(".repeat(*depth);
+            let close = ")".repeat(*depth);
             let text = texts.entry(path.clone()).or_default();
             text.push_str(&format!("/// A number.\npub const NUMBER: u64 = {open}1{close};\n"));
         }

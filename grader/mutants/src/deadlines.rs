@@ -85,7 +85,8 @@ pub(crate) fn add_sources(
 ) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
-        let (path, name) = (entry.path(), format!("{prefix}{}", entry.file_name().display()));
+        let path = entry.path();
+        let name = format!("{prefix}{}", entry.file_name().display());
         if path.is_dir() {
             add_sources(&path, &format!("{name}/"), files)?;
         } else if name.ends_with(".rs") && !name.contains("/.") {

@@ -73,7 +73,8 @@ impl Generated {
             CatalogueError(format!("`{list}` is not from `cargo mutants --list --json`: {error}"))
         })?;
         let reasons = reasons(root)?;
-        let (mut in_file, mut with_words) = (BTreeMap::new(), BTreeMap::new());
+        let mut in_file = BTreeMap::new();
+        let mut with_words = BTreeMap::new();
         let mut all = Vec::new();
         for mutant in listed {
             let words = mutant.name.split_once(": ").map_or(&*mutant.name, |(_, words)| words);

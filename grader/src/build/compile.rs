@@ -73,7 +73,9 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
     }
     let mut child = cargo.spawn().map_err(no_toolchain)?;
     remark!("build   {what}");
-    let (began, mut told, mut crate_count) = (Instant::now(), Instant::now(), 0);
+    let began = Instant::now();
+    let mut told = Instant::now();
+    let mut crate_count = 0;
     let mut built = CargoReport::default();
     for line in child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines()) {
         built.add_line(&line.map_err(no_toolchain)?);

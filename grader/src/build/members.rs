@@ -87,7 +87,8 @@ impl Members {
 /// Removes the profile settings for packages that `copy` no longer has. Cargo would warn about them, and
 /// a student's report can quote its output.
 pub(super) fn drop_unused_settings(copy: &Path) -> io::Result<()> {
-    let (mut manifest, lock) = (read(&copy.join(MANIFEST))?, read(&copy.join(LOCK_FILE))?);
+    let mut manifest = read(&copy.join(MANIFEST))?;
+    let lock = read(&copy.join(LOCK_FILE))?;
     let packages = lock.get("package").and_then(Value::as_array).into_iter().flatten();
     let locked: Vec<(&str, &str)> = packages
         .filter_map(|it| Some((it.get("name")?.as_str()?, it.get("version")?.as_str()?)))

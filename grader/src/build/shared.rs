@@ -73,7 +73,9 @@ impl SharedBuild {
             if self.is_left_out(&entry.path(), entry.file_type()?.is_dir()) {
                 continue;
             }
-            let (from, to, about) = (entry.path(), to.join(entry.file_name()), entry.metadata()?);
+            let from = entry.path();
+            let to = to.join(entry.file_name());
+            let about = entry.metadata()?;
             // The reference's lists of sources must not pass for those of a submission.
             if self.of_reference.contains(&about.ino()) || foreign::is_dep_info(&from) {
                 continue;
@@ -136,7 +138,8 @@ mod tests {
     #[test]
     fn the_build_of_a_submission_changes_no_shared_file() {
         let folder = tempfile::tempdir().expect("a folder");
-        let (lab, copy) = (folder.path().join("lab"), folder.path().join("copy"));
+        let lab = folder.path().join("lab");
+        let copy = folder.path().join("copy");
         let built = build(&lab, "reference");
         let contents = || -> Vec<_> {
             let files = files_below(&lab.join("target")).expect("a folder").into_iter();

@@ -102,7 +102,8 @@ impl Framework {
     ) -> Result<Built, NotBuilt> {
         let build =
             |sources: &Sources| own_methods::build(sources, |it| self.build_whole(it, task));
-        let (mut kept, mut left_out) = (self.only_needed(sources), Vec::new());
+        let mut kept = self.only_needed(sources);
+        let mut left_out = Vec::new();
         loop {
             match build(&kept) {
                 Ok((battery, rewrites)) => return Ok(Built { battery, left_out, rewrites }),
@@ -177,7 +178,8 @@ impl Framework {
     /// Builds the reference, and raises the limits for all later builds if it comes near them.
     fn limits_by_reference(&self, task: BuildTask<'_>) -> Result<Limits, NotBuilt> {
         let reference = self.only_needed(&sources_in(&self.root)?);
-        let (folder, mut generous) = (self.copy(&reference)?, self.limits());
+        let folder = self.copy(&reference)?;
+        let mut generous = self.limits();
         generous.cpu *= TIMES_THE_LIMITS;
         generous.wall *= TIMES_THE_LIMITS;
         let took =
@@ -268,7 +270,9 @@ fn objections(battery: &Battery, sources: &Sources, root: &Path) -> io::Result<S
             lines.push(not_own(&library.krate, &file));
         }
         for found in found.statics {
-            let (name, kind, bytes) = (found.name, found.kind, found.byte_count);
+            let name = found.name;
+            let kind = found.kind;
+            let bytes = found.byte_count;
             lines.push(format!("{} has a {kind}: {name} ({bytes} bytes)", library.krate));
         }
     }
@@ -292,7 +296,8 @@ fn place(forbidden: &Forbidden, sources: &Sources) -> String {
 /// The result for sources that do not compile. Their author must not see the compiler's messages if
 /// these may quote files of other people, such as the reference's.
 fn without_quotes(why: &Diagnosis, sources: &Sources, root: &Path) -> io::Result<NotBuilt> {
-    let (mut certain, mut suspected) = (Vec::new(), Vec::new());
+    let mut certain = Vec::new();
+    let mut suspected = Vec::new();
     for krate in why.crates.iter().filter(|krate| sources.has_crate(krate)) {
         if let Some(files) = foreign::find(krate, &target_of(root), root)? {
             certain.extend(files.iter().map(|file| not_own(krate, file)));

@@ -286,7 +286,8 @@ impl Framework {
         let succeeded = matches!(&ended.end, RunEnd::ByItself(status) if status.success());
         match built.binary.take() {
             Some(path) if succeeded => {
-                let (cpu, wall) = (ended.used.cpu, ended.wall);
+                let cpu = ended.used.cpu;
+                let wall = ended.wall;
                 Ok(Battery { object, path, libraries: built.libraries, cpu, wall })
             }
             _ if is_fault_of_machine(&built, &ended) => {
@@ -364,7 +365,8 @@ mod tests {
     #[test]
     fn failures_of_the_machine_are_distinguished_from_wrong_sources() {
         let failed = || RunEnd::ByItself(std::os::unix::process::ExitStatusExt::from_raw(101 << 8));
-        let (limit, own_cpu) = (Duration::from_secs(300), Duration::from_secs(9));
+        let limit = Duration::from_secs(300);
+        let own_cpu = Duration::from_secs(9);
         let missed = lab_record::MissedLimit { limit, lost: Duration::ZERO, own_cpu };
         let wall = RunEnd::AtLimit(Limit::Wall(missed));
         assert!(is_to_blame(wall, ""), "the build had no processor time");

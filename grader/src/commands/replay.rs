@@ -45,7 +45,8 @@ struct Expected {
 
 impl Expected {
     fn in_log(results: &Path, run: &Run) -> Result<Self, GradeError> {
-        let (mut found, mut has_passed) = (None, false);
+        let mut found = None;
+        let mut has_passed = false;
         let head = results::read(results, |entry| match entry {
             Entry::Run(logged) if logged.run.run() == *run => found = Some(logged.run),
             Entry::Passed(test, seeds) => {
@@ -202,7 +203,9 @@ fn choose_run(
             .ok_or_else(|| GradeError::usage(why, "the same command with a test and --seed N"));
     };
     let [test] = tests.as_slice() else {
-        let (words, count, names) = (words.join(" "), tests.len(), some_of(&tests));
+        let words = words.join(" ");
+        let count = tests.len();
+        let names = some_of(&tests);
         let why = format!("`{words}` is not a single test\n  it names {count} tests: {names}");
         return Err(GradeError::usage(why, "the same command with the full name of one of them"));
     };
@@ -224,7 +227,8 @@ fn build_in_sandbox(
     let (sandbox, words) = Sandbox::choose(Level::Contained, args.required_sandbox()?)?;
     remark!("sandbox: {words}");
     let runner = Runner::open(grading.file.limits, sandbox)?;
-    let (workspace, tests) = (&args.battery.place.workspace, std::slice::from_ref(&run.test));
+    let workspace = &args.battery.place.workspace;
+    let tests = std::slice::from_ref(&run.test);
     let framework =
         build::for_submissions(workspace, grading, tests, Base::for_few_runs(workspace), &runner)?;
     let not_built = |why: &str| {

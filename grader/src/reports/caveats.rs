@@ -24,8 +24,9 @@ pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
         });
     }
     for report in reports.iter().filter(|it| it.has_excused_deadline() && it.decision.is_empty()) {
-        let (name, points, points_max) =
-            (&report.submission, number(report.final_points()), report.score.points_max);
+        let name = &report.submission;
+        let points = number(report.final_points());
+        let points_max = report.score.points_max;
         let scaled = number(target.points(report));
         caveats.push(match target.scale {
             Some(_) => format!("gets {scaled} for {name}, who has {points} of {points_max} after an excuse"),
@@ -35,7 +36,8 @@ pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
         });
     }
     for report in reports.iter().filter(|it| it.grade().is_some() && target.is_too_high(it)) {
-        let (name, points) = (&report.submission, number(target.points(report)));
+        let name = &report.submission;
+        let points = number(target.points(report));
         let instead = target.cap(report).map_or("nothing".to_owned(), number);
         let platform = target.lms.platform().name();
         caveats.push(format!(

@@ -28,7 +28,9 @@ pub(crate) fn between(
     let pairs = after.iter().zip(&earlier).map(|(new, at)| (at.map(|at| &before[at]), Some(new)));
     let gone = (0..before.len()).filter(|at| !earlier.contains(&Some(*at)));
     let sentence = |(old, new): (Option<&Report>, Option<&Report>)| {
-        let (name, from, to) = (&new.or(old)?.submission, grade(old), grade(new));
+        let name = &new.or(old)?.submission;
+        let from = grade(old);
+        let to = grade(new);
         let [earlier, decision] = [old, new].map(decisions);
         let is_decided = new.is_some() && earlier != decision;
         if from == to {
@@ -102,7 +104,8 @@ fn of_parts(old: Option<&Report>, new: &Report) -> Vec<String> {
     };
     let mut why = Vec::new();
     for part in super::part_names(old.into_iter().chain([new])) {
-        let (from, to) = (points(old, part), points(Some(new), part));
+        let from = points(old, part);
+        let to = points(Some(new), part);
         if from != to {
             why.push(format!("{part} from {from} to {to}"));
         }

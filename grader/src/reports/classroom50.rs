@@ -48,7 +48,8 @@ pub(crate) fn variable_in(earlier: &Value, name: &str) -> Option<String> {
 /// Rounds the points of tests, each with its maximum, so that the sum is also correct: each test gets
 /// the rounding errors of the earlier ones. Classroom 50 rejects a test above its maximum.
 fn whole(tests: impl Iterator<Item = (f64, u32)>) -> Vec<u32> {
-    let (mut hundredths, mut given) = (0, 0);
+    let mut hundredths = 0;
+    let mut given = 0;
     let round = |(points, points_max): (f64, u32)| {
         hundredths += (points * 100.0).round() as u32;
         let score = ((hundredths + 50) / 100).saturating_sub(given).min(points_max);

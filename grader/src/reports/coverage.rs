@@ -54,7 +54,8 @@ pub(crate) fn list(reaches: &Reaches) -> String {
 fn of_part(part: &str, Reach { coverage, cpu, .. }: &Reach) -> String {
     let mut reached: Vec<_> = coverage.reached.iter().map(|(it, count)| (*count, *it)).collect();
     reached.sort_by_key(|(count, situation)| (*count, situation.size(), *situation));
-    let (missed, cpu_s) = (coverage.missed_pairs(), cpu.as_secs_f64());
+    let missed = coverage.missed_pairs();
+    let cpu_s = cpu.as_secs_f64();
     let pair_count = reached.iter().filter(|(_, situation)| situation.size() == 2).count();
     let [pairs, triples, missed_count] =
         [pair_count, reached.len() - pair_count, missed.len()].map(|it| thousands(it as u64));

@@ -34,7 +34,8 @@ pub(crate) fn write(
     };
     let path = ledger.folder().join(ARCHIVE);
     let (addressed, left_out) = address(lms, roster, reports);
-    let (platform, mut lines) = (lms.platform().name(), Vec::new());
+    let platform = lms.platform().name();
+    let mut lines = Vec::new();
     if !addressed.is_empty() {
         let files: io::Result<Vec<File>> =
             addressed.iter().map(|it| it.pack(&ledger.path(&it.report.submission))).collect();
@@ -73,7 +74,8 @@ fn address<'a>(
     let by_id: BTreeMap<&String, &Member> =
         members().filter_map(|it| Some((it.id.as_ref()?, it))).collect();
     let by_sender: BTreeMap<&String, &Member> = members().map(|it| (&it.sender, it)).collect();
-    let (mut by_name, mut left_out) = (BTreeMap::<String, Vec<Feedback<'_>>>::new(), Vec::new());
+    let mut by_name = BTreeMap::<String, Vec<Feedback<'_>>>::new();
+    let mut left_out = Vec::new();
     for report in reports.iter().filter(|it| !it.status.is_absent() && !it.decision.is_dropped) {
         let student = report.id().and_then(|id| by_id.get(id)).copied();
         // Another roster has given the upload to this student, who need not be its sender.

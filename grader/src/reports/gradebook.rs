@@ -73,7 +73,8 @@ pub(crate) fn column<'a>(
     let zeroed: BTreeSet<&str> = zeroed.filter_map(|it| Some(it.id()?.as_str())).collect();
     let of_others = |member: &Member| {
         let Entered::Grade(grade) = roster.entered(member, &column.key) else { return None };
-        let (id, grade) = (member.id.as_deref().unwrap_or_default(), plain_number(&grade));
+        let id = member.id.as_deref().unwrap_or_default();
+        let grade = plain_number(&grade);
         // A learning platform may give 0 for a missing submission.
         let is_ours = points.get(id).map_or("0", String::as_str) == grade
             || (grade == "0" && zeroed.contains(id))
@@ -159,7 +160,8 @@ impl Gradebook<'_> {
 
     /// An empty cell would erase a grade. So a student without points has no row, and a gap repeats the export.
     fn rows(&self, filled: &[Filled], books: &Books, lines: &mut Vec<String>) -> Vec<Row<'_>> {
-        let (mut rows, mut with_gaps) = (Vec::new(), Vec::new());
+        let mut rows = Vec::new();
+        let mut with_gaps = Vec::new();
         for member in &self.roster.members {
             let id = id_of(member);
             match filled.iter().filter(|it| it.cells.contains_key(id)).count() {
@@ -200,12 +202,15 @@ impl Gradebook<'_> {
         books: &mut Books,
         lines: &mut Vec<String>,
     ) -> Filled {
-        let (key, heading) = (sheet.target.column.key.as_str(), sheet.target.column.shown());
+        let key = sheet.target.column.key.as_str();
+        let heading = sheet.target.column.shown();
         let reports: BTreeMap<&str, &Report> =
             sheet.reports.iter().filter_map(|it| Some((it.id()?.as_str(), it))).collect();
-        let (mut filled, mut left) = (Filled::default(), Vec::new());
+        let mut filled = Filled::default();
+        let mut left = Vec::new();
         for member in &self.roster.members {
-            let (id, name) = (id_of(member), &member.label);
+            let id = id_of(member);
+            let name = &member.label;
             let Some((report, grade)) =
                 reports.get(id).and_then(|it| Some((it, sheet.target.grade(it)?)))
             else {
@@ -293,7 +298,9 @@ fn cell(
     lines: &mut Vec<String>,
 ) -> Option<String> {
     let column = target.column;
-    let (id, name, heading) = (id_of(member), &member.label, column.shown());
+    let id = id_of(member);
+    let name = &member.label;
+    let heading = column.shown();
     if let Some(exported) = books.exports.cell(&column.key, id) {
         // The learning platform has several words for an excuse, and they do not all mean the same.
         let latest = books.offers.latest(&column.key, id);

@@ -70,7 +70,8 @@ pub(crate) fn notes(reports: &[Report]) -> Vec<String> {
             if is_detail && reports[*at].framework() != usual.framework() {
                 continue;
             }
-            let (own, other) = (words(&reports[*at]), &usual.submission);
+            let own = words(&reports[*at]);
+            let other = &usual.submission;
             notes[*at]
                 .push(format!("graded with {name} than {other}: {own}, not {}", words(usual)));
         }

@@ -48,7 +48,10 @@ impl Progress {
     /// Counts a run that is over. `submission` is empty if there is only one. Each repeated run
     /// gets a line. If there is only one submission, the first failure of each test gets one too.
     pub(crate) fn tell(&mut self, submission: &str, run: &RunReport) {
-        let (test, clock, seed, verdict) = (&run.test, run.clock, run.seed, run.verdict.name());
+        let test = &run.test;
+        let clock = run.clock;
+        let seed = run.seed;
+        let verdict = run.verdict.name();
         if 1 < run.attempts {
             let of = if submission.is_empty() { "" } else { "  " };
             let again = format!("{test}  {clock}  seed {seed} again: {verdict}");

@@ -28,7 +28,8 @@ pub(crate) fn text(
     let groups = tally.groups();
     for (number, (verdict, signature, group)) in groups.iter().take(GROUPS_MAX).enumerate() {
         let runs = if group.count == 1 { "run" } else { "runs" };
-        let (count, verdict) = (thousands(group.count), verdict.name());
+        let count = thousands(group.count);
+        let verdict = verdict.name();
         let _ = writeln!(text, "{}  {count} {runs} {verdict}", number + 1);
         text.push_str(&group_text(signature, group, battery));
     }
@@ -42,7 +43,8 @@ pub(crate) fn text(
         .collect();
     let speed = now.map_or(String::new(), |(made, wall)| {
         let seconds = wall.as_secs_f64().max(1e-3);
-        let (rate, seeds) = (made as f64 / seconds, made as f64 / tests.len() as f64);
+        let rate = made as f64 / seconds;
+        let seeds = made as f64 / tests.len() as f64;
         let a_minute = seeds * 60.0 / seconds;
         format!(
             "; {rate:.0} runs a second, {a_minute:.0} seeds of all tests a minute; {seconds:.2} s"
@@ -66,7 +68,8 @@ fn rates(tally: &Tally, tests: &[String]) -> String {
         let rate =
             if counted == 0 { "?".to_owned() } else { percent(failed as f64 / counted as f64) };
         let bound = percent(upper_bound(failed, counted));
-        let (counted, failed) = (thousands(counted), thousands(failed));
+        let counted = thousands(counted);
+        let failed = thousands(failed);
         rows.push(vec![name.to_owned(), counted, failed, rate, bound, thousands(undecided)]);
     };
     let tests: Vec<&str> = tests.iter().map(String::as_str).collect();

@@ -8,7 +8,8 @@ pub(crate) fn upper_bound(failed: u64, runs: u64) -> f64 {
         return 1.0;
     }
     // The higher the rate, the less likely are so few failures. So a binary search finds the rate.
-    let (mut low, mut high) = (0.0, 1.0);
+    let mut low = 0.0;
+    let mut high = 1.0;
     while low < high {
         let middle = low + (high - low) / 2.0;
         if middle <= low || high <= middle {
@@ -31,7 +32,8 @@ const SELDOM: f64 = 0.05;
 /// because most of them are too small for a floating point number.
 fn at_most(failed: u64, runs: u64, rate: f64) -> f64 {
     let odds = rate.ln() - (-rate).ln_1p();
-    let (mut term, mut sum) = (runs as f64 * (-rate).ln_1p(), 0.0);
+    let mut term = runs as f64 * (-rate).ln_1p();
+    let mut sum = 0.0;
     for count in 0..=failed {
         sum += term.exp();
         if SELDOM < sum {

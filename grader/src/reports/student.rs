@@ -104,7 +104,9 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
     }
     let line = |Cost { test, first, run_count, points }: &Cost<'_>| {
         let runs = format!("{run_count} of {}", counted(test.runs.len(), "run"));
-        let (name, clock, seed) = (&first.test, first.clock, first.seed);
+        let name = &first.test;
+        let clock = first.clock;
+        let seed = first.seed;
         let points = counted(number(*points), "point");
         let text = format!("{name}: {points}, {runs}, first with seed {seed} ({clock} clock)");
         (text, link("picture", first))
@@ -134,7 +136,8 @@ fn undecided(report: &Report) -> Vec<String> {
 
 /// The points of a part, and a row for each test that did not pass.
 fn of_part(part: &PartReport) -> Vec<Block> {
-    let (points, points_max) = (number(part.score.points), part.score.points_max);
+    let points = number(part.score.points);
+    let points_max = part.score.points_max;
     let heading = format!("{} {}: {points} of {points_max}", part.part, part.title);
     let mut blocks = vec![Block::Heading(3, heading)];
     let mut rows =
@@ -144,7 +147,8 @@ fn of_part(part: &PartReport) -> Vec<Block> {
         if 0.0 < test.score.points_undecided {
             let _ = write!(points, ", {} undecided", number(test.score.points_undecided));
         }
-        let (of_virtual, of_real) = (tally(test.virtual_clock), tally(test.real_clock));
+        let of_virtual = tally(test.virtual_clock);
+        let of_real = tally(test.real_clock);
         rows.push(vec![test.test.clone(), points, of_virtual, of_real]);
     }
     if 1 < rows.len() {

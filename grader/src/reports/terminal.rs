@@ -56,7 +56,8 @@ fn of_cause(cause: &Cause<'_>) -> String {
 fn of_tests(costs: &[Cost<'_>]) -> String {
     let mut text = String::new();
     for Cost { test, first, run_count, points } in costs {
-        let (points, runs) = (counted(number(*points), "point"), counted(test.runs.len(), "run"));
+        let points = counted(number(*points), "point");
+        let runs = counted(test.runs.len(), "run");
         let _ = writeln!(text, "        {}: {points}, {run_count} of {runs}", first.test);
     }
     text
@@ -112,7 +113,10 @@ fn time(seconds: f64) -> String {
 fn notes(report: &Report, text: &mut String) {
     let undecided = report.runs().filter(|run| !run.verdict.counts());
     for run in undecided {
-        let (test, clock, seed, verdict) = (&run.test, run.clock, run.seed, run.verdict.name());
+        let test = &run.test;
+        let clock = run.clock;
+        let seed = run.seed;
+        let verdict = run.verdict.name();
         let tries = match run.attempts {
             1 => String::new(),
             count => format!(" in each of {count} tries"),

@@ -125,7 +125,8 @@ impl Report {
         let waived: f64 = self.tests().map(|test| test.points_waived).sum();
         let points = |points: f64| counted(number(points), "point", "points");
         (0.0 < waived).then(|| {
-            let (cap, waived) = (points(self.minor_cap().into()), points(waived));
+            let cap = points(self.minor_cap().into());
+            let waived = points(waived);
             format!(
                 "Minor failures cost at most {cap} for each rule, so failed tests keep {waived}."
             )

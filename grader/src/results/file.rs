@@ -250,7 +250,8 @@ impl Log {
     pub(crate) fn go_on(folder: &Path) -> Result<Self, GradeError> {
         let path = folder.join(FILE);
         let whole = std::fs::read(&path).map_err(GradeError::not_written(&path))?;
-        let (folder, waiting) = (folder.to_owned(), BTreeMap::new());
+        let folder = folder.to_owned();
+        let waiting = BTreeMap::new();
         let mut log = Log { folder, waiting, written: Instant::now() };
         if whole.last().is_some_and(|last| *last != b'\n') {
             log.append("\n")?;
@@ -356,7 +357,8 @@ pub(crate) fn read(path: &Path, mut hear: impl FnMut(Entry)) -> Result<Head, Gra
                 known = Some(Box::new(Head { format: FORMAT, ..*head }));
             }
             Ok(Line::Head(head)) => {
-                let (format, release) = (head.format, head.framework_version);
+                let format = head.format;
+                let release = head.framework_version;
                 return Err(wrong(format!(
                     "release {release} wrote it in format {format}, and this one reads 1 to {FORMAT}"
                 )));

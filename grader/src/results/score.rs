@@ -150,7 +150,8 @@ mod tests {
 
     #[test]
     fn the_other_clock_gets_the_weight_of_a_missing_one() {
-        let (good, bad) = (tally(10, 10), tally(0, 1));
+        let good = tally(10, 10);
+        let bad = tally(0, 1);
         assert_share(&[(Clock::Virtual, good), (Clock::Real, bad)], Curve::Quadratic, 0.8);
         assert_share(&[(Clock::Real, tally(1, 1))], Curve::Quadratic, 1.0);
     }
@@ -158,7 +159,8 @@ mod tests {
     #[test]
     fn undecided_runs_never_earn_more_than_passed_ones() {
         let left_out = Passes { passed: 0, counted: 0, left_out: 1 };
-        let (good, bad) = (tally(10, 10), tally(0, 10));
+        let good = tally(10, 10);
+        let bad = tally(0, 10);
         let quadratic = Curve::Quadratic;
         assert_known(&[(Clock::Virtual, good), (Clock::Real, left_out)], quadratic, 0.8, 0.2);
         assert_known(&[(Clock::Virtual, bad), (Clock::Real, left_out)], quadratic, 0.0, 0.2);

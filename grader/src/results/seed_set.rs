@@ -132,7 +132,8 @@ mod tests {
 
     #[test]
     fn sets_are_joined_and_cut() {
-        let (odd, few) = (set((0..200).filter(|seed| seed % 2 == 1)), set([1, 2, 3, 400]));
+        let odd = set((0..200).filter(|seed| seed % 2 == 1));
+        let few = set([1, 2, 3, 400]);
         let mut all = odd.clone();
         all.join(&few);
         assert_eq!((all.count(), all.contains(2), all.contains(400)), (102, true, true));

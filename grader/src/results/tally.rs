@@ -57,7 +57,8 @@ impl Tally {
     }
 
     fn add_run(&mut self, logged: &LoggedRun) -> bool {
-        let (test, run) = (&logged.test, &logged.run);
+        let test = &logged.test;
+        let run = &logged.run;
         let is_new = self.of_test(test).entry(run.verdict).or_default().insert(run.seed);
         if is_new && run.verdict != Verdict::Pass {
             let group =

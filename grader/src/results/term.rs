@@ -80,7 +80,8 @@ impl Report {
         term.interrupted = deadlines.iter().any(|report| report.interrupted);
         term.runs_planned = deadlines.iter().map(|report| report.runs_planned).sum();
         // Each deadline has its own, and its table says if they are mixed.
-        (term.late_policy, term.secret) = (None, None);
+        term.late_policy = None;
+        term.secret = None;
         term.deadline.clear();
         term.parts.clear();
         term
@@ -155,7 +156,8 @@ impl Report {
 fn keep_each_test_once(deadlines: &mut [Report]) -> Vec<f64> {
     let mut reports: Vec<&mut Report> = deadlines.iter_mut().rev().collect();
     reports.sort_by_key(|report| report.rank_in_term());
-    let (mut seen, mut shares) = (BTreeSet::new(), Vec::new());
+    let mut seen = BTreeSet::new();
+    let mut shares = Vec::new();
     for report in reports {
         let counts = !report.decision.is_excused();
         for part in &mut report.parts {

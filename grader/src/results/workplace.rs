@@ -28,7 +28,8 @@ impl Workplace {
     /// For the results with this head, of the student `name`. It starts with the runs that still
     /// count: those of an interrupted command, or else those of the results.
     pub(crate) fn new(ledger: &Transaction, name: &str, head: &Head) -> Result<Self, GradeError> {
-        let (own, folder) = (ledger.folder().join(name), ledger.staged(name));
+        let own = ledger.folder().join(name);
+        let folder = ledger.staged(name);
         if !own.join(FILE).exists() && (own.is_file() || !names_in(&own).is_empty()) {
             let why = format!("`{}` is in the way of results, and has none", own.display());
             return Err(GradeError::usage(why, "the same command with another --out"));

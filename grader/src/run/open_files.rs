@@ -35,7 +35,8 @@ pub(super) fn make_room_for(jobs: usize) -> usize {
 /// Returns the new limit, which may be lower or higher.
 fn raise_to(wanted: u64) -> u64 {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
-    let (current, wanted) = (current.unwrap_or(u64::MAX), wanted.min(maximum.unwrap_or(u64::MAX)));
+    let current = current.unwrap_or(u64::MAX);
+    let wanted = wanted.min(maximum.unwrap_or(u64::MAX));
     let raise = || setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), maximum }).is_ok();
     if current < wanted && raise() { wanted } else { current }
 }

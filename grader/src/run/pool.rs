@@ -55,7 +55,8 @@ pub(crate) fn in_parallel<T: Send, R: Send>(
     std::thread::scope(|scope| {
         for number in 0..width {
             let start = || {
-                let (work, results) = (&work, results.clone());
+                let work = &work;
+                let results = results.clone();
                 std::thread::Builder::new().spawn_scoped(scope, move || {
                     while let Some(result) = next().and_then(work) {
                         if results.send(result).is_err() {

@@ -54,7 +54,8 @@ impl Watch {
 }
 
 fn look(watched: &Weak<Mutex<Groups>>) {
-    let (mut younger, mut seen_before) = (YoungerProcesses::new(), HashSet::new());
+    let mut younger = YoungerProcesses::new();
+    let mut seen_before = HashSet::new();
     while let Some(groups) = watched.upgrade() {
         let began = Instant::now();
         let mut groups = groups.lock();

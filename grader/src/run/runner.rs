@@ -142,7 +142,8 @@ impl Runner {
             Err(error) => {
                 let ended = EndedRun::default();
                 let report = RunReport::new(run, not_started(run, &error), &ended);
-                let (output, cpu) = (ended.output, Duration::ZERO);
+                let output = ended.output;
+                let cpu = Duration::ZERO;
                 Some(FinishedRun { report, output, may_be_too_slow: false, coverage: None, cpu })
             }
         }

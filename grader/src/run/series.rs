@@ -43,7 +43,8 @@ impl Series {
             // An earlier run has left files, and each run finds an empty folder.
             return Err(Unfinished::Other);
         }
-        let (since, mut record) = (self.process.now(), Vec::new());
+        let since = self.process.now();
+        let mut record = Vec::new();
         let input = self.process.input.as_mut().ok_or(Unfinished::Other)?;
         input.write_all(order.to_lines().as_bytes())?;
         let stopped = self.process.follow(&self.job, &since, &mut record)?;

@@ -133,7 +133,8 @@ fn from_variables(
 /// jobs that were submitted together, so with `--array=3,7` the number of shares is unknown.
 fn is_whole_slurm_array(variable: impl Fn(&str) -> Option<String>) -> bool {
     let number = |name| variable(&format!("SLURM_ARRAY_TASK_{name}"))?.parse::<u64>().ok();
-    let (first, count) = (number("MIN").unwrap_or(1), number("COUNT").unwrap_or(0));
+    let first = number("MIN").unwrap_or(1);
+    let count = number("COUNT").unwrap_or(0);
     first <= 1
         && 1 < count
         && number("STEP").is_none_or(|step| step <= 1)

@@ -151,7 +151,8 @@ impl Process {
         let used = watch.watch(child.id());
         let (tell, lines) = bounded(LINES_MAX);
         let output = Arc::new(Mutex::<Output>::default());
-        let (to, is_open) = (output.clone(), tell.clone());
+        let to = output.clone();
+        let is_open = tell.clone();
         std::thread::Builder::new().spawn(move || read_lines(record, &tell))?;
         std::thread::Builder::new().spawn(move || {
             let mut buffer = [0; 16 * 1024];
@@ -182,7 +183,8 @@ impl Process {
         if limits.cpu < cpu {
             return Some(Limit::Cpu { limit: limits.cpu });
         }
-        let (bytes, limit_bytes) = (self.memory_bytes(), limits.memory_bytes);
+        let bytes = self.memory_bytes();
+        let limit_bytes = limits.memory_bytes;
         // The measurement counts a page for each process that shares it, so it is larger than the
         // value of the kernel. If the kernel limits the memory, only its value counts.
         if self.child.cgroup.is_none() && limit_bytes < bytes {
@@ -206,7 +208,8 @@ impl Process {
         since: &RunStart,
         record: &mut Vec<u8>,
     ) -> io::Result<Option<RunEnd>> {
-        let (mut look, mut ends_by) = (LOOK, None);
+        let mut look = LOOK;
+        let mut ends_by = None;
         loop {
             match self.lines.recv_timeout(look) {
                 Ok(line) if job.takes_more && line == b"\n" => return Ok(None),
@@ -262,7 +265,8 @@ pub(crate) fn supervise(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Resul
         used.memory_bytes_max = cgroup.memory_bytes_max().unwrap_or(used.memory_bytes_max);
     }
     drop(child);
-    let (wall, ended) = (since.at.elapsed(), Instant::now());
+    let wall = since.at.elapsed();
+    let ended = Instant::now();
 
     // The pipes close when all processes of the group have ended; only a process that left the
     // group can keep them open.

@@ -63,7 +63,8 @@ fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
 fn of_harness(run: &Run, finding: &Finding) -> Failure {
     let mut failure = finding.failure.clone().unwrap_or_default();
     failure.change_texts(|text| *text = clean(text));
-    let (test, replay) = (run.test.clone(), run.replay(finding.event_hash));
+    let test = run.test.clone();
+    let replay = run.replay(finding.event_hash);
     Failure { test, outcome: finding.outcome, replay, ..failure }
 }
 

@@ -43,7 +43,8 @@ impl Cgroups {
     ///
     /// When no group can be made; the error says why.
     pub(crate) fn find() -> io::Result<Self> {
-        let (own, mounts) = (fs::read_to_string(OWN_GROUPS)?, fs::read_to_string(MOUNTS)?);
+        let own = fs::read_to_string(OWN_GROUPS)?;
+        let mounts = fs::read_to_string(MOUNTS)?;
         let found = Self::parse(&own, &mounts)
             .ok_or_else(|| io::Error::other("no cgroups for memory and for tasks are mounted"))?;
         found.hand_down()?;
@@ -58,7 +59,8 @@ impl Cgroups {
         let path_of = |wanted: &str| {
             own.lines().find_map(|line| {
                 let mut fields = line.splitn(3, ':').skip(1);
-                let (controllers, path) = (fields.next()?, fields.next()?);
+                let controllers = fields.next()?;
+                let path = fields.next()?;
                 controllers.split(',').any(|name| name == wanted).then_some(path)
             })
         };
@@ -235,7 +237,8 @@ fn folder(mounts: &str, kind: &str, controller: Option<&str>, path: &str) -> Opt
         let options = of_kind.nth(1).unwrap_or_default();
         let has = |name: &str| options.split(',').any(|option| option == name);
         let mut of_mount = of_mount.split_whitespace().skip(3);
-        let (root, place) = (of_mount.next()?, of_mount.next()?);
+        let root = of_mount.next()?;
+        let place = of_mount.next()?;
         let below = path.strip_prefix(if root == "/" { "" } else { root })?;
         (is_kind && controller.is_none_or(has))
             .then(|| PathBuf::from(place).join(below.trim_start_matches('/')))

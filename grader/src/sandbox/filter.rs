@@ -79,7 +79,8 @@ fn datagram_pairs() -> Result<Vec<SeccompRule>, BackendError> {
     /// The other bits of the argument are flags.
     const TYPE_BITS: u64 = 0xf;
     let rule = |kind: libc::c_int| {
-        let (width, is_kind) = (SeccompCmpArgLen::Dword, SeccompCmpOp::MaskedEq(TYPE_BITS));
+        let width = SeccompCmpArgLen::Dword;
+        let is_kind = SeccompCmpOp::MaskedEq(TYPE_BITS);
         SeccompRule::new(vec![SeccompCondition::new(
             1,
             width,

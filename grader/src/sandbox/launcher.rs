@@ -63,7 +63,8 @@ fn run(args: &[String]) -> io::Result<()> {
 }
 
 fn become_user(user: u32) -> io::Result<()> {
-    let (uid, gid) = (Uid::from_raw(user), Gid::from_raw(user));
+    let uid = Uid::from_raw(user);
+    let gid = Gid::from_raw(user);
     set_thread_groups(&[])?;
     set_thread_res_gid(gid, gid, gid)?;
     set_thread_res_uid(uid, uid, uid)?;
@@ -73,7 +74,8 @@ fn become_user(user: u32) -> io::Result<()> {
 }
 
 fn take_namespaces() -> io::Result<()> {
-    let (uid, gid) = (rustix::process::geteuid(), rustix::process::getegid());
+    let uid = rustix::process::geteuid();
+    let gid = rustix::process::getegid();
     let namespaces = UnshareFlags::NEWUSER
         | UnshareFlags::NEWPID
         | UnshareFlags::NEWNET

@@ -155,7 +155,8 @@ mod tests {
     fn a_key_proves_a_match_only_if_it_leaves_no_choice() {
         let seekers = each(Proof::Name, &["ada", "wen", "wen", "bo", ""]);
         let found = identify(&seekers, &each(Proof::Name, &["ada", "wen", "bo", "bo", ""]));
-        let (wen, bo) = (Match::Suggested(vec![1]), Match::Suggested(vec![2, 3]));
+        let wen = Match::Suggested(vec![1]);
+        let bo = Match::Suggested(vec![2, 3]);
         assert_eq!(found, [Match::Sure(0), wen.clone(), wen, bo, Match::None]);
     }
 

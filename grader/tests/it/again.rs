@@ -11,7 +11,8 @@ fn a_student_who_is_graded_again_changes_no_other_line() {
     lab.grade(&[]);
     let lines = || -> Vec<String> { lab.read("scores.csv").lines().map(str::to_owned).collect() };
     let summary = || lab.json("summary.json")["submissions"].clone();
-    let (lines_before, summary_before) = (lines(), summary());
+    let lines_before = lines();
+    let summary_before = summary();
 
     lab.submit("bob", "pub fn make() -> bool {");
     let said = run(lab.command("submissions/bob", "results", &[]));

@@ -79,7 +79,8 @@ fn lab_with_a_second_to_build() -> Lab {
 
 #[test]
 fn a_submission_may_take_as_long_to_build_as_the_reference() {
-    let (lab, slow) = (lab_with_a_second_to_build(), counting_to(500_000));
+    let lab = lab_with_a_second_to_build();
+    let slow = counting_to(500_000);
     lab.write("lab/raft/src/lib.rs", &slow);
     lab.submit("ann", &slow);
     let said = lab.grade(&[]);

@@ -15,7 +15,8 @@ fn unzip(bytes: &[u8]) -> Files {
     let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).expect("an archive");
     let places = 0..archive.len();
     let file = |at| {
-        let (mut file, mut content) = (archive.by_index(at).expect("a file"), Vec::new());
+        let mut file = archive.by_index(at).expect("a file");
+        let mut content = Vec::new();
         file.read_to_end(&mut content).expect("its content");
         (String::from_utf8_lossy(file.name_raw()).into_owned(), content)
     };

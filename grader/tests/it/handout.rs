@@ -147,7 +147,8 @@ fn messages_have_the_field_names_of_the_reference() {
         let names = names.filter_map(|rest| rest.split_once(": "));
         names.map(|(name, of)| (name.to_owned(), of.to_owned())).collect::<BTreeSet<_>>()
     };
-    let (given, reference) = (fields(&project().join("handout")), fields(project()));
+    let given = fields(&project().join("handout"));
+    let reference = fields(project());
     let missing: Vec<_> = reference.difference(&given).map(|(name, _)| name.as_str()).collect();
     assert_eq!(
         missing,
@@ -169,7 +170,8 @@ fn a_hand_out_does_not_overwrite_files() {
 
 #[test]
 fn a_hand_out_has_no_hand_outs() {
-    let (first, second) = (tempfile::tempdir().expect("one"), tempfile::tempdir().expect("two"));
+    let first = tempfile::tempdir().expect("one");
+    let second = tempfile::tempdir().expect("two");
     assert_eq!(handout(project(), first.path()).code, 0);
     let said = handout(first.path(), &second.path().join("again"));
     assert_eq!(said.code, 3, "{}", said.err);

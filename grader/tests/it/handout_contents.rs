@@ -97,7 +97,8 @@ fn no_link_in_its_pages_is_dead() {
 
 #[test]
 fn the_generated_page_of_bugs_is_passed_on_by_an_update() {
-    let (new, old) = (hand_out(&["2A"]), hand_out(&["2A"]));
+    let new = hand_out(&["2A"]);
+    let old = hand_out(&["2A"]);
     let page = old.path().join("docs/mistakes.md");
     fs::write(&page, "outdated").expect("a file");
     assert_eq!(handout_with(new.path(), old.path(), &["--update"]).code, 0);

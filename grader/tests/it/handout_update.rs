@@ -18,7 +18,8 @@ fn parts(folder: &Path) -> Vec<String> {
 #[test]
 fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
     let [course, student] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
-    let (course, student) = (course.path(), student.path());
+    let course = course.path();
+    let student = student.path();
     assert!(handout_with(project(), course, &["2Z"]).err.contains("no public part `2Z`"));
     assert_eq!(handout_with(project(), course, &["--update"]).code, 3, "there is no hand-out");
     for folder in [course, student] {

@@ -168,8 +168,8 @@ fn the_runs_of_an_interrupted_grading_are_not_repeated() {
     class.run("undo results");
     // This is what a grading leaves that is killed after its last run.
     fs::create_dir(class.path("results/.new")).expect("a folder");
-    let (done, staged) =
-        (class.path("results/.previous/3/bo_4102"), class.path("results/.new/bo_4102"));
+    let done = class.path("results/.previous/3/bo_4102");
+    let staged = class.path("results/.new/bo_4102");
     fs::rename(done, staged).expect("a move");
     class.grade(DOV);
     assert_eq!(

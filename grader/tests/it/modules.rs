@@ -78,7 +78,8 @@ fn topmost(uses: &Uses) -> Uses {
 /// The modules that use themselves through others.
 fn circles(uses: &Uses) -> Vec<&str> {
     let leads_back = |start: &&String| {
-        let (mut open, mut seen) = (vec![*start], BTreeSet::new());
+        let mut open = vec![*start];
+        let mut seen = BTreeSet::new();
         while let Some(module) = open.pop() {
             for used in uses.get(module).into_iter().flatten() {
                 if used == *start {

@@ -238,7 +238,8 @@ fn a_second_grading_only_does_the_missing_runs() {
     lab.submit("bob", GOOD);
     lab.write("secret", "another secret of this length");
     lab.grade(&["--secret", "secret"]);
-    let (ann, bob) = (seeds(&lab.json("ann/grading.json")), seeds(&lab.json("bob/grading.json")));
+    let ann = seeds(&lab.json("ann/grading.json"));
+    let bob = seeds(&lab.json("bob/grading.json"));
     assert!(ann != with_secret && ann != bob, "seeds of {with_secret:?}, {ann:?}, {bob:?}");
 }
 

@@ -42,7 +42,9 @@ impl Term {
     /// The files of one upload. The first one has the code.
     fn files(&self, time: usize) -> Files {
         let (student, source) = self.uploads[time];
-        let ((first, last), part, offset) = (STUDENTS[student], self.part, self.offset());
+        let (first, last) = STUDENTS[student];
+        let part = self.part;
+        let offset = self.offset();
         let archive = zip(&[("lab/raft/src/lib.rs", source)]);
         let (code, document) = match self.platform {
             Platform::Canvas => {
@@ -77,7 +79,8 @@ impl Term {
 
     /// The gradebook, as the platform exports it now.
     fn export(&self) -> Vec<u8> {
-        let (part, offset) = (self.part, self.offset());
+        let part = self.part;
+        let offset = self.offset();
         let mut text = match self.platform {
             Platform::Canvas => {
                 format!("Student,ID,SIS Login ID,{}\n    Points Possible,,,10", self.heading(part))
@@ -228,7 +231,8 @@ fn play(platform: Platform) {
     assert!(said.err.contains("changed the lab") && said.err.contains("3 of 3"), "{}", said.err);
     term.assert_points(["6", "6", "6", ""]);
 
-    (term.part, term.uploads) = ("2B", vec![(3, HONEST), (0, HONEST)]);
+    term.part = "2B";
+    term.uploads = vec![(3, HONEST), (0, HONEST)];
     term.grade_download(&[0, 3]);
     term.assert_points(["6", "", "", "6"]);
 

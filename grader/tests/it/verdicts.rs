@@ -9,7 +9,8 @@ use crate::common::Fixture;
 #[track_caller]
 fn assert_run(test: &str, code: i32, counts: &str) -> String {
     let said = Fixture::new(&[test]).run(&["--clock", "virtual", "--runs", "1"]);
-    let (out, err) = (&said.out, &said.err);
+    let out = &said.out;
+    let err = &said.err;
     assert_eq!(said.code, code, "exit code of {test}\n{out}\n{err}");
     assert_eq!(said.counts(), format!("1 run: {counts}"), "verdict of {test}\n{out}\n{err}");
     said.steady()

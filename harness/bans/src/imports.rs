@@ -69,7 +69,8 @@ impl<'a> Names<'a> {
         let mut blocks: Vec<(usize, usize)> = Vec::new();
         let mut at = 0;
         while let Some(token) = code.tokens.get(at) {
-            let (start, before) = (at, at.checked_sub(1).map_or("", |at| code.text(at)));
+            let start = at;
+            let before = at.checked_sub(1).map_or("", |at| code.text(at));
             at += 1;
             match token.text {
                 "{" => blocks.push((start, names.imports.len())),
@@ -108,7 +109,9 @@ impl<'a> Names<'a> {
     fn read_use_tree(&mut self, code: &Code<'a>, at: &mut usize) {
         // The prefixes of the open braces. A list, because a recursion could use up the stack.
         let mut prefixes: Vec<Vec<&str>> = Vec::new();
-        let (mut path, mut name, mut line) = (Vec::new(), None, 0);
+        let mut path = Vec::new();
+        let mut name = None;
+        let mut line = 0;
         while let Some(token) = code.tokens.get(*at) {
             *at += 1;
             match token.text {
@@ -118,7 +121,10 @@ impl<'a> Names<'a> {
                     name = Some(code.text(*at));
                     *at += 1;
                 }
-                "*" => (name, line) = (Some("*"), token.line),
+                "*" => {
+                    name = Some("*");
+                    line = token.line;
+                }
                 _ if token.is_word => {
                     path.push(token.text);
                     line = token.line;

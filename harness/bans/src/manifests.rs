@@ -82,7 +82,8 @@ fn changes(own: &Value, lab: &Value) -> Vec<String> {
     let mut changes = Vec::new();
     for table in TABLES {
         let entries = |manifest| lookup(manifest, table).and_then(Value::as_table);
-        let (own, lab) = (entries(own), entries(lab));
+        let own = entries(own);
+        let lab = entries(lab);
         for (key, value) in own.into_iter().flatten() {
             match lab.and_then(|lab| lab.get(key)) {
                 // Another lint can only refuse more code.

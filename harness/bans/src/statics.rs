@@ -10,7 +10,8 @@ const MUTABLE_TYPES: [&str; 9] =
 
 /// A sentence for each such static. Those of `thread_local!` count whatever their type is.
 pub(crate) fn mutable_statics(code: &Code<'_>) -> Vec<String> {
-    let (mut found, mut thread_local_end) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut thread_local_end = 0;
     for (at, token) in code.tokens.iter().enumerate() {
         if (token.text, code.text(at + 1)) == ("thread_local", "!") {
             thread_local_end = at + item_length(&code.tokens[at..]);

@@ -65,7 +65,9 @@ impl<'a> Code<'a> {
 }
 
 pub(crate) fn tokenize(text: &str) -> Vec<Token<'_>> {
-    let (mut tokens, mut rest, mut line) = (Vec::new(), text, 1);
+    let mut tokens = Vec::new();
+    let mut rest = text;
+    let mut line = 1;
     while !rest.is_empty() {
         let token = rustc_lexer::first_token(rest);
         // The lexer takes `::` for two tokens.

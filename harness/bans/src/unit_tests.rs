@@ -35,7 +35,8 @@ pub fn without_unit_tests(text: &str) -> String {
 
 /// The lines of each item under `#[cfg(test)]`, counted from 0.
 fn test_items(text: &str) -> Vec<Range<usize>> {
-    let (tokens, mut items) = (tokenize(text), Vec::new());
+    let tokens = tokenize(text);
+    let mut items = Vec::new();
     let mut rest = tokens.as_slice();
     while !rest.is_empty() {
         if starts_with(rest, &CFG_TEST) || starts_with(rest, &CFG_ALL_TEST) {

@@ -17,7 +17,8 @@ use crate::uncontrolled::{CLOCK, Uncontrolled};
 /// A sentence for each thing in the students' crates of `workspace` that the lab cannot control, or
 /// that a grading refuses. The costly ones come last, where the reader sees them.
 pub fn warnings(workspace: &Path) -> Vec<String> {
-    let (mut found, mut refused) = (Vec::new(), Vec::new());
+    let mut found = Vec::new();
+    let mut refused = Vec::new();
     for sources in crates_in(workspace) {
         let code = code_of(&sources);
         found.extend(uncontrolled_uses(&code));

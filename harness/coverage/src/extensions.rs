@@ -117,7 +117,8 @@ impl Extensions {
 
     fn change_of(&self, number: usize) -> Option<Circumstance> {
         let server = &self.servers[number];
-        let (target, voters) = (server.target.as_ref()?, members(server.applied.as_ref()?));
+        let target = server.target.as_ref()?;
+        let voters = members(server.applied.as_ref()?);
         if *target == voters {
             None
         } else if !target.is_subset(&voters) {

@@ -55,7 +55,9 @@ impl Group {
         match *event {
             ServerEvent::Starts(_) => {
                 server.change = server.has_started.then(|| (Circumstance::Restarted, now()));
-                (server.is_up, server.has_started, server.leadership) = (true, true, None);
+                server.is_up = true;
+                server.has_started = true;
+                server.leadership = None;
                 server.shown.restart(0);
                 server.is_enabled.fill(false);
             }
@@ -94,7 +96,8 @@ impl Group {
             server.leadership = Some((term, server.last_index));
         }
         if server.last_index < last {
-            (server.last_index, server.entries_term) = (last, term);
+            server.last_index = last;
+            server.entries_term = term;
         }
         self.led_term = self.led_term.max(term);
         self.commit = self.commit.max(server.shown.commit);
@@ -113,7 +116,8 @@ impl Group {
             server.change = Some((Circumstance::Installed, now()));
         }
         if server.last_index < last || (server.entries_term < term && !rpc.is_heartbeat()) {
-            (server.last_index, server.entries_term) = (last, term);
+            server.last_index = last;
+            server.entries_term = term;
         }
         self.commit = self.commit.max(rpc.confirmed());
     }

@@ -91,7 +91,8 @@ impl History {
     pub fn end(&mut self, number: usize, output: Option<String>, now: Duration) {
         let returned = Some(self.next_time(now));
         let operation = &mut self.operations[number];
-        (operation.returned, operation.output) = (returned, output);
+        operation.returned = returned;
+        operation.output = output;
     }
 
     fn next_time(&mut self, now: Duration) -> Duration {

@@ -46,7 +46,8 @@ pub(crate) enum Step {
 /// The steps of all operations of a key, in the order in which they were called. Most values begin
 /// with the previous one, so only the rest is hashed.
 pub(crate) fn prepare(operations: &[&Operation]) -> Vec<Step> {
-    let (mut start, mut of_start) = ("", KvState::default());
+    let mut start = "";
+    let mut of_start = KvState::default();
     let mut hash = |value| {
         of_start = match str::strip_prefix(value, start) {
             Some(rest) => of_start.followed_by(rest),

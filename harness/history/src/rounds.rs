@@ -54,7 +54,8 @@ pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
     for operation in operations {
         by_key.entry(&operation.input.key).or_default().push(operation);
     }
-    let (keys, mut steps) = (by_key.len(), 0);
+    let keys = by_key.len();
+    let mut steps = 0;
     let searches = by_key.into_iter();
     let mut open: Vec<_> =
         searches.map(|(key, operations)| (key, Search::new(operations))).collect();
@@ -66,7 +67,8 @@ pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
         if steps == budget.steps {
             return (Conclusion::GaveUp(gave_up(&open, keys, steps, room == 0)), steps);
         }
-        let (mut exhausted, mut next) = (None, 0);
+        let mut exhausted = None;
+        let mut next = 0;
         while exhausted.is_none()
             && let Some((_, search)) = open.get_mut(next)
         {

@@ -219,7 +219,8 @@ impl<'h> Search<'h> {
             self.events.unlift(last.number);
             self.is_done[last.number] = false;
             self.done ^= self.fingerprints[last.number];
-            (self.state, self.next_awaited) = (last.before, last.next_awaited);
+            self.state = last.before;
+            self.next_awaited = last.next_awaited;
             if !last.read {
                 let entry = self.events.after(self.events.call(last.number));
                 self.cursor = Cursor { entry, limit: last.limit };

@@ -87,7 +87,8 @@ impl Envelope<'_> {
 
     /// The RPC; `None` if it is not one of the paper's.
     pub fn kind(&self) -> Option<Kind> {
-        let (method, bytes) = (self.message.method().method, self.message.request_value().bytes());
+        let method = self.message.method().method;
+        let bytes = self.message.request_value().bytes();
         Kind::of(&self.directory.pre_votes(self.group).read(method, &Fields::of(bytes)))
     }
 

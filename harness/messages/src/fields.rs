@@ -139,7 +139,8 @@ pub struct Fields<'a> {
 impl<'a> Fields<'a> {
     /// Searches an encoded message.
     pub fn of(bytes: &'a [u8]) -> Self {
-        let (mut fields, message) = (Self::default(), Value::new(bytes));
+        let mut fields = Self::default();
+        let message = Value::new(bytes);
         if !fields.search(message, 0) {
             fields.extras.push((b"", message));
         }

@@ -244,7 +244,8 @@ pub fn sender(bytes: &[u8]) -> Option<usize> {
 impl<'a> Entry<'a> {
     #[inline]
     fn read(entry: Value<'a>) -> Option<Self> {
-        let (mut term, mut command) = (None, None);
+        let mut term = None;
+        let mut command = None;
         for (name, value) in entry.fields()? {
             match name {
                 b"term" => term = Some(value),

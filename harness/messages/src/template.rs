@@ -53,7 +53,8 @@ impl Zeros {
         numbers: &[(Field, u64)],
         payload: Option<(Field, Vec<u8>)>,
     ) -> Vec<u8> {
-        let (fields, mut changes) = (Fields::of(request), Vec::new());
+        let fields = Fields::of(request);
+        let mut changes = Vec::new();
         for (field, number) in numbers {
             let Some(found) = fields.found(*field) else { continue };
             let zero = &self.of_field[*field as usize];
@@ -120,7 +121,8 @@ impl Counter {
     /// The counters of the entry `last` at `index`, which follows the entry `before`.
     pub fn all_of(before: Value<'_>, last: Value<'_>, index: u64) -> Vec<Self> {
         let counter = |(name, value): (&str, Value<'_>)| {
-            let (earlier, later) = (number(before.field(name)?)?, number(value)?);
+            let earlier = number(before.field(name)?)?;
+            let later = number(value)?;
             let lead = i128::from(later) - i128::from(index);
             (later.checked_sub(earlier) == Some(1)).then(|| Self { name: name.to_owned(), lead })
         };
@@ -162,7 +164,8 @@ pub fn rewrite_entry(
 fn replaced(bytes: &[u8], mut changes: Vec<(Value<'_>, Vec<u8>)>) -> Vec<u8> {
     let start = |value: &Value<'_>| value.bytes().as_ptr().addr() - bytes.as_ptr().addr();
     changes.sort_by_key(|(old, _)| start(old));
-    let (mut changed, mut copied) = (Vec::with_capacity(bytes.len()), 0);
+    let mut changed = Vec::with_capacity(bytes.len());
+    let mut copied = 0;
     for (old, content) in &changes {
         // A value inside one that is replaced already needs no change.
         if copied <= start(old) {

@@ -187,7 +187,8 @@ fn an_additional_method_reaches_the_log_only_with_a_term_and_bytes() {
 
 #[test]
 fn after_a_named_pre_vote_the_first_election_is_no_guess() {
-    let (known, request) = (PreVotes::default(), marked(1, 7));
+    let known = PreVotes::default();
+    let request = marked(1, 7);
     assert!(matches!(
         known.read("request_vote", &Fields::of(&request)),
         Request::PreVote { may_be_vote: Some(_) }

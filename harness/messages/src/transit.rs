@@ -27,7 +27,8 @@ impl<'a> Transit<'a> {
 
     /// The calling and the called party.
     pub fn parties(&self) -> (Party, Party) {
-        let (message, party) = (&self.event.message, |name| self.directory.party(name));
+        let message = &self.event.message;
+        let party = |name| self.directory.party(name);
         *self.parties.get_or_init(|| (party(message.caller()), party(message.called())))
     }
 
@@ -43,7 +44,8 @@ impl<'a> Transit<'a> {
             return None;
         }
         let Event { stage, message, .. } = self.event;
-        let (method, bytes) = (message.method().method, message.request_value().bytes());
+        let method = message.method().method;
+        let bytes = message.request_value().bytes();
         let pre_votes = self.directory.pre_votes(to.group);
         let sender = peer.filter(|_| *stage == Stage::RequestSent);
         let fields = Fields::of(bytes);

@@ -15,7 +15,8 @@ pub(crate) struct Columns {
 impl Columns {
     /// Each group gets one column. Only the group of the lane `open` gets one for each server.
     pub(crate) fn of(whole: &Picture, open: Option<usize>) -> Self {
-        let (mut names, mut spans) = (Vec::new(), Vec::<Range<usize>>::new());
+        let mut names = Vec::new();
+        let mut spans = Vec::<Range<usize>>::new();
         for group in &whole.groups {
             let first = spans.last().map_or(0, |span| span.end);
             let lanes = first..first + group.servers;

@@ -19,7 +19,8 @@ pub struct Group {
 pub(crate) fn config_lines(shards: &Shards, end: u64) -> Vec<String> {
     const CONFIGS_MAX: usize = 8;
     let configs = shards.configs.iter().take_while(|config| config.at <= end);
-    let (mut lines, mut before): (Vec<String>, &[u64]) = (Vec::new(), &[]);
+    let mut lines: Vec<String> = Vec::new();
+    let mut before: &[u64] = &[];
     for Owners { at, number, owners } in configs {
         let mut moves = BTreeMap::<(u64, u64), Vec<String>>::new();
         for (shard, (from, to)) in before.iter().zip(owners).enumerate() {

@@ -36,7 +36,8 @@ impl Picture {
             alike.nth(most).map_or(0, |(place, _)| place)
         };
         let prints_max = RECENT_PRINTS.min(recent_max);
-        let (recent, recent_prints) = (last(false, recent_max - 1), last(true, prints_max - 1));
+        let recent = last(false, recent_max - 1);
+        let recent_prints = last(true, prints_max - 1);
         let turns = |event: &Event| {
             let Change { role, term, standing, .. } = &event.now;
             event.kind != Kind::Quiet && (role.is_some() || term.is_some() || standing.is_some())

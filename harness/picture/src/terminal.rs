@@ -117,8 +117,10 @@ fn in_columns(picture: &Picture, view: &View, names: &[String]) -> String {
 /// event is always in an earlier line. `page/story.js` does the same.
 fn lines<'a>(picture: &'a Picture, view: &View) -> Vec<Line<'a>> {
     let mut lanes = vec![Lane::default(); picture.servers + 1];
-    let (mut lines, mut first): (Vec<Line<'a>>, usize) = (Vec::new(), 0);
-    let (mut free, mut line_of) = (vec![0; lanes.len()], HashMap::new());
+    let mut lines: Vec<Line<'a>> = Vec::new();
+    let mut first: usize = 0;
+    let mut free = vec![0; lanes.len()];
+    let mut line_of = HashMap::new();
     for (place, event) in picture.events.iter().enumerate() {
         let lane = &mut lanes[event.lane];
         lane.role = event.now.role.unwrap_or(lane.role);
@@ -193,7 +195,8 @@ impl Page<'_> {
         }
         let mut events: Vec<_> = line.events.iter().collect();
         while !events.is_empty() {
-            let (mut row, mut taken_to) = (format!("{time:<TIME_WIDTH$}"), 0);
+            let mut row = format!("{time:<TIME_WIDTH$}");
+            let mut taken_to = 0;
             for (column, now) in self.now.iter_mut().enumerate() {
                 let x = column * self.width;
                 if x < taken_to {

@@ -67,7 +67,8 @@ impl History {
             silence: pick(random, &[0.0, 0.04, 0.15]),
         };
         let history = Self { leaders: Vec::new(), events: Vec::new() };
-        let (committed, follower) = (base.clone(), base.clone());
+        let committed = base.clone();
+        let follower = base.clone();
         let mut generator = Generator {
             random: Random::seed_from_u64(random.random()),
             odds,
@@ -157,7 +158,8 @@ impl Generator {
     fn hold_election(&mut self) {
         let least = if std::mem::take(&mut self.is_election_due) { TERM_GAP } else { 1 };
         self.term += pick(&mut self.random, &[least, TERM_GAP]);
-        let (term, first) = (self.term, self.random.random_range(0..PEERS));
+        let term = self.term;
+        let first = self.random.random_range(0..PEERS);
         let count = self.random.random_range(1..=PEERS);
         // In some terms, none of the candidates wins.
         let winner = self.random.random_range(0..=count);
@@ -178,8 +180,8 @@ impl Generator {
     fn lead(&mut self) {
         let newest = self.history.leaders.len() - 1;
         let leader = newest.saturating_sub(usize::from(self.chance(0.15)));
-        let (commits, sends_snapshot) =
-            (self.chance(self.odds.commit), self.chance(self.odds.snapshot));
+        let commits = self.chance(self.odds.commit);
+        let sends_snapshot = self.chance(self.odds.snapshot);
         let random = &mut self.random;
         let Leader { term, log, commit, .. } = &mut self.history.leaders[leader];
         log.resize(log.len() + pick(random, &[0, 0, 1, 1, 2, 5]), *term);

@@ -52,7 +52,8 @@ impl HistoryRun<'_> {
     }
 
     fn take(&mut self, event: Event) {
-        let (script, server) = (self.script, self.script.subject);
+        let script = self.script;
+        let server = self.script.subject;
         match event {
             Event::Arrives(request) => {
                 script.describe_step(&self.words(request));
@@ -63,7 +64,8 @@ impl HistoryRun<'_> {
             }
             Event::Restart if !script.allows_restarts() => {}
             Event::ArrivesAtCrash(request, steps) => {
-                let (words, after) = (self.words(request), counted(steps, "step", "steps"));
+                let words = self.words(request);
+                let after = counted(steps, "step", "steps");
                 script.describe_step(&format!(
                     "{words}; server {server} crashes after {after}, restarts, and gets it again"
                 ));
@@ -99,8 +101,10 @@ impl HistoryRun<'_> {
 
     /// Checks what the server has done by itself: its applied entries, and its vote requests.
     fn check_own_acts(&mut self) {
-        let (script, server) = (self.script, self.script.subject);
-        let (applied, most) = (script.last_applied(), self.model.commit_max as u64);
+        let script = self.script;
+        let server = self.script.subject;
+        let applied = script.last_applied();
+        let most = self.model.commit_max as u64;
         if most < applied {
             script.fail_by(
                 Act::Applied { server, index: most + 1 },
@@ -181,8 +185,8 @@ impl HistoryRun<'_> {
             Request::Snapshot { leader, last } => {
                 let leader = &self.leaders[leader];
                 self.model.hears_from(leader);
-                let (from, data) =
-                    (script.peer(leader.peer + 1), script.applied().snapshot(last as u64));
+                let from = script.peer(leader.peer + 1);
+                let data = script.applied().snapshot(last as u64);
                 let Some(answer) =
                     script.ask_install(leader.term, from, entry_at(&leader.log, last), &data)
                 else {
@@ -200,8 +204,10 @@ impl HistoryRun<'_> {
     /// it must accept is sent a few times.
     fn ask_append(&self, number: usize, prev: usize, last: usize, commit: usize) -> Option<Answer> {
         const TRIES: usize = 5;
-        let (script, leader) = (self.script, &self.leaders[number]);
-        let (from, entries) = (script.peer(leader.peer + 1), self.entries(number, prev, last));
+        let script = self.script;
+        let leader = &self.leaders[number];
+        let from = script.peer(leader.peer + 1);
+        let entries = self.entries(number, prev, last);
         let ask = || {
             script.ask_append(
                 leader.term,

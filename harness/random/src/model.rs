@@ -69,7 +69,8 @@ impl Model {
 
     pub(crate) fn restart(&mut self) {
         self.term = self.term_promised; // No other server depends on a later one.
-        (self.term_heard, self.commit_min) = (0, 0);
+        self.term_heard = 0;
+        self.commit_min = 0;
         self.since_restart = Some(Answers::default());
         self.held_at_restart = Some(self.last_held());
     }
@@ -157,7 +158,8 @@ impl Model {
 
     /// Checks the term of an answer to a request of `term`.
     fn check_term(&mut self, term: u64, answer: Answer) -> Check {
-        let (server, known) = (self.server, self.term);
+        let server = self.server;
+        let known = self.term;
         // A reply with term 0, or with the term of its request, may only hide the true one.
         let is_lower = answer.told_term < known && ![0, term].contains(&answer.told_term);
         self.term = known.max(if answer.yes { term } else { 0 }).max(answer.told_term);
@@ -291,7 +293,8 @@ impl Model {
     ) -> Check {
         let must_accept = self.must_accept(leader, prev);
         self.check_term(leader.term, answer)?;
-        let (server, entry) = (self.server, entry_at(&leader.log, prev));
+        let server = self.server;
+        let entry = entry_at(&leader.log, prev);
         if !answer.yes {
             if must_accept && answer.term <= leader.term {
                 return Err(Violation::new(

@@ -95,7 +95,8 @@ impl MoveStep {
             };
             let awaits_transfer = follows_change && random.random_bool(0.5);
             if awaits_transfer {
-                (step.occasion, step.delay) = (None, millis_up_to(random, 16));
+                step.occasion = None;
+                step.delay = millis_up_to(random, 16);
             }
             follows_change = CHANGES.contains(&kind);
             steps.push(Self {
@@ -216,8 +217,10 @@ impl Between {
     }
 
     fn reconfigure(&mut self, kind: Kind, id: GroupId, random: &mut Random) {
-        let (before, ids) = (self.cluster.config(), self.ids());
-        let (chosen, other) = (pick(random, &self.shards), self.other_than(id, random));
+        let before = self.cluster.config();
+        let ids = self.ids();
+        let chosen = pick(random, &self.shards);
+        let other = self.other_than(id, random);
         let mut after = before.shards;
         for (shard, owner) in after.iter_mut().enumerate() {
             *owner = match kind {
@@ -245,7 +248,8 @@ impl Between {
     }
 
     fn disturb(&mut self, kind: Kind, id: GroupId, server: usize, random: &mut Random) {
-        let (cluster, client) = (&self.cluster, pick(random, &self.clients));
+        let cluster = &self.cluster;
+        let client = pick(random, &self.clients);
         match kind {
             Kind::Cut => {
                 let other = self.other_than(id, random);

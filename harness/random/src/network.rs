@@ -131,7 +131,8 @@ impl<K: GroupKind> NetworkFaults<K> {
         self.say(format!("messages between servers take up to {}", seconds(longest)));
         for one in self.group.all() {
             for other in 0..one {
-                let (one, other) = (self.group.name(one), self.group.name(other));
+                let one = self.group.name(one);
+                let other = self.group.name(other);
                 self.group.set_latency(one, other, Delay::uniform(longest / 4, longest));
             }
         }

@@ -57,7 +57,8 @@ impl Workload {
         make: impl Fn() -> Client,
     ) -> Vec<Background> {
         let start = |me| {
-            let (workload, stop) = (self.clone(), stop.clone());
+            let workload = self.clone();
+            let stop = stop.clone();
             let mut random = Random::seed_from_u64(random.random());
             Background::start(make(), "the last operation", move |client| {
                 workload.work(client, me, &mut random, &stop)
@@ -74,7 +75,8 @@ impl Workload {
         stop: &Flag,
         make: impl Fn() -> Client + Send + 'static,
     ) -> JoinHandle<Vec<Background>> {
-        let (workload, stop) = (self.clone(), stop.clone());
+        let workload = self.clone();
+        let stop = stop.clone();
         let mut random = Random::seed_from_u64(random.random());
         thread::spawn(move || {
             let mut waiting: Vec<Background> = Vec::new();
@@ -86,8 +88,8 @@ impl Workload {
                     break;
                 }
                 waiting.retain(|visitor| !visitor.is_done());
-                let (workload, mut own) =
-                    (workload.clone(), Random::seed_from_u64(random.random()));
+                let workload = workload.clone();
+                let mut own = Random::seed_from_u64(random.random());
                 if waiting.len() < WAITING_MAX {
                     let visit = move |client: &mut Client| {
                         workload.operate(client, &marker(me, 0), reads, &mut own)

@@ -79,7 +79,8 @@ mod tests {
 
     /// Whether a violation after ten seconds is excused, if it depends on no limit.
     fn excuses(worst_ms: u64, cpu_ms: u64) -> bool {
-        let (worst, own_cpu) = (ms(worst_ms), ms(cpu_ms));
+        let worst = ms(worst_ms);
+        let own_cpu = ms(cpu_ms);
         Overload { worst, own_cpu, elapsed: ms(10_000), missed: None }.excuses()
     }
 

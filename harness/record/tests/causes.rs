@@ -171,8 +171,8 @@ fn a_hang_of_raft_explains_a_hang_of_the_service_but_no_wrong_value() {
 
 #[test]
 fn a_violation_is_not_listed_below_its_own_effect() {
-    let (unsaved, mut effect) =
-        (of_test("2X::unsaved", None, &["N2"]), of_test("2D::gap", None, &["N2"]));
+    let unsaved = of_test("2X::unsaved", None, &["N2"]);
+    let mut effect = of_test("2D::gap", None, &["N2"]);
     let shown = |effect: &Failure| {
         let cause = causes(&[effect, &unsaved], |_| ()).remove(0);
         (cause.title, cause.consequences.len())

@@ -205,8 +205,8 @@ impl Observations {
             return Ok(());
         };
         let known = &self.servers[server];
-        let (has_crashed, OpenCall { from, term, .. }) =
-            (held.incarnation != known.incarnation, call);
+        let has_crashed = held.incarnation != known.incarnation;
+        let OpenCall { from, term, .. } = call;
         let follows_snapshot = known.own_snapshots.contains(&prev.index.saturating_sub(1));
         let breach = if has_crashed {
             Breach::ENTRIES_FORGOTTEN

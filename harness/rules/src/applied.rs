@@ -71,7 +71,8 @@ impl AppliedLog {
     pub fn begin_incarnation(&self, who: ServerIncarnation, snapshot: &[u8]) -> Check {
         {
             let progress = &mut self.0.lock().servers[who.server];
-            (progress.incarnation, progress.last_applied) = (who.incarnation, 0);
+            progress.incarnation = who.incarnation;
+            progress.last_applied = 0;
             progress.went_back_from = None;
         }
         if snapshot.is_empty() { Ok(()) } else { self.ingest(who, None, snapshot) }
@@ -81,7 +82,8 @@ impl AppliedLog {
     /// Fails if the index is not the next one, or if a server has applied another command there.
     #[doc(hidden)]
     pub fn record(&self, who: ServerIncarnation, index: u64, command: Vec<u8>) -> Check {
-        let (server, mut records) = (who.server, self.0.lock());
+        let server = who.server;
+        let mut records = self.0.lock();
         let Progress { incarnation, last_applied: last, went_back_from, .. } =
             records.servers[server];
         if incarnation != who.incarnation {
@@ -163,7 +165,8 @@ impl AppliedLog {
             if progress.incarnation == who.incarnation {
                 let is_old = index.is_some() && end < progress.last_applied;
                 progress.went_back_from = is_old.then_some(progress.last_applied);
-                (progress.last_applied, progress.reached) = (end, end);
+                progress.last_applied = end;
+                progress.reached = end;
             }
             return Ok(());
         }
@@ -298,7 +301,8 @@ mod tests {
         let applied = two_applied();
         let further = two_applied();
         further.record(FIRST, 3, vec![7]).expect("in order");
-        let (own, beyond) = (applied.snapshot(2), further.snapshot(3));
+        let own = applied.snapshot(2);
+        let beyond = further.snapshot(3);
         assert_eq!(applied.index_of(&own), Some(2));
         assert_eq!(applied.index_of(&own[..own.len() - 1]), None, "its end is missing");
         assert_eq!(applied.index_of(&beyond), None, "nobody has applied index 3");

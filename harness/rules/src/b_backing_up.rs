@@ -43,7 +43,9 @@ pub fn check_sent_once(needed: u64, bytes: u64, what: &str) -> Check {
 /// index of each request to it, in order. A leader that skips whole terms needs only a few steps.
 pub fn check_steps_back(follower: usize, wrong: u64, tried: &[u64]) -> Check {
     // Only steps back count. A follower also refuses messages that have overtaken others.
-    let (mut lowest, mut steps, most) = (u64::MAX, 0, wrong / 4);
+    let mut lowest = u64::MAX;
+    let mut steps = 0;
+    let most = wrong / 4;
     for prev in tried {
         steps += u64::from(*prev < lowest);
         lowest = lowest.min(*prev);

@@ -123,7 +123,8 @@ impl Observations {
         if !self.can_judge(who) || self.servers.len() == 1 {
             return Ok(());
         }
-        let (server, known) = (who.server, &self.servers[who.server]);
+        let server = who.server;
+        let known = &self.servers[who.server];
         let given = || known.started.iter().find(|(given, _)| **given == *command);
         if self.entries.command_reached(index, command, server) == Some(false) && given().is_none()
         {
@@ -146,7 +147,8 @@ impl Observations {
     /// Checks C3 when `server` applies a snapshot: a leader must have sent it, or its own service
     /// made it.
     pub fn applied_snapshot(&self, who: ServerIncarnation, index: u64) -> Check {
-        let (server, known) = (who.server, &self.servers[who.server]);
+        let server = who.server;
+        let known = &self.servers[who.server];
         if !self.can_judge(who)
             || known.own_snapshots.contains(&index)
             || known.snapshots_sent.contains(&index)

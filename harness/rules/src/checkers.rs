@@ -92,9 +92,11 @@ impl Checkers {
             cluster.crash_at_snapshot.remove(&server);
             let saves = cluster.observations.servers[server].saved.count;
             if cluster.unsaved.remove(&server).is_some_and(|until| saves <= until) {
-                (cluster.has_lost_state, cluster.is_spoilt) = (true, true);
+                cluster.has_lost_state = true;
+                cluster.is_spoilt = true;
             }
-            let (machines, number) = (&mut cluster.machines, machine.id() as usize);
+            let machines = &mut cluster.machines;
+            let number = machine.id() as usize;
             machines.resize(machines.len().max(number + 1), None);
             machines[number] = Some(who);
         }
@@ -249,9 +251,11 @@ impl WatchedCluster {
 
     fn see(&mut self, transit: &Transit<'_>) -> Check {
         let event = transit.event;
-        let (message, number) = (&event.message, event.message.call().0);
+        let message = &event.message;
+        let number = event.message.call().0;
         let runs_on = |machine: Option<u32>| *self.machines.get(machine? as usize)?;
-        let (from, to) = (runs_on(message.caller_machine()), runs_on(message.called_machine()));
+        let from = runs_on(message.caller_machine());
+        let to = runs_on(message.called_machine());
         let known = &mut self.observations;
         known.at = event.at;
         match (event.stage, from, to) {

@@ -46,7 +46,8 @@ impl Holders {
         let Some((holder, since)) = self.0.insert(name.to_owned(), (client, now)) else {
             return Ok(());
         };
-        let (moment, since) = (Moment::Client(holder, since), seconds(since));
+        let moment = Moment::Client(holder, since);
+        let since = seconds(since);
         Err(Violation::new(
             Breach::TWO_HOLDERS,
             format!(
@@ -72,7 +73,8 @@ mod tests {
 
     #[test]
     fn a_lock_has_one_holder_at_a_time() {
-        let (mut holders, now) = (Holders::default(), Duration::ZERO);
+        let mut holders = Holders::default();
+        let now = Duration::ZERO;
         assert_eq!(holders.acquired("a", 0, now), Ok(()));
         assert_eq!(holders.acquired("b", 1, now), Ok(()), "another name is another lock");
         holders.releases("a");

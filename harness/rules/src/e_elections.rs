@@ -173,7 +173,8 @@ impl Observations {
         breach: Breach,
         what: &str,
     ) -> Check {
-        let (OpenCall { from, term, .. }, known) = (call, call.arrival.shown_term);
+        let OpenCall { from, term, .. } = call;
+        let known = call.arrival.shown_term;
         if known <= *term {
             return Ok(());
         }
@@ -186,7 +187,8 @@ impl Observations {
 
     /// Checks E6 when `voter` has voted for a candidate whose log ends with `last`.
     pub(crate) fn check_vote_for_log(&self, voter: usize, call: &OpenCall, last: EntryId) -> Check {
-        let (known, OpenCall { from, term, .. }) = (&self.servers[voter], call);
+        let known = &self.servers[voter];
+        let OpenCall { from, term, .. } = call;
         // The log may have become shorter during the vote, because of a later leader.
         let held =
             call.arrival.log_end.last().filter(|it| known.log_end.last_leader <= it.leader_term);
@@ -277,8 +279,8 @@ impl Observations {
             self.note_new_leader(who.server, term);
         }
         // If the voters change, any number of votes can be enough, and a single voter asks for none.
-        let (at, has_all_votes) =
-            (self.at, self.has_fixed_voters && self.elections.has_all_votes(term));
+        let at = self.at;
+        let has_all_votes = self.has_fixed_voters && self.elections.has_all_votes(term);
         let election = self.elections.of(term);
         let first = *election.leader.get_or_insert(Leader { server: who.server, at, how });
         if first.server != who.server {

@@ -13,7 +13,8 @@ impl Observations {
     ) -> Check {
         let ServerIncarnation { server, incarnation } = who;
         let known = &self.servers[server];
-        let (saves, has_heard_leader) = (known.saved.count, term <= known.log_end.last_leader);
+        let saves = known.saved.count;
+        let has_heard_leader = term <= known.log_end.last_leader;
         let is_term_of_others = term <= known.terms.met;
         let vote = Vote { candidate, incarnation, at: self.at, is_term_of_others };
         let first = *self.elections.of(term).votes.entry(server).or_insert(vote);

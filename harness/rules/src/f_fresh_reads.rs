@@ -73,7 +73,8 @@ mod tests {
 
     /// The violation if server 0 returns `index`, after server 1 has applied these commands.
     fn breach(commands: &[&str], index: u64) -> Option<Breach> {
-        let (applied, who) = (AppliedLog::new(2), ServerIncarnation { server: 1, incarnation: 1 });
+        let applied = AppliedLog::new(2);
+        let who = ServerIncarnation { server: 1, incarnation: 1 };
         applied.begin_incarnation(who, &[]).expect("no snapshot");
         for (index, command) in (1..).zip(commands) {
             applied.record(who, index, command.as_bytes().to_vec()).expect("in order");

@@ -170,7 +170,8 @@ fn owned_count(config: &Config, group: GroupId) -> usize {
 
 /// The smallest number of shards that must move for an even spread over `groups`.
 fn fewest_moves(before: &Config, groups: &Groups) -> usize {
-    let (share, rest) = (SHARD_COUNT / groups.len(), SHARD_COUNT % groups.len());
+    let share = SHARD_COUNT / groups.len();
+    let rest = SHARD_COUNT % groups.len();
     let owned = || groups.keys().map(|group| owned_count(before, *group));
     let within_share: usize = owned().map(|count| count.min(share)).sum();
     let beyond_share = owned().filter(|count| share < *count).count().min(rest);
@@ -179,7 +180,8 @@ fn fewest_moves(before: &Config, groups: &Groups) -> usize {
 
 /// A configuration for a message, without the names of its servers.
 pub(crate) fn in_words(config: &Config) -> String {
-    let (Config { number, shards, .. }, groups) = (config, Vec::from_iter(config.groups.keys()));
+    let Config { number, shards, .. } = config;
+    let groups = Vec::from_iter(config.groups.keys());
     format!("configuration {number}: owners {shards:?}, groups {groups:?}")
 }
 

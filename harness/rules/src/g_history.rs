@@ -81,7 +81,8 @@ impl ConfigHistory {
         answer: &Config,
         now: Duration,
     ) -> Check {
-        let (number, returned) = (answer.number, self.next_moment());
+        let number = answer.number;
+        let returned = self.next_moment();
         let query = QueryCall { called, returned, number, is_latest: asked != Some(number) };
         self.check_number(&query, asked)?;
         self.queries.push(query);
@@ -152,7 +153,8 @@ impl ConfigHistory {
         if is_explained {
             return found;
         }
-        let (before, after) = (configs[order.len()], configs[order.len() + 1]);
+        let before = configs[order.len()];
+        let after = configs[order.len() + 1];
         let next = self.may_follow(order).map(|place| self.changes[place].change.to_string());
         let next = next.collect::<Vec<_>>().join(", or ");
         let mut seen = format!("it differs\n{}\n{}", in_words(before), in_words(after));

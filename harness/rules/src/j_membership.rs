@@ -175,14 +175,16 @@ impl VoterHistory {
     }
 
     fn check_step(&self, answer: &VotersAnswer, has_command: bool) -> Check {
-        let (before, after) = (self.latest(), &answer.voters);
+        let before = self.latest();
+        let after = &answer.voters;
         let is_wanted = |new: &ServerSet| {
             before
                 .sets
                 .iter()
                 .any(|old| self.targets.iter().any(|target| is_between(new, old, target)))
         };
-        let (old, mut seen) = (in_words(before), answer.in_words());
+        let old = in_words(before);
+        let mut seen = answer.in_words();
         let split = split_in_words(before, after);
         let (breach, expected) = if has_command {
             let expected = format!("the voters to stay {old} at an entry with a command");
@@ -212,7 +214,8 @@ impl VoterHistory {
 
     /// `answer` contradicts an earlier one. If the logs have forked, the other branch's next change shows how.
     fn conflict(&self, answer: &VotersAnswer) -> Violation {
-        let (index, known) = (answer.index, self.at(answer.index));
+        let index = answer.index;
+        let known = self.at(answer.index);
         let witness = index.checked_sub(1).map(|place| self.witnesses[place as usize]);
         let source = witness.map_or("the test".to_owned(), |server| format!("server {server}"));
         let expected =
@@ -234,7 +237,8 @@ impl VoterHistory {
         }
         lines.extend(self.steps[left_out..].iter().map(
             |VotersAnswer { server, index, voters, at }| {
-                let (voters, at) = (in_words(voters), seconds(*at));
+                let voters = in_words(voters);
+                let at = seconds(*at);
                 format!("{voters} from index {index}, as server {server} said at {at}")
             },
         ));

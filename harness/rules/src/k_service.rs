@@ -170,7 +170,8 @@ pub fn check_none_hangs(operations: &[Operation], now: Duration) -> Check {
         Action::Put(value) => format!("a put of {}", crate::shown(value.as_bytes())),
         Action::Append(value) => format!("an append of {}", crate::shown(value.as_bytes())),
     };
-    let (since, key) = (seconds(*call), &input.key);
+    let since = seconds(*call);
+    let key = &input.key;
     let seen = format!("client {client} has waited since {since} for {action} on key `{key}`");
     Err(Violation::new(Breach::OPERATION_HANGS, expected, seen)
         .within(now - *call)
@@ -206,7 +207,8 @@ pub fn breach_of_wrong_value(first: &str, later: &str, expected: &str) -> Breach
 #[doc(hidden)]
 pub fn wrong_write<'a>(read: &'a str, expected: &'a str) -> &'a str {
     let differs = |text: &&str| {
-        let (times, wanted) = (read.matches(text).count(), expected.matches(text).count());
+        let times = read.matches(text).count();
+        let wanted = expected.matches(text).count();
         times < wanted || 1 < times && wanted < times
     };
     markers(expected).chain(markers(read)).find(differs).unwrap_or(expected)
@@ -215,10 +217,11 @@ pub fn wrong_write<'a>(read: &'a str, expected: &'a str) -> &'a str {
 /// A value for a message. Shows only the part around `at` if the value is long.
 pub fn excerpt(value: &str, at: usize) -> String {
     const AROUND: usize = 32;
-    let (from, to) = (at.saturating_sub(AROUND), at.saturating_add(AROUND).min(value.len()));
+    let from = at.saturating_sub(AROUND);
+    let to = at.saturating_add(AROUND).min(value.len());
     let shown = String::from_utf8_lossy(&value.as_bytes()[from.min(to)..to]);
-    let (before, after) =
-        (if 0 < from { "..." } else { "" }, if to < value.len() { "..." } else { "" });
+    let before = if 0 < from { "..." } else { "" };
+    let after = if to < value.len() { "..." } else { "" };
     format!("`{before}{shown}{after}` ({} bytes)", value.len())
 }
 

@@ -18,7 +18,8 @@ pub fn wrong_read(history: &[Operation], evidence: &Evidence) -> Violation {
     let Some(read) = blocked_read(&of_key, evidence) else {
         return found(Breach::NOT_LINEARIZABLE, NO_ORDER);
     };
-    let (value, answered) = (evidence.answer.as_str(), read.returned);
+    let value = evidence.answer.as_str();
+    let answered = read.returned;
     let earlier_writes =
         of_key.iter().copied().filter(|it| Some(it.call) < answered && written(it).is_some());
     let writes: Vec<&Operation> = earlier_writes.collect();

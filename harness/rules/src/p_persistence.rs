@@ -90,7 +90,8 @@ impl Observations {
     /// Checks P1 when `voter` grants its vote: it must have saved since it could first know of the
     /// candidate.
     pub(crate) fn check_vote_saved(&mut self, voter: usize, call: &OpenCall) -> Check {
-        let (term, candidate) = (call.term, call.from);
+        let term = call.term;
+        let candidate = call.from;
         let saves = self.servers[voter].saved.count;
         let before = self.elections.saves_before(term, voter, candidate);
         // A follower may have saved its leader as its vote before the request arrived.

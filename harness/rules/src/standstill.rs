@@ -32,7 +32,8 @@ impl Standstill<'_> {
         waited: Duration,
         accepted: &[(usize, Started)],
     ) -> Violation {
-        let (given, limit) = (shown(command), seconds(waited));
+        let given = shown(command);
+        let limit = seconds(waited);
         let appliers = counted(expected, "server", "servers");
         let expectation = format!("{appliers} to apply command {given} in under {limit}");
         let Some((leader, started)) = accepted.last() else {

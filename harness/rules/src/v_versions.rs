@@ -72,7 +72,8 @@ pub fn check_maybe(put: &Operation, delivery: Delivery) -> Check {
 }
 
 fn needless_maybe(breach: Breach, put: &Operation, why: &str) -> Violation {
-    let (client, called) = (put.client, seconds(put.call));
+    let client = put.client;
+    let called = seconds(put.call);
     let until = put.returned.as_ref().map_or(put.call, |(at, _)| *at);
     Violation::new(
         breach,

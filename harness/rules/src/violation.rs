@@ -143,7 +143,8 @@ impl Act {
 impl Violation {
     /// A violation with its two facts. `expected` continues the word "expected".
     pub fn new(breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> Self {
-        let (expected, seen) = (expected.into().into(), seen.into());
+        let expected = expected.into().into();
+        let seen = seen.into();
         Self {
             breach,
             expected,

@@ -104,7 +104,8 @@ impl Report<'_> {
             }
             _ if described.is_unwritten() => {
                 // The state of the servers would only distract from the missing code.
-                let (servers, locks) = (Vec::new(), Vec::new());
+                let servers = Vec::new();
+                let locks = Vec::new();
                 self.with_advice(lab_record::Failure { servers, locks, ..described })
             }
             _ => self.with_advice(described),

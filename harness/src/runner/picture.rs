@@ -104,7 +104,8 @@ const SEEDS_MAX: u64 = 40;
 /// steps.
 fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
     let spent = |since: Duration| cpu_time().saturating_sub(since);
-    let (began, mut longest) = (cpu_time(), Duration::ZERO);
+    let began = cpu_time();
+    let mut longest = Duration::ZERO;
     let mut best: Option<TestRun> = None;
     for seed in (1..=SEEDS_MAX).map(|number| failed.trial.seed.wrapping_add(number)) {
         if CPU_MAX < spent(began) + longest {

@@ -158,7 +158,8 @@ fn spawn(test: &Test, replay: Replay) -> io::Result<(Child, PipeReader)> {
 /// stopped.
 fn run(test: &Test, replay: Replay, is_shown: bool) -> io::Result<(Output, Option<ExitStatus>)> {
     let (mut child, reader) = spawn(test, replay)?;
-    let (waiting, began) = (thread::current(), Instant::now());
+    let waiting = thread::current();
+    let began = Instant::now();
     let printed = OnceLock::new();
     thread::scope(|scope| {
         let reading = thread::Builder::new().spawn_scoped(scope, || {
@@ -191,8 +192,10 @@ struct Output {
 
 /// Reads all output, until no process can write any more.
 fn read(reader: PipeReader, test: &str, is_shown: bool) -> Output {
-    let (mut reader, mut line) = (BufReader::new(reader), Vec::new());
-    let (mut bytes, mut result) = (Vec::new(), None);
+    let mut reader = BufReader::new(reader);
+    let mut line = Vec::new();
+    let mut bytes = Vec::new();
+    let mut result = None;
     let mut has_warned = false;
     while let Ok(1..) = reader.read_until(b'\n', &mut line) {
         if let Some(json) = line.strip_prefix(RESULT_MARK.as_bytes()) {

@@ -43,7 +43,8 @@ impl Runner<'_> {
         let trials = if is_virtual { self.test.trial_count() } else { 1 };
         let is_measured = is_virtual && self.test.is_random() && self.test.measures_coverage;
         let mut coverage = is_measured.then(Coverage::default);
-        let (mut others, mut minor) = (Vec::new(), Vec::new());
+        let mut others = Vec::new();
+        let mut minor = Vec::new();
         for _ in 0..trials {
             let run =
                 self.with_harm_behind_locks(self.run_until_reached(&mut seeds, &mut coverage));
@@ -78,7 +79,8 @@ impl Runner<'_> {
         coverage: &mut Option<Coverage>,
     ) -> TestRun {
         let tries = if self.config.clock == Clock::Virtual { 20 } else { 2 };
-        let (mut missed, mut minor) = (None, None);
+        let mut missed = None;
+        let mut minor = None;
         for seed in seeds.take(tries) {
             let mut run = self.measure_trial(Trial::of(seed), coverage.as_mut());
             if run.has_missed && run.is_minor() && run.has_deferred {

@@ -93,7 +93,8 @@ impl Search<'_> {
             if run.fails_like(&self.best) {
                 // The earlier answers were about another trial.
                 self.best = run;
-                (needed, untried) = (Vec::new(), self.unusual());
+                needed = Vec::new();
+                untried = self.unusual();
             } else if run.verdict == Verdict::Pass {
                 needed.push((name, Choice { level, is_needed: true, ..Choice::default() }));
             }

@@ -33,7 +33,8 @@ pub(super) fn run_all(
     let has_summary = args.is_pretty() && 1 < selected.len();
     let results: Arc<Mutex<BTreeMap<&str, TestResult>>> = Arc::default();
     let trial = |&test: &Test| {
-        let (results, is_shown) = (results.clone(), libtest.nocapture);
+        let results = results.clone();
+        let is_shown = libtest.nocapture;
         Trial::test(test.name, move || {
             let result = run_in_child(&test, replay, is_shown);
             results.lock().insert(test.name, result.clone());

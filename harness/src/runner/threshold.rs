@@ -40,7 +40,8 @@ fn bisect(
     level: usize,
     mut passes: impl FnMut(u64) -> Option<bool>,
 ) -> Option<Threshold> {
-    let (ordinary, drawn) = (dimension.values[0].0, dimension.values[level].0);
+    let ordinary = dimension.values[0].0;
+    let drawn = dimension.values[level].0;
     let near = drawn - drawn.div_ceil(PRECISION);
     // An ordinary value of 0 means "none". A failure that a slight change hides is a matter of chance.
     if ordinary == 0 || near <= ordinary || passes(near)? {

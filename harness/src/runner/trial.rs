@@ -208,7 +208,8 @@ impl Runner<'_> {
         observer: Option<Arc<dyn Observer>>,
     ) -> (Outcome<()>, Notes, Option<Overload>) {
         logging::install();
-        let (test, submission) = (*self.test, self.submission.limited_to(self.test.crates));
+        let test = *self.test;
+        let submission = self.submission.limited_to(self.test.crates);
         let referee = Arc::new(Referee::new(move |breach| test.fails_for(breach), observer));
         referee.note(|notes| {
             notes.steps.omissions = trial.omissions.clone();
@@ -225,7 +226,8 @@ impl Runner<'_> {
         }
 
         let needs_figure2 = test.needs_figure2 && submission.claims_figure2();
-        let (cpu_before, of_the_run) = (cpu_time(), referee.clone());
+        let cpu_before = cpu_time();
+        let of_the_run = referee.clone();
         let mut outcome = run(&config, move || {
             let lab = Lab::begin(submission, of_the_run);
             (test.scenario)(&lab);

@@ -15,7 +15,8 @@ fn recorded(requests: Vec<Value>) -> Vec<Rpc> {
     let recorder = Recorder::new(Purpose::Trail);
     let observer = recorder.clone();
     let outcome = run(&RunConfig::virtual_time(1), move || {
-        let (network, parties) = (Network::new(), Arc::new(Parties::default()));
+        let network = Network::new();
+        let parties = Arc::new(Parties::default());
         for number in 0..2 {
             parties
                 .add(number.to_string(), Party::Server(ServerId { group: GroupIndex(0), number }));

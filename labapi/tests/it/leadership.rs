@@ -42,7 +42,8 @@ fn it_waits_as_long_as_the_server_leads_the_term() {
         assert!(begin.elapsed() < Duration::from_millis(1), "the server leads neither term");
 
         for next in [State { term: 2, is_leader: false }, State { term: 4, is_leader: true }] {
-            let (waiting, term) = (raft.clone(), raft.state().term);
+            let waiting = raft.clone();
+            let term = raft.state().term;
             *raft.0.lock() = State { term, is_leader: true };
             let waits = thread::spawn(move || waiting.wait_while_leader(term));
             thread::sleep(Duration::from_millis(100));

@@ -70,7 +70,8 @@ fn a_save_after_the_hand_over_has_no_effect() {
 
 /// Both values must be the same number. Returns it.
 fn number(persister: &Persister) -> u8 {
-    let (state, snapshot) = (persister.raft_state(), persister.snapshot());
+    let state = persister.raft_state();
+    let snapshot = persister.snapshot();
     assert_eq!(state, snapshot, "the state and the snapshot are from two saves");
     state[0]
 }
@@ -169,13 +170,15 @@ fn an_observer_learns_which_saves_change_something() {
     {
         persister.save(state.as_bytes(), snapshot.as_bytes());
     }
-    let [state, snapshot] = [SaveChange::RaftState, SaveChange::Snapshot];
+    let state = SaveChange::RaftState;
+    let snapshot = SaveChange::Snapshot;
     assert_eq!(*changes.0.lock(), [state, state, snapshot, snapshot]);
 }
 
 #[test]
 fn an_observer_sees_a_save_of_the_raft_state_with_the_kept_snapshot() {
-    let (log, changes) = (Arc::new(Log::default()), Arc::new(Changes::default()));
+    let log = Arc::new(Log::default());
+    let changes = Arc::new(Changes::default());
     for observer in [log.clone() as Arc<dyn SaveObserver>, changes.clone()] {
         let persister = Persister::with(b"0", b"a").observed_by(observer);
         save_raft_state(&persister, b"0");
@@ -190,7 +193,8 @@ fn both_saves_have_the_same_crash_points() {
     let after_crash = |step, save: fn(&Persister, &[u8])| {
         let outcome = labrt_host::run(&RunConfig::virtual_time(step), move || {
             let persister = Arc::new(Persister::with(&[0], b"a"));
-            let (machine, theirs) = (Machine::new("server"), persister.clone());
+            let machine = Machine::new("server");
+            let theirs = persister.clone();
             machine.crash_at_step(step);
             let _ =
                 machine.spawn("saver", move || (1..=3).for_each(|i| save(&theirs, &[i]))).join();

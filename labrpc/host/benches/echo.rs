@@ -50,7 +50,8 @@ struct Cost {
 
 impl Cost {
     fn of(work: impl FnOnce()) -> Self {
-        let (begun, cpu) = (Instant::now(), cpu_time());
+        let begun = Instant::now();
+        let cpu = cpu_time();
         work();
         Self {
             wall: begun.elapsed(),

@@ -35,7 +35,8 @@ impl State {
     /// is the time after which it fails.
     fn route(&mut self, packet: &Packet) -> Result<(Arc<Server>, Plan), Duration> {
         let Self { registry, faults, random, .. } = self;
-        let (source, to) = (packet.source, packet.destination);
+        let source = packet.source;
+        let to = packet.destination;
         let is_open = registry.get_end(packet.end).enabled && !faults.is_cut(source, to);
         if is_open && let Some(server) = registry.server(to) {
             return Ok((Arc::clone(server), faults.plan(source, to, random)));
@@ -51,7 +52,8 @@ impl State {
     /// without long delays.
     fn no_answer_after(&mut self, source: PartyId) -> Duration {
         let Self { registry, faults, random, .. } = self;
-        let (now, waits_until) = (labrt_host::now(), registry.waits_until(source));
+        let now = labrt_host::now();
+        let waits_until = registry.waits_until(source);
         let another_waits = labrt_host::clock() == Some(Clock::Real) && now < *waits_until;
         let after = faults.no_answer_after(!another_waits, random);
         if !another_waits {
@@ -243,7 +245,8 @@ impl Shared {
         let arrive = move || {
             let is_sent = shared.has_sender(&packet);
             let state = shared.state.lock();
-            let (end, to) = (state.registry.get_end(packet.end), packet.destination);
+            let end = state.registry.get_end(packet.end);
+            let to = packet.destination;
             let is_open = (end.enabled || end.revoked) && !state.faults.is_cut(packet.source, to);
             let arrives = |it: &&Arc<Server>| is_sent && is_open && it.offers(packet.method);
             let Some(server) = state.registry.server(to).filter(arrives).cloned() else { return };

@@ -249,7 +249,8 @@ impl Network {
     }
 
     fn revoke_at_crash(&self, machine: &Machine) {
-        let (network, id) = (Arc::downgrade(&self.shared), machine.id());
+        let network = Arc::downgrade(&self.shared);
+        let id = machine.id();
         // Its ends and servers have no effect any more.
         machine.on_crash(move || {
             if let Some(shared) = network.upgrade() {

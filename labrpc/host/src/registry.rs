@@ -67,7 +67,8 @@ impl Registry {
         );
         let id = EndId(self.ends.len() as u32);
         let names = Arc::new(Names { caller: source.to_owned(), called: destination.to_owned() });
-        let (source, destination) = (self.intern(source), self.intern(destination));
+        let source = self.intern(source);
+        let destination = self.intern(destination);
         self.ends.push(End { names, source, destination, enabled: false, machine, revoked: false });
         self.end_by_name.insert(name.into(), id);
         if let Some(machine) = machine {

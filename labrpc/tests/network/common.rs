@@ -168,7 +168,8 @@ pub struct Lab {
 
 impl Lab {
     pub fn new() -> Self {
-        let (network, machine) = (Network::new(), Machine::new("server99"));
+        let network = Network::new();
+        let machine = Machine::new("server99");
         let lab = Self { network, machine, server: Arc::default() };
         lab.serve();
         lab

@@ -52,7 +52,8 @@ both_clocks! {
         let mine = client.clone();
         assert!(machine.call("test", move || mine.handler2(&1).is_ok()).expect("it has not crashed"), "the end works before the crash");
         machine.crash();
-        let (before, begun) = (lab.network.total_count(), Instant::now());
+        let before = lab.network.total_count();
+        let begun = Instant::now();
         assert!(client.handler2(&2).is_err(), "a living thread cannot use the end either");
         assert!(begun.elapsed() < limit(ms(1)), "took {:?}", begun.elapsed());
         assert_eq!(lab.network.total_count(), before, "no call was made");

@@ -16,7 +16,8 @@ fn storm(config: &RunConfig) -> (u64, Vec<String>) {
         let lines = Arc::new(Mutex::new(Vec::new()));
         let written = Arc::clone(&lines);
         lab.network.tap(move |event: &Event<'_>| {
-            let (message, at) = (&event.message, event.at);
+            let message = &event.message;
+            let at = event.at;
             let parties = (message.call(), message.caller(), message.called());
             written.lock().push(format!("{at:?} {:?} {parties:?}", event.stage));
         });
@@ -57,14 +58,16 @@ fn storm(config: &RunConfig) -> (u64, Vec<String>) {
 
 #[test]
 fn the_same_seed_gives_the_same_history() {
-    let (first, second) = (storm(&RunConfig::virtual_time(7)), storm(&RunConfig::virtual_time(7)));
+    let first = storm(&RunConfig::virtual_time(7));
+    let second = storm(&RunConfig::virtual_time(7));
     assert_eq!(first.1, second.1, "the messages differ");
     assert_eq!(first.0, second.0, "the event hashes differ");
 }
 
 #[test]
 fn another_seed_gives_another_history() {
-    let (first, second) = (storm(&RunConfig::virtual_time(7)), storm(&RunConfig::virtual_time(8)));
+    let first = storm(&RunConfig::virtual_time(7));
+    let second = storm(&RunConfig::virtual_time(8));
     assert_ne!(first.0, second.0, "two seeds have the same event hash");
     assert_ne!(first.1, second.1, "two seeds have the same messages");
 }

@@ -12,7 +12,8 @@ use labrt_host::Machine;
 both_clocks! {
     fn a_cut_towards_the_server_stops_requests() {
         let lab = Lab::new();
-        let (a, b) = (lab.client("a"), lab.client("b"));
+        let a = lab.client("a");
+        let b = lab.client("b");
         lab.network.cut("a", "server99");
         assert!(a.handler2(&1).is_err(), "requests from a are stopped");
         assert!(b.handler2(&2).is_ok(), "b has a link of its own");
@@ -67,7 +68,8 @@ both_clocks! {
 
     fn one_link_can_be_slow() {
         let lab = Lab::new();
-        let (a, b) = (lab.client("a"), lab.client("b"));
+        let a = lab.client("a");
+        let b = lab.client("b");
         lab.network.set_link_latency("server99", "a", Delay::uniform(ms(150), ms(150)));
         let begun = Instant::now();
         assert!(a.handler2(&1).is_ok(), "the reply is late, not lost");
@@ -201,7 +203,8 @@ fn only_one_call_at_a_time_needs_an_os_thread_for_seconds() {
         let client = lab.disabled_client("end1-99");
         let (sender, receiver) = channel::unbounded();
         for call in 0..30 {
-            let (client, sender) = (client.clone(), sender.clone());
+            let client = client.clone();
+            let sender = sender.clone();
             thread::spawn(move || sender.send(client.handler2(&call).is_err()));
         }
         let begun = Instant::now();

@@ -165,7 +165,8 @@ fn long_reordering_does_not_delay_requests() {
         let begun = Instant::now();
         let (sender, receiver) = channel::unbounded();
         for i in 0..50 {
-            let (client, sender) = (client.clone(), sender.clone());
+            let client = client.clone();
+            let sender = sender.clone();
             labrt::thread::spawn(move || sender.send((i, client.handler2(&i).is_ok())));
         }
         drop(sender);

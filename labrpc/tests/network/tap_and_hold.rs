@@ -16,13 +16,11 @@ fn transcript(lab: &Lab) -> Arc<Mutex<Vec<String>>> {
     let written = Arc::clone(&lines);
     lab.network.tap(move |event: &Event<'_>| {
         let message = &event.message;
-        let (call, [from, to]) = (
-            message.call().0,
-            match message.direction() {
-                Direction::Request => [message.caller(), message.called()],
-                Direction::Reply => [message.called(), message.caller()],
-            },
-        );
+        let call = message.call().0;
+        let [from, to] = match message.direction() {
+            Direction::Request => [message.caller(), message.called()],
+            Direction::Reply => [message.called(), message.caller()],
+        };
         let line = format!("{call} {:?} {from} -> {to}", event.stage);
         written.lock().push(line);
     });
@@ -203,7 +201,8 @@ both_clocks! {
     fn a_message_is_caught_by_the_first_hold_that_wants_it() {
         let lab = Lab::new();
         let client = lab.client("a");
-        let (first, second) = (lab.network.hold(|message| is_request_for(message, 1)), lab.network.hold(|_| true));
+        let first = lab.network.hold(|message| is_request_for(message, 1));
+        let second = lab.network.hold(|_| true);
         let calls: Vec<_> = (1..=2)
             .map(|x| {
                 let client = client.clone();

@@ -83,7 +83,8 @@ impl Machine {
         place: Place,
         body: impl FnOnce() + Send + 'static,
     ) {
-        let (domain, name) = (&self.0, name.into());
+        let domain = &self.0;
+        let name = name.into();
         match current() {
             Current::Outside => panic!("{OUTSIDE}"),
             Current::Real(thread) => {

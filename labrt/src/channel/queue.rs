@@ -86,7 +86,8 @@ impl<T> Channel<T> {
         }
         queue.selecting.wake_all();
         queue.offered += 1;
-        let (number, sender) = (queue.offered, (!has_room).then(Waiter::new));
+        let number = queue.offered;
+        let sender = (!has_room).then(Waiter::new);
         queue.offers.push_back(Offer { number, sender: sender.clone(), value });
         drop(queue);
         let Some(sender) = sender else { return Ok(()) };

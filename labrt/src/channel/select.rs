@@ -23,7 +23,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(1);
 ///
 /// ```
 /// use labrt::channel::{Select, unbounded};
-/// let ((ticks, tick), (stops, stop)) = (unbounded::<u64>(), unbounded::<()>());
+/// let (ticks, tick) = unbounded::<u64>();
+/// let (stops, stop) = unbounded::<()>();
 /// ticks.send(1).unwrap();
 /// let mut select = Select::new();
 /// let tick_index = select.recv(&tick);

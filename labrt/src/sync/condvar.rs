@@ -19,7 +19,8 @@ use crate::time::{Duration, Instant};
 /// ```
 /// use labrt::sync::{Condvar, Mutex};
 /// use labrt::time::Duration;
-/// let (lock, condition) = (Mutex::new(0), Condvar::new());
+/// let lock = Mutex::new(0);
+/// let condition = Condvar::new();
 /// let mut guard = lock.lock();
 /// assert!(condition.wait_for(&mut guard, Duration::from_millis(1)).timed_out());
 /// ```

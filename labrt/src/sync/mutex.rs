@@ -41,7 +41,8 @@ impl<T: ?Sized> Mutex<T> {
     /// Takes the lock. Waits while another thread holds it.
     #[track_caller]
     pub fn lock(&self) -> MutexGuard<'_, T> {
-        let (place, real) = (Place::caller(), &self.real);
+        let place = Place::caller();
+        let real = &self.real;
         Guard::lock(&self.cell, Operation::Lock, place, || real.try_lock(), || real.lock())
     }
 

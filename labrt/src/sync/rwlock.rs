@@ -44,14 +44,16 @@ impl<T: ?Sized> RwLock<T> {
     /// Takes the lock to read. Waits while a writer holds it or waits for it.
     #[track_caller]
     pub fn read(&self) -> RwLockReadGuard<'_, T> {
-        let (place, real) = (Place::caller(), &self.real);
+        let place = Place::caller();
+        let real = &self.real;
         Guard::lock(&self.cell, Operation::Read, place, || real.try_read(), || real.read())
     }
 
     /// Takes the lock to write. Waits while another thread holds it.
     #[track_caller]
     pub fn write(&self) -> RwLockWriteGuard<'_, T> {
-        let (place, real) = (Place::caller(), &self.real);
+        let place = Place::caller();
+        let real = &self.real;
         Guard::lock(&self.cell, Operation::Write, place, || real.try_write(), || real.write())
     }
 

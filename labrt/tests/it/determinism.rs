@@ -29,9 +29,11 @@ fn everything() -> u64 {
     let servers: Vec<Machine> =
         (0..3).map(|number| Machine::new(format!("server {number}"))).collect();
     for (number, server) in (0_u64..).zip(&servers) {
-        let (sum, shared) = (sum.clone(), shared.clone());
-        let (to_all, to_some, by_hand) =
-            (unbounded_in.clone(), bounded_in.clone(), by_hand_in.clone());
+        let sum = sum.clone();
+        let shared = shared.clone();
+        let to_all = unbounded_in.clone();
+        let to_some = bounded_in.clone();
+        let by_hand = by_hand_in.clone();
         server.dispatch("main", move || {
             let theirs = shared.clone();
             let waiter = thread::spawn(move || {

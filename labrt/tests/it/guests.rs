@@ -56,7 +56,8 @@ fn a_second_lock_is_a_deadlock_only_if_no_other_thread_unlocks() {
 fn a_lock_outlives_its_thread_until_another_unlocks_it() {
     for (taken, other) in [(Operation::Lock, Operation::Read), (Operation::Read, Operation::Lock)] {
         let outcome = with_lock(move |lock| {
-            let (machine, shared) = (Machine::new("server 0"), lock.clone());
+            let machine = Machine::new("server 0");
+            let shared = lock.clone();
             machine.call("handler", move || {
                 shared.lock(engine(), taken, line(3));
                 shared.outlive_caller(engine());

@@ -87,7 +87,8 @@ fn the_journal_says_who_woke_a_thread_and_where() {
         thread::sleep(Duration::from_millis(1));
         sender.send(()).map(|()| line!()).expect("the thread receives")
     });
-    let (line, entries) = (line.unwrap(), journal.take());
+    let line = line.unwrap();
+    let entries = journal.take();
     let timer = entries.iter().position(|it| matches!(it.action, Action::TimesOut(..)));
     let woken =
         entries.iter().position(|it| matches!(it.action, Action::Wakes(_, Operation::Receive)));

@@ -15,7 +15,8 @@ fn time_of(stalls: Stalls, work: impl Fn() + Send + Sync + 'static) -> Duration 
     let outcome = run(&RunConfig::virtual_time(1), move || {
         let machine = Machine::new("server 0");
         machine.stall(Some(stalls));
-        let (begin, work) = (now(), Arc::new(work));
+        let begin = now();
+        let work = Arc::new(work);
         for _ in 0..100 {
             let work = work.clone();
             machine.call("work", move || work()).expect("the machine does not crash");
@@ -119,7 +120,8 @@ fn no_thread_is_stalled_on_other_machines_or_afterwards() {
 fn other_threads_take_the_lock_meanwhile() {
     let outcome = run(&RunConfig::virtual_time(1), || {
         let lock = Arc::new(Mutex::new(Vec::new()));
-        let (theirs, machine) = (lock.clone(), Machine::new("server 0"));
+        let theirs = lock.clone();
+        let machine = Machine::new("server 0");
         machine.stall(Some(ALWAYS));
         let stalled = machine.spawn("stalled", move || theirs.lock().push("stalled"));
         thread::sleep(Duration::from_micros(10));
@@ -134,7 +136,8 @@ fn other_threads_take_the_lock_meanwhile() {
 fn a_crash_ends_a_thread_that_is_stalled() {
     let outcome = run(&RunConfig::virtual_time(1), || {
         let lock = Arc::new(Mutex::new(false));
-        let (theirs, machine) = (lock.clone(), Machine::new("server 0"));
+        let theirs = lock.clone();
+        let machine = Machine::new("server 0");
         machine.stall(Some(ALWAYS));
         drop(machine.spawn("stalled", move || *theirs.lock() = true));
         thread::sleep(Duration::from_micros(10));
@@ -168,7 +171,8 @@ fn the_seed_decides() {
     for seed in 0..4 {
         let report = || {
             let outcome = run(&RunConfig::virtual_time(seed), || {
-                let (lock, machine) = (Arc::new(Mutex::new(0)), Machine::new("server 0"));
+                let lock = Arc::new(Mutex::new(0));
+                let machine = Machine::new("server 0");
                 machine.stall(Some(Stalls { one_in: 3, ..ALWAYS }));
                 let threads: Vec<_> = (0..4)
                     .map(|_| {

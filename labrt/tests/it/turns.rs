@@ -11,7 +11,8 @@ use labrt_host::{Machine, RunConfig, run};
 fn the_hook_runs_after_each_turn_with_its_machine() {
     let last = Arc::new(std::sync::Mutex::new(String::new()));
     let told = Arc::new(std::sync::Mutex::new(Vec::new()));
-    let (of_hook, of_run) = (told.clone(), last.clone());
+    let of_hook = told.clone();
+    let of_run = last.clone();
     let outcome = run(&RunConfig::virtual_time(3), move || {
         let turns = Rc::new(RefCell::new(0));
         let of_turns = of_run.clone();
@@ -24,7 +25,8 @@ fn the_hook_runs_after_each_turn_with_its_machine() {
         });
         let lock = Arc::new(Mutex::new(()));
         for name in ["one", "two"] {
-            let (lock, last) = (lock.clone(), of_run.clone());
+            let lock = lock.clone();
+            let last = of_run.clone();
             let work = move || {
                 drop(lock.lock());
                 *last.lock().expect("nobody panics") = name.to_owned();

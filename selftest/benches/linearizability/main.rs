@@ -91,7 +91,7 @@ fn long_value(appends: u64) -> Vec<Operation> {
         if output.is_some() {
             value.truncate(value.len() - piece.len());
         }
-        let (input, output) = (input, output.map(|_| value.clone()));
+        let output = output.map(|_| value.clone());
         history.push(Operation { client: 0, call: at, returned: Some(at), input, output });
     }
     history
@@ -144,7 +144,8 @@ fn measured(history: &[Operation]) -> Run {
 }
 
 fn print(title: &str, runs: &[Run]) {
-    let (median, worst) = (&runs[runs.len() / 2], &runs[runs.len() - 1]);
+    let median = &runs[runs.len() / 2];
+    let worst = &runs[runs.len() - 1];
     if is_json() {
         let row = json!({
             "history": title,

@@ -301,7 +301,8 @@ fn no_capture_shows_what_a_test_prints() {
 
 fn one_seed_gives_one_run() {
     let args = ["--in-process", "2B", "--seed", "5"];
-    let (first, second) = (battery("reference", &args).run(), battery("reference", &args).run());
+    let first = battery("reference", &args).run();
+    let second = battery("reference", &args).run();
     assert_eq!(first.ends_with(0).out, second.out, "figures of the same seed");
 }
 
@@ -419,7 +420,8 @@ fn the_evidence_file_of_0_1_0_is_written_for_one_failed_test() {
     let operation = |index: &serde_json::Value| {
         &history["operations"][index.as_u64().expect("an index") as usize]
     };
-    let (first, blocked) = (operation(&history["order"][0]), operation(&history["blocked"]));
+    let first = operation(&history["order"][0]);
+    let blocked = operation(&history["blocked"]);
     assert!(first["place"] == 0 && blocked["place"].is_null(), "{text}");
     assert!(first["call_ns"].as_u64() < blocked["return_ns"].as_u64(), "{text}");
 

@@ -28,7 +28,8 @@ fn runs(profile: &str) -> BTreeSet<String> {
 
 #[test]
 fn the_least_and_the_most_optimised_build_have_the_same_runs() {
-    let (least, most) = (runs("dev"), runs("release"));
+    let least = runs("dev");
+    let most = runs("release");
     assert!(60 < most.len(), "{most:?}");
     assert_eq!(least, most);
 }

@@ -181,8 +181,8 @@ fn the_picture_has_logs_variables_saves_replies_and_cuts_and_the_run_stays_the_s
         cluster.cut(0, 1);
         cluster.network().mend_all();
     }
-    let (test, config) =
-        (Test::new("my::talks", "talks", &[], scenario), RunConfig::virtual_time(7));
+    let test = Test::new("my::talks", "talks", &[], scenario);
+    let config = RunConfig::virtual_time(7);
     let (run, picture) =
         run_with_picture(Battery::of(TESTS), &test, submission::<Talks>(), &config);
     assert_eq!(run.event_hash, run_test(&test, submission::<Talks>(), &config).event_hash);

@@ -125,7 +125,8 @@ fn constant_answers_pass_no_test_of_5b() {
 #[test]
 fn the_picture_shows_pre_votes_transfers_and_reads() {
     let test = TESTS.iter().find(|test| test.name == "5B::deposed_reader").expect("a test");
-    let (test, config) = (Test { is_control: true, ..*test }, RunConfig::virtual_time(1));
+    let test = Test { is_control: true, ..*test };
+    let config = RunConfig::virtual_time(1);
     let submission = Submission::of::<extended_raft::Raft>();
     let (_, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
     let is_shown = |words: &str| {

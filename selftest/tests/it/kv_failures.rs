@@ -103,7 +103,8 @@ fn an_operation_at_a_reused_index_is_told_from_a_server_that_never_answers() {
         let submission = submission::<NoRaft>().with_kv::<kvraft::KvServer, NeverReturns<CLIENT>>();
         run_test(test.expect("a test of the table"), submission, &RunConfig::virtual_time(7))
     }
-    let (hangs, is_reused) = (Breach::OPERATION_HANGS, Breach::REUSED_INDEX_HANGS);
+    let hangs = Breach::OPERATION_HANGS;
+    let is_reused = Breach::REUSED_INDEX_HANGS;
     for (run, breach) in [(run::<1>(), hangs), (run::<2>(), is_reused), (run::<3>(), hangs)] {
         let found = run.violation.as_ref().map(|violation| violation.breach);
         assert_eq!((run.verdict, found), (Verdict::Fail, Some(breach)), "{}", run.text);

@@ -155,7 +155,8 @@ fn maybe_after_any_retry_fails_only_the_test_that_targets_it() {
 
 #[test]
 fn a_history_that_is_not_linearizable_has_a_picture_without_raft() {
-    let (test, config) = (test("1A::racing_puts"), RunConfig::virtual_time(1));
+    let test = test("1A::racing_puts");
+    let config = RunConfig::virtual_time(1);
     let submission = misreporting::<WRONG_VERSION, DONE>();
     let (run, picture) = run_with_picture(Battery::of(TESTS), test, submission, &config);
     assert_breach(&run, Breach::VERSIONS_NOT_LINEARIZABLE);
@@ -195,7 +196,8 @@ impl VersionedStore for Impatient {
 
     fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
         let args = PutArgs { key: key.to_owned(), value: value.to_owned(), version };
-        let (server, (sender, reply)) = (self.1.clone(), labrt::channel::bounded(1));
+        let server = self.1.clone();
+        let (sender, reply) = labrt::channel::bounded(1);
         labrt::thread::spawn(move || drop(sender.send(server.put(&args))));
         match reply.recv_timeout(Duration::from_millis(50)) {
             Ok(Ok(PutReply::Done)) => return PutOutcome::Done,

@@ -101,7 +101,8 @@ fn a_leader_that_only_says_yes_passes_no_test() {
 
 #[test]
 fn servers_that_do_not_exist_get_a_failure_and_a_picture() {
-    let (test, config) = (tests().next().expect("a test"), RunConfig::virtual_time(1));
+    let test = tests().next().expect("a test");
+    let config = RunConfig::virtual_time(1);
     let submission = Submission::of::<Unfinished<IMPOSSIBLE_VOTERS>>();
     let (run, picture) = run_with_picture(Battery::of(TESTS), test, submission, &config);
     assert_eq!(run.violation.map(|it| it.breach), Some(Breach::VOTERS_UNKNOWN), "{}", run.text);
@@ -111,7 +112,8 @@ fn servers_that_do_not_exist_get_a_failure_and_a_picture() {
 #[test]
 fn the_picture_shows_who_votes_at_each_moment() {
     let test = tests().find(|test| test.name == "5C::grow_and_shrink").expect("a test");
-    let (test, config) = (Test { is_control: true, ..*test }, RunConfig::virtual_time(1));
+    let test = Test { is_control: true, ..*test };
+    let config = RunConfig::virtual_time(1);
     let submission = Submission::of::<extended_raft::Raft>();
     let (_, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
     let of = |lane| picture.events.iter().filter(move |it| it.lane == lane).map(|it| &it.now);

@@ -8,7 +8,9 @@ use labrt_host::RunConfig;
 /// The term of each server, and the end of its line in the text of a failure, from the picture.
 fn servers(picture: &Picture) -> Vec<(u64, String)> {
     let state = |lane: usize| {
-        let (mut standing, mut term, mut applied) = ("", 0, 0);
+        let mut standing = "";
+        let mut term = 0;
+        let mut applied = 0;
         for now in picture.events.iter().filter(|it| it.lane == lane).map(|it| &it.now) {
             standing = match now.standing {
                 Some(Standing::Connected) => "",

@@ -41,7 +41,8 @@ enum Form {
 
 /// The rules of a page, by their IDs. A rule and its advice end at the next empty line.
 fn forms(page: &str) -> BTreeMap<&str, Form> {
-    let (mut found, mut is_below_rule) = (BTreeMap::new(), false);
+    let mut found = BTreeMap::new();
+    let mut is_below_rule = false;
     for line in page.lines() {
         is_below_rule &= !line.is_empty();
         let Some((before, rest)) = line.split_once("<a id=\"") else { continue };

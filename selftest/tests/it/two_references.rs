@@ -54,7 +54,8 @@ fn the_references_differ_only_in_the_changes_of_lab_5() {
 
 #[test]
 fn a_fix_changes_the_difference_unless_it_reaches_both_copies() {
-    let (plain, extended) = (sources("../raft"), sources("extended/raft"));
+    let plain = sources("../raft");
+    let extended = sources("extended/raft");
     for (name, old) in &plain {
         let of = |old: &str, new: &str| {
             let [old, new] =

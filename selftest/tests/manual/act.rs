@@ -77,7 +77,8 @@ impl Act {
     pub(crate) fn script(&self, page: &str, beginning: &str) -> Quote {
         let found = self.items(page, beginning);
         assert_eq!(found.len(), 1, "{page} must have one `{beginning}`");
-        let (block, commands) = (found[0].0, found[0].0.items());
+        let block = found[0].0;
+        let commands = found[0].0.items();
         self.played.borrow_mut().extend(commands.iter().map(|it| (block.place(), it.clone())));
         Quote(commands.join("\n"))
     }

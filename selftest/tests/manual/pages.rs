@@ -64,7 +64,8 @@ pub(crate) fn blocks() -> Vec<Block> {
 }
 
 fn parse(page: &str, text: &str) -> Vec<Block> {
-    let (mut blocks, mut above) = (Vec::new(), "");
+    let mut blocks = Vec::new();
+    let mut above = "";
     let mut lines = (1..).zip(text.lines());
     while let Some((number, line)) = lines.next() {
         if let Some(language) = line.trim_start().strip_prefix("```") {

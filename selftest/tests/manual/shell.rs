@@ -43,7 +43,8 @@ impl Shell {
     }
 
     pub(crate) fn run(&self, script: impl AsRef<str>) -> Output {
-        let (script, began) = (script.as_ref(), Instant::now());
+        let script = script.as_ref();
+        let began = Instant::now();
         let output = self.command(script).output().expect("bash runs");
         println!("{:6.1} s  {script}", began.elapsed().as_secs_f64());
         Output {

@@ -55,7 +55,8 @@ pub(super) struct CheckClient {
 
 impl CheckClient {
     pub(super) fn new(number: usize, record: &Arc<ClientHistory>, ports: &[u16]) -> Self {
-        let (record, ports) = (Arc::clone(record), ports.to_vec());
+        let record = Arc::clone(record);
+        let ports = ports.to_vec();
         Self { number, record, ports, connections: BTreeMap::new() }
     }
 
@@ -71,7 +72,8 @@ impl CheckClient {
     /// No put hides an append to a key `appends-N`, so its last value shows each lost write.
     fn draw(&self, count: u64) -> KvInput {
         let pair = self.record.history.lock().operations().len() / OPERATIONS_PER_KEY_PAIR;
-        let (appends, mixed) = (format!("appends-{pair}"), format!("mixed-{pair}"));
+        let appends = format!("appends-{pair}");
+        let mixed = format!("mixed-{pair}");
         let value = format!("({}.{count})", self.number);
         match rand::random_range(0..10) {
             0..5 => KvInput::append(appends, value),

@@ -36,7 +36,8 @@ pub(crate) async fn run(cluster: Arc<Cluster>, args: &ClusterArgs) -> Result<(),
     }
 
     let history = record.history.lock();
-    let (answer_count, operations) = (record.answer_count(), history.operations());
+    let answer_count = record.answer_count();
+    let operations = history.operations();
     say(format_args!(
         "total   kills: {}, cuts: {}, operations with an answer: {answer_count}, without: {}",
         faults.kill_count,

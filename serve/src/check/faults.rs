@@ -117,7 +117,8 @@ impl<'a> Faults<'a> {
 
     /// The times are those of the history, so the evidence of a failure can be compared with them.
     fn note(&self, fault: &str) {
-        let (seconds, answer_count) = (self.record.now().as_secs_f64(), self.record.answer_count());
+        let seconds = self.record.now().as_secs_f64();
+        let answer_count = self.record.answer_count();
         say(format_args!("{seconds:>7.3} s  {fault}, after {answer_count} answers"));
     }
 

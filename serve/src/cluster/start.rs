@@ -85,7 +85,8 @@ fn abort_at_signal(work: &AbortHandle) -> io::Result<()> {
 
     let hangup = (!is_hangup_ignored()).then(SignalKind::hangup);
     for kind in [SignalKind::interrupt(), SignalKind::terminate()].into_iter().chain(hangup) {
-        let (mut signal, work) = (signal(kind)?, work.clone());
+        let mut signal = signal(kind)?;
+        let work = work.clone();
         tokio::spawn(async move {
             signal.recv().await;
             work.abort();
@@ -103,7 +104,8 @@ fn is_hangup_ignored() -> bool {
 
 #[cfg(windows)]
 fn abort_at_signal(work: &AbortHandle) -> io::Result<()> {
-    let (mut signal, work) = (tokio::signal::windows::ctrl_c()?, work.clone());
+    let mut signal = tokio::signal::windows::ctrl_c()?;
+    let work = work.clone();
     tokio::spawn(async move {
         signal.recv().await;
         work.abort();

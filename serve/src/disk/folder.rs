@@ -51,8 +51,8 @@ impl Folder {
         // Without its data it is another folder, whatever else is left in it.
         let members = if is_empty { None } else { MembersFile::new(path).read(owner)? };
         let new_members = || Members::new(owner.me as usize, owner.server_count as usize);
-        let (contents, members) =
-            (contents.unwrap_or_default(), members.unwrap_or_else(new_members));
+        let contents = contents.unwrap_or_default();
+        let members = members.unwrap_or_else(new_members);
         Ok(Self { path: path.to_owned(), owner, contents, is_empty, members, _lock: lock })
     }
 }

@@ -156,7 +156,9 @@ pub(super) fn read(file: &[u8]) -> Result<(Owner, Contents), Flaw> {
     let blocks = file.chunks_exact(BLOCK_BYTES).enumerate().skip(1);
     let blocks: Vec<_> = blocks.map(|(place, it)| open(it, place)).collect::<Result<_, _>>()?;
 
-    let (mut contents, mut rest, mut number) = (Contents::default(), &blocks[..], 1);
+    let mut contents = Contents::default();
+    let mut rest = &blocks[..];
+    let mut number = 1;
     loop {
         let of_save = rest.iter().map_while(|block| block.filter(|block| block.save == number));
         let payloads: Vec<&[u8]> = of_save.map(|block| block.payload).collect();

@@ -36,7 +36,8 @@ impl Guard {
 
     pub(super) fn check(&self, headers: &HeaderMap) -> Result<(), Refusal> {
         let text = |name| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-        let (host, origin) = (text(header::HOST), text(header::ORIGIN));
+        let host = text(header::HOST);
+        let origin = text(header::ORIGIN);
         if origin.is_some_and(|origin| host.is_none() || origin.strip_prefix("http://") != host) {
             let why = "requests from other web sites are refused";
             return Err(Refusal::new(StatusCode::FORBIDDEN, why));

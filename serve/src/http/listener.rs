@@ -46,9 +46,11 @@ where
     loop {
         let stream = accept(&listener).await;
         if let Ok(permit) = Arc::clone(&connections).try_acquire_owned() {
-            let (guard, handle) = (Arc::clone(&guard), handle.clone());
+            let guard = Arc::clone(&guard);
+            let handle = handle.clone();
             let service = service_fn(move |request: Request| {
-                let (method, headers) = (request.method(), request.headers());
+                let method = request.method();
+                let headers = request.headers();
                 let checked =
                     guard.check(headers).and_then(|()| unsupported::check(method, headers));
                 let handled = checked.map(|()| handle(request));

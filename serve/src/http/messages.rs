@@ -75,7 +75,8 @@ pub(crate) async fn read_text(headers: &HeaderMap, mut body: Incoming) -> Result
     if (bytes_max as u64) < body.size_hint().lower() {
         return Err(too_long());
     }
-    let (mut bytes, mut byte_count) = (Vec::new(), 0);
+    let mut bytes = Vec::new();
+    let mut byte_count = 0;
     // A long body is read to its end too. Otherwise its sender may get a reset, and not the refusal.
     let read = async {
         while let Some(frame) = body.frame().await {

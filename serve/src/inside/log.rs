@@ -112,9 +112,11 @@ impl Log {
 
     /// The server starts again, with a snapshot of this size.
     pub(super) fn restarts(&mut self, snapshot_bytes: usize) {
-        (self.commit_index, self.candidate_term) = (None, None);
+        self.commit_index = None;
+        self.candidate_term = None;
         if self.snapshot.map_or(0, |snapshot| snapshot.bytes) != snapshot_bytes {
-            (self.sent_index, self.told_index) = (None, None);
+            self.sent_index = None;
+            self.told_index = None;
             self.saves_snapshot(snapshot_bytes);
         }
     }

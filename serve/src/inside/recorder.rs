@@ -76,7 +76,8 @@ impl Recorder {
     }
 
     pub(crate) fn inside(&self) -> Inside {
-        let (log, operations) = (self.log.lock().clone(), self.operations.lock().views());
+        let log = self.log.lock().clone();
+        let operations = self.operations.lock().views();
         Inside { log, operations, variables: self.variables.lock().clone() }
     }
 }

@@ -37,7 +37,8 @@ pub(super) fn read(mut stream: impl Read, bytes_max: usize) -> Result<Vec<u8>, F
         let mut bytes = [0; 4];
         stream.read_exact(&mut bytes).map(|()| u32::from_le_bytes(bytes))
     };
-    let (bytes, checksum) = (number()? as usize, number()?);
+    let bytes = number()? as usize;
+    let checksum = number()?;
     if bytes_max < bytes {
         return Err(FrameError::TooLarge { bytes, bytes_max });
     }

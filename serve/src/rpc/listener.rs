@@ -59,7 +59,8 @@ pub(crate) fn answer_calls<H: Handler>(
             refuse(&mut connection, from, &Refusal::TooManyConnections);
             continue;
         };
-        let (handler, network) = (current(), Arc::clone(network));
+        let handler = current();
+        let network = Arc::clone(network);
         Arc::clone(&handler).spawn(move || {
             match answer_connection(&mut connection, &*handler, &network) {
                 Ok(()) | Err(Refusal::Frame(FrameError::Io(_))) => {}
@@ -118,8 +119,10 @@ fn answer_opening(connection: &mut Connection, network: &Network) -> Result<Opti
 }
 
 fn admit(greeting: &Greeting, network: &Network) -> Result<(), Refusal> {
-    let (to, their_count) = (greeting.to, greeting.members.server_count());
-    let (me, our_count) = (network.me, network.membership.addresses.len());
+    let to = greeting.to;
+    let their_count = greeting.members.server_count();
+    let me = network.me;
+    let our_count = network.membership.addresses.len();
     if (to, their_count) != (me, our_count) {
         return Err(Refusal::OtherServer { to, their_count, me, our_count });
     }

@@ -57,7 +57,8 @@ impl Membership {
     /// Admits server `caller`, which knows `theirs`. An unknown folder must be the one that answers
     /// at this server's own address for `caller`.
     pub(super) fn admit(&self, caller: u8, theirs: &Members) -> Result<(), Stranger> {
-        let (me, ours) = (self.me, self.members());
+        let me = self.me;
+        let ours = self.members();
         if ours.are_strangers_to(theirs) {
             return Err(Stranger::OtherFolders { caller, me });
         }

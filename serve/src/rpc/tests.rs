@@ -97,7 +97,8 @@ pub(super) fn network(me: u8, addresses: &[Address]) -> Arc<Network> {
 
 /// Answers calls with the service `Echo`, on a thread.
 pub(super) fn serve_echo(listener: TcpListener, network: Arc<Network>) -> Arc<Network> {
-    let (services, its) = (Arc::new(vec![Arc::new(()).into_service()]), Arc::clone(&network));
+    let services = Arc::new(vec![Arc::new(()).into_service()]);
+    let its = Arc::clone(&network);
     std::thread::spawn(move || answer_calls(&listener, &its, || Arc::clone(&services)));
     network
 }

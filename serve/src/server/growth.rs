@@ -55,7 +55,8 @@ pub(super) fn follow(server: &Server, mut growing_limit: Option<usize>) {
 }
 
 fn too_much_data() -> String {
-    let (advised, limit) = (DATA_BYTES_ADVISED >> 20, FRAME_BYTES_MAX >> 20);
+    let advised = DATA_BYTES_ADVISED >> 20;
+    let limit = FRAME_BYTES_MAX >> 20;
     format!(
         "the snapshot or the log has passed {} MiB. Writes become slower as it grows, and the \
          largest tested size is {advised} MiB. Above {limit} MiB, no follower can get the snapshot",

@@ -65,8 +65,10 @@ impl Incarnation {
         persister: Persister,
         snapshot_above: Option<usize>,
     ) -> Arc<Self> {
-        let (me, ends) = (usize::from(surroundings.me), surroundings.ends());
-        let (machine, persister) = (Machine::new(format!("server {me}")), Arc::new(persister));
+        let me = usize::from(surroundings.me);
+        let ends = surroundings.ends();
+        let machine = Machine::new(format!("server {me}"));
+        let persister = Arc::new(persister);
         let its_persister = Arc::clone(&persister);
         let code = machine.call("make", move || {
             let server = KvServer::make(ends, me, its_persister, snapshot_above);

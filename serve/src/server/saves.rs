@@ -165,7 +165,8 @@ mod tests {
         let saves = Arc::new(Saves::new(storage));
         let mut state = vec![0; 30_000];
         let persister = with_prefix_observer(Persister::with(&state, b""), saves.clone());
-        let (mut on_disk, mut rng) = (state.clone(), ChaCha8Rng::seed_from_u64(1));
+        let mut on_disk = state.clone();
+        let mut rng = ChaCha8Rng::seed_from_u64(1);
         for round in 1..=250 {
             let mut first_change = state.len();
             for _ in 0..rng.random_range(1..4) {

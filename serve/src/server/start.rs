@@ -76,7 +76,8 @@ fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
         say("note    the folder is empty, so this server starts without data");
     }
 
-    let (state, snapshot) = (folder.contents.raft_state.len(), folder.contents.snapshot.len());
+    let state = folder.contents.raft_state.len();
+    let snapshot = folder.contents.snapshot.len();
     log::info!("starts with {state} bytes of Raft state, and {snapshot} bytes of snapshot");
     let persister = Persister::with(&folder.contents.raft_state, &folder.contents.snapshot);
     let saves = Arc::new(Saves::new(Disk::new(folder)?));
@@ -115,8 +116,8 @@ fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
     let server = Arc::new(Server::start(&surroundings, persister, snapshot_above));
 
     announce(args, &for_peers, &for_clients).map_err(Error::system("read a socket's address"))?;
-    let (followed, growing_limit) =
-        (Arc::clone(&server), snapshot_above.filter(|_| args.service.snapshot_above.is_none()));
+    let followed = Arc::clone(&server);
+    let growing_limit = snapshot_above.filter(|_| args.service.snapshot_above.is_none());
     labrt::thread::spawn(move || growth::follow(&followed, growing_limit));
     let handler = Arc::clone(&server);
     labrt::thread::spawn(move || rpc::answer_calls(&for_peers, &network, || handler.current()));
@@ -136,7 +137,8 @@ fn recorder(last_log: &str, persister: &Persister) -> Arc<Recorder> {
 }
 
 fn announce(args: &ServeArgs, peers: &TcpListener, clients: &TcpListener) -> std::io::Result<()> {
-    let (peers, clients) = (peers.local_addr()?, clients.local_addr()?);
+    let peers = peers.local_addr()?;
+    let clients = clients.local_addr()?;
     say(format_args!(
         "server  {} of {}, data in {}",
         args.me,

@@ -81,7 +81,8 @@ fn the_error_for_a_taken_port_names_its_cluster_and_a_free_port() {
         command.args(["cluster", "1", "--http", address]).env("TMPDIR", temporary.path());
         command
     };
-    let (page, process) = (cluster.port, cluster.child.id());
+    let page = cluster.port;
+    let process = cluster.child.id();
     let name = format!("the cluster at http://127.0.0.1:{page}/ (process {process})");
     let other = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
     let cases = [

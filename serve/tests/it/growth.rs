@@ -19,7 +19,8 @@ fn growing_data_is_written_only_a_few_times_and_gets_a_warning() {
     let before = written_bytes();
     put(80..176);
     // With a limit that stays at 64 KiB, each of these writes is followed by a whole snapshot.
-    let (added, written) = (96 * value.len() as u64, written_bytes() - before);
+    let added = 96 * value.len() as u64;
+    let written = written_bytes() - before;
     assert!(written < 40 * added, "{written} bytes were written for {added} new ones");
     assert!(!status(&server)["warnings"].to_string().contains("12 MiB"), "11 MiB get no alert");
 

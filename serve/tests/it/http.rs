@@ -27,7 +27,8 @@ fn put_replaces_post_appends_and_get_reads() {
 fn each_limit_is_reached_and_each_refusal_has_its_reason() {
     let single = Single::new();
     let server = single.start();
-    let (key, value) = ("k".repeat(1024), "v".repeat(65536));
+    let key = "k".repeat(1024);
+    let value = "v".repeat(65536);
     let put = format!("PUT /kv/{key}");
     assert_eq!(server.ask(&put, &value).0, 204);
 

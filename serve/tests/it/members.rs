@@ -39,7 +39,9 @@ fn peers() -> String {
 
 #[test]
 fn one_address_of_another_cluster_mixes_no_data_and_both_say_so() {
-    let (ours, theirs, their_peers) = (Folders::new(), Folders::new(), peers());
+    let ours = Folders::new();
+    let theirs = Folders::new();
+    let their_peers = peers();
     let their_servers = [0, 1, 2].map(|me| theirs.start(me, &their_peers));
     let foreign = their_peers.rsplit(',').next().expect("a port");
     let our_peers = format!("{},{},{foreign}", free_port(), free_port());
@@ -56,7 +58,9 @@ fn one_address_of_another_cluster_mixes_no_data_and_both_say_so() {
 
 #[test]
 fn a_folder_of_another_cluster_with_the_same_addresses_is_refused() {
-    let (ours, theirs, peers) = (Folders::new(), Folders::new(), peers());
+    let ours = Folders::new();
+    let theirs = Folders::new();
+    let peers = peers();
     let their_servers = [1, 2].map(|me| theirs.start(me, &peers));
     assert_eq!(their_servers[0].ask("PUT /kv/k", "theirs").0, 204);
     drop(their_servers);
@@ -71,7 +75,8 @@ fn a_folder_of_another_cluster_with_the_same_addresses_is_refused() {
 
 #[test]
 fn only_a_server_that_has_lost_its_data_gets_the_loud_warning() {
-    let (folders, peers) = (Folders::new(), peers());
+    let folders = Folders::new();
+    let peers = peers();
     // One cluster may spell its addresses in several ways.
     let spelled = format!("localhost:{peers}");
     let first = folders.start(0, &peers);
@@ -100,7 +105,8 @@ fn only_a_server_that_has_lost_its_data_gets_the_loud_warning() {
 
 #[test]
 fn a_server_that_listens_at_another_address_is_told_of_the_flag() {
-    let (folders, own_port) = (Folders::new(), free_port());
+    let folders = Folders::new();
+    let own_port = free_port();
     let peers = format!("{},{own_port}", free_port());
     let first = folders.start(0, &peers);
     let listening_at = |port: u16| {

@@ -36,7 +36,8 @@ impl Link {
         thread::spawn(move || {
             for near in listener.incoming().flatten() {
                 let Ok(far) = TcpStream::connect(("127.0.0.1", far_port)) else { continue };
-                let (queue, queued_bytes) = (queue.clone(), Arc::clone(&queued_bytes));
+                let queue = queue.clone();
+                let queued_bytes = Arc::clone(&queued_bytes);
                 join(near, far, move |far, bytes| {
                     queued_bytes.fetch_add(bytes.len(), Relaxed);
                     let _ = queue.send((far, bytes));
@@ -54,8 +55,10 @@ fn join(
     enqueue: impl Fn(Arc<TcpStream>, Vec<u8>) + Send + 'static,
 ) {
     [&near, &far].into_iter().for_each(|stream| stream.set_nodelay(true).expect("an option"));
-    let (near, far) = (Arc::new(near), Arc::new(far));
-    let (back_from, back_to) = (Arc::clone(&far), Arc::clone(&near));
+    let near = Arc::new(near);
+    let far = Arc::new(far);
+    let back_from = Arc::clone(&far);
+    let back_to = Arc::clone(&near);
     thread::spawn(move || {
         let _ = std::io::copy(&mut &*back_from, &mut &*back_to);
         back_to.shutdown(Shutdown::Both)
@@ -81,7 +84,8 @@ fn a_large_snapshot_arrives_and_few_copies_are_sent() {
         command
     };
     let [first, second] = [0, 1].map(|me| Running::start(&mut command(me)));
-    let (value, value_count) = ("v".repeat(60_000), 50);
+    let value = "v".repeat(60_000);
+    let value_count = 50;
     for key in 0..value_count {
         assert_eq!(first.ask(&format!("PUT /kv/{key}"), &value).0, 204);
     }

@@ -43,8 +43,10 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
     let leader = Tenure::settle(cluster, limit).leader;
     let mut others = cluster.all_but(leader);
     others.shuffle(random);
-    let (target, mut side) = (others[0], vec![leader]);
-    let (mut late, mut old_replies) = (None, None);
+    let target = others[0];
+    let mut side = vec![leader];
+    let mut late = None;
+    let mut old_replies = None;
     match way {
         Way::LateReplies => delay_replies(cluster, leader, &others),
         Way::LoyalMinority => {
@@ -108,14 +110,16 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
 /// The delay grows slowly, so `leader` never misses its majority for long.
 fn delay_replies(cluster: &Cluster, leader: usize, peers: &[usize]) {
     const STEPS: u32 = 30;
-    let (who, most) = (servers(peers), seconds(REPLY_DELAY_MAX));
+    let who = servers(peers);
+    let most = seconds(REPLY_DELAY_MAX);
     cluster.describe_phase(&format!(
         "the replies of {who} to leader {leader} take longer and longer, up to {most}"
     ));
     for step in 1..=STEPS {
         let time = REPLY_DELAY_MAX * step / STEPS;
         for peer in peers {
-            let (peer, leader) = (cluster.name(*peer), cluster.name(leader));
+            let peer = cluster.name(*peer);
+            let leader = cluster.name(leader);
             cluster.network().set_reply_delay(peer, leader, Delay::uniform(time, time));
         }
         cluster.sleep_ms(100);

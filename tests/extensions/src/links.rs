@@ -18,7 +18,8 @@ impl Cuts {
     /// Cuts the links for which `is_cut` is true, and heals all others.
     pub(crate) fn make(cluster: &Cluster, mut is_cut: impl FnMut(usize, usize) -> bool) -> Self {
         cluster.network().mend_all();
-        let (mut cuts, mut words) = (Vec::new(), Vec::new());
+        let mut cuts = Vec::new();
+        let mut words = Vec::new();
         for from in cluster.all() {
             let mut peers = cluster.all_but(from);
             peers.retain(|to| is_cut(from, *to));

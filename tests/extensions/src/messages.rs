@@ -36,7 +36,8 @@ pub(crate) fn hold_next(
 ) -> Late {
     let until = now() + Duration::from_millis(window_ms);
     let hold = cluster.hold(move |it| now() < until && is_late(it));
-    let (cluster, (keep, released)) = (cluster.clone(), bounded(0));
+    let cluster = cluster.clone();
+    let (keep, released) = bounded(0);
     thread::spawn(move || {
         // The wait also ends when `keep` is dropped.
         if released.recv_timeout(HOLD_MAX).is_ok() {

@@ -17,7 +17,8 @@ pub(crate) fn check_majority_commits(cluster: &Cluster, limit: Duration) {
         committed.command.as_ref() == Some(command)
             && cluster.quorum().is_reached_by(committed.servers.len())
     };
-    let (end, mut accepted) = (now() + limit, Vec::new());
+    let end = now() + limit;
+    let mut accepted = Vec::new();
     while now() < end {
         for server in cluster.all() {
             let command = cluster.random_command();

@@ -33,12 +33,15 @@ impl Readers {
         rounds_max: usize,
     ) -> Self {
         let open = Arc::new(Mutex::new(BTreeMap::new()));
-        let (cluster, calls, mut number) = (cluster.clone(), open.clone(), 0);
+        let cluster = cluster.clone();
+        let calls = open.clone();
+        let mut number = 0;
         let rounds = Repeating::start(rounds_max, move || {
             for &server in servers.iter().filter(|server| cluster.is_serving(**server)) {
                 number += 1;
                 calls.lock().insert(number, (server, now()));
-                let (cluster, calls) = (cluster.clone(), calls.clone());
+                let cluster = cluster.clone();
+                let calls = calls.clone();
                 thread::spawn(move || {
                     cluster.confirm_read(server);
                     calls.lock().remove(&number);

@@ -42,7 +42,8 @@ pub(crate) fn check_hand_overs(
         Load::Stream => "leaders hand over while commands come",
         Load::TargetBehind => "leaders hand over to servers that have missed some entries",
     });
-    let (mut call_count, mut miss_count) = (0, 0);
+    let mut call_count = 0;
+    let mut miss_count = 0;
     while call_count - miss_count < count {
         let tenure = Tenure::settle(cluster, limit);
         let mut peers = cluster.all_but(tenure.leader);

@@ -38,7 +38,9 @@ pub(crate) fn many_lockers_lost_messages(lab: &Lab) {
 fn take_turns(locks: &Locks, names: &[&'static str]) {
     let stop = Flag::default();
     let locker = |name: &&'static str| {
-        let (locks, name, stop) = (locks.clone(), *name, stop.clone());
+        let locks = locks.clone();
+        let name = *name;
+        let stop = stop.clone();
         thread::spawn(move || {
             let mut lock = locks.lock(name);
             loop {

@@ -18,13 +18,16 @@ pub(crate) fn clerks(lab: &Lab) {
     let random = &mut generator(lab);
     let count = random.random_range(1..=5);
     let keys = &["a", "b", ""][..pick(random, &[1, 1, 2, 3])];
-    let (clients, key_count) =
-        (counted(count, "client", "clients"), counted(keys.len(), "key", "keys"));
+    let clients = counted(count, "client", "clients");
+    let key_count = counted(keys.len(), "key", "keys");
     lab.describe_setup(format!("this run has {clients} and {key_count}"));
 
-    let (server, stop) = (lab.kvsrv(Net::Reliable), Flag::default());
+    let server = lab.kvsrv(Net::Reliable);
+    let stop = Flag::default();
     let start = |me| {
-        let (client, stop, random) = (server.client(), stop.clone(), generator(lab));
+        let client = server.client();
+        let stop = stop.clone();
+        let random = generator(lab);
         thread::spawn(move || read_and_write(client, me, keys, &stop, random))
     };
     let working = (0..count).map(start).collect();
@@ -46,7 +49,8 @@ fn read_and_write(
     /// No key reaches this version, so a late copy of such a put cannot take effect.
     const FAR_AHEAD: u64 = 1_000_000;
     let random = &mut random;
-    let (pause_ms, shares_values) = (pick(random, &PAUSES_MS), random.random_bool(0.5));
+    let pause_ms = pick(random, &PAUSES_MS);
+    let shares_values = random.random_bool(0.5);
     for round in (0..).take_while(|_| !stop.is_set()) {
         let key = pick(random, keys);
         let read = client.version(key);
@@ -68,7 +72,8 @@ pub(crate) fn locks(lab: &Lab) {
     let random = &mut generator(lab);
     let count = random.random_range(1..=5);
     let names = &["a", "b"][..pick(random, &[1, 1, 2])];
-    let (locks, stop) = (lab.locks(Net::Reliable), Flag::default());
+    let locks = lab.locks(Net::Reliable);
+    let stop = Flag::default();
     lab.describe_setup(format!(
         "this run has {} and {}; the store is a fake, so your server and clerk do not run",
         counted(count, "client", "clients"),
@@ -76,8 +81,9 @@ pub(crate) fn locks(lab: &Lab) {
     ));
 
     let start = |me: usize| {
-        let (lock, stop, random) =
-            (locks.lock(names[me % names.len()]), stop.clone(), generator(lab));
+        let lock = locks.lock(names[me % names.len()]);
+        let stop = stop.clone();
+        let random = generator(lab);
         thread::spawn(move || acquire_and_release(lock, &stop, random))
     };
     let working = (0..count).map(start).collect();
@@ -92,7 +98,8 @@ pub(crate) fn locks(lab: &Lab) {
 
 fn acquire_and_release(mut lock: LockClient, stop: &Flag, mut random: Random) {
     let random = &mut random;
-    let (hold_ms, pause_ms) = (pick(random, &PAUSES_MS), pick(random, &PAUSES_MS));
+    let hold_ms = pick(random, &PAUSES_MS);
+    let pause_ms = pick(random, &PAUSES_MS);
     while !stop.is_set() {
         lock.acquire();
         thread::sleep(millis_up_to(random, hold_ms));

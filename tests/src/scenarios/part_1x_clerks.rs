@@ -79,7 +79,8 @@ pub(crate) fn lost_request(lab: &Lab) {
 /// holds if another client writes before the clerk tries again.
 pub(crate) fn lost_reply(lab: &Lab) {
     let server = lab.kvsrv(Net::Reliable);
-    let (mut client, mut rival) = (server.client(), server.client());
+    let mut client = server.client();
+    let mut rival = server.client();
     for (version, value) in [(0, "created"), (1, "changed")] {
         let reply = server.hold_next_with(&client, Direction::Reply, value);
         let pending = client.begin("a put", move |it| it.check_write("k", value, version));
@@ -101,7 +102,8 @@ pub(crate) fn lost_reply(lab: &Lab) {
 /// Goal: a clerk does not take another client's put for its own, even if both have the same value.
 pub(crate) fn same_value(lab: &Lab) {
     let server = lab.kvsrv(Net::Reliable);
-    let (client, mut rival) = (server.client(), server.client());
+    let client = server.client();
+    let mut rival = server.client();
     rival.check_write("k", "first", 0);
 
     lab.suspect("V5");

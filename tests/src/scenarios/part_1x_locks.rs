@@ -21,7 +21,8 @@ pub(crate) fn lost_acquire(lab: &Lab) {
 /// Another client acquires the lock while the put of the first one travels. Then that put meets its
 /// `fate`.
 fn lose_race(locks: &Locks, fate: fn(HeldMessage)) {
-    let (mut slow, mut fast) = (locks.lock("a"), locks.lock("a"));
+    let mut slow = locks.lock("a");
+    let mut fast = locks.lock("a");
     for _ in 0..2 {
         let request = locks.hold_next_put(&slow, Direction::Request);
         let waiting = slow.begin_acquire();
@@ -52,7 +53,9 @@ pub(crate) fn unconfirmed_acquire(lab: &Lab) {
 /// Goal: a release that ends as `Maybe` neither waits for the next holder, nor frees its lock.
 pub(crate) fn unconfirmed_release(lab: &Lab) {
     let locks = lab.locks(Net::Reliable);
-    let (mut first, second, third) = (locks.lock("a"), locks.lock("a"), locks.lock("a"));
+    let mut first = locks.lock("a");
+    let second = locks.lock("a");
+    let third = locks.lock("a");
     first.acquire();
 
     lab.suspect("D3");
@@ -82,9 +85,11 @@ pub(crate) fn slow_holder(lab: &Lab) {
 
     lab.suspect("D4");
     let waiting = locks.lock("a").begin_acquire();
-    let (before, began) = (locks.network().total_count(), now());
+    let before = locks.network().total_count();
+    let began = now();
     locks.sleep_ms(TIMEOUT_MS);
-    let (count, time) = (locks.network().total_count() - before, now() - began);
+    let count = locks.network().total_count() - before;
+    let time = now() - began;
     let most = REQUESTS_A_SECOND * time.as_millis() as u64 / 1000;
     let what = format!("requests of a waiting client in {}", seconds(time));
     locks.check(check_at_most(most, count, Breach::POLLS_TOO_OFTEN, &what));

@@ -49,8 +49,8 @@ pub(crate) fn count(lab: &Lab) {
     });
 
     cluster.sleep_ms(1000);
-    let (count, what) =
-        (rpc_count(&cluster) - after_agreement, "RPCs in a second without commands");
+    let count = rpc_count(&cluster) - after_agreement;
+    let what = "RPCs in a second without commands";
     cluster.check(check_at_most(3 * 20, count, Breach::TOO_MANY_IDLE_RPCS, what));
 }
 

@@ -85,9 +85,11 @@ fn churn(cluster: &Cluster) {
 /// A client that gives commands to all servers until `stop` is set. Returns the commands that were
 /// applied at the index that `start` returned.
 fn spawn_client(cluster: &Cluster, me: u64, stop: &Flag) -> JoinHandle<Vec<Command>> {
-    let (cluster, stop) = (cluster.clone(), stop.clone());
+    let cluster = cluster.clone();
+    let stop = stop.clone();
     thread::spawn(move || {
-        let (mut committed, mut due) = (Vec::new(), now());
+        let mut committed = Vec::new();
+        let mut due = now();
         while !stop.is_set() {
             let command = cluster.random_command();
             let accepted: Vec<_> =

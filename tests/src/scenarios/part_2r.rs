@@ -96,7 +96,8 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
             heal_and_agree(&cluster, &mut nemesis, snapshots);
         }
         // The clients have the same seed, so they call `start` at the same moments.
-        let (stop, seed) = (Flag::default(), random.random());
+        let stop = Flag::default();
+        let seed = random.random();
         for client in 0..client_count {
             spawn_client(&cluster, format!("{round}.{client}"), pause_ms, seed, &stop);
         }
@@ -126,7 +127,8 @@ fn heal_and_agree(cluster: &Cluster, nemesis: &mut Nemesis<Rafts>, snapshots: Op
 
 /// As many servers as possible crash for good.
 fn agree_without_minority(cluster: &Cluster, random: &mut Random) {
-    let (first, majority) = (random.random_range(cluster.all()), cluster.quorum().size());
+    let first = random.random_range(cluster.all());
+    let majority = cluster.quorum().size();
     let down: Vec<_> = (majority..cluster.len()).map(|steps| cluster.after(first, steps)).collect();
     if cluster.begin_step().is_none() {
         let which = lab_harness::rules::servers(&down);
@@ -154,7 +156,9 @@ fn work(cluster: &Cluster, server: usize, random: &mut Random) {
 
 /// Gives bursts of commands to all servers, with silence in between, until `stop` is set.
 fn spawn_client(cluster: &Cluster, name: String, pause_ms: u64, seed: u64, stop: &Flag) {
-    let (cluster, stop, mut random) = (cluster.clone(), stop.clone(), Random::seed_from_u64(seed));
+    let cluster = cluster.clone();
+    let stop = stop.clone();
+    let mut random = Random::seed_from_u64(seed);
     thread::spawn(move || {
         for number in 0.. {
             thread::sleep(

@@ -26,7 +26,8 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
     }
     let [one, other] = script.peers();
     script.network().set_crashed_traffic_arrives(true);
-    let (mut vote_count, mut learns_terms) = (0, true);
+    let mut vote_count = 0;
+    let mut learns_terms = true;
     for (round, steps) in (1..).zip((1..=steps_tried()).rev()).take_while(|_| now() < TIME_MAX) {
         let term = 1000 * round;
         let known = if round % 2 == 0 { term } else { term - 100 };
@@ -197,7 +198,8 @@ fn restart_candidates_of_a_minority(cluster: &Cluster) {
 /// sends a vote request with a higher term.
 fn crash_at_vote_request(script: &ScriptedPeers) -> Arc<Mutex<Option<(u64, Machine)>>> {
     let doomed = Arc::new(Mutex::new(None::<(u64, Machine)>));
-    let (armed, subject) = (doomed.clone(), script.subject);
+    let armed = doomed.clone();
+    let subject = script.subject;
     script.watch(move |message| {
         if message.is_of(Direction::Request, Kind::RequestVote, subject)
             && let Some((_, machine)) = armed

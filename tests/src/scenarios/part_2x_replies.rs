@@ -61,7 +61,8 @@ pub(crate) fn last_vote(lab: &Lab) {
             (Field::LastLogTerm, 1),
         ];
         let request = Zeros::default().rewrite(message.request_value().bytes(), &numbers, None);
-        let (network, method) = (cluster.network().clone(), message.method());
+        let network = cluster.network().clone();
+        let method = message.method();
         let asks = thread::spawn(move || network.call("outsider", method, request));
         for vote in &held {
             votes.release(vote.call());

@@ -27,7 +27,9 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
     let played = Arc::new(AtomicU64::new(u64::MAX));
     let over = Flag::default();
     let ask = |_| {
-        let (script, played, over) = (script.clone(), played.clone(), over.clone());
+        let script = script.clone();
+        let played = played.clone();
+        let over = over.clone();
         thread::spawn(move || ask_while_standing(&script, other, &played, &over))
     };
     let asking: Vec<_> = (0..ASKING).map(ask).collect();
@@ -102,7 +104,8 @@ fn append_at_once(script: &Arc<ScriptedPeers>, term: u64) -> PlayResult {
     let base = script.base();
     let entries: Vec<_> = (0..6).map(|_| script.entry(term)).collect();
     let sent = LENGTHS.map(|length| {
-        let (script, entries) = (script.clone(), entries[..length].to_vec());
+        let script = script.clone();
+        let entries = entries[..length].to_vec();
         thread::spawn(move || script.must_match(term, base, &entries, base.index))
     });
     join_all(sent.into()).into_iter().collect::<PlayResult>()?;

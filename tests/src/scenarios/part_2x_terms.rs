@@ -110,7 +110,8 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     }
     // The subject is in a lower term, and gets a request of the leader of `term`.
     script.play(|term| {
-        let (leader, base) = (script.peer(1), script.base());
+        let leader = script.peer(1);
+        let base = script.base();
         let answer = script.ask_append(term, leader, base, &[], base.index).ok_or(Overtaken)?;
         if answer.term < term {
             script.fail(

@@ -31,7 +31,8 @@ pub(crate) fn random_timeouts(lab: &Lab) {
         return part_2a::many_elections(lab);
     }
     script.play(|term| {
-        let (begin, mut voted_in) = (Instant::now(), term);
+        let begin = Instant::now();
+        let mut voted_in = term;
         while begin.elapsed() < *longest * 3 {
             script.must_grant(voted_in, script.peer(1), EntryId::BEST)?;
             script.sleep_ms(PAUSE_MS);
@@ -125,7 +126,8 @@ fn follow(script: &ScriptedPeers, limit: Duration, missing: u64) {
     let last = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
     let term = script.next_candidacy(last);
 
-    let (begin, base) = (Instant::now(), script.base());
+    let begin = Instant::now();
+    let base = script.base();
     let prev = EntryId { index: base.index + missing, ..base };
     let mut heard = 0;
     while begin.elapsed() < limit {

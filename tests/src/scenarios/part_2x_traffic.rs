@@ -125,7 +125,8 @@ pub(crate) fn refused_calls(lab: &Lab) {
     cluster.crash(down);
     cluster.agree_times(3, 2);
 
-    let (began, before) = (now(), cluster.network().total_count());
+    let began = now();
+    let before = cluster.network().total_count();
     cluster.sleep_ms(1000);
     let count = (cluster.network().total_count() - before) / (now() - began).as_secs().max(1);
     let what = format!("calls in a second, while each call to server {down} fails after 1 ms");

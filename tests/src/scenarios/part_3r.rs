@@ -123,8 +123,8 @@ fn cut_off_leader(cluster: &KvCluster, leader: usize, clients: &[Background], st
 
 /// No two servers reach each other for longer than a clerk may expect.
 fn long_outage(cluster: &KvCluster, random: &mut Random) {
-    let (before_ms, time) =
-        (random.random_range(0..2000), Duration::from_secs(random.random_range(6..=16)));
+    let before_ms = random.random_range(0..2000);
+    let time = Duration::from_secs(random.random_range(6..=16));
     if cluster.begin_step().is_none() {
         cluster.sleep_ms(before_ms);
         cluster.describe_step(&format!("all servers are cut off for {}", seconds(time)));

@@ -63,7 +63,8 @@ pub(super) fn write_and_read(clients: &mut Vec<Client>, count: usize) {
     let pair_count = (count / clients.len() / 2) as u32;
     let start = |client| {
         Background::start(client, "the operation", move |client| {
-            let (key, me) = (KEYS[client.number % KEYS.len()], client.number as u32);
+            let key = KEYS[client.number % KEYS.len()];
+            let me = client.number as u32;
             for number in 0..pair_count {
                 client.put(key, &marker(me, number));
                 client.get(key);

@@ -40,7 +40,8 @@ pub(crate) fn reused_index(lab: &Lab) {
     cluster.sleep_ms(SPREAD_MS);
     let s1 = cluster.leader_among(&cluster.everyone());
     let others = cluster.all_but(s1);
-    let (s2, rest) = (others[0], &others[1..]);
+    let s2 = others[0];
+    let rest = &others[1..];
 
     cluster.divide(&[&[s1, s2], rest]);
     let (one, pause_one) = append_at(&cluster, first, s1, 1);
@@ -98,7 +99,8 @@ fn append_at(
     number: u32,
 ) -> (Background, labrpc_host::Hold) {
     cluster.connect_client(client.number, &[server]);
-    let (caller, arrived) = (client.number, Flag::default());
+    let caller = client.number;
+    let arrived = Flag::default();
     let passed = arrived.clone();
     let pause = cluster.hold(move |message| {
         message.is_request() && message.client() == Some(caller) && passed.set()
@@ -186,8 +188,10 @@ fn stay_with_leader(cluster: &KvCluster) {
     /// One for two operations. A client that always begins with the same server needs two for each
     /// operation, on average.
     const STRAYS_MAX: u64 = (CLIENTS * APPENDS / 2) as u64;
-    let (count, leads) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicUsize::new(0)));
-    let (counted, known) = (count.clone(), leads.clone());
+    let count = Arc::new(AtomicU64::new(0));
+    let leads = Arc::new(AtomicUsize::new(0));
+    let counted = count.clone();
+    let known = leads.clone();
     let last_called = parking_lot::Mutex::new(BTreeMap::new());
     cluster.watch(move |message| {
         // A client may stay with a follower that forwards its requests (thesis, section 6.2).

@@ -33,8 +33,10 @@ pub(crate) fn stale_leader(lab: &Lab) {
     for round in 1..=3_u32 {
         let leader = cluster.leader_among(&cluster.everyone());
         let others: Vec<_> = cluster.all().filter(|server| *server != leader).collect();
-        let (stop, mut reader) = (Flag::default(), cluster.client(&[leader]));
-        let (reader_number, stopped) = (reader.number, stop.clone());
+        let stop = Flag::default();
+        let mut reader = cluster.client(&[leader]);
+        let reader_number = reader.number;
+        let stopped = stop.clone();
         let reading = thread::spawn(move || {
             while !stopped.is_set() {
                 reader.get("k");

@@ -23,16 +23,19 @@ fn new_random(lab: &Lab) -> Random {
 pub(crate) fn controller(lab: &Lab) {
     let random = &mut new_random(lab);
     // A single server is only in `2R::single_server`, so that this bug is penalised once.
-    let (servers, admin_count) = (pick(random, &[2, 3, 3, 3, 3, 5]), random.random_range(1..=4));
+    let servers = pick(random, &[2, 3, 3, 3, 3, 5]);
+    let admin_count = random.random_range(1..=4);
     let plan = Plan::draw(random, Features { snapshots: false, clients: true }, STEPS);
     lab.describe_setup(format!(
         "this run has {servers} servers, and {}",
         counted(admin_count, "client", "clients")
     ));
 
-    let (cluster, stop) = (lab.ctrler_cluster(servers, Net::Reliable), Flag::default());
+    let cluster = lab.ctrler_cluster(servers, Net::Reliable);
+    let stop = Flag::default();
     let mut start = |number: GroupId| {
-        let (mut admin, stop) = (cluster.admin(), stop.clone());
+        let mut admin = cluster.admin();
+        let stop = stop.clone();
         let mut random = Random::seed_from_u64(random.random());
         let own: Vec<GroupId> = (1..=5).map(|group| 10 * group + number).collect();
         (
@@ -73,7 +76,8 @@ pub(crate) fn controller(lab: &Lab) {
 /// of them are members.
 fn change_own_groups(admin: &mut Admin, own: &[GroupId], random: &mut Random, stop: &Flag) {
     const REQUESTS_MAX: usize = 30;
-    let (mut members, mut strangers) = (Vec::new(), own.to_vec());
+    let mut members = Vec::new();
+    let mut strangers = own.to_vec();
     let pause_ms = pick(random, &[200, 800, 1500]);
     for _ in 0..REQUESTS_MAX {
         match random.random_range(0..5) {
@@ -130,7 +134,8 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     let features = Features { snapshots: snapshot_above.is_some(), clients: true };
     let steps = MoveStep::draw(random, features, STEPS);
 
-    let (cluster, stop) = (lab.sharded_cluster(setup), Flag::default());
+    let cluster = lab.sharded_cluster(setup);
+    let stop = Flag::default();
     cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
     cluster.join(pick(random, &[&[A][..], &[A, B]]));
     let clients = workload.start(random, &stop, || cluster.client());
@@ -182,9 +187,12 @@ pub(crate) fn whole_system(lab: &Lab) {
     steps.retain(|step| !step.needs_played_controller());
     let plan = Plan::draw(random, Features { snapshots: false, clients: true }, steps.len());
 
-    let ((ctrler, cluster), stop) = (lab.whole_system(setup), Flag::default());
+    let (ctrler, cluster) = lab.whole_system(setup);
+    let stop = Flag::default();
     let changes = {
-        let (mut admin, cluster, stop) = (ctrler.admin(), cluster.clone(), stop.clone());
+        let mut admin = ctrler.admin();
+        let cluster = cluster.clone();
+        let stop = stop.clone();
         thread::spawn(move || change_members(&mut admin, &cluster, &stop))
     };
     let clients = workload.start(random, &stop, || cluster.client());

@@ -39,7 +39,8 @@ pub(super) fn finish(cluster: &ShardedCluster, operations: &[Background]) {
 pub(crate) fn servers_disagree(lab: &Lab) {
     let (cluster, _) = begin(lab, ShardedSetup::TWO, &[A]);
     for (giver, receiver) in [(A, B), (B, A)] {
-        let (group, clients) = (cluster.group(giver), informed_clients(&cluster, &KEYS[..3]));
+        let group = cluster.group(giver);
+        let clients = informed_clients(&cluster, &KEYS[..3]);
         let leader = group.leader();
         let ignorant = if giver == A { vec![leader] } else { group.all_but(leader) };
         cluster.tell(format!(
@@ -166,7 +167,8 @@ pub(crate) fn relay(lab: &Lab) {
 /// Method: it is cut off from its peers and from the controller. A client reaches only this server.
 pub(crate) fn stale_owner(lab: &Lab) {
     let (cluster, mut client) = begin(lab, ShardedSetup::TWO, &[A]);
-    let (group, mut stale) = (cluster.group(A), cluster.client());
+    let group = cluster.group(A);
+    let mut stale = cluster.client();
     stale.get(KEYS[0]);
     let old = group.leader();
     cluster.pin_config(stale.number);

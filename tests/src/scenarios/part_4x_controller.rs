@@ -61,7 +61,8 @@ pub(crate) fn overwritten_change(lab: &Lab) {
     let mut other = cluster.admin();
     other.join(&[1]);
     for group in [2, 3] {
-        let (old, mut admin) = (cluster.leader(), cluster.admin());
+        let old = cluster.leader();
+        let mut admin = cluster.admin();
         admin.query(None);
         cluster.connect_admin(admin.number, &[old]);
         cluster.connect_admin(other.number, &cluster.all_but(old));

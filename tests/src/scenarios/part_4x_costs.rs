@@ -34,8 +34,10 @@ pub(crate) fn vain_attempts(lab: &Lab) {
 
     cluster.tell(format!("group {B} has no leader"));
     restart_without_leader(cluster.group(B));
-    let (number, before) = (client.number, cluster.query_count(client.number));
-    let (began, waiting) = (now(), cluster.start_append(client, KEYS[9]));
+    let number = client.number;
+    let before = cluster.query_count(client.number);
+    let began = now();
+    let waiting = cluster.start_append(client, KEYS[9]);
     let count = count_requests(cluster.group(B));
     let query_count = (cluster.query_count(number) - before) / (now() - began).as_secs().max(1);
     let limits = [(REQUESTS_MAX, count, "requests"), (QUERIES_MAX, query_count, "queries")];
@@ -65,7 +67,8 @@ pub(crate) fn vain_attempts(lab: &Lab) {
 /// No server may ask the controller all the time while nothing changes.
 fn check_polls(cluster: &ShardedCluster) {
     let counts = || [0, 1, 2].map(|server| cluster.query_count_of_server(A, server));
-    let (began, before) = (now(), counts());
+    let began = now();
+    let before = counts();
     cluster.sleep_ms(1000);
     for (server, (before, after)) in before.into_iter().zip(counts()).enumerate() {
         let what = format!("queries of server {server} of group {A} in a second without a change");

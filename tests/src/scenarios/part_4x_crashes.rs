@@ -45,7 +45,9 @@ pub(crate) fn receiver_restarts(lab: &Lab) {
 /// at its reply, at the next request, or at its reply. That message is lost, or has just arrived.
 fn sweep(lab: &Lab, setup: ShardedSetup, victim: Victim, crash: Crash) {
     let (cluster, _) = begin(lab, setup, &[A]);
-    let (mut giver, mut receiver, mut has_hit_move) = (A, B, false);
+    let mut giver = A;
+    let mut receiver = B;
+    let mut has_hit_move = false;
     for (step, arrives) in (0..4).flat_map(|step| [(step, false), (step, true)]) {
         let id = if victim == Victim::Giver { giver } else { receiver };
         let group = cluster.group(id);
@@ -78,7 +80,7 @@ fn sweep(lab: &Lab, setup: ShardedSetup, victim: Victim, crash: Crash) {
         group.restart_servers(&crashing);
 
         check_move_finishes(&cluster, giver, receiver);
-        (giver, receiver) = (receiver, giver);
+        std::mem::swap(&mut giver, &mut receiver);
     }
     cluster.settle();
     if !has_hit_move {
@@ -113,10 +115,8 @@ fn check_move_finishes(cluster: &ShardedCluster, giver: GroupId, receiver: Group
     }
     cluster.sleep_ms(MOVE_TIME_MS);
     cluster.crash(giver);
-    let (service, why) = (
-        cluster.clone(),
-        format!("it still waits, although group {receiver} is up and owns all shards"),
-    );
+    let service = cluster.clone();
+    let why = format!("it still waits, although group {receiver} is up and owns all shards");
     Background::start(cluster.client(), "the operations", move |client| service.round(client))
         .check_ends_or(ANSWER_LIMIT, Breach::MOVE_UNFINISHED, &why);
     cluster.check_linearizable();
@@ -176,7 +176,8 @@ pub(crate) fn overwritten_move(lab: &Lab) {
 pub(crate) fn snapshot_replaces_shards(lab: &Lab) {
     let (cluster, mut client) = begin(lab, ShardedSetup::TWO.with_snapshots(1), &[A, B]);
     cluster.settle();
-    let (group, stale) = (cluster.group(A), informed_clients(&cluster, &KEYS[..2]));
+    let group = cluster.group(A);
+    let stale = informed_clients(&cluster, &KEYS[..2]);
     stale.iter().for_each(|(client, _)| cluster.pin_config(client.number));
     cluster.sleep_ms(300);
     let behind = (group.leader() + 1) % group.len();

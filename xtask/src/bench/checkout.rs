@@ -25,7 +25,8 @@ fn in_fresh_clones(bench: &mut Bench<'_>, command: &str) -> Result<()> {
 }
 
 pub(super) fn lab5(bench: &mut Bench<'_>) -> Result<()> {
-    let (sh, folder) = (bench.sh, "target/bench/lab5");
+    let sh = bench.sh;
+    let folder = "target/bench/lab5";
     shell::empty_folder(sh, folder)?;
     cmd!(sh, "python3 -B xtask/python/solutions.py {folder} reference extended").run()?;
     let grade = |name: &str, arguments: &str| {

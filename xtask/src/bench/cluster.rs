@@ -88,13 +88,15 @@ impl<'a> Cluster<'a> {
 
     fn server(&self, me: usize) -> Cmd<'_> {
         let peer_ports = &self.peer_ports;
-        let (name, client_port) = (me.to_string(), &self.client_ports[me]);
+        let name = me.to_string();
+        let client_port = &self.client_ports[me];
         match self.service {
             Service::Lab(program) => cmd!(self.sh, "{program} serve --me {name} --data {name}")
                 .args(["--peers", &peer_ports.join(","), "--http", client_port, "--timeout", "60"]),
             Service::Etcd => {
                 let all = peer_ports.iter().enumerate().map(|(at, it)| format!("{at}={}", url(it)));
-                let (peer, client) = (url(&peer_ports[me]), url(client_port));
+                let peer = url(&peer_ports[me]);
+                let client = url(client_port);
                 cmd!(self.sh, "etcd --name {name} --data-dir {name}")
                     .args(["--initial-cluster", &Vec::from_iter(all).join(",")])
                     .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
@@ -131,7 +133,8 @@ impl<'a> Cluster<'a> {
         };
         let script = format!("wrk.method = '{method}'\nwrk.body = '{body}'{WRK_SUMMARY}");
         self.sh.write_file("load.lua", script)?;
-        let (leader, cpu_before) = (self.leader()?, self.cpu_ms()?);
+        let leader = self.leader()?;
+        let cpu_before = self.cpu_ms()?;
         let output =
             cmd!(self.sh, "wrk --threads 1 --duration 3s --script load.lua {leader}/{path}")
                 .args(["--connections", &connections.to_string()])

@@ -30,7 +30,8 @@ pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
 
 /// The time of all servers together, for [`WRITES`] writes.
 fn cpu_seconds(cluster: &Cluster<'_>) -> Result<f64> {
-    let (mut writes, mut cpu_ms) = (0.0, 0.0);
+    let mut writes = 0.0;
+    let mut cpu_ms = 0.0;
     while writes < WRITES {
         let sample = cluster.load(1)?;
         ensure!(sample.errors == 0, "{} writes have failed", sample.errors);

@@ -54,7 +54,8 @@ pub(super) fn catch(bench: &mut Bench<'_>) -> Result<()> {
         for (old, new) in old?.iter().zip(new?) {
             ensure!(old.name == new.name, "the trees differ in the mutants of {part}");
             let ratio = new_cost * seeds_per_catch(&new) / (old_cost * seeds_per_catch(old));
-            let (old_count, new_count) = (old.failed_seeds(), new.failed_seeds());
+            let old_count = old.failed_seeds();
+            let new_count = new.failed_seeds();
             println!(
                 "{:8} {ratio:.2}, with {old_count} catches in the baseline and {new_count} now",
                 new.name

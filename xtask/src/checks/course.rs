@@ -24,7 +24,8 @@ shift
 
 /// Writes correct and buggy submissions below `folder`, and returns their parent.
 pub(crate) fn write_class(sh: &Shell, folder: &Path, count: usize) -> Result<PathBuf> {
-    let (class, count) = (folder.join("submissions"), count.to_string());
+    let class = folder.join("submissions");
+    let count = count.to_string();
     cmd!(sh, "cargo run --quiet -p grader --example course -- {class} {count}").run()?;
     Ok(class)
 }

@@ -21,7 +21,8 @@ struct Outside {
 
 impl Outside {
     fn new(sh: &Shell) -> Result<Self> {
-        let (folder, project) = (tempfile::tempdir()?, root());
+        let folder = tempfile::tempdir()?;
+        let project = root();
         let sh = shell::at(sh, &folder);
         cmd!(sh, "git init --quiet --bare --initial-branch=main lab.git").run()?;
         cmd!(sh, "git -C lab.git fetch --quiet --update-shallow {project} HEAD:main").run()?;
@@ -49,7 +50,8 @@ impl Outside {
 
     /// The program must work in an empty folder, and leave nothing else there.
     fn try_program(&self, program: impl AsRef<Path>) -> Result<()> {
-        let (project, folder) = (root(), self.folder.path());
+        let project = root();
+        let folder = self.folder.path();
         let sh = shell::at(&self.sh, self.sh.create_dir("empty")?);
         sh.set_var("XDG_CACHE_HOME", folder.join("cache"));
         let raftlab = |arguments: &str| {
@@ -88,7 +90,8 @@ pub(crate) fn program(sh: &Shell) -> Result<()> {
 }
 
 pub(crate) fn archive(sh: &Shell) -> Result<()> {
-    let (archive, outside) = (build_archive(sh)?, Outside::new(sh)?);
+    let archive = build_archive(sh)?;
+    let outside = Outside::new(sh)?;
     cmd!(outside.sh, "tar xzf {archive} --strip-components=1").run()?;
     outside.try_with_only_go()?;
     outside.try_program("raftlab")
@@ -114,7 +117,8 @@ pub(crate) fn build_archive(sh: &Shell) -> Result<PathBuf> {
 
 /// Sets up the project of `docs/your-own-raft.md`, with the battery as a dependency.
 pub(crate) fn adapter(sh: &Shell) -> Result<()> {
-    let (page, project) = (sh.read_file("docs/your-own-raft.md")?, root());
+    let page = sh.read_file("docs/your-own-raft.md")?;
+    let project = root();
     let outside = Outside::new(sh)?;
     let Outside { sh, url, .. } = &outside;
     for file in ["Cargo.toml", "tests/battery.rs"] {

@@ -31,7 +31,8 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     grade("whole").read_expecting(VERDICTS)?;
     let mut duration = start.elapsed();
 
-    let (mut kill_count, mut is_disturbed) = (0, false);
+    let mut kill_count = 0;
+    let mut is_disturbed = false;
     while kill_count < KILL_COUNT {
         let delay = duration.mul_f64(rand::random());
         if kill_after(grade("killed"), delay)? {
@@ -71,7 +72,8 @@ fn kill_after(grade: Cmd<'_>, delay: Duration) -> Result<bool> {
 fn compare(sh: &Shell, folder: &Path) -> Result<()> {
     cmd!(sh, "diff {folder}/whole/scores.csv {folder}/killed/scores.csv").run()?;
     let list = |name: &str| cmd!(sh, "find {folder}/{name} -printf").arg("%P\n").read();
-    let (whole, killed) = (list("whole")?, list("killed")?);
+    let whole = list("whole")?;
+    let killed = list("killed")?;
     let different = &BTreeSet::from_iter(whole.lines()) ^ &BTreeSet::from_iter(killed.lines());
     ensure!(different.is_empty(), "only one of the gradings has {different:?}");
     Ok(())

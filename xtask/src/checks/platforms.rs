@@ -28,7 +28,8 @@ struct Compiler {
 
 impl Compiler {
     fn new(sh: &Shell, prefix: &Path, name: &str) -> Result<Self> {
-        let (sh, bin) = (sh.clone(), prefix.join("bin"));
+        let sh = sh.clone();
+        let bin = prefix.join("bin");
         let target_dir = sh.create_dir(format!("target/platforms/{name}"))?;
         for program in ["cargo", "rustc", "rustdoc"] {
             sh.set_var(program.to_uppercase(), bin.join(program));
@@ -151,7 +152,8 @@ pub(crate) fn oldest(sh: &Shell) -> Result<()> {
     cmd!(sh, "./grade.sh handout {folder}/lab").run()?;
     cmd!(sh, "tar cf {folder}/ann.tar raft/src").run()?;
 
-    let (sh, bin) = (sh.clone(), OLDEST_RUST.prefix().join("bin"));
+    let sh = sh.clone();
+    let bin = OLDEST_RUST.prefix().join("bin");
     shell::prepend_path(&sh, &bin)?;
     sh.set_var("CARGO", bin.join("cargo"));
     cmd!(sh, "cargo --version").run()?;

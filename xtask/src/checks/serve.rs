@@ -20,7 +20,8 @@ fn hand_out(sh: &Shell) -> Result<Shell> {
 
 /// A hand-out with the Raft in the folder `raft`, and the reference service.
 fn solution(sh: &Shell, raft: &str) -> Result<Shell> {
-    let (lab, project) = (hand_out(sh)?, root());
+    let lab = hand_out(sh)?;
+    let project = root();
     for (from, to) in [(raft, "raft/src"), ("kvraft", "kvraft/src")] {
         lab.remove_path(to)?;
         cmd!(lab, "cp -r {project}/{from}/src {to}").run()?;

@@ -21,7 +21,8 @@ fn without_old_results<'a>(sh: &Shell, seeds: u32, profile: &'a str) -> Result<E
 /// Returns the number of passed runs. A busy machine may leave some inconclusive.
 fn ensure_no_failure(tallies: &[Tally]) -> Result<usize> {
     for tally in tallies {
-        let (name, failed) = (&tally.name, tally.failed());
+        let name = &tally.name;
+        let failed = tally.failed();
         ensure!(failed == 0, "{name} failed {failed} runs; see {RESULTS}");
         ensure!(0 < tally.passed, "{name} passed no run; see {RESULTS}");
     }
@@ -90,7 +91,8 @@ pub(crate) fn grade_lab5(sh: &Shell, figures: &mut Figures) -> Result<()> {
 pub(crate) fn known_bugs(sh: &Shell, figures: &mut Figures) -> Result<()> {
     for library in table::read(sh)?.iter().filter(|it| !it.fails.is_empty()) {
         for KnownBug { features, test, seeds, failures, shows } in &library.fails {
-            let (battery, seeds) = (build(sh, library, features, "release")?, seeds.to_string());
+            let battery = build(sh, library, features, "release")?;
+            let seeds = seeds.to_string();
             let results = shell::empty_folder(sh, RESULTS)?;
             // One bug can have several symptoms, so the search goes on after the first failure.
             let output =

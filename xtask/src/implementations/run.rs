@@ -113,7 +113,8 @@ pub(super) fn stress(
         let named = all.filter(|test| tests.iter().any(|name| includes(name, test)));
         tests = named.filter(|test| !except.contains(test)).collect();
     }
-    let (seeds, trials) = (effort.seeds.to_string(), of.trials.map(|it| format!("--trials={it}")));
+    let seeds = effort.seeds.to_string();
+    let trials = of.trials.map(|it| format!("--trials={it}"));
     let stress = cmd!(sh, "./grade.sh stress {tests...} --runs {seeds} {trials...} {flags...}");
 
     // A log belongs to one program and its arguments.

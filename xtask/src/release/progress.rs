@@ -63,7 +63,9 @@ impl<'a> Progress<'a> {
 
     fn run_step(&self, step: &Step) -> Result<()> {
         let sh = self.sh;
-        let (commit, before, mut figures) = (commit(sh)?, framework(sh)?, Figures::default());
+        let commit = commit(sh)?;
+        let before = framework(sh)?;
+        let mut figures = Figures::default();
         let start = Instant::now();
         match step.run {
             Action::Check(check) => check(sh)?,

@@ -124,7 +124,8 @@ impl Verdicts {
 }
 
 fn tally_of(variant: &Row) -> Tally {
-    let (runs, inconclusive) = (variant.runs(), variant.undecided);
+    let runs = variant.runs();
+    let inconclusive = variant.undecided;
     let passed = runs - inconclusive - variant.failed_seeds();
     Tally { name: variant.name.clone(), runs, passed, inconclusive }
 }
@@ -171,7 +172,10 @@ mod tests {
         assert_error(|it| it.variants[0].tests.clear(), "lazy has tests without a verdict");
         assert_error(|it| it.other_rafts[0].passed = 8, "timers is correct, but loses");
         assert_error(
-            |it| (it.other_rafts[0].passed, it.other_rafts[0].inconclusive) = (8, 1),
+            |it| {
+                it.other_rafts[0].passed = 8;
+                it.other_rafts[0].inconclusive = 1;
+            },
             "timers has tests without a verdict",
         );
     }

@@ -96,10 +96,13 @@ func LabStart(entry func()) {
 	gcBgMarkStartWorkers()
 	scavenger.parked = false
 	// Handlers are short goroutines, which would spend most of their time growing their stacks.
-	startingStackSize, debug.adaptivestackstart, debug.gcshrinkstackoff = 16<<10, 0, 1
+	startingStackSize = 16<<10
+	debug.adaptivestackstart = 0
+	debug.gcshrinkstackoff = 1
 	// An endless recursion must reach Go's limit before wasmtime's, to get a traceback.
 	maxstacksize = 2 << 20
-	labEntry, labSelectState = entry, rand()
+	labEntry = entry
+	labSelectState = rand()
 	labSample(unsafe.Pointer(&LabStatement))
 	getg().lab.hasThread = true
 }
@@ -139,9 +142,11 @@ func LabGoroutine() uint32 { return labID(getg()) }
 // LabAside runs f without an effect on the random numbers, which decide the order of each map.
 func LabAside(f func()) {
 	mp := getg().m
-	chacha8, cheaprand := mp.chacha8, mp.cheaprand
+	chacha8 := mp.chacha8
+	cheaprand := mp.cheaprand
 	f()
-	mp.chacha8, mp.cheaprand = chacha8, cheaprand
+	mp.chacha8 = chacha8
+	mp.cheaprand = cheaprand
 }
 
 // LabFatal ends the program with a traceback.
@@ -185,7 +190,8 @@ func labSendKind(gp *g) int64 {
 func labOnIdle() bool {
 	LabStatement = 0
 	report := labPending
-	labPending.op, labPending.goroutine = labIdle, 0
+	labPending.op = labIdle
+	labPending.goroutine = 0
 	labEnqueue(labSuspend(uint32(report.op), report.arg, report.goroutine, report.place, timeSleepUntil()))
 	return true
 }
@@ -238,13 +244,17 @@ func labOnPark(reason waitReason) {
 		return
 	}
 	gp.lab.parked = true
-	labPending.op, labPending.goroutine, labPending.place = labPark, labID(gp), labCallerPlace(0)
+	labPending.op = labPark
+	labPending.goroutine = labID(gp)
+	labPending.place = labCallerPlace(0)
 }
 
 func labOnExit() {
 	if gp := getg(); gp.lab.hasThread {
 		gp.lab = labState{}
-		labPending.op, labPending.goroutine, labPending.place = labExit, labID(gp), 0
+		labPending.op = labExit
+		labPending.goroutine = labID(gp)
+		labPending.place = 0
 	}
 }
 

@@ -40,7 +40,8 @@ func main() {
 	gob.Register(op{})
 	gob.Register(list{})
 	gob.Register(map[int]int{})
-	random, shared := rand.New(rand.NewSource(1)), []int{0}
+	random := rand.New(rand.NewSource(1))
+	shared := []int{0}
 	data := make([]byte, 43)
 	draw := func() entry {
 		key := fmt.Sprint(random.Intn(99))

@@ -19,7 +19,8 @@ pub(crate) fn build<T>(
     sources: &Sources,
     build: impl Fn(&Sources) -> Result<Rewritten<T>, NotBuilt>,
 ) -> Result<Rewritten<T>, NotBuilt> {
-    let (original, copy) = (build(sources), renamed(sources));
+    let original = build(sources);
+    let copy = renamed(sources);
     let may_clash = match &original {
         // The trait's method hides one behind `Deref`, and the call may still compile.
         Ok(_) => sources.files.values().any(|text| text.contains("Deref")),
@@ -112,7 +113,8 @@ mod tests {
                 let (krate, which) =
                     if *given == sources { (in_original, "original") } else { (in_copy, "copy") };
                 let mut why = Diagnosis::of_crash(String::new());
-                (why.crates, why.full) = (BTreeSet::from([krate.to_owned()]), which.to_owned());
+                why.crates = BTreeSet::from([krate.to_owned()]);
+                why.full = which.to_owned();
                 Err(NotBuilt::DoesNotCompile(why))
             });
             let Err(NotBuilt::DoesNotCompile(why)) = built else { panic!("nothing compiles") };

@@ -104,7 +104,8 @@ fn globs(text: &str) -> Vec<(Range<usize>, Vec<String>)> {
     let (places, words): (Vec<Range<usize>>, Vec<&str>) = tokens(text).into_iter().unzip();
     let mut found = Vec::new();
     for first in (0..words.len()).filter(|&at| LAB_CRATES.contains(&words[at])) {
-        let (mut path, mut last) = (vec![words[first].to_owned()], first);
+        let mut path = vec![words[first].to_owned()];
+        let mut last = first;
         while let [":", ":", name, ..] = words[last + 1..]
             && name.starts_with(char::is_alphabetic)
         {
@@ -144,7 +145,8 @@ fn has_star(words: &[&str]) -> bool {
 
 /// The tokens of `text` with their places, without spaces and comments.
 pub(super) fn tokens(text: &str) -> Vec<(Range<usize>, &str)> {
-    let (mut tokens, mut start) = (Vec::new(), 0);
+    let mut tokens = Vec::new();
+    let mut start = 0;
     for token in rustc_lexer::tokenize(text) {
         let place = start..start + token.len;
         start = place.end;
@@ -163,7 +165,8 @@ fn stand_ins(paths: &[Vec<String>], names: &BTreeSet<String>) -> String {
     let hide = |name: &String| format!("struct {name}; use ::core::line as {name}; ");
     let private: String = names.iter().map(hide).collect();
     let stand_in = |(number, path): (usize, &Vec<String>)| {
-        let (last, path) = (path.last().map_or("", String::as_str), path.join("::"));
+        let last = path.last().map_or("", String::as_str);
+        let path = path.join("::");
         format!("pub mod glob_{number} {{ pub mod {last} {{ pub use ::{path}::*; {private}}} }}\n")
     };
     let modules: String = paths.iter().enumerate().map(stand_in).collect();

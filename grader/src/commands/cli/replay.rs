@@ -105,7 +105,8 @@ impl ReplayArgs {
     /// The points and the hidden tests. A student's results have those that their folder remembers.
     pub(crate) fn grading(&self) -> Result<Grading, GradeError> {
         let Some(results) = self.submission() else { return self.battery.grading(&self.tests()) };
-        let (folder, name) = (results.join(".."), results.file_name().unwrap_or_default());
+        let folder = results.join("..");
+        let name = results.file_name().unwrap_or_default();
         if !results.join(FILE).exists()
             && results.join("report.md").exists()
             && folder.join(DEADLINES).is_dir()

@@ -40,7 +40,8 @@ impl<'a> Builder<'a> {
         count: usize,
         runner: &'a Runner,
     ) -> Result<Self, GradeError> {
-        let (workspace, runs) = (&args.battery.place.workspace, plan.runs_of(""));
+        let workspace = &args.battery.place.workspace;
+        let runs = plan.runs_of("");
         let base = effort::base(args.profile, workspace, count * runs.len());
         let framework =
             build::for_submissions(workspace, &plan.grading, &plan.tests, base, runner)?;
@@ -83,7 +84,8 @@ impl<'a> Builder<'a> {
         );
         self.optimisation = Optimisation::Full;
         if self.framework.base() != Base::Optimised {
-            let (root, Plan { grading, tests, .. }) = (&self.framework.root, self.plan);
+            let root = &self.framework.root;
+            let Plan { grading, tests, .. } = self.plan;
             self.framework =
                 build::for_submissions(root, grading, tests, Base::Optimised, self.runner)?;
         }
@@ -103,14 +105,18 @@ impl<'a> Builder<'a> {
         submissions: &mut [Submission],
     ) -> Result<(), GradeError> {
         let Builder { ref framework, optimisation, plan, runner } = *self;
-        let (count, speed) = (tasks.len(), self.speed());
+        let count = tasks.len();
+        let speed = self.speed();
         // If a submission cannot be built, the reference shows whether the submission is the cause.
-        let (mut is_builder_checked, mut trouble) = (false, None);
-        let (began, mut built_count) = (Instant::now(), 0);
+        let mut is_builder_checked = false;
+        let mut trouble = None;
+        let began = Instant::now();
+        let mut built_count = 0;
         let build = |(index, sources): Task| {
             // A process of the earlier battery may still wait for orders.
             let home = &runner.scratch().join(format!("battery-{index}-{speed:?}"));
-            let (began, task) = (Instant::now(), BuildTask { home, runner, optimisation });
+            let began = Instant::now();
+            let task = BuildTask { home, runner, optimisation };
             let result = (!interrupted()).then(|| framework.build_what_compiles(&sources, task))?;
             Some((index, result, began.elapsed()))
         };

@@ -54,7 +54,8 @@ pub(super) fn include(
     students: Vec<Graded<'_>>,
     ledger: &mut Transaction,
 ) -> Result<Outcome, GradeError> {
-    let (mut outcome, mut waiting) = (Outcome::default(), Vec::new());
+    let mut outcome = Outcome::default();
+    let mut waiting = Vec::new();
     let reasons = &mut outcome.reasons.of_students;
     for Graded { entry, report, place } in students {
         if report.status == Status::NotGraded && (place.has_results || !entry.replaces.is_empty()) {

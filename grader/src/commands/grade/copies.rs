@@ -31,7 +31,8 @@ impl Reference {
     /// Empty in a hand-out, whose crates are the student's own.
     pub(super) fn of_project(workspace: &Path) -> Self {
         let read = |folder: &Path| sources_in(folder).unwrap_or_default();
-        let (solved, skeleton) = (read(workspace), read(&workspace.join("handout")));
+        let solved = read(workspace);
+        let skeleton = read(&workspace.join("handout"));
         // Lab 1 is so short that independent solutions share much of it.
         let is_compared = |krate: &&str| *krate != STANDALONE && skeleton.has_crate(krate);
         let crates = student_crates::names().filter(is_compared);
@@ -72,7 +73,8 @@ fn runs(sources: &Sources, krate: &str) -> HashSet<u64> {
 }
 
 fn tokens(text: &str) -> Vec<&str> {
-    let (mut tokens, mut rest) = (Vec::new(), text);
+    let mut tokens = Vec::new();
+    let mut rest = text;
     for token in rustc_lexer::tokenize(text) {
         let (word, after) = rest.split_at(token.len);
         rest = after;

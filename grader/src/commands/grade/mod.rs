@@ -90,7 +90,8 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         let why = "--out is for submissions, and their folder is not named";
         return Err(GradeError::usage(why, "./grade.sh SUBMISSIONS --out DIR"));
     };
-    let (folder, out) = (Path::new(folder), ledger.folder().to_owned());
+    let folder = Path::new(folder);
+    let out = ledger.folder().to_owned();
     if Term::read(&out.join(DEADLINES))?.is_some() {
         let why = format!("`{}` is the folder of a term", out.display());
         return Err(GradeError::usage(
@@ -207,7 +208,8 @@ fn grade_groups<'a>(
     is_roster_old: bool,
 ) -> Result<(Vec<Graded<'a>>, usize), GradeError> {
     let plan = setting.plan;
-    let (mut submissions, mut places) = (Vec::new(), Vec::new());
+    let mut submissions = Vec::new();
+    let mut places = Vec::new();
     for group in groups {
         let (mut submission, place) = Submission::take(&group.first, setting)?;
         submission.trouble.take().map_or(Ok(()), Err)?;

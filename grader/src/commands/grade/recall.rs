@@ -57,7 +57,8 @@ impl Folder<'_> {
         self.check_tests(&parts, &tests, &grading)?;
         let (seeds, secret) = self.seeds(args.secret.as_deref(), &mut recalled)?;
 
-        let (mut own, named) = (flags(args, old), flags(args, None).words());
+        let mut own = flags(args, old);
+        let named = flags(args, None).words();
         recalled.extend(own.words().into_iter().filter(|flag| !named.contains(flag)));
         if !recalled.is_empty() {
             remark!("as before: {}", recalled.join(" "));
@@ -132,7 +133,8 @@ impl Folder<'_> {
             return Ok(());
         }
         let named = self.settings.map(|old| &old.selection).filter(|words| !words.is_empty());
-        let (folder, earlier) = (self.path.display(), named.unwrap_or(&earlier).join(" "));
+        let folder = self.path.display();
+        let earlier = named.unwrap_or(&earlier).join(" ");
         Err(if is_other_deadline {
             let why =
                 format!("`{folder}` has the results of {earlier}, and not of {}", parts.join(" "));
@@ -191,7 +193,8 @@ impl Folder<'_> {
         let path = Path::new(&secret.path);
         let seeds = if path.is_file() { read_secret(path).ok() } else { None };
         let Some(seeds) = seeds.filter(|seeds| seeds.fingerprint() == secret.fingerprint) else {
-            let (folder, path) = (self.path.display(), &secret.path);
+            let folder = self.path.display();
+            let path = &secret.path;
             let why = format!("`{folder}` was graded with a secret that is no longer in `{path}`");
             return Err(GradeError::usage(why, "the same command with --secret FILE"));
         };
@@ -273,7 +276,8 @@ fn read_secret(path: &Path) -> Result<Seeds, GradeError> {
     let secret = fs::read(path)
         .map_err(|error| GradeError::NotRead { path: path.to_owned(), why: error.to_string() })?;
     if secret.len() < SECRET_BYTES_MIN {
-        let (path, bytes) = (path.display(), secret.len());
+        let path = path.display();
+        let bytes = secret.len();
         let why = format!(
             "the secret in `{path}` has {bytes} bytes\n  \
              with fewer than {SECRET_BYTES_MIN} people could guess it from the published seeds"

@@ -92,7 +92,8 @@ impl Submission {
 
     /// From now on, writes its log and its reports to `folder`, if that is possible.
     pub(crate) fn keep_in(&mut self, folder: PathBuf) {
-        let (report, planned) = (Some(self.report.clone()), self.open.clone());
+        let report = Some(self.report.clone());
+        let planned = self.open.clone();
         let sources = self.sources.as_deref().map(Sources::digest);
         let head = Head { report, planned, sources, ..Head::new(self.report.submission.clone()) };
         let log = Log::replace(&folder, head.clone()).ok();
@@ -136,7 +137,8 @@ impl Submission {
         if earlier.is_empty() {
             remove_files_of_old_code(&folder);
         }
-        let (pictures, copy) = (folder.join(PICTURES), folder.join(SOURCES));
+        let pictures = folder.join(PICTURES);
+        let copy = folder.join(SOURCES);
         let copied = sources.as_ref().map_or(Ok(()), |sources| sources.write(&copy));
         copied.map_err(GradeError::not_written(copy))?;
         submission.sources = sources;

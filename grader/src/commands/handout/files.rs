@@ -102,7 +102,8 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
 /// Copies the file or folder `path` of `project` to its place in `folder`. The copies keep their times,
 /// so that hand-outs of one project can share a build.
 fn copy_without_tests(project: &Path, path: &str, folder: &Path) -> io::Result<()> {
-    let (from, to) = (project.join(path), folder.join(place_of(path)));
+    let from = project.join(path);
+    let to = folder.join(place_of(path));
     if !from.is_dir() {
         return copy_file(&from, &to);
     }

@@ -12,7 +12,8 @@ use crate::support::print::some_of;
 pub(super) fn describe(old: &str, new: &str, kept: &Path) -> Vec<String> {
     let [old, new] = [old, new].map(|text| text.replace("\r\n", "\n"));
     let [before, after] = [&old, &new].map(|text| text.parse::<Table>().unwrap_or_default());
-    let (old_parts, new_parts) = (maximums(&before), maximums(&after));
+    let old_parts = maximums(&before);
+    let new_parts = maximums(&after);
     let mut lines = Vec::new();
     for (part, points) in &new_parts {
         match old_parts.get(part) {
@@ -52,7 +53,8 @@ fn maximums(file: &Table) -> BTreeMap<String, i64> {
 
 /// The changed values that no line about a part names. The general settings come first.
 fn other_changes(before: &Table, after: &Table, is_in_both: impl Fn(&str) -> bool) -> Vec<String> {
-    let (before, after) = (values(before, ""), values(after, ""));
+    let before = values(before, "");
+    let after = values(after, "");
     let is_named = |key: &str| match Vec::from_iter(key.split('.'))[..] {
         ["part", _, "points"] => true,
         ["part", part, ..] => !is_in_both(part),

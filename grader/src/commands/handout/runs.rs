@@ -23,7 +23,8 @@ use crate::support::print::say;
 pub(super) fn report_wrong_runs(report: &Report, is_wrong: impl Fn(&&RunReport) -> bool) -> usize {
     let wrong: Vec<&RunReport> = report.runs().filter(is_wrong).collect();
     for result in &wrong {
-        let (test, verdict) = (&result.test, result.verdict.name());
+        let test = &result.test;
+        let verdict = result.verdict.name();
         say!("\n{test} under the {} clock: {verdict}\n{}", result.clock, result.text);
         if result.verdict == Verdict::Pass {
             result.notes().iter().for_each(|note| say!("note    {note}"));

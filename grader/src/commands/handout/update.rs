@@ -80,7 +80,8 @@ pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), Gra
     // Removals come first, so that an interrupted update still finds the retired files.
     changed.sort_by_key(|path| new.join(path).exists());
     for path in &changed {
-        let (from, to) = (new.join(path), folder.join(path));
+        let from = new.join(path);
+        let to = folder.join(path);
         if to.exists() {
             move_to(&to, &kept.join(path))?;
         }

@@ -102,7 +102,8 @@ impl Term {
         let headings = self.repeated_parts();
         // For each student, the report of each deadline so far.
         let mut students: Vec<Vec<Option<Report>>> = Vec::new();
-        let (mut blanks, mut notes) = (Vec::new(), Vec::new());
+        let mut blanks = Vec::new();
+        let mut notes = Vec::new();
         for (number, deadline) in self.deadlines.iter().enumerate() {
             let mut reports = decisions.apply(deadline.reports());
             notes.extend(
@@ -119,7 +120,8 @@ impl Term {
                 students.iter().map(|it| identity(it.iter().flatten())).collect();
             students.iter_mut().for_each(|student| student.push(None));
             for (mut report, found) in reports.into_iter().zip(identify(&new, &known)) {
-                let (name, deadline) = (report.submission.clone(), &deadline.name);
+                let name = report.submission.clone();
+                let deadline = &deadline.name;
                 if let Match::Suggested(others) = &found {
                     let firsts =
                         others.iter().filter_map(|at| students[*at].iter().flatten().next());
@@ -135,7 +137,8 @@ impl Term {
             }
         }
         let mut names = FreeNames::except([]);
-        let (mut reports, mut unknown) = (Vec::new(), Vec::new());
+        let mut reports = Vec::new();
+        let mut unknown = Vec::new();
         for student in students {
             let first = student.iter().flatten().next();
             let name = names.take(first.map_or("", |report| &report.submission));
@@ -224,7 +227,8 @@ fn identity<'a>(reports: impl IntoIterator<Item = &'a Report>) -> Identity {
             identity.accounts.insert("roster", id.clone());
         }
         let Some(upload) = report.upload() else { continue };
-        let (platform, is_plain_file) = (upload.lms.platform(), upload.lms == Lms::None);
+        let platform = upload.lms.platform();
+        let is_plain_file = upload.lms == Lms::None;
         // With a roster, the upload may be that of another member of the group.
         if platform.has_lasting_senders() && report.id().is_none() {
             identity.accounts.insert(platform.name(), upload.sender.clone());

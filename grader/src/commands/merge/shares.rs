@@ -159,8 +159,8 @@ impl Shares {
             }
         }
         if self.file(OFFERS).exists() {
-            let (mut offers, mut exports) =
-                (Offers::default(), Exports::read(&self.file(EXPORTS))?);
+            let mut offers = Offers::default();
+            let mut exports = Exports::read(&self.file(EXPORTS))?;
             for folder in &self.folders {
                 offers.complete_with(Offers::read(&folder.join(OFFERS))?);
                 exports.join(&Exports::read(&folder.join(EXPORTS))?);
@@ -173,8 +173,8 @@ impl Shares {
 
 /// The lines of each student, who may have another name in another folder.
 fn by_student(sources: &[Source]) -> Result<Vec<Vec<Candidate<'_>>>, GradeError> {
-    let (mut students, mut names) =
-        (BTreeMap::<&String, Vec<Candidate<'_>>>::new(), BTreeMap::new());
+    let mut students = BTreeMap::<&String, Vec<Candidate<'_>>>::new();
+    let mut names = BTreeMap::new();
     for source in sources {
         for line in &source.lines {
             let own = &line.report.submission;
@@ -192,12 +192,14 @@ fn by_student(sources: &[Source]) -> Result<Vec<Vec<Candidate<'_>>>, GradeError>
 }
 
 fn check_names(line: &Line, other: &Line) -> Result<(), GradeError> {
-    let (one, two) = (&line.report, &other.report);
+    let one = &line.report;
+    let two = &other.report;
     if let (Some(first), Some(second)) = (one.upload(), two.upload())
         && first.key() != second.key()
         && (one.id().is_none() || one.id() != two.id())
     {
-        let (first, second) = (shown(&first.file), shown(&second.file));
+        let first = shown(&first.file);
+        let second = shown(&second.file);
         return Err(GradeError::Mixed {
             one: line.folder.clone(),
             other: other.folder.clone(),

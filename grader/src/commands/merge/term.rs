@@ -55,7 +55,8 @@ fn merge_for_table(args: &MergeArgs) -> Result<Vec<Report>, GradeError> {
 }
 
 fn read(args: &MergeArgs) -> Result<Named, GradeError> {
-    let (mut sources, mut terms) = (Vec::new(), Vec::new());
+    let mut sources = Vec::new();
+    let mut terms = Vec::new();
     let out = args.out.as_ref().and_then(|out| out.canonicalize().ok());
     for folder in &args.results {
         let is_out = out.is_some() && folder.canonicalize().ok() == out;

@@ -70,7 +70,8 @@ impl Bench<'_> {
     ) -> Result<Row, GradeError> {
         let Bench { options, grading, runner, .. } = *self;
         let mut hunt = Hunt::new(candidate, options, grading);
-        let (mut build_time, mut has_picture) = (Duration::ZERO, false);
+        let mut build_time = Duration::ZERO;
+        let mut has_picture = false;
         for tests in hunt.split(self.tests, likely) {
             if tests.is_empty() || hunt.is_over() || interrupted() {
                 continue;

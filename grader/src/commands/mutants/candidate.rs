@@ -107,7 +107,8 @@ impl MutantsArgs {
                 && let Some(reason) = &of.reason
                 && !self.variants
             {
-                let (id, reason) = (of.id.clone(), reason.clone());
+                let id = of.id.clone();
+                let reason = reason.clone();
                 return Err(GradeError::NoMutant { id, reason });
             }
             if !all.iter().any(|candidate| means(word, candidate)) {

@@ -37,7 +37,8 @@ impl<'a> Hunt<'a> {
             (None, Some(gradings)) => (u64::from(gradings.get()), seeds),
             (None, None) => (seeds, 1),
         };
-        let (ended, results) = (BTreeSet::new(), Vec::new());
+        let ended = BTreeSet::new();
+        let results = Vec::new();
         Hunt { candidate, options, grading, round_count, seeds_per_round, ended, results }
     }
 
@@ -81,9 +82,11 @@ impl<'a> Hunt<'a> {
     ) -> Option<()> {
         let MutantsArgs { until, clock, first_seed, only_harm, .. } = *self.options;
         let purpose = if only_harm { Purpose::Harm } else { Purpose::Verdict };
-        let (round, seed) = (number / self.seeds_per_round, first_seed.wrapping_add(number));
+        let round = number / self.seeds_per_round;
+        let seed = first_seed.wrapping_add(number);
         // Whether a classic test has caught it with this seed, and whether a targeted one has.
-        let (mut by_classic, mut by_aimed) = (false, false);
+        let mut by_classic = false;
+        let mut by_aimed = false;
         for (test, catches) in tests {
             let by_column =
                 if part_of(test).ends_with('X') { &mut by_aimed } else { &mut by_classic };

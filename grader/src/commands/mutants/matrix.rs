@@ -114,7 +114,8 @@ impl Row {
             build_s: took.as_secs_f64(),
             ..Row::default()
         };
-        let (mut caught, mut panicked) = (BTreeSet::new(), BTreeSet::new());
+        let mut caught = BTreeSet::new();
+        let mut panicked = BTreeSet::new();
         let minor = Vec::from_iter(seen.iter().filter_map(RunReport::minor));
         let is_minor_allowed = candidate.has_minor_habit && shared_caps(&minor).len() <= 1;
         for run in seen {

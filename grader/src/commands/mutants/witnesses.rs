@@ -27,7 +27,8 @@ pub(super) fn check(
     witnesses: &[Candidate<'_>],
     width: usize,
 ) -> Result<u8, GradeError> {
-    let (mut shown_count, mut trouble) = (0, None);
+    let mut shown_count = 0;
+    let mut trouble = None;
     let repeat = |mutant: &Candidate<'_>| {
         let lines = repeat(bench, mutant.witness?, mutant);
         (!interrupted()).then_some(lines)

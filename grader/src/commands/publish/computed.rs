@@ -49,7 +49,8 @@ impl Draft<'_> {
         id: &str,
         cell: &ExportedCell,
     ) -> Option<Computed> {
-        let (books, key) = (&self.books, &target.column.key);
+        let books = &self.books;
+        let key = &target.column.key;
         if self.was_entered(target, report)
             || books.all_offers().any(|it| it.began_with(key, id, &cell.grade))
         {
@@ -85,7 +86,8 @@ impl Draft<'_> {
     /// Any higher offer fits a deduction. But if a deducted cell has changed, the offer behind its
     /// last value is no longer the likely source.
     fn offers_since_last_cell(&self, key: &str, id: &str, cell: &ExportedCell) -> &[String] {
-        let (books, offers) = (&self.books, self.books.offers.of(key, id));
+        let books = &self.books;
+        let offers = self.books.offers.of(key, id);
         if let Some(last) = books.earlier_exports.cell(key, id)
             && last.grade != cell.grade
             && !books.offers.was_missing(key, id)
@@ -129,7 +131,9 @@ impl Draft<'_> {
         if ours == cell.grade || (was_seen && decided.decision.is_fixed() && !is_left_alone) {
             return None;
         }
-        let (name, text, heading) = (&report.submission, shown(&cell.text), target.column.shown());
+        let name = &report.submission;
+        let text = shown(&cell.text);
+        let heading = target.column.shown();
         // The gradebook of a term may have only the total.
         let import = if !report.deadline.is_empty() {
             ""

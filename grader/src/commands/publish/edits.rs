@@ -64,7 +64,8 @@ pub(crate) fn edits_in(folder: &Path, reports: &[Report]) -> Vec<String> {
 /// The first cell of each row that differs, in all columns or in those with these `headings`. A
 /// spreadsheet may sort the rows, and write numbers in its own way. `None` if the table cannot be read.
 fn edited_rows(edited: &[u8], written: &[u8], headings: &[&str]) -> Option<BTreeSet<String>> {
-    let (edited, written) = (Table::read(edited).ok()?, Table::read(written).ok()?);
+    let edited = Table::read(edited).ok()?;
+    let written = Table::read(written).ok()?;
     let values = |table: &Table, row: &Row| -> BTreeSet<(String, String)> {
         let places = (0..row.cells.len()).filter(|at| !row.cell(Some(*at)).is_empty());
         let places =
@@ -83,7 +84,8 @@ fn edited_rows(edited: &[u8], written: &[u8], headings: &[&str]) -> Option<BTree
 }
 
 fn rows_never_offered(folder: &Path, gradebook: &Path) -> Option<BTreeSet<String>> {
-    let (table, offers) = (Roster::read(gradebook).ok()?, Offers::read(&folder.join(OFFERS)).ok()?);
+    let table = Roster::read(gradebook).ok()?;
+    let offers = Offers::read(&folder.join(OFFERS)).ok()?;
     let [column] = table.layout.grades.as_slice() else { return None };
     let edited = table.members.iter().filter_map(|member| {
         let offered = offers.latest(&column.key, member.id.as_ref()?)?;

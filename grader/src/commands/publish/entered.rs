@@ -19,7 +19,8 @@ impl Draft<'_> {
         target: Target<'_>,
         reports: &[Report],
     ) -> Result<(), GradeError> {
-        let (mut conflicts, line_count) = (Vec::new(), self.lines.len());
+        let mut conflicts = Vec::new();
+        let line_count = self.lines.len();
         let not_assigned = roster.not_assigned(&target.column.key);
         let mut unclear = Vec::new();
         for report in reports {
@@ -60,7 +61,8 @@ impl Draft<'_> {
 
     /// Release 0.7.0 adopted "not assigned" as an excuse. That excuse ends with its cell.
     fn end_excuse_of_not_assigned(&mut self, target: Target<'_>, report: &Report, id: &str) {
-        let (books, key) = (&self.books, &target.column.key);
+        let books = &self.books;
+        let key = &target.column.key;
         if books.exports.cell(key, id).is_some_and(|it| it.grade == EXCUSED) {
             return;
         }
@@ -69,7 +71,8 @@ impl Draft<'_> {
         if was_here && self.was_entered(target, report) {
             self.decisions.release(&report.subject());
         } else if is_in_deadline && report.decision.has_reason(Decision::ENTERED) {
-            let (name, deadline) = (&report.submission, &report.deadline);
+            let name = &report.submission;
+            let deadline = &report.deadline;
             self.lines.push(format!(
                 "warning {deadline} excuses {name} as not assigned, which has ended; grade it with a new export, and merge again"
             ));
@@ -101,7 +104,8 @@ impl Draft<'_> {
 
     /// Whether the cell has changed since the last export, and no import explains that.
     fn is_edit(&self, target: Target<'_>, report: &Report, id: &str, cell: &ExportedCell) -> bool {
-        let (books, key) = (&self.books, &target.column.key);
+        let books = &self.books;
+        let key = &target.column.key;
         let is_same = |other: Option<&ExportedCell>| other.is_some_and(|it| it.grade == cell.grade);
         if is_same(books.earlier_exports.cell(key, id)) {
             return false;
@@ -120,7 +124,9 @@ impl Draft<'_> {
         id: &str,
         cell: &ExportedCell,
     ) -> Result<(), String> {
-        let (name, heading, text) = (&report.submission, target.column.shown(), shown(&cell.text));
+        let name = &report.submission;
+        let heading = target.column.shown();
+        let text = shown(&cell.text);
         let decided = self.decided(report);
         let ours = target.grade(&decided).unwrap_or("none".to_owned());
         let grade = target.ruling_for(report, &cell.grade);

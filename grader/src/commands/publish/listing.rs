@@ -30,7 +30,8 @@ pub(super) fn changed_settings(
     let column = |path: PathBuf| {
         fs::read_to_string(path).map_or("none".to_owned(), |it| format!("`{}`", shown(&it)))
     };
-    let (from, to) = (column(ledger.folder().join(COLUMN)), column(ledger.path(COLUMN)));
+    let from = column(ledger.folder().join(COLUMN));
+    let to = column(ledger.path(COLUMN));
     if from != to {
         changed.push(format!("the column from {from} to {to}"));
     }
@@ -44,7 +45,8 @@ pub(super) fn changed_settings(
 
 pub(super) fn new_maximum(before: &[Report], reports: &[Report]) -> Option<String> {
     let maximum = |reports: &[Report]| reports.iter().map(|report| report.score.points_max).max();
-    let (from, to) = (maximum(before)?, maximum(reports)?);
+    let from = maximum(before)?;
+    let to = maximum(reports)?;
     (from != to).then(|| format!("the maximum from {from} to {to} points"))
 }
 
@@ -80,8 +82,9 @@ pub(super) fn doubts(before: &[Report], reports: &[Report]) -> Vec<String> {
     let before: BTreeMap<&String, &Report> = before.iter().map(|it| (&it.submission, it)).collect();
     let mut doubts = Vec::new();
     for report in reports.iter().filter(|it| !it.decision.is_empty() && !it.decision.is_dropped) {
-        let (name, decision, points_max) =
-            (&report.submission, &report.decision, report.score.points_max);
+        let name = &report.submission;
+        let decision = &report.decision;
+        let points_max = report.score.points_max;
         let old = before.get(name);
         if old.is_none_or(|old| old.grade() != report.grade())
             && f64::from(points_max) < report.final_points()

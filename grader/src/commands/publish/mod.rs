@@ -122,7 +122,8 @@ pub(crate) fn publish(
     // For a new folder, the table says it all.
     if !before.is_empty() || outcome.reasons.of_all.is_some() {
         remarks.extend(changed.iter().map(|change| format!("changed {change}")));
-        let (command, folder) = (installed::command(), folder.display());
+        let command = installed::command();
+        let folder = folder.display();
         remarks.push(match number {
             Some(number) => {
                 format!("saved   as command {number}; `{command} undo {folder}` takes it back")

@@ -148,7 +148,8 @@ impl Draft<'_> {
         roster: &'a Roster,
         is_named: bool,
     ) -> Result<Vec<Export<'a>>, GradeError> {
-        let (books, mut exports) = (&mut self.books, Vec::new());
+        let books = &mut self.books;
+        let mut exports = Vec::new();
         for Deadline { shares, .. } in &term.deadlines {
             let own =
                 shares.roster.as_ref().filter(|it| it.lms == roster.lms && it.layout.is_of_course);
@@ -186,8 +187,9 @@ impl Draft<'_> {
             let is_new = report.decision.grade.is_some()
                 && earlier.about(&report.subject()).grade != report.decision.grade;
             report.deadline.clone_from(&deadline.name);
-            let (name, part, own) =
-                (&report.submission, &deadline.name, self.decisions.about(&report.subject()));
+            let name = &report.submission;
+            let part = &deadline.name;
+            let own = self.decisions.about(&report.subject());
             if own.grade == report.decision.grade
                 && own.has_reason(Decision::ENTERED)
                 && !self.decisions.has_typed_grade(&report.subject())
@@ -233,7 +235,8 @@ fn assignments<'a>(term: &'a Term, roster: &'a Roster) -> Result<Vec<Assignment<
         let target = scale::target(roster, column, &deadline.shares.scale)?;
         match assignments.iter_mut().find(|it| it.target.column.key == column.key) {
             Some(known) if known.target.scale != target.scale => {
-                let (first, second) = (&known.deadlines[0].name, &deadline.name);
+                let first = &known.deadlines[0].name;
+                let second = &deadline.name;
                 return Err(GradeError::usage(
                     format!(
                         "only one of {first} and {second} scales the points for `{}`",

@@ -82,7 +82,8 @@ fn row(table: &Table, row: &roster::Row) -> Result<Row, String> {
     let cells = Cells { table, row };
     let mut others = BTreeMap::new();
     for at in (0..row.cells.len()).filter(|at| !row.cell(Some(*at)).is_empty()) {
-        let (heading, cell) = (table.heading(at), row.cell(Some(at)));
+        let heading = table.heading(at);
+        let cell = row.cell(Some(at));
         if heading.is_empty() {
             return Err(format!(
                 "`{}` has no heading; put quotes around a cell with a comma",

@@ -36,7 +36,8 @@ impl Decisions {
 
     /// The same with the instructor's edits. A deleted file takes back no decision.
     pub(crate) fn edited(folder: &Path) -> Result<Self, GradeError> {
-        let (path, applied) = (folder.join(DECISIONS), Decisions::applied(folder)?);
+        let path = folder.join(DECISIONS);
+        let applied = Decisions::applied(folder)?;
         if !path.exists() {
             return Ok(applied);
         }
@@ -64,7 +65,8 @@ impl Decisions {
 
     /// The applied decisions, for a command that would lose an edit or pass over it.
     pub(crate) fn settled(folder: &Path) -> Result<Self, GradeError> {
-        let (applied, edited) = (Decisions::applied(folder)?, Decisions::edited(folder)?);
+        let applied = Decisions::applied(folder)?;
+        let edited = Decisions::edited(folder)?;
         if applied.rows.iter().all(|it| edited.rows.iter().any(|row| it.has_cells_of(row)))
             && edited.rows.iter().all(|row| row.is_applied)
         {
@@ -135,9 +137,11 @@ impl Decisions {
 
     /// Refuses new rows that cannot be applied. Returns notes about rows and columns without an effect.
     pub(crate) fn check(&self, is_term: bool) -> Result<Vec<String>, GradeError> {
-        let (mut notes, mut seen) = (Vec::new(), BTreeMap::<Subject, Vec<&Row>>::new());
+        let mut notes = Vec::new();
+        let mut seen = BTreeMap::<Subject, Vec<&Row>>::new();
         for row in self.rows.iter().filter(|row| !row.decision.is_empty()) {
-            let (student, decision) = (shown(&row.student), &row.decision);
+            let student = shown(&row.student);
+            let decision = &row.decision;
             let earlier = seen.entry(subject(row)).or_default();
             if let Some(other) = earlier.iter().find(|it| it.contradicts(row)) {
                 let why = format!(

@@ -26,8 +26,8 @@ pub(crate) struct Books {
 
 impl Books {
     pub(crate) fn open(ledger: &Transaction) -> Result<Self, GradeError> {
-        let (exports, offers) =
-            (Exports::read(&ledger.path(EXPORTS))?, Offers::read(&ledger.path(OFFERS))?);
+        let exports = Exports::read(&ledger.path(EXPORTS))?;
+        let offers = Offers::read(&ledger.path(OFFERS))?;
         Ok(Books {
             earlier_exports: exports.clone(),
             earlier_offers: offers.clone(),

@@ -113,7 +113,8 @@ impl Journal {
 
 /// Does a move, unless it is done. Then its target exists, or a later move has taken its source.
 fn step(folder: &Path, (from, to): &(String, String)) -> io::Result<()> {
-    let (from, to) = (folder.join(from), folder.join(to));
+    let from = folder.join(from);
+    let to = folder.join(to);
     if to.symlink_metadata().is_ok() || from.symlink_metadata().is_err() {
         return Ok(());
     }

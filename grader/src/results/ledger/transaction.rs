@@ -38,7 +38,9 @@ impl Transaction {
     ) -> Result<T, GradeError> {
         let is_new_folder = !folder.exists();
         let done = Lock::all(read, Some(folder)).and_then(|locks| {
-            let (folder, touched, graded) = (folder.to_owned(), BTreeSet::new(), BTreeSet::new());
+            let folder = folder.to_owned();
+            let touched = BTreeSet::new();
+            let graded = BTreeSet::new();
             let mut transaction = Transaction { folder, touched, graded, locks, is_new_folder };
             transaction.tidy();
             work(&mut transaction)
@@ -145,7 +147,8 @@ impl Transaction {
         }
         let number = history::numbers(&self.folder).last().map_or(1, |last| last + 1);
         let mut record = Revision::of_this_command(number, changes);
-        let (mut leaving, mut arriving) = (Vec::new(), Vec::new());
+        let mut leaving = Vec::new();
+        let mut arriving = Vec::new();
         // The tables leave first and arrive last, so none is ever next to results that it contradicts.
         let mut names = Vec::new();
         for name in &self.touched {
@@ -153,7 +156,8 @@ impl Transaction {
         }
         names.sort_by_key(|name| self.folder.join(name).is_dir() || self.staged(name).is_dir());
         for name in &names {
-            let (old, new) = (self.folder.join(name), self.staged(name));
+            let old = self.folder.join(name);
+            let new = self.staged(name);
             if have_same_content(&old, &new, &[]) {
                 continue;
             }
@@ -179,7 +183,8 @@ impl Transaction {
     /// Adds an entry to `names`, or the paths in it that are `depth` levels below. So a corrected term
     /// keeps the old results of the changed students only.
     fn list(&self, name: String, depth: u32, names: &mut Vec<String>) {
-        let (old, new) = (self.folder.join(&name), self.staged(&name));
+        let old = self.folder.join(&name);
+        let new = self.staged(&name);
         if depth == 0 || !old.is_dir() || !new.is_dir() {
             names.push(name);
         } else if !have_same_content(&old, &new, &["class.html"]) {

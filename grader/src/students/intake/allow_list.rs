@@ -85,7 +85,9 @@ pub(super) fn check_writable(path: &str) -> Result<(), Refusal> {
     let is_long =
         NAME_BYTES_MAX < path.len() || path.split('/').any(|part| PART_BYTES_MAX < part.len());
     if is_long || path.contains(char::is_control) {
-        let (path, part_bytes, bytes) = (path.to_owned(), PART_BYTES_MAX, NAME_BYTES_MAX);
+        let path = path.to_owned();
+        let part_bytes = PART_BYTES_MAX;
+        let bytes = NAME_BYTES_MAX;
         Err(Refusal::Unwritable { path, part_bytes, bytes })
     } else {
         Ok(())
@@ -166,7 +168,8 @@ mod tests {
 
     #[test]
     fn sources_that_no_file_system_can_hold_are_refused() {
-        let (long, deep) = ("x".repeat(300), "x/".repeat(2500));
+        let long = "x".repeat(300);
+        let deep = "x/".repeat(2500);
         for name in [format!("{long}.rs"), format!("{deep}x.rs"), "a\nb.rs".to_owned()] {
             let checked = check_writable(&format!("raft/src/{name}"));
             assert!(matches!(checked, Err(Refusal::Unwritable { .. })), "{name:?}");

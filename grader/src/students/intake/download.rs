@@ -77,7 +77,8 @@ fn order_of(attempt: &Attempt) -> Option<u64> {
 pub(crate) fn by_sender(items: Vec<Item>, class: Option<&Class>) -> (Vec<Sent>, Vec<String>) {
     let label = |item: &Item| item.label(class?);
     let is_on_lms = items.iter().any(|item| label(item).is_some());
-    let (mut all, mut passed_over) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut passed_over = Vec::new();
     let mut senders = BTreeMap::<(Lms, String), Attempt>::new();
     for item in items {
         match label(&item) {
@@ -95,7 +96,8 @@ pub(crate) fn by_sender(items: Vec<Item>, class: Option<&Class>) -> (Vec<Sent>, 
 impl Sent {
     /// A submission that only has the name of its file or folder.
     pub(crate) fn of_file(item: Item) -> Self {
-        let (sender, person) = (composed(&item.name), folder_name(&item.name));
+        let sender = composed(&item.name);
+        let person = folder_name(&item.name);
         let label = Label { sender, person, ..Label::default() };
         Sent::new(vec![(item.clone(), label.clone())], vec![vec![(item, label)]])
     }

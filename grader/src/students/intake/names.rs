@@ -41,7 +41,8 @@ pub(crate) fn shown(name: &str) -> String {
     match symbols.len() {
         ..=SHOWN_MAX => escaped(&symbols),
         count => {
-            let (front, back) = (&symbols[..SHOWN_MAX / 2], &symbols[count - SHOWN_MAX / 4..]);
+            let front = &symbols[..SHOWN_MAX / 2];
+            let back = &symbols[count - SHOWN_MAX / 4..];
             format!("{}...{} ({} bytes)", escaped(front), escaped(back), name.len())
         }
     }

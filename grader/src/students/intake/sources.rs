@@ -64,7 +64,8 @@ impl Sources {
 
     /// Checks the chosen files, each with its name in a workspace.
     pub(super) fn new(chosen: Vec<(String, Content)>) -> Result<Self, Refusal> {
-        let (mut files, mut binaries) = (BTreeMap::new(), Vec::new());
+        let mut files = BTreeMap::new();
+        let mut binaries = Vec::new();
         chosen.iter().try_for_each(|(path, _)| check_writable(path))?;
         for (path, content) in chosen {
             let Some(text) = as_text(content?) else {
@@ -120,7 +121,8 @@ fn respell(files: &mut BTreeMap<String, String>, modules: &Modules) -> Vec<Strin
         if !files.contains_key(&wanted)
             && let Some(text) = files.remove(&path)
         {
-            let (sent, taken) = (shown(&path), shown(&wanted));
+            let sent = shown(&path);
+            let taken = shown(&wanted);
             remarks.push(format!("`{sent}` is taken for `{taken}`; on Linux, letter case matters"));
             files.insert(wanted, text);
         }

@@ -33,7 +33,8 @@ impl LearningPlatform for Brightspace {
         let formats = ["%B %d, %Y", "%B %d %Y", "%d %B %Y", "%d %B, %Y", "%Y-%m-%d"];
         let plain = date.replace("Sept ", "Sep ");
         let day = formats.iter().find_map(|format| NaiveDate::parse_from_str(&plain, format).ok());
-        let (hour, minute): (u64, u64) = (hour.parse().ok()?, minute.parse().ok()?);
+        let hour: u64 = hour.parse().ok()?;
+        let minute: u64 = minute.parse().ok()?;
         let hour = match half.chars().next() {
             Some('A' | 'a') => hour % 12,
             Some(_) => hour % 12 + 12,

@@ -46,7 +46,8 @@ impl LearningPlatform for Gradescope {
     }
 
     fn layout(&self, table: &Table) -> Option<Layout> {
-        let (sender, at) = (table.column(&["submissionid"])?, table.column(&["totalscore"])?);
+        let sender = table.column(&["submissionid"])?;
+        let at = table.column(&["totalscore"])?;
         let maximum = table.column(&["maxpoints"]);
         Some(Layout {
             file: table.column(&["file"]),

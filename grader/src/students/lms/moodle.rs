@@ -146,7 +146,8 @@ impl LearningPlatform for Moodle {
     /// Its `is_valid_filename_for_import` reads only the number after the first underscore. For
     /// group submissions, versions disagree on whether that is a participant or a group.
     fn feedback_file(&self, recipient: &Recipient<'_>) -> Option<FeedbackFile> {
-        let (student, sender) = (recipient.student?, recipient.sender?);
+        let student = recipient.student?;
+        let sender = recipient.sender?;
         let person = letters(&recipient.upload.person);
         let is_of_group = student.groups.iter().any(|group| letters(group) == person);
         let is_of_sender =
@@ -208,7 +209,8 @@ struct Worksheet {
 impl Worksheet {
     fn in_english(table: &Table) -> Option<Self> {
         let column = |heading| table.column(&[heading]);
-        let (maximum, graded) = (column("maximumgrade"), column("lastmodifiedgrade"));
+        let maximum = column("maximumgrade");
+        let graded = column("lastmodifiedgrade");
         maximum.or(graded)?;
         Some(Worksheet {
             identifier: column("identifier")?,

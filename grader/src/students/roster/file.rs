@@ -109,7 +109,8 @@ impl Roster {
         if self.lms != Lms::None || !files.any(|file| file == self.table.heading(0)) {
             return Ok(());
         }
-        let (path, line) = (self.path.display(), self.table.head.line);
+        let path = self.path.display();
+        let line = self.table.head.line;
         Err(GradeError::Config {
             what: format!("`{path}` has no headings"),
             facts: Indented(format!("{path}:{line}  its first row names a submission")),

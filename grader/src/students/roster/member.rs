@@ -50,7 +50,8 @@ pub(crate) struct Member {
 
 fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member, String> {
     let row = &table.rows[at];
-    let (first, last) = (row.cell(layout.first_name), row.cell(layout.last_name));
+    let first = row.cell(layout.first_name);
+    let last = row.cell(layout.last_name);
     let mut name = row.cell(layout.full_name).to_owned();
     if name.is_empty() {
         name = format!("{first} {last}").trim().to_owned();
@@ -138,7 +139,8 @@ fn check_distinct(table: &Table, members: &[Member], layout: &Layout) -> Result<
     let mut seen = BTreeMap::<(&str, Option<&String>), usize>::new();
     for member in members {
         let line = table.rows[member.row].line;
-        let (file, first_id) = (&member.file, member.ids.iter().find(|id| !id.is_empty()));
+        let file = &member.file;
+        let first_id = member.ids.iter().find(|id| !id.is_empty());
         let id = if layout.may_share_first_id { member.id.as_ref() } else { first_id };
         if let Some(earlier) = seen.insert((file, id), line) {
             let name = shown(if file.is_empty() { &member.label } else { file });

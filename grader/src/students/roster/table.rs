@@ -202,7 +202,8 @@ fn rows(text: &str, separator: char) -> Vec<Row> {
 /// Refuses an open quote, because a CSV reader would take the next rows for a part of its cell. Also
 /// removes the blank in `ann, "Doe, Ann"`: in CSV, a quote only counts at the beginning of a cell.
 fn with_plain_quotes(text: &str, separator: char) -> Result<String, LineError> {
-    let (mut plain, mut line) = (String::new(), 1);
+    let mut plain = String::new();
+    let mut line = 1;
     let mut symbols = text.chars().peekable();
     while symbols.peek().is_some() {
         let Some(cell) = next_cell(&mut symbols, separator) else {

@@ -18,7 +18,8 @@ fn utf_16(text: &str) -> Vec<u8> {
 /// Uploads, each as its sender and its person.
 fn matches(roster: &str, lms: Lms, uploads: &[(&str, &str)]) -> Vec<Match> {
     let candidate = |(sender, person): &(&str, &str)| {
-        let (sender, person) = ((*sender).to_owned(), (*person).to_owned());
+        let sender = (*sender).to_owned();
+        let person = (*person).to_owned();
         let upload = Upload { lms, file: sender.clone(), sender, person, ..Upload::default() };
         Candidate {
             files: vec![upload.file.clone()],
@@ -79,7 +80,8 @@ fn a_line_that_makes_no_sense_is_named() {
 fn a_file_is_found_in_any_spelling_unless_two_fit() {
     let roster = "file,Matr.-Nr.\nZoë.zip,1\nANN.zip,2\nwen,3\nbo.zip,4\nbo.zip,5\ndan.zip,6\n";
     let files = ["Zoe\u{308}.zip", "ann.zip", "wen.zip", "wen.tar", "bo.zip"].map(|it| (it, ""));
-    let (sure, doubtful) = (Match::Sure, Match::Suggested(vec![2, 3]));
+    let sure = Match::Sure;
+    let doubtful = Match::Suggested(vec![2, 3]);
     let expected = [sure(0), sure(1), doubtful, sure(4), sure(4), Match::None];
     assert_eq!(matches(roster, Lms::None, &files), expected);
 }
@@ -122,7 +124,9 @@ fn an_export_says_how_late_a_student_is() {
 
 #[test]
 fn names_that_are_only_alike_prove_nothing() {
-    let (sure, suggested, none) = (Match::Sure(0), Match::Suggested(vec![0]), Match::None);
+    let sure = Match::Sure(0);
+    let suggested = Match::Suggested(vec![0]);
+    let none = Match::None;
     let moodle = "Identifier,Full name,Group,Grade,Maximum Grade\nParticipant 1,Ada,T1-12,,15\n\
                   Participant 2,Bo,T11-2,,15\nParticipant 3,Cyd,A_1: B,,15\n";
     for (upload, expected) in [

@@ -131,7 +131,8 @@ impl Game {
 
     /// Notes the result of a command, and checks that `printed` has each of its changes.
     fn expect(&mut self, folder: usize, book: Option<Book>, printed: &str) {
-        let (old, history_count) = (self.book(folder), self.histories[folder].len());
+        let old = self.book(folder);
+        let history_count = self.histories[folder].len();
         let grades = |book: Option<Book>| {
             book.unwrap_or_default().grades().map(|it| it.text("none", "excused"))
         };
@@ -238,7 +239,8 @@ impl Game {
     }
 
     fn step(&mut self) {
-        let (deadline, student) = (self.random.random_range(0..2), self.random.random_range(0..4));
+        let deadline = self.random.random_range(0..2);
+        let student = self.random.random_range(0..4);
         let kind = self.random.random_range(0..18);
         if self.book(deadline).is_none() || [0, 2, 3, 6].contains(&kind) {
             self.send(deadline, student);

@@ -58,7 +58,8 @@ impl Game {
     }
 
     fn check_deadline(&self, at: usize, book: &Book) {
-        let (folder, mut rows) = (FOLDERS[at], Vec::new());
+        let folder = FOLDERS[at];
+        let mut rows = Vec::new();
         for (student, name) in NAMES.iter().enumerate() {
             let report = self.read(folder, &format!("{name}/report.md"));
             let is_decided = book.decisions[student] != Decision::default();

@@ -50,7 +50,8 @@ impl Game {
         self.file_count += 1;
         let typed = 10 * self.file_count + 1;
         cells[student] = Grade::Points(typed);
-        let (part, texts) = (PARTS[deadline], cells.map(|cell| cell.text("", "EX")));
+        let part = PARTS[deadline];
+        let texts = cells.map(|cell| cell.text("", "EX"));
         let heading = format!("Lab {part} ({})", deadline + 1);
         self.class.lab.write("edited.csv", export(&heading, texts.each_ref().map(String::as_str)));
         self.story.push_str(&format!("\nthe platform has {texts:?}"));
@@ -75,7 +76,8 @@ impl Game {
 
     /// The assistant grades an upload and decides in a copy, while the instructor decides too.
     pub(super) fn work_in_copy(&mut self, deadline: usize, student: usize) {
-        let (part, other) = (PARTS[deadline], self.random.random_range(0..4));
+        let part = PARTS[deadline];
+        let other = self.random.random_range(0..4);
         let mut theirs = self.book(deadline).expect("results");
         self.class.copy(part, "copy");
         self.decide(deadline, student);

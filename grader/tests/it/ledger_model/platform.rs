@@ -32,7 +32,8 @@ pub(super) fn text(hundredths: u32) -> String {
 
 impl Platform {
     pub(super) fn upload_name(&self, student: usize) -> String {
-        let (name, id) = (STUDENTS[student], 4101 + student);
+        let name = STUDENTS[student];
+        let id = 4101 + student;
         let late = if self.cells[student].missed_due_date { "_LATE" } else { "" };
         match self.kind {
             Kind::Canvas => format!("{name}{late}_{id}_900001_lab.zip"),
@@ -56,7 +57,8 @@ impl Platform {
     }
 
     pub(super) fn export(&self) -> String {
-        let ((id, grade), maximum) = (self.headings(), text(self.maximum));
+        let (id, grade) = self.headings();
+        let maximum = text(self.maximum);
         let name = match self.kind {
             Kind::Canvas => "Student",
             Kind::Moodle => "Full name",

@@ -77,7 +77,8 @@ impl Drawn {
     pub fn in_words(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (dimension, level) in self.used.iter().filter(|(_, level)| 0 < *level) {
-            let (drawn, ordinary) = (dimension.words_at(*level), dimension.words_at(0));
+            let drawn = dimension.words_at(*level);
+            let ordinary = dimension.words_at(0);
             let choice = self.choices.get(dimension.name).copied().unwrap_or_default();
             lines.push(if choice.is_needed {
                 format!("only with {drawn}: the same run passes with {ordinary}")

@@ -100,7 +100,8 @@ impl<K: GroupKind> Group<K> {
         snapshots: SnapshotSource,
     ) -> Self {
         let members = Arc::new(members);
-        let (referee, group) = (world.referee.clone(), members.clone());
+        let referee = world.referee.clone();
+        let group = members.clone();
         let report = move |violation: Violation| referee.report(violation.in_group(&group));
         let checkers = Checkers::new(&members, snapshots, report);
         world.checkers.write().push(checkers.clone());
@@ -324,7 +325,8 @@ impl<K: GroupKind> Group<K> {
         });
         let make = prepare(ServerIncarnation { server, incarnation }, &saved);
 
-        let (network, machine) = (self.network(), Machine::new(self.name(server)));
+        let network = self.network();
+        let machine = Machine::new(self.name(server));
         let end = |to| {
             network.make_end_on(&machine, &self.end_name(server, to, incarnation), self.name(to))
         };

@@ -195,13 +195,12 @@ impl Lab {
     pub(crate) fn add_group<K: GroupKind>(
         &self,
         kind: K,
-        label: Option<Label>,
+        mut label: Option<Label>,
         servers: usize,
         snapshots: SnapshotSource,
     ) -> Group<K> {
         let earlier = self.groups();
         let group = GroupIndex(earlier.len());
-        let mut label = label;
         if label.is_none() && !earlier.is_empty() {
             label = Some(Label::Place(group));
         }

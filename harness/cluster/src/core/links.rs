@@ -77,7 +77,8 @@ impl<K: GroupKind> Group<K> {
     /// Holds back the messages from or to this group for which `is_held` is true.
     #[must_use = "dropping the hold ends it"]
     pub fn hold(&self, is_held: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static) -> Hold {
-        let (group, directory) = (self.id(), self.directory.clone());
+        let group = self.id();
+        let directory = self.directory.clone();
         self.network().hold(move |message| {
             let envelope = Envelope { message, group, directory: &directory };
             envelope.concerns_group() && is_held(&envelope)
@@ -86,7 +87,8 @@ impl<K: GroupKind> Group<K> {
 
     /// Calls `see` at each stage of each message from or to this group, from now on.
     pub fn tap(&self, see: impl Fn(Stage, &Envelope<'_>) + Send + Sync + 'static) {
-        let (group, directory) = (self.id(), self.directory.clone());
+        let group = self.id();
+        let directory = self.directory.clone();
         self.network().tap(move |event: &Event<'_>| {
             let envelope = Envelope { message: &event.message, group, directory: &directory };
             if envelope.concerns_group() {

@@ -75,7 +75,8 @@ impl<K: GroupKind> Group<K> {
 
     fn crash_and_measure(&self, server: usize) -> Footprint {
         let Some(incarnation) = self.incarnation(server) else { return Footprint::default() };
-        let (machine, persister) = (incarnation.machine.clone(), incarnation.persister.clone());
+        let machine = incarnation.machine.clone();
+        let persister = incarnation.persister.clone();
         let saved_bytes = persister.raft_state_bytes() + persister.snapshot_bytes();
         let thread_count = machine.live_threads();
 

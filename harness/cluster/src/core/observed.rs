@@ -18,8 +18,8 @@ impl<K: GroupKind> Group<K> {
         number: usize,
         machine: &Machine,
     ) -> impl Fn(SaveChange, &[u8], &[u8]) + Send + Sync + use<K> {
-        let (server, observer) =
-            (ServerId { group: self.id(), number }, self.referee.observer.clone());
+        let server = ServerId { group: self.id(), number };
+        let observer = self.referee.observer.clone();
         if let Some(observer) = observer.clone() {
             observer.see(Event::Server(server, ServerEvent::Starts(machine.id())));
             machine.on_crash(move || observer.see(Event::Server(server, ServerEvent::Crashes)));

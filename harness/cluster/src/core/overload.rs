@@ -142,7 +142,8 @@ impl OverloadMeter {
     /// How much of this time other processes took. Overlapping times count once.
     fn taken_within(&mut self, time: Range<Duration>) -> Duration {
         self.taken.sort_unstable_by_key(|taken| taken.start);
-        let (mut lost, mut reached) = (Duration::ZERO, time.start);
+        let mut lost = Duration::ZERO;
+        let mut reached = time.start;
         for taken in &self.taken {
             let end = taken.end.min(time.end);
             lost += end.saturating_sub(reached.max(taken.start));
@@ -170,7 +171,8 @@ impl Load {
         let times: Vec<u64> = times.map(str::parse).collect::<Result<_, _>>().ok()?;
         let time = |times: &[u64]| Duration::from_millis(10 * times.iter().sum::<u64>());
         let ready = stat.lines().find_map(|line| line.strip_prefix("procs_running "))?;
-        let (all, cores) = (time(&times), stat.matches("\ncpu").count());
+        let all = time(&times);
+        let cores = stat.matches("\ncpu").count();
         let others = all.saturating_sub(time(times.get(3..=4)?) + own);
         Some(Self { all, others, has_queue: 4 * cores <= ready.parse().ok()? })
     }
@@ -211,7 +213,8 @@ mod tests {
     /// Whether a run is excused that misses the limit after a minute on a crowded machine. It used
     /// this much of a core before the limit began, and then.
     fn excuses_after_a_minute(share_before: f64, share_in_limit: f64) -> bool {
-        let (mut meter, mut own_cpu) = (OverloadMeter::default(), Duration::ZERO);
+        let mut meter = OverloadMeter::default();
+        let mut own_cpu = Duration::ZERO;
         let end = ms(60_000);
         for at in (0..=end.as_millis() as u64).step_by(25).map(ms) {
             meter.checks.push(TimerCheck { at, own_cpu });

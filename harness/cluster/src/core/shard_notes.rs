@@ -67,7 +67,9 @@ impl ShardNotes {
     }
 
     pub(crate) fn add_config(&self, config: &Config) {
-        let (at, number, owners) = (micros(now()), config.number, config.shards.to_vec());
+        let at = micros(now());
+        let number = config.number;
+        let owners = config.shards.to_vec();
         self.0.lock().configs.push(Owners { at, number, owners });
     }
 
@@ -148,7 +150,8 @@ impl Entries {
     /// Everything that happened to the key of `failed` until it returned. The write of `value` has a
     /// step of its own.
     fn path(&self, failed: &Operation, value: Option<&str>) -> ShardPath {
-        let (key, until) = (failed.input.key.clone(), failed.returned.unwrap_or(u64::MAX));
+        let key = failed.input.key.clone();
+        let until = failed.returned.unwrap_or(u64::MAX);
         let mut steps = self.moves(shard_of(&key));
         steps.extend(self.remarks.iter().cloned());
 
@@ -185,7 +188,8 @@ impl Entries {
 
     /// A step for each new owner of `shard`.
     fn moves(&self, shard: usize) -> Vec<PathStep> {
-        let (mut steps, mut from) = (Vec::new(), NO_GROUP);
+        let mut steps = Vec::new();
+        let mut from = NO_GROUP;
         for Owners { at, number, owners } in &self.configs {
             let to = owners[shard];
             let words = match from {

@@ -26,7 +26,8 @@ impl StateSize {
     /// A Raft may keep a copy of the snapshot in its state. The test chooses the snapshot's size, and MIT's of
     /// 2021 was a single number, so one copy does not count.
     pub fn without_snapshot(persister: &Persister) -> Self {
-        let (state, snapshot) = (persister.raft_state(), persister.snapshot());
+        let state = persister.raft_state();
+        let snapshot = persister.snapshot();
         let has_copy =
             !snapshot.is_empty() && state.windows(snapshot.len()).any(|it| it == snapshot);
         let snapshot_copy_bytes = if has_copy { snapshot.len() } else { 0 };

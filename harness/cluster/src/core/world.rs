@@ -41,7 +41,8 @@ pub struct World {
 
 impl World {
     pub(crate) fn new(referee: Arc<Referee>, submission: Submission) -> Self {
-        let (network, directory) = (Network::new(), referee.directory.clone());
+        let network = Network::new();
+        let directory = referee.directory.clone();
         let checkers: Arc<RwLock<Vec<Checkers>>> = Arc::default();
         if let Some(observer) = referee.observer.clone() {
             observer.begin(&directory);
@@ -51,8 +52,9 @@ impl World {
                 );
             });
         }
-        let (parties, groups, observer) =
-            (directory.clone(), checkers.clone(), referee.observer.clone());
+        let parties = directory.clone();
+        let groups = checkers.clone();
+        let observer = referee.observer.clone();
         let of_faults = referee.clone();
         network.tap(move |event| {
             of_faults.see_stage(event.stage);

@@ -128,7 +128,8 @@ impl Admin {
         self.cluster.referee().emit(|| Event::Calls(self.number, request.clone()));
         // One sender stays here. So if the clerk panics, this thread waits until the run ends.
         let (sender, done) = bounded(1);
-        let (of_clerk, called) = (sender.clone(), now());
+        let of_clerk = sender.clone();
+        let called = now();
         self.cluster.referee.attempts.lock().begin(self.number, self.machine.id(), called);
         self.machine.dispatch("operation", move || {
             let answer = call(&mut *clerk);

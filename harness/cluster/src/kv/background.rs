@@ -29,8 +29,10 @@ impl Background {
         what: &'static str,
         operation: impl FnOnce(&mut Client) + Send + 'static,
     ) -> Self {
-        let ((sender, done), (back, returned)) = (unbounded(), unbounded());
-        let (number, world) = (client.number, client.world.clone());
+        let (sender, done) = unbounded();
+        let (back, returned) = unbounded();
+        let number = client.number;
+        let world = client.world.clone();
         thread::spawn(move || {
             operation(&mut client);
             let _ = sender.send(now());

@@ -35,7 +35,8 @@ pub(crate) enum Clerk {
 impl Clerk {
     /// Does an operation of `client`. Returns the value that a get has read.
     fn operate(&mut self, client: usize, asked: &KvInput) -> Option<String> {
-        let (KvInput { key, action }, mut read) = (asked, None);
+        let KvInput { key, action } = asked;
+        let mut read = None;
         match self {
             Self::Kv(clerk) => match action {
                 Action::Get => read = Some(clerk.get(key)),

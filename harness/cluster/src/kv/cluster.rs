@@ -81,7 +81,8 @@ impl GroupKind for Kv {
 
     fn start(group: &KvCluster, server: usize) {
         let Kv { submission, snapshot_above, .. } = &group.shared.kind;
-        let (make_server, snapshot_above) = (submission.make_server, *snapshot_above);
+        let make_server = submission.make_server;
+        let snapshot_above = *snapshot_above;
         group.begin_incarnation(server, |_, _| {
             move |peers, persister| {
                 let made = make_server(peers, server, persister, snapshot_above);

@@ -19,7 +19,8 @@ impl Client {
         if value == expected {
             return;
         }
-        let (until, has) = (now(), |wanted: &str| markers(&value).any(|it| it == wanted));
+        let until = now();
+        let has = |wanted: &str| markers(&value).any(|it| it == wanted);
         let breach = if k_service::check_applied_once(&value).is_err() {
             Breach::APPLIED_TWICE
         } else if let Some(missing) = markers(expected).find(|it| !has(it)) {
@@ -29,10 +30,12 @@ impl Client {
             breach_of_wrong_value(&value, &self.get(key), expected)
         };
         let parting = expected.bytes().zip(value.bytes()).take_while(|(one, other)| one == other);
-        let (number, at) = (self.number, parting.count());
+        let number = self.number;
+        let at = parting.count();
         let read = Act::Answer { client: number, until };
         let answered = Moment::Client(number, until);
-        let (called, until) = (seconds(called), seconds(until));
+        let called = seconds(called);
+        let until = seconds(until);
         let violation = Violation::new(
             breach,
             format!("key `{key}` to hold {}", excerpt(expected, at)),

@@ -16,7 +16,9 @@ impl KvSetup {
     pub fn iterate(&self, cluster: &KvCluster, main: &mut Client) {
         let stop = Flag::default();
         let clients = (0..self.clients).map(|me| {
-            let (keys, keys_count, stop) = (self.keys, self.clients, stop.clone());
+            let keys = self.keys;
+            let keys_count = self.clients;
+            let stop = stop.clone();
             cluster.spawn_client(move |cluster, client| match keys {
                 Keys::Own => work_on_own_key(cluster, client, me, &stop),
                 Keys::Random => work_on_random_keys(cluster, client, me, keys_count, &stop),
@@ -88,7 +90,8 @@ impl KvCluster {
     /// Divides the servers into two random sides, again every 1.0 to 1.2 s, until `stop` is set.
     /// The last partition stays.
     pub fn partition_until(&self, stop: &Flag) -> JoinHandle<()> {
-        let (cluster, stop) = (self.clone(), stop.clone());
+        let cluster = self.clone();
+        let stop = stop.clone();
         thread::spawn(move || {
             while !stop.is_set() {
                 let (one, other): (Vec<_>, Vec<_>) =
@@ -123,7 +126,8 @@ impl Client {
 /// wrote. Returns the number of writes.
 fn work_on_own_key(cluster: &KvCluster, client: &mut Client, me: u32, stop: &Flag) -> u32 {
     let key = me.to_string();
-    let (mut expected, mut writes) = (String::new(), 0);
+    let mut expected = String::new();
+    let mut writes = 0;
     client.put(&key, "");
     while !stop.is_set() {
         if cluster.chance(500) {

@@ -32,7 +32,8 @@ impl VersionedClient {
 
     /// Reads `key`.
     pub fn get(&mut self, key: &str) -> Option<Versioned> {
-        let (what, key) = (Request::Get.in_words(key), key.to_owned());
+        let what = Request::Get.in_words(key);
+        let key = key.to_owned();
         self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.get(&key))
     }
 
@@ -44,7 +45,8 @@ impl VersionedClient {
     /// Writes `key` if it has this version.
     pub fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
         let what = put_in_words(key, value, version);
-        let (key, value) = (key.to_owned(), value.to_owned());
+        let key = key.to_owned();
+        let value = value.to_owned();
         self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.put(&key, &value, version))
     }
 
@@ -83,14 +85,16 @@ impl VersionedClient {
     /// Makes a put with the right version while no other client writes, and reads the key. The put
     /// must have taken effect once, whichever messages were lost.
     pub fn check_write(&mut self, key: &str, value: &str, version: u64) {
-        let (put, outcome) = (put_in_words(key, value, version), self.put(key, value, version));
+        let put = put_in_words(key, value, version);
+        let outcome = self.put(key, value, version);
         let has_missed_reply = self.delivery().has_missed_reply;
         let written = Versioned { value: value.to_owned(), version: version + 1 };
         if outcome == PutOutcome::WrongVersion
             && has_missed_reply
             && self.get(key).as_ref() == Some(&written)
         {
-            let (client, written) = (self.number(), found_in_words(Some(&written)));
+            let client = self.number();
+            let written = found_in_words(Some(&written));
             self.report(Violation::new(
                 Breach::REFUSED_BUT_APPLIED,
                 format!("{put} of client {client} to return `Maybe`: a reply to it was lost"),
@@ -113,7 +117,8 @@ impl VersionedClient {
         let expected =
             expected.map(|(value, version)| Versioned { value: value.to_owned(), version });
         if found != expected {
-            let (get, client) = (Request::Get.in_words(key), self.number());
+            let get = Request::Get.in_words(key);
+            let client = self.number();
             let Delivery { is_repeated, is_repeat_answered, .. } = self.delivery();
             let has_given_up = is_repeated && !is_repeat_answered;
             let violation = Violation::new(

@@ -41,7 +41,8 @@ struct Calls {
 
 impl Calls {
     fn see(&mut self, stage: Stage, message: &Message<'_>) {
-        let (call, delivery) = (message.call(), &mut self.delivery);
+        let call = message.call();
+        let delivery = &mut self.delivery;
         match stage {
             Stage::RequestSent => {
                 // A clerk with a timeout of its own no longer listens to an earlier call. Its reply

@@ -63,7 +63,8 @@ impl GroupKind for KvSrv {
 
     fn start(group: &SingleServer, server: usize) {
         let KvSrv { code, fake, .. } = &group.shared.kind;
-        let (make_server, fake) = (code.make_server, fake.clone());
+        let make_server = code.make_server;
+        let fake = fake.clone();
         group.begin_incarnation(server, |_, _| {
             move |_, _| {
                 let made = fake.map_or_else(make_server, |fake| Arc::new(fake));

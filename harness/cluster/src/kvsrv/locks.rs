@@ -47,7 +47,8 @@ impl Lab {
 impl Locks {
     /// Makes a client with a handle to the lock `name`.
     pub fn lock(&self, name: &str) -> LockClient {
-        let (make_lock, given) = (self.shared.kind.code.make_lock, name.to_owned());
+        let make_lock = self.shared.kind.code.make_lock;
+        let given = name.to_owned();
         let make = move |clerk| make_lock(Box::new(clerk), &given);
         let caller = self.add_caller(Breach::MAKE_HANGS, make);
         LockClient { caller, name: name.to_owned(), holders: self.holders.clone() }
@@ -104,7 +105,8 @@ impl LockClient {
     }
 
     fn call(&mut self, method: &str, breach: Breach, done: &str, call: fn(&mut dyn NamedLock)) {
-        let (client, name) = (self.number(), &self.name);
+        let client = self.number();
+        let name = &self.name;
         let server = self.caller.server.clone();
         server
             .referee()

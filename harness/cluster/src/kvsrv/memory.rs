@@ -29,7 +29,8 @@ impl SingleServer {
     pub fn check_memory_after(&self, count: usize) {
         let incarnation = self.incarnation(0).expect("the server runs");
         let services = incarnation.ask("services", |server| server.services());
-        let (network, (client, machine)) = (Network::new(), self.add_client());
+        let network = Network::new();
+        let (client, machine) = self.add_client();
         network
             .add_server("server", Server::new(&incarnation.machine, services.unwrap_or_default()));
         let end = network.make_end_on(&machine, "clerks", "server");
@@ -55,11 +56,13 @@ impl SingleServer {
     /// A new clerk reads the key, and writes it. `number` clerks came before it.
     fn visit(&self, end: &ClientEnd, number: usize) {
         let mut clerk = self.shared.kind.make_clerk(end.clone());
-        let (value_of, version) = (|version| format!("{version:06}"), number as u64);
+        let value_of = |version| format!("{version:06}");
+        let version = number as u64;
         let expected = (0 < version).then(|| Versioned { value: value_of(version), version });
         let found = clerk.get(KEY);
         if found != expected {
-            let (get, expected) = (Request::Get.in_words(KEY), found_in_words(expected.as_ref()));
+            let get = Request::Get.in_words(KEY);
+            let expected = found_in_words(expected.as_ref());
             let seen = format!("it returned {}", found_in_words(found.as_ref()));
             self.fail(
                 Breach::WRONG_READ,

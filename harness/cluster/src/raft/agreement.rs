@@ -94,7 +94,8 @@ impl Cluster {
     /// Returns `false` if the leader was replaced first.
     fn catches_up_under_one_leader(&self, limit: Duration) -> bool {
         let leader = self.leader_within(limit, &self.everyone());
-        let (state, index) = (self.state(leader), self.applied().last_applied(leader));
+        let state = self.state(leader);
+        let index = self.applied().last_applied(leader);
         let behind = || self.all().find(|server| self.applied().last_applied(*server) < index);
         let is_replaced = || self.state(leader) != state || !state.is_some_and(|it| it.is_leader);
         if self.wait_until(limit, 50, || behind().is_none() || is_replaced()) {
@@ -188,7 +189,8 @@ impl Cluster {
     fn at_standstill<T>(&self, judge: impl FnOnce(Standstill<'_>) -> T) -> T {
         let up = self.all().filter(|server| self.is_up(*server)).collect();
         let silent = self.all().filter(|server| self.status(*server).applied.is_none()).collect();
-        let (applied, connected) = (self.applied(), self.connected());
+        let applied = self.applied();
+        let connected = self.connected();
         self.checkers().look_up(|known| judge(Standstill { known, applied, up, connected, silent }))
     }
 

@@ -13,7 +13,8 @@ use crate::core::events::ServerEvent;
 impl Cluster {
     /// Gives `command` to `server`. `None` if it is down or says that it does not lead.
     pub fn start(&self, server: usize, command: &Command) -> Option<Started> {
-        let (bytes, incarnation) = (command.to_vec(), self.incarnation(server)?);
+        let bytes = command.to_vec();
+        let incarnation = self.incarnation(server)?;
         self.checkers().judge(server, |known| known.starting(server, command));
         let asked = self.checkers().ask(server);
         let answer = incarnation.ask("start", move |raft| raft.start(bytes))?;

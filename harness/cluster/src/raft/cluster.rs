@@ -295,7 +295,8 @@ impl Applier {
 
     fn apply(&mut self, message: ApplyMsg) -> Check {
         let Self { cluster, who, .. } = &*self;
-        let (server, snapshots) = (who.server, cluster.shared.kind.snapshots);
+        let server = who.server;
+        let snapshots = cluster.shared.kind.snapshots;
         match message {
             ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
             // MIT's tests accept the dummy entry of a log until they make snapshots.

@@ -47,7 +47,8 @@ impl Cluster {
     /// Asks `server` to make `target` the voters. `None` if the server is down.
     pub fn change_voters(&self, server: usize, target: &ServerSet) -> Option<Result<(), Declined>> {
         self.with_history(|history| history.add_target(target));
-        let (cluster, target) = (self.clone(), target.clone());
+        let cluster = self.clone();
+        let target = target.clone();
         self.incarnation(server)?.ask("change_voters", move |raft| {
             cluster.emit(server, || ServerEvent::GetsTarget(target.clone()));
             let answer = raft.change_voters(target.clone());
@@ -73,7 +74,8 @@ impl Cluster {
         if self.shared.kind.initial_voters.is_none() {
             return Ok(());
         }
-        let (server, voters) = (who.server, raft.voters_at(index));
+        let server = who.server;
+        let voters = raft.voters_at(index);
         let due = if let AskedFor::Entry { .. } = asked_for { index - 1 } else { index };
         if self.applied().last_applied_in(who) != Some(due) {
             return Ok(()); // The server has crashed, or the check of the order will fail.

@@ -93,13 +93,15 @@ impl Wiretap {
             if !matches!(stage, Stage::RequestSent | Stage::ReplySent | Stage::ReplyDelivered) {
                 return;
             }
-            let (from, at) = (envelope.caller(), labrt_host::now());
+            let from = envelope.caller();
+            let at = labrt_host::now();
             let Some(to) = envelope.called() else { return };
             if let (Stage::RequestSent, Some(from)) = (stage, from) {
                 sent.lock().push((from, to, at));
             }
             let Some(kind) = envelope.kind() else { return };
-            let (message, term) = (envelope.message, envelope.request_term());
+            let message = envelope.message;
+            let term = envelope.request_term();
             if let (Stage::RequestSent, Kind::RequestVote, Some(from)) = (stage, kind, from) {
                 candidacies.lock().entry(from).or_default().extend(term);
             }

@@ -140,7 +140,8 @@ impl ScriptedPeers {
             let term = self.next_candidacy(last);
             let now = Instant::now();
             waits.extend(since.map(|since| now - since));
-            (last, since) = (term, Some(now));
+            last = term;
+            since = Some(now);
         }
         waits
     }
@@ -160,7 +161,9 @@ impl ScriptedPeers {
             let heard = labrt_host::now();
             while !self.has_timed_out(term, heard) {
                 if heard + limit < labrt_host::now() {
-                    let (subject, time, heard) = (self.subject, seconds(limit), seconds(heard));
+                    let subject = self.subject;
+                    let time = seconds(limit);
+                    let heard = seconds(heard);
                     let expected = format!(
                         "server {subject} to start an election in under {time}: it last heard \
                          from its leader at {heard}"

@@ -52,7 +52,8 @@ impl ScriptedPeers {
     /// Whether the subject grants a vote in a new term, or accepts two heartbeats.
     fn accepts(&self, kind: Kind, peer: usize) -> bool {
         let attempt = |_| {
-            let (term, base) = (self.next_term()?, self.base());
+            let term = self.next_term()?;
+            let base = self.base();
             let answer = if kind == Kind::RequestVote {
                 self.ask_vote_until_heard(term, peer, EntryId::BEST)?
             } else {
@@ -71,7 +72,10 @@ impl ScriptedPeers {
 
     fn give_up(&self, expected: &str, copied: &str) {
         // The run goes on with real peers, so it is no longer scripted.
-        self.referee().note(|notes| (notes.is_scripted, notes.stage) = (false, None));
+        self.referee().note(|notes| {
+            notes.is_scripted = false;
+            notes.stage = None;
+        });
         self.check(Err(Violation::new(
             Breach::SCRIPT_MISFIT,
             format!("server {} to {expected}", self.subject),

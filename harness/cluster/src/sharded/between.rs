@@ -136,7 +136,8 @@ impl ShardedCluster {
 
     /// Records the requests between groups from now on.
     pub fn record(&self) -> Recording {
-        let (recording, roster) = (Recording::default(), roster_of(self.groups()));
+        let recording = Recording::default();
+        let roster = roster_of(self.groups());
         let Recording { requests, ends } = recording.clone();
         self.network().tap(move |event| {
             let message = &event.message;

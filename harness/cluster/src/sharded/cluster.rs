@@ -68,7 +68,8 @@ impl GroupKind for ShardKv {
 
     fn start(group: &ShardGroup, server: usize) {
         let &ShardKv { id, submission, snapshot_above, ref wiring } = &group.shared.kind;
-        let (wiring, network) = (wiring.clone(), group.network().clone());
+        let wiring = wiring.clone();
+        let network = group.network().clone();
         group.begin_incarnation(server, |_, _| {
             move |peers, persister| {
                 let handles = wiring.handles(&network);
@@ -168,7 +169,8 @@ impl Lab {
         groups.iter().for_each(|group| wiring.add_servers(&group.shared.members.names));
         let shard_notes = tap::attach(&self.world, roster_of(&groups));
         groups.iter().for_each(|group| group.restart_servers(&group.everyone()));
-        let (world, write_count) = (self.world.clone(), Arc::default());
+        let world = self.world.clone();
+        let write_count = Arc::default();
         ShardedCluster {
             world,
             submission,

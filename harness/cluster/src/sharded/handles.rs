@@ -54,7 +54,8 @@ impl Wiring {
         let ends = names.iter().map(|name| (name.clone(), end(name))).collect();
         let directory = Arc::new(Ends { ends, nowhere: end("an unknown server") });
         let Some(OwnCtrler { server_names, make_clerk }) = &self.ctrler else {
-            let (script, party) = (self.script.clone(), machine.name());
+            let script = self.script.clone();
+            let party = machine.name();
             return (self.recorded(ScriptedController { script, party }, &machine), directory);
         };
         let ends = server_names.iter().map(|name| end(name)).collect();

@@ -36,7 +36,8 @@ impl ShardedCluster {
     /// Makes a client that reaches the controller and all groups.
     pub fn client(&self) -> Client {
         let (number, machine) = self.add_client();
-        let (wiring, network) = (self.wiring.clone(), self.network().clone());
+        let wiring = self.wiring.clone();
+        let network = self.network().clone();
         let make_clerk = self.submission.make_clerk;
         let clerk = machine.call("make", move || make_clerk(wiring.handles(&network)));
         let clerk =
@@ -108,7 +109,8 @@ impl ShardedCluster {
     pub fn start_writers(&self, keys: Keys, pause_ms: u64) -> Writers {
         let stop = Flag::default();
         let start = |own: &'static str| {
-            let (cluster, stop) = (self.clone(), stop.clone());
+            let cluster = self.clone();
+            let stop = stop.clone();
             Background::start(self.client(), "the last operation", move |client| {
                 while !stop.is_set() {
                     match keys {

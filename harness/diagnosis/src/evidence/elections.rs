@@ -51,7 +51,8 @@ impl<'a> FailedRun<'a> {
         // The very last requests may still be on their way.
         let is_answered = |call: &&Call| call.reply.is_some() && self.is_connected(call.from);
         let last = self.candidacies(group).rfind(is_answered).unwrap_or(last);
-        let (name, term) = (self.name(last.from), last.rpc.term().unwrap_or_default());
+        let name = self.name(last.from);
+        let term = last.rpc.term().unwrap_or_default();
         let is_of_it =
             |call: &&Call| call.from == last.from && call.rpc == last.rpc && !call.is_copy();
         let requests: Vec<&Call> = self.candidacies(group).filter(is_of_it).collect();
@@ -160,7 +161,8 @@ impl<'a> FailedRun<'a> {
         let Some(last) = self.candidacies(group).rfind(is_heard) else { return };
         let is_same = |call: &&Call| call.from == last.from && call.rpc == last.rpc;
         let stood = self.candidacies(group).find(is_same).unwrap_or(last);
-        let (server, name) = (stood.from, self.name(stood.from));
+        let server = stood.from;
+        let name = self.name(stood.from);
         let is_reason_to_wait = |(_, call): &(usize, &Call)| {
             call.to == server
                 && call.arrived.is_some_and(|at| at < stood.sent)
@@ -206,7 +208,8 @@ impl<'a> FailedRun<'a> {
 
     /// The leader that sent `heard` has not reached that follower again until `until`.
     fn explain_pause(&mut self, heard: &Call, until: Duration) {
-        let (leader, follower) = (self.name(heard.from), self.name(heard.to));
+        let leader = self.name(heard.from);
+        let follower = self.name(heard.to);
         let is_later =
             |call: &&Call| call.from == heard.from && heard.sent < call.sent && call.sent < until;
         if self.calls().filter(is_later).any(|call| call.to == heard.to)

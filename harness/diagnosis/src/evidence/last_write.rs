@@ -64,7 +64,8 @@ impl<'a> LastWrite<'a> {
         trace: &'a Trace,
         actions: impl Iterator<Item = &'a ServerAction>,
     ) -> Self {
-        let (mut last, mut seen) = (Self::default(), Seen::default());
+        let mut last = Self::default();
+        let mut seen = Seen::default();
         let mut last_save = None;
         for action in actions {
             let trigger = trigger_of(action, trace);

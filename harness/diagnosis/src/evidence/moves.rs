@@ -95,7 +95,8 @@ impl<'a> FailedRun<'a> {
         let own = moves.iter().rfind(|it| it.shard == shard_of(&input.key) && it.to == owner);
         // A group that is behind waits for a move of its present configuration, and its partner in
         // that move may be behind, too.
-        let (mut group, mut number) = (owner, own.map_or(u64::MAX, |it| it.number));
+        let mut group = owner;
+        let mut number = own.map_or(u64::MAX, |it| it.number);
         for _ in 0..self.notes.groups.len() {
             number = number.min(self.config_number(group));
             let partners =
@@ -119,7 +120,8 @@ impl<'a> FailedRun<'a> {
     }
 
     fn tell_config(&mut self, group: GroupIndex) {
-        let (name, latest) = (self.group_name(group), self.trace.configs.last());
+        let name = self.group_name(group);
+        let latest = self.trace.configs.last();
         let latest = latest.map_or(0, |(_, config)| config.number);
         let Some(query) = self.newest_config(group) else {
             return self.tell_timeless(
@@ -138,7 +140,8 @@ impl<'a> FailedRun<'a> {
     /// No move explains why the group is stuck.
     fn explain_idle_group(&mut self, group: GroupIndex) {
         self.tell_config(group);
-        let (name, number) = (self.group_name(group), self.config_number(group));
+        let name = self.group_name(group);
+        let number = self.config_number(group);
         let reason = format!(
             "{name} has received configuration {number}, which moves no shard between it and another group"
         );
@@ -165,7 +168,8 @@ impl<'a> FailedRun<'a> {
     }
 
     fn explain_move(&mut self, step: &Move) {
-        let (from, to) = (self.group_name(step.from), self.group_name(step.to));
+        let from = self.group_name(step.from);
+        let to = self.group_name(step.to);
         let Move { number, shard, at, .. } = *step;
         let words = format!(
             "configuration {number} moves shard {shard} from {from} to {to}, at {}",
@@ -268,7 +272,8 @@ impl<'a> FailedRun<'a> {
     }
 
     fn explain_missing_calls(&mut self, step: &Move) {
-        let (from, to) = (self.group_name(step.from), self.group_name(step.to));
+        let from = self.group_name(step.from);
+        let to = self.group_name(step.to);
         let words = format!(
             "{from} and {to} have not called each other since configuration {}",
             step.number
@@ -306,7 +311,8 @@ impl<'a> FailedRun<'a> {
         else {
             return;
         };
-        let (name, at) = (self.name(leader), seconds(elected.sent));
+        let name = self.name(leader);
+        let at = seconds(elected.sent);
         if self.trace.entries.keys().all(|(of, _, own)| (*of, *own) != (group, term)) {
             let words = format!(
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"

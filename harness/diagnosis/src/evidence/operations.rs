@@ -105,7 +105,8 @@ impl<'a> FailedRun<'a> {
         }
         let Some(call) = last else { return };
         let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();
-        let (client, words) = (operation.client, operation.request.to_string().replace('`', ""));
+        let client = operation.client;
+        let words = operation.request.to_string().replace('`', "");
         let opening = match calls.iter().filter(|call| !call.is_copy()).count() {
             1 => format!("the request of client {client} for `{words}` is"),
             count => format!(
@@ -175,7 +176,8 @@ impl<'a> FailedRun<'a> {
 
     /// Follows an operation to the first step that did not happen.
     pub(super) fn follow_operation(&mut self, operation: &'a Operation) {
-        let (client, calls) = (Party::Client(operation.client), self.calls_of(operation));
+        let client = Party::Client(operation.client);
+        let calls = self.calls_of(operation);
         let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else {
             if !self.trace.configs.is_empty() {
                 self.tell_stale_clerk(operation);
@@ -319,7 +321,8 @@ impl<'a> FailedRun<'a> {
             return self.tell_waits(Party::Client(operation.client));
         };
         self.tell_idle_threads(last.to);
-        let (name, verb) = (self.name(last.to), wait.verb());
+        let name = self.name(last.to);
+        let verb = wait.verb();
         let waits = format!(
             "the handler of client {}'s request on {name} has not returned: it {verb} since {}",
             operation.client,

@@ -32,7 +32,8 @@ impl<'a> FailedRun<'a> {
 
     /// Tells which pre-votes came before the vote request `stood`.
     fn explain_permission(&mut self, group: GroupIndex, stood: &Call) {
-        let (server, name) = (stood.from, self.name(stood.from));
+        let server = stood.from;
+        let name = self.name(stood.from);
         let is_earlier = |it: &&Call| it.from == server && it.rpc.term() < stood.rpc.term();
         let since =
             self.candidacies(group).filter(is_earlier).map(|it| it.sent).max().unwrap_or_default();
@@ -79,7 +80,8 @@ impl<'a> FailedRun<'a> {
                 is_granted(it) && it.delivered <= Some(stood.sent)
             });
             if self.has_fixed_voters(group) && !self.quorum(group).is_reached_by(1 + count) {
-                let (peers, time) = (counted(count, "peer", "peers"), span(TIMEOUT_MAX));
+                let peers = counted(count, "peer", "peers");
+                let time = span(TIMEOUT_MAX);
                 let words =
                     format!("only {peers} had granted {name} a pre-vote in the {time} before");
                 self.tell_timeless(server, words, None);
@@ -95,12 +97,14 @@ impl<'a> FailedRun<'a> {
                 format!("{} saved a new state while it handled a pre-vote", self.name(call.to));
             self.tell_timeless(call.to, words, None);
         } else if let Some(time) = self.had_leader(call.to, call.arrived) {
-            let (voter, time) = (self.name(call.to), span(time));
+            let voter = self.name(call.to);
+            let time = span(time);
             let reason =
                 format!("{voter} granted it {time} after it had sent or accepted AppendEntries");
             self.clue(&[Q2], Strength::Strong, &reason);
         } else if let Some(time) = self.had_leader(call.from, call.delivered) {
-            let (name, time) = (self.name(call.from), span(time));
+            let name = self.name(call.from);
+            let time = span(time);
             let reason =
                 format!("{name} got that reply {time} after it had sent or accepted AppendEntries");
             self.clue(&[Q2], Strength::Strong, &reason);
@@ -111,7 +115,8 @@ impl<'a> FailedRun<'a> {
 
     /// The sender of `last` has lost leadership, and nobody has campaigned in a later term.
     fn explain_resignation(&mut self, last: &Call) {
-        let (name, term) = (self.name(last.from), last.rpc.term().unwrap_or_default());
+        let name = self.name(last.from);
+        let term = last.rpc.term().unwrap_or_default();
         let told =
             self.actions(last.from).rfind(|action| matches!(action.kind, ActionKind::Tells(_)));
         if told.is_some_and(|action| {
@@ -144,7 +149,8 @@ impl<'a> FailedRun<'a> {
             }
             return;
         };
-        let (leader, time) = (heartbeat.from, 2 * TIMEOUT_MAX);
+        let leader = heartbeat.from;
+        let time = 2 * TIMEOUT_MAX;
         let count = self.repliers(leader, self.at.saturating_sub(time), |_| true);
         if self.quorum(group).is_reached_by(1 + count) {
             if !self.explain_endless_transfer(group) {
@@ -166,7 +172,8 @@ impl<'a> FailedRun<'a> {
     /// Follows the last pre-vote of the server with the best log, among those that a majority answers.
     /// Returns whether there is one.
     pub(super) fn follow_pre_votes(&mut self, group: GroupIndex) -> bool {
-        let (since, quorum) = (self.at.saturating_sub(TIMEOUT_MAX), self.quorum(group));
+        let since = self.at.saturating_sub(TIMEOUT_MAX);
+        let quorum = self.quorum(group);
         let is_pre_vote = |it: &Call| it.rpc == Rpc::PreVote && it.from.group() == Some(group);
         let answered = self.calls().filter(|it| is_pre_vote(it) && Some(since) < it.delivered);
         let best = answered
@@ -177,7 +184,8 @@ impl<'a> FailedRun<'a> {
                     .map(|field| Fields::of(&it.request).number(field))
             });
         let Some(best) = best else { return false };
-        let (server, name) = (best.from, self.name(best.from));
+        let server = best.from;
+        let name = self.name(best.from);
         let has_won = quorum.is_reached_by(1 + self.repliers(server, since, is_granted));
         let mut own = answered.clone().filter(|it| it.from == server);
         let Some(shown) = own.rfind(|it| is_granted(it) == has_won) else { return false };
@@ -209,7 +217,8 @@ impl<'a> FailedRun<'a> {
             .filter_map(last_of)
             .find_map(|it| Some((it, self.understated_term(it)?)))
         {
-            let (sender, request) = (self.name(pre_vote.from), pre_vote.request_in_words());
+            let sender = self.name(pre_vote.from);
+            let request = pre_vote.request_in_words();
             let words =
                 format!("{sender} has shown an entry of term {held}, and later sent {request}");
             self.tell_timeless(pre_vote.from, words, None);

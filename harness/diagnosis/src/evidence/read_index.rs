@@ -47,7 +47,8 @@ impl FailedRun<'_> {
         let name = self.name(server);
         let leading = self.calls().filter(|it| it.rpc.last().is_some());
         let Some(newest) = leading.rev().max_by_key(|it| it.rpc.term()) else { return };
-        let (leader, term) = (self.name(newest.from), newest.rpc.term().unwrap_or_default());
+        let leader = self.name(newest.from);
+        let term = newest.rpc.term().unwrap_or_default();
         let words = format!(
             "at {}, {leader} first sent as the leader of term {term}",
             seconds(newest.sent)

@@ -68,7 +68,8 @@ impl FailedRun<'_> {
     /// The number of the latest configuration at the time of the answer, if the group that answered had
     /// got it, and does not own the key in it.
     fn config_without(&self, read: &Operation, call: &Call) -> Option<u64> {
-        let (group, at) = (call.to.group()?, call.answered()?);
+        let group = call.to.group()?;
+        let at = call.answered()?;
         let (_, config) = self.trace.configs.iter().rfind(|(made, _)| *made < at)?;
         let owner = self.group_with(config.shards[shard_of(&read.input()?.key)]);
         let has_got =
@@ -155,8 +156,10 @@ impl FailedRun<'_> {
             .iter()
             .find(|it| it.from == copy.group && arrival.map(|it| it.number) < Some(it.number));
         let Some(step) = leaves.or(arrival) else { return };
-        let (name, number) = (self.name(copy.entry.by), step.number);
-        let (from, to) = (self.group_name(step.from), self.group_name(step.to));
+        let name = self.name(copy.entry.by);
+        let number = step.number;
+        let from = self.group_name(step.from);
+        let to = self.group_name(step.to);
         let moved = format!(
             "configuration {number} moved the shard from {from} to {to}, at {}",
             seconds(step.at)

@@ -43,7 +43,8 @@ impl<'a> FailedRun<'a> {
         let Some(journey) = self.journey(leader, term) else {
             return self.explain_candidacy(group);
         };
-        let (index, name) = (journey.index, self.name(leader));
+        let index = journey.index;
+        let name = self.name(leader);
         let (holders, lacking): (Vec<Party>, Vec<Party>) =
             servers.iter().partition(|it| self.acknowledgement(journey, **it).is_some());
         let words = format!(
@@ -204,7 +205,8 @@ impl<'a> FailedRun<'a> {
             return;
         };
         let Some(wait) = &report.waits else { return };
-        let (name, verb) = (self.name(server), wait.verb());
+        let name = self.name(server);
+        let verb = wait.verb();
         let words =
             format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
         self.tell_final(server, words, line_of(wait.place));
@@ -245,7 +247,8 @@ impl<'a> FailedRun<'a> {
     }
 
     fn explain_unacknowledged(&mut self, journey: Journey, follower: Party) {
-        let (leader, name) = (self.name(journey.leader), self.name(follower));
+        let leader = self.name(journey.leader);
+        let name = self.name(follower);
         let all = self.requests(journey, follower);
         let recent: Vec<&Call> =
             all.iter().copied().filter(|it| journey.since <= it.sent).collect();
@@ -298,7 +301,8 @@ impl<'a> FailedRun<'a> {
 
     /// `refusals` are the last replies of one follower, the newest first.
     fn explain_refusals(&mut self, journey: Journey, refusals: &[&Call]) {
-        let (last, leader) = (refusals[0], self.name(journey.leader));
+        let last = refusals[0];
+        let leader = self.name(journey.leader);
         let name = self.name(last.to);
         self.tell_exchange(&format!("the last request that {name} refused is"), last);
         let prev = |call: &&Call| match call.rpc {

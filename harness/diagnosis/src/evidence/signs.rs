@@ -157,7 +157,8 @@ impl FailedRun<'_> {
 
     /// Notes the clues in what `server` has applied since its restart.
     pub(super) fn note_deliveries(&mut self, server: Party, violation: &Violation) {
-        let (name, restart) = (self.name(server), self.last_restart(server));
+        let name = self.name(server);
+        let restart = self.last_restart(server);
         let is_delivery = |action: &&ServerAction| {
             restart < Some(action.at)
                 && matches!(action.kind, ActionKind::Delivers(_) | ActionKind::DeliversSnapshot(_))
@@ -211,7 +212,8 @@ impl FailedRun<'_> {
 
     /// Notes one of the `threads` of the trail that another has overtaken between two critical sections.
     pub(super) fn note_gaps(&mut self, server: Party, until: Duration, threads: &[u64]) {
-        let (trace, name) = (self.trace, self.name(server));
+        let trace = self.trace;
+        let name = self.name(server);
         let is_recent = |at: Duration| at <= until && until <= at + RECENTLY;
 
         for gap in trace.threads.gaps.iter().rev() {

@@ -80,7 +80,8 @@ impl<'a> FailedRun<'a> {
         else {
             return;
         };
-        let (name, own) = (self.name(best.from), asked.clone().filter(|it| it.from == best.from));
+        let name = self.name(best.from);
+        let own = asked.clone().filter(|it| it.from == best.from);
         let peers = numbers(own.clone().map(|it| it.to));
         let words = format!(
             "in the last {}, {name} has asked {peers:?} for votes or pre-votes",
@@ -102,8 +103,8 @@ impl<'a> FailedRun<'a> {
             return;
         }
         let granted = own.filter(|it| is_granted(it) == Some(true));
-        let (friends, voters) =
-            (numbers(granted.clone().map(|it| it.to).chain([best.from])), history.latest());
+        let friends = numbers(granted.clone().map(|it| it.to).chain([best.from]));
+        let voters = history.latest();
         let is_absent_newcomer = |peer: &&usize| {
             !friends.contains(peer)
                 && !members(voters).contains(peer)

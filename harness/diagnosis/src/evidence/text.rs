@@ -76,7 +76,8 @@ impl FailedRun<'_> {
         let line = if call.raft_reply().is_some() { None } else { self.sending_line(call) };
         self.tell(call.from, call.sent, words, line);
         if let Some(at) = call.answered() {
-            let (server, reply) = (self.name(call.to), call.reply_in_words());
+            let server = self.name(call.to);
+            let reply = call.reply_in_words();
             let lost = if call.delivered.is_none() { "; this reply has not arrived" } else { "" };
             let words = format!("{server} answered {reply} at {}{lost}", seconds(at));
             // So has a follower that takes its entries, when the trail follows their sender.
@@ -114,7 +115,8 @@ impl FailedRun<'_> {
             }
             Trigger::Reply(call) => {
                 let call = &self.trace.calls[call];
-                let (peer, request) = (self.name(call.to), call.request_in_words());
+                let peer = self.name(call.to);
+                let request = call.request_in_words();
                 let Some(at) = call.delivered else {
                     let words = format!(
                         "{name} got no reply from {peer} to {request}, sent at {}",
@@ -123,7 +125,8 @@ impl FailedRun<'_> {
                     let line = other.unwrap_or_else(|| self.resuming_line(call));
                     return self.tell(server, call.sent, words, line);
                 };
-                let (reply, age) = (call.reply_in_words(), span(at - call.sent));
+                let reply = call.reply_in_words();
+                let age = span(at - call.sent);
                 let words = format!(
                     "{name} got the reply {reply} from {peer}, {age} after it sent {request}"
                 );

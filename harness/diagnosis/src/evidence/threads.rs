@@ -179,7 +179,8 @@ impl<'a> FailedRun<'a> {
             };
             places.push(wait.place);
             if places.len() <= THREADS_MAX {
-                let (verb, since) = (wait.verb(), seconds(wait.since));
+                let verb = wait.verb();
+                let since = seconds(wait.since);
                 let words = format!(
                     "thread '{}' of {} {verb} since {since}",
                     thread.name,

@@ -20,7 +20,8 @@ impl FailedRun<'_> {
             return;
         };
         self.tell_transfer(&asked);
-        let (leader, name) = (asked.by, self.name(target));
+        let leader = asked.by;
+        let name = self.name(target);
         let accepted_count = self.accepted_since(&asked);
         if 0 < accepted_count {
             let commands = counted(accepted_count, "command", "commands");

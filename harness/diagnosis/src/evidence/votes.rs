@@ -26,7 +26,8 @@ impl<'a> FailedRun<'a> {
             self.explain_won_election(server, term);
         }
         let Some(group) = server.group().filter(|_| self.has_stood(server, term)) else { return };
-        let (votes, all) = (self.votes_for(server, term), self.servers(group));
+        let votes = self.votes_for(server, term);
+        let all = self.servers(group);
         if self.has_fixed_voters(group) && !self.quorum(group).is_reached_by(votes.len() + 1) {
             let count = counted(votes.len(), "vote", "votes");
             let words = format!(

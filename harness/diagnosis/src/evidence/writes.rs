@@ -156,7 +156,8 @@ impl<'a> FailedRun<'a> {
     }
 
     fn tell_copy(&mut self, opening: &str, copy: Logged<'_>) {
-        let (SentEntry { at, by, .. }, index) = (copy.entry, copy.index);
+        let SentEntry { at, by, .. } = copy.entry;
+        let index = copy.index;
         let words = format!(
             "{opening} at index {index}, which {} first sent at {}",
             self.name(*by),

@@ -145,7 +145,8 @@ impl<'a> FailedRun<'a> {
         };
         let Some(start) = self.trace.actions.iter().rfind(is_start) else { return };
         let Some(history) = self.notes.voters.get(&group) else { return };
-        let (leader, name) = (start.by, self.name(start.by));
+        let leader = start.by;
+        let name = self.name(start.by);
         if let Some((target, _)) = self.last_target(leader) {
             self.tell_action(target);
         }
@@ -195,7 +196,8 @@ impl<'a> FailedRun<'a> {
                 }
                 _ => (J2, format!("that commit index covers no sent entry of its term {term}")),
             };
-            let (at, name) = (seconds(call.sent), self.name(call.from));
+            let at = seconds(call.sent);
+            let name = self.name(call.from);
             let words = format!(
                 "at {at}, {name} sent the configuration change at index {index} with commit index {commit}; {fact}"
             );

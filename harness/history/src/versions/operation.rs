@@ -89,7 +89,8 @@ pub struct History {
 impl History {
     /// Adds an operation before the client calls it, and returns its number.
     pub fn call(&mut self, client: usize, key: &str, request: Request, now: Duration) -> usize {
-        let (key, call) = (key.to_owned(), self.next_time(now));
+        let key = key.to_owned();
+        let call = self.next_time(now);
         let operation =
             Operation { client, key, request, call, returned: None, has_missed_reply: false };
         self.operations.push(operation);

@@ -74,7 +74,8 @@ impl<'h> Sweep<'h> {
     /// Operation `number` returns. Returns the states in which it has a place, and those in which it
     /// has none.
     fn place(&mut self, number: usize, states: States<'h>) -> (States<'h>, States<'h>) {
-        let (mut placed, mut stuck) = (States::new(), States::new());
+        let mut placed = States::new();
+        let mut stuck = States::new();
         let mut waiting = Vec::from_iter(states);
         while let Some((state, order)) = waiting.pop() {
             if !state.open.contains(&number) {
@@ -107,7 +108,8 @@ impl<'h> Sweep<'h> {
 
     /// The state after operation `number`, if it fits now.
     fn after(&self, state: &State<'h>, number: usize) -> Option<State<'h>> {
-        let (operation, mut next) = (self.operations[number], state.clone());
+        let operation = self.operations[number];
+        let mut next = state.clone();
         next.open.remove(&number);
         match &operation.request {
             Request::Put { value, version }
@@ -126,7 +128,8 @@ impl<'h> Sweep<'h> {
 
     /// Operation `number` has a place in none of the `stuck` states.
     fn misfit(&self, number: usize, stuck: &States<'h>) -> Misfit {
-        let (mut order, mut link) = (Vec::new(), stuck.values().next().copied().flatten());
+        let mut order = Vec::new();
+        let mut link = stuck.values().next().copied().flatten();
         while let Some((operation, before)) = link.map(|index| self.links[index]) {
             order.push(operation);
             link = before;

@@ -10,8 +10,10 @@ use rand::{RngExt, SeedableRng};
 use super::*;
 
 fn operation([call, end]: [u64; 2], request: Request, answer: Answer) -> Operation {
-    let (call, returned) = (Duration::from_millis(call), Duration::from_millis(end));
-    let (key, returned) = ("k".to_owned(), Some((returned, answer)));
+    let call = Duration::from_millis(call);
+    let returned = Duration::from_millis(end);
+    let key = "k".to_owned();
+    let returned = Some((returned, answer));
     Operation { client: 0, key, request, call, returned, has_missed_reply: false }
 }
 
@@ -92,13 +94,14 @@ fn has_order(left: &[&Operation], value: &str, version: u64) -> bool {
 
 #[test]
 fn the_check_agrees_with_a_search_of_all_orders() {
-    let (random, mut accepted) = (&mut ChaCha8Rng::seed_from_u64(1), 0);
+    let random = &mut ChaCha8Rng::seed_from_u64(1);
+    let mut accepted = 0;
     for _ in 0..20_000 {
         let mut draw = |number: u64| {
             let call = 100 * number + 1;
             let time = [call, call + 1 + number + 100 * random.random_range(0..5)];
-            let (value, version) =
-                (["a", "b"][random.random_range(0..2)], random.random_range(0..3));
+            let value = ["a", "b"][random.random_range(0..2)];
+            let version = random.random_range(0..3);
             match [Done, Done, Maybe, Maybe, WrongVersion, NoKey].get(random.random_range(0..8)) {
                 Some(outcome) => put(time, value, version, *outcome),
                 None => get(time, value, version),

@@ -35,7 +35,8 @@ fn acknowledged_entries_stay_until_a_leader_lacks_them() {
 
 #[test]
 fn a_refused_request_may_commit_the_entries_that_match() {
-    let (mut model, leader) = (follower(), leader(2, &[1, 2, 2, 2, 2]));
+    let mut model = follower();
+    let leader = leader(2, &[1, 2, 2, 2, 2]);
     assert_eq!(model.answers_entries(&leader, 5, 5, 5, answer(2, false)), Ok(()));
     assert_eq!((model.commit_min, model.commit_max), (1, 3));
 }
@@ -65,7 +66,8 @@ fn a_candidacy_before_the_last_request_may_name_an_older_log() {
 #[test]
 fn a_request_in_the_term_of_its_vote_is_a_second_vote_only_after_a_restart() {
     let stands_after_vote = |restarts| {
-        let (mut model, last) = (follower(), EntryId { index: 3, term: 2 });
+        let mut model = follower();
+        let last = EntryId { index: 3, term: 2 };
         assert_eq!(model.answers_candidate(5, 1, last, answer(5, true)), Ok(()));
         if restarts {
             model.restart();
@@ -103,7 +105,8 @@ fn a_restart_explains_only_the_loss_of_earlier_entries() {
 #[test]
 fn only_a_voter_of_a_loser_may_vote_again() {
     let votes_again = |first| {
-        let (mut model, last) = (follower(), EntryId { index: 3, term: 2 });
+        let mut model = follower();
+        let last = EntryId { index: 3, term: 2 };
         assert_eq!(model.answers_candidate(5, first, last, answer(5, true)), Ok(()));
         model.hears_from(&leader(5, &[1, 2, 2])); // This is server 1.
         breach(model.answers_candidate(5, 3, last, answer(5, true)))
@@ -114,7 +117,8 @@ fn only_a_voter_of_a_loser_may_vote_again() {
 #[test]
 fn a_crash_may_lose_the_term_of_a_refusal_but_not_of_a_vote() {
     let follows_old_leader = |index, has_voted| {
-        let (mut model, last) = (follower(), EntryId { index, term: 2 });
+        let mut model = follower();
+        let last = EntryId { index, term: 2 };
         assert_eq!(model.answers_candidate(5, 1, last, answer(5, has_voted)), Ok(()));
         model.restart();
         breach(model.answers_entries(&leader(2, &[1, 2, 2]), 3, 3, 1, answer(2, true)))

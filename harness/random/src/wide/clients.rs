@@ -137,7 +137,8 @@ impl Clients {
     pub(super) fn begin_work(&mut self, random: &mut Random) {
         self.stop = Flag::default();
         for (client, delay_ms) in [(self.take(), 0), ((self.make)(), 1000)] {
-            let (texts, stop) = (self.texts.clone(), self.stop.clone());
+            let texts = self.texts.clone();
+            let stop = self.stop.clone();
             let mut random = Random::seed_from_u64(random.random());
             let pause_ms = pick(&mut random, &[60, 400, 2000]);
             let count = pick(&mut random, &[1, WORK_OPERATIONS_MAX, WORK_OPERATIONS_MAX]);
@@ -164,7 +165,9 @@ impl Clients {
     /// Starts a client of a fault schedule, and returns its number.
     pub(super) fn start(&mut self, clerk: Clerk, work: Work) -> usize {
         let client = if clerk == Clerk::Regular { self.take() } else { (self.make)() };
-        let (number, texts, lab) = (client.number, self.texts.clone(), self.lab.clone());
+        let number = client.number;
+        let texts = self.texts.clone();
+        let lab = self.lab.clone();
         let other = lab.with_random(|random| pick(random, &texts.shared_keys));
         let key = if lab.chance(900) { self.focus } else { other };
         self.working.push(Background::start(client, "the operation", move |client| {
@@ -202,7 +205,8 @@ impl Clients {
         count: u64,
         stop: &Flag,
     ) -> Background {
-        let (texts, stop) = (self.texts.clone(), stop.clone());
+        let texts = self.texts.clone();
+        let stop = stop.clone();
         Background::start(client, "the operation", move |client| {
             for _ in (0..count).take_while(|_| !stop.is_set()) {
                 client.put(key, &texts.unique_value(client));
@@ -240,11 +244,13 @@ impl Clients {
         self.key_count = self.key_count.max(key_count.min(count));
 
         let start = |me: usize| {
-            let (client, texts, lab) = (self.take(), self.texts.clone(), lab.clone());
+            let client = self.take();
+            let texts = self.texts.clone();
+            let lab = lab.clone();
             Background::start(client, "the operation", move |client| {
                 for number in (me..count).step_by(clerk_count) {
-                    let (key, mut value) =
-                        (texts.batch_key(number % key_count), texts.unique_value(client));
+                    let key = texts.batch_key(number % key_count);
+                    let mut value = texts.unique_value(client);
                     if number < padded_count {
                         value += &".".repeat(bytes.saturating_sub(value.len()));
                     }

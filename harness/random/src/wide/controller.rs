@@ -30,7 +30,8 @@ pub fn run_controller_as(lab: &Lab, trial: Trial) {
     let cluster = lab.ctrler_cluster(trial.size(lab, &SERVERS) as usize, Net::Reliable);
     set_latency(lab);
     trial.size(lab, &MEMBERS);
-    let (first, resting) = (Owner::new(&cluster, 0), Some(Owner::new(&cluster, 1)));
+    let first = Owner::new(&cluster, 0);
+    let resting = Some(Owner::new(&cluster, 1));
     let (working, stop, guests, busy_guests) = Default::default();
     trial
         .play(lab, &mut Controller { cluster, first, resting, working, stop, guests, busy_guests });
@@ -118,7 +119,8 @@ impl Subject for Controller {
         // A request may wait through a whole outage, or through a fault that repeats.
         owner.admin.limit = patience(&self.cluster) + 5 * OUTAGE_MAX;
         self.stop = Flag::default();
-        let (stop, mut random) = (self.stop.clone(), Random::seed_from_u64(random.random()));
+        let stop = self.stop.clone();
+        let mut random = Random::seed_from_u64(random.random());
         self.working = Some(thread::spawn(move || {
             for _ in (0..WORK_REQUESTS_MAX).take_while(|_| !stop.is_set()) {
                 owner.request(&mut random);
@@ -139,7 +141,8 @@ impl Subject for Controller {
 
     fn check_progress(&mut self, cluster: &CtrlerCluster, _: &[usize], random: &mut Random) {
         let mut visitor = cluster.admin();
-        (self.first.admin.limit, visitor.limit) = (patience(cluster), patience(cluster));
+        self.first.admin.limit = patience(cluster);
+        visitor.limit = patience(cluster);
         if self.first.request_count < REQUESTS_MAX / cluster.draw(&MEMBERS) {
             self.first.request(random);
         }
@@ -169,15 +172,17 @@ impl Subject for Controller {
     }
 
     fn start_client(&mut self, clerk: Clerk, work: Work) -> Option<usize> {
-        let (cluster, number) = (&self.cluster, 2 + self.busy_guests.len() as u64);
+        let cluster = &self.cluster;
+        let number = 2 + self.busy_guests.len() as u64;
         let mut owner = self.guests.pop().unwrap_or_else(|| Owner::new(cluster, number));
         if clerk == Clerk::New {
             owner.admin = cluster.admin();
         }
         owner.admin.limit = patience(cluster) + OUTAGE_MAX;
-        let (client, is_done) = (owner.admin.number, Flag::default());
-        let (mut random, done) =
-            (Random::seed_from_u64(cluster.random(0..u64::MAX)), is_done.clone());
+        let client = owner.admin.number;
+        let is_done = Flag::default();
+        let mut random = Random::seed_from_u64(cluster.random(0..u64::MAX));
+        let done = is_done.clone();
         let working = thread::spawn(move || {
             work(&mut |request| match request {
                 Request::Read => drop(owner.admin.query(None)),

@@ -132,7 +132,8 @@ fn play_one<S: Subject>(
 /// any time.
 fn flap<S: Subject>(subject: &mut S, group: &Group<S::Kind>, random: &mut Random) {
     let repeats = draw_count(group, &REPEATS);
-    let (hits_leader, is_restart) = (random.random_bool(0.6), random.random_bool(0.6));
+    let hits_leader = random.random_bool(0.6);
+    let is_restart = random.random_bool(0.6);
     let hits_all = is_restart && random.random_bool(0.3);
     let has_requests = random.random_bool(0.7);
     let follower = other_than(random, leader_of(group, &group.everyone()), group.len());

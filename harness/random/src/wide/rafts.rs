@@ -142,7 +142,8 @@ impl RaftSubject {
 
     /// Gives the commands of a batch to these `leaders`, and waits for none.
     pub fn give_batch(&mut self, leaders: &[usize], random: &mut Random) {
-        let (cluster, count) = (self.cluster.clone(), self.batch_count());
+        let cluster = self.cluster.clone();
+        let count = self.batch_count();
         let gap = Duration::from_micros(cluster.draw(&COMMAND_GAP));
         say(&cluster, format!("a batch of {} begins", counted(count, "command", "commands")));
         for _ in (0..count).take_while(|number| *number < 5 || has_budget(&cluster)) {
@@ -160,11 +161,14 @@ impl RaftSubject {
     fn stream(&mut self) {
         let gap = Duration::from_micros(self.cluster.draw(&COMMAND_GAP).max(1000));
         say(&self.cluster, format!("commands come every {gap:?}, until the servers agree on one"));
-        let (cluster, stop) = (self.cluster.clone(), Flag::default());
+        let cluster = self.cluster.clone();
+        let stop = Flag::default();
         let leader = leader_of(&cluster, &cluster.everyone());
-        let (streaming, stopped) = (cluster.clone(), stop.clone());
+        let streaming = cluster.clone();
+        let stopped = stop.clone();
         let stream = thread::spawn(move || {
-            let (mut count, mut leader) = (0, leader);
+            let mut count = 0;
+            let mut leader = leader;
             while count < STREAM_MAX && !stopped.is_set() {
                 if streaming.start(leader, &streaming.random_command()).is_none() {
                     leader = streaming.leader_now(&streaming.everyone()).unwrap_or(leader);
@@ -265,7 +269,8 @@ impl Subject for RaftSubject {
     fn begin_work(&mut self, random: &mut Random) {
         const COMMANDS_MAX: usize = 20;
         self.stop = Flag::default();
-        let (cluster, stop) = (self.cluster.clone(), self.stop.clone());
+        let cluster = self.cluster.clone();
+        let stop = self.stop.clone();
         let mut random = Random::seed_from_u64(random.random());
         let pause_ms = pick(&mut random, &[100, 400, 2000]);
         thread::spawn(move || {
@@ -297,7 +302,8 @@ impl Subject for RaftSubject {
         if let Some(interval) = self.snapshots
             && !has_large_requests(cluster)
         {
-            let (lag, command_bytes) = (self.lag.snapshot_entries, cluster.draw(&SIZE) as usize);
+            let lag = self.lag.snapshot_entries;
+            let command_bytes = cluster.draw(&SIZE) as usize;
             let load = LogLoad { interval, lag, command_bytes };
             check_raft_logs(cluster, connected, load, self.patience());
         }
@@ -320,7 +326,8 @@ impl Subject for RaftSubject {
 
     /// Raft has no reads. A write gives one command to each leader, and takes about as long as a commit.
     fn start_client(&mut self, _: Clerk, work: Work) -> Option<usize> {
-        let (cluster, stop) = (self.cluster.clone(), self.stop.clone());
+        let cluster = self.cluster.clone();
+        let stop = self.stop.clone();
         thread::spawn(move || {
             work(&mut |request| {
                 if request == Request::Write && !stop.is_set() {

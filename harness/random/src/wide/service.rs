@@ -29,7 +29,8 @@ pub fn run_service(lab: &Lab) {
 /// The same with a chosen kind of trial.
 pub fn run_service_as(lab: &Lab, trial: Trial) {
     trial.size(lab, &SIZE);
-    let (servers, snapshot_above) = (trial.size(lab, &SERVERS) as usize, snapshot_above(lab));
+    let servers = trial.size(lab, &SERVERS) as usize;
+    let snapshot_above = snapshot_above(lab);
     let cluster = lab.kv_cluster(KvSetup { servers, snapshot_above, ..KvSetup::BASIC });
     set_latency(lab);
     let served = cluster.clone();
@@ -92,7 +93,8 @@ impl Subject for Service {
     /// retry gets an answer.
     fn own_phase(&mut self, cluster: &KvCluster, random: &mut Random) {
         let client = self.clients.take();
-        let (number, name) = (client.number, format!("client {}", client.number));
+        let number = client.number;
+        let name = format!("client {}", client.number);
         say(cluster, format!("all replies to {name} are lost"));
         cluster.all().for_each(|server| cluster.network().cut(cluster.name(server), &name));
         let waiting = self.clients.start_append(client, pick(random, &self.clients.shared_keys()));

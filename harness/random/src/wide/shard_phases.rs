@@ -43,7 +43,8 @@ fn draw_move(shards: &Shards, random: &mut Random) -> (&'static str, GroupId, Gr
 
 /// One message of a move is late. It arrives when the same shard makes the same move again.
 fn late_message(shards: &mut Shards, random: &mut Random) {
-    let (cluster, (key, giver, receiver)) = (shards.cluster.clone(), draw_move(shards, random));
+    let cluster = shards.cluster.clone();
+    let (key, giver, receiver) = draw_move(shards, random);
     let (direction, message) = pick(
         random,
         &[
@@ -54,7 +55,8 @@ fn late_message(shards: &mut Shards, random: &mut Random) {
     );
     let leaders = [giver, receiver]
         .map(|id| (id, leader_of(cluster.group(id), &cluster.group(id).everyone())));
-    let (place, count) = (pick(random, &[0, 0, 1, 1, 2]), AtomicU32::new(0));
+    let place = pick(random, &[0, 0, 1, 1, 2]);
+    let count = AtomicU32::new(0);
     let hold = cluster.hold_between(move |it| {
         let is_like = it.direction == direction && leaders.contains(&(it.called, it.server));
         is_like && count.fetch_add(1, Ordering::Relaxed) == place
@@ -82,16 +84,19 @@ fn late_message(shards: &mut Shards, random: &mut Random) {
 /// (M13), but its log must stay small.
 fn open_move(shards: &mut Shards, random: &mut Random) {
     const PUTS: u64 = 220;
-    let (cluster, (key, giver, receiver)) = (shards.cluster.clone(), draw_move(shards, random));
+    let cluster = shards.cluster.clone();
+    let (key, giver, receiver) = draw_move(shards, random);
     let (away, present) = pick(random, &[(receiver, giver), (receiver, giver), (giver, receiver)]);
-    let (away, present) = (cluster.group(away), cluster.group(present));
+    let away = cluster.group(away);
+    let present = cluster.group(present);
     take_majority_away(away, leader_of(away, &away.everyone()), random);
     shards.move_key(key, receiver);
     thread::sleep(move_time(shards));
 
     let stays =
         |other: &&str| shard_of(other) != shard_of(key) && shards.owner_of(other) == present.gid();
-    let (stop, mut waiting) = (Flag::default(), Vec::new());
+    let stop = Flag::default();
+    let mut waiting = Vec::new();
     if let Some(other) = KEYS.into_iter().find(stays) {
         say(present, format!("a client writes key `{other}` up to {PUTS} times"));
         let client = shards.clients.take();
@@ -135,7 +140,8 @@ fn missed_configurations(shards: &mut Shards, group: &ShardGroup, random: &mut R
 
 /// A write takes effect, but its clerk hears nothing until the shard has moved a few times.
 fn retry_after_moves(shards: &mut Shards, random: &mut Random) {
-    let (cluster, (key, ..)) = (shards.cluster.clone(), draw_move(shards, random));
+    let cluster = shards.cluster.clone();
+    let (key, ..) = draw_move(shards, random);
     let client = shards.clients.take();
     cluster.describe_phase(&format!("all replies to client {} are lost", client.number));
     cluster.groups().iter().for_each(|group| cluster.lose_replies(group.gid(), client.number));
@@ -165,7 +171,8 @@ fn retry_after_moves(shards: &mut Shards, random: &mut Random) {
 /// All moves have finished. Then a group must serve its shards while all other groups are down, and
 /// while the controller does not answer it.
 fn serve_alone(shards: &mut Shards, random: &mut Random) {
-    let (cluster, (key, owner, _)) = (shards.cluster.clone(), draw_move(shards, random));
+    let cluster = shards.cluster.clone();
+    let (key, owner, _) = draw_move(shards, random);
     // No test can see whether a group has finished its moves, so it gets the whole time for them.
     let time = shards.patience() - Duration::from_secs(20);
     if Duration::from_secs(15) < time || !cluster.supports(Capability::ProgressInPartitions) {
@@ -194,9 +201,10 @@ fn serve_alone(shards: &mut Shards, random: &mut Random) {
 /// A crash loop of one group, while a shard moves in and out. The requests of these moves arrive again
 /// during each recovery.
 pub(super) fn restart_between_moves(shards: &mut Shards, random: &mut Random) {
-    let (cluster, (staying_key, id, partner)) = (shards.cluster.clone(), draw_move(shards, random));
-    let (group, key) =
-        (cluster.group(id), KEYS[other_than(random, shard_of(staying_key), SHARD_COUNT)]);
+    let cluster = shards.cluster.clone();
+    let (staying_key, id, partner) = draw_move(shards, random);
+    let group = cluster.group(id);
+    let key = KEYS[other_than(random, shard_of(staying_key), SHARD_COUNT)];
     let recording = shards.nemesis.recording().clone();
     recording.clear();
     let work = |random: &mut Random| {
@@ -226,7 +234,8 @@ fn snapshot_open_move(shards: &mut Shards, group: &ShardGroup, key: &'static str
     const PUTS: u64 = 60;
     thread::sleep(move_time(shards) / 2);
     say(group, format!("a client writes key `{key}` up to {PUTS} times"));
-    let (client, stop) = (shards.clients.take(), Flag::default());
+    let client = shards.clients.take();
+    let stop = Flag::default();
     let puts = shards.clients.start_puts(client, key, PUTS, &stop);
     group.wait_for_occasion(Occasion::Snapshot, None, 2 * move_time(shards));
     stop.set();

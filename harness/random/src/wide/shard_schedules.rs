@@ -32,10 +32,12 @@ const OBSTACLES: &[Option<Obstacle>] = &[
 
 /// Chooses the group of a fault schedule. If an obstacle will keep a move of that group open, begins the move.
 pub(super) fn open(shards: &mut Shards, random: &mut Random) -> ShardGroup {
-    let (cluster, key) = (shards.cluster.clone(), pick(random, &shards.clients.shared_keys()));
+    let cluster = shards.cluster.clone();
+    let key = pick(random, &shards.clients.shared_keys());
     let side =
         pick(random, &[Side::Gives, Side::Gives, Side::Receives, Side::GetsBack, Side::GetsBack]);
-    let (obstacle, has_further) = (pick(random, OBSTACLES), random.random_bool(0.5));
+    let obstacle = pick(random, OBSTACLES);
+    let has_further = random.random_bool(0.5);
     let owner = shards.owner_of(key);
     let other = shards.other_than(owner, random);
     let (id, partner) = if side == Side::Receives { (other, owner) } else { (owner, other) };

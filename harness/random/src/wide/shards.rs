@@ -60,7 +60,8 @@ impl Shards {
 
     /// Gives the shard of `key` to `receiver`.
     pub(super) fn move_key(&self, key: &str, receiver: GroupId) {
-        let (number, shard) = (self.cluster.config().number + 1, shard_of(key));
+        let number = self.cluster.config().number + 1;
+        let shard = shard_of(key);
         let words = format!("configuration {number} gives shard {shard} to group {receiver}");
         self.cluster.describe_phase(&words);
         self.cluster.move_shard(shard, receiver);

@@ -65,8 +65,8 @@ pub(super) fn begin<S: Subject>(
     if workload == ClientWorkload::Nobody || WAITING_MAX <= subject.busy_count() {
         return;
     }
-    let (count, clerk) =
-        (pick(random, &[2, 4, 8, 24]), pick(random, &[Clerk::Regular, Clerk::New]));
+    let count = pick(random, &[2, 4, 8, 24]);
+    let clerk = pick(random, &[Clerk::Regular, Clerk::New]);
     let mut start = |clerk, words: &str, pace: Pace| {
         let random = Random::seed_from_u64(random.random());
         let number = subject.start_client(clerk, Box::new(move |ask| pace.keep(ask, random)));
@@ -135,7 +135,8 @@ impl Pace {
 }
 
 fn hand_over<S: Subject>(subject: &mut S, group: &Group<S::Kind>) {
-    let ((written, has_written), watched) = (unbounded(), group.clone());
+    let (written, has_written) = unbounded();
+    let watched = group.clone();
     let read = move |ask: &mut dyn FnMut(Request)| {
         ask(Request::Read);
         if has_written.recv_timeout(2 * ELECTION_TIME).is_ok() {

@@ -78,7 +78,8 @@ impl Excerpt {
         let head = (0..=at).rev().find_map(|it| Some((it, function_in(all[it], keyword)?)));
         let (head, function) = head.unzip();
         let range = range(&all, head.unwrap_or(at), at);
-        let (first, lines) = (range.start, &all[range]);
+        let first = range.start;
+        let lines = &all[range];
         let indentation = |line: &&str| line.chars().take_while(|it| it.is_whitespace()).count();
         let common = lines.iter().filter(|line| !line.trim().is_empty()).map(indentation).min();
         let shown = |line: &&str| {
@@ -147,7 +148,8 @@ impl Excerpt {
         if file != other_file {
             return Some(self);
         }
-        let (number, end) = (self.number()?, shown.first + shown.lines.len());
+        let number = self.number()?;
+        let end = shown.first + shown.lines.len();
         if number < shown.first {
             self.lines.truncate(shown.first - self.first);
         } else if number < end {

@@ -75,7 +75,8 @@ impl OpenCall {
         let (term, content) = match request {
             Request::Vote { term, last } => (*term, Content::Vote { last: *last }),
             Request::Append(args) => {
-                let (prev, leader_commit) = (args.prev, args.leader_commit);
+                let prev = args.prev;
+                let leader_commit = args.leader_commit;
                 let entries = args.entries.iter().map(|entry| Some((*entry)?.term)).collect();
                 (
                     args.term,

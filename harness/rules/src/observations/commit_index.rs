@@ -122,7 +122,8 @@ impl CommitIndex {
 
     fn follow(&mut self, Heartbeat { term, verified, leader_commit, .. }: Heartbeat) {
         if self.term < term {
-            (self.term, self.verified) = (term, 0);
+            self.term = term;
+            self.verified = 0;
         }
         if self.term == term {
             self.verified = self.verified.max(verified);

@@ -148,7 +148,8 @@ impl CommittedLog {
                 Some(first) if !is_announced || first == entry.term => break,
                 Some(first) => {
                     let first = EntryId { term: first, ..entry };
-                    let (by, at) = (committed.leader_term, seconds(committed.at));
+                    let by = committed.leader_term;
+                    let at = seconds(committed.at);
                     let other = entry.term;
                     return Err(Violation::new(
                         Breach::COMMITTED_OVERWRITTEN,

@@ -37,7 +37,8 @@ impl Observations {
     /// A request of another server is about to reach `server`.
     pub(super) fn note_arrival(&mut self, server: usize, number: u64) {
         let Some(call) = self.calls.get(&number) else { return };
-        let (known, OpenCall { term, content, .. }) = (&self.servers[server], &**call);
+        let known = &self.servers[server];
+        let OpenCall { term, content, .. } = &**call;
         let is_former = *term < known.terms.shown;
         let replaces = |id: EntryId| {
             !is_former

@@ -252,7 +252,8 @@ impl Observations {
     /// A reply arrives, and the caller continues.
     pub(crate) fn delivered(&mut self, number: u64) {
         if let Some(call) = self.calls.get(&number) {
-            let (caller, index_max) = (call.from, call.index_max);
+            let caller = call.from;
+            let index_max = call.index_max;
             let known = &mut self.servers[caller];
             if known.terms.shown < call.answered_in {
                 self.elections.tell(call.answered_in, caller, known.saved.count);
@@ -263,7 +264,9 @@ impl Observations {
                 self.elections.receive(call.term, call.to, caller);
                 let led = self.servers[caller].shown.term;
                 if call.term < led {
-                    let (from, term, at) = (call.to, call.term, self.at);
+                    let from = call.to;
+                    let term = call.term;
+                    let at = self.at;
                     self.situations.insert(Situation::LateVote);
                     self.servers[caller].late_vote =
                         Some(LateReply { led, from, index: 0, term, at });
@@ -288,7 +291,9 @@ impl Observations {
             self.situations.insert(Situation::LateAcknowledgement);
             let LateReply { led: known, index, .. } = caller.late_reply.unwrap_or_default();
             if known < led || index < last.index {
-                let (from, term, at) = (call.to, call.term, self.at);
+                let from = call.to;
+                let term = call.term;
+                let at = self.at;
                 caller.late_reply = Some(LateReply { led, from, index: last.index, term, at });
             }
         }

@@ -61,7 +61,9 @@ impl Observations {
     }
 
     fn sent_append(&mut self, who: ServerIncarnation, args: &AppendArgs<'_>) -> Check {
-        let (server, term, commit) = (who.server, args.term, args.leader_commit);
+        let server = who.server;
+        let term = args.term;
+        let commit = args.leader_commit;
         let known_state = &mut self.servers[server].known_state;
         known_state.act(Role::Leader, term);
         known_state.commit = known_state.commit.max(Some(commit));
@@ -123,7 +125,8 @@ impl Observations {
     }
 
     fn sent_snapshot(&mut self, who: ServerIncarnation, args: &SnapshotArgs<'_>) -> Check {
-        let (server, term) = (who.server, args.term);
+        let server = who.server;
+        let term = args.term;
         self.servers[server].known_state.act(Role::Leader, term);
         self.check_sender(server, term, "InstallSnapshot");
         self.check_leader(term, who, "it sent InstallSnapshot")?;
@@ -152,7 +155,8 @@ impl Observations {
     /// `server` holds the log of the leader of `leader_term` up to `entry`. It can be this leader
     /// itself.
     pub(super) fn hold(&mut self, server: usize, entry: EntryId, leader_term: u64, reason: Reason) {
-        let (at, known) = (self.at, &mut self.servers[server]);
+        let at = self.at;
+        let known = &mut self.servers[server];
         known.log_end.hold(entry, leader_term, reason, known.incarnation, at);
     }
 
@@ -191,7 +195,8 @@ impl Observations {
                 let has_entries = entries.as_ref().is_some_and(|entries| !entries.is_empty());
                 let first_entry = has_entries.then_some(prev.index + 1);
                 known.log_end.hear(call.term, verified, first_entry, self.at);
-                let (term, leader_commit) = (call.term, *leader_commit);
+                let term = call.term;
+                let leader_commit = *leader_commit;
                 let heartbeat =
                     Heartbeat { call: number, term, verified, leader_commit, has_entries };
                 known.commit.hear(heartbeat, known.terms.shown);

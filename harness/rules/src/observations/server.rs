@@ -151,7 +151,8 @@ impl KnownState {
     /// The server acts as `role` in `term`. Messages of earlier terms may come later.
     pub(super) fn act(&mut self, role: Role, term: u64) {
         if self.term <= term {
-            (self.role, self.term) = (Some(role), term);
+            self.role = Some(role);
+            self.term = term;
         }
     }
 

@@ -23,7 +23,8 @@ impl ShownState {
     /// The server acts as `role` in `term`. A message of an earlier term may come later.
     pub fn act(&mut self, role: Role, term: u64) {
         if self.term <= term {
-            (self.role, self.term) = (role, term);
+            self.role = role;
+            self.term = term;
         }
     }
 
@@ -54,7 +55,8 @@ impl ShownState {
     /// The server starts again, with a snapshot up to `snapshot`.
     pub fn restart(&mut self, snapshot: u64) {
         self.seen = LastSeen::default();
-        (self.role, self.commit) = (Role::Follower, snapshot);
+        self.role = Role::Follower;
+        self.commit = snapshot;
     }
 
     /// The server sends this request.

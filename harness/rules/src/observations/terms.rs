@@ -71,7 +71,9 @@ impl Terms {
         if term <= self.shown {
             return None;
         }
-        (self.shown, self.shown_at, self.how) = (term, at, how);
+        self.shown = term;
+        self.shown_at = at;
+        self.how = how;
         let (heard, saves_then) = self.heard;
         if !is_new || (term <= heard && saves_then < saves) {
             return None;
@@ -96,7 +98,9 @@ impl Terms {
         self.returned = self.returned.max(term);
         if self.shown < term {
             // A server may do this before it saves the term, because the harness is no server.
-            (self.shown, self.shown_at, self.how) = (term, at, "what it told the test");
+            self.shown = term;
+            self.shown_at = at;
+            self.how = "what it told the test";
         }
     }
 }

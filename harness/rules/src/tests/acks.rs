@@ -24,7 +24,8 @@ fn refusing_what_was_not_yet_acknowledged_is_accepted() {
 fn a_refusal_decided_before_the_acknowledgement_left_is_accepted() {
     let mut h = History::of(3);
     h.elect(0, 1, (0, 0), &[1]);
-    let (second, first) = (h.append(0, 1, (1, 1), &[1], 0), h.append(0, 1, (0, 0), &[1], 0));
+    let second = h.append(0, 1, (1, 1), &[1], 0);
+    let first = h.append(0, 1, (0, 0), &[1], 0);
     h.arrive(second, 1);
     h.arrive(first, 1);
     h.save(1);
@@ -293,7 +294,8 @@ fn a_snapshot_that_tells_nothing_new_need_not_be_saved() {
 #[test]
 fn entries_saved_for_another_message_are_accepted() {
     let mut h = with_three_entries(SnapshotSource::Battery);
-    let (first, again) = (h.append(0, 1, (3, 1), &[1], 0), h.append(0, 1, (3, 1), &[1], 0));
+    let first = h.append(0, 1, (3, 1), &[1], 0);
+    let again = h.append(0, 1, (3, 1), &[1], 0);
     h.arrive(first, 1);
     h.arrive(again, 1);
     h.save(1);

@@ -137,7 +137,8 @@ impl History {
         args: &impl Serialize,
     ) -> Sent {
         self.call += 1;
-        let (call, who) = (self.call, self.who(from));
+        let call = self.call;
+        let who = self.who(from);
         let bytes = labgob::to_bytes(args).expect("arguments can be encoded");
         self.step(|known| known.sent(who, call, &Request::read(method, &bytes)));
         Sent { call, term }
@@ -332,7 +333,8 @@ impl History {
 
     fn tell(&mut self, server: usize, term: u64, is_leader: bool) {
         let now = Duration::from_millis(self.millis);
-        let (who, terms) = (self.who(server), self.known.servers[server].terms);
+        let who = self.who(server);
+        let terms = self.known.servers[server].terms;
         let state = State { term, is_leader };
         self.step(|known| known.state_returned(who, state, terms.returned_min(now)));
     }

@@ -84,7 +84,8 @@ fn a_vote_that_was_not_saved_is_named() {
 fn a_vote_saved_for_an_earlier_request_of_the_same_candidacy_is_accepted() {
     let mut h = History::of(3);
     h.save(0);
-    let (first, again) = (h.ask(0, 1, (0, 0)), h.ask(0, 1, (0, 0)));
+    let first = h.ask(0, 1, (0, 0));
+    let again = h.ask(0, 1, (0, 0));
     h.arrive(first, 1);
     h.save(1);
     h.arrive(again, 1);

@@ -65,8 +65,10 @@ impl<'a> Drawing<'a> {
     /// Draws the request of a call, and returns the place of its event. The same request to
     /// several servers is one event.
     fn on_request(&mut self, call: &'a Call) -> usize {
-        let (from, to) = (self.lane_of(call.from), self.lane_of(call.to));
-        let (at, client) = (micros(call.sent), call.from.client());
+        let from = self.lane_of(call.from);
+        let to = self.lane_of(call.to);
+        let at = micros(call.sent);
+        let client = call.from.client();
         let (what, index) = match self.call_to_group(call) {
             Some(what) => (what, None),
             None => self.request(call),
@@ -79,7 +81,8 @@ impl<'a> Drawing<'a> {
         {
             round.until = at;
             round.count += u32::from(round.to == to);
-            let (place, count) = (round.place, round.count);
+            let place = round.place;
+            let count = round.count;
             if OFTEN <= count {
                 let millis = (at - self.events[place].at) / 1000;
                 self.meanings[place].repeats = Repeats::Requests { count, millis };
@@ -96,7 +99,9 @@ impl<'a> Drawing<'a> {
         self.meanings[place].is_request = true;
         self.lanes[from].round = Some(Round { place, to, count: 1, until: at });
         let event = &mut self.events[place];
-        (event.detail, event.index, event.client) = (detail, index, client);
+        event.detail = detail;
+        event.index = index;
+        event.client = client;
         event.between_groups = between_groups;
         event.source = line_of(call.place).unwrap_or_default();
         place
@@ -104,7 +109,8 @@ impl<'a> Drawing<'a> {
 
     /// A handler has returned. Draws what the server did after the event `sent`, and returns its place.
     fn on_reply(&mut self, call: &Call, sent: usize) -> Option<usize> {
-        let (client, is_again) = (call.from.client(), call.is_copy());
+        let client = call.from.client();
+        let is_again = call.is_copy();
         let took = micros(call.arrived?).saturating_sub(micros(call.sent));
         let late = (LATE < took).then_some(took);
         let (what, index, kind) = match self.answer_to_group(call) {
@@ -122,7 +128,9 @@ impl<'a> Drawing<'a> {
         let place = self.push_answer(self.lane_of(call.to), description, kind, cause);
         self.events[place].between_groups = self.is_between_groups(call);
         let event = &mut self.events[place];
-        (event.index, event.client, event.detail) = (index, client, detail_of_reply(call));
+        event.index = index;
+        event.client = client;
+        event.detail = detail_of_reply(call);
         event.source =
             call.handler.and_then(|it| self.trace.line_of_thread(it)).unwrap_or_default();
         self.answers.extend(client.map(|client| (client, place)));
@@ -141,8 +149,8 @@ impl<'a> Drawing<'a> {
         let place = match self.hears(call) {
             Some((what, kind)) => self.push(caller, what, kind),
             None => {
-                let (peer, age) =
-                    (self.peer_name(call), self.now.saturating_sub(micros(call.sent)));
+                let peer = self.peer_name(call);
+                let age = self.now.saturating_sub(micros(call.sent));
                 let is_late = 2 * LATE < age && !self.is_between_groups(call);
                 if is_late {
                     let words =
@@ -154,7 +162,8 @@ impl<'a> Drawing<'a> {
             }
         };
         let event = &mut self.events[place];
-        (event.cause, event.detail) = (answered, detail_of_reply(call));
+        event.cause = answered;
+        event.detail = detail_of_reply(call);
     }
 }
 

@@ -20,7 +20,8 @@ impl Drawing<'_> {
             let term = if let Rpc::Append { term, .. } = call.rpc { Some(term) } else { None };
             return (Happening::Scripted { player, request: Box::new(what), term }, span);
         }
-        let (from, own) = (self.lane_of(call.from), number(call.from));
+        let from = self.lane_of(call.from);
+        let own = number(call.from);
         let lane = &mut self.lanes[from];
         lane.shown.ask(call.rpc);
         match call.rpc {
@@ -52,9 +53,11 @@ impl Drawing<'_> {
     /// The effect of a request on the server that has handled it; its reply shows that. `None` if it
     /// shows nothing.
     pub(super) fn answer(&mut self, call: &Call) -> Option<Effect> {
-        let (request, reply) = (call.rpc, call.answer?);
+        let request = call.rpc;
+        let reply = call.answer?;
         let accepts = reply.vote_granted.or(reply.success) == Some(true);
-        let (from, server) = (call.player.unwrap_or(number(call.from)), self.lane_of(call.to));
+        let from = call.player.unwrap_or(number(call.from));
+        let server = self.lane_of(call.to);
         let lane = &mut self.lanes[server];
         lane.shown.answer(request, &reply);
         let refuses = |refusal| Happening::Refuses(refusal);
@@ -79,7 +82,8 @@ impl Drawing<'_> {
                 (Happening::AnswersPreVote { candidate: from, is_granted: accepts }, None)
             }
             Rpc::Append { term, prev, last, .. } => {
-                let (terms, (_, span)) = (call.terms(), asked(call));
+                let terms = call.terms();
+                let (_, span) = asked(call);
                 if let Some(refusal) = by_term(term) {
                     return Some((refusal, span));
                 } else if let Some(own) = refused_in.filter(|own| *own < term) {
@@ -93,7 +97,8 @@ impl Drawing<'_> {
                     return Some((refuses(why), Some((prev, last))));
                 }
                 let (is_new, dropped) = lane.add_entries(prev, &terms);
-                let (takes, commit) = (if is_new { span } else { None }, lane.new_commit());
+                let takes = if is_new { span } else { None };
+                let commit = lane.new_commit();
                 if takes.is_none() && dropped == 0 && commit.is_none() {
                     return Some((Happening::Agrees, span));
                 }
@@ -116,11 +121,13 @@ impl Drawing<'_> {
     /// The effect of a reply on the server that has called, if it matters: a term that is new to the
     /// server, or a vote.
     pub(super) fn hears(&mut self, call: &Call) -> Option<(Happening, Kind)> {
-        let (request, reply) = (call.rpc, call.answer?);
+        let request = call.rpc;
+        let reply = call.answer?;
         if call.from.group() != call.to.group() {
             return None;
         }
-        let (voter, caller) = (number(call.to), self.lane_of(call.from));
+        let voter = number(call.to);
+        let caller = self.lane_of(call.from);
         let lane = &mut self.lanes[caller];
         let told = reply.term.filter(|term| lane.shown.term.max(lane.heard) < *term);
         if let Some(term) = told {
@@ -149,7 +156,8 @@ fn asked(call: &Call) -> Effect {
         }
         Rpc::Snapshot { last, .. } => (Happening::SendsSnapshot { last }, Some((last, last))),
         Rpc::Other => {
-            let (client, method) = (call.from.client(), call.method.to_owned());
+            let client = call.from.client();
+            let method = call.method.to_owned();
             let server = call.to.group().is_some().then(|| number(call.to));
             (Happening::Calls { client, method, server }, None)
         }

@@ -140,7 +140,9 @@ impl<'a> Drawing<'a> {
     /// Adds an event for each server whose links have changed.
     pub(super) fn push_link_changes(&mut self) {
         for (group, members) in self.trace.groups.iter().enumerate() {
-            let (first, links, lanes) = (members.offset, &mut self.links[group], &self.lanes);
+            let first = members.offset;
+            let links = &mut self.links[group];
+            let lanes = &self.lanes;
             let changes =
                 links.changes(|server| lanes[first + server].standing != Standing::Crashed);
             for (server, words) in changes {
@@ -156,7 +158,8 @@ impl<'a> Drawing<'a> {
     /// Adds one event for each party whose single links were cut.
     pub(super) fn push_cuts(&mut self) {
         for (from, to) in std::mem::take(&mut self.cuts.new) {
-            let (lane, to) = (self.lane_of(self.trace.directory.party(&from)), to.join(", "));
+            let lane = self.lane_of(self.trace.directory.party(&from));
+            let to = to.join(", ");
             let subject = if lane == self.others() { format!("{from} ") } else { String::new() };
             self.say(lane, format!("{subject}does not reach {to}"), Kind::Fault);
         }
@@ -184,7 +187,9 @@ impl<'a> Drawing<'a> {
         }
         let place = self.push(lane, what, Kind::Step);
         let event = &mut self.events[place];
-        (event.index, event.detail, event.now) = (Some((index, index)), detail, change);
+        event.index = Some((index, index));
+        event.detail = detail;
+        event.now = change;
         place
     }
 

@@ -29,7 +29,8 @@ impl<'a> Drawing<'a> {
 
     /// The name of the called group, if a server of another group has made this call.
     fn called_group(&self, call: &Call) -> Option<Label> {
-        let (caller, called) = (call.from.group()?, call.to.group()?);
+        let caller = call.from.group()?;
+        let called = call.to.group()?;
         (caller != called).then(|| self.label(called))
     }
 
@@ -54,14 +55,16 @@ impl<'a> Drawing<'a> {
 
     /// The event of a request to another group.
     pub(super) fn call_to_group(&self, call: &Call) -> Option<Happening> {
-        let (group, method) = (self.called_group(call)?, call.method);
+        let group = self.called_group(call)?;
+        let method = call.method;
         Some(Happening::Message(format!("calls {method} of {group}")))
     }
 
     /// The event of an answer to another group. It is quiet if it is one of the controller, or a
     /// short one of a follower: groups get these all the time.
     pub(super) fn answer_to_group(&self, call: &Call) -> Option<(Happening, Kind)> {
-        let (group, (_, body)) = (self.called_group(call)?, call.reply.as_ref()?);
+        let group = self.called_group(call)?;
+        let (_, body) = call.reply.as_ref()?;
         let bytes = body.byte_count;
         let is_long = REPLY_BYTES_MAX < bytes;
         let reply = if is_long { format!("{bytes} bytes") } else { body.detail() };

@@ -21,7 +21,8 @@ impl Drawing<'_> {
                 (self.say_aside(lane, subject + &shortened(words), Kind::Print), source.clone())
             }
             Action::Watches(name, value) => {
-                let (name, value) = (subject + name_of_row(name), shortened(value));
+                let name = subject + name_of_row(name);
+                let value = shortened(value);
                 if self.lanes[lane].watched.insert(name.clone(), value.clone()).as_ref()
                     == Some(&value)
                 {
@@ -39,7 +40,8 @@ impl Drawing<'_> {
 
     /// Adds an event that is never the one that broke a rule, and does not divide a series of others.
     pub(super) fn say_aside(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
-        let (latest, last_event) = (self.lanes[lane].latest, self.lanes[lane].last_event);
+        let latest = self.lanes[lane].latest;
+        let last_event = self.lanes[lane].last_event;
         let place = self.push(lane, Happening::Message(words.into()), kind);
         self.lanes[lane].latest = latest;
         // Later events must not join one that is before a line that the reader sees.

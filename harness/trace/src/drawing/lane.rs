@@ -63,7 +63,8 @@ impl Lane {
     /// The server starts again, with its saved state.
     pub(super) fn restart(&mut self, standing: Standing) {
         self.shown.restart(self.base.0);
-        (self.standing, self.applied) = (standing, 0);
+        self.standing = standing;
+        self.applied = 0;
     }
 
     /// The server has applied everything up to `index`, so it believes that this is committed.

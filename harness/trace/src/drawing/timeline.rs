@@ -91,7 +91,8 @@ impl Drawing<'_> {
 
     fn on_server(&mut self, id: ServerId, event: &ServerEvent, place: Option<Place>) {
         let server = self.lane_of(Party::Server(id));
-        let (lane, source) = (&mut self.lanes[server], place.and_then(line_of).unwrap_or_default());
+        let lane = &mut self.lanes[server];
+        let source = place.and_then(line_of).unwrap_or_default();
         let (words, kind) = match *event {
             ServerEvent::Starts(_) => return self.begins_incarnation(id),
             ServerEvent::Link(to, passes) => {

@@ -30,7 +30,8 @@ impl Drawing<'_> {
         let lane = &mut self.lanes[server];
         let given = Some((lane.shown.term, target.clone()));
         if lane.target != given {
-            (lane.target, lane.target_declined) = (given, None);
+            lane.target = given;
+            lane.target_declined = None;
             self.say(server, format!("gets the target {target:?}"), Kind::Step);
         }
     }
@@ -54,7 +55,8 @@ impl Drawing<'_> {
     }
 
     pub(super) fn names_voters(&mut self, id: ServerId, answer: &VotersAnswer, source: String) {
-        let (lane, index) = (self.lane_of(Party::Server(id)), answer.index);
+        let lane = self.lane_of(Party::Server(id));
+        let index = answer.index;
         self.move_voters(id.group, index, &answer.voters);
         if self.lanes[lane].voters.as_ref() == Some(&answer.voters) {
             return;
@@ -63,8 +65,9 @@ impl Drawing<'_> {
         let voters = in_words(&answer.voters);
         let place = self.say(lane, format!("voters at {index}: {voters}"), Kind::Step);
         let event = &mut self.events[place];
-        (event.index, event.source, event.now.voters) =
-            (Some((index, index)), source, Some(voters));
+        event.index = Some((index, index));
+        event.source = source;
+        event.now.voters = Some(voters);
     }
 
     /// The lanes change when a configuration is first applied, since a removed server may never
@@ -73,7 +76,8 @@ impl Drawing<'_> {
         let Some((_, before)) = self.latest_voters.get(&group).filter(|it| it.0 < index) else {
             return;
         };
-        let (after, count) = (members(voters), self.trace.groups[group.0].len());
+        let after = members(voters);
+        let count = self.trace.groups[group.0].len();
         for number in (before ^ &after).into_iter().filter(|number| *number < count) {
             let is_spare = !after.contains(&number);
             let words =

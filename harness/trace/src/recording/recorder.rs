@@ -67,7 +67,8 @@ impl Recorder {
     /// Records an event after the earlier steps of threads, and after the output of `machine`.
     fn add(&self, machine: impl Fn() -> Option<String>, event: impl FnOnce(&mut Trace)) {
         let Sources { trace, journal, prints } = &mut *self.0.lock();
-        let (entries, is_drawn) = (journal.take(), trace.timeline.is_some());
+        let entries = journal.take();
+        let is_drawn = trace.timeline.is_some();
         if trace.is_over || !(is_drawn || trace.watched.is_some() || trace.is_whole()) {
             return;
         }

@@ -221,7 +221,8 @@ impl Threads {
         }
         let other = self.lockers.insert(machine, by).filter(|other| other.thread != by.thread);
         if let (Some(first), Some(other)) = (thread.last_lock.replace(by.place), other) {
-            let (second, other) = (by.place, other.place);
+            let second = by.place;
+            let other = other.place;
             self.gaps.push(Gap { at, machine, thread: by.thread, first, second, other });
         }
     }

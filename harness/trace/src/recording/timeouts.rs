@@ -59,7 +59,8 @@ mod tests {
 
     /// Four waits at one line. Those with a length in milliseconds run out.
     fn run(lengths: &[u64]) -> Timeouts {
-        let (mut timeouts, place) = (Timeouts::default(), Place::caller());
+        let mut timeouts = Timeouts::default();
+        let place = Place::caller();
         (0..4).for_each(|_| timeouts.begins(place));
         lengths.iter().for_each(|it| timeouts.runs_out(place, Duration::from_millis(*it)));
         timeouts

@@ -85,7 +85,8 @@ impl Trace {
             Event::Group(members) => self.groups.push(members.clone()),
             Event::Server(server, event) => place = self.see_server(Party::Server(*server), event),
             Event::Calls(client, request) => {
-                let (client, request) = (*client, request.clone());
+                let client = *client;
+                let request = request.clone();
                 self.operations.push(Operation {
                     client,
                     request,
@@ -216,9 +217,11 @@ impl Trace {
     }
 
     fn sends(&mut self, transit: &Transit<'_>) {
-        let (message, place) = (&transit.event.message, self.calls.len());
+        let message = &transit.event.message;
+        let place = self.calls.len();
         let (from, to) = transit.parties();
-        let (mut rpc, mut terms) = (transit.request().map_or(Rpc::Other, Rpc::of), SmallVec::new());
+        let mut rpc = transit.request().map_or(Rpc::Other, Rpc::of);
+        let mut terms = SmallVec::new();
         let entry = match transit.request() {
             Some(
                 &(Request::Vote { term, last }

@@ -116,7 +116,8 @@ fn without_common_items(old: &Compound<'_>, new: &Compound<'_>) -> [String; 2] {
 
 fn of_lists(old: &Compound<'_>, new: &Compound<'_>) -> [Vec<String>; 2] {
     let head = old.items.iter().zip(&new.items).take_while(|(old, new)| old == new).count();
-    let [old, new] = [&old.items[head..], &new.items[head..]];
+    let old = &old.items[head..];
+    let new = &new.items[head..];
     let tail = old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
     [old, new].map(|rest| {
         let own = last_elements(&rest[..rest.len() - tail], VALUE_CHARS - 12);

@@ -176,7 +176,8 @@ impl State {
 
     /// Returns a cycle of waits through `from`, if there is one.
     fn find_cycle(&self, from: u32) -> Option<Tasks> {
-        let (mut path, mut seen) = (smallvec![from], smallvec![from]);
+        let mut path = smallvec![from];
+        let mut seen = smallvec![from];
         self.closes(from, &mut path, &mut seen).then_some(path)
     }
 

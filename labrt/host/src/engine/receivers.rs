@@ -24,7 +24,8 @@ impl Default for Receivers {
 impl Receivers {
     /// The task with this number and slot receives.
     pub(super) fn note(&self, uid: u64, slot: u32) {
-        let (caller, before) = (uid << 32 | u64::from(slot), self.only.load(Relaxed));
+        let caller = uid << 32 | u64::from(slot);
+        let before = self.only.load(Relaxed);
         if before != caller {
             self.only.store(if before == NOBODY_YET { caller } else { SEVERAL }, Relaxed);
         }

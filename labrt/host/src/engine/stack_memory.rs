@@ -109,7 +109,8 @@ impl Mapping {
 
     /// Makes the page at `start` inaccessible.
     fn guard(&self, start: usize) -> io::Result<()> {
-        let (page, bytes) = (start as *mut libc::c_void, page_size());
+        let page = start as *mut libc::c_void;
+        let bytes = page_size();
         // SAFETY: the page is the lowest one of a new stack, and nothing is stored in it.
         unsafe {
             if !self.checks_advice || libc::madvise(page, bytes, MADV_GUARD_INSTALL) != 0 {
@@ -147,7 +148,8 @@ mod tests {
         let stacks: Vec<_> = (0..STACKS_A_MAPPING + 2).map(|_| source.take()).collect();
         for stack in stacks {
             let stack = stack.expect("the system has memory");
-            let (limit, base) = (stack.limit().get(), stack.base().get());
+            let limit = stack.limit().get();
+            let base = stack.base().get();
             let guard = [limit, limit + page_size() - 1].map(is_readable);
             assert_eq!(guard, [false, false], "the lowest page at {limit:#x}");
             let usable = [limit + page_size(), base - 1].map(is_readable);

@@ -288,7 +288,8 @@ impl State {
     #[cold]
     fn look_at_the_limits(&mut self) {
         let Limits { steps: steps_max, wall, .. } = self.config.limits;
-        let (steps, place) = (self.report.steps, self.tasks[self.running as usize].place);
+        let steps = self.report.steps;
+        let place = self.tasks[self.running as usize].place;
         self.look_at = steps_max.min(steps + LOOK_EVERY_STEPS);
         if self.busy_watch.finds_loop(steps, place) {
             busy_loop::tell(&self.tasks[self.running as usize].name(), place);

@@ -50,7 +50,8 @@ fn an_event() {
 #[test]
 fn another_machine() {
     everywhere(0, || {
-        let (victim, killer) = (Machine::new("victim"), Machine::new("killer"));
+        let victim = Machine::new("victim");
+        let killer = Machine::new("killer");
         let thread = victim.spawn("sleeps", || thread::sleep(FOREVER));
         let theirs = victim.clone();
         let killed = killer.call("kills", move || {

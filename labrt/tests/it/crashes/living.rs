@@ -39,7 +39,8 @@ fn a_message_sent_before_is_received_after() {
 #[test]
 fn a_lock_held_in_the_crash_is_free_after_it() {
     everywhere(0, || {
-        let (lock, table) = (Arc::new(Mutex::new(0)), Arc::new(RwLock::new(0)));
+        let lock = Arc::new(Mutex::new(0));
+        let table = Arc::new(RwLock::new(0));
         let machine = Machine::new("victim");
         let theirs = (lock.clone(), table.clone());
         let (held, is_held) = unbounded();
@@ -133,7 +134,8 @@ fn takers(
 ) {
     let (sender, receiver) = channel;
     let taken = Arc::new(AtomicU32::new(0));
-    let (theirs, counts) = (receiver.clone(), taken.clone());
+    let theirs = receiver.clone();
+    let counts = taken.clone();
     let dead = machine.spawn("takes too", move || {
         while takes(&theirs).is_some() {
             counts.fetch_add(1, SeqCst);
@@ -202,7 +204,8 @@ fn room_that_a_killed_sender_does_not_use_goes_to_a_living_one() {
 #[test]
 fn a_lock_given_to_a_killed_thread_goes_to_a_living_one() {
     swept(|machine| {
-        let (lock, table) = (Arc::new(Mutex::new(0)), Arc::new(RwLock::new(0)));
+        let lock = Arc::new(Mutex::new(0));
+        let table = Arc::new(RwLock::new(0));
         let count = |lock: Arc<Mutex<u32>>, table: Arc<RwLock<u32>>| {
             move || {
                 for _ in 0..3 {

@@ -15,7 +15,9 @@ fn a_dead_machine_starts_nothing() {
         machine.crash();
         machine.crash();
         let ran = Arc::new(AtomicU32::new(0));
-        let (a, b, c) = (ran.clone(), ran.clone(), ran.clone());
+        let a = ran.clone();
+        let b = ran.clone();
+        let c = ran.clone();
         assert!(
             machine.spawn("late", move || a.fetch_add(1, SeqCst)).join().is_err(),
             "never runs"

@@ -72,7 +72,10 @@ fn busy(world: SharedValues) -> u32 {
     let (hands, from_hand) = bounded(0);
     let table = Arc::new(RwLock::new(0));
     let worker = {
-        let (own, world, words, results) = (own.clone(), world.clone(), words(), results.clone());
+        let own = own.clone();
+        let world = world.clone();
+        let words = words();
+        let results = results.clone();
         thread::spawn(move || {
             let _words = words;
             for job in to_do.iter() {
@@ -87,7 +90,8 @@ fn busy(world: SharedValues) -> u32 {
         })
     };
     let hand = {
-        let (words, table) = (words(), table.clone());
+        let words = words();
+        let table = table.clone();
         thread::spawn(move || {
             let _words = words;
             for value in 0..3 {
@@ -97,7 +101,8 @@ fn busy(world: SharedValues) -> u32 {
         })
     };
     let waiter = {
-        let (own, words) = (own.clone(), words());
+        let own = own.clone();
+        let words = words();
         thread::spawn(move || {
             let _words = words;
             let mut guard = own.0.lock();

@@ -38,30 +38,37 @@ fn in_every_wait() {
                 let _ = sender.send_timeout(1, FOREVER);
             }),
             ("select", || {
-                let ((_a, from_a), (_b, from_b)) = (unbounded::<u32>(), bounded::<u32>(0));
+                let (_a, from_a) = unbounded::<u32>();
+                let (_b, from_b) = bounded::<u32>(0);
                 let mut select = Select::new();
                 select.recv(&from_a);
                 select.recv(&from_b);
                 select.ready();
             }),
             ("condition wait", || {
-                let (lock, condition) = (Mutex::new(0), Condvar::new());
+                let lock = Mutex::new(0);
+                let condition = Condvar::new();
                 condition.wait(&mut lock.lock());
             }),
             ("timed condition wait", || {
-                let (lock, condition) = (Mutex::new(0), Condvar::new());
+                let lock = Mutex::new(0);
+                let condition = Condvar::new();
                 condition.wait_for(&mut lock.lock(), FOREVER);
             }),
             ("condition wait with a predicate", || {
-                let (lock, condition) = (Mutex::new(0), Condvar::new());
+                let lock = Mutex::new(0);
+                let condition = Condvar::new();
                 condition.wait_while(&mut lock.lock(), |value| *value == 0);
             }),
             ("timed condition wait with a predicate", || {
-                let (lock, condition) = (Mutex::new(0), Condvar::new());
+                let lock = Mutex::new(0);
+                let condition = Condvar::new();
                 condition.wait_while_for(&mut lock.lock(), |value| *value == 0, FOREVER);
             }),
             ("condition wait under another lock", || {
-                let (outer, lock, condition) = (Mutex::new(0), Mutex::new(0), Condvar::new());
+                let outer = Mutex::new(0);
+                let lock = Mutex::new(0);
+                let condition = Condvar::new();
                 let _outer = outer.lock();
                 condition.wait(&mut lock.lock());
             }),

@@ -12,9 +12,11 @@ use crate::lines::Lines;
 /// Rule L7: the service holds its lock while it calls `start`, and Raft holds its own lock while it
 /// sends committed entries.
 fn service_and_raft(at: &Lines, capacity: usize) {
-    let (service, raft) = (Arc::new(Mutex::new(0)), Arc::new(Mutex::new(0)));
+    let service = Arc::new(Mutex::new(0));
+    let raft = Arc::new(Mutex::new(0));
     let (apply, applied): (Sender<u32>, Receiver<u32>) = bounded(capacity);
-    let (raft_lock, at_applier) = (raft.clone(), at.clone());
+    let raft_lock = raft.clone();
+    let at_applier = at.clone();
     named("applier", move || {
         for index in 0.. {
             at_applier.next("raft held");
@@ -25,7 +27,8 @@ fn service_and_raft(at: &Lines, capacity: usize) {
             }
         }
     });
-    let (service_lock, at_service) = (service.clone(), at.clone());
+    let service_lock = service.clone();
+    let at_service = at.clone();
     named("service", move || {
         for index in applied.iter() {
             thread::sleep(MILLI);
@@ -59,7 +62,8 @@ fn the_service_waits_for_raft_and_raft_for_the_service() {
             let at = at.clone();
             Machine::new("server 0").call("make", move || service_and_raft(&at, capacity));
         });
-        let (raft, service) = ([lines.of("raft held")], [lines.of("service held")]);
+        let raft = [lines.of("raft held")];
+        let service = [lines.of("service held")];
         assert_cycle(
             &failure,
             vec![
@@ -78,7 +82,8 @@ fn the_service_waits_for_raft_and_raft_for_the_service() {
 fn raft_that_releases_before_it_hands_over_is_accepted() {
     for capacity in [0, 1, 10] {
         accepted(move || {
-            let (service, raft) = (Arc::new(Mutex::new(0)), Arc::new(Mutex::new(0)));
+            let service = Arc::new(Mutex::new(0));
+            let raft = Arc::new(Mutex::new(0));
             let (apply, applied) = bounded(capacity);
             let raft_lock = raft.clone();
             let applier = thread::spawn(move || {
@@ -140,7 +145,8 @@ fn pool(wait: impl FnOnce() + Send + 'static) {
     let lock = Arc::new(Mutex::new(0));
     let (jobs, to_do) = bounded(1);
     let to_do = Arc::new(to_do);
-    let (theirs, lock_of_first) = (to_do.clone(), lock.clone());
+    let theirs = to_do.clone();
+    let lock_of_first = lock.clone();
     let first = thread::spawn(move || {
         for job in theirs.iter() {
             thread::sleep(MILLI);
@@ -200,7 +206,8 @@ fn a_receiver_that_moves_to_another_thread_is_no_deadlock() {
         accepted(move || {
             let lock = Arc::new(Mutex::new(0));
             let (sender, receiver) = bounded(1);
-            let (theirs, lock_of_sender) = (sender.clone(), lock.clone());
+            let theirs = sender.clone();
+            let lock_of_sender = lock.clone();
             sender.send(0).expect("there is room");
             // Only this thread has received so far, but another thread will receive next.
             assert_eq!(receiver.recv(), Ok(0), "the first message arrives");

@@ -42,7 +42,8 @@ pub(crate) fn deadlock(program: impl Fn() + Clone + Send + 'static) -> Failure {
                 program();
                 (0..60).for_each(|_| thread::sleep(SECOND));
             });
-            let (elapsed, leaked) = (outcome.report.elapsed, outcome.report.leaked);
+            let elapsed = outcome.report.elapsed;
+            let leaked = outcome.report.leaked;
             let failure = outcome.result.expect_err("the run fails");
             assert_eq!(
                 failure.kind,

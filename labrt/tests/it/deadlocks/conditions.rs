@@ -26,13 +26,15 @@ fn only_forgotten_notify<T>(outcome: &Outcome<T>) -> (u32, u32, Duration, Durati
 
 /// After two seconds, a thread changes the value that another one waits for, and notifies nobody.
 fn forgets(at: &Lines, shared: &Shared) {
-    let (theirs, at_waiter) = (shared.clone(), at.clone());
+    let theirs = shared.clone();
+    let at_waiter = at.clone();
     named("waiter", move || {
         let mut value = theirs.0.lock();
         at_waiter.next("wait");
         theirs.1.wait_while(&mut value, |value| *value == 0);
     });
-    let (theirs, at) = (shared.clone(), at.clone());
+    let theirs = shared.clone();
+    let at = at.clone();
     named("forgetful", move || {
         thread::sleep(SECOND * 2);
         at.next("change");
@@ -130,8 +132,10 @@ fn a_change_with_a_notification_is_accepted() {
 #[test]
 fn a_condition_that_needs_another_lock_does_not_disturb_the_thread_that_checks_it() {
     accepted(|| {
-        let (shared, other) = (Shared::default(), Arc::new(Mutex::new(())));
-        let (theirs, needed) = (shared.clone(), other.clone());
+        let shared = Shared::default();
+        let other = Arc::new(Mutex::new(()));
+        let theirs = shared.clone();
+        let needed = other.clone();
         let waiter = thread::spawn(move || {
             theirs.1.wait_while(&mut theirs.0.lock(), |value| {
                 drop(needed.lock());
@@ -304,7 +308,9 @@ fn a_wait_under_a_second_lock_that_the_notifier_needs() {
     let outcome = run(&RunConfig::virtual_time(1), move || {
         let outer = Arc::new(Mutex::new(()));
         let shared: Shared = Arc::default();
-        let (theirs, outer_of_waiter, at_waiter) = (shared.clone(), outer.clone(), at.clone());
+        let theirs = shared.clone();
+        let outer_of_waiter = outer.clone();
+        let at_waiter = at.clone();
         named("waiter", move || {
             at_waiter.next("outer held");
             let _outer = outer_of_waiter.lock();

@@ -64,7 +64,8 @@ fn a_join_under_the_lock_that_the_joined_thread_needs() {
         named("parent", move || {
             at.next("held");
             let _guard = lock.lock();
-            let (theirs, at_child) = (lock.clone(), at.clone());
+            let theirs = lock.clone();
+            let at_child = at.clone();
             let child = named("child", move || {
                 at_child.next("wanted");
                 drop(theirs.lock());
@@ -115,7 +116,8 @@ fn a_call_to_a_machine_under_the_lock_that_it_needs() {
         named("tester", move || {
             at.next("held");
             let _guard = lock.lock();
-            let (theirs, at_call) = (lock.clone(), at.clone());
+            let theirs = lock.clone();
+            let at_call = at.clone();
             let body = move || {
                 at_call.next("wanted");
                 drop(theirs.lock());
@@ -150,7 +152,8 @@ fn three_threads_over_locks_a_join_and_a_call() {
         named("outer", move || {
             at.next("held");
             let _guard = lock.lock();
-            let (theirs, at_inner) = (lock.clone(), at.clone());
+            let theirs = lock.clone();
+            let at_inner = at.clone();
             let inner = named("inner", move || {
                 let at_call = at_inner.clone();
                 let body = move || {

@@ -66,7 +66,8 @@ fn two_locks_in_opposite_orders() {
     let lines = Lines::default();
     let at = lines.clone();
     let failure = deadlock(move || ab_ba(&at));
-    let (a, b) = ([lines.of("a")], [lines.of("b")]);
+    let a = [lines.of("a")];
+    let b = [lines.of("b")];
     assert_cycle(
         &failure,
         vec![
@@ -178,7 +179,8 @@ fn three_threads_in_a_cycle() {
     let failure = deadlock(move || {
         let locks: Arc<[Mutex<()>; 3]> = Arc::default();
         for number in 0..3 {
-            let (locks, at) = (locks.clone(), at.clone());
+            let locks = locks.clone();
+            let at = at.clone();
             named(["zero", "one", "two"][number], move || {
                 at.next("own");
                 let _own = locks[number].lock();
@@ -188,7 +190,8 @@ fn three_threads_in_a_cycle() {
             });
         }
     });
-    let (own, next) = ([lines.of("own")], lines.of("next"));
+    let own = [lines.of("own")];
+    let next = lines.of("next");
     let member = |name| (name, Operation::Lock, next, &own[..]);
     assert_cycle(&failure, vec![member("zero"), member("one"), member("two")]);
     assert!(
@@ -204,7 +207,8 @@ fn philosophers_are_accepted_if_one_takes_the_forks_in_the_other_order() {
         let philosophers: Vec<_> = (0..4_usize)
             .map(|number| {
                 let forks = forks.clone();
-                let (first, second) = (number.min((number + 1) % 4), number.max((number + 1) % 4));
+                let first = number.min((number + 1) % 4);
+                let second = number.max((number + 1) % 4);
                 thread::spawn(move || {
                     for _ in 0..3 {
                         let _first = forks[first].lock();
@@ -231,7 +235,8 @@ fn a_thread_that_waits_for_a_cycle_is_not_part_of_it() {
             thread::sleep(MILLI);
             let _a = theirs.0.lock();
         });
-        let (theirs, at_1) = (locks.clone(), at.clone());
+        let theirs = locks.clone();
+        let at_1 = at.clone();
         named("first", move || {
             at_1.next("a");
             let _a = theirs.0.lock();
@@ -248,7 +253,8 @@ fn a_thread_that_waits_for_a_cycle_is_not_part_of_it() {
             let _a = locks.0.lock();
         });
     });
-    let (a, b) = ([lines.of("a")], [lines.of("b")]);
+    let a = [lines.of("a")];
+    let b = [lines.of("b")];
     assert_cycle(
         &failure,
         vec![

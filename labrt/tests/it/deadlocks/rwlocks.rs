@@ -13,7 +13,8 @@ fn a_reader_that_reads_again_behind_a_waiting_writer() {
     let at = lines.clone();
     let failure = deadlock(move || {
         let lock = Arc::new(RwLock::new(0));
-        let (theirs, at_writer) = (lock.clone(), at.clone());
+        let theirs = lock.clone();
+        let at_writer = at.clone();
         named("writer", move || {
             thread::sleep(MILLI);
             at_writer.next("write");
@@ -54,7 +55,8 @@ fn a_reader_does_not_wait_for_a_writer_that_has_crashed() {
         });
         thread::sleep(MILLI);
         let machine = Machine::new("server 0");
-        let (theirs, of_dead) = (locks.clone(), locks.clone());
+        let theirs = locks.clone();
+        let of_dead = locks.clone();
         let writer = thread::spawn(move || drop(theirs.1.write()));
         machine.spawn("dead writer", move || drop(of_dead.1.write()));
         thread::sleep(MILLI);
@@ -113,7 +115,8 @@ fn a_mutex_and_a_rwlock_in_opposite_orders() {
     let at = lines.clone();
     let failure = deadlock(move || {
         let locks = Arc::new((Mutex::new(()), RwLock::new(())));
-        let (theirs, at_1) = (locks.clone(), at.clone());
+        let theirs = locks.clone();
+        let at_1 = at.clone();
         named("reads", move || {
             at_1.next("read");
             let _read = theirs.1.read();
@@ -130,7 +133,8 @@ fn a_mutex_and_a_rwlock_in_opposite_orders() {
             let _write = locks.1.write();
         });
     });
-    let (read, lock) = ([lines.of("read")], [lines.of("lock")]);
+    let read = [lines.of("read")];
+    let lock = [lines.of("lock")];
     assert_cycle(
         &failure,
         vec![

@@ -9,7 +9,8 @@ use super::common::{MILLI, not_told};
 #[test]
 fn a_wait_on_the_condition_of_the_only_lock() {
     not_told(|| {
-        let (lock, condition) = (Mutex::new(0), Condvar::new());
+        let lock = Mutex::new(0);
+        let condition = Condvar::new();
         let mut guard = lock.lock();
         condition.wait_for(&mut guard, MILLI);
         condition.wait_while_for(&mut guard, |value| *value == 0, MILLI);
@@ -22,7 +23,9 @@ fn operations_that_cannot_wait() {
         let (sender, receiver) = unbounded();
         let (full, from_full) = bounded(1);
         let (by_hand, from_hand) = bounded::<u32>(0);
-        let (lock, other, table) = (Mutex::new(()), Mutex::new(()), RwLock::new(()));
+        let lock = Mutex::new(());
+        let other = Mutex::new(());
+        let table = RwLock::new(());
         let condition = Condvar::new();
         let _guard = lock.lock();
         sender.send(1).expect("the receiver is there");
@@ -50,7 +53,8 @@ fn operations_that_cannot_wait() {
 #[test]
 fn a_lock_released_before_the_wait() {
     not_told(|| {
-        let (lock, table) = (Mutex::new(0), RwLock::new(0));
+        let lock = Mutex::new(0);
+        let table = RwLock::new(0);
         *lock.lock() += 1;
         drop(table.read());
         let guard = lock.lock();
@@ -64,7 +68,8 @@ fn a_lock_released_before_the_wait() {
 fn a_lock_of_another_thread() {
     not_told(|| {
         let lock = Arc::new(Mutex::new(()));
-        let (theirs, (sender, receiver)) = (lock.clone(), unbounded());
+        let theirs = lock.clone();
+        let (sender, receiver) = unbounded();
         let holder = thread::spawn(move || {
             let _guard = theirs.lock();
             while receiver.try_recv().is_err() {

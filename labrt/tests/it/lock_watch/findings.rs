@@ -14,7 +14,8 @@ fn one_pair_of_places_is_one_finding_with_a_count() {
         let lock = Arc::new(Mutex::new(()));
         let threads: Vec<_> = (0..3)
             .map(|_| {
-                let (lock, at) = (lock.clone(), at.clone());
+                let lock = lock.clone();
+                let at = at.clone();
                 thread::spawn(move || {
                     for _ in 0..4 {
                         at.next("locked");
@@ -67,7 +68,8 @@ fn the_text_of_a_finding() {
         };
         machine.spawn("applier", body).join().expect("it returns");
     });
-    let (locked, slept) = (lines.of("locked"), lines.of("waits"));
+    let locked = lines.of("locked");
+    let slept = lines.of("waits");
     let file = file!();
     assert_eq!(
         found[0].to_string(),

@@ -9,7 +9,8 @@ use super::common::{MILLI, told};
 #[test]
 fn a_lock_is_held_again_after_a_wait_on_its_condition() {
     told(Operation::Sleep, 1, |at| {
-        let (lock, condition) = (Mutex::new(()), Condvar::new());
+        let lock = Mutex::new(());
+        let condition = Condvar::new();
         let mut guard = lock.lock();
         // The wait takes the lock again, so the lock counts as taken here.
         at.next("locked");

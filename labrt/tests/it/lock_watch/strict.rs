@@ -23,7 +23,8 @@ fn strict_fails_at_the_first_one() {
         thread::sleep(Duration::from_secs(5));
         panic!("the run ends before this line");
     });
-    let (locked, slept) = (lines.of("locked"), lines.of("waits"));
+    let locked = lines.of("locked");
+    let slept = lines.of("waits");
     let count = outcome.findings.len();
     let failure = outcome.result.expect_err("the run fails");
     assert_eq!(failure.kind, FailureKind::WaitUnderLock, "{failure}");
@@ -70,7 +71,9 @@ fn strict_accepts_a_wait_under_a_lock_that_no_handler_needs() {
 fn strict_accepts_what_does_not_wait_under_a_lock() {
     let config = RunConfig { lock_watch: LockWatch::Strict, ..RunConfig::virtual_time(1) };
     run(&config, || {
-        let (lock, condition, (sender, receiver)) = (Mutex::new(0), Condvar::new(), unbounded());
+        let lock = Mutex::new(0);
+        let condition = Condvar::new();
+        let (sender, receiver) = unbounded();
         let mut guard = lock.lock();
         sender.send(1).expect("the receiver is there");
         condition.wait_for(&mut guard, MILLI);

@@ -147,7 +147,9 @@ fn a_remote_procedure_call() {
 #[test]
 fn a_wait_on_the_condition_of_another_lock() {
     told(Operation::ConditionWait, 1, |at| {
-        let (outer, lock, condition) = (Mutex::new(()), Mutex::new(()), Condvar::new());
+        let outer = Mutex::new(());
+        let lock = Mutex::new(());
+        let condition = Condvar::new();
         at.next("locked");
         let _outer = outer.lock();
         let mut guard = lock.lock();
@@ -159,7 +161,8 @@ fn a_wait_on_the_condition_of_another_lock() {
 #[test]
 fn a_wait_with_a_predicate_counts_once() {
     told(Operation::ConditionWait, 1, |at| {
-        let (outer, shared) = (Mutex::new(()), Arc::new((Mutex::new(0), Condvar::new())));
+        let outer = Mutex::new(());
+        let shared = Arc::new((Mutex::new(0), Condvar::new()));
         let theirs = shared.clone();
         thread::spawn(move || {
             for _ in 0..100 {

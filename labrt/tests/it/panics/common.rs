@@ -23,7 +23,8 @@ pub(crate) fn clocks() -> [RunConfig; 3] {
 pub(crate) fn panics(program: impl Fn() + Clone + Send + 'static, check: impl Fn(Clock, &Failure)) {
     for config in clocks() {
         let outcome = run(&config, program.clone());
-        let (clock, leaked) = (config.clock, outcome.report.leaked);
+        let clock = config.clock;
+        let leaked = outcome.report.leaked;
         let failure = outcome.result.expect_err("the run fails");
         assert_eq!(failure.kind, FailureKind::Panic, "{clock:?}: {failure}");
         assert_eq!(leaked, 0, "{clock:?}: every thread could be ended: {failure}");

@@ -60,7 +60,8 @@ fn endless_sleep_ends_at_the_crash() {
 #[test]
 fn condition_wait_ends_at_the_crash() {
     dies_in(|| {
-        let (condition, lock) = (Condvar::new(), Mutex::new(()));
+        let condition = Condvar::new();
+        let lock = Mutex::new(());
         condition.wait(&mut lock.lock());
     });
 }
@@ -68,7 +69,8 @@ fn condition_wait_ends_at_the_crash() {
 #[test]
 fn timed_condition_wait_ends_at_the_crash() {
     dies_in(|| {
-        let (condition, lock) = (Condvar::new(), Mutex::new(()));
+        let condition = Condvar::new();
+        let lock = Mutex::new(());
         condition.wait_for(&mut lock.lock(), FOREVER);
     });
 }
@@ -232,7 +234,8 @@ fn hooks_run_first() {
     let handle = machine.spawn("sleeper", body);
     wait(begins).expect("the thread begins");
     for name in ["first hook", "second hook"] {
-        let (order, again) = (order.clone(), machine.clone());
+        let order = order.clone();
+        let again = machine.clone();
         machine.on_crash(move || {
             assert!(again.is_crashed(), "the machine counts as crashed before its hooks run");
             again.crash(); // this must not hang in a hook
@@ -268,7 +271,8 @@ impl Drop for Destructor {
         let (_never, receiver) = unbounded::<u32>();
         let received = receiver.recv();
         labrt_host::sleep(FOREVER);
-        let (condition, lock) = (Condvar::new(), Mutex::new(()));
+        let condition = Condvar::new();
+        let lock = Mutex::new(());
         let timed_out = condition.wait_for(&mut lock.lock(), FOREVER).timed_out();
         let (_completer, completion) = oneshot::<u32>();
         let completed = wait(completion);

@@ -209,7 +209,8 @@ fn a_thread_that_the_system_refuses_for_a_moment_starts_late() {
     let limits = Limits { stack_bytes: STACK, ..Limits::default() };
     let outcome = run(&RunConfig { limits, ..config() }, move || {
         limit_address_space(Some(used_bytes() + STACK as u64 / 2));
-        let (begin, moment) = (Instant::now(), Duration::from_millis(200));
+        let begin = Instant::now();
+        let moment = Duration::from_millis(200);
         let relief = std::thread::spawn(move || {
             std::thread::sleep(moment);
             limit_address_space(None);
@@ -271,7 +272,8 @@ fn timers_run_in_the_order_of_their_deadlines() {
     let outcome = run(&config(), || {
         let order = Arc::new(Mutex::new(Vec::new()));
         for millis in [39, 33, 37, 33, 31, 38, 33] {
-            let (order, delay) = (order.clone(), Duration::from_millis(millis));
+            let order = order.clone();
+            let delay = Duration::from_millis(millis);
             // The deadline lies between these two.
             let earliest = Instant::now() + delay;
             let latest = Arc::new(Mutex::new(None));
@@ -291,7 +293,8 @@ fn timers_run_in_the_order_of_their_deadlines() {
     let order = outcome.result.expect("main returns");
     assert_eq!(order.len(), 7, "each action ran once");
     for pair in order.windows(2) {
-        let (earliest, latest) = (pair[0].0, pair[1].1.expect("each action was armed"));
+        let earliest = pair[0].0;
+        let latest = pair[1].1.expect("each action was armed");
         assert!(earliest <= latest, "an action ran before one that was due earlier");
     }
 }

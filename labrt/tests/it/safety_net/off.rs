@@ -34,7 +34,8 @@ fn switched_off_it_catches_nothing_and_the_engine_does_the_same() {
     let on = in_child(NAME, &[]);
     let off = in_child(NAME, &[("LABRT_SAFETY_NET", "off")]);
     assert!(on.status.success() && off.status.success(), "both succeed: {on:?}\n{off:?}");
-    let (on, off) = (String::from_utf8_lossy(&on.stdout), String::from_utf8_lossy(&off.stdout));
+    let on = String::from_utf8_lossy(&on.stdout);
+    let off = String::from_utf8_lossy(&off.stdout);
     for (key, with, without) in
         [("findings", "2", "0"), ("seconds", "5", "0"), ("joined", "false", "true")]
     {

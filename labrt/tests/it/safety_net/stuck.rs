@@ -66,7 +66,8 @@ fn a_loop_without_a_scheduling_point_ends_the_process() {
     let text = last_words(|| {
         run(&config(2), || {
             let looping = thread::Builder::new().name("looping".to_owned()).spawn(|| {
-                let (mut number, never) = (0_u64, AtomicBool::new(false));
+                let mut number = 0_u64;
+                let never = AtomicBool::new(false);
                 while !never.load(Ordering::Relaxed) {
                     number = black_box(number + 1);
                 }

@@ -54,7 +54,8 @@ both_clocks! {
     }
 
     fn a_spin_lock_made_of_it_excludes() {
-        let (taken, sum) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
+        let taken = Arc::new(AtomicBool::new(false));
+        let sum = Arc::new(AtomicU64::new(0));
         let theirs = (taken, sum.clone());
         thirty_times(move || {
             while theirs.0.swap(true, ORDER) {

@@ -389,7 +389,8 @@ both_clocks! {
 
     fn a_clone_keeps_its_end_open() {
         for (sender, receiver) in [bounded(2), unbounded()] {
-            let (second_sender, second_receiver) = (sender.clone(), receiver.clone());
+            let second_sender = sender.clone();
+            let second_receiver = receiver.clone();
             drop((sender, receiver));
             assert_eq!(second_sender.send(1), Ok(()), "a receiver is left");
             assert_eq!(second_receiver.recv(), Ok(1), "a sender was left");

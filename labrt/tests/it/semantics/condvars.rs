@@ -25,7 +25,8 @@ fn waiters<T: Send + 'static>(
 ) -> Vec<thread::JoinHandle<T>> {
     let handles = (0..count)
         .map(|_| {
-            let (pair, wait) = (pair.clone(), wait.clone());
+            let pair = pair.clone();
+            let wait = wait.clone();
             thread::spawn(move || wait(&pair))
         })
         .collect();
@@ -56,7 +57,8 @@ both_clocks! {
     }
 
     fn a_notification_before_the_wait_is_lost() {
-        let (lock, condition) = (Mutex::new(()), Condvar::new());
+        let lock = Mutex::new(());
+        let condition = Condvar::new();
         condition.notify_one();
         condition.notify_all();
         let mut guard = lock.lock();
@@ -116,7 +118,8 @@ both_clocks! {
     }
 
     fn a_timed_wait_ends_at_its_time() {
-        let (lock, condition) = (Mutex::new(()), Condvar::new());
+        let lock = Mutex::new(());
+        let condition = Condvar::new();
         let mut guard = lock.lock();
         let begin = Instant::now();
         assert!(condition.wait_for(&mut guard, SHORT).timed_out(), "nobody notifies");
@@ -171,7 +174,8 @@ both_clocks! {
     }
 
     fn wait_while_does_not_wait_if_the_condition_is_false() {
-        let (lock, condition) = (Mutex::new(5), Condvar::new());
+        let lock = Mutex::new(5);
+        let condition = Condvar::new();
         let mut asked = 0;
         condition.wait_while(&mut lock.lock(), |value| {
             asked += 1;
@@ -201,7 +205,8 @@ both_clocks! {
     }
 
     fn wait_while_for_ends_at_its_time_and_says_whether_it_still_waits() {
-        let (lock, condition) = (Mutex::new(0), Condvar::new());
+        let lock = Mutex::new(0);
+        let condition = Condvar::new();
         let begin = Instant::now();
         let mut guard = lock.lock();
         let result = condition.wait_while_for(&mut guard, |value| *value == 0, SHORT);

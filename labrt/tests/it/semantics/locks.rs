@@ -53,7 +53,8 @@ both_clocks! {
     fn try_lock_fails_while_another_thread_holds_it() {
         let lock = Arc::new(Mutex::new(1));
         let theirs = lock.clone();
-        let ((taken, is_taken), (release, released)) = (unbounded(), unbounded::<()>());
+        let (taken, is_taken) = unbounded();
+        let (release, released) = unbounded::<()>();
         let holder = thread::spawn(move || {
             let guard = theirs.lock();
             taken.send(()).expect("the main thread waits for this");
@@ -111,8 +112,10 @@ both_clocks! {
     }
 
     fn guards_of_two_locks_are_independent() {
-        let (a, b) = (Mutex::new(1), Mutex::new(2));
-        let (in_a, in_b) = (a.lock(), b.lock());
+        let a = Mutex::new(1);
+        let b = Mutex::new(2);
+        let in_a = a.lock();
+        let in_b = b.lock();
         drop(in_a);
         assert!(a.try_lock().is_some(), "a is free");
         assert!(b.try_lock().is_none(), "b is not");

@@ -10,10 +10,12 @@ use super::both_clocks;
 
 both_clocks! {
     fn each_live_thread_has_its_name_its_origin_and_its_wait() {
-        let (machine, other) = (Machine::new("server"), Machine::new("other"));
+        let machine = Machine::new("server");
+        let other = Machine::new("other");
         let (sender, receiver) = unbounded::<()>();
         let lock = Arc::new(Mutex::new(()));
-        let (theirs, held) = (lock.clone(), lock.lock());
+        let theirs = lock.clone();
+        let held = lock.lock();
         machine.call("ended", || ());
         other.spawn("elsewhere", || thread::sleep(Duration::MAX));
         let line = line!();

@@ -14,7 +14,8 @@ both_clocks! {
         let mine = lock.read();
         let others: Vec<_> = (0..3)
             .map(|_| {
-                let (lock, inside) = (lock.clone(), inside.clone());
+                let lock = lock.clone();
+                let inside = inside.clone();
                 thread::spawn(move || {
                     let value = *lock.read();
                     inside.send(value).expect("the main thread counts");

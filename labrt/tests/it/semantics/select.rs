@@ -13,7 +13,8 @@ const FOREVER: Duration = Duration::from_secs(1000);
 
 both_clocks! {
     fn it_returns_the_index_of_the_ready_receiver() {
-        let ((first, from_first), (second, from_second)) = (unbounded::<u32>(), bounded::<&str>(1));
+        let (first, from_first) = unbounded::<u32>();
+        let (second, from_second) = bounded::<&str>(1);
         let mut select = Select::new();
         assert_eq!(select.recv(&from_first), 0, "indices begin with 0");
         assert_eq!(select.recv(&from_second), 1, "in order");
@@ -27,7 +28,8 @@ both_clocks! {
     }
 
     fn it_waits_for_the_first_message() {
-        let ((first, from_first), (second, from_second)) = (unbounded::<u32>(), bounded::<u32>(1));
+        let (first, from_first) = unbounded::<u32>();
+        let (second, from_second) = bounded::<u32>(1);
         let thread = thread::spawn(move || {
             thread::sleep(SHORT);
             second.send(9).expect("the receiver is there");
@@ -42,7 +44,8 @@ both_clocks! {
     }
 
     fn a_rendezvous_sender_makes_its_channel_ready() {
-        let ((sender, receiver), (_other, silent)) = (bounded::<u32>(0), unbounded::<u32>());
+        let (sender, receiver) = bounded::<u32>(0);
+        let (_other, silent) = unbounded::<u32>();
         let thread = thread::spawn(move || {
             thread::sleep(SHORT);
             sender.send(3)
@@ -74,7 +77,8 @@ both_clocks! {
     }
 
     fn a_disconnected_channel_is_ready() {
-        let ((_open, silent), (gone, receiver)) = (unbounded::<u32>(), unbounded::<u32>());
+        let (_open, silent) = unbounded::<u32>();
+        let (gone, receiver) = unbounded::<u32>();
         let thread = thread::spawn(move || {
             thread::sleep(SHORT);
             drop(gone);
@@ -89,7 +93,8 @@ both_clocks! {
     }
 
     fn a_huge_channel_is_selected_together_with_a_small_one() {
-        let ((huge, from_huge), (small, from_small)) = (bounded::<u32>(1 << 40), bounded::<u32>(1));
+        let (huge, from_huge) = bounded::<u32>(1 << 40);
+        let (small, from_small) = bounded::<u32>(1);
         let mut select = Select::new();
         select.recv(&from_huge);
         select.recv(&from_small);
@@ -129,7 +134,8 @@ both_clocks! {
     }
 
     fn it_chooses_a_random_one_of_several_ready_receivers() {
-        let ((first, from_first), (second, from_second)) = (unbounded::<u32>(), unbounded::<u32>());
+        let (first, from_first) = unbounded::<u32>();
+        let (second, from_second) = unbounded::<u32>();
         first.send(1).expect("there is room");
         second.send(1).expect("there is room");
         let mut select = Select::new();
@@ -140,7 +146,8 @@ both_clocks! {
     }
 
     fn a_loop_over_it_receives_everything() {
-        let ((first, from_first), (second, from_second)) = (bounded::<u32>(0), bounded::<u32>(2));
+        let (first, from_first) = bounded::<u32>(0);
+        let (second, from_second) = bounded::<u32>(2);
         let (third, from_third) = unbounded::<u32>();
         for (number, sender) in [first, second, third].into_iter().enumerate() {
             thread::spawn(move || {

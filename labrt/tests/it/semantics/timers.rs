@@ -113,9 +113,11 @@ both_clocks! {
     }
 
     fn the_host_sees_the_same_clock() {
-        let (begin, begin_of_host) = (Instant::now(), labrt_host::now());
+        let begin = Instant::now();
+        let begin_of_host = labrt_host::now();
         thread::sleep(SHORT);
-        let (elapsed, elapsed_of_host) = (begin.elapsed(), labrt_host::now() - begin_of_host);
+        let elapsed = begin.elapsed();
+        let elapsed_of_host = labrt_host::now() - begin_of_host;
         assert!(SHORT <= elapsed && SHORT <= elapsed_of_host, "{elapsed:?} and {elapsed_of_host:?}");
     }
 }

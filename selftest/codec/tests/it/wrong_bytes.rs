@@ -60,7 +60,8 @@ fn random_bytes_do_not_panic() {
 fn a_changed_or_shortened_message_does_not_panic() {
     proptest!(seeded(128), |(value in everything(), end in any::<Index>(), changed in any::<(Index, u8)>())| {
         let mut bytes = to_bytes(&value).expect("it can be encoded");
-        let (end, place) = (end.index(bytes.len()), changed.0.index(bytes.len()));
+        let end = end.index(bytes.len());
+        let place = changed.0.index(bytes.len());
         from_bytes::<Everything>(&bytes[..end]).expect_err("a part of a message is no message");
         bytes[place] = changed.1;
         decode_into_all(&bytes);

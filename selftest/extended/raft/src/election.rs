@@ -41,11 +41,13 @@ impl Server {
     /// Begins an election, and releases the lock. Then it asks each peer for its vote, in a thread of its
     /// own (S3). All peers get the same arguments (L5).
     pub(crate) fn campaign(self: &Arc<Self>, mut state: StateGuard<'_>) {
-        let (args, peers) = (state.start_election(), state.peers());
+        let args = state.start_election();
+        let peers = state.peers();
         self.count_votes(&mut state);
         drop(state); // L4
         for peer in peers {
-            let (server, args) = (Arc::clone(self), args.clone());
+            let server = Arc::clone(self);
+            let args = args.clone();
             thread::spawn(move || server.send_request_vote(peer, &args));
         }
     }

@@ -17,10 +17,13 @@ impl Server {
     pub(crate) fn start_pre_vote(self: &Arc<Self>, mut state: StateGuard<'_>) {
         state.become_pre_candidate();
         state.reset_election_deadline();
-        let (args, round, peers) = (state.pre_vote_args(), state.pre_vote_round, state.peers());
+        let args = state.pre_vote_args();
+        let round = state.pre_vote_round;
+        let peers = state.peers();
         self.count_pre_votes(state); // A single server is a majority.
         for peer in peers {
-            let (server, args) = (Arc::clone(self), args.clone());
+            let server = Arc::clone(self);
+            let args = args.clone();
             thread::spawn(move || server.send_pre_vote(peer, &args, round));
         }
     }

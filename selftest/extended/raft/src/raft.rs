@@ -41,7 +41,9 @@ impl Raft {
         let server = Arc::new(Server::new(peers, state));
         server.show_state();
 
-        let (ticker, replicator, applier) = (server.clone(), server.clone(), server.clone());
+        let ticker = server.clone();
+        let replicator = server.clone();
+        let applier = server.clone();
         spawn("ticker", move || ticker.run_ticker());
         spawn("replicator", move || replicator.run_replicator());
         spawn("applier", move || applier.run_applier(&apply));

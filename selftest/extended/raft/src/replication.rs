@@ -210,7 +210,8 @@ impl RaftState {
 
     /// The number of entries that the leader may send to a peer in one message now.
     fn sendable_count(&self, peer: usize) -> u64 {
-        let (next_index, match_index) = (self.next_index[peer], self.match_index[peer]);
+        let next_index = self.next_index[peer];
+        let match_index = self.match_index[peer];
         let room = match self.progress[peer].pace {
             Pace::Probe => MESSAGE_ENTRIES_MAX,
             Pace::Wait => 0,

@@ -8,7 +8,8 @@ use crate::state::RaftState;
 impl RaftState {
     /// The leader's next configuration. `None` if it has reached its target, or must wait.
     pub(crate) fn next_step(&self) -> Option<Configuration> {
-        let (target, voters) = (self.target.as_ref()?, self.log.voters());
+        let target = self.target.as_ref()?;
+        let voters = self.log.voters();
         if self.log.term_at(self.commit_index) != self.current_term {
             return None; // J2: an earlier leader with a different change could still be elected
         }

@@ -22,7 +22,9 @@ pub(crate) struct Line {
 impl Line {
     /// Sends a request, and does not wait. If a reply comes, the node gets it with this `ticket`.
     pub(crate) fn send(&self, ticket: u64, request: Request) {
-        let (peer, client, node) = (self.peer, self.client.clone(), self.node.clone());
+        let peer = self.peer;
+        let client = self.client.clone();
+        let node = self.node.clone();
         thread::spawn(move || {
             if let Some(outcome) = call(&client, request) {
                 node.tell(Event::Replied { peer, ticket, outcome });

@@ -177,7 +177,8 @@ impl Node {
         let Some(applier) = self.applier.take() else { return };
         let log = &self.saved.log;
         let message = if self.delivered < log.base() {
-            let (index, term) = (log.base(), log.base_term());
+            let index = log.base();
+            let term = log.base_term();
             ApplyMsg::Snapshot { index, term, data: self.snapshot.clone() }
         } else {
             let index = self.delivered + 1;
@@ -305,10 +306,14 @@ impl Node {
 
     /// Resets what the node knows about its peers, for a new role.
     fn expect_answers(&mut self) {
-        let (now, next) = (Instant::now(), self.saved.log.last() + 1);
+        let now = Instant::now();
+        let next = self.saved.log.last() + 1;
         for peer in &mut self.peers {
-            (peer.asked, peer.due, peer.vote) = (None, now, None);
-            (peer.next, peer.matched) = (next, 0);
+            peer.asked = None;
+            peer.due = now;
+            peer.vote = None;
+            peer.next = next;
+            peer.matched = 0;
         }
     }
 

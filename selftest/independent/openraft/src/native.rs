@@ -57,7 +57,8 @@ impl NativeRpc for Server {
     fn install(&self, request: InstallRequest) -> Option<SnapshotResponse<Types>> {
         let (vote, snapshot) = request;
         let last_included = snapshot.last_included;
-        let (log_access, log_store) = (Arc::clone(&self.log_access), self.log_store.clone());
+        let log_access = Arc::clone(&self.log_access);
+        let log_store = self.log_store.clone();
         self.call(|node| async move {
             let _alone = log_access.write().await;
             let ends_inside_log = log_store.id_at(last_included.index) == Some(last_included);

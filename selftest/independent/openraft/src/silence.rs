@@ -44,13 +44,16 @@ impl Silence {
             return;
         };
         let lease = Duration::from_millis(config.election_timeout_max);
-        let (mut watch, mut vote, mut voted_at) = (node.metrics(), None, Types::now());
+        let mut watch = node.metrics();
+        let mut vote = None;
+        let mut voted_at = Types::now();
         while watch.changed().await.is_ok() {
             // This calls `labrt`, so it comes before the locks of std.
             let now = Types::now();
             let metrics = watch.borrow_watched();
             if vote != Some(metrics.vote) {
-                (vote, voted_at) = (Some(metrics.vote), now);
+                vote = Some(metrics.vote);
+                voted_at = now;
             }
             let heard_at = metrics.last_quorum_acked.map_or(voted_at, |time| time.into_inner());
             let phases = Phases { lease_end: heard_at + lease, length };

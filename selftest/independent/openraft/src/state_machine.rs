@@ -88,7 +88,8 @@ impl RaftStateMachine<Types> for StateMachine {
         let ServiceSnapshot { last_included, membership, data } = snapshot;
         self.members.record(last_included.index, membership);
         self.last_applied = Some(last_included);
-        let (index, term) = (last_included.index, last_included.leader_id.term);
+        let index = last_included.index;
+        let term = last_included.leader_id.term;
         self.deliver(ApplyMsg::Snapshot { index, term, data });
         Ok(())
     }

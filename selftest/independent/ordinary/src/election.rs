@@ -25,7 +25,9 @@ impl Server {
         };
         let votes = Arc::new(Mutex::new(1));
         for peer in self.others() {
-            let (server, args, votes) = (Arc::clone(self), args.clone(), Arc::clone(&votes));
+            let server = Arc::clone(self);
+            let args = args.clone();
+            let votes = Arc::clone(&votes);
             thread::spawn(move || server.ask_for_vote(peer, &args, &votes));
         }
     }

@@ -144,7 +144,8 @@ impl Server {
         }
         if state.last_applied < state.base {
             state.last_applied = state.base;
-            let (index, term) = (state.base, state.log[0].term);
+            let index = state.base;
+            let term = state.log[0].term;
             return Some(ApplyMsg::Snapshot { index, term, data: state.snapshot.clone() });
         }
         state.last_applied += 1;

@@ -26,7 +26,8 @@ impl Server {
     pub(crate) fn ask_for_votes(self: &Arc<Self>, request: &RequestVoteArgs) {
         self.update(|state| state.on_vote(request.term));
         for peer in (0..self.peers.len()).filter(|&peer| peer != request.candidate_id) {
-            let (server, request) = (Arc::clone(self), request.clone());
+            let server = Arc::clone(self);
+            let request = request.clone();
             thread::spawn(move || {
                 if let Some(reply) = received(server.peers[peer].request_vote(&request)) {
                     server.update(|state| state.on_vote_reply(&request, &reply));

@@ -63,7 +63,8 @@ impl State {
         &mut self,
         args: InstallSnapshotArgs,
     ) -> InstallSnapshotReply {
-        let (index, term) = (args.last_included_index, args.last_included_term);
+        let index = args.last_included_index;
+        let term = args.last_included_term;
         if self.follow(args.term) && index > self.commit_index {
             // If the log has the last entry of the snapshot, it has all entries that the snapshot
             // covers. Then the log stays, and the service gets these entries one by one (N5).

@@ -92,7 +92,8 @@ impl State {
         if !self.is_leader() {
             return None;
         }
-        let (after, term) = (self.stable.log.last_index(), self.stable.term);
+        let after = self.stable.log.last_index();
+        let term = self.stable.term;
         self.change(Change::Entries { after, entries: vec![Entry { term, command }] });
         Some(after + 1)
     }
@@ -105,7 +106,9 @@ impl State {
     }
 
     fn messages_due(&mut self) -> Vec<(usize, Message)> {
-        let (me, last_index, now) = (self.me, self.stable.log.last_index(), Instant::now());
+        let me = self.me;
+        let last_index = self.stable.log.last_index();
+        let now = Instant::now();
         let Role::Leader(leader) = &mut self.role else { return Vec::new() };
         let is_heartbeat = leader.heartbeat_at.is_none_or(|at| at <= now);
         if is_heartbeat {
@@ -121,7 +124,8 @@ impl State {
 
     fn append_message(&mut self, peer: usize) -> Option<Message> {
         let Role::Leader(leader) = &mut self.role else { return None };
-        let (progress, log) = (&mut leader.progress[peer], &self.stable.log);
+        let progress = &mut leader.progress[peer];
+        let log = &self.stable.log;
         let (prev_log_index, entries) = progress.next_entries(log);
         let args = AppendEntriesArgs {
             term: self.stable.term,

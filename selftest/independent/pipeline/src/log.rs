@@ -69,7 +69,8 @@ impl Log {
             true => self.after(index).to_vec(),
             false => Vec::new(),
         };
-        (self.base_index, self.base_term) = (index, term);
+        self.base_index = index;
+        self.base_term = term;
     }
 
     /// The first index that has the same term as `index`, as far as the log goes back.

@@ -37,7 +37,8 @@ impl Stable {
         match change {
             Change::Vote { term, voted_for } => {
                 assert!(term >= self.term, "E3: the term fell from {} to {term}", self.term);
-                (self.term, self.voted_for) = (term, voted_for);
+                self.term = term;
+                self.voted_for = voted_for;
             }
             Change::Entries { after, entries } => self.log.replace_after(after, entries),
             Change::Snapshot { index, term, data } => {

@@ -18,7 +18,8 @@ fn message(kind: MessageType, from: usize, to: usize, term: u64) -> Message {
 }
 
 fn wire_entry_of(entry: Entry) -> WireEntry {
-    let (term, data) = (entry.term, entry.data.to_vec());
+    let term = entry.term;
+    let data = entry.data.to_vec();
     if entry.entry_type == EntryType::EntryConfChangeV2 {
         WireEntry { term, command: Vec::new(), change: Some(data) }
     } else {
@@ -37,7 +38,8 @@ fn entry_of((index, entry): (u64, WireEntry)) -> Entry {
 impl Server {
     /// Sends one message, and handles the answer. Returns whether a reply came.
     pub(crate) fn call(self: &Arc<Self>, peer: usize, mut request: Message) -> bool {
-        let (me, term) = (self.me, request.term);
+        let me = self.me;
+        let term = request.term;
         let kind = request.get_msg_type();
         let client = &self.raft_peers[peer];
         let answer = match kind {

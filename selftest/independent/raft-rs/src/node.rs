@@ -189,7 +189,8 @@ impl Node {
         let raft = &mut self.raw.raft;
         let now = (raft.term, raft.state, raft.leader_id);
         if self.drawn_for != now {
-            (self.drawn_for, self.timeout) = (now, draw_timeout());
+            self.drawn_for = now;
+            self.timeout = draw_timeout();
         }
         raft.set_randomized_election_timeout(self.timeout);
     }
@@ -203,7 +204,8 @@ impl Node {
             }
             let matched = raft.prs().get(message.to).map_or(0, |progress| progress.matched);
             if let Ok(term @ 1..) = raft.raft_log.term(matched) {
-                (message.index, message.log_term) = (matched, term);
+                message.index = matched;
+                message.log_term = term;
             }
         }
     }

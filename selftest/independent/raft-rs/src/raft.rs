@@ -64,7 +64,8 @@ impl Raft {
             node: Mutex::new(node),
             driver: Condvar::new(),
         });
-        let (driver, applier) = (server.clone(), server.clone());
+        let driver = server.clone();
+        let applier = server.clone();
         spawn("driver", move || driver.drive());
         spawn("applier", move || applier.apply(&delivered, &apply));
         Self { server }

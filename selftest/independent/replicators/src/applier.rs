@@ -32,7 +32,8 @@ impl RaftState {
     /// before the applier has the lock again.
     fn take_message(&mut self) -> ApplyMsg {
         let log = &self.durable.log;
-        let (index, term) = (log.base_index(), log.base_term());
+        let index = log.base_index();
+        let term = log.base_term();
         if self.last_applied < index {
             self.last_applied = index;
             return ApplyMsg::Snapshot { index, term, data: self.snapshot.clone() };

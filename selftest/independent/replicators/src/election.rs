@@ -31,7 +31,8 @@ impl Server {
 
     fn ask_for_votes(self: &Arc<Self>, args: &RequestVoteArgs) {
         for peer in (0..self.peers.len()).filter(|&peer| peer != args.candidate_id) {
-            let (server, args) = (Arc::clone(self), args.clone());
+            let server = Arc::clone(self);
+            let args = args.clone();
             thread::spawn(move || {
                 if let Some(reply) = received(server.peers[peer].request_vote(&args)) {
                     server.state.lock().handle_vote(&args, &reply);

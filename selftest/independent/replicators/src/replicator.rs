@@ -107,7 +107,8 @@ impl RaftState {
         progress.calls += 1;
         progress.heartbeat_at = Instant::now() + HEARTBEAT_INTERVAL;
 
-        let (term, leader_id) = (self.durable.current_term, self.me);
+        let term = self.durable.current_term;
+        let leader_id = self.me;
         let log = &self.durable.log;
         let prev_log_index = progress.next_index - 1;
         let request = match log.term_at(prev_log_index) {

@@ -46,7 +46,8 @@ impl Server {
             last_log_term: state.log.last_term(),
         };
         for peer in self.others(state.me) {
-            let (server, args) = (Arc::clone(self), args.clone());
+            let server = Arc::clone(self);
+            let args = args.clone();
             thread::spawn(move || server.ask_for_vote(peer, &args));
         }
     }

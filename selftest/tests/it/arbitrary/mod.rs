@@ -21,7 +21,8 @@ fn seed_count(usual: u64) -> u64 {
 
 /// Runs the tests of these parts, and draws the picture of some failures.
 fn assert_no_panic(parts: &[&str], submission: Submission, usual_seeds: u64) {
-    let (mut failure_count, mut panics) = (0, Vec::new());
+    let mut failure_count = 0;
+    let mut panics = Vec::new();
     let all = TESTS.iter().chain(lab_extensions::TESTS);
     for (number, test) in (0..).zip(all).filter(|(_, test)| parts.contains(&test.part)) {
         let test = match test.approach {

@@ -114,7 +114,8 @@ fn deliver(whim: Whim, mut message: ApplyMsg, apply: &Sender<ApplyMsg>) {
     | ApplyMsg::Snapshot { index, data: bytes, .. }) = &mut message;
     whim.number(10, index);
     whim.bytes(11, bytes);
-    let (index, data) = (*index, bytes.clone());
+    let index = *index;
+    let data = bytes.clone();
     if whim.strikes(12) {
         let _ = apply.send(pick(&[message.clone(), ApplyMsg::Snapshot { index, term: 0, data }]));
     }

@@ -36,7 +36,8 @@ impl Whim {
 
     pub(super) fn number(self, kind: u32, value: &mut u64) {
         if self.strikes(kind) {
-            let (before, after) = (value.wrapping_sub(1), value.wrapping_add(1));
+            let before = value.wrapping_sub(1);
+            let after = value.wrapping_add(1);
             let large = [1 << 19, 1 << 20, 1 << 32, 1 << 47, 1 << 63, u64::MAX - 1, u64::MAX];
             *value = pick(&[0, 0, 1, before, after, pick(&large), pick(&large), u64::MAX]);
         }

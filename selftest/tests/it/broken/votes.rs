@@ -74,7 +74,8 @@ impl<const SAVES: bool> Behaviour for VotesForAll<SAVES> {
             own.save(me);
             for peer in peers.into_iter().map(VoterClient::new) {
                 thread::spawn(move || {
-                    let (last_log_index, last_log_term) = (0, 0);
+                    let last_log_index = 0;
+                    let last_log_term = 0;
                     let args = RequestVoteArgs {
                         term: 1,
                         candidate_id: me,

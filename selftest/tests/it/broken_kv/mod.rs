@@ -154,7 +154,8 @@ impl Clerk {
         self.number += 1;
         loop {
             for server in &self.servers {
-                let (key, write) = (key.to_owned(), write.clone());
+                let key = key.to_owned();
+                let write = write.clone();
                 let request = Request { client: self.client, number: self.number, key, write };
                 if let Ok(Some(value)) = server.operate(&request) {
                     return value;

@@ -50,7 +50,8 @@ fn a_long_value_is_shortened_to_the_place_that_differs() {
     let mut history = Vec::new();
     let mut value = String::new();
     for number in 0..200 {
-        let (piece, at) = (format!("x 0 {number} y"), 10 * number);
+        let piece = format!("x 0 {number} y");
+        let at = 10 * number;
         value.push_str(&piece);
         history.push(operation(0, at, Some(at + 5), KvInput::append("k", piece), ""));
     }

@@ -53,7 +53,8 @@ fn assert_both(yes: u32, no: u32) {
 
 #[test]
 fn the_checker_agrees_with_brute_force() {
-    let (yes, no) = (Cell::new(0), Cell::new(0));
+    let yes = Cell::new(0);
+    let no = Cell::new(0);
     let result = runner().run(&operations(), |operations| {
         let expected = linearizable(&operations);
         match check(&operations, Budget::default()).0 {

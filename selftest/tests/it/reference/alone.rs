@@ -23,7 +23,8 @@ struct Alone {
 impl Alone {
     /// Starts server 0 of this many.
     fn one_of(servers: usize) -> Self {
-        let (network, machine) = (Network::new(), Machine::new("alone"));
+        let network = Network::new();
+        let machine = Machine::new("alone");
         let ends = (0..servers).map(|to| network.make_end(&format!("to {to}"), "nobody")).collect();
         let (sender, deliveries) = channel::bounded(0);
         let persister = Arc::new(Persister::default());
@@ -96,7 +97,8 @@ fn waiting_for_the_end_of_a_leadership_ends_at_once() {
     passes_without_cluster(|| {
         let server = Alone::one_of(1);
         let wait = || {
-            let (raft, term) = (server.raft.clone(), server.raft.state().term);
+            let raft = server.raft.clone();
+            let term = server.raft.state().term;
             let waits = server.machine.spawn("waits", move || raft.wait_while_leader(term));
             thread::sleep(ms(1));
             waits
@@ -104,7 +106,8 @@ fn waiting_for_the_end_of_a_leadership_ends_at_once() {
         assert!(wait().is_finished(), "it does not lead yet");
 
         thread::sleep(ms(2000));
-        let (one, another) = (wait(), wait());
+        let one = wait();
+        let another = wait();
         assert!(!one.is_finished() && !another.is_finished(), "it leads");
         server.client().append_entries(&append(0, 0, &[])).expect("a reliable network");
         thread::sleep(ms(1));

@@ -32,7 +32,8 @@ fn an_operation_takes_a_fraction_of_a_heartbeat_interval() {
         let begin = Instant::now();
         (0..100).for_each(|_| client.append("k", "x"));
         // In this cluster, a client's request and its reply travel for 10 ms on average.
-        let (took, travels) = (begin.elapsed(), 100 * ms(10));
+        let took = begin.elapsed();
+        let travels = 100 * ms(10);
         assert!(took < travels + ms(1000), "K10: 100 took {took:?}");
     });
 }
@@ -105,7 +106,8 @@ fn a_server_far_behind_catches_up_without_a_snapshot_per_command() {
     const COMMANDS: usize = 400;
     const SNAPSHOT_ABOVE: usize = 1000;
     passes_without_cluster(|| {
-        let (network, persister) = (Network::new(), Arc::new(Persister::default()));
+        let network = Network::new();
+        let persister = Arc::new(Persister::default());
         let (machine, mut clerk) = start_single(&network, "first", &persister, None);
         (0..COMMANDS).for_each(|number| clerk.put("k", &number.to_string()));
         assert!(8 * SNAPSHOT_ABOVE < persister.raft_state_bytes(), "the log is long");
@@ -118,7 +120,8 @@ fn a_server_far_behind_catches_up_without_a_snapshot_per_command() {
             start_single(&network, "second", &persister, Some(SNAPSHOT_ABOVE));
         assert_eq!(clerk.get("k"), (COMMANDS - 1).to_string(), "all commands were applied");
         thread::sleep(ms(500));
-        let (bytes, saves) = (persister.raft_state_bytes(), saves.0.load(Ordering::Relaxed));
+        let bytes = persister.raft_state_bytes();
+        let saves = saves.0.load(Ordering::Relaxed);
         assert!(bytes < 2 * SNAPSHOT_ABOVE, "K8: it has saved {bytes} bytes");
         assert!(saves < COMMANDS / 4, "K8: it has saved {saves} times");
     });

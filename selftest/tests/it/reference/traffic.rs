@@ -19,7 +19,8 @@ fn assert_costs_at_most(cluster: &Cluster, calls_max: u64, bytes_max: u64, work:
     let network = cluster.network();
     let before = (network.total_count(), network.total_bytes());
     work();
-    let (calls, bytes) = (network.total_count() - before.0, network.total_bytes() - before.1);
+    let calls = network.total_count() - before.0;
+    let bytes = network.total_bytes() - before.1;
     assert!(calls <= calls_max && bytes <= bytes_max, "{calls} calls with {bytes} bytes");
 }
 

@@ -172,7 +172,8 @@ impl Term {
     /// At the last deadline, Bob hands in a finished controller without the sharded service.
     fn grade(&self, parts: &str) {
         let Term { act, course, .. } = self;
-        let (deadline, mut uploads) = (name(parts), vec![(ANN, "../my-lab/lab.tar.gz")]);
+        let deadline = name(parts);
+        let mut uploads = vec![(ANN, "../my-lab/lab.tar.gz")];
         uploads.extend((deadline == "4B").then_some((BOB, "../controller.tar.gz")));
         class::download(course, &uploads);
         let script = match deadline {
@@ -186,7 +187,8 @@ impl Term {
         let said = course.run(&*script.with("-2A", &format!("-{deadline}")));
         said.exits_with(if deadline == "4B" { 1 } else { 0 }).does_not_say("\nwarning");
 
-        let (results, points) = (format!("results-{deadline}"), points_of(parts));
+        let results = format!("results-{deadline}");
+        let points = points_of(parts);
         let report = course.read(&format!("{results}/{ANN}/report.md"));
         assert_eq!(class::score(course, &results, ANN, "total"), points.to_string(), "{report}");
         let gradebook = course.read(&format!("{results}/gradebook.csv"));

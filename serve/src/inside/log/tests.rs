@@ -7,8 +7,8 @@ use super::*;
 fn append(term: u64, prev: (u64, u64), terms: &[u64], leader_commit: u64) -> Request<'static> {
     let entry =
         |term: &u64| Some(lab_messages::Entry { term: *term, command: Command::Plain(b"") });
-    let (prev, entries) =
-        (EntryId { index: prev.0, term: prev.1 }, terms.iter().map(entry).collect());
+    let prev = EntryId { index: prev.0, term: prev.1 };
+    let entries = terms.iter().map(entry).collect();
     Request::Append(AppendArgs { term, prev, leader_commit, extra_number: None, entries })
 }
 

@@ -73,7 +73,8 @@ fn check_no_quorum_for(
     target: Option<&ServerSet>,
     time: Duration,
 ) {
-    let (own, voters) = (ServerSet::from_iter(side.iter().copied()), in_words(&cluster.voters()));
+    let own = ServerSet::from_iter(side.iter().copied());
+    let voters = in_words(&cluster.voters());
     let reason = format!("that side is cut off, and is no quorum of {voters}");
     let others = outside_of(cluster, side);
     let rival = if cluster.has_quorum(&others) {
@@ -93,7 +94,8 @@ fn check_no_quorum_for(
         }
         for command in &operator.commands {
             if let Some(&server) = command.delivered_by(cluster).first() {
-                let (index, at) = (command.index, seconds(command.at));
+                let index = command.index;
+                let at = seconds(command.at);
                 let expected = format!("no commit among {own:?}: {reason}");
                 let seen = format!("server {server} applied index {index}, whose command came at {at}, after the cut{rival}");
                 cluster.fail_by(Act::Applied { server, index }, Breach::NO_QUORUM_COMMITS, expected, seen);

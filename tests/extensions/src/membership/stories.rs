@@ -47,7 +47,8 @@ pub(crate) fn add_absent_spare(
     spare: usize,
     limit: Duration,
 ) -> Vec<usize> {
-    let (leader, target) = (settled.tenure.leader, settled.with(spare));
+    let leader = settled.tenure.leader;
+    let target = settled.with(spare);
     let mut majority = [vec![leader], settled.followers()].concat();
     let down = majority.split_off(Quorum::of(majority.len()).size());
     Cuts::split(cluster, &[spare]);
@@ -64,7 +65,8 @@ pub(crate) fn add_absent_spare(
 /// The leader is cut off, and removes a follower. The others overwrite that change, so the former leader
 /// must forget both the change and its target. There must be three or more voters.
 pub(crate) fn undo_step(cluster: &Cluster, settled: &Settled, limit: Duration) {
-    let (leader, followers) = (settled.tenure.leader, settled.followers());
+    let leader = settled.tenure.leader;
+    let followers = settled.followers();
     isolate_with_target(cluster, settled, &[leader], &settled.without(followers[0]));
     check_quorum_commits(cluster, &followers, None, limit);
     heal(cluster);
@@ -93,7 +95,8 @@ pub(crate) fn fork_steps(
     spares: Option<[usize; 2]>,
     head_start: usize,
 ) {
-    let (first, mut others) = (settled.tenure.leader, settled.followers());
+    let first = settled.tenure.leader;
+    let mut others = settled.followers();
     let target = spares.map_or_else(|| settled.without(others[0]), |it| settled.with(it[0]));
     let mut first_side: Vec<usize> = [first].into_iter().chain(spares.map(|it| it[0])).collect();
     let election = hold_among(cluster, others.clone());

@@ -37,7 +37,8 @@ impl Stopped {
         let counter = sent.clone();
         let hold =
             cluster.hold(move |it| chosen(it) && count <= counter.fetch_add(1, Ordering::SeqCst));
-        let (is_held, alone) = (|| count < sent.load(Ordering::SeqCst), target.clone().into());
+        let is_held = || count < sent.load(Ordering::SeqCst);
+        let alone = target.clone().into();
         let mut operator = Operator::new(cluster, &cluster.everyone(), Some(target));
         operator.work_until(WAIT_MAX, |_| is_held() || cluster.voters() == alone);
         if is_held() {

@@ -104,7 +104,8 @@ pub(crate) struct Operator<'a> {
 impl<'a> Operator<'a> {
     pub(crate) fn new(cluster: &'a Cluster, side: &[usize], target: Option<&ServerSet>) -> Self {
         let (leaders, answer, commands, burst_due, look_due) = Default::default();
-        let (side, target) = (side.to_vec(), target.cloned());
+        let side = side.to_vec();
+        let target = target.cloned();
         Self { cluster, side, target, leaders, answer, commands, burst: 1, burst_due, look_due }
     }
 
@@ -206,7 +207,8 @@ fn not_settled(
     proof: Option<Accepted>,
     limit: Duration,
 ) -> Violation {
-    let (cluster, voters) = (operator.cluster, operator.cluster.voters());
+    let cluster = operator.cluster;
+    let voters = operator.cluster.voters();
     let expected = format!(
         "the cluster to reach the target configuration {target:?} in under {}",
         seconds(limit)

@@ -26,7 +26,8 @@ impl Freeze {
         const HOPS: &[usize] = &[0, 0, 0, 0, 1, 1, 1, 1, 2, 3, 4, 5];
         let leader = settled.tenure.leader;
         // Independent draws would seldom leave all peers in the same phase.
-        let (common, voter_odds) = (pick(random, HOPS), pick(random, &[0.0, 0.0, 0.4]));
+        let common = pick(random, HOPS);
+        let voter_odds = pick(random, &[0.0, 0.0, 0.4]);
         let draw_hops = |server| {
             let odds = if settled.voters.contains(&server) { voter_odds } else { 0.7 };
             let hops = if random.random_bool(0.85) { common } else { pick(random, HOPS) };
@@ -48,7 +49,8 @@ impl Freeze {
     /// Holds the leader's messages beyond the drawn hops, for the next `window`.
     pub(super) fn begin(&self, cluster: &Cluster, window: Duration) -> Late {
         self.describe(cluster, window);
-        let (leader, hops) = (self.leader, self.hops.clone());
+        let leader = self.leader;
+        let hops = self.hops.clone();
         let reply_counts = Vec::from_iter(cluster.all().map(|_| AtomicUsize::new(0)));
         hold_next(cluster, window.as_millis() as u64, move |it| {
             let peer = match (it.caller(), it.called()) {
@@ -66,7 +68,8 @@ impl Freeze {
 
     fn describe(&self, cluster: &Cluster, window: Duration) {
         for &hops in BTreeSet::from_iter(self.hops.iter().flatten()) {
-            let (leader, peers) = (self.leader, servers(&self.servers_with(Some(hops))));
+            let leader = self.leader;
+            let peers = servers(&self.servers_with(Some(hops)));
             let from = match hops {
                 0 => String::new(),
                 _ if hops % 2 == 0 => {

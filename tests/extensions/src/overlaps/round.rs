@@ -111,7 +111,8 @@ impl<'a> Round<'a> {
 
     /// The servers outside `side` may elect a leader and move on. A stale read at `side` would show then.
     fn replace_leader(&mut self, side: &[usize]) {
-        let (cluster, others) = (self.cluster, outside_of(self.cluster, side));
+        let cluster = self.cluster;
+        let others = outside_of(self.cluster, side);
         if others.is_empty() {
             return;
         }
@@ -135,14 +136,18 @@ impl<'a> Round<'a> {
     }
 
     fn add_event(&mut self, random: &mut Random) {
-        let (cluster, leader, peer) = (self.cluster, self.leader, self.calls.peer);
+        let cluster = self.cluster;
+        let leader = self.leader;
+        let peer = self.calls.peer;
         match random.random_range(0..9) {
             0..4 => self.call_leader(random),
             4 => self.calls.begin_any(peer, random),
             5 => self.outrun_logs(leader),
             _ => {
-                let (others, everyone) = (cluster.all_but(leader), cluster.everyone());
-                let (leader, peer) = ([leader], [peer]);
+                let others = cluster.all_but(leader);
+                let everyone = cluster.everyone();
+                let leader = [leader];
+                let peer = [peer];
                 let hit = pick(random, &[&leader[..], &peer, &others, &everyone]);
                 cluster.describe_phase(&format!("restart of {}", servers(hit)));
                 cluster.restart_servers(hit);
@@ -162,8 +167,8 @@ impl<'a> Round<'a> {
 
     /// In some designs, a configuration takes effect only when it is applied.
     fn delay_applies(&mut self, random: &mut Random) {
-        let (server, time) =
-            (pick(random, &[self.leader, self.calls.peer]), millis_up_to(random, 1500));
+        let server = pick(random, &[self.leader, self.calls.peer]);
+        let time = millis_up_to(random, 1500);
         self.cluster.describe_phase(&format!(
             "the service of server {server} is busy for {}",
             seconds(time)

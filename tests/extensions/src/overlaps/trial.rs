@@ -63,7 +63,8 @@ pub(crate) fn play_with_changes(world: &RaftSubject, seeds: &mut Random) {
         round.play();
         // A further change could repair the voters of a server before the probe sees them.
         let after = settle(members(&cluster.voters()));
-        let (leader, peer) = (before.tenure.leader, round.peer());
+        let leader = before.tenure.leader;
+        let peer = round.peer();
         round.finish(&after);
         let is_replaced = before.tenure != after.tenure;
         match random.random_range(0..10) {
@@ -91,7 +92,8 @@ fn draw_voters(cluster: &Cluster, random: &mut Random) -> ServerSet {
     let count = pick(random, &[1, 2, 2, 3, 3, 4, 4, 4, 4, 5]).min(cluster.len());
     let mut order = Vec::from_iter(cluster.everyone().sample(random, cluster.len()).copied());
     // Each server that joins or leaves costs time, and the leader costs an election.
-    let (voters, leader) = (members(&cluster.voters()), cluster.leader_now(&order));
+    let voters = members(&cluster.voters());
+    let leader = cluster.leader_now(&order);
     order.sort_by_key(|server| (Some(*server) != leader, !voters.contains(server)));
     order.into_iter().take(count).collect()
 }

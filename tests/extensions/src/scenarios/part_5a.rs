@@ -39,12 +39,14 @@ pub(crate) fn quiet_return(lab: &Lab) {
 pub(crate) fn chain(lab: &Lab) {
     let cluster = &cluster(lab, 3);
     let tenure = settle(cluster);
-    let (leader, follower) = (tenure.leader, cluster.after(tenure.leader, 1));
+    let leader = tenure.leader;
+    let follower = cluster.after(tenure.leader, 1);
     let check_leader_works = || {
         tenure.check_lasts(cluster, TWO_TIMEOUTS);
         check_majority_commits(cluster, AGREEMENT_LIMIT);
     };
-    let (down, up) = ((leader, follower), (follower, leader));
+    let down = (leader, follower);
+    let up = (follower, leader);
     for cut in [&[down, up][..], &[down], &[up]] {
         Cuts::make(cluster, |from, to| cut.contains(&(from, to)));
         check_leader_works();

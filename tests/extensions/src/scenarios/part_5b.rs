@@ -17,7 +17,8 @@ fn slow_cluster(lab: &Lab, servers: usize) -> Cluster {
 /// Goal: eight of ten transfers succeed within a second, under any load and with a bare majority.
 /// Afterwards the leader is as stable as before.
 pub(crate) fn hand_over(lab: &Lab) {
-    let (cluster, random) = (&slow_cluster(lab, 5), &mut generator(lab));
+    let cluster = &slow_cluster(lab, 5);
+    let random = &mut generator(lab);
     cluster.network().keep_copies(20);
     for load in [Load::Idle, Load::Stream, Load::TargetBehind] {
         check_hand_overs(cluster, 8, load, AGREEMENT_LIMIT, random);
@@ -40,7 +41,8 @@ pub(crate) fn hand_over(lab: &Lab) {
 /// Goal: the others go on if the target is cut off, before or at any moment of the transfer. They also go
 /// on if the target hears of it much later, and after a call that makes no sense.
 pub(crate) fn lost_target(lab: &Lab) {
-    let (cluster, random) = (&slow_cluster(lab, 3), &mut generator(lab));
+    let cluster = &slow_cluster(lab, 3);
+    let random = &mut generator(lab);
     check_hand_overs(cluster, 1, Load::Idle, AGREEMENT_LIMIT, random);
     for hops in 0..5 {
         let leader = settle(cluster).leader;
@@ -119,7 +121,8 @@ pub(crate) fn first_read(lab: &Lab) {
 
 /// Goal: a leader that was replaced confirms no stale read, whatever makes it believe that it still leads.
 pub(crate) fn deposed_reader(lab: &Lab) {
-    let (cluster, random) = (&cluster(lab, 5), &mut generator(lab));
+    let cluster = &cluster(lab, 5);
+    let random = &mut generator(lab);
     check_reads_finish(cluster, AGREEMENT_LIMIT);
     // The second transfer succeeds when its leader has given it up.
     let [soon, late] = [SECOND / 8, 3 * SECOND].map(Way::Transfer);
@@ -149,7 +152,8 @@ pub(crate) fn cheap_reads(lab: &Lab) {
         let sent = requests.iter().filter_map(|it| Some(it.entries().last()?.0.index)).max();
         [cluster.applied().max_index(), sent.unwrap_or(0)]
     };
-    let (tenure, before) = (settle(cluster), log_ends());
+    let tenure = settle(cluster);
+    let before = log_ends();
     check_steady_reads(cluster, tenure, AGREEMENT_LIMIT);
     check_reads_finish(cluster, AGREEMENT_LIMIT);
     let after = log_ends();

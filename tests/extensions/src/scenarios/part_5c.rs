@@ -96,7 +96,8 @@ pub(crate) fn lonely_leader(lab: &Lab) {
     let cluster = &found(lab, 5, 5, None);
     for (size, follower_count) in [(5, 0), (5, 1), (3, 0)] {
         let settled = reach(cluster, 0..size);
-        let (followers, spares) = (settled.followers(), settled.spares(cluster));
+        let followers = settled.followers();
+        let spares = settled.spares(cluster);
         let side = [&[settled.tenure.leader], &followers[..follower_count], &spares].concat();
         isolate_with_target(cluster, &settled, &side, &side.iter().copied().collect());
         heal(cluster);
@@ -133,7 +134,8 @@ pub(crate) fn undone_change(lab: &Lab) {
 /// need the vote of a learner that has not heard that it was added.
 pub(crate) fn interrupted_change(lab: &Lab) {
     const SPARE: usize = 3;
-    let (cluster, target) = (&found(lab, 3, 4, None), &ServerSet::from_iter(0..4));
+    let cluster = &found(lab, 3, 4, None);
+    let target = &ServerSet::from_iter(0..4);
     sweep(cluster, 6, |count| {
         reach(cluster, 0..3);
         let stopped = Stopped::after(cluster, target, count, |_| true);

@@ -21,7 +21,8 @@ pub(crate) fn transfers_and_reads(lab: &Lab) {
     let mut world = RaftSubject::draw(lab, trial);
     lab.network().set_long_delays(false);
     check_reads_finish(world.cluster(), world.patience());
-    let (mut readers, mut transfers) = (None, None);
+    let mut readers = None;
+    let mut transfers = None;
     world.play(lab, trial, &mut |boundary, world, random| {
         let cluster = world.cluster();
         // Each step has its own random numbers, so it keeps its choices when others are left out.
@@ -71,7 +72,8 @@ pub(super) fn start_reads(cluster: &Cluster, mut random: Random) -> Readers {
 pub(super) fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeating {
     const OCCASIONS: &[Occasion] = &[Occasion::NewLeader, Occasion::NewEntry, Occasion::Commit];
     cluster.describe_phase("a few transfers to any server begin");
-    let (cluster, mut has_waited) = (cluster.clone(), false);
+    let cluster = cluster.clone();
+    let mut has_waited = false;
     // A step ends with its wait, so no call comes after the phase.
     Repeating::start(5, move || {
         let [any, target] = [(); 2].map(|()| random.random_range(cluster.all()));

@@ -55,7 +55,8 @@ pub(crate) fn changes(lab: &Lab) {
         let random = &mut Random::seed_from_u64(seeds.random());
         let settled = settle_target(cluster, &target, world.patience());
         lab.network().keep_copies(10);
-        let (has_reads, own) = (random.random_bool(0.25), Random::seed_from_u64(random.random()));
+        let has_reads = random.random_bool(0.25);
+        let own = Random::seed_from_u64(random.random());
         let readers = (has_reads && lab.begin_step().is_none()).then(|| start_reads(cluster, own));
         play_phase(&mut world, &settled, random);
         heal(cluster);
@@ -94,7 +95,8 @@ fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
 }
 
 fn play_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
-    let (cluster, limit) = (&world.cluster().clone(), world.patience());
+    let cluster = &world.cluster().clone();
+    let limit = world.patience();
     match random.random_range(0..15) {
         0..4 => interrupt_changes(cluster, random),
         4..6 => storm(world, random),
@@ -144,8 +146,8 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
             heal(cluster);
             cluster.wait_for_occasion(Occasion::NewLeader, None, ELECTION_TIME);
         }
-        let (target, most) =
-            (draw_target(cluster, random), pick(random, &[1, 4, 12]) * cluster.len());
+        let target = draw_target(cluster, random);
+        let most = pick(random, &[1, 4, 12]) * cluster.len();
         let stopped = Stopped::after(cluster, &target, random.random_range(0..most), |_| true);
         let leader = Vec::from_iter(cluster.leader_now(&cluster.everyone()));
         if let Some(&leader) = leader.first()

@@ -191,7 +191,8 @@ fn hold_election_replies(cluster: &Cluster, millis: u64) -> Late {
 
 /// Cuts any links but those within `majority`.
 fn cut_outside_of(cluster: &Cluster, majority: &[usize], random: &mut Random) -> Cuts {
-    let (odds, is_mutual) = (pick(random, &[0.3, 0.6, 0.8, 1.0]), random.random_bool(0.4));
+    let odds = pick(random, &[0.3, 0.6, 0.8, 1.0]);
+    let is_mutual = random.random_bool(0.4);
     let count = cluster.len();
     let drawn: Vec<bool> = (0..count * count).map(|_| random.random_bool(odds)).collect();
     Cuts::make(cluster, |from, to| {

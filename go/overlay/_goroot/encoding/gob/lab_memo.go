@@ -52,7 +52,8 @@ func (enc *Encoder) labEncodeSlice(b *encBuffer, value reflect.Value, op encOp, 
 
 	state := enc.newEncoderState(b)
 	defer enc.freeEncoderState(state)
-	state.fieldnum, state.sendZero = -1, true
+	state.fieldnum = -1
+	state.sendZero = true
 	state.encodeUint(uint64(value.Len()))
 	encodeElement := func(i int) {
 		element := value.Index(i)
@@ -98,7 +99,9 @@ func (m *labMemo) keepPrefixOf(value reflect.Value) int {
 		}
 	}
 	if count < m.elements.Len() {
-		m.elements, m.starts, m.bytes = m.elements.Slice(0, count), m.starts[:count+1], m.bytes[:m.starts[count]]
+		m.elements = m.elements.Slice(0, count)
+		m.starts = m.starts[:count+1]
+		m.bytes = m.bytes[:m.starts[count]]
 		m.volatile = slices.DeleteFunc(m.volatile, func(i int) bool { return i >= count })
 		m.regions = slices.DeleteFunc(m.regions, func(r labRegion) bool { return r.element >= count })
 		maps.DeleteFunc(m.firstUses, func(_ reflect.Type, i int) bool { return i >= count })

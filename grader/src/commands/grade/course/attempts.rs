@@ -114,7 +114,9 @@ impl Attempts<'_> {
         if let (Some(own), Some(other)) = (entry.sent(), counting.upload())
             && entry.work.code(self.results).is_none()
         {
-            let (name, own, other) = (&entry.name, shown(&own.file), shown(&other.file));
+            let name = &entry.name;
+            let own = shown(&own.file);
+            let other = shown(&other.file);
             remark!(
                 "note    {name}: `{own}` has no sources that can be graded, so `{other}` counts"
             );
@@ -134,7 +136,9 @@ impl Attempts<'_> {
                 it.sent().map(|it| it.order),
             )
         });
-        let (mut rivals, mut senders, mut codes) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
+        let mut rivals = Vec::new();
+        let mut senders = BTreeSet::new();
+        let mut codes = BTreeSet::new();
         for work in members.iter().map(|entry| &entry.work) {
             if let Some(code) = work.code(self.results)
                 && senders.insert(work.upload().map(Upload::key))
@@ -160,7 +164,8 @@ impl Attempts<'_> {
         rivals: &[Work],
     ) -> Result<(), String> {
         let Some(at) = team.iter().position(|entry| entry.has_sent(path)) else { return Ok(()) };
-        let (sender, file) = (&team[at], path.file_name().unwrap_or_default().to_string_lossy());
+        let sender = &team[at];
+        let file = path.file_name().unwrap_or_default().to_string_lossy();
         if !rivals.is_empty() && sender.work.code(self.results).is_none() {
             return Ok(());
         }
@@ -230,7 +235,8 @@ impl Attempts<'_> {
 }
 
 fn teams(entries: &mut [Entry]) -> Vec<Vec<&mut Entry>> {
-    let (mut teams, mut singles) = (BTreeMap::<String, Vec<_>>::new(), Vec::new());
+    let mut teams = BTreeMap::<String, Vec<_>>::new();
+    let mut singles = Vec::new();
     for entry in entries {
         match entry.member.as_ref().map(|member| folded(&member.team)) {
             Some(team) if !team.is_empty() => teams.entry(team).or_default().push(entry),

@@ -113,7 +113,8 @@ fn by_time(
             shown(&earlier.time)
         );
         // A spreadsheet or another language can change the text of a time too.
-        let (old_days, days) = (old_days.unwrap_or(0), entry.student.days_late.unwrap_or(0));
+        let old_days = old_days.unwrap_or(0);
+        let days = entry.student.days_late.unwrap_or(0);
         if old_days < days || (days < old_days && !entry.has_typed_days()) {
             return Some(facts);
         }

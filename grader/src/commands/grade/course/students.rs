@@ -194,7 +194,8 @@ impl<'a> Uploads<'a> {
             let is_further_file = report.upload().is_none() && former.contains(&report.submission);
             let upload = known.upload(at);
             if !is_further_file && seen.insert(whereabouts(&upload)) {
-                let (files, name) = (vec![upload.file.clone()], report.submission.clone());
+                let files = vec![upload.file.clone()];
+                let name = report.submission.clone();
                 candidates.push(Candidate { upload, files, name, is_named: false });
                 results.push(Some(at));
             }
@@ -325,7 +326,8 @@ impl<'a> Uploads<'a> {
                 && sent.upload.order < graded.order;
             let was_mailed = graded.lms == Lms::None && sent.upload.lms != Lms::None;
             if is_older || (was_mailed && self.results[at].is_none()) {
-                let (file, other) = (shown(&graded.file), shown(&sent.upload.file));
+                let file = shown(&graded.file);
+                let other = shown(&sent.upload.file);
                 let name = &old.submission;
                 remark!("note    {name}: `{file}` still counts; name `{other}` alone to grade it");
                 return Work::kept(old);

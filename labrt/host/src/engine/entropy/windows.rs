@@ -52,7 +52,8 @@ fn import_addresses() -> &'static [AtomicUsize] {
         let number = |at: usize| image.add(at).cast::<u32>().read_unaligned() as usize;
         let directories = number(SIGNATURE_OFFSET_AT) + DIRECTORIES_AFTER_SIGNATURE;
         let directory = directories + 8 * IMPORT_ADDRESS_DIRECTORY;
-        let (start, byte_count) = (number(directory), number(directory + 4));
+        let start = number(directory);
+        let byte_count = number(directory + 4);
         let table = image.add(start).cast::<AtomicUsize>();
         if !table.is_aligned() {
             return &[];
@@ -62,7 +63,9 @@ fn import_addresses() -> &'static [AtomicUsize] {
 }
 
 fn redirect(entry: &AtomicUsize) {
-    let (address, size, mut before) = (entry.as_ptr().cast(), size_of::<usize>(), 0);
+    let address = entry.as_ptr().cast();
+    let size = size_of::<usize>();
+    let mut before = 0;
     // SAFETY: the page only gains rights for a moment. Other threads call the old function or the new
     // one, and both have the same type.
     unsafe {

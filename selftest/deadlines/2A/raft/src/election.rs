@@ -27,7 +27,8 @@ impl Server {
             let others = state.others();
             drop(state);
             for peer in others {
-                let (server, args) = (Arc::clone(self), args.clone());
+                let server = Arc::clone(self);
+                let args = args.clone();
                 thread::spawn(move || server.ask_for_vote(peer, &args));
             }
         }

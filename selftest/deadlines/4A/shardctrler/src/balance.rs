@@ -30,7 +30,8 @@ pub(crate) fn balance(config: &mut Config) {
 fn shares(config: &Config) -> BTreeMap<GroupId, usize> {
     let mut ids: Vec<GroupId> = config.groups.keys().copied().collect();
     ids.sort_by_key(|&id| (Reverse(owned_by(config, id)), id));
-    let (share, larger) = (SHARD_COUNT / ids.len(), SHARD_COUNT % ids.len());
+    let share = SHARD_COUNT / ids.len();
+    let larger = SHARD_COUNT % ids.len();
     ids.into_iter().enumerate().map(|(rank, id)| (id, share + usize::from(rank < larger))).collect()
 }
 

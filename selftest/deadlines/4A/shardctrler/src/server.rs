@@ -110,7 +110,8 @@ impl Server {
 
     /// Lets the handlers of `term` give up when this server no longer leads it (K2).
     fn watch_term(&self, term: u64) {
-        let (raft, state) = (self.raft.clone(), Arc::clone(&self.state));
+        let raft = self.raft.clone();
+        let state = Arc::clone(&self.state);
         thread::spawn(move || {
             raft.wait_while_leader(term);
             state.lock().waiters.give_up(term);

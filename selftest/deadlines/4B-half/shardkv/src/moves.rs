@@ -22,7 +22,8 @@ impl Server {
     fn spawn_rounds<M: Default + 'static>(self: &Arc<Self>, name: &str, round: fn(&Self, &mut M)) {
         let server = Arc::clone(self);
         let run = move || {
-            let (mut term, mut memory) = (0, M::default());
+            let mut term = 0;
+            let mut memory = M::default();
             while !server.is_killed() {
                 let state = server.raft.state();
                 if state.term != term {

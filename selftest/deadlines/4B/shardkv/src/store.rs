@@ -48,7 +48,8 @@ impl Store {
             return;
         }
         for (shard, state) in self.shards.iter_mut().enumerate() {
-            let (source, receiver) = (self.config.shards[shard], next.shards[shard]);
+            let source = self.config.shards[shard];
+            let receiver = next.shards[shard];
             if source == receiver {
                 continue;
             }

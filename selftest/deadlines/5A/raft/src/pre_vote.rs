@@ -15,7 +15,8 @@ impl Server {
         state.pre_votes = Some(0);
         let round = state.pre_vote_round;
         for peer in state.others() {
-            let (server, args) = (Arc::clone(self), state.next_vote_request());
+            let server = Arc::clone(self);
+            let args = state.next_vote_request();
             thread::spawn(move || server.ask_for_pre_vote(peer, round, &args));
         }
         self.count_pre_vote(state); // Its own.

@@ -18,7 +18,8 @@ impl Server {
             return Err(Declined::NotLeader);
         }
         state.last_read += 1;
-        let (term, read) = (state.current_term, state.last_read);
+        let term = state.current_term;
+        let read = state.last_read;
         state.next_heartbeat = Instant::now();
         self.heartbeat.notify_one();
         while state.leads() && state.current_term == term {

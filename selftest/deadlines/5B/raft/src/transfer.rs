@@ -44,7 +44,8 @@ impl Server {
             state.transfer = None;
         } else if has_log && !transfer.is_order_sent {
             transfer.is_order_sent = true;
-            let (server, args) = (Arc::clone(self), TimeoutNowArgs { term: state.current_term });
+            let server = Arc::clone(self);
+            let args = TimeoutNowArgs { term: state.current_term };
             thread::spawn(move || server.send_timeout_now(target, &args));
         }
     }

@@ -113,7 +113,8 @@ impl Server {
 
     /// Starts a thread that releases the waiters of `term` when this server no longer leads it.
     fn watch(&self, term: u64) {
-        let (raft, state) = (self.raft.clone(), Arc::clone(&self.state));
+        let raft = self.raft.clone();
+        let state = Arc::clone(&self.state);
         thread::spawn(move || {
             raft.wait_while_leader(term);
             state.lock().waiters.retain(|waiter| waiter.term != term);

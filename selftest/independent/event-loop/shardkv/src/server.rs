@@ -85,7 +85,9 @@ impl labapi::ShardKvServer for ShardKvServer {
             persister,
             snapshot_above,
         });
-        let (applier, poller, mover) = (server.clone(), server.clone(), server.clone());
+        let applier = server.clone();
+        let poller = server.clone();
+        let mover = server.clone();
         thread::spawn(move || applier.apply_all(&deliveries));
         thread::spawn(move || poller.follow_configs());
         thread::spawn(move || mover.drive_moves());
@@ -192,7 +194,8 @@ impl Server {
 
     /// Starts a thread that releases the waiters of `term` when this server no longer leads it.
     fn watch(&self, term: u64) {
-        let (raft, state) = (self.raft.clone(), Arc::clone(&self.state));
+        let raft = self.raft.clone();
+        let state = Arc::clone(&self.state);
         thread::spawn(move || {
             raft.wait_while_leader(term);
             state.lock().waiters.retain(|waiter| waiter.term != term);

@@ -103,7 +103,8 @@ impl Store {
             return;
         }
         for (index, shard) in self.shards.iter_mut().enumerate() {
-            let (former, owner) = (self.config.shards[index], next.shards[index]);
+            let former = self.config.shards[index];
+            let owner = next.shards[index];
             *shard = match std::mem::take(shard) {
                 Shard::Served(data) if owner == group => Shard::Served(data),
                 // Nobody would ever confirm this move (M10).

@@ -49,7 +49,8 @@ impl Server {
             let raft = self.raft.state();
             let mut state = self.state.lock();
             let config = state.store.config_number();
-            let (incoming, outgoing) = (state.store.incoming(), state.store.outgoing());
+            let incoming = state.store.incoming();
+            let outgoing = state.store.outgoing();
             drop(state);
 
             if raft.is_leader {

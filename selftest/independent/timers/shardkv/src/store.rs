@@ -149,7 +149,8 @@ impl Store {
     fn adopt(&mut self, group: GroupId, next: Config) {
         for index in 0..SHARD_COUNT {
             let id = MoveId { config: next.number, shard: index };
-            let (from, to) = (self.config.shards[index], next.shards[index]);
+            let from = self.config.shards[index];
+            let to = next.shards[index];
             if from == group && to != group {
                 let shard = self.served.remove(&index).expect("all owned shards have arrived");
                 // Nobody will ever pull a shard that has no owner.

@@ -101,7 +101,8 @@ struct Place {
 
 impl Place {
     fn of(addresses: &[usize]) -> Self {
-        let (mut in_engine, mut is_in_std_io) = (None, false);
+        let mut in_engine = None;
+        let mut is_in_std_io = false;
         for address in addresses {
             backtraces::each_symbol(*address, |symbol| {
                 let file = backtraces::file_of(symbol);

@@ -130,7 +130,8 @@ fn wait(
     cpu_time: impl Fn() -> Option<Duration>,
     idle_ms_max: u32,
 ) -> bool {
-    let (mut used, mut idle_ms) = (None, 0);
+    let mut used = None;
+    let mut idle_ms = 0;
     while !is_done() && idle_ms < idle_ms_max {
         // A signal handler may call `poll`.
         let _ = poll(&mut [], Some(&Timespec { tv_sec: 0, tv_nsec: 1_000_000 }));

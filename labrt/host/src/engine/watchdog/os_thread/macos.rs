@@ -25,7 +25,8 @@ impl OsThread {
     }
 
     fn info(&self) -> Option<libc::thread_basic_info> {
-        let (flavor, mut count) = (libc::THREAD_BASIC_INFO as _, libc::THREAD_BASIC_INFO_COUNT);
+        let flavor = libc::THREAD_BASIC_INFO as _;
+        let mut count = libc::THREAD_BASIC_INFO_COUNT;
         // SAFETY: the struct has only integers, and `count` is its size. The port of a thread that has
         // ended gives an error.
         unsafe {
